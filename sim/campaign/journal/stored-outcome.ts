@@ -1,4 +1,9 @@
-/** Outcomes as journals have them. Earlier releases stored remarks as sentences, and evidence as keys of `covered`. */
+/**
+ * Converts an outcome from a journal, which an earlier release may have written, to the current form.
+ *
+ * Earlier releases stored remarks as sentences, and evidence as keys of `covered`. For example, the key
+ * `checked progress` now becomes `checked: ["progress"]`.
+ */
 import { templateOf } from "../../explain/free-text.ts";
 import { harmRemark, remark, remarkKey, type Remark } from "../../explain/remarks/remark.ts";
 import type { InvariantEvidence } from "../../runtime/invariants/evidence.ts";
@@ -18,53 +23,65 @@ export interface StoredOutcome extends Outcome {
 
 const hasMetrics = ({ metrics = {} }: Outcome): boolean => Object.keys(metrics).length > 0;
 
+/** The version to store with an outcome. There is none if it has no metrics, or those of another release. */
 export const versionOfMetrics = (outcome: Outcome): Pick<StoredOutcome, "metricsVersion"> =>
   !hasMetrics(outcome) || outcome.hasOtherMetrics ? {} : { metricsVersion: METRICS_VERSION };
 
-const HIDDEN = /^(finding|checked|action-called|action-succeeded|invariant) /;
+const OLD_EVIDENCE_KEY = /^(finding|checked|action-called|action-succeeded|invariant) /;
 
+/** Sets `hasOtherMetrics` if the outcome's metrics were defined differently. */
 export function upgraded({ metricsVersion, ...stored }: StoredOutcome): Outcome {
   const isCurrent = !hasMetrics(stored) || metricsVersion === METRICS_VERSION;
   return withRemarks(isCurrent ? stored : { ...stored, hasOtherMetrics: true });
 }
 
 function withRemarks({ unchecked = [], findings = [], ...outcome }: StoredOutcome): Outcome {
+  // The outcome already has the current form.
   if (outcome.remarks !== undefined || outcome.checked !== undefined) return outcome;
+
   const { covered, qualifiers, unconfirmed } = outcome;
-  const after = (prefix: string): string[] =>
+  const keysWithPrefix = (prefix: string): string[] =>
     covered.flatMap((key) => (key.startsWith(prefix) ? key.slice(prefix.length) : []));
   const warning = (key: string): Remark =>
-    remark("stored.warning", key, findings.find((one) => one.key === key)?.text ?? key);
+    remark("stored.warning", key, findings.find((finding) => finding.key === key)?.text ?? key);
   const byOldKey = new Map<string, Remark>([
     ...unchecked.map((harm) => [`unchecked ${harm.name}`, harmRemark(harm)] as const),
-    ...after("finding ").map((key) => [`finding ${key}`, warning(key)] as const),
+    ...keysWithPrefix("finding ").map((key) => [`finding ${key}`, warning(key)] as const),
   ]);
-  const ofSweep = (qualifiers?.warnings ?? []).map((text) =>
+  const sweepWarnings = (qualifiers?.warnings ?? []).map((text) =>
     remark("stored.warning", templateOf(text.replace(/,(?=\d)/g, "")), text),
   );
+
   const lists = {
-    remarks: [...byOldKey.values(), ...ofSweep],
+    remarks: [...byOldKey.values(), ...sweepWarnings],
     unconfirmed: unconfirmed?.flatMap((key) => byOldKey.get(key) ?? []).map(remarkKey) ?? [],
-    checked: after("checked "),
-    actions: after("action-called ").map((name) => ({
+    checked: keysWithPrefix("checked "),
+    actions: keysWithPrefix("action-called ").map((name) => ({
       name,
       hasSucceeded: covered.includes(`action-succeeded ${name}`),
     })),
-    ownInvariants: evidenceIn(after("invariant ").map((fact) => JSON.parse(fact))),
+    ownInvariants: evidenceIn(keysWithPrefix("invariant ").map((fact) => JSON.parse(fact))),
   };
+
   return {
     ...outcome,
-    covered: covered.filter((key) => !HIDDEN.test(key)),
+    covered: covered.filter((key) => !OLD_EVIDENCE_KEY.test(key)),
     ...Object.fromEntries(Object.entries(lists).filter(([, list]) => list.length > 0)),
   };
 }
 
+/** Groups the facts of old `invariant` keys by invariant. */
 function evidenceIn(
   facts: readonly (readonly [kind: string, invariant: string, field: string])[],
 ): InvariantEvidence[] {
   return [...new Set(facts.map(([, name]) => name))].map((name) => {
-    const of = (...kinds: string[]): string[] =>
+    const fieldsOf = (...kinds: string[]): string[] =>
       facts.filter(([kind, invariant]) => invariant === name && kinds.includes(kind)).map(([, , field]) => field);
-    return { name, evaluations: of("evaluated").length, fields: of("read", "found"), missingFields: of("read") };
+    return {
+      name,
+      evaluations: fieldsOf("evaluated").length,
+      fields: fieldsOf("read", "found"),
+      missingFields: fieldsOf("read"),
+    };
   });
 }

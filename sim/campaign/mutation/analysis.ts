@@ -1,6 +1,9 @@
 /**
  * Mutation analysis. The original protocol runs first, and each mutant then repeats only the runs that it infects (Just,
  * Ernst and Fraser, “Efficient mutation analysis by propagating and partitioning infected execution states”, ISSTA 2014).
+ *
+ * A mutation infects a run if the mutated code is executed and would have another value. Any other run would be the
+ * same as the original's. The runs of the original are the baseline.
  */
 import { seedAt } from "../guidance/steering.ts";
 import type { Executor } from "../jobs/executor.ts";
@@ -65,7 +68,10 @@ export interface Analysis {
 const EVENT_FACTOR = 10;
 const EVENT_ALLOWANCE = 50_000;
 
-/** A mutant is caught if it takes the verdict from this many runs, and from most of its runs. A hunt would report that. */
+/**
+ * A mutant is caught if it turns this many passes into unknown results, and they are most of its runs. A hunt would
+ * report that.
+ */
 const LOST_VERDICTS = 3;
 
 /** Only a run that the original does not fail can catch a mutant. */
@@ -73,23 +79,31 @@ export const isUsable = ({ kind }: Outcome): boolean => kind === "pass" || kind 
 
 export async function analyse(executor: Executor, options: AnalysisOptions): Promise<Analysis> {
   const { mutations, firstSeed, runs, isOver, onProgress } = options;
-  let [jobs, cpuMs] = [0, 0];
+  let jobs = 0;
+  let cpuMs = 0;
   const run: RunJob = async (job) => {
-    const outcome: MutationOutcome | undefined = isOver()
-      ? undefined
-      : await executor.run({ ...job, mutations, index: jobs++, indexInHunt: job.seed - firstSeed } as MutationJob);
+    if (isOver()) return undefined;
+    const indexInHunt = job.seed - firstSeed;
+    const outcome: MutationOutcome | undefined = await executor.run({
+      ...job,
+      mutations,
+      index: jobs++,
+      indexInHunt,
+    } as MutationJob);
     cpuMs += outcome?.cpuMs ?? 0;
     return outcome;
   };
+
   const baseline = await inParallel(
     runs,
     executor.width,
     (index) => run({ seed: seedAt(firstSeed, index) }),
     (done) => onProgress("runs", done),
   );
-  const count = baseline.length === runs && baseline.some(isUsable) ? mutations : 0;
+
+  const hasBaseline = baseline.length === runs && baseline.some(isUsable);
   const verdicts = await inParallel(
-    count,
+    hasBaseline ? mutations : 0,
     executor.width,
     (id) => huntMutant(id, baseline, options.runsPerMutant, run),
     (done) => onProgress("mutants", done),
@@ -110,7 +124,9 @@ async function inParallel<Result>(
   onDone: (done: number) => void,
 ): Promise<Result[]> {
   const results: Result[] = [];
-  let [next, done, end] = [0, 0, count];
+  let next = 0;
+  let done = 0;
+  let end = count;
   const work = async (): Promise<void> => {
     while (next < end) {
       const index = next++;
@@ -124,7 +140,7 @@ async function inParallel<Result>(
   return results.slice(0, end);
 }
 
-/** Undefined if the analysis was stopped. */
+/** Runs one mutant on the seeds that it infects, until one catches it. Undefined if the analysis was stopped. */
 async function huntMutant(
   id: number,
   baseline: readonly MutationOutcome[],
@@ -140,6 +156,7 @@ async function huntMutant(
     runs: 0,
     divergedRuns: 0,
   };
+
   let lostVerdicts = 0;
   for (const original of infected.slice(0, mostRuns)) {
     const outcome = await run({
@@ -148,10 +165,13 @@ async function huntMutant(
       mostEvents: EVENT_FACTOR * original.events + EVENT_ALLOWANCE,
     });
     if (outcome === undefined) return undefined;
+
     counts.runs += 1;
     if (outcome.digest !== original.digest) counts.divergedRuns += 1;
     if (outcome.kind === "unknown" && original.kind === "pass") lostVerdicts += 1;
-    if (isUsable(outcome) && (lostVerdicts < LOST_VERDICTS || 2 * lostVerdicts <= counts.runs)) continue;
+
+    const hidesVerdicts = lostVerdicts >= LOST_VERDICTS && 2 * lostVerdicts > counts.runs;
+    if (isUsable(outcome) && !hidesVerdicts) continue;
     return { status: "caught", ...counts, caught: catchOf(outcome, baseline.slice(0, baseline.indexOf(original))) };
   }
   return { status: counts.executedRuns === 0 ? "not-executed" : "survived", ...counts };
@@ -160,8 +180,12 @@ async function huntMutant(
 function catchOf(outcome: MutationOutcome, earlier: readonly MutationOutcome[]): Catch {
   const [failure] = outcome.failures;
   const runs = [...earlier, outcome];
+  let withoutFailure = "timeout";
+  if (outcome.kind === "error") withoutFailure = "error";
+  else if (outcome.kind === "unknown") withoutFailure = "no verdict";
+
   return {
-    by: failure?.name ?? (outcome.kind === "error" ? "error" : outcome.kind === "unknown" ? "no verdict" : "timeout"),
+    by: failure?.name ?? withoutFailure,
     message: failure?.message ?? outcome.message ?? "",
     seed: outcome.seed,
     afterRuns: runs.length,

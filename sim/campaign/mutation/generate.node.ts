@@ -1,4 +1,8 @@
-/** Lists the mutations of a protocol's source: Stryker's, plus dropped statements, off-by-one literals and durable fields. */
+/**
+ * Lists the mutations of a protocol's source. Most come from Stryker, such as `<` to `<=`. We add three operators:
+ * dropping a statement, changing an integer by one, and removing a field from `durable`. `scope.ts` decides which
+ * code is mutated.
+ */
 import { parse } from "@babel/parser";
 import * as t from "@babel/types";
 import { Instrumenter } from "@stryker-mutator/instrumenter";
@@ -25,6 +29,7 @@ type Change = Pick<Mutation, "operator" | "replacement" | "switch">;
 type Position = { readonly line: number; readonly column: number };
 
 const spanOf = ({ start, end }: t.Node): Span => ({ start: start ?? 0, end: end ?? 0 });
+/** A key for a span of source. Stryker counts lines from 0 and Babel from 1, which is what `firstLine` is for. */
 const placeOf = (file: string, start: Position, end: Position, firstLine: number): string =>
   [file, start.line - firstLine, start.column, end.line - firstLine, end.column].join(":");
 
@@ -55,19 +60,24 @@ function parseProgram(text: string): t.Program {
     .program;
 }
 
+/** The kind of switch that turns a change of Stryker's on at run time. */
 function switchFor(node: t.Node, { operator, replacement }: Omit<Change, "switch">, text: string): Switch {
   if (operator === "ConditionalExpression") return { type: "constant" };
   if (operator !== "EqualityOperator" || !t.isBinaryExpression(node)) return { type: "expression" };
+
   const [statement] = parseProgram(`(${replacement})`).body;
   const mutated = t.isExpressionStatement(statement) ? statement.expression : undefined;
   if (!t.isBinaryExpression(mutated) || mutated.operator !== BOUNDARIES[node.operator]) return { type: "expression" };
+
+  // Find the operator between the operands, ignoring any comments there.
   const from = spanOf(node.left).end;
   const between = text.slice(from, spanOf(node.right).start);
-  const start =
-    from + between.replace(/\/\*.*?\*\/|\/\/[^\n]*/gs, (comment) => " ".repeat(comment.length)).indexOf(node.operator);
+  const withoutComments = between.replace(/\/\*.*?\*\/|\/\/[^\n]*/gs, (comment) => " ".repeat(comment.length));
+  const start = from + withoutComments.indexOf(node.operator);
   return { type: "boundary", operator: { start, end: start + node.operator.length } };
 }
 
+/** Whether an expression is a whole statement other than `super()`, or a returned effect. */
 function isDroppable(node: t.Node, parent: t.Node | undefined): boolean {
   if (t.isExpressionStatement(parent)) return !(t.isCallExpression(node) && t.isSuper(node.callee));
   if (!t.isReturnStatement(parent) || !t.isCallExpression(node) || !t.isMemberExpression(node.callee)) return false;
@@ -77,19 +87,28 @@ function isDroppable(node: t.Node, parent: t.Node | undefined): boolean {
 /** An element of `durable: […]` or `const durable = […]`. */
 function isDurableField(node: t.Node, parents: readonly t.Node[]): boolean {
   if (!t.isStringLiteral(node) || !t.isArrayExpression(parents.at(-1))) return false;
-  const owner = parents.slice(0, -1).findLast((one) => !t.isTSAsExpression(one) && !t.isTSSatisfiesExpression(one));
+  const owner = parents
+    .slice(0, -1)
+    .findLast((ancestor) => !t.isTSAsExpression(ancestor) && !t.isTSSatisfiesExpression(ancestor));
   if (t.isVariableDeclarator(owner)) return t.isIdentifier(owner.id, { name: "durable" });
   return owner !== undefined && keyOf(owner) === "durable";
 }
 
-function ownChanges(node: t.Node, parents: readonly t.Node[]): Change[] {
-  if (isDurableField(node, parents))
+/** The changes of our three operators. Except for `durable`, they apply only inside functions. */
+function customChanges(node: t.Node, parents: readonly t.Node[]): Change[] {
+  if (isDurableField(node, parents)) {
     return [{ operator: "DurableField", replacement: "", switch: { type: "element" } }];
+  }
+
   const parent = parents.at(-1);
-  if (parent === undefined || !parents.some((one) => t.isFunction(one))) return [];
-  if (isDroppable(node, parent))
+  if (parent === undefined || !parents.some((ancestor) => t.isFunction(ancestor))) return [];
+  if (isDroppable(node, parent)) {
     return [{ operator: "DroppedStatement", replacement: "", switch: { type: "statement" } }];
-  if (!t.isNumericLiteral(node) || !Number.isInteger(node.value) || ("key" in parent && parent.key === node)) return [];
+  }
+
+  if (!t.isNumericLiteral(node) || !Number.isInteger(node.value)) return [];
+  const isPropertyKey = "key" in parent && parent.key === node;
+  if (isPropertyKey) return [];
   const replacement = String(node.value === 1 ? 0 : node.value + 1);
   return [{ operator: "OffByOne", replacement, switch: { type: "expression" } }];
 }
@@ -102,7 +121,8 @@ function loopsIn(program: t.Program): MutableFile["loops"] {
   const loops: { loop: Span; body: Span }[] = [];
   walk(program, (node, parents) => {
     if (!t.isWhile(node) && !t.isForStatement(node)) return true;
-    const outermost = parents[parents.findLastIndex((one) => !t.isLabeledStatement(one)) + 1] ?? node;
+    // A loop's span includes its labels.
+    const outermost = parents[parents.findLastIndex((ancestor) => !t.isLabeledStatement(ancestor)) + 1] ?? node;
     loops.push({ loop: spanOf(outermost), body: spanOf(node.body) });
     return true;
   });
@@ -122,6 +142,7 @@ export async function generateMutations(
     walk(program, (node, parents) => {
       if (excluded.has(node)) return false;
       if (!t.isExpression(node) || !node.loc || isInOptionalChain(node, parents.at(-1))) return true;
+
       const { start, end } = node.loc;
       const span = spanOf(node);
       const place = {
@@ -131,10 +152,11 @@ export async function generateMutations(
         ...span,
         original: text.slice(span.start, span.end),
       };
-      const listed = stryker.get(placeOf(name, start, end, 1)) ?? [];
+
+      const fromStryker = stryker.get(placeOf(name, start, end, 1)) ?? [];
       const changes = [
-        ...ownChanges(node, parents),
-        ...listed.map((one) => ({ ...one, switch: switchFor(node, one, text) })),
+        ...customChanges(node, parents),
+        ...fromStryker.map((change) => ({ ...change, switch: switchFor(node, change, text) })),
       ];
       mutations.push(
         ...changes

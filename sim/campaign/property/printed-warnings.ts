@@ -20,7 +20,7 @@ export class PropertyTally {
 
   add({ ownInvariants, seed, verdict, remarks }: RunResult): this {
     this.#evidence.add({ ownInvariants });
-    this.#runs.add({ seed, kind: verdict, remarks: remarks?.filter((one) => appliesTo("generated", one)) });
+    this.#runs.add({ seed, kind: verdict, remarks: remarks?.filter((remark) => appliesTo("generated", remark)) });
     return this;
   }
 
@@ -32,7 +32,7 @@ export class PropertyTally {
   /** Those about something that never happened, or about a name that moved. */
   get warnings(): string[] {
     const remarks = [...(this.#evidence.report().invariantDoubts ?? []), ...this.#runs.remarks];
-    return remarks.filter((one) => rowOf(one).needsEveryRun || rowOf(one).isPrinted).map(({ text }) => text);
+    return remarks.filter((remark) => rowOf(remark).needsEveryRun || rowOf(remark).isPrinted).map(({ text }) => text);
   }
 }
 
@@ -65,11 +65,12 @@ export class PropertyPool {
     await Promise.resolve();
     if (seed === this.#lastSeed) await unfakedTurn();
     this.#pausesBetweenRuns = seed === this.#lastSeed;
-    if (this.#pausesBetweenRuns)
+    if (this.#pausesBetweenRuns) {
       do {
         seed = this.#lastSeed;
         await timer(QUIET_MS);
       } while (seed !== this.#lastSeed);
+    }
     this.#isWaiting = false;
     warnOnce(this.#tally.warnings);
   }
@@ -91,14 +92,14 @@ export function traceOrigin(scenario: unknown): ScenarioOrigin | undefined {
   if (typeof scenario !== "object" || scenario === null || !("protocol" in scenario)) return undefined;
   const origin = [scenario, ...Object.values(scenario)]
     .map((part) => origins.get(part as object))
-    .find((one) => one !== undefined && one.protocol === scenario.protocol);
+    .find((candidate) => candidate !== undefined && candidate.protocol === scenario.protocol);
   origin?.adopt(scenario);
   return origin;
 }
 
 export function printWarnings(origin: ScenarioOrigin | undefined, result: RunResult): void {
-  const own = new PropertyTally().add(result);
-  warnOnce(own.gaps, "in a run, ");
-  if (origin === undefined) warnOnce(own.warnings);
-  else origin.pool.add(result, own.warnings.length > 0);
+  const runTally = new PropertyTally().add(result);
+  warnOnce(runTally.gaps, "in a run, ");
+  if (origin === undefined) warnOnce(runTally.warnings);
+  else origin.pool.add(result, runTally.warnings.length > 0);
 }

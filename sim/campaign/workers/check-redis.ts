@@ -32,10 +32,11 @@ export async function checkRedis(url: string, say: (text: string) => void = () =
     checkKind(facts, url);
     await tryJob(redis);
     const policy = facts["maxmemory_policy"] ?? "noeviction";
-    if (facts["maxmemory"] !== "0" && policy !== "noeviction")
+    if (facts["maxmemory"] !== "0" && policy !== "noeviction") {
       say(
         `the Redis server at ${addressOf(url)} has maxmemory-policy ${policy}, so it may evict runs, which then have to be repeated; prevent that with \`redis-cli config set maxmemory-policy noeviction\``,
       );
+    }
   } catch (error) {
     if (error instanceof ExecutorError) throw error;
     throw anyRefusalOf(error, url) ?? anyRefusalOf(reason, url) ?? unreachable(reason ?? error, url);
@@ -56,18 +57,21 @@ function factsOf(info: string): { readonly [name: string]: string | undefined } 
 function checkKind(facts: ReturnType<typeof factsOf>, url: string): void {
   const where = `the Redis server at ${addressOf(url)}`;
   const { redis_version: version, redis_mode: mode } = facts;
-  if (mode === "sentinel")
+  if (mode === "sentinel") {
     throw new ExecutorError(
       `${where} is a Sentinel, which stores no data`,
       `\`redis-cli -p ${new URL(url).port || 26379} sentinel masters\` shows the address of the primary.`,
     );
-  if (mode === "cluster")
+  }
+  if (mode === "cluster") {
     throw new ExecutorError(
       `${where} is in cluster mode`,
       "--queue needs a standalone Redis server, with `cluster-enabled no`.",
     );
-  if (version !== undefined && Number.parseInt(version) < OLDEST)
+  }
+  if (version !== undefined && Number.parseInt(version) < OLDEST) {
     throw new ExecutorError(`${where} is version ${version}, but --queue needs version ${OLDEST} or newer`);
+  }
 }
 
 /** A queue with one job, which is taken and done here: with all the commands of a campaign. */

@@ -44,7 +44,7 @@ export function refusalOf(error: unknown, url: string): ExecutorError | undefine
   if (!isAnswer(error)) return undefined;
   // An aborted transaction has the errors of its commands in `previousErrors`.
   const { previousErrors = [] } = error as { readonly previousErrors?: readonly Error[] };
-  const message = [error, ...previousErrors].map((one) => one.message).join("; ");
+  const message = [error, ...previousErrors].map((cause) => cause.message).join("; ");
   const found = refusals.find(({ says }) => says.test(message));
   return (
     found && new ExecutorError(`the Redis server at ${addressOf(url)} ${found.means}${commandIn(message)}`, found.hint)
