@@ -1,7 +1,7 @@
 /**
  * The "Not tested" part of the report of a search that found nothing: the checks, timers and cluster sizes that it
- * left out. A gap is a check that was skipped, or whose deadline was extended. It is total if every run had it.
- * Additional runs are those that a hunt makes besides each seed's usual one, such as walks.
+ * left out. A gap is a check that was skipped, or whose deadline was extended. It is total if no run made the check as
+ * declared. Additional runs are those that a hunt makes besides each seed's usual one, such as walks.
  */
 import { checkLabel, timerText, whyText, type GapReason } from "../../explain/remarks/checks.ts";
 import { remark, type Remark } from "../../explain/remarks/remark.ts";

@@ -9,9 +9,11 @@ import type { Placement } from "../../scenario/experiment/design.ts";
 import type { Axis, Scenario } from "../../scenario/scenario.ts";
 import type { SweepCell } from "../sweep/matrix.ts";
 
+/** The names of the special roles, such as `{ first: "primary" }`. */
 export type Positions = ReturnType<NonNullable<AnyProtocol["positions"]>>;
 type Regions = { readonly [region: string]: unknown };
 
+/** The scenario's key that a placement overrides. */
 export const placedPath = ({ roles }: Pick<Placement, "roles">): string => (roles ? "roles" : "nodes");
 
 /** The special roles of the first and the last node, or undefined if the protocol declares none. */
@@ -27,9 +29,11 @@ function placedIn({ overrides }: SweepCell, place: Placement): Regions {
   return JSON.parse(overrides.findLast(({ path }) => path === placedPath(place))!.value) as Regions;
 }
 
+/** The cell's regions, in alphabetical order. If roles are placed, those of the first role. */
 function regionsOf(cell: SweepCell, place: Placement): string[] {
   const placed = placedIn(cell, place);
-  return Object.keys(place.roles ? (placed[place.roles[0]!] as Regions) : placed).sort();
+  const byRegion = place.roles ? (placed[place.roles[0]!] as Regions) : placed;
+  return Object.keys(byRegion).sort();
 }
 
 /** One order for each choice of regions for the special roles. The other regions stay in alphabetical order. */
@@ -45,9 +49,12 @@ function ordersOf(regions: readonly string[], { first, last }: Positions): strin
 /** The cell with its regions in this order, and with a label that names the regions of the special roles. */
 function inOrder(cell: SweepCell, place: Placement, order: readonly string[], positions: Positions): SweepCell {
   const path = placedPath(place);
+
+  // One node in each region. If roles are placed, each of them gets that map.
   const nodes = Object.fromEntries(order.map((region) => [region, 1]));
   const roles = Object.fromEntries((place.roles ?? []).map((role) => [role, nodes]));
   const value = JSON.stringify(place.roles ? { ...placedIn(cell, place), ...roles } : nodes);
+
   const label = [
     cell.settings[path],
     positions.first && `${positions.first} ${order[0]}`,
@@ -66,7 +73,8 @@ export const orderCount = (cell: SweepCell, place: Placement, positions: Positio
 /** One cell for each order of the regions. Without `triesAll`, the only order is alphabetical. */
 export function orderedCells(cell: SweepCell, place: Placement, positions: Positions, triesAll: boolean): SweepCell[] {
   const regions = regionsOf(cell, place);
-  return (triesAll ? ordersOf(regions, positions) : [regions]).map((order) => inOrder(cell, place, order, positions));
+  const orders = triesAll ? ordersOf(regions, positions) : [regions];
+  return orders.map((order) => inOrder(cell, place, order, positions));
 }
 
 /** The axes, with the placement axis listing the placements of these cells. */

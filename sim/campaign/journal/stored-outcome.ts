@@ -16,6 +16,7 @@ const METRICS_VERSION = 7;
 export interface StoredOutcome extends Outcome {
   /** Absent in the journals of 0.10 and earlier. */
   readonly metricsVersion?: number | undefined;
+  /** The older forms of remarks: these two fields, and `qualifiers.warnings`. */
   readonly unchecked?: readonly UncheckedHarm[] | undefined;
   readonly findings?: readonly Finding[] | undefined;
   readonly qualifiers?: (Qualifiers & { readonly warnings?: readonly string[] }) | undefined;
@@ -27,6 +28,7 @@ const hasMetrics = ({ metrics = {} }: Outcome): boolean => Object.keys(metrics).
 export const versionOfMetrics = (outcome: Outcome): Pick<StoredOutcome, "metricsVersion"> =>
   !hasMetrics(outcome) || outcome.hasOtherMetrics ? {} : { metricsVersion: METRICS_VERSION };
 
+/** The keys of `covered` that are converted to fields, and then removed. */
 const OLD_EVIDENCE_KEY = /^(finding|checked|action-called|action-succeeded|invariant) /;
 
 /** Sets `hasOtherMetrics` if the outcome's metrics were defined differently. */
@@ -35,38 +37,47 @@ export function upgraded({ metricsVersion, ...stored }: StoredOutcome): Outcome 
   return withRemarks(isCurrent ? stored : { ...stored, hasOtherMetrics: true });
 }
 
+/** Converts the old remarks and evidence keys to fields. A field that would be empty is left out. */
 function withRemarks({ unchecked = [], findings = [], ...outcome }: StoredOutcome): Outcome {
   // The outcome already has the current form.
   if (outcome.remarks !== undefined || outcome.checked !== undefined) return outcome;
 
   const { covered, qualifiers, unconfirmed } = outcome;
-  const keysWithPrefix = (prefix: string): string[] =>
+  // For the prefix "checked ", the key "checked progress" gives "progress".
+  const valuesAfter = (prefix: string): string[] =>
     covered.flatMap((key) => (key.startsWith(prefix) ? key.slice(prefix.length) : []));
-  const warning = (key: string): Remark =>
-    remark("stored.warning", key, findings.find((finding) => finding.key === key)?.text ?? key);
+
+  const warningOf = (key: string): Remark => {
+    const text = findings.find((finding) => finding.key === key)?.text ?? key;
+    return remark("stored.warning", key, text);
+  };
+  // `unconfirmed` refers to remarks by their old keys.
   const byOldKey = new Map<string, Remark>([
     ...unchecked.map((harm) => [`unchecked ${harm.name}`, harmRemark(harm)] as const),
-    ...keysWithPrefix("finding ").map((key) => [`finding ${key}`, warning(key)] as const),
+    ...valuesAfter("finding ").map((key) => [`finding ${key}`, warningOf(key)] as const),
   ]);
-  const sweepWarnings = (qualifiers?.warnings ?? []).map((text) =>
-    remark("stored.warning", templateOf(text.replace(/,(?=\d)/g, "")), text),
-  );
 
-  const lists = {
+  // A sweep's warnings were only sentences, so the key is the sentence's template.
+  const sweepWarnings = (qualifiers?.warnings ?? []).map((text) => {
+    const withoutDigitGroups = text.replace(/,(?=\d)/g, "");
+    return remark("stored.warning", templateOf(withoutDigitGroups), text);
+  });
+
+  const convertedFields = {
     remarks: [...byOldKey.values(), ...sweepWarnings],
     unconfirmed: unconfirmed?.flatMap((key) => byOldKey.get(key) ?? []).map(remarkKey) ?? [],
-    checked: keysWithPrefix("checked "),
-    actions: keysWithPrefix("action-called ").map((name) => ({
+    checked: valuesAfter("checked "),
+    actions: valuesAfter("action-called ").map((name) => ({
       name,
       hasSucceeded: covered.includes(`action-succeeded ${name}`),
     })),
-    ownInvariants: evidenceIn(keysWithPrefix("invariant ").map((fact) => JSON.parse(fact))),
+    ownInvariants: evidenceIn(valuesAfter("invariant ").map((fact) => JSON.parse(fact))),
   };
 
   return {
     ...outcome,
     covered: covered.filter((key) => !OLD_EVIDENCE_KEY.test(key)),
-    ...Object.fromEntries(Object.entries(lists).filter(([, list]) => list.length > 0)),
+    ...Object.fromEntries(Object.entries(convertedFields).filter(([, list]) => list.length > 0)),
   };
 }
 
@@ -74,7 +85,8 @@ function withRemarks({ unchecked = [], findings = [], ...outcome }: StoredOutcom
 function evidenceIn(
   facts: readonly (readonly [kind: string, invariant: string, field: string])[],
 ): InvariantEvidence[] {
-  return [...new Set(facts.map(([, name]) => name))].map((name) => {
+  const names = new Set(facts.map(([, name]) => name));
+  return [...names].map((name) => {
     const fieldsOf = (...kinds: string[]): string[] =>
       facts.filter(([kind, invariant]) => invariant === name && kinds.includes(kind)).map(([, , field]) => field);
     return {

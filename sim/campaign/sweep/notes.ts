@@ -34,6 +34,7 @@ export type Notes = Map<string, Note>;
 export const isAborted = ({ kind, message }: Outcome): boolean =>
   kind === "endless" || kind === "died" || kind === "error" || (kind === "fail" && message !== undefined);
 
+/** Merges a note into the one with its key. The first note keeps its seed and text. */
 export function addNote<AnyNote extends Note>(notes: Map<string, AnyNote>, key: string, note: AnyNote): void {
   const known = notes.get(key) ?? { ...note, runs: 0 };
   notes.set(key, {
@@ -49,6 +50,7 @@ export function notesOf(outcome: Outcome): Notes {
   const notes: Notes = new Map();
   const add = (kind: Note["kind"], topic = "", text = "", metrics: string[] = []): void => {
     const key = `${kind} ${topic}`;
+    // The run counts once for a key, however many metrics share it.
     addNote(notes, key, { kind, metrics, runs: notes.has(key) ? 0 : 1, seed, text });
   };
 
@@ -63,12 +65,14 @@ export function notesOf(outcome: Outcome): Notes {
   return notes;
 }
 
+/** The first part of a metric's name, such as `latency` for `latency.p99`. `unavailable` counts as `availability`. */
 const familyOf = (metric: string): string => metric.split(/[.@]/)[0]!.replace("unavailable", "availability");
 
 /** Harm needs no warning if the sweep measures it. Faults that did not happen have a warning of their own. */
 const isShown = (harm: string, measured: readonly string[]): boolean =>
   harm === "faults" || measured.some((metric) => familyOf(metric) === familyOf(harm));
 
+/** A warning for each remark, except for harm that the table already shows. */
 export function remarkNotes(remarks: readonly RemarkOfRuns[], measured: readonly string[]): Notes {
   const notes: Notes = new Map();
   for (const remark of remarks) {
@@ -100,6 +104,8 @@ export const noteTexts = (...args: Parameters<typeof sweepNotes>): string[] =>
 export function sweepNotes(plan: SweepPlan, cells: readonly SweptCell[], mostRemarks = MOST_REMARKS): NoteText[] {
   const { measure, cells: planned } = plan;
   const optional = [...(plan.optional ?? []), ...(plan.added ?? [])];
+
+  // Merge the notes of all cells. The warnings are ordered with the most serious first.
   const merged = new Map<string, Note & { readonly key: string }>();
   for (const { samples } of cells) for (const [key, note] of samples.notes) addNote(merged, key, { ...note, key });
   const ranked = cells.flatMap(({ samples }) => samples.tally.remarks).sort(bySeriousness);
@@ -109,6 +115,7 @@ export function sweepNotes(plan: SweepPlan, cells: readonly SweptCell[], mostRem
   // If another release recorded every run, the figures do not mix definitions.
   const isUnmixed = ({ kind, runs }: Note): boolean => kind === "redefined" && runs === total;
   const shown = shownMetrics(plan, cells);
+  // A lower bound needs no note if the table does not show its metric.
   const isHidden = ({ kind, metrics }: Note): boolean =>
     kind === "lowerBound" && !metrics.some((metric) => shown.includes(metric));
   const figureNotes = [...merged.values()].filter(
@@ -117,11 +124,13 @@ export function sweepNotes(plan: SweepPlan, cells: readonly SweptCell[], mostRem
 
   const labelOf = ({ settings }: SweptCell): string =>
     planned.find((cell) => cell.settings === settings)?.label ?? Object.values(settings).join(", ");
-  const omitted = remarks.length - mostRemarks;
   const unmeasured = measure.filter((name) => !optional.includes(name) && cells.every(({ metrics }) => !metrics[name]));
+
   const background = new Set(ranked.filter(({ severity }) => severity === "note").map(remarkKey));
   const isRoutine = ({ kind, key, metrics }: Note & { readonly key: string }): boolean =>
     kind === "caveat" ? metrics.every((metric) => optional.includes(metric)) : background.has(key);
+
+  const omitted = remarks.length - mostRemarks;
   const omittedText = `The JSON result lists ${countOf(omitted, "more warning")}.`;
 
   return [
@@ -158,6 +167,7 @@ function identicalNotes(cells: readonly SweptCell[], labelOf: (cell: SweptCell) 
   return [`${named} ran identically with every seed: what differs between them had no effect on these runs.${more}`];
 }
 
+/** The sentence for a merged note: how many runs of which cells it affects, and an example from the first. */
 function noteText(
   { kind, metrics, runs, seed, text }: Note,
   key: string,
@@ -166,11 +176,13 @@ function noteText(
 ): string {
   const affected = cells.filter(({ samples }) => samples.notes.has(key));
   const total = affected.reduce((sum, cell) => sum + cell.runs, 0);
-  const first = `\`${labelOf(affected[0]!)}\``;
-  const isOne = affected.length === 1;
-  const where = affected.length === cells.length ? "" : ` of ${isOne ? first : countOf(affected.length, "cell")}`;
+  const firstLabel = `\`${labelOf(affected[0]!)}\``;
+  const isSingleCell = affected.length === 1;
+
+  const cellsText = isSingleCell ? firstLabel : countOf(affected.length, "cell");
+  const where = affected.length === cells.length ? "" : ` of ${cellsText}`;
   const share = `${formatCount(runs)} of ${countOf(total, "run")}${where}`;
-  const example = `${text} (seed ${seed}${isOne ? "" : ` of ${first}`})`;
+  const example = `${text} (seed ${seed}${isSingleCell ? "" : ` of ${firstLabel}`})`;
 
   switch (kind) {
     case "aborted":

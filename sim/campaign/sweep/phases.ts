@@ -19,7 +19,9 @@ import { studentQuantile } from "../statistics/bootstrap.ts";
 /** The figures of a cell that depend on the phase of its faults. */
 export interface PhaseEffect {
   readonly timer: TimerPhase;
+  /** The original time of the first fault. */
   readonly atNs: number;
+  /** For each affected metric: its mean, its value in a control run, and the time of the first fault in that run. */
   readonly moved: readonly {
     readonly metric: string;
     readonly from: number;
@@ -28,10 +30,11 @@ export interface PhaseEffect {
   }[];
 }
 
-/** Phases, and figures, that differ by less than this share are alike. */
+/** Two phases, or two figures, count as equal if they differ by less than this share. */
 const TOLERANCE = 0.1;
 /** Fewer runs do not show the noise. */
 const LEAST_RUNS = 3;
+/** At most this many cells get control runs: the first ones with a locked timer, and the last. */
 const MOST_CELLS = 3;
 /** In periods. The last has the original phase, and shows how a figure changes with the time alone. */
 const SHIFTS = [0.25, 0.5, 0.75, 1];
@@ -43,29 +46,44 @@ export function isSamePhase({ name, periodNs, elapsedNs }: TimerPhase, other: Ti
   return name === other.name && periodNs === other.periodNs && Math.min(apart, 1 - apart) < TOLERANCE;
 }
 
-/** The slowest locked timer through whose period the faults can move while the clients run. */
+/**
+ * The slowest locked timer through whose period the faults can move while the clients run. `byNs` is one period:
+ * later if there is room after the faults, and otherwise earlier.
+ */
 function shiftOf({ samples }: SweptCell, { faultTimesNs = [], measuredNs: [from, until] }: CellSetup) {
   const times = faultTimesNs.flatMap((time) => time || []);
   if (times.length === 0 || samples.runs < LEAST_RUNS) return undefined;
 
   const atNs = Math.min(...times);
-  const roomAfterNs = until - Math.max(...times, ...(samples.faults ?? []).map(({ untilNs }) => untilNs ?? 0));
+  const lastEndNs = Math.max(...times, ...(samples.faults ?? []).map(({ untilNs }) => untilNs ?? 0));
+  const roomAfterNs = until - lastEndNs;
+  const roomBeforeNs = atNs - from;
+
   const [timer] = samples.lockedTimers
-    .filter(({ periodNs }) => periodNs < Math.max(roomAfterNs, atNs - from))
+    .filter(({ periodNs }) => periodNs < Math.max(roomAfterNs, roomBeforeNs))
     .sort((a, b) => b.periodNs - a.periodNs);
-  return timer && { timer, atNs, byNs: timer.periodNs < roomAfterNs ? timer.periodNs : -timer.periodNs };
+  if (timer === undefined) return undefined;
+  return { timer, atNs, byNs: timer.periodNs < roomAfterNs ? timer.periodNs : -timer.periodNs };
 }
 
-/** The position of the control that is furthest beyond the noise, if any is. */
+/**
+ * The index of the control run that is furthest beyond the noise, if any is. The cell's mean and the last control have
+ * the same phase, so a value between those two is no outlier.
+ */
 function outlierIn(values: readonly number[], { mean, sd, measured }: Summary): number | undefined {
   if (sd === null || measured < LEAST_RUNS) return undefined;
   const noise = NOISE_FACTOR * studentQuantile(measured - 1) * sd;
-  const excesses = values.map((value, at) => {
-    // The point of the range between the mean and the last control that is nearest to the value.
+
+  const excesses = values.map((value, index) => {
+    if (SHIFTS[index] === 1) return 0;
+    // The median of the three clamps `value` to the range between the mean and the last control.
     const nearest = [mean, values.at(-1)!, value].sort((a, b) => a - b)[1]!;
-    return SHIFTS[at] === 1 ? 0 : Math.abs(value - nearest) - Math.max(noise, TOLERANCE * Math.max(value, mean));
+    const tolerated = Math.max(noise, TOLERANCE * Math.max(value, mean));
+    return Math.abs(value - nearest) - tolerated;
   });
-  return Math.max(...excesses) > 0 ? excesses.indexOf(Math.max(...excesses)) : undefined;
+
+  const greatest = Math.max(...excesses);
+  return greatest > 0 ? excesses.indexOf(greatest) : undefined;
 }
 
 /** Runs the controls of one cell, and returns the figures that they moved. */
@@ -78,6 +96,7 @@ async function effectIn(cell: SweptCell, cellIndex: number, plan: SweepPlan, wor
       const shifted = setup.faultTimesNs!.flatMap((time, item) =>
         time ? { path: `faults.${item}.at`, value: formatDuration(time + offset) } : [],
       );
+      // The controls are numbered after the sweep's own runs.
       const index = (plan.repeat + nth) * plan.cells.length + cellIndex;
       return workers.run({ index, seed: plan.firstSeed, overrides: [...plan.cells[cellIndex]!.overrides, ...shifted] });
     }),
@@ -85,8 +104,11 @@ async function effectIn(cell: SweptCell, cellIndex: number, plan: SweepPlan, wor
 
   const moved = Object.entries(cell.metrics).flatMap(([metric, summary]) => {
     const values = controls.map((control) => control?.metrics[resultName(metric)] ?? NaN);
-    const nth = summary && !values.includes(NaN) ? outlierIn(values, summary) : undefined;
-    return nth === undefined ? [] : { metric, from: summary!.mean, to: values[nth]!, atNs: atNs + offsets[nth]! };
+    if (!summary || values.includes(NaN)) return [];
+
+    const nth = outlierIn(values, summary);
+    if (nth === undefined) return [];
+    return { metric, from: summary.mean, to: values[nth]!, atNs: atNs + offsets[nth]! };
   });
   return { timer, atNs, moved };
 }

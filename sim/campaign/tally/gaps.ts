@@ -1,7 +1,7 @@
 /**
  * Counts the gaps of a campaign's runs: the checks that they dropped or relaxed, and the timers that no fault
- * outlasted. A gap is "total" if no run made the check. Additional runs have a separate tally for each kind. A "lesser"
- * gap is left out of the verdict line.
+ * outlasted. A gap is "total" if no run made the check as declared. Additional runs have a separate tally for each
+ * kind. A "lesser" gap is left out of the verdict line.
  */
 import { knownLevel } from "../../check/known-levels.ts";
 import { implies } from "../../check/lattice.ts";
