@@ -1,4 +1,8 @@
-/** Arranges a run's facts as a figure: operations in rows, with their counts. */
+/**
+ * Arranges a run's facts as a figure. Each operation gets a mark, which is how its outcome is drawn, and a row: that
+ * of its name, or that of the side of a partition that it was sent to. Counts cover every operation, but a long run
+ * keeps only a sample for drawing.
+ */
 import { lengthOf } from "../../metrics/outages/outage.ts";
 import type { TraceHeader } from "../../trace/event.ts";
 import { caughtUpNs } from "../impact.ts";
@@ -24,49 +28,56 @@ export function buildFigure(
 ): RunFigure {
   const byName = groupsBy(facts.operations, ({ name }) => name).sort((a, b) => b[1].length - a[1].length);
   const { labels, rowOf } = rowsBySide(facts) ?? rowsByName(byName.map(([name]) => name));
-  const byId = new Map(facts.operations.map((one) => [one.id, one]));
-  const operations = facts.operations.map((one): FigureOperation => {
-    const related = byId.get(one.discarded?.winner ?? one.stale?.missed ?? -1);
-    return { ...one, mark: markOf(one), row: rowOf(one), related };
+
+  const byId = new Map(facts.operations.map((operation) => [operation.id, operation]));
+  const operations = facts.operations.map((operation): FigureOperation => {
+    const related = byId.get(operation.discarded?.winner ?? operation.stale?.missed ?? -1);
+    return { ...operation, mark: markOf(operation), row: rowOf(operation), related };
   });
+
   const counts = countsOf(operations);
   const lostWrites = Math.max(counts.lost, result.metrics?.["writes.lost"] ?? 0);
-  const powers = operations.map((one) => Math.log10(plottedLatency(one))).filter(Number.isFinite);
-  const low = Math.floor(powers.reduce((a, b) => Math.min(a, b), powers[0] ?? 6));
+  const latencyPowers = operations.map((operation) => Math.log10(plottedLatency(operation))).filter(Number.isFinite);
+  const lowestPower = Math.floor(latencyPowers.reduce((a, b) => Math.min(a, b), latencyPowers[0] ?? 6));
+
   return {
     ...facts,
     ...{ scenario, protocol, seed, nodes, roles, counts },
     headline: summary?.headline ?? "The run has no verdict",
-    hasFinding:
-      summary !== undefined && summary.kind !== "none" && (summary.kind !== "metric" || summary.verdict === "fail"),
+    hasFinding: hasFinding(summary),
     stated: summary?.facts?.text ? { ...summary.facts, facts: result.facts ?? [] } : undefined,
     violation: violationOf(facts, summary),
     leaderGaps: result.leaderGaps ?? [],
-    rows: labels.map((label, row) => ({ label, counts: countsOf(operations.filter((one) => one.row === row)) })),
-    operations: groupsBy(operations, ({ mark }) => mark).flatMap(([, alike]) => sampled(alike, facts.endNs)),
+    rows: labels.map((label, row) => ({
+      label,
+      counts: countsOf(operations.filter((operation) => operation.row === row)),
+    })),
+    operations: groupsBy(operations, ({ mark }) => mark).flatMap(([, sameMark]) => sampled(sameMark, facts.endNs)),
     staleEvents: operations.flatMap(({ stale, endEvent }) => (stale ? endEvent : [])).sort((a, b) => a - b),
     isStalenessBound: result.lowerBounds?.["staleness.share"] !== undefined,
     lostWrites,
     caughtUpNs: caughtUpAt(result, facts, lostWrites),
-    medians: byName.slice(0, MOST_ROWS).flatMap(([name, alike]) => medianOf(name, alike)),
+    medians: byName.slice(0, MOST_ROWS).flatMap(([name, sameName]) => medianOf(name, sameName)),
     outages: (result.outages ?? [])
       .map((outage) => withStatedLength(outage, result.facts))
       .toSorted((a, b) => lengthOf(b) - lengthOf(a)),
     impact: result.impact,
     unsampled: facts.isOutline ? [] : operations,
-    decades: [low, Math.ceil(powers.reduce((a, b) => Math.max(a, b), low + 1))],
+    decades: [lowestPower, Math.ceil(latencyPowers.reduce((a, b) => Math.max(a, b), lowestPower + 1))],
     values: valuesOf(facts, operations),
   };
 }
 
-/** Only what was in progress in a range. Undefined if the figure lacks the operations to count that. */
+/** The figure with only what was in progress during a range. Undefined if it lacks the operations to count that. */
 export function excerptOf(figure: RunFigure, range: Period): RunFigure | undefined {
   const { work, values, unsampled, outages } = figure;
   if (figure.isOutline || figure.lostWrites > figure.counts.lost) return undefined;
+
   const overlaps = (fromNs: number, untilNs = fromNs): boolean => fromNs <= range.untilNs && untilNs >= range.fromNs;
-  const within = (all: readonly FigureOperation[]) => all.filter(({ sentNs, endNs }) => overlaps(sentNs, endNs));
+  const within = (items: readonly FigureOperation[]) => items.filter(({ sentNs, endNs }) => overlaps(sentNs, endNs));
   const operations = within(unsampled);
   const counts = countsOf(operations);
+
   return {
     ...figure,
     ...{ operations, counts, lostWrites: counts.lost, medians: [], stated: undefined },
@@ -77,19 +88,34 @@ export function excerptOf(figure: RunFigure, range: Period): RunFigure | undefin
   };
 }
 
-/** Beside a loss or late work, it would read as reassurance. */
-function caughtUpAt({ impact }: FigureResult, { work }: FigureFacts, lostWrites: number): number | undefined {
-  const last = impact?.groups.at(-1);
-  const atNs = last && caughtUpNs(last);
-  return atNs === last?.untilNs || lostWrites > 0 || work !== undefined ? undefined : atNs;
+type FigureSummary = Parameters<typeof buildFigure>[3];
+
+/** Whether the run is about a violation, a level or a check, or about a metric that failed. */
+function hasFinding(summary: FigureSummary): boolean {
+  if (summary === undefined || summary.kind === "none") return false;
+  return summary.kind !== "metric" || summary.verdict === "fail";
 }
 
-function violationOf({ steps, trigger }: FigureFacts, summary: Parameters<typeof buildFigure>[3]): string | undefined {
+/** When the replicas caught up, if that was later than the end of the last fault. */
+function caughtUpAt({ impact }: FigureResult, { work }: FigureFacts, lostWrites: number): number | undefined {
+  // Beside lost writes or late work, "caught up" would read as reassurance.
+  if (lostWrites > 0 || work !== undefined) return undefined;
+
+  const lastGroup = impact?.groups.at(-1);
+  const atNs = lastGroup && caughtUpNs(lastGroup);
+  return atNs === lastGroup?.untilNs ? undefined : atNs;
+}
+
+/** The step that failed, and the message that violated an invariant. Undefined if nothing is violated. */
+function violationOf({ steps, trigger }: FigureFacts, summary: FigureSummary): string | undefined {
   const { kind = "none", verdict, focus = -1 } = summary ?? {};
-  if (kind === "none" || kind === "metric" || (verdict !== "fail" && verdict !== "harm")) return undefined;
+  if (kind === "none" || kind === "metric") return undefined;
+  if (verdict !== "fail" && verdict !== "harm") return undefined;
+
   const failure = steps[focus]?.kind === "harm" ? `Step ${focus + 1}: ${steps[focus].text}.` : "";
-  const input = kind === "violation" && trigger && `${trigger.node} was handling ${trigger.type} from ${trigger.from}.`;
-  return `${failure} ${input || ""}`.trim();
+  const input =
+    kind === "violation" && trigger ? `${trigger.node} was handling ${trigger.type} from ${trigger.from}.` : "";
+  return `${failure} ${input}`.trim();
 }
 
 function countsOf(operations: readonly FigureOperation[]): MarkCounts {
@@ -109,20 +135,24 @@ interface Rows {
   rowOf(operation: DescribedOperation): number;
 }
 
-/** `names`: the most frequent first. */
+/** A row for each name. With too many, the rarest share the row "others". `names` has the most frequent first. */
 function rowsByName(names: readonly string[]): Rows {
-  const own = names.slice(0, names.length > MOST_ROWS ? MOST_ROWS - 1 : MOST_ROWS).sort();
+  const named = names.slice(0, names.length > MOST_ROWS ? MOST_ROWS - 1 : MOST_ROWS).sort();
   return {
-    labels: own.length < names.length ? [...own, "others"] : own,
-    rowOf: ({ name }) => (own.includes(name) ? own.indexOf(name) : own.length),
+    labels: named.length < names.length ? [...named, "others"] : named,
+    rowOf: ({ name }) => (named.includes(name) ? named.indexOf(name) : named.length),
   };
 }
 
-/** Without a leader, an operation's fate depends on the side of the longest partition that it was sent to. */
+/**
+ * A row for each side of the longest partition: without a leader, an operation's outcome depends on the side that it
+ * was sent to. Undefined if the run has a leader, a side got no operation, or an operation went to no side.
+ */
 function rowsBySide(facts: FigureFacts): Rows | undefined {
   const { spans, operations } = facts;
   const sides = sidesIn(facts);
   if (sides === undefined || spans.some(({ type }) => type === "leads")) return undefined;
+
   const rowOf = ({ attempts }: DescribedOperation): number =>
     sides.findIndex((side) => side.includes(attempts[0]?.node ?? ""));
   const used = new Set(operations.map(rowOf));
@@ -130,9 +160,14 @@ function rowsBySide(facts: FigureFacts): Rows | undefined {
   return { labels: sides.map(sideLabel), rowOf };
 }
 
+/** If there are too many operations, keeps the first in each cell of a grid of row, time and latency. */
 function sampled(operations: readonly FigureOperation[], endNs: number): readonly FigureOperation[] {
   if (operations.length <= MOST_KEPT) return operations;
-  const cellOf = (one: FigureOperation): string =>
-    `${one.row} ${Math.floor((one.sentNs / endNs) * SAMPLED_PERIODS)} ${Math.round(2 * Math.log2(plottedLatency(one)))}`;
+
+  const cellOf = (operation: FigureOperation): string => {
+    const period = Math.floor((operation.sentNs / endNs) * SAMPLED_PERIODS);
+    const latencyBucket = Math.round(2 * Math.log2(plottedLatency(operation)));
+    return `${operation.row} ${period} ${latencyBucket}`;
+  };
   return groupsBy(operations, cellOf).map(([, [first]]) => first!);
 }

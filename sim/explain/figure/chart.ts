@@ -1,4 +1,7 @@
-/** The subject of a run besides its latency: how long each item of work waited, or the values that reads returned. */
+/**
+ * The chart above the latencies. For a run with items of work, it shows how long each item waited. Otherwise it shows
+ * the values that the reads of one key returned, with a line for what had been written.
+ */
 import { formatInstant } from "../../text/times.ts";
 import { formatCount } from "../../text/units.ts";
 import { textWidth, type Canvas, type Look } from "./canvas.ts";
@@ -7,71 +10,106 @@ import type { KeyValues, RunFigure } from "./model.ts";
 import { drawGridLine, drawLegend, drawMarks, drawRowName, durationTick, LOOKS, type Point } from "./rows.ts";
 import { lateEndsOf } from "./work.ts";
 
+/** The marks of reads, by the side of the partition that answered them. */
 const SIDES: readonly Look[] = [
   { shape: "h.01", stroke: "term-1", width: 5 },
   { shape: "m-2-2h4v4h-4z", fill: "fault" },
   { shape: "m-3 2h6l-3-5z", fill: "term-2" },
 ];
+/** With more, the times at which late work was done are not marked. */
 const MOST_RECOVERIES = 4;
 const LINE: Look = { shape: "m-4 0h8", stroke: "ink-2" };
 
+/** Returns the operations or items that a click can select. */
 export function drawChart(canvas: Canvas, frame: Frame, figure: RunFigure, height: number): Point[] {
   const { work, values } = figure;
   const bottom = canvas.y + height;
   if (work === undefined) return drawValues(canvas, frame, values!, figure.caughtUpNs, bottom);
+
   const items = work.items.filter(({ sentNs }) => frame.shows(sentNs));
   const waits = items.map(({ sentNs, endNs }) => endNs - sentNs);
   const yOf = drawScale(canvas, frame, [work.noun, "wait"], [0, 1e6, ...waits], bottom, durationTick);
   const points = items.map((operation, at) => ({ x: frame.x(operation.sentNs), y: yOf(waits[at]!), operation }));
-  const ends = lateEndsOf(work.items).filter((timeNs) => frame.shows(timeNs));
-  for (const [at, timeNs] of ends.length > MOST_RECOVERIES ? [] : ends.entries()) {
-    const x = Math.round(frame.x(timeNs));
-    const room = frame.x(ends[at + 1] ?? frame.range.untilNs) - x - 6;
-    const lines = [`late work done`, `at ${formatInstant(timeNs)}`];
-    const width = Math.max(...lines.map((line) => textWidth(line)));
-    const coversMark = points.some((one) => one.x > x && one.x < x + width + 8 && one.y < bottom - height + 32);
-    if (width > room || coversMark) continue;
-    canvas.path(`M${x} ${bottom - height}V${bottom}`, { stroke: "good" });
-    lines.forEach((line, nth) => canvas.label(line, x + 4, bottom - height + 9 + 13 * nth, "good"));
-  }
+
+  const recoveries = lateEndsOf(work.items).filter((timeNs) => frame.shows(timeNs));
+  if (recoveries.length <= MOST_RECOVERIES) drawRecoveries(canvas, frame, recoveries, points, height);
   drawMarks(canvas, points);
   return points;
 }
 
-/** A linear scale over `values`, from the canvas's position to `bottom`. */
-function drawScale(canvas: Canvas, frame: Frame, name: string[], values: number[], bottom: number, text = formatCount) {
+/** A labelled line at each time at which late work was done, if its label fits. The canvas is at the chart's bottom. */
+function drawRecoveries(canvas: Canvas, frame: Frame, timesNs: number[], points: Point[], height: number): void {
+  const bottom = canvas.y;
+  const top = bottom - height;
+  for (const [index, timeNs] of timesNs.entries()) {
+    const x = Math.round(frame.x(timeNs));
+    const room = frame.x(timesNs[index + 1] ?? frame.range.untilNs) - x - 6;
+    const lines = [`late work done`, `at ${formatInstant(timeNs)}`];
+    const width = Math.max(...lines.map((line) => textWidth(line)));
+    const coversMark = points.some((point) => point.x > x && point.x < x + width + 8 && point.y < top + 32);
+    if (width > room || coversMark) continue;
+
+    canvas.path(`M${x} ${top}V${bottom}`, { stroke: "good" });
+    lines.forEach((line, row) => canvas.label(line, x + 4, top + 9 + 13 * row, "good"));
+  }
+}
+
+/** Draws a linear scale over `values`, and moves the canvas down to `bottom`. Returns the mapping from value to y. */
+function drawScale(
+  canvas: Canvas,
+  frame: Frame,
+  name: string[],
+  values: number[],
+  bottom: number,
+  tickText = formatCount,
+) {
   const low = values.reduce((a, b) => Math.min(a, b), values[0] ?? 0);
   const high = values.reduce((a, b) => Math.max(a, b), low + 1);
-  const room = Math.max(10, bottom - canvas.y - 16);
-  const yOf = (value: number): number => Math.round(bottom - 8 - (room * (value - low)) / (high - low || 1));
-  const step = roundStep(Math.max(1, Math.abs(high) / 1e12, ((high - low) * 15) / room));
-  for (let tick = Math.ceil(low / step) * step; tick <= high; tick += step)
-    drawGridLine(canvas, frame, text(tick + 0), yOf(tick));
+  const plotHeight = Math.max(10, bottom - canvas.y - 16);
+  const yOf = (value: number): number => Math.round(bottom - 8 - (plotHeight * (value - low)) / (high - low || 1));
+
+  // Grid lines are at least 15 pixels apart. Adding 0 to a tick turns -0 into 0.
+  const step = roundStep(Math.max(1, Math.abs(high) / 1e12, ((high - low) * 15) / plotHeight));
+  for (let tick = Math.ceil(low / step) * step; tick <= high; tick += step) {
+    drawGridLine(canvas, frame, tickText(tick + 0), yOf(tick));
+  }
+
   drawRowName(canvas, frame, name, (canvas.y + bottom) / 2);
   canvas.y = bottom;
   return yOf;
 }
 
-function drawValues(canvas: Canvas, frame: Frame, values: KeyValues, agreedNs: number | undefined, bottom: number) {
+/** Draws the reads of one key, what had been written, and when the replicas caught up. */
+function drawValues(canvas: Canvas, frame: Frame, values: KeyValues, caughtUpNs: number | undefined, bottom: number) {
   const { key, unit, sides, written } = values;
-  const looks = sides.length > 1 ? SIDES : [];
-  const legend = sides.map(({ label }, at): [Look, string] => [looks[at] ?? LOOKS.served, `${key} read ${label}`]);
+  const sideLooks = sides.length > 1 ? SIDES : [];
+  const legend = sides.map(({ label }, index): [Look, string] => [
+    sideLooks[index] ?? LOOKS.served,
+    `${key} read ${label}`,
+  ]);
   drawLegend(canvas, frame.left + 3, frame.right, written ? [...legend, [LINE, written.label]] : legend);
+
   const top = canvas.y;
   const reads = sides.map((side) => side.reads.filter(({ sentNs }) => frame.shows(sentNs)));
-  const line = written?.values.filter(([timeNs], at, all) => frame.shows(timeNs, all[at + 1]?.[0] ?? Infinity)) ?? [];
-  const all = [...reads.flat().map(({ value }) => value!), ...line.map(([, value]) => value)];
-  const yOf = drawScale(canvas, frame, [unit], all, bottom);
-  const corners = new Map(line.map(([timeNs, value]) => [Math.round(frame.x(timeNs)), yOf(value)]));
-  const path = [...corners].map(([x, y], at) => (at === 0 ? `M${x} ${y}` : `H${x}V${y}`)).join("");
+  // A written value lasts until the next write, so one from before the range may still show.
+  const writes =
+    written?.values.filter(([timeNs], index, series) => frame.shows(timeNs, series[index + 1]?.[0] ?? Infinity)) ?? [];
+  const plotted = [...reads.flat().map(({ value }) => value!), ...writes.map(([, value]) => value)];
+  const yOf = drawScale(canvas, frame, [unit], plotted, bottom);
+
+  // The written values are a step line, with one corner for each pixel column.
+  const corners = new Map(writes.map(([timeNs, value]) => [Math.round(frame.x(timeNs)), yOf(value)]));
+  const path = [...corners].map(([x, y], index) => (index === 0 ? `M${x} ${y}` : `H${x}V${y}`)).join("");
   canvas.path(path && `${path}H${frame.right}`, { ...LINE, opacity: 0.7 });
+
   const points = reads.map((side) =>
-    side.map((one) => ({ x: frame.x(one.sentNs), y: yOf(one.value!), operation: one })),
+    side.map((read) => ({ x: frame.x(read.sentNs), y: yOf(read.value!), operation: read })),
   );
-  points.forEach((side, at) => drawMarks(canvas, side, 600, looks[at]));
-  if (agreedNs !== undefined && frame.shows(agreedNs)) {
-    const text = `caught up at ${formatInstant(agreedNs)}`;
-    const x = Math.round(frame.x(agreedNs));
+  points.forEach((side, index) => drawMarks(canvas, side, 600, sideLooks[index]));
+
+  if (caughtUpNs !== undefined && frame.shows(caughtUpNs)) {
+    const text = `caught up at ${formatInstant(caughtUpNs)}`;
+    const x = Math.round(frame.x(caughtUpNs));
     canvas.path(`M${x} ${top}V${bottom}`, { stroke: "good" });
     if (x + 4 + textWidth(text) <= frame.right) canvas.label(text, x + 4, bottom - 8, "good");
   }

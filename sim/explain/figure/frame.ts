@@ -22,7 +22,9 @@ export class Frame {
   readonly #axis: Projection;
 
   constructor(edges: readonly [margin: number, left: number, right: number], range: Period, axis?: Projection) {
-    [this.margin, this.left, this.right] = edges;
+    this.margin = edges[0];
+    this.left = edges[1];
+    this.right = edges[2];
     this.range = range;
     this.#axis = axis ?? { window: [range.fromNs, range.untilNs], positionOf: (timeNs) => timeNs, tickText };
   }
@@ -45,17 +47,19 @@ export class Frame {
     return fromNs <= this.range.untilNs && untilNs >= this.range.fromNs;
   }
 
-  within<One extends Period>(periods: readonly One[]): One[] {
+  within<Item extends Period>(periods: readonly Item[]): Item[] {
     return periods.filter(({ fromNs, untilNs }) => this.shows(fromNs, untilNs));
   }
 
   /** One path for any number of periods: those that touch are joined, which bounds its size. */
   boxes(periods: readonly Period[], top: number, height: number): string {
     const joined: [from: number, to: number][] = [];
-    const extents = this.within(periods).map((one) => this.extent(one));
+    const extents = this.within(periods).map((period) => this.extent(period));
+    // Among many periods, those that are only a few pixels apart are joined too.
+    const joinedGap = extents.length > 40 ? 4 : 0;
     for (const [from, to] of extents.sort((a, b) => a[0] - b[0])) {
       const last = joined.at(-1);
-      if (last !== undefined && from <= last[1] + (extents.length > 40 ? 4 : 0)) last[1] = Math.max(last[1], to);
+      if (last !== undefined && from <= last[1] + joinedGap) last[1] = Math.max(last[1], to);
       else joined.push([from, to]);
     }
     return joined.map(([from, to]) => box(from, top, to, height)).join("");

@@ -1,4 +1,8 @@
-/** A node's or a consumer's lane: its role and term, its downtime, how far it was behind, and its steps. */
+/**
+ * A node's or a consumer's lane: its role and term, its downtime, how far it was behind, and its steps.
+ *
+ * A span is a period with one role or value, and is drawn as a bar. In a large cluster, several nodes share a lane.
+ */
 import { countOf } from "../../text/units.ts";
 import { lagText } from "../impact.ts";
 import { groupsBy } from "./groups.ts";
@@ -9,7 +13,7 @@ import { drawStepNumber, STEP_WIDTH } from "./steps.ts";
 import { formatInstant } from "../../text/times.ts";
 
 export const LEADER_BAR = 14;
-/** One write in flight must not fill a lane. */
+/** In writes or log entries: the least lag that fills a lane's height. One write in flight must not fill it. */
 const MIN_LAG_SCALE = 7;
 
 /** In the order of drawing. A bar without a colour has its term's. */
@@ -33,6 +37,7 @@ export interface Lane {
   readonly label: string;
   readonly nodes: readonly string[];
   readonly spans: readonly RoleSpan[];
+  /** By sample: the largest lag among its nodes. */
   readonly behind: readonly number[];
 }
 
@@ -46,32 +51,38 @@ export function laneOf({ spans, impact }: RunFigure, nodes: readonly string[]): 
   };
 }
 
-/** Those to which something happens, in any of the figures. Of too many, the least affected share the last lane. */
-export function mainNodes(figures: readonly RunFigure[], most: number): string[][] {
+/**
+ * The nodes of each lane. A node gets a lane if it has a span, a step or a lag in any of the figures. If there are too
+ * many, the least affected share the last lane.
+ */
+export function mainNodes(figures: readonly RunFigure[], maxLanes: number): string[][] {
   const spans = figures.flatMap((figure) => figure.spans);
   const leaders = spans.filter(({ type }) => type === "leads");
   const lags = figures.flatMap(({ impact }) => impact?.lag?.replicas ?? []);
   const lagging = lags.filter(({ behind }) => Math.max(...behind) > 1).map(({ replica }) => replica);
-  const acting = [...leaders, ...spans, ...figures.flatMap(({ steps }) => steps)].flatMap(({ node }) => node ?? []);
-  const ranked = [...new Set([...acting, ...lagging])];
-  const rest = ranked.length > most ? [ranked.splice(most - 1)] : [];
+  const involved = [...leaders, ...spans, ...figures.flatMap(({ steps }) => steps)].flatMap(({ node }) => node ?? []);
+
+  const ranked = [...new Set([...involved, ...lagging])];
+  const rest = ranked.length > maxLanes ? [ranked.splice(maxLanes - 1)] : [];
   const { nodes } = figures[0]!;
   return [...ranked.sort((a, b) => nodes.indexOf(a) - nodes.indexOf(b)).map((node) => [node]), ...rest];
 }
 
-/** At most `most` lanes, in the order of `all`. The first of `ranked` keep their own, and the rest share the last. */
-export function sharedLanes(all: readonly string[], ranked: readonly string[], most: number): string[][] {
-  const own =
-    all.length <= most
-      ? all
-      : [...new Set([...ranked.filter((name) => all.includes(name)), ...all])].slice(0, Math.max(1, most - 1));
-  const rest = all.filter((name) => !own.includes(name));
-  return [...all.filter((name) => own.includes(name)).map((name) => [name]), ...(rest.length > 0 ? [rest] : [])];
+/** At most `maxLanes` lanes, in the order of `names`. If that is too few, those early in `ranked` keep a separate lane. */
+export function sharedLanes(names: readonly string[], ranked: readonly string[], maxLanes: number): string[][] {
+  if (names.length <= maxLanes) return names.map((name) => [name]);
+
+  const byPriority = [...new Set([...ranked.filter((name) => names.includes(name)), ...names])];
+  const separate = byPriority.slice(0, Math.max(1, maxLanes - 1));
+  const lanes = names.filter((name) => separate.includes(name)).map((name) => [name]);
+  const sharing = names.filter((name) => !separate.includes(name));
+  return sharing.length > 0 ? [...lanes, sharing] : lanes;
 }
 
+/** Whether a span shows what a node stores or believes, rather than its role or downtime. */
 export const isValue = ({ type }: RoleSpan): boolean => /^(holds|stale|differs|hint|suspect|dead)$/.test(type);
 
-/** The longest first. */
+/** The labels to try for a span, the longest first. */
 export function labelsOfSpan(span: RoleSpan, text = span.label): string[] {
   if (span.type === "hint") return [text, text.split(": ")[0]!, span.type];
   if (isValue(span)) return span.type === "holds" ? [text] : [text, span.type];
@@ -82,54 +93,63 @@ export function labelsOfSpan(span: RoleSpan, text = span.label): string[] {
 export function withJoinedValues(frame: Frame, spans: readonly RoleSpan[]): RoleSpan[] {
   const isBrief = (span: RoleSpan): boolean =>
     span.type === "differs" && frame.x(span.untilNs) - frame.x(span.fromNs) < BOLD * textWidth(span.label) + 8;
+
+  // Group adjacent brief spans.
   const runs: RoleSpan[][] = [];
   for (const span of spans) {
     const last = runs.at(-1)?.at(-1);
     if (last?.untilNs === span.fromNs && isBrief(last) && isBrief(span)) runs.at(-1)!.push(span);
     else runs.push([span]);
   }
+
   return runs.map((run) => {
     if (run.length === 1) return run[0]!;
-    const whole = { fromNs: run[0]!.fromNs, untilNs: run.at(-1)!.untilNs };
+    const joined = { fromNs: run[0]!.fromNs, untilNs: run.at(-1)!.untilNs };
+
     const textOf = ({ fromNs, label }: RoleSpan): string => `at ${formatInstant(fromNs)}, ${label}`;
-    const fits = (one: RoleSpan): boolean =>
-      BOLD * textWidth(textOf(one)) + 8 < frame.x(whole.untilNs) - frame.x(whole.fromNs);
-    // A difference that lasts only until the next message says little.
-    const weightOf = (one: RoleSpan): number =>
-      fits(one)
-        ? one.label.length * Math.min(one.untilNs - one.fromNs, (whole.untilNs - whole.fromNs) / run.length)
-        : 0;
-    const main = run.reduce((a, b) => (weightOf(b) >= weightOf(a) ? b : a));
-    return { node: main.node, type: main.type, ...whole, label: textOf(main) };
+    const fits = (span: RoleSpan): boolean =>
+      BOLD * textWidth(textOf(span)) + 8 < frame.x(joined.untilNs) - frame.x(joined.fromNs);
+    // A label counts by its length and by how long it lasted: a difference that ends with the next message says little.
+    const meanNs = (joined.untilNs - joined.fromNs) / run.length;
+    const weightOf = (span: RoleSpan): number =>
+      fits(span) ? span.label.length * Math.min(span.untilNs - span.fromNs, meanNs) : 0;
+    const largest = run.reduce((a, b) => (weightOf(b) >= weightOf(a) ? b : a));
+    return { node: largest.node, type: largest.type, ...joined, label: textOf(largest) };
   });
 }
 
+/** Draws the lanes from the canvas's position down. Labels get room in this order: steps, bars, the lag's peak. */
 export function drawLanes(canvas: Canvas, frame: Frame, figure: RunFigure, lanes: readonly Lane[], height: number) {
   const mostBehind = Math.max(MIN_LAG_SCALE, ...lanes.map(({ behind }) => Math.max(0, ...behind)));
   const { stepNs = 0 } = figure.impact?.lag ?? {};
   for (const lane of lanes) {
     const y = canvas.y + height / 2;
-    const line = new LabelLine(frame.left - STEP_WIDTH, frame.right);
+    const labelLine = new LabelLine(frame.left - STEP_WIDTH, frame.right);
     const steps = [...figure.steps.entries()]
       .filter(([, { node = "", kind, timeNs }]) => kind === "event" && lane.nodes.includes(node) && frame.shows(timeNs))
-      .filter(([, { timeNs, event }]) => line.take(frame.x(timeNs, event) - STEP_WIDTH / 2, STEP_WIDTH));
+      .filter(([, { timeNs, event }]) => labelLine.take(frame.x(timeNs, event) - STEP_WIDTH / 2, STEP_WIDTH));
     canvas.path(`M${frame.left} ${canvas.y + 0.5}H${frame.right}`, { stroke: "line-2", width: 0.5 });
-    const area = lagArea(frame, lane.behind, stepNs, canvas.y + height, (height - 2) / mostBehind);
+
     // Lag is sampled, so a short range would show it after it has ended.
-    if (!lane.spans.some(isValue) && 20 * stepNs < frame.range.untilNs - frame.range.fromNs)
+    const hasEnoughSamples = 20 * stepNs < frame.range.untilNs - frame.range.fromNs;
+    if (hasEnoughSamples && !lane.spans.some(isValue)) {
+      const area = lagArea(frame, lane.behind, stepNs, canvas.y + height, (height - 2) / mostBehind);
       canvas.path(area, { fill: "stale", opacity: 0.25 });
-    drawBars(canvas, frame, lane, line, y);
-    for (const [at, step] of steps) drawStepNumber(canvas, at, step, frame.x(step.timeNs, step.event), y);
+    }
+    drawBars(canvas, frame, lane, labelLine, y);
+    for (const [index, step] of steps) drawStepNumber(canvas, index, step, frame.x(step.timeNs, step.event), y);
+
     const peak = Math.max(0, ...lane.behind);
     const peakNs = lane.behind.indexOf(peak) * stepNs;
-    if (peak > 1 && 4 * peak > mostBehind && frame.shows(peakNs)) {
+    const isNotablePeak = peak > 1 && 4 * peak > mostBehind;
+    if (isNotablePeak && frame.shows(peakNs)) {
       const text = peakText(figure, lane, peak, peakNs);
       const width = textWidth(text);
-      const x = [frame.x(peakNs) + 14, frame.x(peakNs) - width - 12].find(
-        (at) => at > frame.left && line.take(at, width),
-      );
+      const besidePeak = [frame.x(peakNs) + 14, frame.x(peakNs) - width - 12];
+      const x = besidePeak.find((left) => left > frame.left && labelLine.take(left, width));
       if (x !== undefined) canvas.label(text, x, y, "stale");
     }
+
     canvas.y += height;
   }
 }
@@ -144,41 +164,51 @@ function peakText({ impact }: RunFigure, { nodes }: Lane, peak: number, peakNs: 
   return `${nodes.length > 1 ? "up to " : ""}${lagText(behind, unit)} behind`;
 }
 
-function lagArea(frame: Frame, behind: readonly number[], stepNs: number, base: number, scale: number): string {
-  const ys = behind.map((count) => base - Math.round(scale * count));
-  const edges = ys.map((y, at) => (y === (ys[at - 1] ?? base) ? "" : `H${Math.round(frame.x(at * stepNs))}V${y}`));
+/** The SVG path of the area under the lag's samples. Empty if it has no height. */
+function lagArea(frame: Frame, behind: readonly number[], stepNs: number, baseline: number, scale: number): string {
+  const ys = behind.map((count) => baseline - Math.round(scale * count));
+  const edges = ys.map((y, at) => (y === (ys[at - 1] ?? baseline) ? "" : `H${Math.round(frame.x(at * stepNs))}V${y}`));
   const end = Math.round(frame.x(behind.length * stepNs));
-  return edges.some(Boolean) ? `M${frame.left} ${base}${edges.join("")}H${end}V${base}z` : "";
+  return edges.some(Boolean) ? `M${frame.left} ${baseline}${edges.join("")}H${end}V${baseline}z` : "";
 }
 
-function drawBars(canvas: Canvas, frame: Frame, { spans, nodes }: Lane, line: LabelLine, y: number): void {
-  const hasValues = nodes.length === 1 && spans.some(isValue);
-  const shown = withJoinedValues(
-    frame,
-    frame.within(spans).filter((one) => (hasValues ? one.type !== "follows" : !isValue(one))),
-  );
-  const layers = Object.entries(BARS).map(([type, bar]) => ({ ...bar, all: shown.filter((one) => one.type === type) }));
-  for (const { all, colour, opacity, height = LEADER_BAR } of layers)
-    for (const [fill, alike] of groupsBy(all, ({ term = 1 }) => colour ?? termColour(term))) {
-      const path = frame.boxes(alike, y - height / 2, height);
+/** Draws a lane's spans and their labels. Only a single node's lane shows values, in place of the follower's line. */
+function drawBars(canvas: Canvas, frame: Frame, { spans, nodes }: Lane, labelLine: LabelLine, y: number): void {
+  const showsValues = nodes.length === 1 && spans.some(isValue);
+  const visible = frame.within(spans).filter((span) => (showsValues ? span.type !== "follows" : !isValue(span)));
+  const shown = withJoinedValues(frame, visible);
+
+  const layers = Object.entries(BARS).map(([type, bar]) => ({
+    ...bar,
+    members: shown.filter((span) => span.type === type),
+  }));
+  for (const { members, colour, opacity, height = LEADER_BAR } of layers) {
+    for (const [fill, sameColour] of groupsBy(members, ({ term = 1 }) => colour ?? termColour(term))) {
+      const path = frame.boxes(sameColour, y - height / 2, height);
       canvas.path(path, { fill, opacity });
-      if (alike[0]!.type === "candidate") canvas.path(path, { stroke: fill });
+      if (sameColour[0]!.type === "candidate") canvas.path(path, { stroke: fill });
     }
-  // A label must not lie on a bar that covers its own.
-  for (const span of layers.reverse().flatMap(({ all }) => all.filter(({ label }) => label !== ""))) {
+  }
+
+  // The top layer is labelled first, so that no label lies on a bar that covers the label's bar.
+  const labelled = layers.reverse().flatMap(({ members }) => members.filter(({ label }) => label !== ""));
+  for (const span of labelled) {
     const [from, to] = frame.extent(span);
     if (to - from < 12) continue;
-    const alike =
+
+    // On a shared lane, the label starts with the nodes that have this span.
+    const twins =
       nodes.length > 1 ? shown.filter(({ fromNs, label }) => fromNs === span.fromNs && label === span.label) : [];
-    const who = alike.length > 5 ? countOf(alike.length, "node") : alike.map(({ node }) => node).join(" ");
-    const text = `${who} ${span.label}`.trim();
-    let x = from;
-    const fits = (one: string): boolean =>
-      (x = line.freeFrom(from + 1, BOLD * textWidth(one) + 3) + 3) + BOLD * textWidth(one) < to;
-    const label = labelsOfSpan(span, text).find(fits);
+    const names = twins.length > 5 ? countOf(twins.length, "node") : twins.map(({ node }) => node).join(" ");
+    const startOf = (text: string): number => labelLine.freeFrom(from + 1, BOLD * textWidth(text) + 3) + 3;
+    const fits = (text: string): boolean => startOf(text) + BOLD * textWidth(text) < to;
+    const label = labelsOfSpan(span, `${names} ${span.label}`.trim()).find(fits);
+
     if (isValue(span)) canvas.path(`M${Math.round(from)} ${y - LEADER_BAR / 2}v${LEADER_BAR}`, { stroke: "panel" });
     const isSolid = BARS[span.type].opacity === undefined;
-    if (label !== undefined) canvas.text(label, x, y, { colour: isSolid ? "panel" : "ink", isBold: isSolid });
-    line.block(from, to);
+    if (label !== undefined) {
+      canvas.text(label, startOf(label), y, { colour: isSolid ? "panel" : "ink", isBold: isSolid });
+    }
+    labelLine.block(from, to);
   }
 }

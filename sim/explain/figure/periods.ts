@@ -1,4 +1,4 @@
-/** A line of labelled bars, such as faults or outages. A label is whole and at its bar, or else left out. */
+/** A line of labelled bars, such as faults or outages. A label is never truncated: if it does not fit, it is left out. */
 import { LabelLine, textWidth, type Canvas, type Colour } from "./canvas.ts";
 import type { Frame } from "./frame.ts";
 import type { LabelledPeriod } from "./model.ts";
@@ -10,7 +10,7 @@ const MOST_LABELS = 12;
 export function drawPeriods(canvas: Canvas, frame: Frame, periods: readonly LabelledPeriod[], colour: Colour): void {
   const line = new LabelLine(frame.left, frame.right);
   const shown = frame.within(periods).slice(0, MOST_LABELS);
-  const starts = shown.map((one) => frame.extent(one)[0] + 3);
+  const starts = shown.map((period) => frame.extent(period)[0] + 3);
   canvas.path(frame.boxes(periods, canvas.y + 1, 2), { fill: colour });
   shown.forEach(({ text, short = text }, at) => {
     const x = starts[at]!;

@@ -1,4 +1,11 @@
-/** One run on a time axis: faults, the run's subject, operations, outages and lanes. Pages and files all draw this. */
+/**
+ * One run on a time axis. The replay and saved files both draw this. From the top:
+ *
+ * - lines of labelled periods: faults, gaps without a leader, and outages;
+ * - the chart, of work or of one key's values, if the run has one;
+ * - the operations, by latency;
+ * - a lane for each node.
+ */
 import { lengthOf, type Outage } from "../../metrics/outages/outage.ts";
 import { formatDuration } from "../../text/units.ts";
 import { gapLabel } from "../leader-gaps.ts";
@@ -14,8 +21,9 @@ import { MOST_STEPS, shownSteps, STEP_COLOURS } from "./steps.ts";
 
 const MOST_FAULT_LINES = 4;
 const LANE = { least: 15, most: 48 };
+/** The least height of the operations. The chart has twice that. */
 const MIN_PLOT = 33;
-/** Up to this many lanes matter more than a plot. */
+/** Up to this many nodes keep separate lanes, even if a plot has to be left out for them. */
 const MOST_OWN_LANES = 8;
 const MIN_SHARED_LANES = 5;
 
@@ -24,15 +32,17 @@ export interface PlotLayout {
   /** By fault: its line. */
   readonly lineOf: readonly number[];
   readonly lines: readonly (readonly [name: string, Colour, periods: readonly LabelledPeriod[]])[];
+  /** The heights of the chart and of the operations, or 0 if they are left out. */
   readonly chart: number;
   readonly operations: number;
   readonly lanes: readonly Lane[];
+  /** The height of each lane. */
   readonly lane: number;
   readonly lanesTop: number;
   readonly height: number;
 }
 
-/** The line's name and the headline already say what a total outage is. A partial one says who was not served. */
+/** A total outage needs only its length, since the line's name says the rest. A partial one says what was not served. */
 function outageLabel(outage: Outage): string {
   return outage.scope === "all" ? formatDuration(lengthOf(outage)) : outageText(outage);
 }
@@ -40,13 +50,16 @@ function outageLabel(outage: Outage): string {
 /** Fills `height`, and takes more if the rows need it. */
 export function layoutOf(frame: Frame, figure: RunFigure, lanes: readonly Lane[], height: number): PlotLayout {
   const { faults, outages, leaderGaps, work, values, rows } = figure;
+
+  // Pack the faults into lines. If they are few, each also reserves room for its label.
   const extents = faults.map(({ fromNs, untilNs, text, short = text }): [number, number] => {
     const width = faults.length > MOST_FAULT_LINES || !frame.shows(fromNs, untilNs) ? 0 : textWidth(short) + 6;
     return [Math.min(frame.x(fromNs), frame.right - width), Math.max(frame.x(untilNs), frame.x(fromNs) + width)];
   });
   const lineOf = packed(extents).map((line) => Math.min(line, MOST_FAULT_LINES - 1));
-  const labelled = (one: Period, text: string) => ({ ...one, text, short: formatDuration(lengthOf(one)) });
-  const all: PlotLayout["lines"] = [
+
+  const labelled = (period: Period, text: string) => ({ ...period, text, short: formatDuration(lengthOf(period)) });
+  const candidateLines: PlotLayout["lines"] = [
     ...[...new Set(lineOf)].map(
       (line) => [line ? "" : "faults", "fault", faults.filter((_, at) => lineOf[at] === line)] as const,
     ),
@@ -57,13 +70,17 @@ export function layoutOf(frame: Frame, figure: RunFigure, lanes: readonly Lane[]
       outages.map((outage) => labelled(outage, outageLabel(outage))),
     ],
   ];
-  const lines = all.filter(([, , periods]) => frame.within(periods).length > 0);
+  const lines = candidateLines.filter(([, , periods]) => frame.within(periods).length > 0);
+
+  // The lanes get a part of the remaining height. The rest is divided into shares: 1 for the operations, 2 for the chart.
   const room = height - PERIOD_HEIGHT * lines.length;
   const shares = (rows.length > 0 ? 1 : 0) + ((work ?? values) ? 2 : 0);
-  const wanted = Math.floor((room * (shares === 0 ? 1 : shares === 1 ? 0.53 : 0.3)) / Math.max(1, lanes.length));
   const leastShare = shares === 1 ? 1.5 * MIN_PLOT : MIN_PLOT;
-  const spare = Math.floor((room - shares * leastShare) / Math.max(1, lanes.length));
-  const lane = Math.max(LANE.least, Math.min(LANE.most, wanted, spare));
+  const lanesPart = [1, 0.53][shares] ?? 0.3;
+  const wantedLane = Math.floor((room * lanesPart) / Math.max(1, lanes.length));
+  const largestLane = Math.floor((room - shares * leastShare) / Math.max(1, lanes.length));
+  const lane = Math.max(LANE.least, Math.min(LANE.most, wantedLane, largestLane));
+
   const share = Math.max(leastShare, Math.floor((room - lane * lanes.length) / (shares || 1)));
   const operations = rows.length > 0 ? share : 0;
   const chart = shares * share - operations;
@@ -71,22 +88,26 @@ export function layoutOf(frame: Frame, figure: RunFigure, lanes: readonly Lane[]
   return { lineOf, lines, chart, operations, lanes, lane, lanesTop, height: lanesTop + lane * lanes.length };
 }
 
-/** Stays within `height`: first nodes share a lane, and then the latency and the chart give way. */
+/** Stays within `height`: first nodes share a lane, and then the latencies, the chart and the leader gaps are left out. */
 export function fittedLayout(
   frame: Frame,
   figure: RunFigure,
   lanesFor: (most: number) => Lane[],
   height: number,
 ): PlotLayout {
-  const bare = { ...figure, rows: [], work: undefined, values: undefined };
-  const roomIn = (one: RunFigure): number => Math.floor((height - layoutOf(frame, one, [], 0).height) / LANE.least);
-  const count = lanesFor(Infinity).length;
-  const needed = count > MOST_OWN_LANES ? MIN_SHARED_LANES : count;
-  const fitting = [figure, { ...figure, rows: [] }, bare].find((one) => roomIn(one) >= needed) ?? {
-    ...bare,
-    leaderGaps: [],
-  };
-  const lanes = lanesFor(count > roomIn(fitting) ? Math.min(MOST_OWN_LANES, roomIn(fitting)) : count);
+  const lanesThatFit = (variant: RunFigure): number =>
+    Math.floor((height - layoutOf(frame, variant, [], 0).height) / LANE.least);
+  const laneCount = lanesFor(Infinity).length;
+  const neededLanes = laneCount > MOST_OWN_LANES ? MIN_SHARED_LANES : laneCount;
+
+  const withoutLatency = { ...figure, rows: [] };
+  const withoutPlots = { ...withoutLatency, work: undefined, values: undefined };
+  const smallest = { ...withoutPlots, leaderGaps: [] };
+  const fitting =
+    [figure, withoutLatency, withoutPlots].find((variant) => lanesThatFit(variant) >= neededLanes) ?? smallest;
+
+  const room = lanesThatFit(fitting);
+  const lanes = lanesFor(laneCount > room ? Math.min(MOST_OWN_LANES, room) : laneCount);
   return layoutOf(frame, fitting, lanes, height);
 }
 
@@ -94,24 +115,30 @@ export function fittedLayout(
 export function drawPlot(canvas: Canvas, frame: Frame, figure: RunFigure, layout: PlotLayout): Point[] {
   const { lines, chart, operations, lanes, lane, lanesTop, height } = layout;
   const top = canvas.y;
+
+  // A fault shades the plots, and the lanes of the nodes that it affects.
   const faults = frame.within(figure.faults).filter(({ nodes }) => nodes !== undefined);
   canvas.path(frame.boxes(faults, top, lanesTop), { fill: "fault", opacity: 0.08 });
-  lanes.forEach(({ nodes }, at) => {
-    const own = faults.filter((fault) => fault.nodes!.some((node) => nodes.includes(node)));
-    canvas.path(frame.boxes(own, top + lanesTop + at * lane, lane), { fill: "fault", opacity: 0.08 });
+  lanes.forEach(({ nodes }, index) => {
+    const laneFaults = faults.filter((fault) => fault.nodes!.some((node) => nodes.includes(node)));
+    canvas.path(frame.boxes(laneFaults, top + lanesTop + index * lane, lane), { fill: "fault", opacity: 0.08 });
   });
+
   for (const [name, colour, periods] of lines) {
     canvas.text(name, frame.margin, canvas.y + 10, { colour: "ink-2" });
     drawPeriods(canvas, frame, periods, colour);
   }
-  for (const [, { timeNs, event, kind }] of shownSteps(figure, frame, MOST_STEPS))
+
+  for (const [, { timeNs, event, kind }] of shownSteps(figure, frame, MOST_STEPS)) {
     canvas.path(`M${Math.round(frame.x(timeNs, event))} ${canvas.y}V${top + height}`, {
       stroke: STEP_COLOURS[kind],
       opacity: 0.2,
     });
-  const ofChart = chart > 0 ? drawChart(canvas, frame, figure, chart) : [];
+  }
+
+  const chartPoints = chart > 0 ? drawChart(canvas, frame, figure, chart) : [];
   if (chart > 0) canvas.path(`M${frame.margin} ${canvas.y}H${frame.right}`, { stroke: "line-2", width: 0.5 });
-  const ofRows = operations > 0 ? drawRows(canvas, frame, figure, operations) : [];
+  const rowPoints = operations > 0 ? drawRows(canvas, frame, figure, operations) : [];
   drawLanes(canvas, frame, figure, lanes, lane);
-  return [...ofChart, ...ofRows];
+  return [...chartPoints, ...rowPoints];
 }

@@ -1,4 +1,4 @@
-/** Reads what the figure needs in one pass over a trace. */
+/** Reads what the figure needs in one pass over a trace: roles, faults, data losses, operations and items of work. */
 import { faultNoun, isCutLink } from "../links.ts";
 import { hasEffect } from "../../faults/kinds.ts";
 import type { Trace } from "../../trace/decode.ts";
@@ -35,21 +35,33 @@ export function readFacts(trace: Pick<Trace, "header" | "footer" | "forEach">, o
   const faults = faultSpansFor(footer.result);
   const reader = new FactReader(header, options);
   const sinks = [roles, faults, reader, ...work];
-  const forEach = (sink: TraceSink): void =>
+
+  // `fatesOf` makes the pass, and the other readers see the same events.
+  const forEach = (fateSink: TraceSink): void =>
     trace.forEach({
-      event: (event) => void (sink.event(event), sinks.forEach((one) => one.event(event))),
-      annotation: (annotation) => void (roles.annotation(annotation), reader.annotation(annotation)),
+      event(event) {
+        fateSink.event(event);
+        for (const sink of sinks) sink.event(event);
+      },
+      annotation(annotation) {
+        roles.annotation(annotation);
+        reader.annotation(annotation);
+      },
     });
   const fates = fatesOf({ header, footer, forEach }, model);
-  const lost = (Object(footer.result).fates as FateNotes | undefined)?.copies?.losses ?? [];
-  for (const { watch } of work) watch.endLost((id) => lost.find(({ ids }) => isInRanges(ids, id)));
+
+  const recordedLosses = (Object(footer.result).fates as FateNotes | undefined)?.copies?.losses ?? [];
+  for (const { watch } of work) watch.endLost((id) => recordedLosses.find(({ ids }) => isInRanges(ids, id)));
   const { nowNs: endNs, losses, texts, stepNodes, trigger } = reader;
+
   return {
     endNs,
     losses,
     trigger,
     model,
-    work: work.map((one) => workOf(one, [...header.nodes, ...header.clients], footer.events, endNs)).find(Boolean),
+    work: work
+      .map((record) => workOf(record, [...header.nodes, ...header.clients], footer.events, endNs))
+      .find(Boolean),
     spans: roles.spans,
     faults: faults.effective
       .filter(({ kind }) => !hasEffect(kind, "repair"))
@@ -65,11 +77,12 @@ export function readFacts(trace: Pick<Trace, "header" | "footer" | "forEach">, o
   };
 }
 
+/** Collects crashes and data losses, the operations' texts, each step's node, and the first violation's trigger. */
 class FactReader {
   readonly losses: DataLoss[] = [];
   /** By the event that invoked the operation. */
   readonly texts = new Map<number, Pick<DescribedOperation, "text" | "value" | "isSize">>();
-  /** By event. */
+  /** By the event of a step: the node on which it happened. */
   readonly stepNodes: Map<number, string | undefined>;
   trigger: FigureFacts["trigger"];
   nowNs = 0;
@@ -79,6 +92,7 @@ class FactReader {
   readonly #endpoints: readonly string[];
   readonly #nodes: readonly string[];
   readonly #timeline: Timeline;
+  /** The invocations that have not succeeded yet, by operation. */
   readonly #pending = new Map<number, { readonly id: number; readonly input: unknown }>();
 
   constructor({ nodes, clients }: TraceHeader, { steps, timeline = {} }: ReadOptions) {
@@ -92,9 +106,11 @@ class FactReader {
     const { id, kind, time: timeNs, name, data } = event;
     const node = this.#nodes[event.node] ?? "";
     this.nowNs = timeNs;
-    if (kind === "deliver")
+
+    if (kind === "deliver") {
       this.#delivery = { id, node: this.#endpoints[event.node]!, from: this.#endpoints[event.peer]!, type: name };
-    else if (event.cause !== this.#delivery?.id) this.#delivery = undefined;
+    } else if (event.cause !== this.#delivery?.id) this.#delivery = undefined;
+
     if (node !== "" && this.stepNodes.has(id)) this.stepNodes.set(id, node);
     if (kind === "invoke" || kind === "ok") this.#describe(event);
     else if (kind === "crash") this.losses.push({ timeNs, node, text: `${node} crashes`, isCrash: true });
@@ -110,11 +126,13 @@ class FactReader {
     this.trigger = this.#delivery;
   }
 
+  /** Describes an operation when it is invoked, and again with its result if it succeeds. */
   #describe({ id, kind, operation, name: f, key, data }: TraceEvent): void {
     const invoked = kind === "invoke" ? { id, input: data } : this.#pending.get(operation);
     if (invoked === undefined) return;
     if (kind === "invoke") this.#pending.set(operation, invoked);
     else this.#pending.delete(operation);
+
     const outcome = kind === "ok" ? "ok" : "info";
     // The argument of a replace is a pair, which would read as a list of siblings.
     const text =
@@ -125,6 +143,7 @@ class FactReader {
   }
 }
 
+/** A fault as the figure shows it. Of several groups of nodes, the smallest counts as affected. */
 function barOf(
   { event, kind, data, fromNs, untilNs }: FaultSpan,
   nodes: readonly string[],
@@ -143,10 +162,12 @@ function barOf(
   };
 }
 
-/** Undefined if the groups overlap, as those of a bridge or a ring do. */
-function sidesOf({ groups, nodes = [] }: FaultData, all: readonly string[]): FigureFault["sides"] {
-  const named = (groups ?? [nodes]).map((group) => group.filter((name) => all.includes(name)));
+/** The sides of a partition. Undefined if there is one or too many, or if they overlap, as in a bridge or a ring. */
+function sidesOf({ groups, nodes = [] }: FaultData, clusterNodes: readonly string[]): FigureFault["sides"] {
+  const named = (groups ?? [nodes]).map((group) => group.filter((name) => clusterNodes.includes(name)));
   const members = named.flat();
-  const sides = [...named, all.filter((name) => !members.includes(name))].filter(({ length }) => length > 0);
-  return new Set(members).size === members.length && sides.length > 1 && sides.length <= MOST_SIDES ? sides : undefined;
+  const sides = [...named, clusterNodes.filter((name) => !members.includes(name))].filter(({ length }) => length > 0);
+
+  const areDisjoint = new Set(members).size === members.length;
+  return areDisjoint && sides.length > 1 && sides.length <= MOST_SIDES ? sides : undefined;
 }

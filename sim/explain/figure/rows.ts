@@ -1,4 +1,7 @@
-/** Operations: marks at their invocation, the higher the longer they took, and bars once the range is short enough. */
+/**
+ * Draws the operations. Each is a mark at the time of its invocation, at a height that shows its latency on a
+ * logarithmic scale. Zoomed in far enough, each is instead a bar from its start to its end.
+ */
 import { countOf, formatCount, formatDuration } from "../../text/units.ts";
 import { groupsBy } from "./groups.ts";
 import { BOLD, box, fitted, textWidth, type Canvas, type Colour, type Look } from "./canvas.ts";
@@ -17,6 +20,7 @@ import {
 /** Bounds the size of the file, and the time for a frame. */
 const MOST_POINTS = 1_800;
 const MOST_BARS = 600;
+/** The height of a bar that has room for its label. */
 const LABELLED_BAR = 13;
 /** With less height for each, all operations share one row. */
 const MIN_ROW = 40;
@@ -38,7 +42,7 @@ export const LOOKS: Readonly<Record<Mark, Look>> = {
 
 export const colourOf = (mark: Mark): Colour => (LOOKS[mark].fill ?? LOOKS[mark].stroke)!;
 
-/** A power of ten is no round number of minutes. */
+/** A tick of a second or more is given in seconds, because a power of ten is not a round number of minutes. */
 export const durationTick = (ns: number): string => (ns >= 1e9 || ns === 0 ? `${ns / 1e9}s` : formatDuration(ns));
 
 export interface Point {
@@ -53,30 +57,43 @@ export interface Point {
 export function pointAt(points: readonly Point[], atX: number, atY: number): Point | undefined {
   const distance = ({ x, y, right = x, operation }: Point): number =>
     Math.hypot(Math.max(0, x - atX, atX - right), y - atY) + (operation.mark === "served" ? 2 : 0);
-  return points.filter((one) => distance(one) <= 8).sort((a, b) => distance(a) - distance(b))[0];
+  return points.filter((point) => distance(point) <= 8).sort((a, b) => distance(a) - distance(b))[0];
 }
 
+/** Draws the operations as bars if they are legible, and otherwise as marks. Returns what a click can select. */
 export function drawRows(canvas: Canvas, frame: Frame, figure: RunFigure, height: number): Point[] {
   const shown = figure.operations.filter(({ sentNs, endNs }) => frame.shows(sentNs, endNs));
   const top = canvas.y;
   canvas.y += height;
+
   const isZoomed = frame.range.untilNs - frame.range.fromNs < figure.endNs;
   const bars = isZoomed && shown.length <= MOST_BARS ? drawBars(canvas, frame, figure, shown, top, height) : undefined;
   if (bars !== undefined) return bars;
-  const hasRoom = figure.rows.every(({ label }) => BOLD * textWidth(label) + 36 <= frame.left - frame.margin);
-  const isSplit = hasRoom && figure.rows.length > 0 && height >= MIN_ROW * figure.rows.length;
+
+  // The figure's rows are drawn separately only if each has room for its name and its scale.
+  const namesFit = figure.rows.every(({ label }) => BOLD * textWidth(label) + 36 <= frame.left - frame.margin);
+  const isSplit = namesFit && figure.rows.length > 0 && height >= MIN_ROW * figure.rows.length;
   const labels = isSplit ? figure.rows.map(({ label }) => label) : [""];
-  const each = Math.floor(height / labels.length);
+  const rowHeight = Math.floor(height / labels.length);
   const [low, high] = figure.decades;
+
   return labels.flatMap((label, row) => {
     const yOf = (power: number): number =>
-      top + (row + 1) * each - 8 - (each - 16) * Math.min(1, (power - low) / (high - low));
-    drawRowName(canvas, frame, label === "" ? ["latency"] : [label, "latency"], top + (row + 0.5) * each);
-    for (let power = high; power >= low; power -= Math.ceil((13 * (high - low)) / (each - 16)))
+      top + (row + 1) * rowHeight - 8 - (rowHeight - 16) * Math.min(1, (power - low) / (high - low));
+    drawRowName(canvas, frame, label === "" ? ["latency"] : [label, "latency"], top + (row + 0.5) * rowHeight);
+    // Grid lines are at least 13 pixels apart.
+    const powersPerLine = Math.ceil((13 * (high - low)) / (rowHeight - 16));
+    for (let power = high; power >= low; power -= powersPerLine) {
       drawGridLine(canvas, frame, durationTick(10 ** power), yOf(power));
+    }
+
     const points = shown
-      .filter((one) => (isSplit ? one.row === row : one.row >= 0) && frame.shows(one.sentNs))
-      .map((one) => ({ x: frame.x(one.sentNs, one.id), y: yOf(Math.log10(plottedLatency(one))), operation: one }));
+      .filter((operation) => (isSplit ? operation.row === row : operation.row >= 0) && frame.shows(operation.sentNs))
+      .map((operation) => ({
+        x: frame.x(operation.sentNs, operation.id),
+        y: yOf(Math.log10(plottedLatency(operation))),
+        operation,
+      }));
     drawMarks(canvas, points, MOST_POINTS / labels.length);
     return points;
   });
@@ -92,7 +109,7 @@ export function drawGridLine(canvas: Canvas, { left, right }: Frame, label: stri
   canvas.text(label, left - 5, y, { colour: "ink-2", anchor: "end" });
 }
 
-/** Undefined if the bars would be too short or too thin to read. */
+/** Draws a bar for each operation. Draws nothing and returns undefined if they would be too short or thin to read. */
 function drawBars(
   canvas: Canvas,
   frame: Frame,
@@ -108,38 +125,44 @@ function drawBars(
       const right = frame.x(endNs, endEvent < 0 ? undefined : endEvent);
       return { x: frame.x(sentNs, id), right, operation, label: `${client} ${text}` };
     });
-  if (
-    2 * bars.filter(({ x, right, operation }) => right - x >= 2 && operation.row >= 0).length <
-    shown.filter(({ row }) => row >= 0).length
-  )
-    return undefined;
+
+  // At least half of the workload's bars must be 2 pixels long.
+  const workloadBars = bars.filter(({ operation }) => operation.row >= 0);
+  const legibleBars = workloadBars.filter(({ x, right }) => right - x >= 2);
+  if (2 * legibleBars.length < workloadBars.length) return undefined;
+
+  // Pack the bars into rows, with labels if the height allows. The pitch is the distance between two rows.
   const pitchOf = (rows: number[]): number => Math.min(LABELLED_BAR, (height - 4) / (1 + Math.max(0, ...rows)));
-  const spread = packed(bars.map(({ x, right, label }) => [x, Math.max(right, x + textWidth(label) + 4) + 3]));
-  const hasLabels = pitchOf(spread) === LABELLED_BAR;
-  const rows = hasLabels ? spread : packed(bars.map(({ x, right }) => [x, right + 3]));
+  const labelledRows = packed(bars.map(({ x, right, label }) => [x, Math.max(right, x + textWidth(label) + 4) + 3]));
+  const hasLabels = pitchOf(labelledRows) === LABELLED_BAR;
+  const rows = hasLabels ? labelledRows : packed(bars.map(({ x, right }) => [x, right + 3]));
   const pitch = pitchOf(rows);
   if (pitch < 0.9) return undefined;
-  const points = bars.map((bar, at) => ({ ...bar, y: top + 2 + (rows[at]! + 0.5) * pitch }));
-  const thick = Math.max(1, Math.round(0.85 * pitch));
-  const total = frame.within(outages).filter(({ scope }) => scope === "all");
+
+  const points = bars.map((bar, index) => ({ ...bar, y: top + 2 + (rows[index]! + 0.5) * pitch }));
+  const thickness = Math.max(1, Math.round(0.85 * pitch));
+  const totalOutages = frame.within(outages).filter(({ scope }) => scope === "all");
   const hasWaited = ({ mark, sentNs }: FigureOperation): boolean =>
-    mark === "served" && total.some(({ fromNs, untilNs }) => fromNs <= sentNs && sentNs < untilNs);
+    mark === "served" && totalOutages.some(({ fromNs, untilNs }) => fromNs <= sentNs && sentNs < untilNs);
+
   drawRowName(canvas, frame, ["operations", "start to end"], top + height / 2);
-  if (height > 54 && shown.some(hasWaited))
+  if (height > 54 && shown.some(hasWaited)) {
     canvas.text("sent in outage", frame.margin, top + height / 2 + 20, { colour: "warn" });
-  for (const [mark, alike] of groupsBy(points, ({ operation }) =>
-    hasWaited(operation) ? "delayed" : operation.mark,
-  )) {
-    const path = alike.map(({ x, y, right }) => box(x, y - thick / 2, right, thick)).join("");
+  }
+
+  const drawnMarkOf = ({ operation }: Point): Mark => (hasWaited(operation) ? "delayed" : operation.mark);
+  for (const [mark, alike] of groupsBy(points, drawnMarkOf)) {
+    const path = alike.map(({ x, y, right }) => box(x, y - thickness / 2, right, thickness)).join("");
     canvas.path(path, { fill: colourOf(mark), opacity: hasLabels ? 0.3 : 0.8 });
   }
   drawTimeouts(canvas, frame, points);
-  for (const { x, y, label } of hasLabels ? points : [])
+  for (const { x, y, label } of hasLabels ? points : []) {
     if (x + 3 + textWidth(label) <= frame.right) canvas.text(label, x + 3, y);
+  }
   return points;
 }
 
-/** A timeout has the colour of a delay, so its bar ends in its mark. */
+/** A timeout has the same colour as a delay, so the bar of an unanswered operation ends in its mark. */
 function drawTimeouts(canvas: Canvas, frame: Frame, bars: readonly Required<Point>[]): void {
   const ends = bars
     .filter(({ operation }) => unansweredMarks.includes(operation.mark) && frame.shows(operation.endNs))
@@ -148,10 +171,10 @@ function drawTimeouts(canvas: Canvas, frame: Frame, bars: readonly Required<Poin
 }
 
 /** Draws the worst operation in each cell of a grid, which is made coarser until few enough remain. */
-export function drawMarks(canvas: Canvas, points: readonly Point[], most = MOST_POINTS, look?: Look): void {
+export function drawMarks(canvas: Canvas, points: readonly Point[], maxPoints = MOST_POINTS, look?: Look): void {
   const rank = ({ operation }: Point): number => marks.indexOf(operation.mark);
   let kept = points;
-  for (let size = 2; kept.length > most; size += 1) {
+  for (let size = 2; kept.length > maxPoints; size += 1) {
     const cells = new Map<number, Point>();
     for (const point of kept) {
       const cell = Math.round(point.x / size) * 4096 + Math.round(point.y / size);
@@ -160,8 +183,11 @@ export function drawMarks(canvas: Canvas, points: readonly Point[], most = MOST_
     }
     kept = [...cells.values()];
   }
-  for (const [at, alike] of groupsBy(kept, rank).sort((a, b) => a[0] - b[0]))
-    canvas.marks(alike, look ?? LOOKS[marks[at]!]);
+
+  // Worse marks are drawn later, so that they are on top.
+  for (const [markIndex, alike] of groupsBy(kept, rank).sort((a, b) => a[0] - b[0])) {
+    canvas.marks(alike, look ?? LOOKS[marks[markIndex]!]);
+  }
 }
 
 export interface Category {
@@ -174,25 +200,25 @@ export interface Category {
 /** The legend's entries, with their counts over the whole run. */
 export function categoriesOf({ counts, operations, work }: RunFigure): Category[] {
   const entries = marks.toReversed().flatMap((mark) => {
-    const items = work?.items.filter((one) => one.mark === mark && mark !== "served") ?? [];
-    const alike = operations.filter((one) => one.mark === mark);
+    const items = work?.items.filter((operation) => operation.mark === mark && mark !== "served") ?? [];
+    const alike = operations.filter((operation) => operation.mark === mark);
+    const operationCount = work ? countOf(counts[mark], "operation") : formatCount(counts[mark]);
     return [
       { mark, label: `${countOf(items.length, work?.noun ?? "")} ${workLabel(mark)}`, operations: items },
-      {
-        mark,
-        label: `${work ? countOf(counts[mark], "operation") : formatCount(counts[mark])} ${markLabels[mark]}`,
-        operations: alike,
-      },
+      { mark, label: `${operationCount} ${markLabels[mark]}`, operations: alike },
     ];
   });
-  return entries.filter((one) => one.operations.length > 0);
+  return entries.filter((category) => category.operations.length > 0);
 }
 
-/** One line, or more if it is narrow. */
+/** Draws the legend's entries in a line, which wraps if it is too narrow. */
 export function drawLegend(canvas: Canvas, left: number, right: number, entries: readonly [Look, string][]): void {
   let x = left;
   for (const [look, text] of entries) {
-    if (x > left && x + 12 + textWidth(text) > right) [x, canvas.y] = [left, canvas.y + 14];
+    if (x > left && x + 12 + textWidth(text) > right) {
+      x = left;
+      canvas.y += 14;
+    }
     canvas.marks([{ x: x + 4, y: canvas.y + 7 }], look);
     canvas.text(fitted(text, right - x - 12), x + 12, canvas.y + 7, { colour: "ink-2" });
     x += textWidth(text) + 22;

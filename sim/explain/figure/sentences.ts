@@ -1,4 +1,7 @@
-/** The sentences above a figure: the harm in one run, and what a change gained and cost. */
+/**
+ * The sentences above a figure: the harm in one run, and what a change gained and cost between two runs. If the
+ * report's summary is available (`stated`), they start with it, and add only what it does not count.
+ */
 import { lengthOf } from "../../metrics/outages/outage.ts";
 import { byCount, countOf, formatCount, formatDuration } from "../../text/units.ts";
 import { outageText } from "../outages.ts";
@@ -6,7 +9,7 @@ import type { Mark, RunFigure } from "./model.ts";
 import { compareFigures, inOneRun } from "../../record/difference.ts";
 import { formatInstant } from "../../text/times.ts";
 
-/** A busy system always has younger items in progress. */
+/** An open item counts as harm only after this long, because a busy system always has younger ones in progress. */
 const MIN_OPEN_NS = 1e9;
 
 const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
@@ -24,51 +27,65 @@ export function harmSentence(figure: RunFigure): string {
   const [longest] = outages;
   const among = outages.length > 1 ? ` (the longest of ${outages.length} outages)` : "";
   const unserved = unservedIn(figure);
-  const harms = [
-    lostWrites > 0 && `${were(lostWrites, "acknowledged write")} lost`,
-    counts.discarded > 0 && `${were(counts.discarded, "acknowledged write")} discarded in conflicts`,
-    ...workHarms(figure),
-    longest && outageText(longest, "past") + among,
-    !longest && unserved > 0 && `${formatCount(unserved)} of ${were(totalIn(figure), "operation")} not served in time`,
-    counts.refused > 0 && `${formatCount(counts.refused)} of ${were(totalIn(figure), "operation")} refused`,
-    counts.stale > 0 && `${figure.isStalenessBound ? "at least " : ""}${were(counts.stale, "read")} stale`,
-  ].filter((text) => typeof text === "string");
+
+  const harms: string[] = [];
+  if (lostWrites > 0) harms.push(`${were(lostWrites, "acknowledged write")} lost`);
+  if (counts.discarded > 0) harms.push(`${were(counts.discarded, "acknowledged write")} discarded in conflicts`);
+  harms.push(...workHarms(figure));
+
+  const operationsWere = were(totalIn(figure), "operation");
+  if (longest) harms.push(outageText(longest, "past") + among);
+  else if (unserved > 0) harms.push(`${formatCount(unserved)} of ${operationsWere} not served in time`);
+  if (counts.refused > 0) harms.push(`${formatCount(counts.refused)} of ${operationsWere} refused`);
+  if (counts.stale > 0) harms.push(`${figure.isStalenessBound ? "at least " : ""}${were(counts.stale, "read")} stale`);
   if (harms.length > 0) return harms.map((text) => `${capitalized(text)}.`).join(" ");
-  // Beside a violation, that would read as reassurance.
+
+  // Beside a violation, a count of served operations would read as reassurance.
   if (totalIn(figure) === 0 || figure.violation !== undefined) return "";
-  return `${formatCount(counts.served)} of ${were(totalIn(figure), "operation")} served.`;
+  return `${formatCount(counts.served)} of ${operationsWere} served.`;
 }
 
-/** No fact counts duplicated or failed work. The fact `late` replaces the count of delays. */
-function workHarms({ work, faults, stated }: RunFigure): (string | false)[] {
+/** The harm to items of work. No fact counts duplicated or failed work, but the fact `late` replaces the delays. */
+function workHarms({ work, faults, stated }: RunFigure): string[] {
   const { noun = "", items = [] } = work ?? {};
-  const count = (mark: Mark): number => items.filter((one) => one.mark === mark).length;
-  const longest = (mark: Mark): number =>
-    items.reduce((most, one) => Math.max(most, one.mark === mark ? one.endNs - one.sentNs : 0), 0);
-  const early = items.filter(({ mark, endNs }) => mark === "delayed" && endNs < (faults[0]?.fromNs ?? 0)).length;
-  const waited = (mark: Mark): string => `${countOf(count(mark), noun)} waited up to ${formatDuration(longest(mark))}`;
+  const marked = (mark: Mark) => items.filter((item) => item.mark === mark);
+  const count = (mark: Mark): number => marked(mark).length;
+  const longestNs = (mark: Mark): number =>
+    marked(mark).reduce((ns, { sentNs, endNs }) => Math.max(ns, endNs - sentNs), 0);
+  const waited = (mark: Mark): string =>
+    `${countOf(count(mark), noun)} waited up to ${formatDuration(longestNs(mark))}`;
+
+  const harms: string[] = [];
   const isLatenessStated = stated?.facts.some(({ kind }) => kind === "late");
-  return [
-    count("delayed") > 0 &&
-      !isLatenessStated &&
-      waited("delayed") + (early > 0 ? ` (${formatCount(early)} before any fault)` : ""),
-    longest("pending") > MIN_OPEN_NS && `${waited("pending")} without completing`,
-    count("duplicated") > 0 && `${were(count("duplicated"), noun)} duplicated`,
-    count("failed") > 0 && `${countOf(count("failed"), noun)} failed`,
-  ];
+  if (count("delayed") > 0 && !isLatenessStated) {
+    const firstFaultNs = faults[0]?.fromNs ?? 0;
+    const early = marked("delayed").filter(({ endNs }) => endNs < firstFaultNs).length;
+    harms.push(waited("delayed") + (early > 0 ? ` (${formatCount(early)} before any fault)` : ""));
+  }
+  if (longestNs("pending") > MIN_OPEN_NS) harms.push(`${waited("pending")} without completing`);
+  if (count("duplicated") > 0) harms.push(`${were(count("duplicated"), noun)} duplicated`);
+  if (count("failed") > 0) harms.push(`${countOf(count("failed"), noun)} failed`);
+  return harms;
 }
 
-/** The two consecutive reads from different sides that differ most. A register's values have no distance. */
+/** Quotes the two consecutive reads from different sides of a partition whose values differ most. */
 function divergenceText({ values, model }: RunFigure): string {
-  if (values === undefined || (model !== "counter" && values.written !== undefined)) return "";
+  if (values === undefined) return "";
+  // The difference between two values of a register means nothing.
+  const isRegister = model !== "counter" && values.written !== undefined;
+  if (isRegister) return "";
+
   const reads = values.sides
     .flatMap(({ reads }, side) => reads.map((read) => ({ ...read, side })))
     .sort((a, b) => a.sentNs - b.sentNs);
   const gaps = reads
     .slice(1)
     .map(({ side, value }, at) => (side === reads[at]!.side ? 0 : Math.abs(value! - reads[at]!.value!)));
+
+  // No gap equals the starting value, so nothing is found if all the gaps are 0.
   const at = gaps.indexOf(gaps.reduce((a, b) => Math.max(a, b), Number.MIN_VALUE));
   if (at < 0) return "";
+
   const [first, second] = reads
     .slice(at, at + 2)
     .map(
@@ -96,16 +113,16 @@ function findingsOf(figure: RunFigure): string[] {
   return sentences.filter((text) => typeof text === "string").map((text) => `${text}.`);
 }
 
-/** The plot marks every write that lost a conflict, and a fact counts only some of them. */
+/** Reconciles two counts: the plot marks every write that lost a conflict, and a fact counts only some of them. */
 function discardedText({ counts, stated, lostWrites }: RunFigure): string | undefined {
-  const part = stated?.facts.find((fact) =>
+  const fact = stated?.facts.find((fact) =>
     fact.kind === "undone" ? fact.causes.every(({ by }) => by !== "retry") : fact.kind === "overwritten",
   );
   // A write that is also lost has the mark of a loss.
-  if (part === undefined || lostWrites > 0 || counts.discarded <= part.count) return undefined;
+  if (fact === undefined || lostWrites > 0 || counts.discarded <= fact.count) return undefined;
 
-  const harm = part.kind === "undone" ? "undone" : "replaced";
-  return `The ${countOf(part.count, `${harm} write`)} ${byCount(part.count, "is", "are")} among ${formatCount(counts.discarded)} that lost a conflict`;
+  const harm = fact.kind === "undone" ? "undone" : "replaced";
+  return `The ${countOf(fact.count, `${harm} write`)} ${byCount(fact.count, "is", "are")} among ${formatCount(counts.discarded)} that lost a conflict`;
 }
 
 export interface Difference {
@@ -117,27 +134,29 @@ export type Totals = Pick<RunFigure, "counts" | "lostWrites" | "outages" | "medi
 
 /** What the second run gained and paid, compared with the first. */
 export function differencesOf(before: Totals, after: Totals): Difference[] {
+  // An outline has only the operations' times and outcomes.
+  const hasDetails = !before.isOutline && !after.isOutline;
   return [
     ...countDifference("lost write", before.lostWrites, after.lostWrites),
     ...countDifference("discarded write", before.counts.discarded, after.counts.discarded),
     ...outageDifference(before, after),
     ...countDifference("unserved operation", unservedIn(before), unservedIn(after)),
-    ...(before.isOutline || after.isOutline
-      ? []
-      : [
-          ...countDifference("refused operation", before.counts.refused, after.counts.refused),
-          ...countDifference("stale read", before.counts.stale, after.counts.stale),
-        ]),
+    ...(hasDetails ? countDifference("refused operation", before.counts.refused, after.counts.refused) : []),
+    ...(hasDetails ? countDifference("stale read", before.counts.stale, after.counts.stale) : []),
     ...latencyDifferences(before, after),
   ];
 }
 
+/** One sentence for the gains and one for the costs, or a single sentence if there is no difference. */
 export function tradeSentences(differences: readonly Difference[]): string[] {
-  if (differences.length === 0)
+  if (differences.length === 0) {
     return ["No clear difference in checks, losses, outages, stale reads or median latency."];
-  const listed = (isGain: boolean): string =>
-    differences.flatMap((one) => (one.isGain === isGain ? one.text : [])).join("; ") ||
-    "nothing that this figure measures";
+  }
+
+  const listed = (isGain: boolean): string => {
+    const texts = differences.filter((difference) => difference.isGain === isGain).map(({ text }) => text);
+    return texts.join("; ") || "nothing that this figure measures";
+  };
   return [`Gained: ${listed(true)}.`, `Paid: ${listed(false)}.`];
 }
 
@@ -149,6 +168,7 @@ function countDifference(noun: string, before: number, after: number): Differenc
 const differs = (type: "count" | "typical", a: number, b: number): boolean =>
   compareFigures({ type, value: a }, { type, value: b }) !== 0;
 
+/** Compares the longest outages of the two runs. */
 function outageDifference({ outages: [before] }: Totals, { outages: [after] }: Totals): Difference[] {
   const beforeNs = before === undefined ? 0 : lengthOf(before);
   const afterNs = after === undefined ? 0 : lengthOf(after);
@@ -160,7 +180,7 @@ function outageDifference({ outages: [before] }: Totals, { outages: [after] }: T
 
 function latencyDifferences(before: Totals, after: Totals): Difference[] {
   return after.medians.flatMap(({ name, ns }) => {
-    const beforeNs = before.medians.find((one) => one.name === name)?.ns;
+    const beforeNs = before.medians.find((median) => median.name === name)?.ns;
     if (beforeNs === undefined || !differs("typical", beforeNs, ns)) return [];
     const text = `the median ${name} takes ${formatDuration(ns)} instead of ${formatDuration(beforeNs)}`;
     return [{ isGain: ns < beforeNs, text }];

@@ -16,10 +16,10 @@ export interface StepTarget {
   readonly at: number;
 }
 
-/** Those in the range that fit. A violation is the last step, and the steps just before it matter most. */
-export function shownSteps({ steps, violation }: RunFigure, frame: Frame, most: number): [at: number, FigureStep][] {
-  const all = [...steps.entries()].filter(([, { timeNs }]) => frame.shows(timeNs));
-  return violation === undefined ? all.slice(0, most) : all.slice(Math.max(0, all.length - most));
+/** At most `limit` of the steps in the range. With a violation they are the last, which lead to it, or else the first. */
+export function shownSteps({ steps, violation }: RunFigure, frame: Frame, limit: number): [at: number, FigureStep][] {
+  const inRange = [...steps.entries()].filter(([, { timeNs }]) => frame.shows(timeNs));
+  return violation === undefined ? inRange.slice(0, limit) : inRange.slice(Math.max(0, inRange.length - limit));
 }
 
 export function drawStepNumber(canvas: Canvas, at: number, { kind }: FigureStep, x: number, y: number): void {
@@ -30,12 +30,16 @@ export function drawStepNumber(canvas: Canvas, at: number, { kind }: FigureStep,
 /** Numbers that would overlap move aside, and a line leads to their time. */
 export function drawStepNumbers(canvas: Canvas, frame: Frame, figure: RunFigure): StepTarget[] {
   const room = Math.min(MOST_STEPS, Math.floor((frame.right - frame.left) / STEP_WIDTH));
-  const all = shownSteps(figure, frame, figure.violation === undefined ? Infinity : room);
-  const xs = all.map(([, { timeNs, event }]) => frame.x(timeNs, event));
+  const candidates = shownSteps(figure, frame, figure.violation === undefined ? Infinity : room);
+  const xs = candidates.map(([, { timeNs, event }]) => frame.x(timeNs, event));
+
   // Among many steps, a cluster keeps its first one, its faults and its harm.
-  const isKept = ([, { kind }]: [number, FigureStep], at: number): boolean =>
-    2 * all.length <= room || kind !== "event" || at === 0 || xs[at]! - xs[at - 1]! > 3;
-  const shown = all.filter(isKept).slice(0, room);
+  const areFew = 2 * candidates.length <= room;
+  const startsCluster = (index: number): boolean => index === 0 || xs[index]! - xs[index - 1]! > 3;
+  const isKept = ([, { kind }]: [number, FigureStep], index: number): boolean =>
+    areFew || kind !== "event" || startsCluster(index);
+  const shown = candidates.filter(isKept).slice(0, room);
+
   const y = canvas.y + 8;
   let x = frame.left - STEP_WIDTH / 2;
   canvas.y += 21;

@@ -5,7 +5,7 @@ import { countOf, formatDuration } from "../../text/units.ts";
 import { gapText, gapTitle, mainGaps } from "../leader-gaps.ts";
 import { excerptOf } from "./build.ts";
 import { groupsBy } from "./groups.ts";
-import { BOLD, Canvas, fitted, textWidth } from "./canvas.ts";
+import { BOLD, Canvas, fitted, textWidth, type Look } from "./canvas.ts";
 import { documentOf, WIDTH } from "./document.ts";
 import { Frame, MARGIN } from "./frame.ts";
 import { laneOf, mainNodes } from "./lanes.ts";
@@ -42,32 +42,38 @@ export interface LabelledFigure {
   readonly label: string;
 }
 
+/** Truncates a text that may come from a user. */
 export const brief = (text: string): string => shorten(text, MOST_LETTERS);
 
+/** A time axis for all the figures. Its gutter, left of the axis, fits the names of their lanes and rows. */
 function frameOf(figures: readonly RunFigure[], width: number, range?: Period): Frame {
-  const names = figures.flatMap((one) => mainNodes([one], MOST_LANES)).map(([name]) => textWidth(name!) + 10);
-  const labelsOf = ({ rows, work, values }: RunFigure) => work?.noun ?? values?.unit ?? rows.map(({ label }) => label);
-  const rows = ["operations", ...figures.flatMap(labelsOf)];
-  const gutter = Math.ceil(Math.min(width / 2, Math.max(...names, ...rows.map((one) => BOLD * textWidth(one) + 36))));
+  const lanes = figures.flatMap((figure) => mainNodes([figure], MOST_LANES));
+  const laneWidths = lanes.map(([name]) => textWidth(name!) + 10);
+  const rowNamesOf = ({ rows, work, values }: RunFigure) =>
+    work?.noun ?? values?.unit ?? rows.map(({ label }) => label);
+  const rowWidths = ["operations", ...figures.flatMap(rowNamesOf)].map((name) => BOLD * textWidth(name) + 36);
+  const gutter = Math.ceil(Math.min(width / 2, Math.max(...laneWidths, ...rowWidths)));
+
   const whole = { fromNs: 0, untilNs: Math.max(1, ...figures.map(({ endNs }) => endNs)) };
   return new Frame([MARGIN, MARGIN + gutter, width - MARGIN], range ?? whole);
 }
 
+/** Draws one run's steps, plot, axis and legend. `nodes` has the nodes of each lane. Returns what a click can select. */
 function drawRun(canvas: Canvas, frame: Frame, figure: RunFigure, nodes: readonly string[][], height?: number) {
-  const lanes = nodes.map((some) => laneOf(figure, some));
-  const plots = (figure.work ?? figure.values) ? 230 : figure.rows.length > 0 ? 200 : 0;
-  const layout = layoutOf(frame, figure, lanes, height ?? plots + 18 * lanes.length);
+  const lanes = nodes.map((laneNodes) => laneOf(figure, laneNodes));
+  const latencyHeight = figure.rows.length > 0 ? 200 : 0;
+  const plotsHeight = (figure.work ?? figure.values) ? 230 : latencyHeight;
+  const layout = layoutOf(frame, figure, lanes, height ?? plotsHeight + 18 * lanes.length);
+
   const steps = drawStepNumbers(canvas, frame, figure);
   const points = drawPlot(canvas, frame, figure, layout);
-  for (const [at, { label }] of lanes.entries())
-    canvas.text(fitted(label, frame.left - MARGIN - 8), MARGIN, canvas.y - (lanes.length - at - 0.5) * layout.lane);
+  for (const [index, { label }] of lanes.entries()) {
+    canvas.text(fitted(label, frame.left - MARGIN - 8), MARGIN, canvas.y - (lanes.length - index - 0.5) * layout.lane);
+  }
   frame.drawAxis(canvas);
-  drawLegend(
-    canvas,
-    MARGIN,
-    frame.right,
-    categoriesOf(figure).map(({ mark, label }) => [LOOKS[mark], label]),
-  );
+
+  const legend = categoriesOf(figure).map(({ mark, label }): [Look, string] => [LOOKS[mark], label]);
+  drawLegend(canvas, MARGIN, frame.right, legend);
   return { steps, points };
 }
 
@@ -82,19 +88,27 @@ export function titled(figure: RunFigure, { width = WIDTH.usual, hasProse = true
   return canvas;
 }
 
-/** The finding, the drawing, and as prose the steps and an example of each harm. */
-export function figureSvg(whole: RunFigure, options: SvgOptions = {}, drawFirst?: (canvas: Canvas) => void): string {
+/** A complete SVG file: the finding, the drawing, and below it the steps and an example of each harm. */
+export function figureSvg(
+  fullFigure: RunFigure,
+  options: SvgOptions = {},
+  drawFirst?: (canvas: Canvas) => void,
+): string {
   const { width = WIDTH.usual, range, hasProse = true } = options;
-  const isPart = range !== undefined && range.untilNs - range.fromNs < whole.endNs;
-  const excerpt = isPart ? excerptOf(whole, range) : undefined;
-  const figure = excerpt ?? (range && !whole.isOutline ? { ...whole, operations: whole.unsampled } : whole);
+  const isPartial = range !== undefined && range.untilNs - range.fromNs < fullFigure.endNs;
+  const excerpt = isPartial ? excerptOf(fullFigure, range) : undefined;
+  // A range shows every operation instead of a sample, even if it has no excerpt.
+  const fallback = range && !fullFigure.isOutline ? { ...fullFigure, operations: fullFigure.unsampled } : fullFigure;
+  const figure = excerpt ?? fallback;
+
   const canvas = titled(figure, options);
   drawFirst?.(canvas);
   const frame = frameOf([figure], width, range);
   drawRun(canvas, frame, figure, mainNodes([figure], MOST_LANES));
   const scope = excerpt ? "The counts cover this range only." : "The title and the counts cover the whole run.";
-  if (isPart) canvas.paragraph(scope, MARGIN, width, { colour: "ink-2" });
-  // The text alternative has the prose in either case.
+  if (isPartial) canvas.paragraph(scope, MARGIN, width, { colour: "ink-2" });
+
+  // The text alternative needs the prose in either case, so without `hasProse` it goes to a canvas that is discarded.
   const prose = hasProse ? canvas : new Canvas(false);
   const steps = drawStepList(prose, frame, figure);
   const gaps = mainGaps(frame.within(figure.leaderGaps)).map((gap) => `${gapTitle(gap)}: ${gapText(gap)}`);
@@ -103,6 +117,7 @@ export function figureSvg(whole: RunFigure, options: SvgOptions = {}, drawFirst?
     prose.y += 5;
     prose.paragraph(text, MARGIN, width - 2 * MARGIN, { colour: "ink-2" });
   }
+
   return documentOf(canvas, width, brief(leadSentence(figure)), [brief(figure.violation ?? ""), ...steps, ...notes]);
 }
 
@@ -117,22 +132,26 @@ export function comparisonDrawing(
   const canvas = new Canvas(height !== undefined);
   const figures = runs.map(({ figure }) => figure);
   const frame = frameOf(figures, width, range);
+
   const powers = figures.flatMap((figure) => figure.decades);
   const decades = [Math.min(...powers), Math.max(...powers)] as const;
   const write = (text: string, size: number, isBold = false): void =>
     canvas.paragraph(text, MARGIN, width - 2 * MARGIN, { size, isBold, colour: isBold ? "ink" : "ink-2" });
+
   canvas.y = 6;
   for (const text of trade) write(shorten(text, 2 * MOST_LETTERS), 13, true);
-  const each = height && (height - canvas.y) / 2 - 118;
+
+  const runHeight = height && (height - canvas.y) / 2 - 118;
   const targets = runs.map(({ figure, label }) => {
-    const alike = figures.filter(({ nodes }) => nodes[0] === figure.nodes[0]);
+    const sameCluster = figures.filter(({ nodes }) => nodes[0] === figure.nodes[0]);
     canvas.y += 10;
     write(brief(label), 12, true);
     write(brief(`${leadSentence(figure)} ${mediansText(figure)}`), 11);
-    const drawn = drawRun(canvas, frame, { ...figure, decades }, mainNodes(alike, MOST_LANES), each);
+    const drawn = drawRun(canvas, frame, { ...figure, decades }, mainNodes(sameCluster, MOST_LANES), runHeight);
     if (hasProse) drawStepList(canvas, frame, figure);
     return drawn;
   });
+
   const description = runs.map(({ figure, label }) => brief(`${label}: ${leadSentence(figure)}`));
   return { svg: documentOf(canvas, width, trade.join(" "), description), frame, targets };
 }
@@ -147,11 +166,13 @@ const originOf = (figure: RunFigure): string =>
     `${figure.scenario} · ${figure.protocol} · ${countOf(figure.nodes.length, "node")} · seed ${figure.seed}. ${mediansText(figure)}`,
   );
 
+/** Writes the numbered steps, and returns them as sentences for the text alternative. */
 export function drawStepList(canvas: Canvas, frame: Frame, figure: RunFigure): string[] {
   const times = formatStepTimes(figure.steps.map(({ timeNs }) => timeNs));
   // The last step is the outcome.
   const shown = new Map([...shownSteps(figure, frame, MOST_STEPS), ...shownSteps(figure, frame, Infinity).slice(-1)]);
   const left = MARGIN + 34 + Math.max(...times.map((time) => textWidth(time)));
+
   canvas.y += 6;
   return [...shown].map(([at, step]) => {
     canvas.y += 3;
@@ -162,27 +183,32 @@ export function drawStepList(canvas: Canvas, frame: Frame, figure: RunFigure): s
   });
 }
 
-/** Operations that were not served get one for each frequent reason, because a long outage may have several causes. */
-function examplesOf(figure: RunFigure, alike: readonly FigureOperation[]): FigureOperation[] {
+/** Examples of operations that have the same mark, in order of time. */
+function examplesOf(figure: RunFigure, operations: readonly FigureOperation[]): FigureOperation[] {
+  if (operations.length === 0) return [];
+
   const isInFault = ({ sentNs }: FigureOperation): boolean =>
     figure.faults.some(({ fromNs, untilNs }) => fromNs <= sentNs && sentNs < untilNs);
-  const best = (some: readonly FigureOperation[]): FigureOperation =>
-    some.find(({ reason }) => reason) ?? some.find(isInFault) ?? some[0]!;
-  if (alike.length === 0) return [];
-  if (!["failed", ...unansweredMarks, "delayed", "refused"].includes(alike[0]!.mark)) return [best(alike)];
-  return groupsBy(alike, (one) => reasonOf(figure, one))
+  const bestOf = (group: readonly FigureOperation[]): FigureOperation =>
+    group.find(({ reason }) => reason) ?? group.find(isInFault) ?? group[0]!;
+  const areUnserved = ["failed", ...unansweredMarks, "delayed", "refused"].includes(operations[0]!.mark);
+  if (!areUnserved) return [bestOf(operations)];
+
+  // A long outage may have several causes, so each reason that explains a tenth of the operations gets an example.
+  return groupsBy(operations, (operation) => reasonOf(figure, operation))
     .sort((a, b) => b[1].length - a[1].length)
-    .filter(([, some], at) => at === 0 || (at < MOST_EXAMPLES && 10 * some.length >= alike.length))
-    .map(([, some]) => best(some))
+    .slice(0, MOST_EXAMPLES)
+    .filter(([, group], rank) => rank === 0 || 10 * group.length >= operations.length)
+    .map(([, group]) => bestOf(group))
     .sort((a, b) => a.sentNs - b.sentNs);
 }
 
 function exampleTexts(figure: RunFigure, frame: Frame): string[] {
   const byMark = harmfulMarks.map((mark) =>
-    figure.operations.filter((one) => one.mark === mark && frame.shows(one.sentNs)),
+    figure.operations.filter((operation) => operation.mark === mark && frame.shows(operation.sentNs)),
   );
   return byMark
-    .flatMap((alike) => examplesOf(figure, alike))
+    .flatMap((sameMark) => examplesOf(figure, sameMark))
     .map((example) => {
       const error = example.error ? ` (${brief(example.error)})` : "";
       const title = `Example (${markLabels[example.mark]}): ${brief(operationTitle(example))}${error}`;

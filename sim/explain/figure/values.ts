@@ -2,7 +2,10 @@
 import { groupsBy, sideLabel, sidesIn } from "./groups.ts";
 import type { FigureFacts, FigureOperation, KeyValues } from "./model.ts";
 
-/** By default for the key with the most stale reads and conflicts. Undefined if lost writes outnumber those. */
+/**
+ * The values of `chosenKey`, or else of the key with the most stale reads and conflicts. Undefined if lost writes
+ * outnumber all stale reads and conflicts, or if the key has fewer than two reads.
+ */
 export function valuesOf(
   facts: FigureFacts,
   operations: readonly FigureOperation[],
@@ -10,21 +13,29 @@ export function valuesOf(
 ): KeyValues | undefined {
   const harmed = operations.filter(({ stale, discarded }) => stale ?? discarded);
   if (operations.filter(({ isLost }) => isLost).length > harmed.length) return undefined;
-  const key = chosenKey ?? groupsBy(harmed, (one) => one.key).sort((a, b) => b[1].length - a[1].length)[0]?.[0];
-  const known = operations.filter((one) => one.key === key && one.value !== undefined);
-  const reads = known.filter(({ name }) => name === "read");
+
+  const [mostHarmed] = groupsBy(harmed, (operation) => operation.key).sort((a, b) => b[1].length - a[1].length);
+  const key = chosenKey ?? mostHarmed?.[0];
+  const withValue = operations.filter((operation) => operation.key === key && operation.value !== undefined);
+  const reads = withValue.filter(({ name }) => name === "read");
   if (key === undefined || reads.length < 2) return undefined;
+
   const sides = (sidesIn(facts) ?? [])
     .map((side) => ({
       label: sideLabel(side.filter((node) => reads.some(({ answeredBy }) => answeredBy === node))),
       reads: reads.filter(({ answeredBy = "" }) => side.includes(answeredBy)),
     }))
     .filter((side) => side.reads.length > 0);
-  const updates = known.filter(({ name }) => name !== "read").sort((a, b) => a.endNs - b.endNs);
+
+  const updates = withValue.filter(({ name }) => name !== "read").sort((a, b) => a.endNs - b.endNs);
   const isCounter = facts.model === "counter";
-  const isSize = reads.some((one) => one.isSize);
+  const isSize = reads.some((read) => read.isSize);
   let total = 0;
-  const values = updates.map(({ endNs, value }) => [endNs, isCounter ? (total += value!) : value!] as const);
+  const values = updates.map(({ endNs, value }) => {
+    total += value!;
+    return [endNs, isCounter ? total : value!] as const;
+  });
+
   return {
     key,
     unit: isSize ? "elements" : "value",
@@ -36,6 +47,7 @@ export function valuesOf(
 /** The number that a successful operation read, wrote or added. A collection has its size. */
 export function plottedValue(f: string, input: unknown, output: unknown): Pick<FigureOperation, "value" | "isSize"> {
   if (f === "read" && Array.isArray(output)) return { value: output.length, isSize: true };
+
   const amount = Number(input ?? 1);
   const value = {
     read: output,

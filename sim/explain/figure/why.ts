@@ -1,4 +1,4 @@
-/** Explains one operation: its attempts, the node that answered, and the reason for its fate. */
+/** Explains one operation in sentences: the reason for its outcome, the outcome, its attempts and the active faults. */
 import { formatInstant } from "../../text/times.ts";
 import { countOf, formatDuration } from "../../text/units.ts";
 import { outageText } from "../outages.ts";
@@ -11,7 +11,7 @@ const MOST_FAULTS = 3;
 export const operationTitle = ({ client, text, sentNs }: DescribedOperation): string =>
   `${client === "" ? "" : `${client}: `}${text} at ${formatInstant(sentNs)}`;
 
-/** Labelled sentences. */
+/** The explanation as labelled sentences. An item of work brings its own. */
 export function explainOperation(figure: RunFigure, operation: FigureOperation): [label: string, text: string][] {
   const rows: [string, string][] = operation.account ?? [
     ["Why", reasonOf(figure, operation)],
@@ -22,7 +22,7 @@ export function explainOperation(figure: RunFigure, operation: FigureOperation):
   return rows.filter(([, text]) => text !== "");
 }
 
-/** Empty for an operation that was served without waiting. */
+/** Why the operation ended as it did. Empty for an operation that was served without waiting. */
 export function reasonOf(figure: RunFigure, operation: FigureOperation): string {
   const { mark, reason, sentNs, endNs } = operation;
   if (mark === "lost") return `${acknowledgement(operation)}. ${lossText(figure, operation)}`;
@@ -30,18 +30,23 @@ export function reasonOf(figure: RunFigure, operation: FigureOperation): string 
   if (mark === "stale") return staleText(figure, operation);
   if (mark === "discarded") return conflictText(operation);
   if (mark === "refused") return refusalText(figure, operation);
+
   const down = operation.fate === "timedOut" ? downTarget(figure, operation) : undefined;
   if (down !== undefined) return `It was sent only to ${down}, which was down${successorText(figure, down, sentNs)}.`;
   if (reason !== undefined || mark === "served" || mark === "pending") return reason ?? "";
+
   const outage = figure.outages.find(({ fromNs, untilNs }) => fromNs <= endNs && sentNs <= untilNs);
   if (outage === undefined) return "The run recorded no reason.";
   return `At the time, ${outageText(outage, "past")}.`;
 }
 
+/** For a write that was discarded in a conflict: which write won, and why. */
 function conflictText({ related, undone, discarded }: FigureOperation): string {
   if (related === undefined) return "It lost a conflict to a write with a later timestamp.";
-  if (discarded?.isEstimate)
+  if (discarded?.isEstimate) {
     return `It probably lost to ${related.client}'s ${related.text}. That is an estimate, from their timestamps.`;
+  }
+
   const cause = undone === undefined || undone.by === "timestamp" ? "" : ` because ${undoClause(undone)}`;
   return `It lost to ${related.client}'s ${related.text}, which has a later timestamp${cause}. ${acknowledgement(related, "the winner")}.`;
 }
@@ -51,13 +56,13 @@ function refusalText({ refusals = {} }: RunFigure, { error = "", reason = "" }: 
   return `${meaning} ${reason}`.trim();
 }
 
-/** A client may stay with a dead leader after the failover. */
+/** A clause on the node that had replaced a crashed leader. A client may stay with the old leader after a failover. */
 function successorText({ spans }: RunFigure, down: string, sentNs: number): string {
-  const terms = spans.filter(
+  const leaderships = spans.filter(
     ({ type, isOfPartitions, fromNs }) => type === "leads" && !isOfPartitions && fromNs <= sentNs,
   );
-  const current = terms.findLast(({ node, untilNs }) => node !== down && sentNs < untilNs);
-  if (current === undefined || !terms.some(({ node }) => node === down)) return "";
+  const current = leaderships.findLast(({ node, untilNs }) => node !== down && sentNs < untilNs);
+  if (current === undefined || !leaderships.some(({ node }) => node === down)) return "";
   return `, although ${current.node} had taken over at ${formatInstant(current.fromNs)}`;
 }
 
@@ -76,67 +81,78 @@ const acknowledgement = ({ answeredBy = "The cluster", endNs }: DescribedOperati
 /** A counter's sum does not show which updates it lacks, so the read may have missed older ones. */
 export const mayBeStaler = ({ isStalenessBound, model }: RunFigure): boolean => isStalenessBound || model === "counter";
 
+/** For a stale read: which write it missed. */
 function staleText(figure: RunFigure, operation: FigureOperation): string {
   const { stale, related, answeredBy = "The node that answered" } = operation;
   const bound = mayBeStaler(figure) ? "at least " : "";
   const { versions, ageNs } = stale!;
-  const all = versions > 1 && !bound ? ` In all it missed ${countOf(versions, "acknowledged write")}.` : "";
-  if (related === undefined)
-    return `It missed a write that was acknowledged ${bound}${formatDuration(ageNs)} earlier.${all}`;
+  const totalNote = versions > 1 && !bound ? ` In all it missed ${countOf(versions, "acknowledged write")}.` : "";
+  if (related === undefined) {
+    return `It missed a write that was acknowledged ${bound}${formatDuration(ageNs)} earlier.${totalNote}`;
+  }
+
   const { client, text, isLost, answeredBy: holder } = related;
   const where = holder === answeredBy ? "" : `, but ${answeredBy} answered this read without it`;
   const lost = isLost ? " That write was lost." : "";
-  return `It missed ${client}'s ${text}. ${acknowledgement(related, "that write")}${where}.${lost}${all}`;
+  return `It missed ${client}'s ${text}. ${acknowledgement(related, "that write")}${where}.${lost}${totalNote}`;
 }
 
-/** Without a recorded loss, this reports the first events after the write that can drop one. */
+/** How an acknowledged write was lost. Without a recorded loss, it reports the first later events that can drop one. */
 function lossText({ losses, spans }: RunFigure, operation: FigureOperation): string {
   const { answeredBy, endNs, loss, related } = operation;
   if (loss?.how === "expired") return "Retention deleted it before any consumer had read it.";
   if (loss?.how === "undone") return related ? conflictText(operation) : "Its key ends with an earlier write's value.";
-  const later = losses.filter(({ timeNs }) => timeNs >= endNs);
-  const own = later.filter(({ node }) => node === answeredBy);
-  const drop = own.find(({ isCrash }) => !isCrash) ?? own[0] ?? later.find(({ isCrash }) => !isCrash);
+
   const successor = spans.find(
     ({ type, fromNs, node, isOfPartitions }) =>
       type === "leads" && !isOfPartitions && fromNs >= endNs && node !== answeredBy,
   );
+
   if (loss !== undefined) {
-    const isFailover =
-      successor && ["rollback", "abandoned"].includes(loss.how) && successor.fromNs <= (loss.atNs ?? Infinity);
-    const takeover = isFailover
-      ? `At ${formatInstant(successor.fromNs)}, ${successor.node} took over as ${successor.label}. `
-      : "";
-    return `${takeover}${lossClause(loss, "the write")}.`;
+    const clause = `${lossClause(loss, "the write")}.`;
+    const mayBeFailover = loss.how === "rollback" || loss.how === "abandoned";
+    const followsTakeover = successor !== undefined && successor.fromNs <= (loss.atNs ?? Infinity);
+    if (!mayBeFailover || !followsTakeover) return clause;
+    return `At ${formatInstant(successor.fromNs)}, ${successor.node} took over as ${successor.label}. ${clause}`;
   }
-  const events = [
-    ...(successor ? [{ timeNs: successor.fromNs, text: `${successor.node} takes over as ${successor.label}` }] : []),
-    ...(drop ? [drop] : []),
-  ].sort((a, b) => a.timeNs - b.timeNs);
-  const eventSentences = events.map(({ timeNs, text }) => `At ${formatInstant(timeNs)}, ${text}.`);
-  return [...eventSentences, ...(drop?.isCrash === false ? [] : ["The write is missing at the end of the run."])].join(
-    " ",
-  );
+
+  // Prefer the node that acknowledged the write, and a report of dropped data to a crash.
+  const laterLosses = losses.filter(({ timeNs }) => timeNs >= endNs);
+  const onAcknowledger = laterLosses.filter(({ node }) => node === answeredBy);
+  const drop =
+    onAcknowledger.find(({ isCrash }) => !isCrash) ?? onAcknowledger[0] ?? laterLosses.find(({ isCrash }) => !isCrash);
+
+  const events: { timeNs: number; text: string }[] = [];
+  if (successor) events.push({ timeNs: successor.fromNs, text: `${successor.node} takes over as ${successor.label}` });
+  if (drop) events.push(drop);
+  events.sort((a, b) => a.timeNs - b.timeNs);
+
+  const sentences = events.map(({ timeNs, text }) => `At ${formatInstant(timeNs)}, ${text}.`);
+  if (drop === undefined || drop.isCrash) sentences.push("The write is missing at the end of the run.");
+  return sentences.join(" ");
 }
 
 function outcomeText({ fate, error, answeredBy, sentNs, endNs }: FigureOperation): string {
   if (fate === "inFlight") return "The run ended before it completed.";
+
   const after = Number.isFinite(endNs) ? ` after ${formatDuration(endNs - sentNs)}` : "";
   const cause = error === undefined || error === "" ? "" : ` (${error})`;
   if (fate === "timedOut") return `Unknown${after}${cause}. It may have taken effect.`;
+
   const by = answeredBy === undefined ? "" : `, answered by ${answeredBy}`;
-  return `${fate === "failed" ? "Failed" : cause === "" ? "Completed" : "Refused"}${after}${cause}${by}.`;
+  const verb = cause === "" ? "Completed" : "Refused";
+  return `${fate === "failed" ? "Failed" : verb}${after}${cause}${by}.`;
 }
 
 function attemptsText({ attempts }: FigureOperation): string {
   const times = attempts.map(({ timeNs }) => timeNs);
-  const textOf = (at: number): string => `${attempts[at]!.node} at ${formatInstant(times[at]!, times)}`;
-  const texts = attempts.slice(0, MOST_ATTEMPTS).map((_, at) => textOf(at));
+  const textOf = (index: number): string => `${attempts[index]!.node} at ${formatInstant(times[index]!, times)}`;
+  const texts = attempts.slice(0, MOST_ATTEMPTS).map((_, index) => textOf(index));
   const more = attempts.length - texts.length;
   return texts.join(", ") + (more > 0 ? `, and ${more} more, the last to ${textOf(attempts.length - 1)}` : "");
 }
 
-/** Those that were active while it ran, or since the write that it missed. */
+/** The last few faults that were active while it ran, or since the write that it missed. */
 function faultsText({ faults }: RunFigure, { sentNs, endNs, stale }: FigureOperation): string {
   const active = faults.filter(({ fromNs, untilNs }) => fromNs <= endNs && untilNs >= sentNs - (stale?.ageNs ?? 0));
   return active

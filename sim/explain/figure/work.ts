@@ -1,12 +1,15 @@
-/** Items of work as marks of the figure, each with its account. */
+/**
+ * Items of work, such as jobs, as marks of the figure. Each has an account: labelled sentences on when it was
+ * accepted, how it ended, and when it was done again.
+ */
 import type { WorkItems, WorkMoment } from "../../metrics/work/items.ts";
 import { formatInstant } from "../../text/times.ts";
 import { formatDuration } from "../../text/units.ts";
-import type { FigureFacts, FigureOperation } from "./model.ts";
+import type { FigureFacts, FigureOperation, Mark } from "./model.ts";
 
 const MARKS = { completed: "served", failed: "failed", canceled: "refused", lost: "lost" } as const;
 
-/** `firstId` follows the ids of all operations. */
+/** The items get ids from `firstId` on, which follows the ids of all operations. Undefined if there is nothing to plot. */
 export function workOf(
   record: WorkItems,
   endpoints: readonly string[],
@@ -16,24 +19,35 @@ export function workOf(
   const { noun, limitNs } = record.watch.late();
   const where = ({ timeNs, endpoint }: WorkMoment): string =>
     `at ${formatInstant(timeNs)}${endpoint < 0 ? "" : ` on ${endpoints[endpoint]}`}`;
-  const items = record.items.map(({ key, accepted, ended, duplicates }, at): FigureOperation => {
+
+  const items = record.items.map(({ key, accepted, ended, duplicates }, index): FigureOperation => {
     const sentNs = accepted.timeNs;
     const endNs = ended?.timeNs ?? runEndNs;
-    const plain = ended ? MARKS[ended.outcome] : record.watch.statusOf(key) === "open" ? "pending" : "lost";
     const wait = formatDuration(endNs - sentNs);
-    const unfinished = plain === "lost" ? "the protocol no longer has it" : `still open at the end, after ${wait}`;
+
+    let mark: Mark;
+    let outcome: string;
+    if (ended) {
+      mark = MARKS[ended.outcome];
+      const when = ended.event === accepted.event ? "by then" : `${where(ended)}, after ${wait}`;
+      outcome = `${ended.words} ${when}`;
+    } else if (record.watch.statusOf(key) === "open") {
+      mark = "pending";
+      outcome = `still open at the end, after ${wait}`;
+    } else {
+      mark = "lost";
+      outcome = "the protocol no longer has it";
+    }
+    if (duplicates.length > 0) mark = "duplicated";
+    else if (mark === "served" && endNs - sentNs > limitNs) mark = "delayed";
+
     return {
-      ...{ id: firstId + at, endEvent: (duplicates[0] ?? ended ?? accepted).event, sentNs, endNs, row: -1 },
+      ...{ id: firstId + index, endEvent: (duplicates[0] ?? ended ?? accepted).event, sentNs, endNs, row: -1 },
       ...{ name: noun, key, text: `${noun} ${key}`, client: "", fate: ended ? "served" : "inFlight", attempts: [] },
-      mark: duplicates.length > 0 ? "duplicated" : plain === "served" && endNs - sentNs > limitNs ? "delayed" : plain,
+      mark,
       account: [
         ["Accepted", where(accepted)],
-        [
-          "Outcome",
-          ended
-            ? `${ended.words} ${ended.event === accepted.event ? "by then" : `${where(ended)}, after ${wait}`}`
-            : unfinished,
-        ],
+        ["Outcome", outcome],
         ["Again", duplicates.slice(0, 6).map(where).join(", ")],
       ],
     };
@@ -44,15 +58,17 @@ export function workOf(
 /** The times at which a late item completed, and left no other one waiting that was late or never completed. */
 export function lateEndsOf(items: readonly FigureOperation[]): number[] {
   const waitOf = ({ sentNs, endNs }: FigureOperation): number => endNs - sentNs;
-  const lateNs = items.reduce(
-    (least, one) => (one.mark === "delayed" ? Math.min(least, waitOf(one)) : least),
+  const shortestLateNs = items.reduce(
+    (least, item) => (item.mark === "delayed" ? Math.min(least, waitOf(item)) : least),
     Infinity,
   );
-  const lasts: FigureOperation[] = [];
-  for (const item of items.filter((one) => waitOf(one) >= lateNs).sort((a, b) => a.sentNs - b.sentNs)) {
-    const last = lasts.at(-1);
-    if (last === undefined || item.sentNs > last.endNs) lasts.push(item);
-    else if (item.endNs > last.endNs) lasts[lasts.length - 1] = item;
+
+  // Merge the overlapping long waits into periods, and keep the item that ends each period.
+  const periodEnds: FigureOperation[] = [];
+  for (const item of items.filter((item) => waitOf(item) >= shortestLateNs).sort((a, b) => a.sentNs - b.sentNs)) {
+    const last = periodEnds.at(-1);
+    if (last === undefined || item.sentNs > last.endNs) periodEnds.push(item);
+    else if (item.endNs > last.endNs) periodEnds[periodEnds.length - 1] = item;
   }
-  return lasts.flatMap(({ mark, endNs }) => (mark === "delayed" ? endNs : []));
+  return periodEnds.flatMap(({ mark, endNs }) => (mark === "delayed" ? endNs : []));
 }

@@ -1,4 +1,8 @@
-/** A mechanism on its folded axis. The replay and a saved figure both draw this. */
+/**
+ * Draws a mechanism (the messages, syncs and timers that led to a step) on its folded axis. The replay and a saved
+ * figure both use this. From the top: steps and durations, operations, the names of the rounds, and a lane for each
+ * node or client.
+ */
 import { fitted, termColour, Canvas } from "../canvas.ts";
 import { Frame, MARGIN } from "../frame.ts";
 import { BARS, labelsOfSpan, laneOf, sharedLanes, withJoinedValues, type Lane } from "../lanes.ts";
@@ -9,10 +13,10 @@ import { brief, type SvgOptions } from "../svg.ts";
 import { drawMessages, drawWaits, writeBetween, type LaneSheet } from "./arrows.ts";
 import { FoldedAxis } from "./folds.ts";
 import { drawFolds, drawOperations, drawRounds, drawStepsAndDurations, placeRounds, ROUND_HEIGHT } from "./header.ts";
-import type { Mechanism } from "./model.ts";
+import type { Mechanism, SyncWait } from "./model.ts";
 import { mechanismText } from "./words.ts";
 
-/** The axis and the row of operations. */
+/** The height of the axis and the row of operations. */
 export const HEADER_HEIGHT = 59;
 const LANE = { least: 15, most: 64 };
 /** In a larger cluster, only the path's nodes have their own lanes. */
@@ -25,31 +29,37 @@ export interface MechanismArea {
   readonly left: number;
   readonly right: number;
   readonly height: number;
-  /** Stays free below the row of operations. */
+  /** The height that stays free below the row of operations. */
   readonly gap?: number;
   readonly nameOf?: (endpoint: string) => string;
 }
 
-/** A node has no lane if no node with its role takes part, and no fault in view affects it. */
-function lanesOf(figure: RunFigure, mechanism: Mechanism, range: Period, most: number): Lane[] {
+/**
+ * The lanes: the first client, the nodes, and then the other clients. A node has no lane if no node with its role
+ * takes part, and no fault in view affects it.
+ */
+function lanesOf(figure: RunFigure, mechanism: Mechanism, range: Period, maxLanes: number): Lane[] {
   const { messages, timers, operations } = mechanism;
-  const endsOf = (some: Mechanism["messages"]): string[] => some.flatMap(({ from, to }) => [from, to]);
+  const endsOf = (subset: Mechanism["messages"]): string[] => subset.flatMap(({ from, to }) => [from, to]);
   const clients = [
     ...new Set([...endsOf(messages), ...operations.map(({ client }) => client), ...timers.map(({ node }) => node)]),
   ].filter((name) => !figure.nodes.includes(name));
-  const main = [
+  // These are the last to share a lane.
+  const mainEndpoints = [
     ...clients,
     ...timers.map(({ node }) => node),
     ...endsOf(messages.filter(({ role, from }) => role !== "round" || clients.includes(from))),
   ];
+
   const isInView = ({ fromNs, untilNs }: Period): boolean => fromNs <= range.untilNs && untilNs >= range.fromNs;
-  const struck = figure.faults.filter(isInView).flatMap(({ look }) => look?.at ?? []);
+  const faulted = figure.faults.filter(isInView).flatMap(({ look }) => look?.at ?? []);
   const roleOf = (name: string): string | undefined => figure.roles?.[figure.nodes.indexOf(name)];
-  const roles = new Set([...main, ...endsOf(messages)].filter((name) => !clients.includes(name)).map(roleOf));
-  const nodes = figure.nodes.filter((node) => roles.size === 0 || roles.has(roleOf(node)) || struck.includes(node));
-  const all = [...clients.slice(0, 1), ...nodes, ...clients.slice(1)];
-  const count = nodes.length > MOST_LANES ? Math.min(most, new Set(main).size + 1) : most;
-  return sharedLanes(all, main, count).map((shared) => laneOf(figure, shared));
+  const roles = new Set([...mainEndpoints, ...endsOf(messages)].filter((name) => !clients.includes(name)).map(roleOf));
+  const nodes = figure.nodes.filter((node) => roles.size === 0 || roles.has(roleOf(node)) || faulted.includes(node));
+
+  const endpoints = [...clients.slice(0, 1), ...nodes, ...clients.slice(1)];
+  const count = nodes.length > MOST_LANES ? Math.min(maxLanes, new Set(mainEndpoints).size + 1) : maxLanes;
+  return sharedLanes(endpoints, mainEndpoints, count).map((shared) => laneOf(figure, shared));
 }
 
 /** Returns what a click can select. */
@@ -62,6 +72,7 @@ export function drawMechanism(canvas: Canvas, figure: RunFigure, mechanism: Mech
     positionOf: (ns) => axis.shareOf(ns),
     tickText: String,
   });
+
   const rounds = placeRounds(canvas, frame, mechanism);
   const lanesTop = top + HEADER_HEIGHT + gap + 2 + ROUND_HEIGHT * new Set(rounds.map(({ row }) => row)).size;
   const room = top + height - lanesTop - 2;
@@ -71,15 +82,17 @@ export function drawMechanism(canvas: Canvas, figure: RunFigure, mechanism: Mech
     Math.round(lanesTop + lane * (0.5 + lanes.findIndex(({ nodes }) => nodes.includes(name))));
   const space = new LabelSpace({ left: left - 4, right: right + 4, top, bottom: top + height });
   const sheet = { canvas, frame, space, yOf, lane, bar: lane < 26 ? 13 : 16 };
+
   drawFolds(sheet, axis, top, height);
   const steps = drawStepsAndDurations(sheet, axis, figure, top + 14);
   const points = drawOperations(sheet, figure, top + HEADER_HEIGHT - 11);
   drawRounds(sheet, rounds, top + HEADER_HEIGHT + gap);
+
   // A fault on every node is named once.
   const isEverywhere = ({ look }: FigureFault): boolean =>
     figure.nodes.length > 1 && figure.nodes.every((node) => look?.at.includes(node));
-  const local = { ...figure, faults: figure.faults.filter((fault) => !isEverywhere(fault)) };
-  for (const { look, fromNs, untilNs } of frame.within(figure.faults).filter(isEverywhere))
+  const withLocalFaults = { ...figure, faults: figure.faults.filter((fault) => !isEverywhere(fault)) };
+  for (const { look, fromNs, untilNs } of frame.within(figure.faults).filter(isEverywhere)) {
     writeBetween(
       sheet,
       `all nodes: ${look!.words}`,
@@ -87,24 +100,22 @@ export function drawMechanism(canvas: Canvas, figure: RunFigure, mechanism: Mech
       [lanesTop - 10, top + 14],
       FAULT_TEXT,
     );
-  const writers = lanes.map((one) => drawLane(sheet, local, { ...one, label: nameOf(one.label) }));
-  const shared = lanes.find(({ nodes }) => nodes.length > 1)?.nodes ?? [];
-  const waits = drawWaits(sheet, {
-    ...mechanism,
-    syncs: frame
-      .within(mechanism.syncs)
-      .filter(
-        ({ node, fromNs, untilNs }) => !shared.includes(node) && frame.x(untilNs) - frame.x(fromNs) >= LEAST_SYNC,
-      ),
-  });
+  }
+
+  const labelWriters = lanes.map((entry) => drawLane(sheet, withLocalFaults, { ...entry, label: nameOf(entry.label) }));
+  const sharingNodes = lanes.find(({ nodes }) => nodes.length > 1)?.nodes ?? [];
+  const isVisibleSync = ({ node, fromNs, untilNs }: SyncWait): boolean =>
+    !sharingNodes.includes(node) && frame.x(untilNs) - frame.x(fromNs) >= LEAST_SYNC;
+  const waits = drawWaits(sheet, { ...mechanism, syncs: frame.within(mechanism.syncs).filter(isVisibleSync) });
   const lines = [...drawMessages(sheet, mechanism), ...waits.lines];
+
   waits.writeLabels();
-  for (const writeLabels of writers) writeLabels();
+  for (const writeLabels of labelWriters) writeLabels();
   canvas.y = top + height;
   return { frame, steps, points, lines, lanes: lanes.map(({ nodes }) => ({ nodes, y: yOf(nodes[0]!) })) };
 }
 
-/** Returns a function that writes the labels, which have to avoid the arrows. */
+/** Draws a lane's name, faults and spans. Returns a function that writes the labels, which have to avoid the arrows. */
 function drawLane(sheet: LaneSheet, figure: RunFigure, { nodes, spans, label }: Lane): () => void {
   const { canvas, frame, bar, lane } = sheet;
   const y = sheet.yOf(nodes[0]!);
@@ -112,17 +123,20 @@ function drawLane(sheet: LaneSheet, figure: RunFigure, { nodes, spans, label }: 
   const isNode = !isShared && figure.nodes.includes(nodes[0]!);
   const faults = frame.within(figure.faults).filter(({ look }) => look?.at.some((name) => nodes.includes(name)));
   const shown = isShared ? [] : frame.within(spans).filter((span) => span.label !== "");
+
   canvas.text(fitted(label, frame.left - MARGIN - 8, 13), MARGIN, y, {
     size: 12,
     isBold: isNode,
     colour: isNode ? "ink" : "ink-2",
   });
   canvas.path(`M${frame.left} ${y}H${frame.right}`, { stroke: "line-2", width: isShared ? 5 : 1 });
+
   for (const fault of isShared ? [] : faults) {
-    const fence = pill(...frame.extent(fault), y, Math.min(lane, bar + 10), 6);
-    canvas.path(fence, { fill: "fault", opacity: 0.08 });
-    canvas.path(fence, { stroke: "fault", dash: [3, 4] });
+    const outline = pill(...frame.extent(fault), y, Math.min(lane, bar + 10), 6);
+    canvas.path(outline, { fill: "fault", opacity: 0.08 });
+    canvas.path(outline, { stroke: "fault", dash: [3, 4] });
   }
+
   const layers = Object.keys(BARS).flatMap((type) =>
     withJoinedValues(frame, shown).filter((span) => span.type === type),
   );
@@ -134,11 +148,13 @@ function drawLane(sheet: LaneSheet, figure: RunFigure, { nodes, spans, label }: 
       opacity: /^(leads|suspect|dead)$/.test(span.type) ? 0.3 : 0.15,
     });
   }
+
   return () => {
     writeSpanLabels(sheet, layers, y);
     for (const { look, untilNs } of faults) {
       const count = isShared ? `${look!.at.filter((name) => nodes.includes(name)).length} of them ` : "";
-      const ys = isShared ? [y + 12] : lane < 40 ? [y] : [y - bar - 4, y + bar + 4];
+      const onSeparateLane = lane < 40 ? [y] : [y - bar - 4, y + bar + 4];
+      const ys = isShared ? [y + 12] : onSeparateLane;
       writeBetween(sheet, count + look!.words, [frame.x(untilNs) - 3, frame.left], ys, FAULT_TEXT);
     }
   };
@@ -147,31 +163,36 @@ function drawLane(sheet: LaneSheet, figure: RunFigure, { nodes, spans, label }: 
 /** A label ends where a later layer covers its bar. */
 function writeSpanLabels(sheet: LaneSheet, layers: Lane["spans"], y: number): void {
   const { frame } = sheet;
-  for (const [at, span] of layers.entries()) {
+  for (const [index, span] of layers.entries()) {
     const [from, to] = frame.extent(span);
     const cover = layers
-      .slice(at + 1)
+      .slice(index + 1)
       .find(({ fromNs, untilNs }) => frame.x(untilNs) > from + 1 && frame.x(fromNs) < to);
     const end = cover === undefined ? to : Math.max(from + 3, frame.x(cover.fromNs));
     const style = {
-      isBold: span.type === "leads" || span.type === "stale" || span.type === "suspect" || span.type === "dead",
+      isBold: ["leads", "stale", "suspect", "dead"].includes(span.type),
       colour: span.type === "stale" ? "stale" : "ink",
     } as const;
-    labelsOfSpan(span).some((text) => writeBetween(sheet, text, [from + 3, end], [y], style));
+
+    for (const text of labelsOfSpan(span)) if (writeBetween(sheet, text, [from + 3, end], [y], style)) break;
   }
 }
 
+/** The mechanism as a complete SVG file, with its title. */
 export function mechanismSvg(figure: RunFigure, mechanism: Mechanism, title: string, options: SvgOptions): string {
   const { width = WIDTH.usual, hasProse = true } = options;
   const lanes = lanesOf(figure, mechanism, new FoldedAxis(mechanism).range, Infinity);
   const left = MARGIN + Math.min(width / 3, Math.max(84, ...lanes.map(({ label }) => 8 * label.length + 10)));
+
   const canvas = new Canvas(false);
   canvas.y = MARGIN;
   canvas.paragraph(brief(title), MARGIN, width - 2 * MARGIN, { size: 13, isBold: true });
   if (hasProse) canvas.paragraph(mechanismText(mechanism), MARGIN, width - 2 * MARGIN, { colour: "ink-2" });
   canvas.y += 8;
-  if (figure.operations.length > 0)
+
+  if (figure.operations.length > 0) {
     canvas.text("operations", MARGIN, canvas.y + HEADER_HEIGHT - 11, { colour: "ink-2" });
+  }
   drawMechanism(canvas, figure, mechanism, { left, right: width - MARGIN, height: 100 + 44 * lanes.length });
   return documentOf(canvas, width, brief(title), [mechanismText(mechanism)]);
 }

@@ -1,4 +1,10 @@
-/** Selects the messages, syncs and timers that show an event's or an operation's causes. */
+/**
+ * Selects the messages, syncs and timers that show an event's or an operation's causes.
+ *
+ * The anchor is the event to explain, and the path is the chain of causes that leads back from it. Each selected
+ * message has a role (see `CausalMessage`). Events and handlers are identified by event ids: a handler's id is that
+ * of its input, and is the `cause` of everything that it sends.
+ */
 import { awaited, fateOf, hopsOf, mainMissing, MOST_MESSAGES, pathTo, type Missing } from "../../causes/causes.ts";
 import type { CausalEvent, CausalTrace } from "../../causes/trace.ts";
 import { causeAt, endOfElection, startsLostElection, type FoundCause } from "../../causes/waits.ts";
@@ -8,6 +14,7 @@ import { isLong } from "./words.ts";
 
 const MOST_HOPS = 8;
 
+/** Whether the message with this send grants or denies a request, if the protocol declares that. */
 type GrantOf = (send: number) => boolean | undefined;
 
 /** Undefined if neither a message nor a timer led to the event. */
@@ -15,26 +22,32 @@ export function mechanismOf(trace: CausalTrace, query: MechanismQuery, grantOf: 
   const [operation, missed] = query.operations;
   const anchor = trace.at(query.example ?? query.event);
   if (anchor === undefined) return undefined;
+
   const found = missed === undefined ? causeAt(trace, operation?.id ?? anchor.id) : undefined;
   const selection = new Selection(trace, found);
   if (operation !== undefined) selection.addOperation(operation);
   else if (found?.rounds !== undefined) selection.addElections(found.rounds);
   else selection.addEvent(anchor);
+
   const isLostElection = operation === undefined && startsLostElection(trace, anchor.id);
   if (isLostElection && found?.rounds === undefined) {
     selection.addElections([anchor.cause]);
     selection.removeEndingAfter(anchor.id, endOfElection(trace, anchor.id));
   }
+
   if (operation !== undefined && missed !== undefined) selection.addAbsence(operation, missed);
   selection.addMissing(found?.timer?.cause ?? operation?.id ?? anchor.id);
+
   const messages = selection.messages(grantOf);
   const timers = [...selection.timers.values()];
   if (messages.length + timers.length === 0) return undefined;
+
+  // The handler to show is the one that denied a lost election's first vote, or else the one that caused the anchor.
   const denials = messages.filter(({ grants, fate }) => grants === false && fate === "delivered");
   const denial = denials.find(({ events }) => isLostElection && events[0] > anchor.id);
-  const handler = pathTo(trace, denial?.events[0] ?? anchor.id).find(({ kind }) =>
-    /^(deliver|timer|synced)$/.test(kind),
-  )?.id;
+  const causes = pathTo(trace, denial?.events[0] ?? anchor.id);
+  const handler = causes.find(({ kind }) => /^(deliver|timer|synced)$/.test(kind))?.id;
+
   const syncs = [...selection.syncs.values()];
   return {
     ...query,
@@ -49,6 +62,7 @@ export function mechanismOf(trace: CausalTrace, query: MechanismQuery, grantOf: 
   };
 }
 
+/** Collects a mechanism's parts, each by its event. A message keeps its first role, unless `addMissing` changes it. */
 class Selection {
   readonly syncs = new Map<number, SyncWait>();
   readonly timers = new Map<number, TimerWait>();
@@ -62,12 +76,16 @@ class Selection {
     if (found?.timer !== undefined) this.#addTimer(found.timer, true);
   }
 
+  /** Adds the path to an event at a node, and the timer that started the path, if one did. */
   addEvent(anchor: CausalEvent): void {
     const start = this.#addPath(anchor.id);
-    // Its outcome: a reply that the same handler sent in vain.
+
+    // The event's outcome may be a reply that the same handler sent, and that was dropped.
     const sender = anchor.kind === "emit" ? this.#trace.at(anchor.cause)?.peer : undefined;
-    for (const send of this.#sentBy(anchor.cause))
+    for (const send of this.#sentBy(anchor.cause)) {
       if (send.peer === sender && this.#trace.endOf(send)?.kind === "drop") this.#add("round", send);
+    }
+
     if (start?.kind !== "timer") return;
     this.#addTimer(start, start.node === anchor.node);
     if (start.node === anchor.node) this.#addHeld(start.cause, start.id, start.node);
@@ -75,18 +93,23 @@ class Selection {
     if (cause?.type === "timeout" && cause.heard !== undefined) this.#add("heard", this.#sendBefore(start.cause));
   }
 
-  /** Each handler's requests and their replies. Those of a round after one that timed out are only context. */
+  /** Adds each handler's requests and their replies. The rounds after one that timed out are only context. */
   addElections(handlers: readonly number[]): void {
-    for (const [at, handler] of handlers.entries()) {
-      const role = at > 0 && this.#found?.cause.type === "lateElection" ? "round" : "path";
+    for (const [index, handler] of handlers.entries()) {
+      const role = index > 0 && this.#found?.cause.type === "lateElection" ? "round" : "path";
       const event = this.#trace.at(handler);
       if (event?.kind === "timer") this.#addTimer(event, false);
-      for (const request of this.#sentBy(handler))
-        if (this.#trace.endOf(request)?.kind !== "drop" || !this.#found?.rounds) this.#addExchange(role, request);
+      for (const request of this.#sentBy(handler)) {
+        const isDropped = this.#trace.endOf(request)?.kind === "drop";
+        if (!isDropped || !this.#found?.rounds) this.#addExchange(role, request);
+      }
     }
   }
 
-  /** Of the messages sent after `start`. One that a paused node handles after the election took no part in it. */
+  /**
+   * Removes the messages that were sent after `start` and end after `end`, and the syncs after `end`. A message that a
+   * paused node handles after the election took no part in it.
+   */
   removeEndingAfter(start: number, end: number): void {
     for (const { send } of this.#sends.values()) {
       const isLate = (this.#trace.endOf(send) ?? send).id > end;
@@ -95,78 +118,94 @@ class Selection {
     for (const event of this.syncs.keys()) if (event > end) this.syncs.delete(event);
   }
 
-  /** With its attempts, and what each receiver sent at once, even if the operation did not wait for that. */
+  /** Adds an operation's path, its attempts, and what each receiver sent at once, even if it was not waited for. */
   addOperation({ id, endEvent, fate }: CausalOperation): void {
     const invoke = this.#trace.at(id);
     if (invoke === undefined) return;
     this.#addPath(endEvent, invoke);
+
+    const isUnserved = fate === "failed" || fate === "timedOut";
     for (const attempt of this.#trace.courseOf(invoke).attempts) {
       this.#add("round", attempt);
       const arrival = this.#trace.endOf(attempt);
-      const isUnserved = fate === "failed" || fate === "timedOut";
-      if (isUnserved && arrival !== undefined && arrival.id < endEvent)
-        this.#addHeld(arrival.id, endEvent, attempt.peer);
-      for (const send of this.#sentBy(this.#trace.endOf(attempt)?.id)) this.#add("round", send);
+      const arrivedInTime = arrival !== undefined && arrival.id < endEvent;
+      if (isUnserved && arrivedInTime) this.#addHeld(arrival.id, endEvent, attempt.peer);
+      for (const send of this.#sentBy(arrival?.id)) this.#add("round", send);
     }
   }
 
-  /** The requests whose replies were still waiting for a sync when the wait ended. One for each node. */
+  /** Adds the requests whose replies were still waiting for a sync when the wait ended, at most one for each node. */
   #addHeld(start: number, until: number, waiter: number): void {
     for (const send of awaited(this.#trace, start, until, waiter).held) {
       const node = this.#trace.nameOf(send.node);
-      if ([...this.syncs.values()].some((one) => one.isAwaited && one.node === node && one.untilNs >= send.time))
-        continue;
+      const awaitedSyncs = [...this.syncs.values()].filter(({ isAwaited }) => isAwaited);
+      const isCovered = awaitedSyncs.some((sync) => sync.node === node && sync.untilNs >= send.time);
+      if (isCovered) continue;
+
       this.#add("path", this.#sendBefore(send.cause));
       this.#addSync(this.#trace.at(send.cause)!, send.time, true);
     }
   }
 
-  /** The write that a read missed, and what did not get from its server to the reader's in time. */
+  /** Adds the write that a read missed, and the messages that did not get from its server to the reader's in time. */
   addAbsence(read: CausalOperation, write: CausalOperation): void {
     const invoke = this.#trace.at(write.id);
     const acknowledgement = this.#sendBefore(write.endEvent);
     const reply = this.#sendBefore(read.endEvent);
     if (invoke === undefined || acknowledgement === undefined || reply === undefined) return;
-    const late = this.#trace
+
+    const undelivered = this.#trace
       .sendsBetween(write.id, reply.id, acknowledgement.node, reply.node)
       .filter((send) => fateOf(this.#trace, send, reply.cause) !== undefined);
-    const own = late.filter(({ operation }) => operation === invoke.operation);
-    const background = late.filter(
-      ({ id, operation }) => id > acknowledgement.cause && (own.length === 0 || operation < 0),
+    const ofWrite = undelivered.filter(({ operation }) => operation === invoke.operation);
+    const background = undelivered.filter(
+      ({ id, operation }) => id > acknowledgement.cause && (ofWrite.length === 0 || operation < 0),
     );
-    for (const send of [...own, ...background.slice(0, MOST_MESSAGES / 2)]) this.#add("missing", send);
+
+    for (const send of [...ofWrite, ...background.slice(0, MOST_MESSAGES / 2)]) this.#add("missing", send);
     this.#addPath(write.endEvent, invoke);
   }
 
-  /** `start`: the event that began the wait. */
+  /** Adds the messages that the wait lacked, and if they are few, what led to them. `start` began the wait. */
   addMissing(start: number): void {
-    const all = this.#found?.missing ?? [];
-    const isFew = all.length <= FEW_MISSING;
-    for (const { send, fate } of isFew ? all : mainMissing(all)) {
-      if (this.#sends.get(send.id)?.role !== "path" || fate === "late" || this.#found?.rounds)
+    const missing = this.#found?.missing ?? [];
+    const areFew = missing.length <= FEW_MISSING;
+    for (const { send, fate } of areFew ? missing : mainMissing(missing)) {
+      // A message on the path stays there, unless it was late or belongs to an election.
+      const isOnPath = this.#sends.get(send.id)?.role === "path";
+      if (!isOnPath || fate === "late" || this.#found?.rounds) {
         this.#sends.set(send.id, { send, role: "missing", fate });
-      const chain = isFew ? pathTo(this.#trace, send.cause, MOST_MESSAGES, ({ id }) => id <= start) : [];
+      }
+      if (!areFew) continue;
+
+      const chain = pathTo(this.#trace, send.cause, MOST_MESSAGES, ({ id }) => id <= start);
       if (chain.at(-1)?.id !== start) continue;
-      for (const event of chain.slice(0, -1))
+      for (const event of chain.slice(0, -1)) {
         if (event.kind === "send") this.#add("path", event);
         else if (event.kind === "timer") this.#addTimer(event, false);
+      }
     }
   }
 
+  /** The selected messages in the order of their sends, each reply paired with its request. */
   messages(grantOf: GrantOf): CausalMessage[] {
     const trace = this.#trace;
     const unanswered = new Set<CausalEvent>();
-    const all = [...this.#sends.values()].sort((a, b) => a.send.id - b.send.id);
-    const names = [...new Set(all.map(({ send }) => send.name))];
+    const entries = [...this.#sends.values()].sort((a, b) => a.send.id - b.send.id);
+    const names = [...new Set(entries.map(({ send }) => send.name))];
     const slow = this.#found?.cause.type === "slow" ? this.#found.cause.hops : [];
-    return all.map(({ send, role, fate }) => {
+
+    return entries.map(({ send, role, fate }) => {
       const end = trace.endOf(send) ?? send;
       // A request may look like a reply, as when AppendEntries goes back to the node that forwarded a write.
       const isRequest = names.some((name) => name !== send.name && name.startsWith(send.name));
       const mayAnswer = !isRequest && (role !== "missing" || fate === "late");
-      const request = mayAnswer ? [...unanswered].findLast((one) => this.#answers(send, one)) : undefined;
+      const request = mayAnswer ? [...unanswered].findLast((candidate) => this.#answers(send, candidate)) : undefined;
       if (request !== undefined) unanswered.delete(request);
       else if (end.kind === "deliver" && role !== "heard") unanswered.add(send);
+
+      const endFate = end.kind === "drop" ? "dropped" : "delivered";
+      const hopIndex = this.#found?.hops?.findIndex(({ from, isMessage }) => isMessage && from.id === send.id) ?? -1;
       return {
         role,
         name: send.name,
@@ -175,53 +214,71 @@ class Selection {
         events: [send.id, end.id],
         fromNs: send.time,
         untilNs: end.time,
-        fate: end === send ? "inFlight" : end.kind === "drop" ? "dropped" : "delivered",
+        fate: end === send ? "inFlight" : endFate,
         absence: fate,
-        slow: slow[this.#found?.hops?.findIndex(({ from, isMessage }) => isMessage && from.id === send.id) ?? -1],
+        slow: slow[hopIndex],
         replyTo: request?.id,
         grants: grantOf(send.id),
       };
     });
   }
 
+  /** Whether `send` is the reply to `request`. A client never replies. */
   #answers(send: CausalEvent, request: CausalEvent): boolean {
-    if (request.node !== send.peer || request.peer !== send.node || this.#trace.isClient(send.node)) return false;
+    const goesBack = request.node === send.peer && request.peer === send.node;
+    if (!goesBack || this.#trace.isClient(send.node)) return false;
     if (this.#trace.isClient(send.peer)) return send.operation === request.operation;
     return this.#trace.endOf(request)?.id === send.cause;
   }
 
-  /** Returns the event at which it starts. An operation's path ends at its `invoke`, and may pass timers. */
+  /**
+   * Adds the path that leads back from `last`, with its syncs and rounds. An operation's path goes back to its
+   * `invoke`, and may pass timers. Returns the path's earliest event, or undefined if the path was truncated.
+   */
   #addPath(last: number, invoke?: CausalEvent): CausalEvent | undefined {
     const path = pathTo(this.#trace, last, undefined, invoke && (({ id }) => id <= invoke.id));
     const hops = hopsOf(path.filter(({ id }) => id >= (invoke?.id ?? 0)));
     const flights = hops.filter(({ isMessage }) => isMessage);
     const slow = this.#found?.hops?.filter(({ isMessage }) => isMessage) ?? [];
     const sends = [...flights.slice(0, MOST_HOPS), ...slow].map(({ from }) => from);
-    const isCut = flights.length > MOST_HOPS;
+    const isTruncated = flights.length > MOST_HOPS;
     for (const send of sends) this.#add("path", send);
-    for (const { from, to } of hops)
-      if (to.kind === "synced" && !(isCut && to.id < flights[MOST_HOPS]!.to.id)) this.#addSync(from, to.time, true);
-    // Only a round that was waited for counts. Otherwise one heartbeat would bring all the others.
-    // Slow messages would be lost among their rounds.
-    for (const send of this.#found?.cause.type === "slow" && this.#found.cause.hops.some(isLong) ? [] : sends) {
-      if (invoke ? send.node === invoke.node || send.peer === invoke.node : send.node !== path[0]!.node) continue;
-      for (const other of this.#sentBy(send.cause))
-        if (other.name === send.name && other.id !== send.id) this.#addExchange("round", other);
+
+    for (const { from, to } of hops) {
+      const isBeyondLimit = isTruncated && to.id < flights[MOST_HOPS]!.to.id;
+      if (to.kind === "synced" && !isBeyondLimit) this.#addSync(from, to.time, true);
     }
-    return isCut ? undefined : path.at(-1);
+
+    // Add the rest of each broadcast, unless there are slow messages, which would be hard to see among them.
+    const hasSlowHop = this.#found?.cause.type === "slow" && this.#found.cause.hops.some(isLong);
+    for (const send of hasSlowHop ? [] : sends) {
+      // Only a round that was waited for counts. Otherwise one heartbeat would bring all the others.
+      const isAwaitedRound = invoke
+        ? send.node !== invoke.node && send.peer !== invoke.node
+        : send.node === path[0]!.node;
+      if (!isAwaitedRound) continue;
+
+      for (const other of this.#sentBy(send.cause)) {
+        if (other.name === send.name && other.id !== send.id) this.#addExchange("round", other);
+      }
+    }
+    return isTruncated ? undefined : path.at(-1);
   }
 
+  /** Adds a request and its reply. A request that was not delivered is only context. */
   #addExchange(role: CausalMessage["role"], request: CausalEvent): void {
     const end = this.#trace.endOf(request);
     this.#add(end?.kind === "deliver" ? role : "round", request);
-    this.#add(
-      role,
-      this.#sentBy(end?.id).find(({ peer }) => peer === request.node),
-    );
+
+    const reply = this.#sentBy(end?.id).find(({ peer }) => peer === request.node);
+    this.#add(role, reply);
   }
 
+  /** Adds a message between two endpoints, and the sync that held it back, if one did. */
   #add(role: CausalMessage["role"], send: CausalEvent | undefined): void {
-    if (!send || send.node === send.peer || this.#sends.has(send.id) || this.#sends.size >= MOST_MESSAGES) return;
+    if (send === undefined || send.node === send.peer) return;
+    if (this.#sends.has(send.id) || this.#sends.size >= MOST_MESSAGES) return;
+
     this.#sends.set(send.id, { send, role });
     if (role === "missing" || role === "heard") return;
     if (this.#trace.isHeldBySync(send)) this.#addSync(this.#trace.at(send.cause) ?? send, send.time, role === "path");
@@ -229,15 +286,17 @@ class Selection {
 
   #addSync({ id: event, node, time: fromNs }: CausalEvent, untilNs: number, isAwaited: boolean): void {
     if (this.#trace.pausesWithin(node, fromNs, untilNs)) return;
-    if (fromNs < untilNs && !this.syncs.get(event)?.isAwaited)
+    if (fromNs < untilNs && !this.syncs.get(event)?.isAwaited) {
       this.syncs.set(event, { node: this.#trace.nameOf(node), event, fromNs, untilNs, isAwaited });
+    }
   }
 
   /** `isWait`: it is drawn from the event that set it. */
   #addTimer({ id, node, name, cause, time }: CausalEvent, isWait: boolean): void {
     const fromNs = isWait ? (this.#trace.at(cause)?.time ?? time) : time;
-    if (!this.timers.has(id))
+    if (!this.timers.has(id)) {
       this.timers.set(id, { node: this.#trace.nameOf(node), event: id, name, fromNs, untilNs: time });
+    }
   }
 
   #sentBy(handler = -1): CausalEvent[] {

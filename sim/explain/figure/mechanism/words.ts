@@ -1,4 +1,7 @@
-/** The names of a mechanism's rounds, and its summary in sentences. */
+/**
+ * The names of a mechanism's rounds, and its summary in sentences. A round is a run of consecutive requests of one
+ * type, with their replies. Missing messages form separate rounds.
+ */
 import { floorsFor, lengthOf } from "../../../metrics/outages/outage.ts";
 import { byCount, countOf, formatDuration } from "../../../text/units.ts";
 import { causeText, FATE_WORDS } from "../../causes/words.ts";
@@ -20,60 +23,71 @@ export interface MessageRound extends Period {
   readonly countedEndsNs: readonly number[];
 }
 
-/** Consecutive requests of one type, with their replies. */
+/** The mechanism's rounds, each with its label and period. */
 export function roundsOf(mechanism: Mechanism): MessageRound[] {
   // The round after one that timed out is only context.
-  const { cause, timers } = mechanism;
-  const isLate = cause?.type === "lateElection";
-  const messages = mechanism.messages.filter(({ role }) => !isLate || role !== "round");
-  const keyOf = ({ role, name }: CausalMessage): string => `${role === "missing"} ${name}`;
+  const isLateElection = mechanism.cause?.type === "lateElection";
+  const messages = mechanism.messages.filter(({ role }) => !isLateElection || role !== "round");
+
   // A slow message has its name on its arrow.
-  const requests = messages.filter(
-    ({ replyTo, role, slow }) => replyTo === undefined && role !== "heard" && !isLong(slow),
-  );
-  const runs: CausalMessage[][] = [];
-  for (const one of requests) {
-    const isMissing = one.role === "missing";
-    const open = runs.findLast(([first]) => (isMissing ? keyOf(first!) === keyOf(one) : first!.role !== "missing"));
-    // A timer starts another attempt.
-    const isRetry =
-      isMissing && timers.some(({ untilNs }) => untilNs > (open?.at(-1)!.fromNs ?? 0) && untilNs <= one.fromNs);
-    if (open?.[0]!.name === one.name && !isRetry) open.push(one);
-    else runs.push([one]);
-  }
-  return (runs.length > MOST_ROUNDS ? groupsBy(requests, keyOf).map(([, alike]) => alike) : runs).map((round) => {
-    const { name, role, fromNs, absence } = round[0]!;
-    const replies = messages.filter(
-      ({ replyTo, slow }) => !isLong(slow) && round.some(({ events }) => events[0] === replyTo),
-    );
-    const isDropped = round.every(({ fate }) => fate === "dropped");
-    const isMissing = role === "missing" || isDropped;
-    const isFew = isDropped && round.length <= FEW_MISSING;
-    const fate =
-      isDropped && absence !== "retransmitted"
-        ? "dropped"
-        : absence === undefined
-          ? "undelivered"
-          : FATE_WORDS[absence];
-    // An operation has only those of some attempts, and others may have been lost in between.
-    const isCounted = isMissing && round.length > 1 && cause?.type !== "missing";
-    const lack = `${isCounted ? `${round.length} × ` : ""}${name} ${fate}`;
-    const firstReply = formatDuration(
-      Math.min(...replies.map(({ untilNs }) => untilNs)) - (timers[0]?.fromNs ?? fromNs),
-    );
-    return {
-      text: isMissing ? lack : isLate && replies.length > 0 ? `${name}: first reply after ${firstReply}` : name,
-      isMissing,
-      countedEndsNs: isCounted ? round.map(({ untilNs }) => untilNs) : [],
-      fromNs,
-      untilNs: Math.max(
-        ...[...round, ...replies].map((one) => (role === "missing" && !isFew ? one.fromNs : one.untilNs)),
-      ),
-    };
+  const named = messages.filter(({ slow }) => !isLong(slow));
+  const requests = named.filter(({ replyTo, role }) => replyTo === undefined && role !== "heard");
+  return groupRequests(requests, mechanism.timers).map((round) => {
+    const replies = named.filter(({ replyTo }) => round.some(({ events }) => events[0] === replyTo));
+    return describeRound(round, replies, mechanism);
   });
 }
 
-/** A healthy operation has a longest hop too, which needs no mark. */
+/** Groups requests into rounds. If that makes too many, all those of one type form one round. */
+function groupRequests(requests: readonly CausalMessage[], timers: Mechanism["timers"]): CausalMessage[][] {
+  const keyOf = ({ role, name }: CausalMessage): string => `${role === "missing"} ${name}`;
+  const rounds: CausalMessage[][] = [];
+  for (const request of requests) {
+    // A missing message may join the last missing round of its type, and any other only the last that is not missing.
+    const isMissing = request.role === "missing";
+    const open = rounds.findLast(([first]) =>
+      isMissing ? keyOf(first!) === keyOf(request) : first!.role !== "missing",
+    );
+
+    // A timer starts another attempt.
+    const previousNs = open?.at(-1)!.fromNs ?? 0;
+    const isRetry = isMissing && timers.some(({ untilNs }) => untilNs > previousNs && untilNs <= request.fromNs);
+    if (open?.[0]!.name === request.name && !isRetry) open.push(request);
+    else rounds.push([request]);
+  }
+  return rounds.length > MOST_ROUNDS ? groupsBy(requests, keyOf).map(([, sameType]) => sameType) : rounds;
+}
+
+function describeRound(
+  requests: CausalMessage[],
+  replies: CausalMessage[],
+  { cause, timers }: Mechanism,
+): MessageRound {
+  const { name, role, fromNs, absence } = requests[0]!;
+  const isDropped = requests.every(({ fate }) => fate === "dropped");
+  const isMissing = role === "missing" || isDropped;
+  // An operation has only the messages of some attempts, and others may have been lost in between.
+  const isCounted = isMissing && requests.length > 1 && cause?.type !== "missing";
+
+  let text = name;
+  if (isMissing) {
+    const absenceWords = absence === undefined ? "undelivered" : FATE_WORDS[absence];
+    const fate = isDropped && absence !== "retransmitted" ? "dropped" : absenceWords;
+    text = `${isCounted ? `${requests.length} × ` : ""}${name} ${fate}`;
+  } else if (cause?.type === "lateElection" && replies.length > 0) {
+    const firstReplyNs = Math.min(...replies.map(({ untilNs }) => untilNs));
+    text = `${name}: first reply after ${formatDuration(firstReplyNs - (timers[0]?.fromNs ?? fromNs))}`;
+  }
+
+  // A missing round ends with its last send, unless it consists of a few dropped messages.
+  const isFewDrops = isDropped && requests.length <= FEW_MISSING;
+  const endsAtSend = role === "missing" && !isFewDrops;
+  const endsNs = [...requests, ...replies].map((message) => (endsAtSend ? message.fromNs : message.untilNs));
+  const countedEndsNs = isCounted ? requests.map(({ untilNs }) => untilNs) : [];
+  return { text, isMissing, countedEndsNs, fromNs, untilNs: Math.max(...endsNs) };
+}
+
+/** Whether a hop is slow enough to mark. A healthy operation has a longest hop too, which needs no mark. */
 export const isLong = (hop: CausalMessage["slow"]): boolean =>
   hop !== undefined && (hop.isRetransmitted || hop.ns >= LONG_NS);
 
@@ -81,10 +95,12 @@ export const isLong = (hop: CausalMessage["slow"]): boolean =>
 export const operationText = ({ operations: [operation, missed] }: Mechanism): string | undefined =>
   operation && !missed ? `${operation.client}'s ${operation.text} ${outcomeText(operation)}` : undefined;
 
+/** The mechanism in full sentences. With `hasOutcome`, it starts with how the operation ended. */
 export function mechanismText(mechanism: Mechanism, hasOutcome = true): string {
   const { operations, cause, earlier, example } = mechanism;
   const [operation] = operations;
   const outcome = hasOutcome && operationText(mechanism);
+  // The longest hops of an operation that was fast enough explain nothing.
   const isQuick = cause?.type === "slow" && !example && operation!.endNs - operation!.sentNs < LONG_NS;
   return [
     outcome && `${outcome}.`,
@@ -99,6 +115,7 @@ export function mechanismText(mechanism: Mechanism, hasOutcome = true): string {
     .join(" ");
 }
 
+/** Such as `took 12ms`, or `timed out after 1s`. */
 export function outcomeText({ fate, error, endEvent, sentNs, endNs }: CausalOperation): string {
   const time = formatDuration(endNs - sentNs);
   if (endEvent < 0 || error === "end of run" || fate === "inFlight") return "was pending at the end";
@@ -115,40 +132,36 @@ function syncText({ syncs, cause }: Mechanism): string | undefined {
   return `${longest.node} waited ${formatDuration(lengthOf(longest))} for a disk sync.`;
 }
 
-const endsText = (messages: readonly CausalMessage[], side: "from" | "to" = "from"): string => {
-  const nodes = [...new Set(messages.map((one) => one[side]))].sort();
+/** The senders or the receivers of some messages, by name or as a count. */
+const endpointsText = (messages: readonly CausalMessage[], side: "from" | "to" = "from"): string => {
+  const nodes = [...new Set(messages.map((message) => message[side]))].sort();
   return nodes.length > MOST_NAMED ? countOf(nodes.length, "other node") : listOf(nodes);
 };
 
 /** What became of a lost election's requests, if its cause does not say so. */
 function denialsText({ messages, event, example = event, cause }: Mechanism): string | undefined {
   if (cause?.type === "lateElection" || cause?.type === "splitVote") return undefined;
+
   const requests = messages.filter(({ events, replyTo }) => events[0] > example && replyTo === undefined);
   const [first] = requests;
   if (first === undefined) return undefined;
   const replies = messages.filter(({ replyTo }) => requests.some(({ events }) => events[0] === replyTo));
-  const clause = (some: CausalMessage[], words: (nodes: string) => string, side?: "to") =>
-    some.length === 0 ? [] : words(endsText(some, side));
-  const clauses = [
-    clause(
-      replies.filter(({ grants, fate }) => grants && fate === "delivered"),
-      (nodes) => `was granted by ${nodes}`,
-    ),
-    clause(
-      replies.filter(({ grants, fate }) => grants === false && fate === "delivered"),
-      (nodes) => `was denied by ${nodes}`,
-    ),
-    clause(
-      requests.filter(({ fate }) => fate === "dropped"),
-      (nodes) => `did not reach ${nodes}`,
-      "to",
-    ),
-  ].flat();
+
+  const delivered = replies.filter(({ fate }) => fate === "delivered");
+  const granted = delivered.filter(({ grants }) => grants);
+  const denied = delivered.filter(({ grants }) => grants === false);
+  const dropped = requests.filter(({ fate }) => fate === "dropped");
+
+  const clauses: string[] = [];
+  if (granted.length > 0) clauses.push(`was granted by ${endpointsText(granted)}`);
+  if (denied.length > 0) clauses.push(`was denied by ${endpointsText(denied)}`);
+  if (dropped.length > 0) clauses.push(`did not reach ${endpointsText(dropped, "to")}`);
+
   const lost = replies.filter(({ fate }) => fate === "dropped");
   const sentences = [
     clauses.length > 0 && `${first.from}'s ${first.name} ${clauses.join(", and ")}.`,
     lost.length > 0 &&
-      `The ${byCount(lost.length, "reply", "replies")} from ${endsText(lost)} did not reach ${first.from}.`,
+      `The ${byCount(lost.length, "reply", "replies")} from ${endpointsText(lost)} did not reach ${first.from}.`,
   ];
   return sentences.filter(Boolean).join(" ") || undefined;
 }
@@ -158,26 +171,25 @@ function grantsText({ messages, event }: Mechanism): string | undefined {
   const last = messages.findLast(({ role }) => role === "path");
   const request = messages.find(({ events }) => events[0] === last?.replyTo);
   if (last?.grants !== true || request === undefined) return undefined;
-  const granted = messages.filter(
-    (one) =>
-      one.grants &&
-      one.name === last.name &&
-      one.fate === "delivered" &&
-      one.fromNs >= request.fromNs &&
-      one.events[1] <= event,
-  );
-  return `${endsText(granted)} granted ${last.to}'s ${request.name}.`;
+
+  const granted = messages
+    .filter(({ grants, name, fate }) => grants && name === last.name && fate === "delivered")
+    .filter(({ fromNs, events }) => fromNs >= request.fromNs && events[1] <= event);
+  return `${endpointsText(granted)} granted ${last.to}'s ${request.name}.`;
 }
 
-/** What the event's handler sent in vain, such as a refutation. */
+/** What the event's handler sent and the network dropped, such as a node's refutation of a suspicion. */
 function lossText({ messages, event, operations, cause, isLostElection }: Mechanism): string | undefined {
   const lost = messages.filter(({ events, fate }) => events[0] > event && fate === "dropped");
   const [first] = lost;
-  if (first === undefined || operations.length > 0 || cause !== undefined || isLostElection) return undefined;
+  if (first === undefined) return undefined;
+  if (operations.length > 0 || cause !== undefined || isLostElection) return undefined;
+
   const alike = lost.filter(({ name }) => name === first.name);
-  return `${first.from}'s ${first.name} did not reach ${endsText(alike, "to")}.`;
+  return `${first.from}'s ${first.name} did not reach ${endpointsText(alike, "to")}.`;
 }
 
+/** For a stale read: the write that it missed, if that was acknowledged before the read began. */
 function absenceText({ operations: [read, write] }: Mechanism): string | undefined {
   if (read === undefined || write === undefined || write.endNs > read.sentNs) return undefined;
   return `${read.client}'s read missed ${write.client}'s ${write.text}, acknowledged ${formatDuration(read.sentNs - write.endNs)} earlier.`;
