@@ -28,25 +28,30 @@ export function callText(invocation: Pick<TraceEvent, "name" | "key" | "data">):
 export function mentionsOf(...events: readonly { readonly key?: string; readonly data: unknown }[]): Mentions {
   const fields = events.flatMap(({ key, data }) => [key, ...(Object(data) === data ? Object.values(data!) : [])]);
   // A transaction's step is [f, key, value].
-  const texts = fields.map((one) => (Array.isArray(one) ? one[1] : one)).filter((one) => typeof one === "string");
+  const texts = fields
+    .map((field) => (Array.isArray(field) ? field[1] : field))
+    .filter((field) => typeof field === "string");
   const values = events.flatMap(({ key, data }) => (key && data !== null && Object(data) !== data ? String(data) : []));
   const { slot, index = slot } = Object(events[0]?.data);
   const names = [...new Set(texts.flatMap(tokensOf))];
   return { names, values: [...new Set(values)], ...(Number.isInteger(index) && { index }) };
 }
 
+/** One step of a transaction: `read` and `k1 = 1`, or `appended` and `3 to k2`. */
+function stepWords([f, key, value]: readonly unknown[]): [verb: string, object: string] {
+  if (f === "r") return ["read", `${formatValue(key)} = ${foundText(value)}`];
+  if (f === "append") return ["appended", `${formatValue(value)} to ${formatValue(key)}`];
+  return [f === "w" ? "wrote" : String(f), `${formatValue(key)} = ${formatValue(value)}`];
+}
+
 /** `read k1 = 1 and k2 = 2, then wrote k2 = 3` */
 export function transactionText(steps: unknown): string {
   if (!Array.isArray(steps) || !steps.every(Array.isArray)) return formatValue(steps);
+
+  // Consecutive steps with the same verb share it.
   const runs: { readonly verb: string; readonly objects: string[] }[] = [];
   for (const step of steps) {
-    const [f, key, value] = step;
-    const [verb, object] =
-      f === "r"
-        ? ["read", `${formatValue(key)} = ${foundText(value)}`]
-        : f === "append"
-          ? ["appended", `${formatValue(value)} to ${formatValue(key)}`]
-          : [f === "w" ? "wrote" : String(f), `${formatValue(key)} = ${formatValue(value)}`];
+    const [verb, object] = stepWords(step);
     if (runs.at(-1)?.verb === verb) runs.at(-1)!.objects.push(object);
     else runs.push({ verb, objects: [object] });
   }

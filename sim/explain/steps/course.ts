@@ -1,4 +1,9 @@
-/** A metric over the whole run, for the replay's chart and for the steps at which it crossed its limit. */
+/**
+ * A metric over time (its course), for the replay's chart and for the steps at which it crossed its limit.
+ *
+ * The run is divided into equal intervals. Latency, availability and throughput are computed from the operations of
+ * each interval. Other metrics are measured again and sampled after each interval, or taken from the run's result.
+ */
 import { extraPercentiles, Metrics, type MetricUnit } from "../../metrics/index.ts";
 import { electionTimeAt, isElectionTime } from "../../metrics/leaderless.ts";
 import { splitSlice } from "../../metrics/slices.ts";
@@ -25,17 +30,20 @@ const INTERVALS = 60;
 /** Measures the metric again from the trace, unless the result has its course. */
 export class CourseRecorder implements TraceSink {
   readonly #metric: MetricSubject;
-  /** Without its slice. */
+  /** The metric's name without its slice. */
   readonly #name: string;
-  /** By endpoint; undefined for all. */
+  /** The endpoints of the clients that the metric covers. Undefined if it covers every client. */
   readonly #clients: readonly number[] | undefined;
   readonly #everyNs: number;
   readonly #metrics: Metrics | undefined;
+  /** By interval: the metric of the run up to the interval's end. */
   readonly #totals: (number | null)[] = [];
   /** By interval: the latency or wait of each operation, NaN if it failed. */
   readonly #latencies: number[][] = Array.from({ length: INTERVALS }, () => []);
+  /** By operation in progress. */
   readonly #invokedNs = new Map<number, number>();
   readonly #stepOf: ReturnType<typeof workloadSteps>;
+  /** For a latency metric: group 1 is its operation and group 2 its percentile's digits, if the name has them. */
   readonly #latency: RegExpExecArray | null;
 
   constructor(metric: MetricSubject, header: TraceHeader, endNs: number, { metrics }: RunFacts) {
@@ -45,18 +53,28 @@ export class CourseRecorder implements TraceSink {
     this.#everyNs = Math.max(1, Math.ceil((endNs + 1) / INTERVALS));
     this.#stepOf = workloadSteps({ names: header, refusals: metrics.refusals });
     this.#latency = /^latency\.(?:(.+)\.)?(?:p(\d+)|max|mean)$/.exec(this.#name);
-    if (this.#isOfOperations || (metric.course !== undefined && !isTotal(metric.name))) return;
+
+    const canUseResult = metric.course !== undefined && !isTotal(metric.name);
+    if (this.#isOfOperations || canUseResult) return;
+
     if (metric.leaderless !== undefined && isElectionTime(metric.name)) {
-      for (let interval = 1; interval <= INTERVALS; interval += 1)
+      for (let interval = 1; interval <= INTERVALS; interval += 1) {
         this.#totals.push(
           electionTimeAt(metric.leaderless, metric.name, Math.min(endNs, interval * this.#everyNs - 1)),
         );
+      }
       return;
     }
+
+    // Any other metric is measured again, for the same clients and window as in the run.
     const { nodes, clients, zones, durationNs } = header;
-    const others = clients.findIndex((name) => name === "operator" || name.startsWith("final-"));
+    const firstExtraClient = clients.findIndex((name) => name === "operator" || name.startsWith("final-"));
     const cluster = { nodes: nodes.length, names: nodes, clientNames: clients, zones };
-    const workload = { clients: others < 0 ? clients.length : others, fromNs: 0, untilNs: durationNs };
+    const workload = {
+      clients: firstExtraClient < 0 ? clients.length : firstExtraClient,
+      fromNs: 0,
+      untilNs: durationNs,
+    };
     const { slice } = splitSlice(metric.name);
     const { fromNs, untilNs } = metric.scope ?? workload;
     const slices = slice === undefined ? [] : [{ name: slice, clients: this.#clients, between: { fromNs, untilNs } }];
@@ -76,68 +94,87 @@ export class CourseRecorder implements TraceSink {
       if (this.#totals.length < interval) this.#sample(interval);
       return this.#metrics.event(event);
     }
+
     const step = this.#isOfOperations ? this.#stepOf(event) : undefined;
-    if (step === undefined || event.name !== (this.#latency?.[1] ?? event.name)) return;
-    if (step === "invoke") return void this.#invokedNs.set(event.operation, event.time);
+    const measuredOperation = this.#latency?.[1] ?? event.name;
+    if (step === undefined || event.name !== measuredOperation) return;
+    if (step === "invoke") {
+      this.#invokedNs.set(event.operation, event.time);
+      return;
+    }
+
     const invokedNs = this.#invokedNs.get(event.operation) ?? event.time;
     const latency = event.time - invokedNs;
     this.#invokedNs.delete(event.operation);
     if (!this.#covers(event.node, invokedNs)) return;
+
     // Operations that hang all end with the run, so they appear where they started.
-    if (this.#latency !== null && event.kind === "info" && this.#metric.isLowerBound === true)
-      this.#latencies[Math.floor(invokedNs / this.#everyNs)]?.push(latency);
+    const countsAsWait = this.#latency !== null && event.kind === "info" && this.#metric.isLowerBound === true;
+    if (countsAsWait) this.#latencies[Math.floor(invokedNs / this.#everyNs)]?.push(latency);
     else if (event.reason !== "end of run") this.#latencies[interval]!.push(step === "success" ? latency : NaN);
   }
 
+  /** Whether the metric counts an operation. The end of the scope applies only to a slice. */
   #covers(client: number, invokedNs: number): boolean {
     const { fromNs = 0, untilNs = Infinity } = this.#metric.scope ?? {};
-    const isLate = this.#name !== this.#metric.name && invokedNs >= untilNs;
-    return invokedNs >= fromNs && !isLate && this.#clients?.includes(client) !== false;
+    const isSlice = this.#name !== this.#metric.name;
+    if (invokedNs < fromNs || (isSlice && invokedNs >= untilNs)) return false;
+    return this.#clients === undefined || this.#clients.includes(client);
   }
 
   /** Undefined if the trace does not show how the metric developed. */
   finish(): MetricCourse | undefined {
     const course = this.#course();
     const { limit, isHarmHigh } = this.#metric;
-    const isBeyond = (value: number | null): boolean =>
-      value !== null &&
-      limit !== undefined &&
-      isHarmHigh !== undefined &&
-      (isHarmHigh ? value > limit.value : value < limit.value);
+    const isBeyond = (value: number | null): boolean => {
+      if (value === null || limit === undefined || isHarmHigh === undefined) return false;
+      return isHarmHigh ? value > limit.value : value < limit.value;
+    };
     return course && { ...course, isBeyond: course.values.map(isBeyond) };
   }
 
   #course(): Omit<MetricCourse, "isBeyond"> | undefined {
     const { name, unit, limit, value, course } = this.#metric;
     const common = { name, unit, limit, everyNs: this.#everyNs };
-    if (this.#isOfOperations)
-      return { ...common, type: "interval", values: this.#latencies.map((one) => this.#ofInterval(one)) };
+    if (this.#isOfOperations) {
+      return { ...common, type: "interval", values: this.#latencies.map((latencies) => this.#ofInterval(latencies)) };
+    }
+
     this.#sample(INTERVALS);
-    // Some metrics need more than events. A course that ends elsewhere than the result is not this metric's.
+    // Some metrics need more than events, so the samples are used only if they end at the result's value.
     if (this.#totals.at(-1) === value) return { ...common, type: "total", values: this.#totals };
+
     if (course === undefined) return undefined;
     if (!isTotal(name)) return { ...common, type: "peak", everyNs: course.everyNs, values: course.values };
+
     let sum = 0;
-    const values = Array.from({ length: INTERVALS }, (_, at) => (sum += course.values[at] ?? 0));
+    const values = Array.from({ length: INTERVALS }, (_, interval) => {
+      sum += course.values[interval] ?? 0;
+      return sum;
+    });
     return sum === value ? { ...common, type: "total", everyNs: course.everyNs, values } : undefined;
   }
 
+  /** Fills the totals up to this many intervals with the metric's current value. */
   #sample(intervals: number): void {
     const value = this.#metrics?.values()[this.#metric.name] ?? null;
     while (this.#totals.length < intervals) this.#totals.push(value);
   }
 
-  #ofInterval(all: readonly number[]): number | null {
-    const done = all.filter((latency) => !Number.isNaN(latency)).sort((a, b) => a - b);
-    if (this.#name === "throughput") return (done.length * 1e9) / this.#everyNs;
-    if (this.#latency === null) return all.length === 0 ? null : done.length / all.length;
-    if (done.length === 0) return null;
-    if (this.#name.endsWith(".mean")) return done.reduce((sum, one) => sum + one) / done.length;
-    const share = this.#latency[2] === undefined ? 1 : Number(`0.${this.#latency[2]}`);
-    return done[Math.ceil(share * done.length) - 1]!;
+  /** The throughput, availability or latency of one interval. Null if there is nothing to measure. */
+  #ofInterval(latencies: readonly number[]): number | null {
+    const successes = latencies.filter((latency) => !Number.isNaN(latency)).sort((a, b) => a - b);
+    if (this.#name === "throughput") return (successes.length * 1e9) / this.#everyNs;
+    if (this.#latency === null) return latencies.length === 0 ? null : successes.length / latencies.length;
+    if (successes.length === 0) return null;
+
+    if (this.#name.endsWith(".mean")) return successes.reduce((sum, latency) => sum + latency) / successes.length;
+    const quantile = this.#latency[2] === undefined ? 1 : Number(`0.${this.#latency[2]}`);
+    return successes[Math.ceil(quantile * successes.length) - 1]!;
   }
 }
 
+/** Whether the metric accumulates over the run. */
 const isTotal = (name: string): boolean => /\.(count|sum|falseAlarms|perNode|residue)$/.test(name);
 
 /**
@@ -145,30 +182,49 @@ const isTotal = (name: string): boolean => /\.(count|sum|falseAlarms|perNode|res
  */
 export function courseSteps(course: MetricCourse, survey: Survey, isHarmHigh: boolean): Step[] {
   const { name, unit, everyNs, values, type, limit, isBeyond } = course;
-  const badness = values.map((value) => (value === null ? -Infinity : isHarmHigh ? value : -value));
+  const badness = values.map((value) => {
+    if (value === null) return -Infinity;
+    return isHarmHigh ? value : -value;
+  });
   const worst = badness.indexOf(Math.max(...badness));
-  if (values[worst] === null || new Set(values.filter((value) => value !== null)).size < 2) return [];
-  const at = (interval: number, kind: Step["kind"], text: string): Step => {
+  const isFlat = new Set(values.filter((value) => value !== null)).size < 2;
+  if (values[worst] === null || isFlat) return [];
+
+  const stepAt = (interval: number, kind: Step["kind"], text: string): Step => {
     const event = survey.eventAt((interval + 1) * everyNs - 1);
     return { event, timeNs: survey.times[event] ?? 0, kind, text };
   };
-  const shown = (interval: number): string => formatMetric(values[interval] ?? null, unit);
+  const valueText = (interval: number): string => formatMetric(values[interval] ?? null, unit);
   const label = type === "peak" ? name.replace(/\.\w+$/, "") : name;
-  const verb = type === "total" ? "reaches" : isHarmHigh ? "peaks at" : "falls to";
-  const steps = [at(worst, "harm", `${label} ${verb} ${shown(worst)}`)];
+  const extremeVerb = isHarmHigh ? "peaks at" : "falls to";
+  const verb = type === "total" ? "reaches" : extremeVerb;
+  const steps = [stepAt(worst, "harm", `${label} ${verb} ${valueText(worst)}`)];
   if (limit === undefined) return steps;
-  const [first, last] = [isBeyond.indexOf(true), isBeyond.lastIndexOf(true)];
-  const bound = formatMetric(limit.value, unit);
-  const crosses = `${label} ${isHarmHigh ? "rises above" : "falls below"} ${bound}`;
-  const faultNs = [...survey.faults.values()][0]?.start.time ?? 0;
-  const isEarly = (first + 1) * everyNs <= faultNs && (limit.value !== 0 || type === "total");
-  if (first >= 0 && (isEarly || (first < worst && limit.value !== 0)))
-    steps.push(at(first, "harm", isEarly ? `${crosses} before any fault, so no fault caused this` : crosses));
-  // The stretch that has the worst value may be a later one.
-  const again =
-    values.findLastIndex((value, interval) => interval < worst && value !== null && !isBeyond[interval]) + 1;
-  if (isEarly && again > first && again < worst) steps.push(at(again, "harm", `${crosses} again`));
-  const back = values.findIndex((value, interval) => interval > last && value !== null);
-  if (last >= 0 && back >= 0) steps.push(at(back, "recovery", `${label} is back at ${shown(back)}`));
+
+  // The first crossing of the limit.
+  const firstBeyond = isBeyond.indexOf(true);
+  const crosses = `${label} ${isHarmHigh ? "rises above" : "falls below"} ${formatMetric(limit.value, unit)}`;
+  const firstFaultNs = [...survey.faults.values()][0]?.start.time ?? 0;
+  const crossesBeforeFaults = (firstBeyond + 1) * everyNs <= firstFaultNs && (limit.value !== 0 || type === "total");
+  const crossesBeforeWorst = firstBeyond < worst && limit.value !== 0;
+  if (firstBeyond >= 0) {
+    if (crossesBeforeFaults) {
+      steps.push(stepAt(firstBeyond, "harm", `${crosses} before any fault, so no fault caused this`));
+    } else if (crossesBeforeWorst) steps.push(stepAt(firstBeyond, "harm", crosses));
+  }
+
+  // The stretch beyond the limit that has the worst value may be a later one.
+  const lastWithinLimit = values.findLastIndex(
+    (value, interval) => interval < worst && value !== null && !isBeyond[interval],
+  );
+  const worstStretchStart = lastWithinLimit + 1;
+  const crossesAgain = firstBeyond < worstStretchStart && worstStretchStart < worst;
+  if (crossesBeforeFaults && crossesAgain) steps.push(stepAt(worstStretchStart, "harm", `${crosses} again`));
+
+  const lastBeyond = isBeyond.lastIndexOf(true);
+  const recovered = values.findIndex((value, interval) => interval > lastBeyond && value !== null);
+  if (lastBeyond >= 0 && recovered >= 0) {
+    steps.push(stepAt(recovered, "recovery", `${label} is back at ${valueText(recovered)}`));
+  }
   return steps;
 }

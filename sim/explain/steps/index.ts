@@ -1,4 +1,10 @@
-/** The steps of a trace: its list, with the evidence for its failure or its metric. */
+/**
+ * Chooses the steps that explain a run, from one pass over its trace.
+ *
+ * The run's list (`RunSteps`) is its general timeline. The subject is what the steps lead to: a failure at some event,
+ * a metric, or nothing in particular. The evidence for the subject is merged with the list, and one step, the focus,
+ * is marked as the one that the run is about.
+ */
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { EventLookup, type Searchable } from "../../trace/lookup.ts";
 import type { ChangeStory } from "../changes.ts";
@@ -14,7 +20,7 @@ import { metricSteps } from "./of-metric.ts";
 import { keepsLaterSteps, ofViolation } from "./of-violation.ts";
 import { Overwrites } from "./overwrites.ts";
 import { Reports } from "./reports.ts";
-import { endingStep } from "./sources.ts";
+import { endingStep, type Sources } from "./sources.ts";
 import type { RunFacts, Side, Step, StoryRow, Suspect, ViolatedState } from "./step.ts";
 import { Survey } from "./survey.ts";
 
@@ -80,77 +86,109 @@ export interface Summary extends Steps {
   readonly definitions: readonly { readonly term: string; readonly text: string }[];
 }
 
+/** The steps of a run, and its metric over time if it has one. */
 export function stepsOf(trace: Searchable, facts: RunFacts, endNs: number): Steps {
   const { header } = trace;
   const { subject, result, lastCall } = facts;
   const survey = new Survey(header, facts);
-  const recorder = facts.metric && new CourseRecorder(facts.metric, header, endNs, facts);
+  const courseRecorder = facts.metric && new CourseRecorder(facts.metric, header, endNs, facts);
   const events = new EventLookup(trace);
-  const calls = (subject.invocations ?? []).flatMap((id) => events.at(id) ?? []);
-  const overwrites = new Overwrites(header, calls);
-  const failure = subject.kind === "metric" || subject.kind === "none" ? undefined : subject.event;
-  const isCut = failure !== undefined && subject.name !== "converged" && !keepsLaterSteps(subject);
+  const invocations = (subject.invocations ?? []).flatMap((id) => events.at(id) ?? []);
+  const overwrites = new Overwrites(header, invocations);
+
+  const failureEvent = subject.kind === "metric" || subject.kind === "none" ? undefined : subject.event;
+  const endsAtFailure = failureEvent !== undefined && subject.name !== "converged" && !keepsLaterSteps(subject);
   const list = new RunSteps(header, facts.declarations, {
     isScript: result.fates?.rules.isScript,
-    keepsRepeats: isCut,
+    keepsRepeats: endsAtFailure,
   });
-  const listing = lastCall !== undefined ? [] : [isCut ? untilFailure(list, failure, calls) : list];
-  const sinks: TraceSink[] = [survey, overwrites, ...listing, ...(recorder ? [recorder] : [])];
+
+  // Read the trace. The list is not needed if a rerun recorded the handlers' calls.
+  const sinks: TraceSink[] = [survey, overwrites];
+  if (lastCall === undefined) sinks.push(endsAtFailure ? untilFailure(list, failureEvent, invocations) : list);
+  if (courseRecorder) sinks.push(courseRecorder);
   trace.forEach({
     event: (event) => sinks.forEach((sink) => sink.event(event)),
     annotation: (annotation) => sinks.forEach((sink) => sink.annotation?.(annotation)),
   });
-  const course = recorder?.finish();
+  const course = courseRecorder?.finish();
   const sources = { facts, survey, reports: new Reports(survey, facts), events };
+
   if (lastCall !== undefined) {
     const steps = aroundCalls(lastCall, overwrites.steps(), sources);
     return { steps, focus: steps.length - 1, course };
   }
-  if (failure !== undefined) {
-    const all = ofViolation(failure, list.finish(result), overwrites.steps(), sources);
-    return { ...arranged(all, all[0]), course };
+  if (failureEvent !== undefined) {
+    const steps = ofViolation(failureEvent, list.finish(result), overwrites.steps(), sources);
+    return { ...arranged(steps, steps[0]), course };
   }
-  const ofMetric = subject.kind === "metric" ? metricSteps(course, sources) : [];
+  return { ...stepsWithoutFailure(list, course, sources), course };
+}
+
+/** For a run without a failing event: its list, with the steps of its metric or else with its ending. */
+function stepsWithoutFailure(
+  list: RunSteps,
+  course: MetricCourse | undefined,
+  sources: Sources,
+): Omit<Steps, "course"> {
+  const { facts } = sources;
+  const { subject, result } = facts;
+  const metricEvidence = subject.kind === "metric" ? metricSteps(course, sources) : [];
+
   // The first event that a metric counts has its step already.
-  const isNew = ({ kind, event }: Moment): boolean => kind !== "node" || event !== ofMetric[0]?.event;
-  const finished = list.finish({ ...result, catchUps: facts.findCatchUps?.() });
-  const listed = listedSteps(finished, sources).filter(({ moment }) => moment.effect || isNew(moment));
-  const ending = ofMetric.length > 0 ? [] : endingStep(sources, subject.kind === "none" ? "recovery" : "harm");
-  const rollback = subject.name === "writes.lost" ? listed.find(({ moment }) => moment.effect === "loss") : undefined;
-  const harm = listed.some(({ step }) => step.kind === "harm") || subject.kind === "none" ? focusOf(listed) : undefined;
-  const focus = rollback?.step ?? ofMetric[0] ?? harm ?? ending[0];
-  return {
-    ...arranged([...ofMetric, ...conflictSteps(sources), ...listed.map(({ step }) => step), ...ending], focus),
-    course,
-  };
+  const repeatsEvidence = ({ kind, event }: Moment): boolean => kind === "node" && event === metricEvidence[0]?.event;
+  const finishedList = list.finish({ ...result, catchUps: facts.findCatchUps?.() });
+  const listed = listedSteps(finishedList, sources).filter(({ moment }) => moment.effect || !repeatsEvidence(moment));
+
+  const endingKind = subject.kind === "none" ? "recovery" : "harm";
+  const ending = metricEvidence.length > 0 ? [] : endingStep(sources, endingKind);
+
+  // The candidates for the focus, of which the most specific wins.
+  const loss = subject.name === "writes.lost" ? listed.find(({ moment }) => moment.effect === "loss") : undefined;
+  const mayFocusOnList = listed.some(({ step }) => step.kind === "harm") || subject.kind === "none";
+  const listFocus = mayFocusOnList ? focusOf(listed) : undefined;
+  const focus = loss?.step ?? metricEvidence[0] ?? listFocus ?? ending[0];
+
+  return arranged([...metricEvidence, ...conflictSteps(sources), ...listed.map(({ step }) => step), ...ending], focus);
 }
 
 /** Feeds the list only until the failure and its operations end, so that nothing later is folded into a step. */
-function untilFailure(list: RunSteps, failure: number, calls: readonly TraceEvent[]): TraceSink {
-  const pending = new Set(calls.map(({ operation }) => operation));
+function untilFailure(list: RunSteps, failureEvent: number, invocations: readonly TraceEvent[]): TraceSink {
+  const pending = new Set(invocations.map(({ operation }) => operation));
   let untilNs = Infinity;
   let isOver = false;
+
   return {
     event(event) {
       const { id, kind, time, operation } = event;
       isOver = time > untilNs;
       if (isOver) return;
+
       if (kind === "ok" || kind === "fail" || kind === "info") pending.delete(operation);
-      if (id >= failure && pending.size === 0) untilNs = time;
+      if (id >= failureEvent && pending.size === 0) untilNs = time;
       list.event(event);
     },
-    annotation: (annotation) => void (isOver || list.annotation(annotation)),
+    annotation(annotation) {
+      if (!isOver) list.annotation(annotation);
+    },
   };
 }
 
-/** Sorts the steps by time. If two say the same about one event, the focus stays, or else the longer one. */
-function arranged(all: readonly Step[], focus: Step | undefined): Omit<Steps, "course"> {
-  const outranks = (other: Step, step: Step): boolean => {
-    if (other === step || step === focus || other.event !== step.event) return false;
-    if (other.text === step.text) return other === focus || all.indexOf(other) < all.indexOf(step);
-    return other.text.startsWith(step.text) || (other === focus && step.text.startsWith(other.text));
+/**
+ * Removes duplicates, and sorts the steps by time. Two steps are duplicates if they have the same event and one's text
+ * starts with the other's. Of those, the focus stays, or else the longer one, or else the first.
+ */
+function arranged(candidates: readonly Step[], focus: Step | undefined): Omit<Steps, "course"> {
+  const replaces = (other: Step, step: Step): boolean => {
+    if (other === step || other.event !== step.event) return false;
+    if (step === focus) return false;
+    if (other === focus) return other.text.startsWith(step.text) || step.text.startsWith(other.text);
+    if (other.text === step.text) return candidates.indexOf(other) < candidates.indexOf(step);
+    return other.text.startsWith(step.text);
   };
-  const steps = all.filter((step) => !all.some((other) => outranks(other, step)));
+  const steps = candidates.filter((step) => !candidates.some((other) => replaces(other, step)));
+
+  // The focus comes last among the steps of its event.
   steps.sort((a, b) => a.timeNs - b.timeNs || a.event - b.event || Number(a === focus) - Number(b === focus));
   return { steps, focus: focus === undefined ? steps.length - 1 : steps.indexOf(focus) };
 }

@@ -1,4 +1,7 @@
-/** A run's list as the replay, figures and `explain` show it. */
+/**
+ * Turns a run's list, its general timeline, into the steps that the replay, figures and `explain` show. An entry of
+ * the list is a `Moment`. One with `isAtTime` belongs to a time rather than to an event.
+ */
 import type { LeaderGap } from "../../metrics/leader-gap.ts";
 import { withinPart } from "../../record/leaders.ts";
 import { gapObstacles, mainGaps } from "../leader-gaps.ts";
@@ -12,6 +15,7 @@ import type { Sources } from "./sources.ts";
 import type { Step } from "./step.ts";
 import { operationSteps } from "./violation.ts";
 
+/** A step, with the entry of the list that it was made from. */
 export interface Listed {
   readonly moment: Moment;
   step: Step;
@@ -21,34 +25,47 @@ export interface Listed {
 export function listedSteps(list: StepList, sources: Sources, upTo = Infinity): Listed[] {
   const { survey } = sources;
   const untilNs = survey.times[upTo] ?? Infinity;
-  // A node reports what it found on its disk just after the boot that violates an invariant.
+  const isInRange = ({ timeNs, isAtTime, kind }: Moment): boolean => {
+    if (kind === "violation") return upTo === Infinity;
+    // The failure's own instant counts: a node reports what it found on disk just after the boot that violates an invariant.
+    return isAtTime ? timeNs < untilNs : timeNs <= untilNs;
+  };
   const shown = list.moments.filter(({ effect, isDetail }) => effect !== "served" || !isDetail);
-  const earlier = shown.filter(({ timeNs, isAtTime, kind }) =>
-    kind === "violation" ? upTo === Infinity : isAtTime ? timeNs < untilNs : timeNs <= untilNs,
-  );
+  const earlier = shown.filter(isInRange);
+
+  // The phases of a script replace the steps of its faults.
   const phases = phaseSteps(survey, upTo);
-  const all = phases === undefined ? earlier : earlier.filter(({ kind }) => kind !== "fault");
-  const { moments, leftOut } = withinLimit(upTo === Infinity ? all : all.toReversed(), MOST_MOMENTS, list.leftOut);
+  const candidates = phases === undefined ? earlier : earlier.filter(({ kind }) => kind !== "fault");
+  const { moments, leftOut } = withinLimit(
+    upTo === Infinity ? candidates : candidates.toReversed(),
+    MOST_MOMENTS,
+    list.leftOut,
+  );
   const kept = new Set(moments);
-  const listed = [...(phases ?? []), ...all.filter((one) => kept.has(one))].map((moment) => ({
+  const listed = [...(phases ?? []), ...candidates.filter((moment) => kept.has(moment))].map((moment) => ({
     moment,
     step: stepOf(moment, sources),
   }));
+
   for (const gap of mainGaps(sources.facts.result.leaderGaps)) explainGap(listed, gap, sources);
-  const rest = describeLeftOut(leftOut);
+  const leftOutNote = describeLeftOut(leftOut);
   const last = listed.at(-1);
-  if (last !== undefined && rest !== "") last.step = { ...last.step, details: [...(last.step.details ?? []), rest] };
+  if (last !== undefined) addDetail(last, leftOutNote);
   return listed;
 }
 
-/** Why no leader was elected belongs to the gap's lost election, or else to its first step. */
+/** Adds a line below a step, unless the line is empty. */
+function addDetail(entry: Listed, line: string): void {
+  if (line !== "") entry.step = { ...entry.step, details: [...(entry.step.details ?? []), line] };
+}
+
+/** Adds why no leader was elected to the gap's first election, or else to its first step. */
 function explainGap(listed: readonly Listed[], gap: LeaderGap, { events }: Sources): void {
   const within = listed.filter(({ step }) => step.timeNs >= gap.fromNs && step.timeNs <= gap.untilNs);
   const isElection = ({ step }: Listed): boolean =>
     withinPart(events.at(step.event)?.name ?? "") === "election.started";
-  const one = within.find(isElection) ?? within[0];
-  const text = gapObstacles(gap);
-  if (one !== undefined && text !== "") one.step = { ...one.step, details: [...(one.step.details ?? []), text] };
+  const target = within.find(isElection) ?? within[0];
+  if (target !== undefined) addDetail(target, gapObstacles(gap));
 }
 
 function stepOf(moment: Moment, { survey, events, facts }: Sources): Step {
@@ -56,18 +73,20 @@ function stepOf(moment: Moment, { survey, events, facts }: Sources): Step {
   const event = isAtTime ? survey.eventAt(timeNs) : moment.event;
   const voters = effect === "election" ? survey.voters.get(event) : undefined;
   const details = voters ? [`votes from ${listOf(voters)}`] : moment.details;
-  const own = isAtTime || moment.kind === "fault" ? undefined : events.at(event);
+  const traceEvent = isAtTime || moment.kind === "fault" ? undefined : events.at(event);
+  const hasMentions = traceEvent !== undefined && (effect === "operation" || traceEvent.kind === "emit");
+
   return {
     event,
     timeNs,
     kind: kindOf(moment, keptAllWrites(facts.result)),
     text,
     ...(details && { details }),
-    ...((effect === "operation" || own?.kind === "emit") && own && { mentions: mentionsOf(own) }),
+    ...(hasMentions && { mentions: mentionsOf(traceEvent) }),
   };
 }
 
-/** One conflict. Its step has no count, because the report divides these writes into several kinds. */
+/** The step for one conflict. It has no count, because the report divides these writes into several kinds. */
 export function conflictSteps({ facts, survey, events }: Sources): Step[] {
   const conflict = facts.findConflict?.() ?? firstDiscarded(facts.result, survey);
   if (conflict === undefined) return [];
@@ -79,21 +98,23 @@ export function conflictSteps({ facts, survey, events }: Sources): Step[] {
   }));
 }
 
-/** For a run that cannot be repeated. A conflict before the first fault says nothing about it. */
+/** The fallback for a run that cannot be repeated. It prefers a conflict after the first fault began. */
 function firstDiscarded({ fates, faults }: ListedResult, { times }: Sources["survey"]): RunConflict | undefined {
   const faultNs = faults[0]?.fromNs ?? 0;
   const first = fates?.discarded?.find(({ id }) => times[id]! >= faultNs) ?? fates?.discarded?.[0];
   return first && { write: first.id, areSiblings: false };
 }
 
-/** A rollback of writes that were never acknowledged is no harm. */
-function kindOf({ kind, effect, severity }: Moment, keptAll: boolean): Step["kind"] {
+function kindOf({ kind, effect, severity }: Moment, areWritesKept: boolean): Step["kind"] {
   if (effect === "end" || effect === "restart") return "recovery";
   if (kind === "fault" || effect === "crash") return "fault";
-  return severity || kind === "violation" || (effect === "loss" && !keptAll) ? "harm" : "event";
+
+  // A rollback of writes that were never acknowledged is no harm.
+  const isHarmfulLoss = effect === "loss" && !areWritesKept;
+  return severity || kind === "violation" || isHarmfulLoss ? "harm" : "event";
 }
 
-/** The first harm, else the first election or decision after a fault, else the last step. */
+/** From the first fault on: the first harm, or else the first change of leader, or else the last event or step. */
 export function focusOf(listed: readonly Listed[]): Step | undefined {
   const faultNs = listed.find(({ step }) => step.kind === "fault")?.step.timeNs ?? 0;
   const later = listed.filter(({ step }) => step.timeNs >= faultNs);

@@ -10,74 +10,92 @@ import type { Step } from "./step.ts";
 import { causeSteps, operationSteps } from "./violation.ts";
 import { retrySteps, writesSeenBy } from "./writes.ts";
 
-/** A weak store violates a strong level all the time, so its scenario is also about what follows. */
+/** Whether the steps go on after the failure. A weak store violates a strong level all the time, so what follows matters. */
 export const keepsLaterSteps = ({ kind, isExpected }: Sources["facts"]["subject"]): boolean =>
   isExpected && kind === "level";
 
-/** The failure, then its evidence, and then the run's list. */
+/** The failure, then its evidence, and then the run's list. `reported` is the event at which the check reported it. */
 export function ofViolation(reported: number, list: StepList, overwrites: readonly Step[], sources: Sources): Step[] {
   const { facts, survey, reports, events } = sources;
   const { subject } = facts;
   const { kind, invocations = [] } = subject;
   const names = subject.mentions?.names ?? (subject.key === undefined ? [] : [subject.key]);
+
   const calls = invocations.flatMap((id) => events.at(id) ?? []);
   const retries = retrySteps(calls, reported, sources);
   // A retry explains a wrong sum better than a few of the increments do.
-  const listed = calls.filter((call) => retries.length === 0 || !isDelta(call)).map(({ id }) => id);
-  const operations = counterexampleSteps(listed, sources);
+  const shownCalls = calls.filter((call) => retries.length === 0 || !isDelta(call)).map(({ id }) => id);
+  const operations = counterexampleSteps(shownCalls, sources);
+
   // A cycle is reported at one of its transactions, and divergence where it began. Both are complete only later.
   const event =
     subject.name === "converged"
       ? survey.times.length - 1
       : Math.max(reported, ...operations.map((step) => step.event));
+
   const mentions = kind === "level" ? [] : reports.mentioning(names, event);
-  const hasCauses = operations.length === 0 && mentions.length <= 1 && kind !== "check";
-  const isWhole = keepsLaterSteps(subject);
+  const needsCauses = operations.length === 0 && mentions.length <= 1 && kind !== "check";
+
+  const listsWholeRun = keepsLaterSteps(subject);
   const losses = lossTexts(survey);
-  const ofList = listedSteps(list, sources, isWhole ? Infinity : event).map(({ step, moment }): Step => {
+  const ofList = listedSteps(list, sources, listsWholeRun ? Infinity : event).map(({ step, moment }): Step => {
     const voters = moment.effect === "election" ? survey.voters.get(step.event) : undefined;
     const quorum = voters ? ` by ${voters.length} of ${survey.header.nodes.length} nodes (${listOf(voters)})` : "";
     const text = (moment.isAtTime ? step.text : (losses.get(step.event) ?? step.text)) + quorum;
     // What a node did in the handler that violated the invariant comes before the violation.
-    const isBefore = !isWhole && moment.effect !== "operation" && step.event >= event;
+    const isBefore = !listsWholeRun && moment.effect !== "operation" && step.event >= event;
     return { ...step, text, ...(voters && { details: undefined }), ...(isBefore && { event: event - 1 }) };
   });
-  // The list may add to an operation's sentence. It gives way to the failure, and to a transaction's label.
+
+  // The list may repeat an operation's step. Its version stays only if it starts with the same text, and is not the failure.
   const isReplaced = (step: Step): boolean =>
-    operations.some((one) => one.event === step.event && (one.event === event || !step.text.startsWith(one.text)));
+    operations
+      .filter((operation) => operation.event === step.event)
+      .some((operation) => operation.event === event || !step.text.startsWith(operation.text));
+
   return [
     ...withFailure(operations, event, sources),
     ...retries,
     ...overwrites,
     ...operationSteps(writesSeenBy(calls, sources), survey, events, event),
     ...mentions,
-    ...(hasCauses ? causeSteps(subject, survey, events, facts.words) : []),
+    ...(needsCauses ? causeSteps(subject, survey, events, facts.words) : []),
     ...(kind === "level" ? [] : reports.lastOutput(names, event)),
     ...diskSteps(survey, event, events),
-    ...(isWhole ? endingStep(sources, "recovery") : []),
+    ...(listsWholeRun ? endingStep(sources, "recovery") : []),
     ...ofList.filter((step) => !isReplaced(step)),
   ];
 }
 
-/** A checker numbers transactions in the order of their invocations, and its message refers to them as `T1`. */
+/**
+ * A step for each operation of a counterexample. Transactions get the labels that the checker's message uses, such as
+ * `T1`, which number them in the order of their invocations.
+ */
 export function counterexampleSteps(invocations: readonly number[], { facts, survey, events }: Sources): Step[] {
   const numbers = invocations.map((id) => survey.invocations.indexOf(id));
-  const isLabelled = facts.subject.transactions?.every((one) => numbers.includes(one)) === true;
-  return invocations.flatMap((id, at) => {
-    return operationSteps([id], survey, events, Infinity, isLabelled ? `T${numbers[at]}` : undefined);
+  const isLabelled = facts.subject.transactions?.every((transaction) => numbers.includes(transaction)) === true;
+  return invocations.flatMap((id, index) => {
+    return operationSteps([id], survey, events, Infinity, isLabelled ? `T${numbers[index]}` : undefined);
   });
 }
 
-/** If the checker's sentence starts with the read that cannot be explained, both make one step. */
+/** The failure's step, followed by the operations' steps. A read that the checker cannot explain merges with the failure. */
 export function withFailure(operations: readonly Step[], event: number, { facts, survey, events }: Sources): Step[] {
   const { message, brief, anomaly = "", key, mentions: named } = facts.subject;
   const last = operations.find((step) => step.event === event);
-  const whole = operations.length > 0 && brief ? briefText(brief) : message.replace(/\.$/, "");
+
+  const sentence = operations.length > 0 && brief ? briefText(brief) : message.replace(/\.$/, "");
   const cycle = circleName({ anomaly });
-  const text = last && brief?.read ? last.text + brief.rest : cycle ? cycle + whole.slice(anomaly.length) : whole;
-  const all = operations.flatMap((step) => step.mentions ?? []);
-  const names = [...new Set([...(key === undefined ? [] : [key]), ...all.flatMap((one) => one.names)])];
-  const mentions = named ?? { names, values: [...new Set(all.flatMap((one) => one.values))] };
+  let text = sentence;
+  if (last && brief?.read) text = last.text + brief.rest;
+  else if (cycle) text = cycle + sentence.slice(anomaly.length);
+
+  const operationMentions = operations.flatMap((step) => step.mentions ?? []);
+  const names = [
+    ...new Set([...(key === undefined ? [] : [key]), ...operationMentions.flatMap((mention) => mention.names)]),
+  ];
+  const mentions = named ?? { names, values: [...new Set(operationMentions.flatMap((mention) => mention.values))] };
+
   const earlier = operations.filter((step) => step !== last);
   // Any other last operation keeps its step, at the arrival of its reply.
   if (last && !brief?.read) earlier.push({ ...last, event: Math.max(0, events.at(event)?.cause ?? 0) });

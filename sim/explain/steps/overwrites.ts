@@ -1,4 +1,7 @@
-/** Where a replica dropped an acknowledged write that a later read lacks, because a peer sent it another value. */
+/**
+ * Finds where a replica dropped an acknowledged write because a peer sent it another value, if a later read lacks
+ * that write. Only the writes and reads of a counterexample are considered.
+ */
 import type { Annotation, TraceEvent, TraceHeader, TraceSink } from "../../trace/event.ts";
 import { endpointName, isClient } from "../names.ts";
 import { formatValue, isSameValue } from "../value.ts";
@@ -7,6 +10,7 @@ import type { Step } from "./step.ts";
 
 const WRITES = new Set(["write", "add", "append"]);
 
+/** A message from `peer` changed a key on `node` from `before`, which contains the write, to `after`, which does not. */
 interface Overwrite {
   readonly event: number;
   readonly timeNs: number;
@@ -17,20 +21,24 @@ interface Overwrite {
   readonly after: unknown;
 }
 
+/** Whether a stored value is this value, or a collection with it. */
 const contains = (stored: unknown, value: unknown): boolean =>
-  isSameValue(stored, value) || (Array.isArray(stored) && stored.some((one) => isSameValue(one, value)));
+  isSameValue(stored, value) || (Array.isArray(stored) && stored.some((element) => isSameValue(element, value)));
 
 /** Follows the keys of a counterexample in the fields that the protocol declares as `drawn.replicas`. */
 export class Overwrites implements TraceSink {
   readonly #header: TraceHeader;
   readonly #fields: readonly unknown[];
+  /** If the protocol stores a record for each key: the field of that record that has the value. */
   readonly #valueField: unknown;
   readonly #writes: readonly TraceEvent[];
   readonly #reads: readonly TraceEvent[];
   /** By node, field and key. */
   readonly #stored = new Map<string, unknown>();
   readonly #overwrites: Overwrite[] = [];
+  /** The overwrite that explains a read. */
   #found: Overwrite | undefined;
+  /** The latest delivery of a message from another node. */
   #delivery: { readonly event: number; readonly timeNs: number; readonly peer: number } | undefined;
 
   /** `invocations`: those of the counterexample. */
@@ -46,41 +54,49 @@ export class Overwrites implements TraceSink {
   event({ id, kind, time, peer, operation, key, data }: TraceEvent): void {
     if (kind === "deliver" && !isClient(peer, this.#header)) this.#delivery = { event: id, timeNs: time, peer };
     if (kind !== "ok" || !this.#reads.some((read) => read.operation === operation)) return;
-    // Any register is overwritten in time. That explains a read only if the read returns the new value.
-    const explains = ({ write, after }: Overwrite): boolean =>
-      write.key === key && !contains(data, write.data) && (write.name !== "write" || isSameValue(after, data));
+
+    const explains = ({ write, after }: Overwrite): boolean => {
+      if (write.key !== key || contains(data, write.data)) return false;
+      // Any register is overwritten in time. That explains a read only if the read returns the new value.
+      return write.name !== "write" || isSameValue(after, data);
+    };
     this.#found = this.#overwrites.findLast(explains) ?? this.#found;
   }
 
   annotation(annotation: Annotation): void {
     if (annotation.type !== "change" || this.#writes.length === 0) return;
     const { event, node, change } = annotation;
-    for (const [field, one] of Object.entries(change)) {
-      if (!this.#fields.includes(field) || one.type === "log" || one.type === "array") continue;
-      const entries = Object(one.type === "record" ? one.set : one.value);
-      for (const key of new Set(this.#writes.map((write) => write.key)))
+    for (const [field, fieldChange] of Object.entries(change)) {
+      if (!this.#fields.includes(field) || fieldChange.type === "log" || fieldChange.type === "array") continue;
+      const entries = Object(fieldChange.type === "record" ? fieldChange.set : fieldChange.value);
+      for (const key of new Set(this.#writes.map((write) => write.key))) {
         if (Object.hasOwn(entries, key)) this.#store(event, node, field, key, entries[key]);
+      }
     }
   }
 
   steps(): Step[] {
     if (this.#found === undefined) return [];
     const { event, timeNs, node, peer, write, before, after } = this.#found;
-    const [replica, source, client] = [node, peer, write.node].map((one) => endpointName(one, this.#header));
+    const [replica, source, client] = [node, peer, write.node].map((endpoint) => endpointName(endpoint, this.#header));
     const change = `${write.key} = ${formatValue(before, 40)} with ${formatValue(after, 40)}`;
     const lost = `${client}'s ${write.name} of ${formatValue(write.data, 40)}`;
     const text = `${replica} overwrites ${change} from ${source}, which discards ${lost}`;
     return [{ event, timeNs, kind: "event", text, mentions: mentionsOf(write) }];
   }
 
+  /** Records a key's new value, and the writes that it drops if a peer's message caused the change. */
   #store(event: number, node: number, field: string, key: string, entry: unknown): void {
-    const place = `${node} ${field} ${key}`;
-    const before = this.#stored.get(place);
+    const slot = `${node} ${field} ${key}`;
+    const before = this.#stored.get(slot);
     const after = typeof this.#valueField === "string" ? Object(entry)[this.#valueField] : entry;
-    this.#stored.set(place, after);
-    if (this.#delivery?.event !== event || before === undefined || after === undefined) return;
-    for (const write of this.#writes)
-      if (write.key === key && contains(before, write.data) && !contains(after, write.data))
-        this.#overwrites.push({ ...this.#delivery, node, write, before, after });
+    this.#stored.set(slot, after);
+
+    const isByPeer = this.#delivery?.event === event;
+    if (!isByPeer || before === undefined || after === undefined) return;
+    for (const write of this.#writes) {
+      const isDropped = write.key === key && contains(before, write.data) && !contains(after, write.data);
+      if (isDropped) this.#overwrites.push({ ...this.#delivery!, node, write, before, after });
+    }
   }
 }

@@ -29,7 +29,7 @@ export class Replies {
     if (kind === "invoke" && isWrite(event)) this.writes.set(operation, { invocation: id, replies: [] });
     else if (kind === "send" && isClient(event.peer, this.#names) && Object(data).type === "ok") this.#reply(event);
     else if (kind === "drop") {
-      const reply = this.writes.get(operation)?.replies.find((one) => one.event === event.cause);
+      const reply = this.writes.get(operation)?.replies.find((candidate) => candidate.event === event.cause);
       if (reply !== undefined) reply.isLost = true;
     }
   }

@@ -1,4 +1,9 @@
-/** The steps that come from what nodes reported: protocol events, log lines, and the statements that servers executed. */
+/**
+ * The steps that come from what nodes reported: protocol events, log lines, and the statements that servers executed.
+ *
+ * A report with an empty name is a line of text. An identifier is a word such as `order-17`, and its history is the
+ * reports that mention it.
+ */
 import { mentionsIn, tokensOf, withConsequence } from "../free-text.ts";
 import { describeEmitted } from "../meaning.ts";
 import { endpointName } from "../names.ts";
@@ -8,9 +13,9 @@ import { mentionsOf } from "./calls.ts";
 import type { RunFacts, Step } from "./step.ts";
 import type { Report, Survey } from "./survey.ts";
 
-/** The list has a better sentence for these, or they only sample a number. */
-const NOT_NEWS = /(^|\/)(election\.won|primary\.promoted|test\.\w+)$|\/entry\.committed$|\.(measured|sampled)$/;
-/** An identifier that occurs more often is a key or a partition, and has no story to follow. */
+/** Events that get no step here: the list has a better sentence for them, or they only sample a number. */
+const ROUTINE_EVENTS = /(^|\/)(election\.won|primary\.promoted|test\.\w+)$|\/entry\.committed$|\.(measured|sampled)$/;
+/** An identifier that occurs more often is taken for a key or a partition, and its history is not followed. */
 const MOST_MENTIONS = 60;
 
 export class Reports {
@@ -24,85 +29,91 @@ export class Reports {
     this.#endpoints = new Set([...survey.header.nodes, ...survey.header.clients]);
   }
 
-  stepOf(report: Report, rest = "", kind: Step["kind"] = "event"): Step {
+  stepOf(report: Report, suffix = "", kind: Step["kind"] = "event"): Step {
     const { event, timeNs, name, data } = report;
     const mentions = name === "" ? mentionsIn(data as string) : mentionsOf(report);
-    return { event, timeNs, kind, text: this.#describe(report) + rest, mentions };
+    return { event, timeNs, kind, text: this.#describe(report) + suffix, mentions };
   }
 
   /** What happened earlier to the job, workflow or record that a report is about. */
   historyOf(report: Report): Step[] {
-    // A derived event has few fields.
-    const all = { ...Object(report.origin?.data), ...Object(report.data) };
-    const fields = Object.entries(all).filter(([field, value]) => this.#isIdentifier(field, value));
+    // A derived event has few fields, so those of its origin count too.
+    const allFields = { ...Object(report.origin?.data), ...Object(report.data) };
+    const fields = Object.entries(allFields).filter(([field, value]) => this.#isIdentifier(field, value));
     const histories = fields.map(([field, value]) =>
       this.#survey.reports.filter(({ data }) => typeof data === "object" && Object(data)[field] === value),
     );
+
     const history = histories.filter(({ length }) => length <= MOST_MENTIONS).sort((a, b) => b.length - a.length)[0];
-    const earlier = history?.filter((one) => one !== report && one.event <= report.event) ?? [];
-    return this.#rarestFirst(earlier).map((one) => {
-      const alike = earlier.filter(({ name }) => name === one.name);
-      const rest = alike.length > 2 ? (one === alike[0] ? ` (${alike.length} times in all)` : " (the last time)") : "";
-      return this.stepOf(one, rest);
+    const earlier = history?.filter((other) => other !== report && other.event <= report.event) ?? [];
+
+    return this.#rarestFirst(earlier).map((other) => {
+      const sameName = earlier.filter(({ name }) => name === other.name);
+      if (sameName.length <= 2) return this.stepOf(other);
+      return this.stepOf(other, other === sameName[0] ? ` (${sameName.length} times in all)` : " (the last time)");
     });
   }
 
   /** Earlier reports that mention an identifier of a failure, such as `order 1-0`. */
   mentioning(names: readonly string[], upTo: number): Step[] {
-    const earlier = this.#survey.reports.filter(({ event, name }) => event <= upTo && !NOT_NEWS.test(name));
+    const earlier = this.#survey.reports.filter(({ event, name }) => event <= upTo && !ROUTINE_EVENTS.test(name));
     const histories = this.#identifiersIn(names).map((identifier) =>
-      earlier.filter(({ name, data }) =>
-        name === ""
-          ? (data as string).includes(identifier) &&
-            tokensOf(data as string).some((token) => `/${token}/`.includes(`/${identifier}/`))
-          : Object.values(Object(data)).includes(identifier),
-      ),
+      earlier.filter((report) => hasIdentifier(report, identifier)),
     );
     const history = histories.find(({ length }) => length > 0 && length <= MOST_MENTIONS) ?? [];
-    return this.#rarestFirst(history).map((one) => this.stepOf(one));
+    return this.#rarestFirst(history).map((report) => this.stepOf(report));
   }
 
   /** The last log lines and statements before a failure. */
   lastOutput(names: readonly string[], upTo: number): Step[] {
     const { reports, statements, times } = this.#survey;
-    const lines = reports.filter((one) => isLogLine(one) && one.event <= upTo).slice(-2);
+    const lines = reports.filter((report) => isLogLine(report) && report.event <= upTo).slice(-2);
+    const lineSteps = this.#survey.header.protocol === "services" ? lines.map((line) => this.stepOf(line)) : [];
+
+    // Prefer the statements that mention one of the failure's identifiers, if there are several.
     const identifiers = this.#identifiersIn(names);
     const rows = statements?.before(times[upTo] ?? Infinity, 200).rows.filter((row) => !isBoilerplate(row)) ?? [];
-    const named = rows.filter((row) =>
-      tokensOf(`${row.statement} ${row.reply}`).some((one) => identifiers.includes(one)),
+    const mentioning = rows.filter((row) =>
+      tokensOf(`${row.statement} ${row.reply}`).some((token) => identifiers.includes(token)),
     );
-    return [
-      ...(this.#survey.header.protocol === "services" ? lines : []).map((line) => this.stepOf(line)),
-      ...withTablesRead(named.length > 1 ? named : rows)
-        .slice(-5)
-        .map(({ event, timeNs, type, between, text }): Step => {
-          const who = type === "event" ? "" : `${between}: `;
-          return { event, timeNs, kind: "event", text: who + shortened(text) };
-        }),
-    ];
+    const lastRows = withTablesRead(mentioning.length > 1 ? mentioning : rows).slice(-5);
+    const statementSteps = lastRows.map(({ event, timeNs, type, between, text }): Step => {
+      const prefix = type === "event" ? "" : `${between}: `;
+      return { event, timeNs, kind: "event", text: prefix + shortened(text) };
+    });
+    return [...lineSteps, ...statementSteps];
   }
 
-  /** Not a periodic measurement, and not an observer's bookkeeping. */
-  #isNews({ name, origin }: Report): boolean {
+  /** Whether a report is worth a step: it is not a periodic measurement, or an observer's bookkeeping. */
+  #isNotable({ name, origin }: Report): boolean {
     const metrics = Object.values(this.#facts.metrics.declared ?? {}).filter(({ event }) => event === name);
-    if (NOT_NEWS.test(name) || metrics.some(({ kind, gauge }) => kind === "gauge" || gauge !== undefined)) return false;
+    if (ROUTINE_EVENTS.test(name) || metrics.some(({ kind, gauge }) => kind === "gauge" || gauge !== undefined)) {
+      return false;
+    }
     return origin === undefined || metrics.some(({ harm }) => harm === true || harm === "tolerated");
   }
 
+  /** At most five notable reports: lines of text first, and then the rarest events. Among equals, the latest is first. */
   #rarestFirst(reports: readonly Report[]): Report[] {
     const count = ({ name }: Report): number => this.#survey.emitted.get(name)?.length ?? 0;
-    const news = reports.filter((one) => this.#isNews(one));
+    const notable = reports.filter((report) => this.#isNotable(report));
+
     // If an event repeats, its first and last occurrences are enough to show that.
-    const ends = news.filter((one) => {
-      const alike = news.filter(({ name }) => name === one.name);
-      return one.name === "" || one === alike[0] || one === alike.at(-1);
+    const firstAndLast = notable.filter((report) => {
+      const sameName = notable.filter(({ name }) => name === report.name);
+      return report.name === "" || report === sameName[0] || report === sameName.at(-1);
     });
-    // Among lines of text, the same one from two nodes or at two times is what a duplicate looks like.
-    const isRepeated = (one: Report): boolean => news.some((other) => other !== one && other.data === one.data);
-    const rank = (one: Report): number => (one.name !== "" ? count(one) : isRepeated(one) ? -2 : -1);
-    return ends.sort((a, b) => rank(a) - rank(b) || b.event - a.event).slice(0, 5);
+
+    const rank = (report: Report): number => {
+      if (report.name !== "") return count(report);
+      // The same line from two nodes, or at two times, may show a duplicate.
+      const isRepeated = notable.some((other) => other !== report && other.data === report.data);
+      return isRepeated ? -2 : -1;
+    };
+    return firstAndLast.sort((a, b) => rank(a) - rank(b) || b.event - a.event).slice(0, 5);
   }
 
+  /** A number in an id field, or a word with a digit that is not the name of a node or a client. */
   #isIdentifier(field: string, value: unknown): boolean {
     if (typeof value === "number") return /^(id|job|execution)$/.test(field);
     return typeof value === "string" && /^\S*\d\S*$/.test(value) && !this.#endpoints.has(value);
@@ -119,14 +130,27 @@ export class Reports {
     const { header } = this.#survey;
     const { metrics, declarations } = this.#facts;
     const { meanings = {}, timeline } = declarations;
-    const who = endpointName(node, header);
-    if (receiver !== undefined) return shortened(`${who}→${endpointName(receiver, header)} HTTP ${data as string}`);
-    if (name === "") return `${who} logs “${shortened(data as string)}”`;
+    const nodeName = endpointName(node, header);
+
+    if (receiver !== undefined) {
+      return shortened(`${nodeName}→${endpointName(receiver, header)} HTTP ${data as string}`);
+    }
+    if (name === "") return `${nodeName} logs “${shortened(data as string)}”`;
     if (origin !== undefined && !Object.hasOwn(meanings, name)) return withConsequence(this.#describe(origin), name);
-    const timed = Object.values(metrics.declared ?? {}).filter((one) => one.event === name && one.unit === "duration");
+
+    const timed = Object.values(metrics.declared ?? {}).filter(
+      (metric) => metric.event === name && metric.unit === "duration",
+    );
     const more = outcome === undefined || "outcome" in Object(data) ? [] : [`outcome ${outcome}`];
     return describeEmitted(report, header, { meanings, timeline, durations: timed.map(({ field }) => field), more });
   }
+}
+
+/** In a line of text, it must be a whole word, or a whole part of a path. In an event, it must be a field's value. */
+function hasIdentifier({ name, data }: Report, identifier: string): boolean {
+  if (name !== "") return Object.values(Object(data)).includes(identifier);
+  const line = data as string;
+  return line.includes(identifier) && tokensOf(line).some((token) => `/${token}/`.includes(`/${identifier}/`));
 }
 
 const isLogLine = ({ name, receiver }: Report): boolean => name === "" && receiver === undefined;
@@ -134,13 +158,14 @@ const isLogLine = ({ name, receiver }: Report): boolean => name === "" && receiv
 const tableOf = (row: StatementRow): string | undefined => /\b(?:from|update|into) (\S+)/i.exec(row.statement)?.[1];
 const isSelect = ({ type, statement }: StatementRow): boolean => type === "request" && /^select/i.test(statement);
 
-/** A race needs a read, so tables that are only written come last. */
+/** A race needs a read, so this keeps the statements on tables that are read, unless that leaves only selects. */
 function withTablesRead(rows: readonly StatementRow[]): readonly StatementRow[] {
   const read = new Set(rows.filter(isSelect).map(tableOf));
   const kept = rows.filter((row) => read.has(tableOf(row)));
   return kept.every(isSelect) ? rows : kept;
 }
 
+/** A `begin` or `commit` that had no problem. */
 const isBoilerplate = ({ type, statement, trouble }: StatementRow): boolean =>
   type === "request" && trouble === undefined && /^(begin|commit)\b[^(]*$/i.test(statement);
 

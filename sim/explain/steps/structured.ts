@@ -11,12 +11,15 @@ export function structuredCall({ name, key, data }: Pick<TraceEvent, "name" | "k
   if (name === "poll" && pollStep(data) !== undefined) return key === "" ? "poll" : `poll for ${key}`;
   if (!isRecord(data)) return undefined;
   const fields = Object.keys(data);
-  const has = (...wanted: string[]) => fields.length === wanted.length && wanted.every((one) => fields.includes(one));
+  const has = (...wanted: string[]) =>
+    fields.length === wanted.length && wanted.every((field) => fields.includes(field));
   const text = (field: string): string => formatValue(data[field]);
-  if (name === "transfer" && has("from", "to", "amount"))
+  if (name === "transfer" && has("from", "to", "amount")) {
     return `transfer of ${text("amount")} from ${text("from")} to ${text("to")}`;
-  if (name === "insert" && has("index", "value"))
+  }
+  if (name === "insert" && has("index", "value")) {
     return `insert of ${text("value")} at position ${text("index")} of ${key}`;
+  }
   return undefined;
 }
 
@@ -24,14 +27,15 @@ export function structuredCall({ name, key, data }: Pick<TraceEvent, "name" | "k
 export function structuredResult({ name, data }: Pick<TraceEvent, "name" | "data">): string | undefined {
   const polled = name === "poll" ? pollStep(data)?.[1] : undefined;
   if (isRecord(polled)) {
-    const records = Object.entries(polled).flatMap(([key, all]) =>
-      [all].flat().map((record) => `${key} = ${formatValue(Object(record)[1])} (offset ${Object(record)[0]})`),
+    const records = Object.entries(polled).flatMap(([key, ofKey]) =>
+      [ofKey].flat().map((record) => `${key} = ${formatValue(Object(record)[1])} (offset ${Object(record)[0]})`),
     );
     return records.length === 0 ? "no records" : counted(records, 4, "more record");
   }
   const entries = isRecord(data) ? Object.entries(data) : [];
-  if (name !== "read" || entries.length === 0 || entries.some(([, value]) => typeof value !== "number"))
+  if (name !== "read" || entries.length === 0 || entries.some(([, value]) => typeof value !== "number")) {
     return undefined;
+  }
   return counted(
     entries.map(([key, value]) => `${key} = ${formatValue(value)}`),
     MOST_ITEMS,

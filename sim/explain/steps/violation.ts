@@ -13,6 +13,7 @@ import type { Survey } from "./survey.ts";
 
 /** How far back the causes of an event are followed. */
 const MOST_CAUSES = 12;
+/** How many events are searched for a message that overtook another. */
 const MOST_SCANNED = 50_000;
 /** A message that takes longer is shown with its delay. */
 const LATE_NS = 100_000_000;
@@ -28,8 +29,10 @@ export function operationSteps(
   return invocations.toReversed().flatMap((id): Step[] => {
     const invocation = events.at(id);
     if (invocation === undefined) return [];
+
     const end = events.at(survey.completions.get(invocation.operation) ?? -1);
-    const last = end === undefined || end.id > upTo || end.reason === "end of run" ? invocation : end;
+    const isComplete = end !== undefined && end.id <= upTo && end.reason !== "end of run";
+    const last = isComplete ? end : invocation;
     const reply = pathTo(events, last.id, MOST_CAUSES).find(({ kind, peer }) => kind === "send" && peer === last.node);
     const text = describeOperation(invocation, last, reply?.node, survey.header, label);
     const mentions = mentionsOf(invocation, last);
@@ -37,7 +40,7 @@ export function operationSteps(
   });
 }
 
-/** The last messages between nodes that led to a violation, and an earlier one about the same thing. */
+/** The last messages and election timers that led to a violation, and a message that overtook the last of them. */
 export function causeSteps(
   { event = -1, mentions }: Subject,
   survey: Survey,
@@ -45,38 +48,47 @@ export function causeSteps(
   words: Words,
 ): Step[] {
   const { header } = survey;
-  const isShown = ({ kind, node, name }: TraceEvent): boolean =>
-    (kind === "send" && !isClient(node, header) && !/^(SYN|SYN-ACK|ACK|FIN)$/.test(name)) ||
-    (kind === "timer" && /election/i.test(name));
+  const isShown = ({ kind, node, name }: TraceEvent): boolean => {
+    if (kind === "timer") return /election/i.test(name);
+    return kind === "send" && !isClient(node, header) && !/^(SYN|SYN-ACK|ACK|FIN)$/.test(name);
+  };
+
   const causes = pathTo(events, event, MOST_CAUSES);
   const stepOf = (cause: TraceEvent): Step => {
     const step = describeStep(cause, { events, header, words });
-    const delayNs = (causes.find((one) => one.kind === "deliver" && one.cause === cause.id)?.time ?? 0) - cause.time;
+    const delivery = causes.find((effect) => effect.kind === "deliver" && effect.cause === cause.id);
+    const delayNs = (delivery?.time ?? 0) - cause.time;
     const text = delayNs > LATE_NS ? `${step.text}, which arrives only ${formatDuration(delayNs)} later` : step.text;
     return { ...step, text, mentions: mentionsOf(cause), kind: "event" };
   };
+
   const shown = causes.filter(isShown).slice(0, 3);
-  const rival = shown[0] && rivalOf(shown[0], mentions?.names ?? [], event, events);
-  return [...shown, ...(rival ? [rival] : [])].map(stepOf);
+  const overtaker = shown[0] && overtakerOf(shown[0], mentions?.names ?? [], event, events);
+  return [...shown, ...(overtaker ? [overtaker] : [])].map(stepOf);
 }
 
-/** The message that overtook `last`: one that its receiver got while it was in flight, with a value that the violation names. */
-function rivalOf(
+/**
+ * The first different message that was sent to the same receiver after `last` and before `upTo`, if it has a value
+ * that the violation names (one of `tokens`) in a field where `last` has such a value too.
+ */
+function overtakerOf(
   last: TraceEvent,
   tokens: readonly string[],
   upTo: number,
   events: EventLookup,
 ): TraceEvent | undefined {
   const isNamed = ([field, value]: [string, unknown]): boolean => field !== "type" && tokens.includes(String(value));
-  const fields = Object.entries(Object(last.data))
+  const namedFields = Object.entries(Object(last.data))
     .filter(isNamed)
     .map(([field]) => field);
+
   for (let id = last.id + 1; id < Math.min(upTo, last.id + MOST_SCANNED); id += 1) {
-    const sent = events.at(id)!;
-    if (sent.kind !== "send" || sent.peer !== last.peer) continue;
+    const other = events.at(id)!;
+    if (other.kind !== "send" || other.peer !== last.peer) continue;
+
     const isSame =
-      sent.name === last.name && fields.every((field) => Object(sent.data)[field] === Object(last.data)[field]);
-    if (!isSame && fields.some((field) => isNamed([field, Object(sent.data)[field]]))) return sent;
+      other.name === last.name && namedFields.every((field) => Object(other.data)[field] === Object(last.data)[field]);
+    if (!isSame && namedFields.some((field) => isNamed([field, Object(other.data)[field]]))) return other;
   }
   return undefined;
 }
