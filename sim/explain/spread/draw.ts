@@ -1,8 +1,12 @@
-/** A write's spread: a lane for each replica in order of arrival, and the message that brought it or was lost. */
+/**
+ * Draws a write's spread: a time axis, a lane for each replica in order of arrival, and a legend (the foot). A lane's
+ * bar shows whether the replica has the write, and arrows show the messages that brought it or were lost. The
+ * subject is the replica that the spread is about, and the winner is the write that beat this one in a conflict.
+ */
 import { groupBy } from "../../data/group-by.ts";
 import { formatInstant } from "../../text/times.ts";
 import { countOf, formatCount } from "../../text/units.ts";
-import { box, Canvas, fitted, type Colour, type PathStyle } from "../figure/canvas.ts";
+import { box, Canvas, fitted, type Colour, type PathStyle, type TextStyle } from "../figure/canvas.ts";
 import { Frame, MARGIN } from "../figure/frame.ts";
 import { writeBetween, type EventLine, type LaneSheet } from "../figure/mechanism/arrows.ts";
 import type { MechanismArea } from "../figure/mechanism/draw.ts";
@@ -17,13 +21,14 @@ import type { Spread, SpreadLane, SpreadMessage } from "./model.ts";
 import { fateText, lossOf, mainLost, spreadDetail, spreadTitle, subjectLane, writeText } from "./words.ts";
 
 const AXIS_HEIGHT = 26;
-/** It has a row for the messages, and one for the bars. */
+/** The foot has a row for the messages, and one for the bars. */
 const FOOT_HEIGHT = 38;
 const FOOT_ROW = 16;
 const LANE = { least: 13, most: 72 };
-/** Of more messages alike, evenly spaced ones are drawn. */
+/** Of more similar messages than this, evenly spaced ones are drawn. */
 const MOST_ALIKE = 8;
 const MOST_WITH_VALUES = 8;
+/** The line styles that distinguish the types of message. */
 const DASHES = [undefined, [4, 3], [1, 3]];
 const FAULT_TEXT = { colour: "fault", isBold: true } as const;
 const HINT_TEXT = { colour: "term-4", isBold: true } as const;
@@ -32,8 +37,8 @@ const STALE_TEXT = { colour: "stale", isBold: true } as const;
 
 type Sheet = LaneSheet & { readonly spread: Spread };
 
-/** The first lanes that fit, and always those of the subject and its senders. */
-function lanesWithin(spread: Spread, most: number): SpreadLane[] {
+/** The first lanes that fit, and always those of the subject, its senders, and the other nodes that the text names. */
+function lanesWithin(spread: Spread, maxLanes: number): SpreadLane[] {
   const subject = subjectLane(spread);
   const main = [
     subject.node,
@@ -43,9 +48,10 @@ function lanesWithin(spread: Spread, most: number): SpreadLane[] {
   ];
   main.push(spread.read?.responder, spread.defeat?.node, spread.defeat?.meeting?.node);
   main.push(...(spread.catchUp?.others.slice(0, MOST_ALIKE).map(({ node }) => node) ?? []));
+
   const isMain = ({ node }: SpreadLane): boolean => main.includes(node);
   const others = spread.lanes.filter((lane) => !isMain(lane));
-  const kept = others.slice(0, Math.max(1, most - (spread.lanes.length - others.length)));
+  const kept = others.slice(0, Math.max(1, maxLanes - (spread.lanes.length - others.length)));
   return spread.lanes.filter((lane) => isMain(lane) || kept.includes(lane));
 }
 
@@ -57,6 +63,7 @@ export function drawSpread(canvas: Canvas, figure: RunFigure, mechanism: Mechani
   const axis = new FoldedAxis(mechanism);
   const positionOf = (ns: number): number => axis.shareOf(ns);
   const frame = new Frame([MARGIN, left, right], axis.range, { window: [0, 1], positionOf, tickText: String });
+
   const room = height - AXIS_HEIGHT - FOOT_HEIGHT;
   const lanes = lanesWithin(spread, Math.floor(room / LANE.least));
   const lane = Math.max(LANE.least, Math.min(LANE.most, Math.floor(room / lanes.length)));
@@ -65,18 +72,22 @@ export function drawSpread(canvas: Canvas, figure: RunFigure, mechanism: Mechani
   const footY = top + AXIS_HEIGHT + lane * lanes.length + (FOOT_HEIGHT - FOOT_ROW) / 2;
   const space = new LabelSpace({ left: MARGIN, right: right + 4, top, bottom: footY + FOOT_HEIGHT });
   const sheet = { canvas, frame, space, yOf, lane, bar: Math.min(16, lane - 3), spread };
+
   drawTimes(sheet, axis, top, footY - (FOOT_HEIGHT - FOOT_ROW) / 2);
-  for (const one of lanes) {
-    const style = { size: 12, isBold: one.isReplica, colour: one.isReplica ? "ink" : "ink-2" } as const;
-    canvas.text(fitted(nameOf(one.node), left - MARGIN - 8, 13), MARGIN, yOf(one.node), style);
-    drawBars(sheet, figure, one);
+  for (const replica of lanes) {
+    const style = { size: 12, isBold: replica.isReplica, colour: replica.isReplica ? "ink" : "ink-2" } as const;
+    canvas.text(fitted(nameOf(replica.node), left - MARGIN - 8, 13), MARGIN, yOf(replica.node), style);
+    drawBars(sheet, figure, replica);
   }
+
   const lines = drawArrows(sheet, lanes, footY);
   const hidden = spread.lanes.length - lanes.length;
   if (hidden > 0) writeBetween(sheet, `${countOf(hidden, "other")} not shown`, [MARGIN, right], [footY + FOOT_ROW]);
-  for (const [text, colour] of barKeysOf(spread))
-    writeKey(sheet, text, { stroke: colour, width: 9, opacity: 0.3 }, footY + FOOT_ROW);
-  for (const one of lanes) writeLabels(sheet, figure, one);
+  for (const [text, colour] of barLegendOf(spread)) {
+    writeLegendEntry(sheet, text, { stroke: colour, width: 9, opacity: 0.3 }, footY + FOOT_ROW);
+  }
+  for (const replica of lanes) writeLabels(sheet, figure, replica);
+
   canvas.y = top + height;
   return { frame, steps: [], points: [], lines, lanes: lanes.map(({ node }) => ({ nodes: [node], y: yOf(node) })) };
 }
@@ -87,20 +98,24 @@ function drawTimes(sheet: Sheet, { segments, range }: FoldedAxis, top: number, b
   const folds = segments.filter(({ kind }) => kind === "fold");
   canvas.y = top + 6;
   // The margin of an early write lies before the start of the run, where round ticks would be negative.
-  if (folds.length === 0 && range.fromNs >= 0)
+  if (folds.length === 0 && range.fromNs >= 0) {
     return new Frame([MARGIN, frame.left, frame.right], range).drawAxis(canvas);
+  }
+
   for (const fold of folds) {
     const [left, right] = frame.extent(fold);
     canvas.path(box(left, top + 20, right, bottom - top - 20), { fill: "ink", opacity: 0.03 });
     canvas.path(`M${Math.round(left)} ${top + 23}${"l3-3l3 3".repeat((right - left) / 6)}`, { stroke: "line-2" });
   }
-  for (const [before, { fromNs }] of segments.slice(1).entries()) {
+
+  for (const [previous, { fromNs }] of segments.slice(1).entries()) {
     const text = formatInstant(fromNs);
-    if (before > 0 && text === formatInstant(segments[before]!.fromNs)) continue;
-    const at = { x: frame.x(fromNs), y: top + 10 };
-    if (space.take([at], canvas.widthOf(text) + 8, 12) === undefined) continue;
-    canvas.text(text, at.x, at.y, { colour: "ink-2", anchor: "middle" });
-    canvas.path(`M${Math.round(at.x)} ${top + 17}v7`, { stroke: "ink-3" });
+    if (previous > 0 && text === formatInstant(segments[previous]!.fromNs)) continue;
+
+    const spot = { x: frame.x(fromNs), y: top + 10 };
+    if (space.take([spot], canvas.widthOf(text) + 8, 12) === undefined) continue;
+    canvas.text(text, spot.x, spot.y, { colour: "ink-2", anchor: "middle" });
+    canvas.path(`M${Math.round(spot.x)} ${top + 17}v7`, { stroke: "ink-3" });
   }
 }
 
@@ -114,77 +129,92 @@ function firstStoredNs({ lanes, fromNs }: Spread): number {
 }
 
 /** The colours of the bars, with their meanings. */
-function barKeysOf({ write, defeat, lanes }: Spread): [text: string, colour: Colour][] {
-  const own = writeText(write);
+function barLegendOf({ write, defeat, lanes }: Spread): [text: string, colour: Colour][] {
+  const thisWrite = writeText(write);
   if (defeat === undefined) {
     const mayBeNewer = isOverwritable(write) && lanes.some(({ values }) => values.length > 1);
     return [
-      [`has ${own}${mayBeNewer ? " or newer" : ""}`, "accent"],
+      [`has ${thisWrite}${mayBeNewer ? " or newer" : ""}`, "accent"],
       ["lacks it", "stale"],
     ];
   }
+
   if (!defeat.areSiblings) {
     // A loser that no replica stored has no bar.
     const isStored = lanes.some((lane) => firstCopyOf(lane) !== undefined);
-    const others = `, or another value that beats ${own}`;
+    const others = `, or another value that beats ${thisWrite}`;
     return [
-      ...(isStored ? [[`${own} (loses)`, "accent"] satisfies [string, Colour]] : []),
+      ...(isStored ? [[`${thisWrite} (loses)`, "accent"] satisfies [string, Colour]] : []),
       [`${writeText(defeat.winner)} (wins)${write.name === "write" ? others : ""}`, "warn"],
       ["neither", "stale"],
     ];
   }
+
   return [
-    [own, "accent"],
+    [thisWrite, "accent"],
     [writeText(defeat.winner), "warn"],
     ["has seen both", "good"],
     ["neither", "stale"],
   ];
 }
 
-/** `barKeysOf` says what the colours mean. */
-function drawBars(sheet: Sheet, figure: RunFigure, own: SpreadLane): void {
+/** Draws a replica's bars, in the colours that `barLegendOf` explains, and outlines its faults. */
+function drawBars(sheet: Sheet, figure: RunFigure, replica: SpreadLane): void {
   const { canvas, frame, bar, lane, spread } = sheet;
-  const y = sheet.yOf(own.node);
+  const y = sheet.yOf(replica.node);
   const fill = (fromNs: number, untilNs: number, colour: Colour, opacity: number): void => {
     const [left, right] = frame.extent({ fromNs, untilNs });
     if (right - left < 1) return;
     canvas.path(pill(left, right, y, bar), { fill: "panel" });
     canvas.path(pill(left, right, y, bar), { fill: colour, opacity });
   };
+
   canvas.path(`M${frame.left} ${y}H${frame.right}`, { stroke: "line-2" });
-  if (own.values.length > 0) fill(own.values[0]!.timeNs, Infinity, "ink", 0.07);
-  for (const [at, { timeNs, holding }] of own.changes.entries()) {
-    const untilNs = own.changes[at + 1]?.timeNs ?? Infinity;
-    if (holding !== "none") fill(timeNs, untilNs, holding === "newer" && spread.defeat ? "warn" : "accent", 0.2);
-    else if (own.isReplica) fill(Math.max(at === 0 ? 0 : timeNs, firstStoredNs(spread)), untilNs, "stale", 0.18);
+  if (replica.values.length > 0) fill(replica.values[0]!.timeNs, Infinity, "ink", 0.07);
+  for (const [index, { timeNs, holding }] of replica.changes.entries()) {
+    const untilNs = replica.changes[index + 1]?.timeNs ?? Infinity;
+    if (holding !== "none") {
+      const hasWinner = holding === "newer" && spread.defeat;
+      fill(timeNs, untilNs, hasWinner ? "warn" : "accent", 0.2);
+    } else if (replica.isReplica) {
+      const lacksFromNs = Math.max(index === 0 ? 0 : timeNs, firstStoredNs(spread));
+      fill(lacksFromNs, untilNs, "stale", 0.18);
+    }
   }
+
   // In a set or a flag, a replica has the winner besides the loser.
-  const won = spread.defeat?.stores.find(({ node }) => node === own.node);
-  const isOverwritten = own.changes.some(({ holding }) => holding === "newer");
-  if (won !== undefined && !isOverwritten) {
-    const untilNs = spread.defeat!.areSiblings ? (firstCopyOf(own)?.timeNs ?? Infinity) : Infinity;
-    if (won.timeNs < untilNs) fill(won.timeNs, untilNs, "warn", 0.2);
-    if (untilNs < Infinity) fill(Math.max(won.timeNs, untilNs), Infinity, "good", 0.2);
+  const winnerStore = spread.defeat?.stores.find(({ node }) => node === replica.node);
+  const isOverwritten = replica.changes.some(({ holding }) => holding === "newer");
+  if (winnerStore !== undefined && !isOverwritten) {
+    const untilNs = spread.defeat!.areSiblings ? (firstCopyOf(replica)?.timeNs ?? Infinity) : Infinity;
+    if (winnerStore.timeNs < untilNs) fill(winnerStore.timeNs, untilNs, "warn", 0.2);
+    if (untilNs < Infinity) fill(Math.max(winnerStore.timeNs, untilNs), Infinity, "good", 0.2);
   }
+
   // A lane's changes begin with the value that it had when the loser began, and the winner may precede that.
-  const first = own.changes[0]!;
-  if (won !== undefined && first.holding === "newer" && won.timeNs < first.timeNs)
-    fill(won.timeNs, first.timeNs, "warn", 0.2);
-  if (!own.isReplica) for (const { fromNs, untilNs } of own.hints) fill(fromNs, untilNs, "term-4", 0.25);
+  const first = replica.changes[0]!;
+  const precedesLoser = winnerStore !== undefined && first.holding === "newer" && winnerStore.timeNs < first.timeNs;
+  if (precedesLoser) fill(winnerStore.timeNs, first.timeNs, "warn", 0.2);
+
+  if (!replica.isReplica) for (const { fromNs, untilNs } of replica.hints) fill(fromNs, untilNs, "term-4", 0.25);
+
   // A notch marks each change of the value.
   const notches = new Set(
-    own.values.filter(({ timeNs }) => frame.shows(timeNs)).map(({ timeNs }) => Math.round(frame.x(timeNs))),
+    replica.values.filter(({ timeNs }) => frame.shows(timeNs)).map(({ timeNs }) => Math.round(frame.x(timeNs))),
   );
   canvas.path([...notches].map((x) => `M${x} ${y - bar / 2}v${bar}`).join(""), { stroke: "panel", width: 1.5 });
-  for (const period of faultsOn(sheet, figure, own))
+
+  for (const period of faultsOn(sheet, figure, replica)) {
     canvas.path(pill(...frame.extent(period), y, Math.min(lane - 1, bar + 8), 6), { stroke: "fault", dash: [3, 4] });
+  }
 }
 
+/** A message that did not arrive in time ends in a cross. */
 function drawArrow({ canvas, frame, space, yOf, bar }: Sheet, message: SpreadMessage, style: PathStyle): EventLine {
   const [left, right] = frame.extent(message);
-  const down = Math.sign(yOf(message.to) - yOf(message.from));
+  const direction = Math.sign(yOf(message.to) - yOf(message.from));
   const from = { x: left, y: yOf(message.from) };
-  const to = { x: right, y: yOf(message.to) - (down * bar) / 2 };
+  const to = { x: right, y: yOf(message.to) - (direction * bar) / 2 };
   const head = { fill: style.stroke! };
   canvas.path(polyline(from, to), style);
   canvas.path(circle(from, 2.2), head);
@@ -196,122 +226,135 @@ function drawArrow({ canvas, frame, space, yOf, bar }: Sheet, message: SpreadMes
   return { from, to, events: message.events };
 }
 
-const thinned = (all: readonly SpreadMessage[]): SpreadMessage[] =>
-  all.filter((_, at) => at % Math.ceil(all.length / MOST_ALIKE) === 0);
+/** At most `MOST_ALIKE` of the messages, evenly spaced. */
+const thinned = (messages: readonly SpreadMessage[]): SpreadMessage[] =>
+  messages.filter((_, index) => index % Math.ceil(messages.length / MOST_ALIKE) === 0);
 
-/** The foot names the subject's lost messages, and then each type of line. */
+/** Draws the messages, and their legend: the subject's lost messages, and then each type of line. */
 function drawArrows(sheet: Sheet, lanes: readonly SpreadLane[], footY: number): EventLine[] {
   const { spread } = sheet;
   const subject = subjectLane(spread);
   const hasLane = (name: string): boolean => lanes.some(({ node }) => node === name);
-  const draw = (messages: readonly SpreadMessage[], styleOf: (one: SpreadMessage) => PathStyle): EventLine[] =>
+  const draw = (messages: readonly SpreadMessage[], styleOf: (message: SpreadMessage) => PathStyle): EventLine[] =>
     messages
       .filter(({ from, to }) => from !== to && hasLane(from) && hasLane(to))
-      .map((one) => drawArrow(sheet, one, styleOf(one)));
-  const bringing = lanes.flatMap(({ changes, unapplied }) => [
+      .map((message) => drawArrow(sheet, message, styleOf(message)));
+
+  const carriers = lanes.flatMap(({ changes, unapplied }) => [
     unapplied,
     ...changes.flatMap(({ source, message }) => [source, message]),
   ]);
   const { defeat } = spread;
   const ofWinner = defeat ? winnersMessages(defeat) : [];
-  const candidates = [...bringing, ...(defeat?.ignored ?? []), ...ofWinner].filter((one) => one !== undefined);
+  const candidates = [...carriers, ...(defeat?.ignored ?? []), ...ofWinner].filter((message) => message !== undefined);
   // A message of both writes is drawn once, as the winner's.
   const delivered = [...new Map(candidates.map((message) => [message.events[0], message])).values()];
+
   const names = [...new Set(delivered.map(({ name }) => name))];
   const dashOf = (name: string) => DASHES[Math.min(names.indexOf(name), DASHES.length - 1)];
-  const isMain = (one: SpreadMessage): boolean => one.to === subject.node || lanes.length <= 3;
-  const colourOf = (one: SpreadMessage): Colour => {
-    if (defeat !== undefined) return ofWinner.includes(one) ? "warn" : "accent";
-    return isMain(one) ? "ink" : "ink-3";
+  const isMain = (message: SpreadMessage): boolean => message.to === subject.node || lanes.length <= 3;
+  const colourOf = (message: SpreadMessage): Colour => {
+    if (defeat !== undefined) return ofWinner.includes(message) ? "warn" : "accent";
+    return isMain(message) ? "ink" : "ink-3";
   };
-  const lost = lanes.flatMap((one) => thinned(one.lost).slice(0, one === subject ? undefined : 1));
+
+  // Of the other lanes' lost messages, only the first is drawn.
+  const lost = lanes.flatMap((replica) => thinned(replica.lost).slice(0, replica === subject ? undefined : 1));
   const lines = [
     ...draw(thinned(spread.overtaking), ({ name }) => ({ stroke: "ink-3", opacity: 0.6, dash: dashOf(name) })),
     ...draw(lost, () => ({ stroke: "fault", width: lost.length > 3 ? 1 : 1.8 })),
     ...draw(spread.read?.responses ?? [], () => ({ stroke: "stale", width: 1.4 })),
-    ...draw(delivered, (one) => ({
-      stroke: colourOf(one),
-      width: isMain(one) || defeat ? 1.8 : 1,
-      dash: dashOf(one.name),
+    ...draw(delivered, (message) => ({
+      stroke: colourOf(message),
+      width: isMain(message) || defeat ? 1.8 : 1,
+      dash: dashOf(message.name),
     })),
   ];
+
   const losses = [...groupBy(subject.lost, lossOf).values()].sort((a, b) => b.length - a.length);
   const drawn = lost.filter(({ from }) => hasLane(from));
-  for (const alike of losses) writeLost(sheet, alike, alike.filter((one) => drawn.includes(one)).length, footY);
+  for (const alike of losses) writeLost(sheet, alike, alike.filter((message) => drawn.includes(message)).length, footY);
   const response = spread.read?.responses[0];
-  if (response !== undefined) writeKey(sheet, `${response.name} for the read`, { stroke: "stale", width: 1.4 }, footY);
-  for (const name of names) writeKey(sheet, name, { stroke: "ink-2", dash: dashOf(name) }, footY);
+  if (response !== undefined) {
+    writeLegendEntry(sheet, `${response.name} for the read`, { stroke: "stale", width: 1.4 }, footY);
+  }
+  for (const name of names) writeLegendEntry(sheet, name, { stroke: "ink-2", dash: dashOf(name) }, footY);
   return lines;
 }
 
 /** A sample of a line with its meaning, at the first free place of the foot. */
-function writeKey({ canvas, frame, space }: Sheet, text: string, style: PathStyle, y: number): void {
+function writeLegendEntry({ canvas, frame, space }: Sheet, text: string, style: PathStyle, y: number): void {
   const width = canvas.widthOf(text) + 44;
   const places = Array.from({ length: (frame.right - MARGIN) / 8 }, (_, at) => ({ x: frame.left + 8 * at, y }));
   const withinFrame = places.filter(({ x }) => x - width / 2 >= frame.left - 8);
-  const at = space.take(withinFrame, width, 12);
-  if (at === undefined) return;
+  const spot = space.take(withinFrame, width, 12);
+  if (spot === undefined) return;
 
-  canvas.path(`M${Math.round(at.x - width / 2 + 8)} ${y}h${style.opacity === undefined ? 22 : 17}`, style);
-  canvas.text(text, at.x - width / 2 + 35, y, { colour: "ink-2" });
+  canvas.path(`M${Math.round(spot.x - width / 2 + 8)} ${y}h${style.opacity === undefined ? 22 : 17}`, style);
+  canvas.text(text, spot.x - width / 2 + 35, y, { colour: "ink-2" });
 }
 
+/** The legend entry for lost messages of one type and fate. It uses the first of its texts that fits. */
 function writeLost(sheet: Sheet, alike: readonly SpreadMessage[], drawnCount: number, y: number): void {
   const first = alike[0]!;
   const { canvas, frame } = sheet;
   const bound = subjectLane(sheet.spread).areCarriers ? "at least " : "";
   const names = alike.length > 1 ? [`${bound}${formatCount(alike.length)} × ${first.name}`] : [first.text, first.name];
-  const share = drawnCount < alike.length ? ` (${formatCount(drawnCount)} drawn)` : "";
-  for (const text of names.map((name) => `${name} ${fateText(first)}${share}`)) {
+  const drawnNote = drawnCount < alike.length ? ` (${formatCount(drawnCount)} drawn)` : "";
+  for (const text of names.map((name) => `${name} ${fateText(first)}${drawnNote}`)) {
     const width = canvas.widthOf(text, FAULT_TEXT) + 4;
     const start = Math.max(MARGIN, Math.min(frame.right - width, frame.x(first.untilNs) - width / 2));
     if (writeBetween(sheet, text, [start, frame.right], [y], FAULT_TEXT)) return;
   }
 }
 
-/** Above or below a bar, if its lane has room. */
+/** The heights for a label: above or below a bar if its lane has room, and otherwise on it. */
 const besideBar = ({ lane, bar }: Sheet, y: number): number[] =>
   lane >= 2 * bar + 8 ? [y - bar - 3, y + bar + 3] : [y];
 
-/** How it ended for a replica. This comes first, because a label that finds no room is left out. */
-function writeOutcome(sheet: Sheet, own: SpreadLane): void {
+/** Labels how it ended for a replica. This comes before other labels, because one that finds no room is left out. */
+function writeOutcome(sheet: Sheet, replica: SpreadLane): void {
   const { canvas, frame, spread, space } = sheet;
   const { query } = spread;
-  const y = sheet.yOf(own.node);
+  const y = sheet.yOf(replica.node);
   const beside = besideBar(sheet, y);
-  const isSubject = own.node === spread.subject;
-  const arrival = arrivalOf(own);
-  if (own.node === spread.read?.responder) {
-    const at = { x: frame.x(spread.read.repliedNs), y };
-    canvas.path(circle(at, 4), { fill: "stale" });
-    space.taken.push(rectangleAt(at, 9));
-    writeBetween(sheet, "stale read", [at.x - 4, frame.left], beside, STALE_TEXT);
+  const isSubject = replica.node === spread.subject;
+  const arrival = arrivalOf(replica);
+  const writeNear = (timeNs: number, text: string, style: TextStyle): void => {
+    const x = frame.x(timeNs);
+    const fitsOnRight = writeBetween(sheet, text, [x + 4, frame.right], beside, style);
+    if (!fitsOnRight) writeBetween(sheet, text, [x - 4, frame.left], beside, style);
+  };
+
+  if (replica.node === spread.read?.responder) {
+    const spot = { x: frame.x(spread.read.repliedNs), y };
+    canvas.path(circle(spot, 4), { fill: "stale" });
+    space.taken.push(rectangleAt(spot, 9));
+    writeBetween(sheet, "stale read", [spot.x - 4, frame.left], beside, STALE_TEXT);
   }
-  if (own.isReplica && endsWithout(own)) {
+
+  if (replica.isReplica && endsWithout(replica)) {
     writeBetween(sheet, "ends without it", [frame.right - 3, frame.left], beside, STALE_TEXT);
   } else if (isSubject && arrival?.source !== undefined && spread.defeat === undefined) {
-    const text = `${query.type === "write" && arrival.holding === "own" ? "last, " : ""}from ${arrival.source.from}`;
-    const x = frame.x(arrival.timeNs);
-    if (!writeBetween(sheet, text, [x + 4, frame.right], beside, { isBold: true }))
-      writeBetween(sheet, text, [x - 4, frame.left], beside, { isBold: true });
+    const isLast = query.type === "write" && arrival.holding === "own";
+    writeNear(arrival.timeNs, `${isLast ? "last, " : ""}from ${arrival.source.from}`, { isBold: true });
   }
+
   const { meeting, areSiblings } = spread.defeat ?? {};
-  if (meeting?.node !== own.node) return;
-  const what = areSiblings ? "siblings" : "the winner";
-  const text = meeting.source === undefined ? what : `${what}, from ${meeting.source.from}`;
-  const x = frame.x(meeting.timeNs);
-  if (!writeBetween(sheet, text, [x + 4, frame.right], beside, WINNER_TEXT))
-    writeBetween(sheet, text, [x - 4, frame.left], beside, WINNER_TEXT);
+  if (meeting?.node !== replica.node) return;
+  const label = areSiblings ? "siblings" : "the winner";
+  const text = meeting.source === undefined ? label : `${label}, from ${meeting.source.from}`;
+  writeNear(meeting.timeNs, text, WINNER_TEXT);
 }
 
-/** Each value stands within the time in which the replica has it, or is left out. */
+/** Writes each value within the period in which the replica has it, or leaves it out if it does not fit. */
 function writeValues(sheet: Sheet, { node, values, changes }: SpreadLane): void {
   const { frame, spread } = sheet;
   const y = sheet.yOf(node);
   let hasKey = false;
 
-  for (const [at, { timeNs, text }] of values.entries()) {
-    const untilNs = values[at + 1]?.timeNs ?? Infinity;
+  for (const [index, { timeNs, text }] of values.entries()) {
+    const untilNs = values[index + 1]?.timeNs ?? Infinity;
     if (!frame.shows(timeNs, untilNs)) continue;
     const [left, right] = frame.extent({ fromNs: timeNs, untilNs });
     if (text === undefined) continue;
@@ -326,19 +369,21 @@ function writeValues(sheet: Sheet, { node, values, changes }: SpreadLane): void 
   }
 }
 
-function writeLabels(sheet: Sheet, figure: RunFigure, own: SpreadLane): void {
+function writeLabels(sheet: Sheet, figure: RunFigure, replica: SpreadLane): void {
   const { frame, spread } = sheet;
-  const y = sheet.yOf(own.node);
+  const y = sheet.yOf(replica.node);
   const beside = besideBar(sheet, y);
-  writeOutcome(sheet, own);
+  writeOutcome(sheet, replica);
   // In a large cluster, only the first lane and the subject have values.
-  if (spread.lanes.length <= MOST_WITH_VALUES || own === spread.lanes[0] || own.node === spread.subject) {
-    writeValues(sheet, own);
+  if (spread.lanes.length <= MOST_WITH_VALUES || replica === spread.lanes[0] || replica.node === spread.subject) {
+    writeValues(sheet, replica);
   }
-  for (const hint of own.hints)
+  for (const hint of replica.hints) {
     writeBetween(sheet, "hint", [frame.x(hint.fromNs) + 3, frame.x(hint.untilNs)], [y, ...beside], HINT_TEXT);
-  for (const { look, fromNs, untilNs } of faultsOn(sheet, figure, own))
+  }
+  for (const { look, fromNs, untilNs } of faultsOn(sheet, figure, replica)) {
     writeBetween(sheet, look!.words, [frame.x(untilNs) - 3, frame.x(fromNs)], beside, FAULT_TEXT);
+  }
 }
 
 /** A file with the title, the sentences and the drawing. */
@@ -351,7 +396,7 @@ export function spreadSvg(figure: RunFigure, mechanism: Mechanism, options: SvgO
   return documentOf(canvas, width, brief(spreadTitle(spread)), [spreadDetail(spread)]);
 }
 
-/** The same below what a canvas has so far. */
+/** Draws the title, the sentences and the drawing below what a canvas has so far. */
 export function appendSpread(canvas: Canvas, figure: RunFigure, mechanism: Mechanism, options: SvgOptions): void {
   const { width = WIDTH.usual, hasProse = true } = options;
   const spread = mechanism.spread!;

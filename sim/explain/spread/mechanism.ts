@@ -5,10 +5,12 @@ import { defeatMessages, type Spread, type SpreadMessage } from "./model.ts";
 /** In a large cluster, only the subject's message is on the path, which has arrows. */
 function causalMessage(message: SpreadMessage, { subject }: Spread): CausalMessage {
   const { name, from, to, events, fromNs, untilNs, fate, dropped } = message;
+  const deliveredRole = to === subject ? "path" : "round";
+  const undroppedFate = fate === undefined ? "delivered" : "inFlight";
   return {
     ...{ name, from, to, events, fromNs, untilNs },
-    role: fate !== undefined ? "missing" : to === subject ? "path" : "round",
-    fate: dropped !== undefined ? "dropped" : fate === undefined ? "delivered" : "inFlight",
+    role: fate === undefined ? deliveredRole : "missing",
+    fate: dropped === undefined ? undroppedFate : "dropped",
     absence: fate,
     slow: undefined,
     replyTo: undefined,
@@ -22,14 +24,14 @@ export function spreadMechanism(query: MechanismQuery, spread: Spread, timeNs: n
     .flatMap(({ changes, lost, unapplied }) => [...changes.map(({ message }) => message), unapplied, ...lost])
     .concat(spread.defeat ? defeatMessages(spread.defeat) : [])
     .concat(spread.read?.responses ?? [])
-    .filter((one) => one !== undefined)
+    .filter((message) => message !== undefined)
     .sort((a, b) => a.events[0] - b.events[0]);
   // One message can bring the winner, and so replace the loser.
   const bySend = new Map(messages.map((message) => [message.events[0], message]));
   return {
     ...query,
     timeNs,
-    messages: [...bySend.values()].map((one) => causalMessage(one, spread)),
+    messages: [...bySend.values()].map((message) => causalMessage(message, spread)),
     syncs: [],
     timers: [],
     cause: undefined,

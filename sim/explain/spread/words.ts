@@ -1,4 +1,11 @@
-/** A write's spread in sentences, which the report, `explain` and the replay's heading share. */
+/**
+ * A write's spread in sentences, which the report, `explain` and the replay's heading share.
+ *
+ * A spread follows one write from replica to replica, with a lane for each node. Its subject is the replica that the
+ * text is about, such as the last to get the write. A defeat is a conflict in which the write lost, or became a
+ * sibling. A replica may store a message and apply the write only when a later message releases it: the first is the
+ * arrival's `source`, and the second its `message`.
+ */
 import type { ConflictRule } from "../../record/copies/notes.ts";
 import { formatInstant } from "../../text/times.ts";
 import { byCount, countOf, formatCount, formatDuration } from "../../text/units.ts";
@@ -24,8 +31,9 @@ import type {
   SpreadWrite,
 } from "./model.ts";
 
+/** A longer list of nodes is replaced by its count. */
 const MOST_NAMED = 3;
-/** Of the other replicas in a catch-up. */
+/** The other replicas of a catch-up are listed only up to this many. */
 const MOST_OTHERS = 4;
 
 const RULES: Readonly<Record<ConflictRule, string>> = {
@@ -54,22 +62,28 @@ export const subjectLane = ({ lanes, subject }: Spread): SpreadLane => lanes.fin
 /** A stale read and a catch-up are about one replica, and their steps keep their own titles. */
 export const hasOwnTitle = ({ query }: Spread): boolean => query.type === "write" || query.type === "divergence";
 
-/** Without a full stop. */
+/** What happened to the write, as a sentence without a full stop. */
 export function spreadTitle(spread: Spread): string {
   const { lanes, defeat, query } = spread;
   const write = writeText(spread.write);
   const subject = subjectLane(spread);
+
   if (defeat?.areSiblings) return `${write} and ${writeText(defeat.winner)} become siblings`;
   if (defeat !== undefined) return `${write} loses to ${writeText(defeat.winner)}`;
   if (spread.read?.isWriteReplaced) return `${subject.node} has lost ${write}`;
+
   if (endsWithout(subject)) return lackText(spread, subject);
   if (query.type !== "write") return `${subject.node} ${arrivalText(spread, write)}`;
+
+  // The query is about the write itself: say how far and how fast it spread.
   const replicas = lanes.filter(({ isReplica }) => isReplica);
   const timesNs = replicas.flatMap((lane) => firstCopyOf(lane)?.timeNs ?? []);
-  if (timesNs.length < replicas.length)
+  if (timesNs.length < replicas.length) {
     return `${write} reaches ${formatCount(timesNs.length)} of ${countOf(replicas.length, "replica")}`;
-  const all = replicas.length === 2 ? "both" : `all ${formatCount(replicas.length)}`;
-  return `${write} reaches ${all} replicas in ${formatDuration(Math.max(...timesNs) - Math.min(...timesNs))}`;
+  }
+
+  const everyReplica = replicas.length === 2 ? "both" : `all ${formatCount(replicas.length)}`;
+  return `${write} reaches ${everyReplica} replicas in ${formatDuration(Math.max(...timesNs) - Math.min(...timesNs))}`;
 }
 
 /** Whether an arrival is at the time of a catch-up's step, which is then not given a second time. */
@@ -81,61 +95,72 @@ const whenText = (spread: Spread, timeNs: number): string =>
   isAtStepTime(spread, timeNs) ? "" : ` at ${formatInstant(timeNs)}`;
 
 /** `c1's read k1 → 3, from n2, misses k1 = 4, which was acknowledged at 2s, 800ms before the read began` */
-export function missText({ read: course, write }: Spread, read: CausalOperation | undefined): string | undefined {
-  if (course === undefined || read === undefined) return undefined;
+export function missText({ read: readCourse, write }: Spread, read: CausalOperation | undefined): string | undefined {
+  if (readCourse === undefined || read === undefined) return undefined;
   const age = `${formatInstant(write.ackNs)}, ${formatDuration(read.sentNs - write.ackNs)} before the read began`;
-  const result = `${read.client}'s ${read.text}, from ${course.responder}`;
+  const result = `${read.client}'s ${read.text}, from ${readCourse.responder}`;
   return `${result}, misses ${writeText(write)}, which was acknowledged at ${age}`;
 }
 
 const namesText = (names: readonly string[]): string =>
   names.length > MOST_NAMED ? countOf(names.length, "node") : listOf(names.toSorted());
 
-/** Which nodes the read's result came from, and where the write was then. */
+/** Sentences on which nodes the read's result came from, and which replicas had the write at that time. */
 function readTexts({ lanes, write }: Spread, { responder, repliedNs, responses, holders }: ReadCourse): string[] {
   const sources = [...new Set(responses.map(({ from }) => from))];
   const replicas = lanes.filter(({ isReplica }) => isReplica).map(({ node }) => node);
   const hasReplica = [responder, ...sources].some((node) => replicas.includes(node));
+
   const texts: string[] = [];
   if (sources.length > 0) texts.push(`${responder} answered after a response from ${namesText(sources)}`);
   if (!hasReplica) texts.push(`No replica of ${write.key} took part`);
   if (holders.length === 0) return [...texts, "No replica had the write then"];
 
-  const holding = lanes.filter(({ node }) => holders.includes(node));
-  const isWithin = ({ fromNs, untilNs }: Period): boolean => fromNs <= repliedNs && repliedNs < untilNs;
-  const areDown = holding.every(({ downtimes }) => downtimes.some(isWithin));
-  const hasNewer = holding.some(({ changes, values }) => {
-    const shown = valueAt({ values }, repliedNs);
-    const stored = firstCopyOf({ changes });
-    return isOverwritable(write) && (stored === undefined || shown !== valueAt({ values }, stored.timeNs));
-  });
-  const down = areDown ? `, and ${byCount(holders.length, "was", "were")} down` : "";
+  const holderLanes = lanes.filter(({ node }) => holders.includes(node));
+  const includesReply = ({ fromNs, untilNs }: Period): boolean => fromNs <= repliedNs && repliedNs < untilNs;
+  const wereDown = holderLanes.every(({ downtimes }) => downtimes.some(includesReply));
+  const showsNewerValue = (lane: SpreadLane): boolean => {
+    const firstCopy = firstCopyOf(lane);
+    return firstCopy === undefined || valueAt(lane, repliedNs) !== valueAt(lane, firstCopy.timeNs);
+  };
+
   const only = holders.length < replicas.length && holders.length <= MOST_NAMED ? "Only " : "";
-  return [...texts, `${only}${namesText(holders)} had ${hasNewer ? "it or a newer value" : "it"} then${down}`];
+  const held = isOverwritable(write) && holderLanes.some(showsNewerValue) ? "it or a newer value" : "it";
+  const downNote = wereDown ? `, and ${byCount(holders.length, "was", "were")} down` : "";
+  return [...texts, `${only}${namesText(holders)} had ${held} then${downNote}`];
 }
 
 /** The sentences of a stale read or a catch-up, whose step has its own title. */
 export function followedText(spread: Spread): string {
   const { read, catchUp, subject, defeat, lanes } = spread;
   const title = spreadTitle(spread);
-  const sources = [read?.responder, ...(read?.responses.map(({ from }) => from) ?? [])];
   if (read?.isWriteReplaced) return `${title}. ${spreadDetail(spread)}`;
+
   if (read !== undefined && defeat === undefined) {
-    const before = asSentences(readTexts(spread, read));
-    const isAboutSubject = lanes.some(({ node }) => node === subject && sources.includes(node));
-    return isAboutSubject ? `${before} ${title}. ${spreadDetail(spread)}`.trim() : before;
+    const readSentences = asSentences(readTexts(spread, read));
+    const sources = [read.responder, ...read.responses.map(({ from }) => from)];
+    const subjectTookPart = lanes.some(({ node }) => node === subject && sources.includes(node));
+    return subjectTookPart ? `${readSentences} ${title}. ${spreadDetail(spread)}`.trim() : readSentences;
   }
+
   if (catchUp === undefined) return `${title}. ${spreadDetail(spread)}`.trim();
 
-  // A counter gets many equal updates.
+  // A counter gets many equal updates, so the time of the acknowledgement identifies this one.
   const isAmbiguous = isDelta(spread.write) && spread.write.ackNs < Infinity;
   const write = writeText(spread.write) + (isAmbiguous ? `, acknowledged at ${formatInstant(spread.write.ackNs)}` : "");
-  const lack = catchUp.isLast ? `The last write that ${subject} lacked is ${write}` : `${subject} lacked ${write}`;
+  const lackSentence = catchUp.isLast
+    ? `The last write that ${subject} lacked is ${write}`
+    : `${subject} lacked ${write}`;
   const arrival = `It ${arrivalText(spread, "that")}`;
-  const parts = [asSentences([lack, arrival]), spreadDetail(spread), asSentences(catchUpTexts(spread, catchUp))];
+  const parts = [
+    asSentences([lackSentence, arrival]),
+    spreadDetail(spread),
+    asSentences(catchUpTexts(spread, catchUp)),
+  ];
   return parts.filter(Boolean).join(" ");
 }
 
+/** Sentences on the rest of a catch-up: the subject's other writes, and the other replicas. */
 function catchUpTexts(spread: Spread, { earlier, later, others }: CatchUpCourse): string[] {
   const texts: string[] = [];
   if (later !== undefined) texts.push(`Its catch-up ends with another write${originText(later)}`);
@@ -144,39 +169,50 @@ function catchUpTexts(spread: Spread, { earlier, later, others }: CatchUpCourse)
   if (received[0] !== undefined) {
     const senders = namesText([...new Set(received.map(({ source }) => source!.from))]);
     const when = whenText(spread, received[0].timeNs);
-    texts.push(`${spread.subject} got other writes from ${senders}${when && `, and applied the first${when}`}`);
+    const firstApplied = when === "" ? "" : `, and applied the first${when}`;
+    texts.push(`${spread.subject} got other writes from ${senders}${firstApplied}`);
   }
 
-  const ends = others.map(({ node, timeNs, message, source }) => {
+  const otherArrivals = others.map(({ node, timeNs, message, source }) => {
     const sender = message === undefined ? "a client" : source?.from;
-    return `${node}${whenText(spread, timeNs)}${sender === undefined ? "" : ` (last write from ${sender})`}`;
+    const origin = sender === undefined ? "" : ` (last write from ${sender})`;
+    return node + whenText(spread, timeNs) + origin;
   });
-  if (ends.length > 0 && ends.length <= MOST_OTHERS) texts.push(`Also caught up: ${ends.join(", ")}`);
+  if (otherArrivals.length > 0 && otherArrivals.length <= MOST_OTHERS) {
+    texts.push(`Also caught up: ${otherArrivals.join(", ")}`);
+  }
   return texts;
 }
 
+/** Joins the texts that are present, each with a full stop. */
 const asSentences = (texts: readonly (string | false | undefined)[]): string =>
   texts.flatMap((text) => (text ? `${text}.` : [])).join(" ");
 
+/** The title for a replica that ends the run without the write. */
 function lackText({ write, later, query, lanes }: Spread, lane: SpreadLane): string {
-  const { length: others } = lanes.filter((one) => one !== lane && one.isReplica && endsWithout(one));
-  if (others > 0) return `${lane.node} and ${countOf(others, "other replica")} end without ${writeText(write)}`;
+  const { length: otherCount } = lanes.filter((other) => other !== lane && other.isReplica && endsWithout(other));
+  if (otherCount > 0) return `${lane.node} and ${countOf(otherCount, "other replica")} end without ${writeText(write)}`;
+
   const erasure = erasureOf(lane);
   if (erasure !== undefined) return `${lane.node} loses ${writeText(write)} at ${formatInstant(erasure.timeNs)}`;
   if (query.type !== "divergence") return `${lane.node} still lacks ${writeText(write)} when the run ends`;
-  const { count = 0, isAll = false } = later ?? {};
-  const all = count === 1 ? "the write after it" : `any of the ${formatCount(count)} writes after it`;
-  const keys = later?.hasOtherKeys ? " (counting all keys)" : "";
-  const rest = count === 0 ? "" : `, or ${isAll ? all : countOf(count, "later write")}${keys}`;
-  return `${lane.node} never applies ${writeText(write)}${rest}`;
+
+  const neverApplies = `${lane.node} never applies ${writeText(write)}`;
+  if (later === undefined || later.count === 0) return neverApplies;
+
+  const { count, isAll, hasOtherKeys } = later;
+  const everyLaterWrite = count === 1 ? "the write after it" : `any of the ${formatCount(count)} writes after it`;
+  const laterWrites = isAll ? everyLaterWrite : countOf(count, "later write");
+  return `${neverApplies}, or ${laterWrites}${hasOtherKeys ? " (counting all keys)" : ""}`;
 }
 
 type Delivery = Partial<Pick<NodeArrival, "message" | "source">>;
 
+/** Whether the write came in one message, and was applied only when another arrived. */
 const isReleased = ({ message, source }: Delivery): boolean => message?.events[0] !== source?.events[0];
 
-/** Names the message that had the write, and never one that only released it. */
-function byText(delivery: Delivery): string {
+/** `, in the Put message from n1`. It names the message that carried the write, never one that only released it. */
+function sourceText(delivery: Delivery): string {
   const { source } = delivery;
   if (source === undefined) return "";
 
@@ -184,9 +220,12 @@ function byText(delivery: Delivery): string {
   return isReleased(delivery) ? `, from an earlier ${message}` : `, in the ${message}`;
 }
 
-const originText = (delivery: Delivery): string => (delivery.message ? byText(delivery) : ", from a client");
+const originText = (delivery: Delivery): string => (delivery.message ? sourceText(delivery) : ", from a client");
 
-/** Of the subject: `gets k1 = 1 at 2s, in the Put message from n1`, or `skips k1 = 1, and gets the newer k1 = 2 …` */
+/**
+ * How the subject got the write, without the subject's name: `gets k1 = 1 at 2s, in the Put message from n1`, or
+ * `skips k1 = 1, and gets the newer k1 = 2 …`. `write` is the text that stands for the write.
+ */
 function arrivalText(spread: Spread, write: string): string {
   const lane = subjectLane(spread);
   const arrival = arrivalOf(lane);
@@ -196,15 +235,20 @@ function arrivalText(spread: Spread, write: string): string {
   const { message } = arrival;
   if (arrival.holding === "newer" && spread.write.name === "add") {
     const element = formatValue(spread.write.data, 40);
-    return `skips ${write}, and gets a newer state without ${element}${when}${byText(arrival)}`;
+    return `skips ${write}, and gets a newer state without ${element}${when}${sourceText(arrival)}`;
   }
   if (arrival.holding === "newer") {
     const value = valueAt(lane, arrival.timeNs);
     const newer = value === undefined ? "a newer value" : `the newer ${spread.write.key} = ${value}`;
-    return `skips ${write}, and gets ${newer}${when}${arrival.isByClient ? originText({}) : byText(arrival)}`;
+    const origin = arrival.isByClient ? ", from a client" : sourceText(arrival);
+    return `skips ${write}, and gets ${newer}${when}${origin}`;
   }
-  if (lane.unapplied === undefined && !isReleased(arrival)) return `gets ${write}${when}${byText(arrival)}`;
-  return `applies ${write}${when}${message ? `, when ${message.name} from ${message.from} arrives` : ""}`;
+
+  const wasAppliedOnArrival = lane.unapplied === undefined && !isReleased(arrival);
+  if (wasAppliedOnArrival) return `gets ${write}${when}${sourceText(arrival)}`;
+
+  const trigger = message ? `, when ${message.name} from ${message.from} arrives` : "";
+  return `applies ${write}${when}${trigger}`;
 }
 
 /** The sentences below the title. */
@@ -213,20 +257,18 @@ export function spreadDetail(spread: Spread): string {
   const lane = subjectLane(spread);
   if (spread.read?.isWriteReplaced) return `Its ${spread.write.key} had a newer version, without that update.`;
 
-  const sentences =
-    defeat !== undefined
-      ? defeatTexts(spread, defeat)
-      : [
-          query.type === "write" && lastText(spread, lane),
-          erasureText(lane),
-          lostText(spread, lane) ?? lostElsewhereText(spread),
-          ...otherLossTexts(lane),
-          unappliedText(lane),
-          ...spread.lanes.map((holder) => hintText(holder, lane)),
-          query.type === "write" && meansText(spread),
-          overtakingText(spread, lane),
-        ];
-  return asSentences(sentences);
+  if (defeat !== undefined) return asSentences(defeatTexts(spread, defeat));
+
+  return asSentences([
+    query.type === "write" && lastArrivalText(spread, lane),
+    erasureText(lane),
+    lostText(spread, lane) ?? lostElsewhereText(spread),
+    ...otherLossTexts(lane),
+    unappliedText(lane),
+    ...spread.lanes.map((holder) => hintText(holder, lane)),
+    query.type === "write" && messageTypesText(spread),
+    overtakingText(spread, lane),
+  ]);
 }
 
 /** The title and its reason, as one sentence without a full stop. */
@@ -236,6 +278,7 @@ export function spreadSentence(spread: Spread): string {
   return reason === undefined ? spreadTitle(spread) : `${spreadTitle(spread)}: ${reason}`;
 }
 
+/** Sentences on a conflict: where the two writes were stored, which rule decided it, and where they met. */
 function defeatTexts(spread: Spread, defeat: Defeat): (string | undefined)[] {
   const { winner, areSiblings, rule, entries, meeting } = defeat;
   const stores = storesText(spread, defeat);
@@ -247,14 +290,16 @@ function defeatTexts(spread: Spread, defeat: Defeat): (string | undefined)[] {
 
   const rules = isFlagUpdate(winner.name) ? FLAG_RULES : RULES;
   const outcome = meeting && winnersEffectText(spread, winner, meeting);
-  return [
-    stores,
-    rule && `${rules[rule]}${rule === "timestamp" ? orderText(spread, defeat) : ""}`,
-    rule === undefined && outcome ? "Neither node had seen the other's update" : undefined,
-    entries && `The replicas prefer the entry ${entries[1]} to ${entries[0]}`,
-    meeting?.message &&
-      `${meeting.node} gets the winner at ${formatInstant(meeting.timeNs)}${byText(meeting)}${outcome}`,
-  ];
+  const texts = [stores];
+  if (rule === "timestamp") texts.push(rules[rule] + orderText(spread, defeat));
+  else if (rule !== undefined) texts.push(rules[rule]);
+  else if (outcome) texts.push("Neither node had seen the other's update");
+
+  if (entries) texts.push(`The replicas prefer the entry ${entries[1]} to ${entries[0]}`);
+  if (meeting?.message) {
+    texts.push(`${meeting.node} gets the winner at ${formatInstant(meeting.timeNs)}${sourceText(meeting)}${outcome}`);
+  }
+  return texts;
 }
 
 /** Why the winner has the later timestamp, although it was stored first. */
@@ -265,7 +310,7 @@ function orderText({ write, lanes }: Spread, { winner, timeNs, cause }: Defeat):
   return wasStoredFirst && winner.id > write.id ? `, and ${writeText(winner)} began later` : "";
 }
 
-/** A register's value is the winner, so only that of a set or a flag says more. */
+/** What the winner did to a set or a flag. Empty for a register, whose value is simply the winner's. */
 function winnersEffectText(spread: Spread, { name, key, data }: SpreadWrite, meeting: NodeArrival): string {
   if (isFlagUpdate(name)) return outcomeText(spread, meeting);
 
@@ -296,22 +341,28 @@ function outcomeText({ write, lanes }: Spread, { node, timeNs }: NodeArrival): s
   return value === undefined ? "" : `. Its ${write.key} is then ${value}`;
 }
 
-function lastText(spread: Spread, lane: SpreadLane): string | undefined {
-  const arrival = arrivalOf(lane);
+/** When and how the subject, as the last replica, got the write. Undefined if it ends without the write. */
+function lastArrivalText(spread: Spread, lane: SpreadLane): string | undefined {
   if (endsWithout(lane)) return undefined;
-  if (arrival?.holding !== "own" || lane.unapplied || erasureOf(lane))
-    return `${lane.node} ${arrivalText(spread, "it")}`;
-  return `${lane.node} is last, at ${formatInstant(arrival.timeNs)}${byText(arrival)}`;
+
+  const arrival = arrivalOf(lane);
+  const isPlainArrival = arrival?.holding === "own" && !lane.unapplied && !erasureOf(lane);
+  if (!isPlainArrival) return `${lane.node} ${arrivalText(spread, "it")}`;
+  return `${lane.node} is last, at ${formatInstant(arrival.timeNs)}${sourceText(arrival)}`;
 }
 
+/** How a node lost the write after it had it: in a crash, or when it handled some input. */
 function erasureText(lane: SpreadLane): string | undefined {
   const erasure = erasureOf(lane);
   if (erasure === undefined) return undefined;
+
   const { timeNs, message } = erasure;
-  const what = lane.changes[lane.changes.indexOf(erasure) - 1]!.holding === "own" ? "it" : "a newer value";
+  const held = lane.changes[lane.changes.indexOf(erasure) - 1]!.holding === "own" ? "it" : "a newer value";
   const crash = lane.downtimes.find(({ fromNs, untilNs }) => fromNs <= timeNs && timeNs <= untilNs);
-  if (crash !== undefined) return `${lane.node} had ${what} until it crashed at ${formatInstant(crash.fromNs)}`;
-  return `${lane.node} had ${what} until ${message ? `${message.name} from ${message.from} arrived at ` : ""}${formatInstant(timeNs)}`;
+  if (crash !== undefined) return `${lane.node} had ${held} until it crashed at ${formatInstant(crash.fromNs)}`;
+
+  const trigger = message ? `${message.name} from ${message.from} arrived at ` : "";
+  return `${lane.node} had ${held} until ${trigger}${formatInstant(timeNs)}`;
 }
 
 /** `dropped: packet loss` */
@@ -320,30 +371,41 @@ export const fateText = ({ dropped, fate }: SpreadMessage): string =>
 
 export const lossOf = (message: SpreadMessage): string => `${message.name} ${fateText(message)}`;
 
-/** The most that have one type and fate. */
+/** The largest group of a lane's lost messages that have the same type and fate. */
 export const mainLost = ({ lost }: SpreadLane): SpreadMessage[] => commonest(lost, lossOf);
 
+/** A sentence on the messages of `mainLost`, which could have brought the write to this lane's node. */
 function lostText({ write, subject, lanes }: Spread, lane: SpreadLane): string | undefined {
   const alike = mainLost(lane);
   const [first] = alike;
   if (first === undefined) return undefined;
+
   const from = namesText([...new Set(alike.map((message) => message.from))]);
   const { name, text, fate, dropped, fromNs, untilNs } = first;
   const why = dropped === undefined ? "" : ` (${dropReason(dropped)})`;
   const outcome = dropped === undefined ? FATE_WORDS[fate!] : "dropped";
   const messages = alike.length > 1 ? `${formatCount(alike.length)} ${name} messages` : `1 ${name} message`;
   const were = byCount(alike.length, "was", "were");
+
   // After a sentence about a newer value, "it" would seem to be that value.
   const isSkipped = arrivalOf(lanes.find(({ node }) => node === subject)!)?.holding === "newer";
   const it = isSkipped ? writeText(write) : "it";
-  const held = isOverwritable(write) ? `${it} or a newer value` : it;
-  if (!lane.areCarriers) return `${messages} to ${lane.node} from ${from}, which had ${held}, ${were} ${outcome}${why}`;
+
+  // The messages do not show the write, so all that is known is what their senders had.
+  if (!lane.areCarriers) {
+    const held = isOverwritable(write) ? `${it} or a newer value` : it;
+    return `${messages} to ${lane.node} from ${from}, which had ${held}, ${were} ${outcome}${why}`;
+  }
+
   // A message with a later state may include the write without showing it, so the count is a lower bound.
-  if (alike.length > 1)
+  if (alike.length > 1) {
     return `${from} sent ${it} to ${lane.node} in at least ${messages}, which were ${outcome}${why}`;
+  }
+
   const to = lane.node === subject ? "" : ` to ${lane.node}`;
-  if (dropped === undefined)
+  if (dropped === undefined) {
     return `${from} sent ${it}${to} at ${formatInstant(fromNs)} in “${text}”, which was ${outcome}`;
+  }
   return `${from} sent ${it}${to} in “${text}”, which was dropped at ${formatInstant(untilNs)}${why}`;
 }
 
@@ -353,22 +415,22 @@ function otherLossTexts(lane: SpreadLane): string[] {
   if (named === undefined) return [];
 
   const others = [...lane.lost, ...lane.alsoLost].filter((message) => fateText(message) !== fateText(named));
-  return groupsBy(others, fateText).map(([, alike]) => {
-    const { fate, dropped } = alike[0]!;
-    const from = namesText([...new Set(alike.map((message) => message.from))]);
-    const messages = `${countOf(alike.length, "other message")} to ${lane.node} from ${from}`;
+  return groupsBy(others, fateText).map(([, sameFate]) => {
+    const { fate, dropped } = sameFate[0]!;
+    const from = namesText([...new Set(sameFate.map((message) => message.from))]);
+    const messages = `${countOf(sameFate.length, "other message")} to ${lane.node} from ${from}`;
     const outcome = dropped === undefined ? FATE_WORDS[fate!] : `dropped (${dropReason(dropped)})`;
-    return `${messages}, which had it or a later update, ${byCount(alike.length, "was", "were")} ${outcome}`;
+    return `${messages}, which had it or a later update, ${byCount(sameFate.length, "was", "were")} ${outcome}`;
   });
 }
 
-/** A replica that lost no message may have waited for a peer that did, as in a ring. */
+/** For a stale read: a replica that lost no message may have waited for a peer that did, as in a ring. */
 function lostElsewhereText(spread: Spread): string | undefined {
+  const { read, lanes } = spread;
   const sender = arrivalOf(subjectLane(spread))?.message?.from;
-  const hasLostIt = ({ lost }: SpreadLane): boolean => lost.some(({ fromNs }) => fromNs < spread.read!.repliedNs);
-  if (spread.read === undefined || spread.read.holders.includes(sender ?? "")) return undefined;
+  if (read === undefined || read.holders.includes(sender ?? "")) return undefined;
 
-  const lane = spread.lanes.find(hasLostIt);
+  const lane = lanes.find(({ lost }) => lost.some(({ fromNs }) => fromNs < read.repliedNs));
   return lane && lostText(spread, lane);
 }
 
@@ -376,22 +438,29 @@ const unappliedText = ({ node, unapplied }: SpreadLane): string | undefined =>
   unapplied &&
   `${node} received it at ${formatInstant(unapplied.untilNs)}, in ${unapplied.name} from ${unapplied.from}, and did not apply it then`;
 
+/** If this node stored a hint and later brought the write to the subject: when it stored it, and any downtime since. */
 function hintText({ node, hints: [hint], downtimes }: SpreadLane, subject: SpreadLane): string | undefined {
-  if (hint === undefined || arrivalOf(subject)?.message?.from !== node) return undefined;
-  const down = downtimes.find(({ fromNs }) => hint.fromNs <= fromNs && fromNs < arrivalOf(subject)!.timeNs);
-  const gap = down ? `, and was down from ${formatInstant(down.fromNs)} to ${formatInstant(down.untilNs)}` : "";
-  return `${node} stored a hint at ${formatInstant(hint.fromNs)}${gap}`;
+  const arrival = arrivalOf(subject);
+  if (hint === undefined || arrival?.message?.from !== node) return undefined;
+
+  const downtime = downtimes.find(({ fromNs }) => hint.fromNs <= fromNs && fromNs < arrival.timeNs);
+  const downNote = downtime
+    ? `, and was down from ${formatInstant(downtime.fromNs)} to ${formatInstant(downtime.untilNs)}`
+    : "";
+  return `${node} stored a hint at ${formatInstant(hint.fromNs)}${downNote}`;
 }
 
 /** Which types of message brought it, if several did and the drawing has too many arrows to count. */
-function meansText({ lanes }: Spread): string | undefined {
-  const messages = lanes.flatMap((lane) => (lane.unapplied ? [] : (firstCopyOf(lane)?.message ?? [])));
+function messageTypesText({ lanes }: Spread): string | undefined {
+  const messages = lanes.filter(({ unapplied }) => !unapplied).flatMap((lane) => firstCopyOf(lane)?.message ?? []);
   const [first, ...others] = groupsBy(messages, ({ name }) => name).sort((a, b) => b[1].length - a[1].length);
   if (others.length === 0 || messages.length <= MOST_NAMED) return undefined;
-  const rest = others.map(([name, alike]) => `${name} to ${formatCount(alike.length)}`);
-  return listOf([`${first![0]} brought it to ${countOf(first![1].length, "replica")}`, ...rest]);
+
+  const otherTexts = others.map(([name, alike]) => `${name} to ${formatCount(alike.length)}`);
+  return listOf([`${first![0]} brought it to ${countOf(first![1].length, "replica")}`, ...otherTexts]);
 }
 
+/** The later messages that arrived before the one with the write. */
 function overtakingText({ overtaking }: Spread, { node, unapplied }: SpreadLane): string | undefined {
   const [first] = overtaking;
   if (first === undefined) return undefined;
