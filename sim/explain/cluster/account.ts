@@ -1,4 +1,9 @@
-/** A real cluster's failure as about ten steps of plain data: faults, changes of leader, and the operations that matter. */
+/**
+ * A real cluster's failure as about ten steps of plain data: faults, changes of leader, and the operations that matter.
+ *
+ * Every candidate step gets a weight (see `WEIGHT`), and the heaviest are kept. A suspect is an operation that the
+ * failure names. `atNs` is the time of the failure, and `firstNs` the start of the period that the account is about.
+ */
 import { hasEffect } from "../../faults/kinds.ts";
 import type { Moment } from "../data/exchange.ts";
 import type { FaultData } from "../fault.ts";
@@ -100,9 +105,10 @@ const MAX_STEPS = 10;
 const FEW_CALLS = 5;
 /** A fault may have caused what happens this long after its end. */
 const AFTERMATH_NS = 3_000_000_000;
-/** A shrunk run has no more actions and bursts, and needs each of them. */
+/** Up to this many actions and bursts keep their weight, because a shrunk run has no more and needs each of them. */
 const FEW_ACTIONS = 3;
 const MAX_VALUE = 200;
+/** How much each kind of step matters. A `distant` step is not kept for its weight. */
 const WEIGHT = {
   suspect: 100,
   fault: 80,
@@ -121,10 +127,11 @@ type Weighed = readonly [step: ClusterStep, weight: number];
 const brief = (value: unknown): unknown =>
   JSON.stringify(value ?? null).length > MAX_VALUE ? formatValue(value) : value;
 
+/** Whether a node was the leader at an event, or had been the leader just before. */
 function roleOf(node: string, event: number, { elections, resignations }: ClusterRecorder): CallStep["role"] {
-  const [last, before] = elections.filter((one) => one.event < event).reverse();
-  if (last?.node !== node) return before?.node === node ? "former leader" : undefined;
-  return resignations.some((one) => last.event < one.event && one.event < event) ? "former leader" : "leader";
+  const [last, previous] = elections.filter((change) => change.event < event).reverse();
+  if (last?.node !== node) return previous?.node === node ? "former leader" : undefined;
+  return resignations.some((change) => last.event < change.event && change.event < event) ? "former leader" : "leader";
 }
 
 function callStep(call: RecordedCall, facts: CallFacts, recorder: ClusterRecorder): Omit<CallStep, "isSuspect"> {
@@ -145,6 +152,7 @@ function callStep(call: RecordedCall, facts: CallFacts, recorder: ClusterRecorde
   };
 }
 
+/** Whether a fault is something that the test did: an action, or a burst of load. */
 const isByTest = (name: string): boolean => name === "action" || name === "load";
 
 /**
@@ -152,52 +160,60 @@ const isByTest = (name: string): boolean => name === "action" || name === "load"
  * of each kind stands for the others. `suspect` is the instance that reported the wrong state.
  */
 function withoutRepeats(faults: readonly Weighed[], suspect: string | undefined): Weighed[] {
-  const keys = faults.map(([step]) =>
-    step.type === "fault" && (isByTest(step.name) || step.name === "slow")
-      ? JSON.stringify([step.name, step.data.nodes, step.data["run"]])
-      : undefined,
-  );
+  const keys = faults.map(([step]) => {
+    const mayRepeat = step.type === "fault" && (isByTest(step.name) || step.name === "slow");
+    return mayRepeat ? JSON.stringify([step.name, step.data.nodes, step.data["run"]]) : undefined;
+  });
   if (keys.filter(Boolean).length <= FEW_ACTIONS) return [...faults];
-  return faults.map(([step, weight], at) => {
-    if (step.type !== "fault" || keys[at] === undefined) return [step, weight];
-    if (keys.lastIndexOf(keys[at]) > at) return [step, Math.min(weight, WEIGHT.repeat)];
-    const most = step.data.nodes?.includes(suspect ?? "") ? WEIGHT.log - 1 : WEIGHT.state - 1;
-    return [step, isByTest(step.name) ? Math.min(weight, most) : weight];
+
+  return faults.map(([step, weight], index) => {
+    if (step.type !== "fault" || keys[index] === undefined) return [step, weight];
+    if (keys.lastIndexOf(keys[index]) > index) return [step, Math.min(weight, WEIGHT.repeat)];
+    const maxWeight = step.data.nodes?.includes(suspect ?? "") ? WEIGHT.log - 1 : WEIGHT.state - 1;
+    return [step, isByTest(step.name) ? Math.min(weight, maxWeight) : weight];
   });
 }
 
-/** Those that were active while the shown operations ran weigh most, and of those the ones that affected their instances. */
+/** The starts and ends of faults. A fault weighs most if it was active on the instance of a shown operation. */
 function faultSteps(
   faults: readonly RecordedFault[],
   calls: readonly CallStep[],
   firstNs: number,
   atNs: number,
 ): Weighed[] {
-  const lastNs = Math.max(0, ...calls.map((one) => one.timeNs));
+  const lastNs = Math.max(0, ...calls.map((call) => call.timeNs));
   return faults.flatMap(({ name, data, from, until }): Weighed[] => {
     const untilNs = until?.timeNs ?? Infinity;
     const isActive = (call: CallStep): boolean => from.timeNs <= call.timeNs && call.timeNs <= untilNs;
-    const isDirect = calls.some((call) => isActive(call) && call.instances.some((one) => data.nodes?.includes(one)));
+    const isDirect = calls.some(
+      (call) => isActive(call) && call.instances.some((instance) => data.nodes?.includes(instance)),
+    );
     const isNear = faults.length <= 3 || untilNs + AFTERMATH_NS >= firstNs;
-    const weight = isDirect ? WEIGHT.fault : isNear ? WEIGHT.fault - (from.timeNs <= lastNs ? 10 : 15) : WEIGHT.distant;
+
+    let weight = WEIGHT.distant;
+    if (isDirect) weight = WEIGHT.fault;
+    else if (isNear) weight = WEIGHT.fault - (from.timeNs <= lastNs ? 10 : 15);
     const start: Weighed = [{ type: "fault", ...from, name, data, ...(until && { untilNs }) }, weight];
-    if (isByTest(name)) return [start];
-    if (until === undefined || untilNs === from.timeNs || untilNs > atNs || hasEffect(name, "shutdown")) return [start];
+    if (isByTest(name) || hasEffect(name, "shutdown")) return [start];
+
+    const endsBeforeFailure = until !== undefined && untilNs !== from.timeNs && untilNs <= atNs;
+    if (!endsBeforeFailure) return [start];
     return [start, [{ type: "faultEnd", name, ...until }, Math.min(weight - 1, WEIGHT.faultEnd + Number(isDirect))]];
   });
 }
 
-/** The leader at the first operation, and its successors. A wrong state is most often the work of the last leaders. */
+/** The leader at the first operation weighs most, and then its successors. For a wrong state, the last leaders do. */
 function leaderSteps(elections: readonly Election[], firstNs: number, isOfState: boolean): Weighed[] {
-  const first = elections.findLastIndex(({ timeNs }) => timeNs <= firstNs);
-  return elections.map((election, at) => {
-    const early =
-      at >= first ? WEIGHT.leader - 4 * (at - first) : elections.length <= 3 ? WEIGHT.faultEnd : WEIGHT.distant;
-    const late = isOfState ? WEIGHT.fault - 8 * (elections.length - 1 - at) : 0;
-    return [{ type: "leader", ...election, isFirst: at === 0 }, Math.max(early, late)];
+  const current = elections.findLastIndex(({ timeNs }) => timeNs <= firstNs);
+  const weightOfEarlier = elections.length <= 3 ? WEIGHT.faultEnd : WEIGHT.distant;
+  return elections.map((election, index) => {
+    const forOperations = index >= current ? WEIGHT.leader - 4 * (index - current) : weightOfEarlier;
+    const forState = isOfState ? WEIGHT.fault - 8 * (elections.length - 1 - index) : 0;
+    return [{ type: "leader", ...election, isFirst: index === 0 }, Math.max(forOperations, forState)];
   });
 }
 
+/** The elections before the failure, with the positions that instances reported, and resignations since the last. */
 function leadershipSteps(
   recorder: ClusterRecorder,
   { leaders }: ReportedCourse,
@@ -206,33 +222,37 @@ function leadershipSteps(
 ): Weighed[] {
   const elections = recorder.elections
     .filter(({ timeNs }) => timeNs <= atNs)
-    .map((one) => ({ ...leaders.find(({ node, timeNs }) => node === one.node && timeNs === one.timeNs), ...one }));
+    .map((election) => ({
+      ...leaders.find(({ node, timeNs }) => node === election.node && timeNs === election.timeNs),
+      ...election,
+    }));
   const newest = elections.at(-1);
+
   // A successor's step says more, but it may be known only after the failure. A stale leader's report has its own step.
   const resignations = recorder.resignations
     .filter(({ timeNs }) => timeNs <= atNs && timeNs > (newest?.timeNs ?? 0))
     .filter(({ node }) => node === newest?.node || leaders.length === 0)
-    .map((one): Weighed => [{ type: "resignation", ...one }, WEIGHT.call]);
+    .map((resignation): Weighed => [{ type: "resignation", ...resignation }, WEIGHT.call]);
   return [...resignations, ...leaderSteps(elections, firstNs, isOfState)];
 }
 
-/** Logs and snapshots are only context for a failure that a client saw. */
+/** Weighs the steps of reported state. For a failure that a client saw, logs and snapshots are only context. */
 function stateSteps(steps: readonly StateStep[], firstNs: number, { isOfState, name }: ClusterFailure): Weighed[] {
-  const near = steps.filter((step) => ("untilNs" in step ? step.untilNs : step.timeNs) + AFTERMATH_NS >= firstNs);
-  const firstDivergence = near.find(({ type }) => type === "divergence");
-  return near.map((step) => {
+  const recent = steps.filter((step) => ("untilNs" in step ? step.untilNs : step.timeNs) + AFTERMATH_NS >= firstNs);
+  const firstDivergence = recent.find(({ type }) => type === "divergence");
+  return recent.map((step) => {
     if (!isOfState || step.type === "deposition") return [step, WEIGHT.state];
     if (step === firstDivergence) return [step, WEIGHT.leader];
     if (step.type === "campaign" && name !== "settles") return [step, WEIGHT.state];
-    const isLast = step === near.findLast(({ type }) => type === step.type);
+    const isLast = step === recent.findLast(({ type }) => type === step.type);
     return [step, isLast || "untilNs" in step ? WEIGHT.log : WEIGHT.state];
   });
 }
 
-/** An election has its own event, just after the one in which the leader also stored its first entry. */
+/** Orders a divergence after its node's election, whose event comes just after the leader stored its first entry. */
 function afterElection(step: StateStep, elections: readonly Election[]): StateStep {
-  const own = elections.find(({ node, timeNs }) => node === step.node && timeNs === step.timeNs);
-  return own && step.type === "divergence" ? { ...step, event: Math.max(step.event, own.event) } : step;
+  const election = elections.find(({ node, timeNs }) => node === step.node && timeNs === step.timeNs);
+  return election && step.type === "divergence" ? { ...step, event: Math.max(step.event, election.event) } : step;
 }
 
 /** No operation shows when a wrong state began, so its account starts at the last fault that lasted. */
@@ -241,14 +261,14 @@ function stateStartNs(faults: readonly RecordedFault[], atNs: number): number {
   return (lasting ?? faults.at(-1))?.from.timeNs ?? atNs;
 }
 
-/** The heaviest, and each change of leader from a time on. */
+/** The heaviest steps, and every change of leader from `leadersFromNs` on. */
 function chosenSteps(weighed: readonly Weighed[], leadersFromNs: number): ClusterStep[] {
   const heaviest = weighed
     .filter(([, weight]) => weight > WEIGHT.distant)
     .sort(([a, weightA], [b, weightB]) => weightB - weightA || b.event - a.event)
     .slice(0, MAX_STEPS);
   const isLaterLeader = ([{ type, timeNs }]: Weighed): boolean => type === "leader" && timeNs >= leadersFromNs;
-  return weighed.flatMap((one) => (heaviest.includes(one) || isLaterLeader(one) ? one[0] : []));
+  return weighed.flatMap((entry) => (heaviest.includes(entry) || isLaterLeader(entry) ? entry[0] : []));
 }
 
 export function accountOf(
@@ -258,47 +278,49 @@ export function accountOf(
   facts: CallFacts,
   reported: ReportedCourse = { leaders: [], steps: [] },
 ): ClusterAccount {
-  const all = [...recorder.calls.values()];
-  const suspects = suspectsOf(
-    failure.message === undefined ? all : all.filter(({ start }) => start.timeNs <= failure.atNs),
-    failure,
-  );
+  const allCalls = [...recorder.calls.values()];
+  // Choose the operations: the suspects, and others as context.
+  const candidates =
+    failure.message === undefined ? allCalls : allCalls.filter(({ start }) => start.timeNs <= failure.atNs);
+  const suspects = suspectsOf(candidates, failure);
   const atNs = Math.max(failure.atNs, ...[...suspects.keys()].map(({ start }) => start.timeNs));
-  const earlier = all.filter(({ start, isFinal }) => start.timeNs <= atNs && !isFinal);
+  const earlier = allCalls.filter(({ start, isFinal }) => start.timeNs <= atNs && !isFinal);
   const landmarks = suspects.size < 2 && !failure.isOfState ? landmarksOf(earlier, recorder).slice(-3) : [];
   const context = earlier.length <= FEW_CALLS ? earlier : landmarks;
   const calls = [...new Set([...suspects.keys(), ...context])].map((call): CallStep => {
     const mention = suspects.get(call);
     return { ...callStep(call, facts, recorder), ...(mention && { mention }), isSuspect: suspects.has(call) };
   });
+
+  // Weigh every candidate step.
   const faults = [...recorder.faults.values()].filter(({ from }) => from.timeNs <= atNs);
   const firstNs = Math.min(failure.isOfState ? stateStartNs(faults, atNs) : atNs, ...calls.map(({ timeNs }) => timeNs));
   const states = reported.steps.map((step) => afterElection(step, recorder.elections));
+  const contextWeight = WEIGHT.call + (suspects.size === 0 ? 12 : 0);
   const weighed: Weighed[] = [
-    ...calls.map((step): Weighed => [
-      step,
-      step.isSuspect ? WEIGHT.suspect : WEIGHT.call + (suspects.size === 0 ? 12 : 0),
-    ]),
+    ...calls.map((step): Weighed => [step, step.isSuspect ? WEIGHT.suspect : contextWeight]),
     ...withoutRepeats(faultSteps(faults, calls, firstNs, atNs), failure.node),
     ...leadershipSteps(recorder, reported, firstNs, { ...failure, atNs }),
     ...stateSteps(states, firstNs, failure),
   ];
+
   // Reported state has many more leaders, and its own weights for them.
   const steps = withEvidence(chosenSteps(weighed, reported.leaders.length === 0 ? firstNs : Infinity), recorder, atNs);
-  const missing = (matches: (step: ClusterStep) => boolean): number =>
+  const countOmitted = (matches: (step: ClusterStep) => boolean): number =>
     weighed.filter(([step]) => matches(step) && !steps.includes(step)).length;
   const omitted = {
-    leaders: missing(({ type }) => type === "leader"),
+    leaders: countOmitted(({ type }) => type === "leader"),
     states: states.filter((step) => !steps.includes(step)).length,
   };
-  const culprit = culpritOf(all, failure);
+
+  const culprit = culpritOf(allCalls, failure);
   const node = failure.node ?? (culprit && facts.get(culprit.operation)?.target);
   return {
     name: failure.name,
     nodes,
     ...(node && { node }),
     steps,
-    otherFaults: missing(({ type }) => type === "fault"),
+    otherFaults: countOmitted(({ type }) => type === "fault"),
     ...(reported.leaders.length > 0 && { omitted }),
   };
 }

@@ -18,6 +18,7 @@ export interface PeerMessage extends Moment {
   readonly arrivedNs?: number;
 }
 
+/** A segment or datagram between two replicas. */
 interface Sent extends Moment {
   readonly from: number;
   readonly to: number;
@@ -25,24 +26,27 @@ interface Sent extends Moment {
   arrivedNs?: number;
 }
 
+/** A smaller number could appear in a message by coincidence. */
 const MIN_VALUE = 100_000;
 /** Older segments are dropped. */
 const MAX_SEGMENTS = 100_000;
+/** How many characters before the value an excerpt has. It has a third as many after it. */
 const CONTEXT = 36;
 const BASE64 = /(?:[A-Za-z\d+/]{4}){2,}(?:[A-Za-z\d+/]{2,3}={1,2})?/g;
 
-/** Undefined if the segment does not have the value. */
+/** The printable text around a value in a segment, or in base64 within it. Undefined if the value is not there. */
 function excerptOf({ text, base64 = "" }: Segment, value: number): string | undefined {
   const plain = text ?? atob(base64);
   const pattern = new RegExp(`(?<!\\d)${value}(?!\\d)`);
-  const decoded = (): string[] => plain.match(BASE64)?.flatMap((one) => (one.length % 4 === 0 ? atob(one) : [])) ?? [];
-  const holder = pattern.test(plain) ? plain : decoded().find((one) => pattern.test(one));
-  if (holder === undefined) return undefined;
-  const at = holder.search(pattern);
-  const from = Math.max(0, at - CONTEXT, holder.lastIndexOf("\r\n", at) + 1);
-  const until = at + String(value).length + CONTEXT / 3;
-  const printable = holder.slice(from, until).replace(/[^!-~]+/g, " ");
-  return `${from === at - CONTEXT ? "…" : ""}${printable.trim()}${until < holder.length ? "…" : ""}`;
+  const decoded = (): string[] => plain.match(BASE64)?.flatMap((run) => (run.length % 4 === 0 ? atob(run) : [])) ?? [];
+  const content = pattern.test(plain) ? plain : decoded().find((run) => pattern.test(run));
+  if (content === undefined) return undefined;
+
+  const position = content.search(pattern);
+  const from = Math.max(0, position - CONTEXT, content.lastIndexOf("\r\n", position) + 1);
+  const until = position + String(value).length + CONTEXT / 3;
+  const printable = content.slice(from, until).replace(/[^!-~]+/g, " ");
+  return `${from === position - CONTEXT ? "…" : ""}${printable.trim()}${until < content.length ? "…" : ""}`;
 }
 
 export class PeerMessages {
@@ -56,11 +60,15 @@ export class PeerMessages {
 
   event(event: TraceEvent): void {
     const { kind, node, peer, data, message, time } = event;
-    const known = kind === "deliver" ? this.#sent.get(message) : undefined;
-    if (known !== undefined) known.arrivedNs ??= time;
-    if (kind !== "send" || Math.max(node, peer) >= this.#nodes.length) return;
+    const delivered = kind === "deliver" ? this.#sent.get(message) : undefined;
+    if (delivered !== undefined) delivered.arrivedNs ??= time;
+
+    const isBetweenReplicas = Math.max(node, peer) < this.#nodes.length;
+    if (kind !== "send" || !isBetweenReplicas) return;
     const { text, base64 } = Object(data) as Partial<Segment>;
-    if (!(isSegment(data) || event.name === "UDP") || (text ?? base64) === undefined) return;
+    const isPacket = isSegment(data) || event.name === "UDP";
+    if (!isPacket || (text ?? base64) === undefined) return;
+
     this.#sent.set(message, { ...momentOf(event), from: node, to: peer, segment: data as Segment });
     if (this.#sent.size > MAX_SEGMENTS) this.#sent.delete(this.#sent.keys().next().value as number);
   }
@@ -68,16 +76,19 @@ export class PeerMessages {
   /** The first message with the value from each replica to each other, up to a time, in the order of sending. */
   carrying(value: unknown, untilNs: number): PeerMessage[] {
     if (typeof value !== "number" || !Number.isInteger(value) || value < MIN_VALUE) return [];
-    const firsts = new Map<string, PeerMessage>();
+
+    const firstByPair = new Map<string, PeerMessage>();
     for (const { event, timeNs, from, to, segment, arrivedNs = Infinity } of this.#sent.values()) {
       const pair = `${from} ${to}`;
-      if (timeNs > untilNs || firsts.get(pair)?.arrivedNs !== undefined) continue;
+      if (timeNs > untilNs || firstByPair.get(pair)?.arrivedNs !== undefined) continue;
       const excerpt = excerptOf(segment, value);
       if (excerpt === undefined) continue;
+
       const ends = { node: this.#nodes[from] as string, to: this.#nodes[to] as string };
-      const first = firsts.get(pair) ?? { type: "message", event, timeNs, ...ends, value, excerpt };
-      firsts.set(pair, arrivedNs <= untilNs ? { ...first, arrivedNs } : first);
+      // The first message keeps its place, but a later one may be the first to arrive.
+      const first = firstByPair.get(pair) ?? { type: "message", event, timeNs, ...ends, value, excerpt };
+      firstByPair.set(pair, arrivedNs <= untilNs ? { ...first, arrivedNs } : first);
     }
-    return [...firsts.values()];
+    return [...firstByPair.values()];
   }
 }

@@ -46,7 +46,7 @@ export interface RecordedCall {
 
 const MAX_SENT = 1_000;
 const DATABASES = new Set(["postgresql", "mysql", "redis"]);
-const OTHERS = new Set(["grpc", "amqp", "mongodb", "nats", "kafka", "websocket"]);
+const OTHER_DECODED = new Set(["grpc", "amqp", "mongodb", "nats", "kafka", "websocket"]);
 
 export class ClusterRecorder implements TraceSink {
   readonly takesAnnotations = false;
@@ -65,7 +65,7 @@ export class ClusterRecorder implements TraceSink {
   readonly #clients: number;
   readonly #traffic: Traffic;
 
-  /** `clients` counts those of the workload. */
+  /** `clients` is the number of the workload's clients. Any later client makes the final reads. */
   constructor(names: Names, clients: number) {
     this.#clients = clients;
     this.#names = names;
@@ -76,15 +76,17 @@ export class ClusterRecorder implements TraceSink {
   event(event: TraceEvent): void {
     const { kind, name, node, key, data, operation, reason } = event;
     this.messages.event(event);
-    // It needs only what is sent to and from the test.
+    // The decoder of traffic needs only what is sent to and from the test.
     if (kind === "send" && Math.max(node, event.peer) >= this.#names.nodes.length) this.#traffic.event(event);
+
     if (kind === "send") {
       if (node >= this.#names.nodes.length) this.#onSend(event);
     } else if (kind === "timer") {
       // A shared connection belongs to another machine, which the call wakes to send its request.
       if (name === "wake" && this.#inputs.has(event.cause)) this.#inputs.set(event.id, this.#inputs.get(event.cause)!);
     } else if (kind === "invoke") {
-      const [client, start] = [endpointName(node, this.#names), momentOf(event)];
+      const client = endpointName(node, this.#names);
+      const start = momentOf(event);
       this.#inputs.set(event.id, operation);
       const isFinal = node >= this.#names.nodes.length + this.#clients;
       this.calls.set(operation, { operation, client, isFinal, f: name, key, input: data, start, peers: [], sent: "" });
@@ -104,25 +106,31 @@ export class ClusterRecorder implements TraceSink {
     }
   }
 
+  /** The files that a node loses in one instant form one loss. */
   #onDamage(event: TraceEvent): void {
     const file = lostFileOf(event);
     if (file === undefined) return;
     const node = endpointName(event.node, this.#names);
-    const known = this.losses.find((one) => one.node === node && one.timeNs === event.time);
+    const known = this.losses.find((loss) => loss.node === node && loss.timeNs === event.time);
     if (known === undefined) this.losses.push({ ...momentOf(event), node, files: [file] });
     else known.files.push(file);
   }
 
+  /** Notes which machine a call in progress contacted, and for a call of `client`, what it sent in which protocol. */
   #onSend({ name, data, peer, operation, cause }: TraceEvent): void {
     const call = this.calls.get(this.#inputs.get(cause) ?? operation);
     if (call === undefined || call.end !== undefined || !isSegment(data)) return;
+
     const hasData = (data.text ?? data.base64) !== undefined;
     const to = endpointName(peer, this.#names);
     if ((hasData || name === "SYN") && !call.peers.includes(to)) call.peers.push(to);
+
     if (!hasData || call.f !== "call" || call.sent.length >= MAX_SENT) return;
     call.sent += `${(data.text ?? atob(data.base64 ?? "")).slice(0, MAX_SENT)}\n`;
+
     const protocol = this.#traffic.sent?.conversation.protocol ?? "plain";
-    const other = OTHERS.has(protocol) ? "decoded" : "unknown";
-    this.protocols.add(protocol === "http" ? "http" : DATABASES.has(protocol) ? "database" : other);
+    if (protocol === "http") this.protocols.add("http");
+    else if (DATABASES.has(protocol)) this.protocols.add("database");
+    else this.protocols.add(OTHER_DECODED.has(protocol) ? "decoded" : "unknown");
   }
 }

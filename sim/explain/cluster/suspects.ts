@@ -1,4 +1,7 @@
-/** The few operations that a real cluster's failure is about. */
+/**
+ * The few operations that a real cluster's failure is about (its suspects): those of a checker's counterexample, the
+ * writes behind their results, and those that sent an identifier from a failed assertion's message.
+ */
 import { groupBy } from "../../data/group-by.ts";
 import { hasEffect } from "../../faults/kinds.ts";
 import type { ClusterRecorder, RecordedCall } from "./recorder.ts";
@@ -23,20 +26,22 @@ export interface ClusterFailure {
 /** With each call, the word of the assertion's message that it sent, if that is why it is suspect. */
 export type Suspects = ReadonlyMap<RecordedCall, string | undefined>;
 
-/** A word that more calls sent identifies none of them. */
+/** A word that more calls than this sent identifies none of them. */
 const MAX_SENDERS = 2;
 const MAX_MENTIONS = 4;
 const MAX_WRITERS = 2;
 
+/** Escapes a text for a regular expression. */
 const escaped = (text: string): string => text.replace(/[^\w\s]/g, (sign) => (sign < "\x80" ? `\\${sign}` : sign));
 
 /** `order-7`, `1/12` and `1001`. A smaller number may be a count, so it needs the word before it, as in `order 7`. */
 function identifiersIn(message: string): string[] {
   const words = message.slice(0, 2_000).match(/[\p{L}\d]+(?:[-_./:@][\p{L}\d]+)*/gu) ?? [];
-  const named = words.map((word, at) => (/^\d\d?$/.test(word) ? `${words[at - 1] ?? "#"} ${word}` : word));
+  const named = words.map((word, index) => (/^\d\d?$/.test(word) ? `${words[index - 1] ?? "#"} ${word}` : word));
   return [...new Set(named.filter((word) => /\d/.test(word)))];
 }
 
+/** The calls that sent an identifier that is in the message, each with that identifier. */
 function mentioned(calls: readonly RecordedCall[], message: string): [RecordedCall, string][] {
   const found = identifiersIn(message).flatMap((word) => {
     const pattern = new RegExp(`(?<![A-Za-z\\d])${escaped(word)}(?![A-Za-z\\d])`);
@@ -48,62 +53,66 @@ function mentioned(calls: readonly RecordedCall[], message: string): [RecordedCa
 
 const valuesOf = ({ end }: RecordedCall): unknown[] => [end?.output].flat();
 
-/** Each instance's final read, if its result is new, and the writes that only some of those returned. */
+/** One final read for each distinct result, after the writes whose values only some of those reads returned. */
 function divergence(calls: readonly RecordedCall[], finalReads: readonly RecordedCall[]): RecordedCall[] {
-  const reads = [...new Map(finalReads.map((one) => [JSON.stringify(one.end?.output), one])).values()];
+  const reads = [...new Map(finalReads.map((read) => [JSON.stringify(read.end?.output), read])).values()];
   const writers = reads.flatMap((read) => {
-    const own = valuesOf(read).filter((value) => reads.some((other) => !valuesOf(other).includes(value)));
-    return calls.filter(({ input }) => input !== null && own.includes(input)).slice(0, MAX_WRITERS);
+    const disputed = valuesOf(read).filter((value) => reads.some((other) => !valuesOf(other).includes(value)));
+    return calls.filter(({ input }) => input !== null && disputed.includes(input)).slice(0, MAX_WRITERS);
   });
   return [...writers, ...reads];
 }
 
 /** The operation with the wrong result: the one that a checker points to, or the rarest of the final reads. */
 export function culpritOf(
-  all: readonly RecordedCall[],
+  calls: readonly RecordedCall[],
   { name, event, key }: ClusterFailure,
 ): RecordedCall | undefined {
   if (event === undefined) return undefined;
-  if (name !== "converged") return all.find(({ start, end }) => start.event === event || end?.event === event);
+  if (name !== "converged") return calls.find(({ start, end }) => start.event === event || end?.event === event);
 
-  const byResult = groupBy(finalReadsOf(all, key), ({ end }) => JSON.stringify(end?.output));
+  const byResult = groupBy(finalReadsOf(calls, key), ({ end }) => JSON.stringify(end?.output));
   const [rarest] = [...byResult.values()].sort((a, b) => a.length - b.length);
   return rarest?.at(-1);
 }
 
-const finalReadsOf = (all: readonly RecordedCall[], key: string | undefined): RecordedCall[] =>
-  all.filter((call) => call.key === key && call.isFinal && call.end?.outcome === "ok");
+const finalReadsOf = (calls: readonly RecordedCall[], key: string | undefined): RecordedCall[] =>
+  calls.filter((call) => call.key === key && call.isFinal && call.end?.outcome === "ok");
 
-export function suspectsOf(all: readonly RecordedCall[], failure: ClusterFailure): Suspects {
+export function suspectsOf(calls: readonly RecordedCall[], failure: ClusterFailure): Suspects {
   const { name, invocations = [], event, key, message = "", operation } = failure;
-  const onKey = all.filter((call) => call.key === key);
-  const named = all.filter(
-    (call) =>
-      call.operation === operation ||
-      invocations.includes(call.start.event) ||
-      (name !== "converged" && event !== undefined && [call.start.event, call.end?.event].includes(event)),
+  const onKey = calls.filter((call) => call.key === key);
+  const isPointedAt = ({ start, end }: RecordedCall): boolean =>
+    name !== "converged" && event !== undefined && (start.event === event || end?.event === event);
+  const named = calls.filter(
+    (call) => call.operation === operation || invocations.includes(call.start.event) || isPointedAt(call),
   );
+
   // A stale read's counterexample lacks the write that it returned.
   const sources = named.flatMap(({ f, end }) =>
     f === "read" ? onKey.filter(({ input }) => input !== null && input === end?.output).slice(-1) : [],
   );
-  const others = name === "converged" ? divergence(onKey, finalReadsOf(all, key)) : sources;
-  return new Map([...[...named, ...others].map((call) => [call, undefined] as const), ...mentioned(all, message)]);
+  const others = name === "converged" ? divergence(onKey, finalReadsOf(calls, key)) : sources;
+  return new Map([...[...named, ...others].map((call) => [call, undefined] as const), ...mentioned(calls, message)]);
 }
 
-/** Without suspects: the last change before each crash, and the first during each other fault and under each new leader. */
+/**
+ * Operations to show if there are too few suspects: the last successful change before each crash, and the first
+ * during each other fault and under each new leader.
+ */
 export function landmarksOf(calls: readonly RecordedCall[], { faults, elections }: ClusterRecorder): RecordedCall[] {
   const changes = calls.filter(({ f, end }) => f !== "read" && end?.outcome === "ok");
   const crashes = [...faults.values()].filter(({ name }) => hasEffect(name, "shutdown"));
-  const lasts = crashes.flatMap(({ from }) => changes.findLast(({ end }) => end!.event < from.event) ?? []);
-  const spans = [
+  const lastBeforeCrash = crashes.flatMap(({ from }) => changes.findLast(({ end }) => end!.event < from.event) ?? []);
+
+  const periods = [
     ...[...faults.values()]
       .filter((fault) => !crashes.includes(fault))
       .map(({ from, until }) => [from.timeNs, until?.timeNs ?? Infinity] as const),
     ...elections.slice(1).map(({ timeNs }) => [timeNs, Infinity] as const),
   ];
-  const firsts = spans.flatMap(
+  const firstInPeriod = periods.flatMap(
     ([fromNs, untilNs]) => changes.find(({ start }) => start.timeNs >= fromNs && start.timeNs < untilNs) ?? [],
   );
-  return changes.filter((call) => lasts.includes(call) || firsts.includes(call));
+  return changes.filter((call) => lastBeforeCrash.includes(call) || firstInPeriod.includes(call));
 }

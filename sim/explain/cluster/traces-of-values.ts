@@ -7,18 +7,20 @@ const MAX_VALUES = 2;
 const MAX_MESSAGES_PER_VALUE = 4;
 const MAX_LOSSES = 5;
 
-const writtenBy = ({ f, input }: CallStep): unknown =>
-  f === "cas" ? Object(input)[1] : f === "write" ? input : undefined;
+function writtenBy({ f, input }: CallStep): unknown {
+  if (f === "cas") return Object(input)[1];
+  return f === "write" ? input : undefined;
+}
 
 /** A write takes effect before it is acknowledged, so it is listed at its start if its value appears in between. */
-function atStart(step: ClusterStep, all: readonly ClusterStep[], { calls }: ClusterRecorder): ClusterStep {
+function atStart(step: ClusterStep, steps: readonly ClusterStep[], { calls }: ClusterRecorder): ClusterStep {
   if (step.type !== "call" || step.outcome !== "ok" || writtenBy(step) === undefined) return step;
   const value = writtenBy(step);
   const shows = (other: ClusterStep): boolean =>
     other.type === "message"
       ? other.value === value
       : other.type === "call" && other.f === "read" && other.output === value;
-  const isPreceded = all.some((other) => other.event < step.event && shows(other));
+  const isPreceded = steps.some((other) => other.event < step.event && shows(other));
   return isPreceded ? { ...step, ...calls.get(step.operation)?.start, acknowledgedNs: step.timeNs } : step;
 }
 
@@ -26,7 +28,7 @@ function atStart(step: ClusterStep, all: readonly ClusterStep[], { calls }: Clus
 export function withEvidence(steps: readonly ClusterStep[], recorder: ClusterRecorder, atNs: number): ClusterStep[] {
   const suspects = steps.filter((step): step is CallStep => step.type === "call" && step.isSuspect);
   const returned = suspects.findLast(({ f }) => f === "read")?.output;
-  const values = [returned, ...suspects.map(writtenBy).toReversed()].filter((one) => typeof one === "number");
+  const values = [returned, ...suspects.map(writtenBy).toReversed()].filter((value) => typeof value === "number");
   const messages = [...new Set(values)]
     .slice(0, MAX_VALUES)
     .flatMap((value) => recorder.messages.carrying(value, atNs).slice(0, MAX_MESSAGES_PER_VALUE));
@@ -35,6 +37,6 @@ export function withEvidence(steps: readonly ClusterStep[], recorder: ClusterRec
     .filter(({ timeNs }) => fromNs <= timeNs && timeNs <= atNs)
     .slice(-MAX_LOSSES)
     .map((loss): ClusterStep => ({ type: "loss", ...loss }));
-  const all = [...steps, ...messages, ...losses];
-  return all.map((step) => atStart(step, all, recorder)).sort((a, b) => a.event - b.event);
+  const combined = [...steps, ...messages, ...losses];
+  return combined.map((step) => atStart(step, combined, recorder)).sort((a, b) => a.event - b.event);
 }

@@ -16,16 +16,21 @@ const MAX_REASON = 80;
 /** `write k1 = 3`, or `iteration 5 with “order-5”`. */
 export function requestText({ f, key, input, iteration, mention }: CallStep): string {
   if (f !== "call") return describeCall(f, key, input);
-  return `${iteration === undefined ? "a call" : `iteration ${iteration}`}${mention === undefined ? "" : ` with “${mention}”`}`;
+
+  const call = iteration === undefined ? "a call" : `iteration ${iteration}`;
+  return mention === undefined ? call : `${call} with “${mention}”`;
 }
 
 export function outcomeText({ f, key, input, output, outcome, reason = "", acknowledgedNs }: CallStep): string {
   const why = shorten(reason.replace(/[\s\p{Cc}]+/gu, " "), MAX_REASON);
   if (outcome === "pending") return "still in progress";
-  if (outcome !== "ok")
-    return outcome === "info" ? `outcome unknown (${why})` : `${f === "call" ? "throws" : "fails:"} ${why}`;
+  if (outcome === "info") return `outcome unknown (${why})`;
+  if (outcome === "fail") return f === "call" ? `throws ${why}` : `fails: ${why}`;
+
   if (acknowledgedNs !== undefined) return `ok at ${formatInstant(acknowledgedNs)}`;
   if (f === "txn") return describeCall(f, key, output, true).replace("txn:", "commits");
+
+  // A result that is empty, or repeats the input, is not shown.
   const isEcho = f === "call" || (f !== "read" && (output === null || isSameValue(input, output)));
   return isEcho ? "ok" : `returns ${formatValue(output)}`;
 }
@@ -37,21 +42,27 @@ export const arrivalText = ({ arrivedNs }: PeerMessage): string =>
 
 /** ` (term 3, commit index 17, last index 19)` */
 function positionText({ term, commit, last }: Position = {}): string {
-  const known = Object.entries({ term, "commit index": commit, "last index": last }).filter(([, n]) => n !== undefined);
+  const known = Object.entries({ term, "commit index": commit, "last index": last }).filter(
+    ([, value]) => value !== undefined,
+  );
   return known.length === 0 ? "" : ` (${known.map((pair) => pair.join(" ")).join(", ")})`;
 }
 
 function stateText(step: StateStep): string {
   const { node } = step;
   if (step.type === "deposition") return `${node}, a stale leader, steps down${positionText(step.position)}`;
-  if (step.type === "snapshot")
-    return `${node} installs a snapshot${step.count > 1 ? `, and later ${step.count - 1} more by ${formatInstant(step.untilNs)}` : ""}`;
-  if (step.type === "campaign")
+  if (step.type === "snapshot") {
+    const later = step.count > 1 ? `, and later ${step.count - 1} more by ${formatInstant(step.untilNs)}` : "";
+    return `${node} installs a snapshot${later}`;
+  }
+  if (step.type === "campaign") {
     return `${node} starts ${step.count} elections, the last at ${formatInstant(step.untilNs)}, and wins none`;
+  }
   if (step.type === "truncation") {
     const { index, count } = step;
     return `${node} discards its ${count === 1 ? `entry ${index}` : `entries ${index} to ${index + count - 1}`}`;
   }
+
   const { index, term, other } = step;
   const theirs = other.term === term ? "a different one of that term" : `one of term ${other.term}`;
   return `logs diverge at index ${index}: ${node} stores an entry of term ${term}, and ${other.node} has ${theirs}`;
@@ -60,10 +71,12 @@ function stateText(step: StateStep): string {
 export function stepText(step: ClusterStep, { nodes }: ClusterAccount): string {
   // Only an instance that reports its state has a position, and shows when it became the leader.
   if (step.type === "leader" && step.position === undefined) return `${step.node} is seen to lead`;
-  if (step.type === "leader")
+  if (step.type === "leader") {
     return `${step.node} ${step.isFirst ? "is" : "becomes"} the leader${positionText(step.position)}`;
+  }
   if (step.type === "resignation") return `${step.node} is no longer the leader`;
   if (step.type === "faultEnd") return describeFaultEnd(step.name, step.data);
+
   if (step.type === "fault") {
     const { name, data, timeNs, untilNs = timeNs } = step;
     const length = `${hasEffect(name, "shutdown") ? "; down" : ","} for ${formatDuration(untilNs - timeNs)}`;
@@ -72,7 +85,9 @@ export function stepText(step: ClusterStep, { nodes }: ClusterAccount): string {
   if (step.type === "loss") return `${step.node} loses ${describeLostFiles(step.files)}`;
   if (step.type === "message") return `${step.node} → ${step.to}: ${messageText(step)} ⇒ ${arrivalText(step)}`;
   if (step.type !== "call") return stateText(step);
-  const to = step.instances.length === 0 ? "" : ` → ${listOf(step.instances)}${step.role ? ` (${step.role})` : ""}`;
+
+  const role = step.role ? ` (${step.role})` : "";
+  const to = step.instances.length === 0 ? "" : ` → ${listOf(step.instances)}${role}`;
   const refusals = (step.refusals ?? []).map(({ node, reason }) => `${node} (${shorten(reason, MAX_REASON)})`);
   const retried = refusals.length === 0 ? "" : `, after a refusal by ${listOf(refusals)}`;
   return `${step.client}${to}: ${requestText(step)} ⇒ ${outcomeText(step)}${retried}`;
@@ -94,19 +109,20 @@ export function accountLines(account: ClusterAccount): string[] {
     "other state change": omitted?.states,
   };
   const others = Object.entries(counts).flatMap(([noun, count]) => (count ? countOf(count, noun) : []));
+
   const times = steps.map(({ timeNs }) => formatInstant(timeNs));
   const width = Math.max(0, ...times.map(({ length }) => length));
   return [
-    ...steps.map((step, at) => `  ${times[at]?.padStart(width)}  ${stepText(step, account)}`),
+    ...steps.map((step, index) => `  ${times[index]?.padStart(width)}  ${stepText(step, account)}`),
     ...(others.length === 0 ? [] : [`  Not shown: ${listOf(others)}.`]),
   ];
 }
 
 const KINDS: { readonly [type in ClusterStep["type"]]?: Step["kind"] } = { fault: "fault", faultEnd: "recovery" };
 
-/** They end with `failure`, unless an operation's own step shows that. */
+/** The account as numbered steps. `failure` is added to them, unless an operation's step has its event. */
 export function stepsOfAccount(account: ClusterAccount, failure: Step): Steps {
-  const own = account.steps.map((step): Step => {
+  const accountSteps = account.steps.map((step): Step => {
     const { type, event, timeNs } = step;
     return {
       event,
@@ -115,9 +131,13 @@ export function stepsOfAccount(account: ClusterAccount, failure: Step): Steps {
       text: stepText(step, account),
     };
   });
-  const event = Math.max(failure.event, ...own.flatMap((one) => (one.timeNs === failure.timeNs ? one.event : [])));
-  const steps = own.some(({ kind }) => kind === "harm")
-    ? own
-    : [...own, { ...failure, event }].sort((a, b) => a.event - b.event);
+
+  let steps = accountSteps;
+  if (!steps.some(({ kind }) => kind === "harm")) {
+    // The failure comes after the other steps of its instant.
+    const simultaneous = steps.filter(({ timeNs }) => timeNs === failure.timeNs);
+    const event = Math.max(failure.event, ...simultaneous.map((step) => step.event));
+    steps = [...steps, { ...failure, event }].sort((a, b) => a.event - b.event);
+  }
   return { steps, focus: steps.findIndex(({ kind }) => kind === "harm"), course: undefined };
 }

@@ -1,15 +1,21 @@
-/** The user's code around a story's most important steps, as lines of text. */
+/**
+ * The user's code around a story's most important steps, as lines of text. An excerpt is a piece of source that the
+ * run stored. Passages of the excerpts are added in order of importance, each only if it still fits within the limit
+ * of lines.
+ */
 import { shorten } from "../../text/shorten.ts";
 import { isOwnFrame, type OwnFrame } from "./source.ts";
 import type { DataStep, DataStory } from "./story.ts";
 
-/** The lines before and after a step's. */
+/** How many lines are shown before and after a step's line. */
 const CONTEXT = 2;
-/** The same, once every step has its lines. */
+/** The same, if there is room left once every step has its lines. */
 const WIDE_CONTEXT = 5;
 const MAX_LINES = 30;
 const MAX_SCRIPTS = 2;
+/** The most lines between a read and the next step that count as one decision. */
 const MAX_DECISION = 8;
+/** The most lines of a block that are shown after a read. */
 const MAX_REST = 10;
 const WIDTH = 116;
 
@@ -24,6 +30,7 @@ interface Row {
 const framesAt = (depth: number, steps: readonly DataStep[]): OwnFrame[] =>
   steps.flatMap(({ stack = [], helpers = 0 }) => stack.filter(isOwnFrame)[helpers + depth] ?? []);
 
+/** Numbered lines of one file, without their common indentation. A step's line is marked with `>`. */
 function fileLines(rows: readonly Row[]): string[] {
   const width = String(Math.max(...rows.map(({ line }) => line))).length;
   const indent = Math.min(...rows.map(({ text }) => indentOf(text)));
@@ -44,15 +51,21 @@ interface Passage {
 const around = (frames: readonly OwnFrame[], context = CONTEXT): Passage[] =>
   frames.map(({ excerpt, line }) => ({ excerpt, from: line - context, to: line + context, sites: [line] }));
 
-/** Between a read and the next step, in the function that leads to both, the program decides what to do. */
+/** The lines between a read and its lane's next step, in the function that leads to both: there the program decides. */
 function decisionAfter(read: DataStep, steps: readonly DataStep[]): Passage[] {
   const next = steps.slice(steps.indexOf(read) + 1).find(({ lane }) => lane === read.lane);
-  const [first = [], second = []] = [read, next].map((step) => step?.stack?.filter(isOwnFrame).toReversed());
-  const at = first.findIndex(({ line }, depth) => line !== second[depth]?.line);
-  const [one, other] = [first[at], second[at]];
-  if (one === undefined || other === undefined || one.excerpt !== other.excerpt || one.name !== other.name) return [];
-  const isNear = one.line < other.line && other.line - one.line <= MAX_DECISION;
-  return isNear ? [{ excerpt: one.excerpt, from: one.line, to: other.line, sites: [one.line, other.line] }] : [];
+  const [readStack = [], nextStack = []] = [read, next].map((step) => step?.stack?.filter(isOwnFrame).toReversed());
+
+  // From the outermost frame, find where the two stacks diverge.
+  const depth = readStack.findIndex(({ line }, index) => line !== nextStack[index]?.line);
+  const from = readStack[depth];
+  const to = nextStack[depth];
+  if (from === undefined || to === undefined) return [];
+
+  const isSameFunction = from.excerpt === to.excerpt && from.name === to.name;
+  const isNear = from.line < to.line && to.line - from.line <= MAX_DECISION;
+  if (!isSameFunction || !isNear) return [];
+  return [{ excerpt: from.excerpt, from: from.line, to: to.line, sites: [from.line, to.line] }];
 }
 
 const indentOf = (text: string): number => text.length - text.trimStart().length;
@@ -60,15 +73,15 @@ const indentOf = (text: string): number => text.length - text.trimStart().length
 /** Where no step follows a read nearby, the rest of its block shows what becomes of the data. */
 function restOfBlock({ excerpt, line }: OwnFrame, { excerpts }: DataStory): Passage {
   const { firstLine = line, lines = [] } = excerpts?.[excerpt ?? -1] ?? {};
-  const [own = "", ...later] = lines.slice(line - firstLine, line - firstLine + 1 + MAX_REST);
-  const end = later.findIndex((text) => text.trim() !== "" && indentOf(text) < indentOf(own));
+  const [frameLine = "", ...later] = lines.slice(line - firstLine, line - firstLine + 1 + MAX_REST);
+  const end = later.findIndex((text) => text.trim() !== "" && indentOf(text) < indentOf(frameLine));
   return { excerpt, from: line, to: line + (end < 0 ? later.length : end), sites: [line] };
 }
 
 const isSync = (step: DataStep): boolean =>
   step.type === "exchange" && step.protocol === "file" && step.text.startsWith("fsync ") && !step.role;
 
-/** The most telling come first. A sync is usually routine. */
+/** The passages to show, the most informative first. A sync is usually routine, so it comes late. */
 function passagesOf(story: DataStory, steps: readonly DataStep[]): Passage[] {
   const main = steps.filter((step) => !isSync(step));
   const reads = main.filter((step) => step.type === "exchange" && step.access?.verb === "read");
@@ -89,14 +102,14 @@ const printable = (code: string): string =>
     .replace(/\p{Cc}/gu, " ")
     .trimEnd();
 
-/** As they were sent to the server. */
+/** The steps' Lua scripts, as they were sent to the server. */
 function scriptLines(steps: readonly DataStep[]): string[] {
   const scripts = steps.flatMap((step) => (step.type === "exchange" && step.script?.trim() ? step : []));
-  const distinct = scripts.filter(({ script }, at) => scripts.findIndex((one) => one.script === script) === at);
+  const distinct = scripts.filter(({ script }, index) => scripts.findIndex((step) => step.script === script) === index);
   return distinct.slice(0, MAX_SCRIPTS).flatMap(({ script = "", text: command }) => {
     const rows = script
       .split("\n")
-      .map((code, at) => ({ file: "", line: at + 1, text: printable(code), isStep: false }));
+      .map((code, index) => ({ file: "", line: index + 1, text: printable(code), isStep: false }));
     const title = `  the Lua script of ${printable(shorten(command, 60))}`;
     return [title, ...fileLines(rows.filter(({ text }) => text !== "").slice(0, MAX_LINES))];
   });
@@ -107,19 +120,23 @@ export function codeLines(story: DataStory, steps: readonly DataStep[]): string[
   const rows = new Map<string, Row>();
   for (const { excerpt = -1, from, to, sites } of passagesOf(story, steps)) {
     const { file = "", firstLine = 0, lines = [] } = story.excerpts?.[excerpt] ?? {};
-    const added = lines.flatMap((code, at): [string, Row][] => {
-      const line = firstLine + at;
+    const added = lines.flatMap((code, index): [string, Row][] => {
+      const line = firstLine + index;
       const text = printable(code);
-      const isNew = from <= line && line <= to && text !== "" && !rows.has(`${excerpt} ${line}`);
-      return isNew ? [[`${excerpt} ${line}`, { file, line, text, isStep: false }]] : [];
+      const key = `${excerpt} ${line}`;
+      const isInPassage = from <= line && line <= to;
+      if (!isInPassage || text === "" || rows.has(key)) return [];
+      return [[key, { file, line, text, isStep: false }]];
     });
+
     if (rows.size + added.length <= MAX_LINES) for (const [key, row] of added) rows.set(key, row);
     for (const row of sites.flatMap((site) => rows.get(`${excerpt} ${site}`) ?? [])) row.isStep = true;
   }
-  const all = [...rows.values()];
-  const files = [...new Set(all.map(({ file }) => file))].flatMap((file) => [
+
+  const chosen = [...rows.values()];
+  const files = [...new Set(chosen.map(({ file }) => file))].flatMap((file) => [
     `  ${file}`,
-    ...fileLines(all.filter((row) => row.file === file)),
+    ...fileLines(chosen.filter((row) => row.file === file)),
   ]);
   return [...files, ...scriptLines(steps)];
 }

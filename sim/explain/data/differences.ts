@@ -33,7 +33,7 @@ function partText(difference: Difference): string {
 
 export function differencesText(differences: readonly Difference[]): string {
   const results = [...new Set(differences.map(({ read }) => read))].map((read) => {
-    const parts = differences.filter((one) => one.read === read).map(partText);
+    const parts = differences.filter((difference) => difference.read === read).map(partText);
     return `the result of “${shorten(read, 72)}” ${parts.join(", and ")}`;
   });
   return `Compared with a rerun that passes, ${results.join("; ")}.`;

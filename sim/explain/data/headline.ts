@@ -1,4 +1,10 @@
-/** A pattern in one sentence, and its usual fix in another. */
+/**
+ * Words for a pattern: a known kind of bug, such as a lost update, that a story's steps match. Each pattern has one
+ * sentence for what happened, and one for its usual fix.
+ *
+ * A lane is one request or job, named by a letter. A step's role is its part in the pattern, such as `read` or
+ * `otherWrite`, and its site is the line of the user's code that sent it.
+ */
 import { shorten, shortenAmong } from "../../text/shorten.ts";
 import { formatInstant } from "../../text/times.ts";
 import { countOf } from "../../text/units.ts";
@@ -11,24 +17,27 @@ import { framesText, laneLetter, replyText, roughly, siteOf } from "./words.ts";
 /** A pattern's sentence uses only the roles that it always has, or tests for them. */
 type Roles = { readonly [role in Role | "missing" | "response"]: ExchangeStep };
 
-const who = ({ lane }: DataStep): string => (lane === undefined ? "the test" : laneLetter(lane));
-const both = (a: DataStep, b: DataStep): string => [who(a), who(b)].sort().join(" and ");
+const laneName = ({ lane }: DataStep): string => (lane === undefined ? "the test" : laneLetter(lane));
+const bothLanes = (a: DataStep, b: DataStep): string => [laneName(a), laneName(b)].sort().join(" and ");
 
-/** Shortens a part of a step, and keeps what tells it from that part of `other`. */
+/** Shortens a part of a step, and keeps what distinguishes it from that part of `other`. */
 const brief = (partOf: (step: ExchangeStep) => string, step: ExchangeStep, other: ExchangeStep): string =>
   shortenAmong(partOf(step), [partOf(other)], 40);
 
+/** What a step accessed: the path of an HTTP request, or else a name such as that of a table or a key. */
 const itemOf = (step: ExchangeStep, other = step): string =>
   step.protocol === "http" ? (step.text.split(" ")[1] ?? "") : brief(({ access }) => access?.name ?? "", step, other);
 
-/** Where it was sent. Without a line, the statement stands for it. */
-function at(...steps: ExchangeStep[]): string {
+/** `at shop.ts:12`. If no step has a site, the last one's statement stands for it. */
+function where(...steps: ExchangeStep[]): string {
   const sites = [...new Set(steps.flatMap((step) => siteOf(step) ?? []))];
   return sites.length > 0 ? `at ${listOf(sites)}` : `in “${shorten(steps.at(-1)?.text ?? "", 56)}”`;
 }
 
-const resultOf = ({ reply }: ExchangeStep): string =>
-  reply === undefined ? "" : reply.type === "status" ? reply.body : replyText(reply);
+function resultOf({ reply }: ExchangeStep): string {
+  if (reply === undefined) return "";
+  return reply.type === "status" ? reply.body : replyText(reply);
+}
 
 function readText(step: ExchangeStep, other = step): string {
   const { reply } = step;
@@ -49,54 +58,61 @@ const writtenText = (step: ExchangeStep, other = step): string =>
   brief(assignmentsOf, step, other) || itemOf(step, other);
 
 /** `both read x at f:1`, or what each did if that differs. */
-function pair(verb: string, textOf: typeof itemOf, a: ExchangeStep, b: ExchangeStep): string {
+function pairText(verb: string, textOf: typeof itemOf, a: ExchangeStep, b: ExchangeStep): string {
   const text = textOf(a, b);
-  if (text !== textOf(b, a)) return `${verb} ${text} and ${textOf(b, a)} ${at(a, b)}`;
+  if (text !== textOf(b, a)) return `${verb} ${text} and ${textOf(b, a)} ${where(a, b)}`;
   // A step keeps only the start of a very long value, so two that look equal may differ.
-  return `both ${verb} ${text.endsWith("…") ? itemOf(a) : text} ${at(a, b)}`;
+  return `both ${verb} ${text.endsWith("…") ? itemOf(a) : text} ${where(a, b)}`;
 }
 
-/** The values are in the order in which the sentence names their requests. */
+/** Two requests that both read and then both wrote. The values are in the order in which it names the requests. */
 function raceText({ read, write, otherRead, otherWrite }: Roles, verb: string, textOf = itemOf): string {
   const isSameRead = readText(read, otherRead) === readText(otherRead, read);
-  const [first, second] = isSameRead && who(write) < who(otherWrite) ? [write, otherWrite] : [otherWrite, write];
-  const reads = pair("read", readText, otherRead, read);
-  return `${who(first)} and ${who(second)} ${reads}, then ${pair(verb, textOf, first, second)}.`;
+  const [first, second] =
+    isSameRead && laneName(write) < laneName(otherWrite) ? [write, otherWrite] : [otherWrite, write];
+  const reads = pairText("read", readText, otherRead, read);
+  return `${laneName(first)} and ${laneName(second)} ${reads}, then ${pairText(verb, textOf, first, second)}.`;
 }
 
-/** Whether it takes a broker's message for good: its delivery, or the commit of its offset. */
+/** Whether a step permanently takes a broker's message: its delivery, or the commit of its offset. */
 const consumes = ({ protocol, access }: ExchangeStep): boolean =>
   /^(amqp|nats)$/.test(protocol) ? access?.verb === "take" : protocol === "kafka" && access?.verb === "set";
 
+/** For a lane whose next write failed (`failed`) or never completed (`missing`). */
 function partialText({ write, failed, missing, end }: Partial<Roles>): string {
   const second = (failed ?? missing) as ExchangeStep;
-  const isUnknown = failed?.fate === "unanswered" && failed.protocol !== "sql";
-  const outcome = isUnknown ? "got no reply" : failed ? "did not take effect" : "never completed";
-  // A missing step has the values of other work.
-  const place = (failed ?? siteOf(second)) ? ` ${at(second)}` : `, such as “${shorten(second.text, 56)}”,`;
-  const rest = `write${place} ${outcome}.`;
-  if (write === undefined)
-    return `Acknowledged before the write: ${who(second)} responded with success, but its ${rest}`;
-  if (end !== undefined && end.fate === undefined && consumes(write))
-    return `Acknowledged before the write: ${who(second)} acknowledged its message ${at(end)}, but its ${rest}`;
-  const first = `${write.access?.verb === "take" ? "took an item from" : "wrote"} ${itemOf(write)} ${at(write)}`;
-  return `One of two writes: ${who(second)} ${first}, but its next ${rest}`;
+  let outcome = failed ? "did not take effect" : "never completed";
+  if (failed?.fate === "unanswered" && failed.protocol !== "sql") outcome = "got no reply";
+
+  // A missing step is borrowed from other work, so its statement is only an example.
+  const place = (failed ?? siteOf(second)) ? ` ${where(second)}` : `, such as “${shorten(second.text, 56)}”,`;
+  const secondOutcome = `write${place} ${outcome}.`;
+
+  if (write === undefined) {
+    return `Acknowledged before the write: ${laneName(second)} responded with success, but its ${secondOutcome}`;
+  }
+  if (end !== undefined && end.fate === undefined && consumes(write)) {
+    return `Acknowledged before the write: ${laneName(second)} acknowledged its message ${where(end)}, but its ${secondOutcome}`;
+  }
+
+  const first = `${write.access?.verb === "take" ? "took an item from" : "wrote"} ${itemOf(write)} ${where(write)}`;
+  return `One of two writes: ${laneName(second)} ${first}, but its next ${secondOutcome}`;
 }
 
 function earlyAckText({ end, failed, missing }: Pick<Roles, "end"> & Partial<Roles>): string {
-  const ack = `${who(end)} acknowledged its message${siteOf(end) ? ` ${at(end)}` : ""}`;
+  const ack = `${laneName(end)} acknowledged its message${siteOf(end) ? ` ${where(end)}` : ""}`;
   // The client may have buffered an early acknowledgement, or the program may have ignored the write's error.
   const start =
     failed && failed.order < end.order
       ? `Acknowledged without the write: ${ack}`
       : `Acknowledged before the write: ${ack} first`;
   const result = "so the broker never delivered the message again.";
-  const place = missing && (siteOf(missing) ? ` ${at(missing)}` : `, such as “${shorten(missing.text, 56)}”,`);
-  const outcome = failed ? `${at(failed)} did not take effect` : "never completed";
+  const place = missing && (siteOf(missing) ? ` ${where(missing)}` : `, such as “${shorten(missing.text, 56)}”,`);
+  const outcome = failed ? `${where(failed)} did not take effect` : "never completed";
   return `${start}, ${result} Its write${place ?? ""} ${outcome}.`;
 }
 
-/** The two writes of a retry or a duplicate differ only in values that their senders made up. */
+/** The two writes of a retry or a duplicate differ only in values that their senders generated. This names those. */
 function noveltyText({ write, otherWrite }: Roles): string {
   if (write.idempotencyKey !== otherWrite.idempotencyKey) return " with a new Idempotency-Key";
   return write.isVariant === true ? " with a newly generated value" : "";
@@ -106,66 +122,66 @@ function retryText(roles: Roles): string {
   const { write, otherWrite } = roles;
   // A script or a service may have recognized the repeat, which its reply does not show.
   const isOpaque = /^(http|grpc|tcp)$/.test(write.protocol) || /^(EVAL|FCALL)/.test(write.text);
-  const effect = [write, otherWrite].some(({ fate }) => fate === "unanswered")
-    ? "although the first attempt had reached the server"
-    : `but ${isOpaque ? "the server ran both attempts" : "both attempts took effect"}`;
-  return `Retry after a lost reply: ${who(write)} got no confirmation of its write ${at(otherWrite)} and sent it again${noveltyText(roles)}, ${effect}.`;
+  const repeated = isOpaque ? "but the server ran both attempts" : "but both attempts took effect";
+  const isUnanswered = [write, otherWrite].some(({ fate }) => fate === "unanswered");
+  const effect = isUnanswered ? "although the first attempt had reached the server" : repeated;
+  return `Retry after a lost reply: ${laneName(write)} got no confirmation of its write ${where(otherWrite)} and sent it again${noveltyText(roles)}, ${effect}.`;
 }
 
 function duplicateText(roles: Roles): string {
   const { write, otherWrite, missing, guard } = roles;
   const reason = guard
-    ? ` ${who(guard)} went on although its write ${at(guard)} had changed no row.`
-    : missing && ` ${who(missing)} never completed its next step ${at(missing)}.`;
-  const novelty = noveltyText(roles) && `, ${who(write)}${noveltyText(roles)}`;
-  return `Duplicate work: ${both(write, otherWrite)} both made the same write ${at(otherWrite, write)}${novelty}.${reason ?? ""}`;
+    ? ` ${laneName(guard)} went on although its write ${where(guard)} had changed no row.`
+    : missing && ` ${laneName(missing)} never completed its next step ${where(missing)}.`;
+  const novelty = noveltyText(roles) && `, ${laneName(write)}${noveltyText(roles)}`;
+  return `Duplicate work: ${bothLanes(write, otherWrite)} both made the same write ${where(otherWrite, write)}${novelty}.${reason ?? ""}`;
 }
 
 const SENTENCES: { readonly [name in PatternName]: (roles: Roles) => string } = {
   "lost-update": (roles) => {
     const { read, write, otherRead, otherWrite } = roles;
     if (otherRead !== undefined) return `Lost update: ${raceText(roles, "wrote", writtenText)}`;
-    return `Lost update: ${who(read)} read ${readText(read)} ${at(read)}, ${who(otherWrite)} changed it ${at(otherWrite)}, and ${who(write)} then wrote ${writtenText(write)} ${at(write)}.`;
+    return `Lost update: ${laneName(read)} read ${readText(read)} ${where(read)}, ${laneName(otherWrite)} changed it ${where(otherWrite)}, and ${laneName(write)} then wrote ${writtenText(write)} ${where(write)}.`;
   },
   "check-then-insert": ({ read, write, otherRead, otherWrite }) =>
-    `Check-then-insert: ${both(write, otherWrite)} both found nothing in ${itemOf(read)} ${at(otherRead, read)}, then both added to it ${at(otherWrite, write)}.`,
+    `Check-then-insert: ${bothLanes(write, otherWrite)} both found nothing in ${itemOf(read)} ${where(otherRead, read)}, then both added to it ${where(otherWrite, write)}.`,
   "check-then-act": (roles) => `Check-then-act race: ${raceText(roles, "changed")}`,
   "write-skew": (roles) => `Write skew: ${raceText(roles, "wrote to")} Neither saw the other's write.`,
   "stale-cache": ({ read, write, otherWrite, invalidation }) =>
-    `Stale cache fill: ${who(read)} read ${readText(read)} ${at(read)}. ${who(otherWrite)} changed it ${at(otherWrite)} and the cache ${at(invalidation)}, and then ${who(write)} cached its old value ${at(write)}.`,
+    `Stale cache fill: ${laneName(read)} read ${readText(read)} ${where(read)}. ${laneName(otherWrite)} changed it ${where(otherWrite)} and the cache ${where(invalidation)}, and then ${laneName(write)} cached its old value ${where(write)}.`,
   "expired-lock": ({ lock, otherLock, write }) =>
-    `Write after a lock expired: ${who(lock)} took ${itemOf(lock)} for ${roughly(lock.lockNs ?? 0)} ${at(lock)}, but wrote ${itemOf(write)} ${at(write)} ${roughly(write.timeNs - lock.timeNs)} later, after ${who(otherLock)} had taken the lock.`,
+    `Write after a lock expired: ${laneName(lock)} took ${itemOf(lock)} for ${roughly(lock.lockNs ?? 0)} ${where(lock)}, but wrote ${itemOf(write)} ${where(write)} ${roughly(write.timeNs - lock.timeNs)} later, after ${laneName(otherLock)} had taken the lock.`,
   "shared-transaction": ({ write, end }) =>
-    `Shared transaction: ${who(write)}'s write ${at(write)} ran on a connection whose transaction ${who(end)} ${write.fate === "rolledBack" ? "rolled back" : "committed"} ${at(end)}.`,
+    `Shared transaction: ${laneName(write)}'s write ${where(write)} ran on a connection whose transaction ${laneName(end)} ${write.fate === "rolledBack" ? "rolled back" : "committed"} ${where(end)}.`,
   "outside-transaction": ({ write, failed }) =>
-    `Write outside its transaction: ${who(write)} wrote ${itemOf(write)} at ${framesText(write)} on another connection, so that stayed when its transaction, which wrote ${itemOf(failed)} ${at(failed)}, ${failed.fate === "rolledBack" ? "was rolled back" : "did not commit"}.`,
+    `Write outside its transaction: ${laneName(write)} wrote ${itemOf(write)} at ${framesText(write)} on another connection, so that stayed when its transaction, which wrote ${itemOf(failed)} ${where(failed)}, ${failed.fate === "rolledBack" ? "was rolled back" : "did not commit"}.`,
   "skipped-row": ({ read, otherWrite }) =>
-    `Cursor skipped a row: ${who(read)} read ${itemOf(read)} ${at(read)} before the row that ${who(otherWrite)} had inserted ${at(otherWrite)} was committed. Later reads began further on, and never returned it.`,
+    `Cursor skipped a row: ${laneName(read)} read ${itemOf(read)} ${where(read)} before the row that ${laneName(otherWrite)} had inserted ${where(otherWrite)} was committed. Later reads began further on, and never returned it.`,
   retry: retryText,
   duplicate: duplicateText,
   "stale-message": ({ write, otherWrite }) =>
-    `Older message overwrites a newer one: ${who(write)}'s message was published before ${who(otherWrite)}'s, but ` +
-    `${who(write)} wrote ${itemOf(write)} last${siteOf(write) ? `, ${at(write)}` : ""}.`,
+    `Older message overwrites a newer one: ${laneName(write)}'s message was published before ${laneName(otherWrite)}'s, but ` +
+    `${laneName(write)} wrote ${itemOf(write)} last${siteOf(write) ? `, ${where(write)}` : ""}.`,
   "early-ack": earlyAckText,
   "partial-write": partialText,
   "unsynced-write": ({ write, sync }) =>
     sync === undefined
-      ? `Missing fsync: ${who(write)} changed ${itemOf(write)} ${at(write)}, and nothing synced that before ${write.client} crashed.`
-      : `Write after the last fsync: ${who(write)} changed ${itemOf(write)} ${at(write)} after an fsync had begun ${at(sync)}, and no other followed before ${write.client} crashed.`,
+      ? `Missing fsync: ${laneName(write)} changed ${itemOf(write)} ${where(write)}, and nothing synced that before ${write.client} crashed.`
+      : `Write after the last fsync: ${laneName(write)} changed ${itemOf(write)} ${where(write)} after an fsync had begun ${where(sync)}, and no other followed before ${write.client} crashed.`,
   "memory-only": ({ response }) =>
-    `Acknowledged from memory: ${who(response)} responded with success ${at(response)} before it had written to any file or server, and its process then died.`,
+    `Acknowledged from memory: ${laneName(response)} responded with success ${where(response)} before it had written to any file or server, and its process then died.`,
   "unsynced-response": ({ response }) =>
-    `Acknowledged without an fsync: ${who(response)} responded with success, but a crash then undid changes to files that were not synced.`,
+    `Acknowledged without an fsync: ${laneName(response)} responded with success, but a crash then undid changes to files that were not synced.`,
   "unsynced-rename": ({ response, write }) =>
-    `Rename lost in a crash: ${who(response)} responded with success, but the crash undid ${write ? `its rename ${at(write)}` : "the replacement of a file"}, because the folder was not synced.`,
+    `Rename lost in a crash: ${laneName(response)} responded with success, but the crash undid ${write ? `its rename ${where(write)}` : "the replacement of a file"}, because the folder was not synced.`,
   overwrite: ({ write }) =>
-    `File rewritten in place: ${who(write)} truncated ${itemOf(write)} ${at(write)}, and ${write.client} crashed before the new contents were synced.`,
+    `File rewritten in place: ${laneName(write)} truncated ${itemOf(write)} ${where(write)}, and ${write.client} crashed before the new contents were synced.`,
   "lost-write": ({ write }) =>
-    `Acknowledged write lost: ${write.server} confirmed ${who(write)}'s write ${at(write)}, then crashed, and the assertion did not find it.`,
+    `Acknowledged write lost: ${write.server} confirmed ${laneName(write)}'s write ${where(write)}, then crashed, and the assertion did not find it.`,
   "failover-loss": ({ read, otherWrite }) =>
-    `Write lost in a failover: ${otherWrite.server} confirmed ${who(otherWrite)}'s write ${at(otherWrite)}, but ${read.server} replaced it as the primary, and did not have that write ${at(read)}.`,
+    `Write lost in a failover: ${otherWrite.server} confirmed ${laneName(otherWrite)}'s write ${where(otherWrite)}, but ${read.server} replaced it as the primary, and did not have that write ${where(read)}.`,
   "replica-lag": ({ read, otherWrite }) =>
-    `Stale replica: ${who(otherWrite)} wrote ${itemOf(otherWrite)} on ${otherWrite.server} ${at(otherWrite)}, and ${who(read)} then read from ${read.server} ${at(read)}, which did not have it yet.`,
+    `Stale replica: ${laneName(otherWrite)} wrote ${itemOf(otherWrite)} on ${otherWrite.server} ${where(otherWrite)}, and ${laneName(read)} then read from ${read.server} ${where(read)}, which did not have it yet.`,
 };
 
 const IDEMPOTENT = "make the write idempotent, with a unique key that is the same for every attempt";
@@ -235,29 +251,37 @@ const STORES = {
 /** Two lanes in one process that were suspended at the same time, so each may have acted on memory that had changed. */
 function overlapText({ steps, lanes, items }: DataStory): string | undefined {
   if (items.some(({ store }) => store !== "service")) return undefined;
-  const isEarly = (step: DataStep, at: number): boolean =>
-    !steps.slice(0, at).some(({ type, lane }) => type === "response" && lane === step.lane);
-  const racing = steps.filter((step, at) => isEarly(step, at) && lanes[step.lane ?? -1]?.isRacing === true);
+
+  const precedesResponse = (step: DataStep, index: number): boolean =>
+    !steps.slice(0, index).some(({ type, lane }) => type === "response" && lane === step.lane);
+  const racing = steps.filter(
+    (step, index) => precedesResponse(step, index) && lanes[step.lane ?? -1]?.isRacing === true,
+  );
   const pauses = racing.flatMap((step): { step: DataStep; fromNs: number; untilNs: number }[] => {
     if (step.type === "wait") return [{ step, fromNs: step.timeNs, untilNs: step.untilNs }];
     return step.type === "exchange" ? [{ step, fromNs: step.sentNs, untilNs: step.receivedNs ?? step.timeNs }] : [];
   });
+
   const nodeOf = ({ lane = -1 }: DataStep): string | undefined => lanes[lane]?.node;
-  for (const [at, { step, fromNs, untilNs }] of pauses.entries()) {
-    const isTwin = (other: DataStep): boolean =>
+  for (const [index, { step, fromNs, untilNs }] of pauses.entries()) {
+    if (siteOf(step) === undefined || nodeOf(step) === undefined) continue;
+
+    const isAtSameSite = (other: DataStep): boolean =>
       other.lane !== step.lane && nodeOf(other) === nodeOf(step) && siteOf(other) === siteOf(step);
-    const twin = pauses.slice(at + 1).find((one) => isTwin(one.step) && one.fromNs < untilNs && fromNs < one.untilNs);
-    if (twin !== undefined && siteOf(step) !== undefined && nodeOf(step) !== undefined)
-      return `${both(step, twin.step)} were both waiting at ${siteOf(step)} at the same time.`;
+    const overlapping = pauses.slice(index + 1).filter((pause) => pause.fromNs < untilNs && fromNs < pause.untilNs);
+    const twin = overlapping.find((pause) => isAtSameSite(pause.step));
+    if (twin !== undefined) {
+      return `${bothLanes(step, twin.step)} were both waiting at ${siteOf(step)} at the same time.`;
+    }
   }
   return undefined;
 }
 
 /** A sentence for each of two patterns that fit. */
 function rivalsText(patterns: readonly PatternName[], steps: readonly DataStep[]): string[] {
-  const sentences = patterns.map((pattern, at) => {
+  const sentences = patterns.map((pattern, index) => {
     const roles = steps.flatMap((step) => (step.roleIn?.[pattern] ? [[step.roleIn[pattern], step] as const] : []));
-    return `(${at + 1}) ${SENTENCES[pattern](Object.fromEntries(roles) as Roles)}`;
+    return `(${index + 1}) ${SENTENCES[pattern](Object.fromEntries(roles) as Roles)}`;
   });
   return ["Two explanations fit, and the reruns cannot show which of them fails the test.", ...sentences];
 }
@@ -266,7 +290,8 @@ function rivalsText(patterns: readonly PatternName[], steps: readonly DataStep[]
 export function leadOf(story: DataStory): string[] {
   const { differences, pattern, job, lastingError, hang } = story;
   const values = differences === undefined ? [] : [differencesText(differences)];
-  return (pattern ?? job ?? lastingError ?? hang) ? [...causeOf(story), ...values] : [...values, ...causeOf(story)];
+  const hasCause = pattern ?? job ?? lastingError ?? hang;
+  return hasCause ? [...causeOf(story), ...values] : [...values, ...causeOf(story)];
 }
 
 function causeOf(story: DataStory): string[] {
@@ -278,16 +303,22 @@ function causeOf(story: DataStory): string[] {
 
 export const headlineOf = (story: DataStory): string => leadOf(story).join(" ");
 
+/** The pattern's sentence, or else that of a hang, or else what is known about the last requests. */
 function openingOf(story: DataStory): string {
   const { pattern, steps, items, hang } = story;
+  // If several steps have one role, the heaviest comes last, and so takes it.
   const roles = steps
     .toSorted((a, b) => a.weight - b.weight)
     .map((step) => [step.type === "exchange" ? step.role : step.type, step] as const);
   if (pattern !== undefined) return SENTENCES[pattern](Object.fromEntries(roles) as Roles);
-  if (hang?.restartNs !== undefined)
+
+  if (hang?.restartNs !== undefined) {
     return `No request has reached ${hang.node} since its restart at ${formatInstant(hang.restartNs)}.`;
-  if (hang !== undefined)
+  }
+  if (hang !== undefined) {
     return `${hang.node} is running and no fault is active, but ${countOf(hang.requests, "request")} to it got no response.`;
+  }
+
   const read = listOf(items.map(({ store, name }) => `${STORES[store]} ${shorten(name, 40)}`));
   const used = items.length === 0 ? "" : ` The test's last requests used ${read}.`;
   return `${overlapText(story) ?? "These steps preceded the failure."}${used}`;
@@ -302,13 +333,15 @@ const CHANGES: { readonly [type in Experiment["type"]]: string } = {
 
 /** The experiment that supports the pattern, or why there is none. */
 export function experimentOf({ experiment, repeats, lanes }: DataStory): string | undefined {
-  if (repeats !== undefined)
+  if (repeats !== undefined) {
     return `${countOf(repeats, "other request")} overlapped in the same way, so a rerun cannot test these alone. \`splitbrain shrink\` leaves one pair.`;
+  }
   if (experiment === undefined) return undefined;
+
   const { type, delayNs } = experiment;
   const control =
     type === "lossless" ? "" : `. It still fails if an unrelated message is delayed as much (${roughly(delayNs)})`;
-  const racing = lanes.flatMap(({ isRacing }, at) => (isRacing === true ? laneLetter(at) : []));
+  const racing = lanes.flatMap(({ isRacing }, lane) => (isRacing === true ? laneLetter(lane) : []));
   return `A rerun passes if ${racing.length > 0 ? `${listOf(racing)} run in sequence` : CHANGES[type]}${control}.`;
 }
 
@@ -316,10 +349,12 @@ export function experimentOf({ experiment, repeats, lanes }: DataStory): string 
 export function fixOf({ pattern, steps }: DataStory): string | undefined {
   const write = steps.find((step): step is ExchangeStep => step.type === "exchange" && step.role === "write");
   const has = (role: Role): boolean => steps.some((step) => step.type === "exchange" && step.role === role);
-  if (has("watch"))
+  if (has("watch")) {
     return "read the key after WATCH, and again in every attempt, because WATCH covers no earlier read.";
-  if (pattern === "partial-write" && write !== undefined && consumes(write))
+  }
+  if (pattern === "partial-write" && write !== undefined && consumes(write)) {
     return "acknowledge a message, or commit its offset, only after its work is done, and make that safe to repeat.";
+  }
   if (has("guard")) return "check how many rows the statement changed, and stop if it changed none.";
   return pattern && `${FIXES[pattern][write?.protocol ?? "none"] ?? FIXES[pattern].any}.`;
 }

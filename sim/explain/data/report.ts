@@ -1,4 +1,7 @@
-/** A service's failure as lines of text: a sentence, the interleaving with a column for each request, and the fix. */
+/**
+ * A service's failure as lines of text: a sentence on the cause, the interleaved steps, and the usual fix. Each
+ * request is a lane with a letter, and the gutter before a step shows its lane: `A ·` or `· B`.
+ */
 import { leadingWords, shortenAmong } from "../../text/shorten.ts";
 import { formatInstant } from "../../text/times.ts";
 import { codeLines } from "./code.ts";
@@ -9,10 +12,11 @@ import { framesText, laneLetter, laneText, readerOf, seenText, stepParts } from 
 /** Like stack frames and commands, these lines do not follow the terminal's width: a statement needs the room. */
 const WIDTH = 116;
 const MIN_ACTION = 72;
-/** Without a name for the bug, the reader needs more of the steps. */
+/** The lines that a report aims for. Without a name for the bug, the reader needs more of the steps. */
 const LINES = { named: 10, unnamed: 18 };
 const MAX_ESSENTIAL = 14;
 
+/** Why a step has no line of the user's code. */
 export const NO_LINE = {
   library: "only library code was on the stack",
   noDebugInfo: "the program has no line information, so build it with `-g` or `debug = true`",
@@ -20,17 +24,25 @@ export const NO_LINE = {
   diverged: "the rerun was different",
 } as const;
 
+/** A note on why steps have no line of the user's code. Empty if there is nothing to explain. */
 function missingLines(steps: readonly DataStep[]): string[] {
   const isWaiting = steps.some((step) => step.type === "stuck" && step.sinceNs !== undefined);
-  if (isWaiting && steps.every(({ frames }) => frames.length === 0))
+  if (isWaiting && steps.every(({ frames }) => frames.length === 0)) {
     return [
       "No stack has a line of your code. A request has no thread in an event loop, or before it is accepted; " +
         "and C and Rust need `-g`.",
     ];
-  const lacking = steps.filter(({ mark, noLine }) => mark && noLine);
-  if (lacking.length > 0 && lacking.every(({ type, noLine }) => type === "response" && noLine === "library"))
+  }
+
+  const withoutLine = steps.filter(({ mark, noLine }) => mark && noLine);
+  const areLibraryResponses = withoutLine.every(({ type, noLine }) => type === "response" && noLine === "library");
+  if (withoutLine.length > 0 && areLibraryResponses) {
     return ["A response has no line if a library sends it after the handler has returned."];
-  const reasons = lacking.flatMap(({ mark, noLine }) => (mark && noLine ? `on ${mark.node}, ${NO_LINE[noLine]}` : []));
+  }
+
+  const reasons = withoutLine.flatMap(({ mark, noLine }) =>
+    mark && noLine ? `on ${mark.node}, ${NO_LINE[noLine]}` : [],
+  );
   return reasons.length === 0 ? [] : wrapped(`Steps without a line: ${[...new Set(reasons)].join("; ")}.`);
 }
 
@@ -40,7 +52,7 @@ function wrapped(text: string): string[] {
 }
 
 export const legendOf = ({ lanes }: DataStory): string[] =>
-  lanes.map((lane, at) => `${laneLetter(at)}: ${laneText(lane)}`);
+  lanes.map((lane, index) => `${laneLetter(index)}: ${laneText(lane)}`);
 
 /** Whether statements of one kind go to several servers, so that each must name its own. */
 export function hasReplicas({ steps }: DataStory): boolean {
@@ -52,7 +64,7 @@ export function hasReplicas({ steps }: DataStory): boolean {
 export function gutterOf(step: DataStep, { lanes }: DataStory): string {
   const width = 2 * lanes.length - 1;
   if (step.type === "fault" || step.type === "leader" || step.type === "error") return "!".padEnd(width);
-  return lanes.map((_, at) => (at === step.lane ? laneLetter(at) : "·")).join(" ");
+  return lanes.map((_, index) => (index === step.lane ? laneLetter(index) : "·")).join(" ");
 }
 
 export function actionOf(step: DataStep, story: DataStory): readonly [action: string, outcome: string] {
@@ -60,12 +72,14 @@ export function actionOf(step: DataStep, story: DataStory): readonly [action: st
   return [readerOf(step) + action, outcome];
 }
 
+/** A line for each step: its time, gutter, action, outcome and frames. A read gets another for the write that it saw. */
 function rowsOf(story: DataStory, steps: readonly DataStep[]): string[] {
   const times = steps.map(({ timeNs }) => formatInstant(timeNs));
   const timeWidth = Math.max(...times.map(({ length }) => length));
   const actions = steps.map((step) => actionOf(step, story)[0]);
-  return steps.flatMap((step, at) => {
-    const start = `  ${times[at]?.padStart(timeWidth)}  ${gutterOf(step, story)}  `;
+
+  return steps.flatMap((step, index) => {
+    const start = `  ${times[index]?.padStart(timeWidth)}  ${gutterOf(step, story)}  `;
     const [action, outcome] = actionOf(step, story);
     const frames = framesText(step);
     const end = `${outcome && ` ${outcome}`}${frames && `  [${frames}]`}`;
@@ -78,7 +92,7 @@ function rowsOf(story: DataStory, steps: readonly DataStep[]): string[] {
   });
 }
 
-/** The steps leave out the least important. */
+/** The lines above the steps, the steps that fit, and the lines below them. */
 function partsOf(story: DataStory): { head: string[]; steps: DataStep[]; tail: string[] } {
   const fix = fixOf(story);
   const head = leadOf(story).flatMap(wrapped);
@@ -86,16 +100,19 @@ function partsOf(story: DataStory): { head: string[]; steps: DataStep[]; tail: s
     wrapped(experimentOf(story) ?? "").filter(Boolean),
     fix === undefined ? [] : `Usual fix: ${fix}`,
   ].flat();
-  const room =
-    (story.pattern === undefined ? LINES.unnamed : LINES.named) - (story.job ? 2 : head.length) - 1 - tail.length;
+
+  // Essential steps are kept even if they exceed the room.
+  const targetLines = story.pattern === undefined ? LINES.unnamed : LINES.named;
+  const headLines = story.job ? 2 : head.length;
+  const room = targetLines - headLines - 1 - tail.length;
   const essential = story.steps.filter(({ weight }) => weight >= ESSENTIAL).length;
-  const kept = heaviest(story.steps, Math.max(room, Math.min(essential, MAX_ESSENTIAL))).filter(
-    ({ weight }) => weight > ROUTINE,
-  );
-  // Each lane of the legend has a step.
-  const added = story.lanes.flatMap((_, at) => {
-    const own = story.steps.filter(({ lane }) => lane === at);
-    return own.some((step) => kept.includes(step)) ? [] : heaviest(own, 1);
+  const stepCount = Math.max(room, Math.min(essential, MAX_ESSENTIAL));
+  const kept = heaviest(story.steps, stepCount).filter(({ weight }) => weight > ROUTINE);
+
+  // Each lane of the legend needs a step.
+  const added = story.lanes.flatMap((_, index) => {
+    const laneSteps = story.steps.filter(({ lane }) => lane === index);
+    return laneSteps.some((step) => kept.includes(step)) ? [] : heaviest(laneSteps, 1);
   });
   return { head, steps: story.steps.filter((step) => kept.includes(step) || added.includes(step)), tail };
 }

@@ -1,4 +1,7 @@
-/** The steps and lanes of a service's failure in words. */
+/**
+ * The steps and lanes of a service's failure in words. A lane is one request or job, named by a letter. An exchange is
+ * a request to a server, with its reply.
+ */
 import { describeLostFiles } from "../disks.ts";
 import { describeFault } from "../fault.ts";
 import { shorten, shortenAmong } from "../../text/shorten.ts";
@@ -30,8 +33,12 @@ export function replyText(reply: Reply): string {
   if (reply.type === "done") return reply.count === undefined ? "" : countOf(reply.count, "row");
   const { columns, rows, count } = reply;
   if (count === 0) return "no rows";
-  const cell = (value: string | null, at: number): string =>
-    `${columns[at] === undefined || columns[at] === "?column?" ? "" : `${columns[at]} = `}${value ?? "NULL"}`;
+
+  const cell = (value: string | null, column: number): string => {
+    const name = columns[column];
+    const isUnnamed = name === undefined || name === "?column?";
+    return `${isUnnamed ? "" : `${name} = `}${value ?? "NULL"}`;
+  };
   const shown = rows.map((row) => row.map(cell).join(", ")).join("; ");
   return count === 1 ? shown : `${countOf(count, "row")}: ${shown}${count > rows.length ? "; …" : ""}`;
 }
@@ -58,6 +65,7 @@ export function fateText({ fate, sentNs, timeNs, receivedNs = timeNs, committedN
   return [delay, fate === undefined ? late : FATES[fate], commit].filter(Boolean).join(", ");
 }
 
+/** A duration with two significant digits, or three from 100 s on. */
 export const roughly = (ns: number): string => formatDuration(Number(ns.toPrecision(ns < 1e11 ? 2 : 3)));
 
 const FAULTS: { readonly [name: string]: string } = {
@@ -75,6 +83,7 @@ function faultText(step: DataStep & { type: "fault" }): string {
   const length = untilNs > timeNs && losesData === undefined ? ` for ${roughly(untilNs - timeNs)}` : "";
   const lost = lostFiles === undefined ? "all that it has not synced" : describeLostFiles(lostFiles);
   const loss = losesData === true ? `, and loses its memory${lostFiles?.length === 0 ? "" : ` and ${lost}`}` : "";
+
   if (Object.hasOwn(FAULTS, name) && nodes.length === 1) return `${nodes[0]} ${FAULTS[name]}${length}${loss}`;
   if (data !== undefined && !Object.hasOwn(FAULTS, name)) return describeFault(name, data) + (length && `,${length}`);
   return `fault: ${name} ${nodes.join(", ")}`.trim() + length + loss;
@@ -87,10 +96,12 @@ function waitText({ timeNs, untilNs, isDescheduled }: DataStep & { type: "wait" 
     : "continues after another thread has run";
 }
 
+/** For a request without a response, a node that gets no request, or threads that wait. */
 function stuckText({ node, timeNs, sinceNs, threads, call }: DataStep & { type: "stuck" }): string {
   const where = call === undefined ? "" : ` in ${shorten(call, 50)}`;
-  if (sinceNs !== undefined)
+  if (sinceNs !== undefined) {
     return `has not responded after ${roughly(timeNs - sinceNs)}${where && `, and is${where}`}`;
+  }
   if (threads === undefined) return `${node} still gets no request`;
   const subject = countOf(threads.count, threads.areGoroutines ? "goroutine" : "thread");
   return `${subject} of ${node} ${threads.count === 1 ? "waits" : "wait"}${where}`;
@@ -106,22 +117,28 @@ export function stepParts(
   if (step.type === "leader") return [`${step.node} becomes the leader`, ""];
   if (step.type === "error") return [`${step.node} logs ${step.message}`, ""];
   if (step.type === "wait") return [waitText(step), ""];
-  if (step.type === "refused" && step.isAttempt === true)
+  if (step.type === "refused" && step.isAttempt === true) {
     return [`tries to connect to ${step.server}`, "(no connection)"];
+  }
   if (step.type === "refused") return [`gets an error, because ${step.server} refuses the connection`, ""];
   if (step.type === "stuck") return [stuckText(step), ""];
   if (step.type === "suspended") return ["starts to wait, and gets no further", ""];
   if (step.type === "missing") return [`never completes its next step, like another request's ${step.text}`, ""];
   if (step.type === "response") return [`responds ${replyText(step.reply)}`, step.isLost ? "(never received)" : ""];
+
   const { protocol, server, text, reply, servedAt } = step;
   const isNamed = /^(http|grpc|tcp)$/.test(protocol) || (withServer && protocol !== "file");
-  const unseen = step.unseenLane === undefined ? "" : `before ${laneLetter(step.unseenLane)} committed`;
-  const doubt = step.isGuessed === true ? "its request is inferred" : "";
-  const key = step.idempotencyKey === undefined ? "" : `Idempotency-Key ${step.idempotencyKey}`;
-  const remarks = [key, fateText(step), unseen, doubt, servedAt === undefined ? "" : `from ${servedAt}`]
+  const remarks = [
+    step.idempotencyKey !== undefined && `Idempotency-Key ${step.idempotencyKey}`,
+    fateText(step),
+    step.unseenLane !== undefined && `before ${laneLetter(step.unseenLane)} committed`,
+    step.isGuessed === true && "its request is inferred",
+    servedAt !== undefined && `from ${servedAt}`,
+  ]
     .filter(Boolean)
     .join(", ");
-  const replies = others.flatMap((one) => (one.type === "exchange" && one.reply ? replyText(one.reply) : []));
+
+  const replies = others.flatMap((other) => (other.type === "exchange" && other.reply ? replyText(other.reply) : []));
   const result = reply === undefined ? "" : shortenAmong(replyText(reply), replies, 70);
   const outcome = `${result && `→ ${result}`} ${remarks && `(${remarks})`}`.trim();
   return [isNamed ? `${server}: ${text}` : text, outcome];
@@ -131,7 +148,8 @@ export function stepParts(
 export function seenText(step: DataStep, shown: readonly DataStep[]): string {
   if (step.type !== "exchange" || step.saw === undefined) return "";
   const { order, text, client, atNs, isOfSetup, place } = step.saw;
-  const lane = shown.find((one) => one.type === "exchange" && one.order === order)?.lane;
+
+  const lane = shown.find((other) => other.type === "exchange" && other.order === order)?.lane;
   if (lane !== undefined) return `saw ${laneLetter(lane)}'s write at ${formatInstant(atNs)}`;
   const by = isOfSetup === true ? "the test's setup" : `${client} at ${formatInstant(atNs)}`;
   return `saw “${shorten(text, 60)}”, by ${by}${place === undefined ? "" : ` (${place})`}`;
@@ -162,6 +180,6 @@ export function framesText({ frames, helpers = 0 }: DataStep): string {
   const shown = briefFrames(frames, helpers);
   const folder = shown[0]?.replace(/[^/]*$/, "") ?? "";
   return shown
-    .map((frame, at) => (at > 0 && frame.startsWith(folder) ? frame.slice(folder.length) : frame))
+    .map((frame, index) => (index > 0 && frame.startsWith(folder) ? frame.slice(folder.length) : frame))
     .join(" ← ");
 }

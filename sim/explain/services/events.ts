@@ -24,13 +24,22 @@ const sentences: { readonly [event: string]: readonly [string, (server: string, 
   ],
   "process.exited": ["ending", (node, { reason }) => `${node}'s process ends: ${reason}`],
   "server.started": ["version", (server, { version }) => `${server} starts ${version}`],
-  "postgres.commit": ["process", (server, one) => `${server} commits for ${session(one)}: ${one["statement"]}`],
-  "postgres.execute": ["process", (server, one) => `${server} executes for ${session(one)}: ${one["statement"]}`],
-  "postgres.error": ["process", (server, one) => `${server} fails a statement of ${session(one)}: ${one["message"]}`],
+  "postgres.commit": [
+    "process",
+    (server, fields) => `${server} commits for ${session(fields)}: ${fields["statement"]}`,
+  ],
+  "postgres.execute": [
+    "process",
+    (server, fields) => `${server} executes for ${session(fields)}: ${fields["statement"]}`,
+  ],
+  "postgres.error": [
+    "process",
+    (server, fields) => `${server} fails a statement of ${session(fields)}: ${fields["message"]}`,
+  ],
   "postgres.lock.wait": [
     "process",
-    (server, one) =>
-      `${session(one)} waits for ${one["lock"]} in ${server}, behind ${one["blockedBy"]}: ${one["statement"]}`,
+    (server, fields) =>
+      `${session(fields)} waits for ${fields["lock"]} in ${server}, behind ${fields["blockedBy"]}: ${fields["statement"]}`,
   ],
   "redis.write": ["command", (server, { client, command }) => `${server} writes for ${client}: ${command}`],
   "redis.failover": [

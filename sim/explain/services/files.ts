@@ -73,9 +73,11 @@ export class FilePaths implements TraceSink {
     this.#names.set(event.node, names);
     this.#bases.delete(event.node);
     if (op === "base") this.#bases.set(event.node, path!);
-    if (op === "rename")
-      for (const [number, name] of names)
+    if (op === "rename") {
+      for (const [number, name] of names) {
         if (`${name}/`.startsWith(`${path}/`)) names.set(number, to + name.slice(path!.length));
+      }
+    }
     if (inode === undefined) return;
     if (path !== undefined) names.set(inode, path);
     if (names.has(inode)) this.#byEvent.set(event.id, names.get(inode)!);

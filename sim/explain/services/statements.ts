@@ -1,4 +1,7 @@
-/** The statements and commands that servers received, in the order in which they executed them, each with its reply. */
+/**
+ * The statements and commands that servers received, in the order in which they executed them, each with its reply.
+ * A request's row is added when it arrives. A prompt reply shares that row, and a later one gets a separate row.
+ */
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { TEST_MACHINE } from "../../trace/service-names.ts";
 import type { Conversation, Transmission } from "../../wire/conversations.ts";
@@ -36,6 +39,7 @@ export interface StatementRow extends Statement {
   readonly outcome: string;
 }
 
+/** A row, with what has been learned about it since it was added. */
 interface Entry {
   readonly row: Statement;
   /** Whether a client's operation caused it, and not a poll or the test's `check`. */
@@ -43,6 +47,7 @@ interface Entry {
   hasCommitted?: boolean;
   hasWaited?: boolean;
   isError?: boolean;
+  /** How long the reply was in flight. Unset if it has not arrived. */
   delayNs?: number;
 }
 
@@ -52,17 +57,22 @@ const LATE_NS = 100_000_000;
 const SYNC_NS = 20_000_000;
 const SHOWN_EVENTS = /^(postgres\.(lock\.wait|commit|execute)|redis\.failover)$/;
 
+/** Whether an event followed a request without a wait for a lock, or for more than a healthy disk. */
 const isImmediate = ({ row: { timeNs }, hasWaited }: Entry, { time }: TraceEvent): boolean =>
   time === timeNs || (hasWaited !== true && time - timeNs <= SYNC_NS);
 
 function rowOf({ row, delayNs, hasCommitted, isError }: Entry): StatementRow {
   const { reply } = row;
-  if (reply === undefined && hasCommitted)
+  if (reply === undefined && hasCommitted) {
     return { ...row, trouble: "unsent", outcome: "committed (no reply was sent)" };
+  }
   if (reply === undefined) return { ...row, trouble: undefined, outcome: "" };
   if (delayNs === undefined) return { ...row, trouble: "lost", outcome: `${reply} (reply lost)` };
-  const outcome = delayNs > LATE_NS ? `${reply} (reply takes ${formatDuration(delayNs)})` : reply;
-  return { ...row, trouble: isError ? "error" : delayNs > LATE_NS ? "late" : undefined, outcome };
+
+  const isLate = delayNs > LATE_NS;
+  const outcome = isLate ? `${reply} (reply takes ${formatDuration(delayNs)})` : reply;
+  if (isError) return { ...row, trouble: "error", outcome };
+  return { ...row, trouble: isLate ? "late" : undefined, outcome };
 }
 
 const withOutcome = (row: StatementRow): StatementRow =>
@@ -78,8 +88,10 @@ export class Statements implements TraceSink {
   readonly #replies = new WeakMap<Transmission<number>, Entry[]>();
   /** By server and PostgreSQL process. */
   readonly #connections = new Map<string, Conversation<number>>();
-  /** After a sleep, the events of a real program no longer say which operation they serve. Nor do those of
-   * a connection that the test's calls share. */
+  /**
+   * The nodes that run real programs. After a sleep, their events no longer say which operation they serve. Nor do
+   * those of a connection that the test's calls share.
+   */
   readonly #programs = new Set<string>();
   #openCalls = 0;
 
@@ -92,19 +104,29 @@ export class Statements implements TraceSink {
     if (event.kind === "timer" && event.name === "execve") this.#programs.add(endpointName(event.node, this.#names));
     if (event.kind === "invoke") this.#openCalls += 1;
     if (event.kind === "ok" || event.kind === "fail" || event.kind === "info") this.#openCalls -= 1;
+
     this.traffic.event(event);
     const { transmission, isRepeated } = this.traffic.sent ?? {};
-    if (transmission?.isRequest === false && isRepeated === false && isListed(transmission))
+    if (transmission?.isRequest === false && isRepeated === false && isListed(transmission)) {
       this.#onReply(event, transmission);
+    }
     for (const readable of this.traffic.readable.filter(isListed)) this.#onArrival(event, readable);
-    if (event.kind !== "emit" || !SHOWN_EVENTS.test(event.name)) return;
+    if (event.kind === "emit" && SHOWN_EVENTS.test(event.name)) this.#onServerEvent(event);
+  }
+
+  #onServerEvent(event: TraceEvent): void {
     const { statement = "", client, process, lock, blockedBy } = Object(event.data);
     const conversation = this.#connections.get(`${event.node}:${process}`);
     const request = conversation && this.#lastRequests.get(conversation);
     if (event.name === "postgres.lock.wait" && request !== undefined) request.hasWaited = true;
-    // The statement's own row shows it.
-    if (event.name === "postgres.commit" && /^commit;?$/i.test(statement) && request && isImmediate(request, event))
-      return void (request.hasCommitted = true);
+
+    // A prompt commit needs no row, because the row of its COMMIT statement shows it.
+    const isExplicitCommit = event.name === "postgres.commit" && /^commit;?$/i.test(statement);
+    if (isExplicitCommit && request && isImmediate(request, event)) {
+      request.hasCommitted = true;
+      return;
+    }
+
     const server = endpointName(event.node, this.#names);
     const text = describeServerEvent(server, event.name, event.data);
     const wait = typeof blockedBy === "string" && { wait: { lock, holders: lockHoldersIn(blockedBy) } };
@@ -120,6 +142,7 @@ export class Statements implements TraceSink {
   }
 
   /** Every row, polling included. */
+  // oxlint-disable-next-line id-denylist -- Other modules call it by this name.
   all(): StatementRow[] {
     return this.#entries.map(rowOf);
   }
@@ -133,7 +156,9 @@ export class Statements implements TraceSink {
   }
 
   #endsOf({ conversation, isRequest }: Transmission<number>) {
-    const [client, server] = [conversation.client, conversation.server].map((one) => endpointName(one, this.#names));
+    const [client, server] = [conversation.client, conversation.server].map((endpoint) =>
+      endpointName(endpoint, this.#names),
+    );
     const process = processOf(conversation);
     const session = process === undefined ? client : `${client} (${process})`;
     return {
@@ -144,17 +169,23 @@ export class Statements implements TraceSink {
     };
   }
 
+  /** Records that replies have arrived, and adds the rows of the requests that have. */
   #onArrival(delivery: TraceEvent, transmission: Transmission<number>): void {
     const { conversation, isRequest, started } = transmission;
     const ends = this.#endsOf(transmission);
     const add = (text: string): Entry => this.#add(delivery, { type: "request", ...ends, statement: text, text });
+
     for (const entry of this.#replies.get(transmission) ?? []) entry.delayNs ??= delivery.time - entry.row.timeNs;
-    if (!isOrdered(conversation))
-      for (const one of started.filter(({ isSetup }) => isSetup !== true)) this.#requests.set(one, add(one.text));
+    if (!isOrdered(conversation)) {
+      for (const operation of started.filter(({ isSetup }) => isSetup !== true)) {
+        this.#requests.set(operation, add(operation.text));
+      }
+    }
     const words = isRequest && isOrdered(conversation) ? wordsOf(transmission) : undefined;
     if (words !== undefined) this.#lastRequests.set(conversation, words.isSetup ? undefined : add(words.text));
   }
 
+  /** Adds the replies that a server sends to their requests' rows, or to new ones. */
   #onReply(sent: TraceEvent, transmission: Transmission<number>): void {
     const { conversation, answered } = transmission;
     const ends = this.#endsOf(transmission);
@@ -164,13 +195,17 @@ export class Statements implements TraceSink {
       // An immediate reply shares the row of its request, and so does any that may have overtaken another.
       const isShared = (isImmediate(request, sent) || !isOrdered(conversation)) && request.row.reply === undefined;
       const entry = isShared ? request : this.#add(sent, { type: "reply", ...ends, statement: "", text: "" });
-      [entry.row.reply, entry.isError] = [text, isError];
+      entry.row.reply = text;
+      entry.isError = isError;
       return [entry];
     };
+
     const words = isOrdered(conversation) ? wordsOf(transmission) : undefined;
     const entries =
       words === undefined
-        ? answered.flatMap((one) => answer(this.#requests.get(one), describeReply(one), one.reply?.type === "error"))
+        ? answered.flatMap((operation) =>
+            answer(this.#requests.get(operation), describeReply(operation), operation.reply?.type === "error"),
+          )
         : answer(this.#lastRequests.get(conversation), words.text, words.isError);
     this.#replies.set(transmission, entries);
   }

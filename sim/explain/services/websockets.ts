@@ -1,4 +1,7 @@
-/** A run's WebSocket messages in the order of sending, for the report of a failure. */
+/**
+ * A run's WebSocket messages in the order of sending, for the report of a failure. It keeps the first rows and the
+ * last, and from between them only a few crashes and lost messages.
+ */
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { abridge } from "../../wire/bytes.ts";
 import type { Conversation, Transmission } from "../../wire/conversations.ts";
@@ -38,6 +41,7 @@ export class WebSocketLog implements TraceSink {
   readonly #rows: Row[] = [];
   /** By node: its writes to files since its last fsync. */
   readonly #unsynced = new Map<number, number>();
+  /** The crashes and the lost messages that are kept from the middle of the run. */
   readonly #crashes: Row[] = [];
   #lost: Row[] = [];
   #count = 0;
@@ -49,14 +53,20 @@ export class WebSocketLog implements TraceSink {
 
   event(event: TraceEvent): void {
     const { kind, name, data, time } = event;
-    if (kind === "send" && name === "HTTP" && isSegment(data) && /^upgrade: *websocket/im.test(data.text ?? ""))
+    const isHttp = kind === "send" && name === "HTTP";
+    if (isHttp && isSegment(data) && /^upgrade: *websocket/im.test(data.text ?? "")) {
       this.#upgrading.add(connectionOf(data));
+    }
     if (this.#upgrading.size === 0) return;
-    if (kind === "send" && !(isSegment(data) && this.#upgrading.has(connectionOf(data)))) return;
+
+    const isOfOtherConnection = kind === "send" && !(isSegment(data) && this.#upgrading.has(connectionOf(data)));
+    if (isOfOtherConnection) return;
+
     this.#traffic.event(event);
     for (const transmission of this.#traffic.readable) this.#arrivals.set(transmission, time);
     if (kind === "send") this.#onSend(event);
     if (kind === "crash") this.#onCrash(event);
+
     const change = journalEntryOf(event)?.op;
     if (change === "write") this.#unsynced.set(event.node, (this.#unsynced.get(event.node) ?? 0) + 1);
     if (change === "fsync") this.#unsynced.delete(event.node);
@@ -76,30 +86,43 @@ export class WebSocketLog implements TraceSink {
   #onSend({ name, node, peer, time: timeNs }: TraceEvent): void {
     const { conversation, transmission, isRepeated } = this.#traffic.sent ?? {};
     if (conversation?.protocol !== "websocket" || isRepeated === true) return;
+
     const from = endpointName(node, this.#names);
     const to = endpointName(peer, this.#names);
-    if ((name === "FIN" || name === "RST") && this.#open.delete(conversation))
+    if ((name === "FIN" || name === "RST") && this.#open.delete(conversation)) {
       this.#add({
         timeNs,
         text: `${from} ${name === "FIN" ? "closes its" : "resets an earlier"} connection with ${to}`,
       });
+    }
+
     if (transmission === undefined) return;
     if (transmission.answered.length > 0) {
       this.#open.add(conversation);
       this.#add({ timeNs, text: `${to} connects to ${from}` });
     }
-    for (const { text, values, isSetup } of transmission.started)
-      if (isSetup !== true)
+
+    for (const { text, values, isSetup } of transmission.started) {
+      if (isSetup !== true) {
         this.#add({ timeNs, text: `${from}→${to} ${abridge(values[0] ?? text, 160)}`, transmission });
+      }
+    }
   }
 
   #add(row: Omit<Row, "position">): void {
-    if (this.#rows.push({ ...row, position: this.#count++ }) <= FIRST_ROWS + LAST_ROWS) return;
-    const old = this.#rows.splice(FIRST_ROWS, 1)[0]!;
-    if (old.isCrash && this.#crashes.length < MIDDLE_ROWS) this.#crashes.push(old);
-    this.#lost = [...this.#lost, old].filter((one) => this.#arrivalNs(one) === undefined).slice(0, MIDDLE_ROWS);
+    this.#rows.push({ ...row, position: this.#count });
+    this.#count += 1;
+    if (this.#rows.length <= FIRST_ROWS + LAST_ROWS) return;
+
+    // The oldest of the last rows is dropped, unless it is one of the first few crashes or lost messages.
+    const evicted = this.#rows.splice(FIRST_ROWS, 1)[0]!;
+    if (evicted.isCrash && this.#crashes.length < MIDDLE_ROWS) this.#crashes.push(evicted);
+    this.#lost = [...this.#lost, evicted]
+      .filter((candidate) => this.#arrivalNs(candidate) === undefined)
+      .slice(0, MIDDLE_ROWS);
   }
 
+  /** Undefined for a message that has not arrived. A row that is not a message counts as arriving at once. */
   #arrivalNs({ timeNs, transmission }: Row): number | undefined {
     return transmission === undefined ? timeNs : this.#arrivals.get(transmission);
   }
@@ -115,8 +138,8 @@ export class WebSocketLog implements TraceSink {
   lines(): string[] {
     const rows = [...this.#rows, ...this.#crashes, ...this.#lost].sort((a, b) => a.position - b.position);
     if (rows.every(({ transmission }) => transmission === undefined)) return [];
-    const lines = rows.flatMap((row, at) => {
-      const omitted = row.position - (rows[at - 1]?.position ?? -1) - 1;
+    const lines = rows.flatMap((row, index) => {
+      const omitted = row.position - (rows[index - 1]?.position ?? -1) - 1;
       return [...(omitted > 0 ? [`  … ${countOf(omitted, "more line")}`] : []), this.#line(row)];
     });
     return rows.length < this.#count ? [...lines, "  The replay has all messages."] : lines;
