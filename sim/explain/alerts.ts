@@ -1,4 +1,7 @@
-/** Wording for graded alerts, shared by the report, the post-mortem and the replay. */
+/**
+ * Wording for graded alerts, shared by the report, the post-mortem and the replay. An outage is graded by whether an
+ * alert caught it, and an alert by whether it was a false alarm.
+ */
 import type { AlertGrades, BlindRule, Detection, FiredAlert, GradedOutage } from "../metrics/alerts/grade.ts";
 import type { Symptom } from "../metrics/alerts/impact.ts";
 import { formatDuration } from "../text/units.ts";
@@ -10,15 +13,17 @@ const SYMPTOMS: { readonly [Name in Symptom]: string } = {
   freshness: "the backlog was older than the SLO",
 };
 
+/** Labels that identify the scraped target, which adds nothing to a `node` label. */
 const TARGET_LABELS = ["instance", "namespace", "pod", "kubernetes_pod_name", "strimzi_io_name"];
 
 /** `NodeDown{node="n1"}`. The labels that only repeat the node are left out. */
 export function alertName({ name, labels }: FiredAlert): string {
   const isRepeated = (label: string): boolean => label === "job" || ("node" in labels && TARGET_LABELS.includes(label));
   const shown = Object.entries(labels).filter(([label]) => !isRepeated(label));
-  return shown.length === 0
-    ? name
-    : `${name}{${shown.map(([label, value]) => `${label}=${JSON.stringify(value)}`).join(", ")}}`;
+  if (shown.length === 0) return name;
+
+  const pairs = shown.map(([label, value]) => `${label}=${JSON.stringify(value)}`);
+  return `${name}{${pairs.join(", ")}}`;
 }
 
 export function describeDetection(detection: Detection | null): string {
@@ -33,43 +38,49 @@ export function describeDetection(detection: Detection | null): string {
 export function describeOutage(outage: GradedOutage): string {
   const { fromNs, untilNs, symptoms, detection, pending, unrelated, onRecovery, unknown } = outage;
   const shown = symptoms.filter((symptom) => symptoms.length === 1 || symptom !== "unavailable");
-  const what = `outage of ${formatDuration(untilNs - fromNs)} (${shown.map((symptom) => SYMPTOMS[symptom]).join("; ")})`;
-  const grade =
-    unrelated === undefined ? describeDetection(detection) : `${unrelated} would have fired without this fault too`;
-  const notes = [
-    onRecovery === undefined ? grade : `${onRecovery} fired only because the system recovered`,
-    ...(pending === undefined ? [] : [`${pending} was only pending`]),
-    ...(unknown === undefined ? [] : [describeUnknown(unknown)]),
-  ];
-  return `${what}: ${notes.join("; ")}`;
+  const title = `outage of ${formatDuration(untilNs - fromNs)} (${shown.map((symptom) => SYMPTOMS[symptom]).join("; ")})`;
+
+  let grade = describeDetection(detection);
+  if (onRecovery !== undefined) grade = `${onRecovery} fired only because the system recovered`;
+  else if (unrelated !== undefined) grade = `${unrelated} would have fired without this fault too`;
+
+  const notes = [grade];
+  if (pending !== undefined) notes.push(`${pending} was only pending`);
+  if (unknown !== undefined) notes.push(describeUnknown(unknown));
+  return `${title}: ${notes.join("; ")}`;
 }
 
 const MOST_NAMED = 5;
 
-function some(names: readonly string[]): string {
+function namesText(names: readonly string[]): string {
   const shown =
     names.length > MOST_NAMED ? [...names.slice(0, MOST_NAMED - 1), `${names.length - MOST_NAMED + 1} more`] : names;
   return shown.length < 2 ? shown.join("") : `${shown.slice(0, -1).join(", ")} and ${shown.at(-1)}`;
 }
 
+/** Why it is not known whether an alert would have caught an outage. */
 export function describeUnknown({ reason, rules }: NonNullable<GradedOutage["unknown"]>): string {
   return reason === "cannot fire"
-    ? `${some(rules)} might have caught it, but cannot fire in this run`
-    : `${some(rules)} ${rules.length === 1 ? "was" : "were"} still pending when the run ended`;
+    ? `${namesText(rules)} might have caught it, but cannot fire in this run`
+    : `${namesText(rules)} ${rules.length === 1 ? "was" : "were"} still pending when the run ended`;
 }
 
-export const describeBlind = ({ lacks, unsupported }: BlindRule): string => unsupported ?? `lacks ${some(lacks)}`;
+/** Why a rule cannot fire in this run. */
+export const describeBlind = ({ lacks, unsupported }: BlindRule): string => unsupported ?? `lacks ${namesText(lacks)}`;
 
 export function describeAlert(alert: FiredAlert): string {
   const { firedNs, resolvedNs, isFalseAlarm, firesWithoutFaults, summary } = alert;
   const length = resolvedNs === null ? "until the end" : `for ${formatDuration(resolvedNs - firedNs)}`;
   const note = summary === undefined ? "" : `: ${summary.replace(/[\s\p{Cc}]+/gu, " ").trim()}`;
-  const why = !isFalseAlarm ? "" : firesWithoutFaults === true ? ", with or without the faults" : ", without an outage";
+  const falseAlarmNote = firesWithoutFaults === true ? ", with or without the faults" : ", without an outage";
+  const why = isFalseAlarm ? falseAlarmNote : "";
   return `${alertName(alert)} fires ${length}${why}${note}`;
 }
 
-export const gradeOf = ({ detection, unknown }: GradedOutage): "caught" | "missed" | "unknown" =>
-  detection !== null ? "caught" : unknown === undefined ? "missed" : "unknown";
+export function gradeOf({ detection, unknown }: GradedOutage): "caught" | "missed" | "unknown" {
+  if (detection !== null) return "caught";
+  return unknown === undefined ? "missed" : "unknown";
+}
 
 export interface AlertMoment {
   readonly timeNs: number;

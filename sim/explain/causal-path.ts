@@ -33,42 +33,49 @@ export function describePath(
   run: Reading,
 ): (Told & { readonly consequence?: string })[] {
   return causalPath(subject, run).map((id) => {
-    const step = describeStep(at(id, run), run);
+    const step = describeStep(eventAt(id, run), run);
     // The last step of a schedule's `finish` did not cause the stuck state.
-    if (id === subject.end && name === "not stuck")
+    if (id === subject.end && name === "not stuck") {
       return { ...step, text: `${step.text}; the cluster is still stuck` };
+    }
+
     const consequence = `, which violates ${name}`;
     return id === subject.end && kind === "violation" ? { ...step, text: step.text + consequence, consequence } : step;
   });
 }
 
-/** Event ids in order. */
+/** The ids of the events to show, in order. */
 function causalPath(subject: Subject, run: Reading): number[] {
   const last = subject.end ?? run.events.count - 1;
   const survey = new Survey(subject.operations, last, run);
-  const own = [
+  const evidence = [
     ...(subject.end === undefined ? [] : [subject.end, ...lastMessages(subject.end, run)]),
     ...subject.operations.flatMap((operation) => survey.stepsOf(operation)),
   ];
-  const lastSteps = new Map(subject.nodes.map((node) => [node, last]));
-  for (const id of own) {
-    const { node } = at(id, run);
-    if (node >= 0) lastSteps.set(node, Math.max(id, lastSteps.get(node) ?? -1));
+
+  // For each node that is involved, add what happened to it before its last step.
+  const lastEventByNode = new Map(subject.nodes.map((node) => [node, last]));
+  for (const id of evidence) {
+    const { node } = eventAt(id, run);
+    if (node >= 0) lastEventByNode.set(node, Math.max(id, lastEventByNode.get(node) ?? -1));
   }
-  const context = [...lastSteps].flatMap(([node, upTo]) => [
+  const context = [...lastEventByNode].flatMap(([node, upTo]) => [
     ...election(node, upTo, survey, run),
     ...survey.lastOutage(node, upTo),
     ...survey.missedBy(node, upTo),
   ]);
-  const steps = [...own, ...context];
-  const faults = steps.flatMap((id) => survey.faults.get(at(id, run).fault) ?? []);
+
+  const steps = [...evidence, ...context];
+  const faults = steps.flatMap((id) => survey.faults.get(eventAt(id, run).fault) ?? []);
   // Without a fault that touched these events themselves, show the nearest one that can have influenced the failure.
-  const nearest = faults.length > 0 || subject.end === undefined ? [] : pathFromFault(run.causes.around([last]), last);
-  return [...new Set([...steps, ...faults, ...nearest])].sort((a, b) => a - b);
+  const nearestFaultPath =
+    faults.length > 0 || subject.end === undefined ? [] : pathFromFault(run.causes.around([last]), last);
+  return [...new Set([...steps, ...faults, ...nearestFaultPath])].sort((a, b) => a - b);
 }
 
-const at = (id: number, { events }: Reading): TraceEvent => events.at(id) as TraceEvent;
+const eventAt = (id: number, { events }: Reading): TraceEvent => events.at(id) as TraceEvent;
 
+/** The last few messages and timers that led to an event, without redirects. */
 function lastMessages(end: number, run: Reading): number[] {
   const isShown = ({ kind, node, incarnation }: TraceEvent): boolean =>
     kind === "timer" || (kind === "send" && (node < run.header.nodes.length || incarnation > 0));
@@ -81,24 +88,28 @@ function lastMessages(end: number, run: Reading): number[] {
 const isRedirect = ({ kind, data }: TraceEvent): boolean =>
   kind === "send" && (data as { readonly type?: unknown } | null)?.type === "redirect";
 
-/** How a node last became leader, if leadership has changed at all: its timeout, and why it no longer heard from its predecessor. */
+/**
+ * How a node last became leader, if leadership has changed at all: the crash or the dropped message that cut it off
+ * from its predecessor, its timeout, and its win.
+ */
 function election(node: number, upTo: number, survey: Survey, run: Reading): number[] {
   const { leaders } = survey;
-  const position = leaders.findLastIndex(({ event }) => event <= upTo && at(event, run).node === node);
+  const position = leaders.findLastIndex(({ event }) => event <= upTo && eventAt(event, run).node === node);
   const won = leaders[position];
   if (won === undefined || leaders.filter(({ part }) => part === won.part).length < 2) return [];
+
   const previous = leaders.slice(0, position).findLast(({ part }) => part === won.part);
   const timer = pathTo(run.events, won.event, MOST_CAUSES).at(-1) as TraceEvent;
   if (previous === undefined || timer.kind !== "timer") return [won.event];
-  const deposed = at(previous.event, run).node;
+
+  const deposed = eventAt(previous.event, run).node;
   const outage = survey.lastOutage(deposed, timer.id).filter((id) => id > previous.event);
-  const lost = survey.drops.find(
-    (drop) => drop.node === timer.node && drop.peer === deposed && drop.id > timer.cause && drop.id < timer.id,
-  );
+  const droppedFromDeposed = survey.drops.filter((drop) => drop.node === timer.node && drop.peer === deposed);
+  const lost = droppedFromDeposed.find(({ id }) => id > timer.cause && id < timer.id);
   return [...outage.slice(0, 1), ...(lost === undefined ? [] : [lost.id]), timer.id, won.event];
 }
 
-interface Brief {
+interface EventRef {
   readonly id: number;
   readonly node: number;
   readonly peer: number;
@@ -112,13 +123,13 @@ interface OperationEvents {
   completed?: number;
 }
 
-/** One pass over the trace, up to the failure. */
+/** Collects faults, drops, crashes and the events of the wanted operations, in one pass up to the failure. */
 class Survey implements TraceSink {
   readonly leaders: readonly Moment[];
   /** By fault: the event of its start. */
   readonly faults = new Map<number, number>();
   /** Messages that faults dropped. */
-  readonly drops: Brief[] = [];
+  readonly drops: EventRef[] = [];
   readonly #run: Reading;
   readonly #wanted: ReadonlySet<number>;
   readonly #operations = new Map<number, OperationEvents>();
@@ -126,8 +137,9 @@ class Survey implements TraceSink {
   readonly #serves = new Map<number, number>();
   readonly #redirects = new Set<number>();
   /** Messages that were sent for a wanted operation and dropped. */
-  readonly #missed: (Brief & { readonly operation: number })[] = [];
-  readonly #outages: (Brief & { readonly isStart: boolean })[] = [];
+  readonly #missed: (EventRef & { readonly operation: number })[] = [];
+  /** The starts (crash, pause) and ends (boot, resume) of the nodes' downtimes. */
+  readonly #outages: (EventRef & { readonly isStart: boolean })[] = [];
 
   constructor(operations: readonly number[], last: number, run: Reading) {
     this.#run = run;
@@ -135,8 +147,14 @@ class Survey implements TraceSink {
     const list = new RunSteps(run.header, { timeline: run.timeline }, { hasDetails: false, keepsLeaders: true });
     const { trace } = run.events;
     const sink: TraceSink = {
-      event: (event) => void (event.id <= last && (this.event(event), list.event(event))),
-      annotation: (annotation) => void (annotation.event <= last && list.annotation(annotation)),
+      event: (event) => {
+        if (event.id > last) return;
+        this.event(event);
+        list.event(event);
+      },
+      annotation: (annotation) => {
+        if (annotation.event <= last) list.annotation(annotation);
+      },
     };
     trace.forEach(sink, 0, trace.blockOf(last) + 1);
     this.leaders = list.leaderChanges;
@@ -148,58 +166,65 @@ class Survey implements TraceSink {
     else if (kind === "drop" && fault >= 0) this.drops.push({ id, node, peer });
     else if (kind === "crash" || kind === "pause") this.#outages.push({ id, node, peer, isStart: true });
     else if (kind === "boot" || kind === "resume") this.#outages.push({ id, node, peer, isStart: false });
+
     const operation = this.#wanted.has(event.operation) ? event.operation : this.#serves.get(event.cause);
     if (operation === undefined || kind === "timer") return;
     this.#serves.set(id, operation);
     this.#follow(event, operation);
   }
 
+  /** Records an event that belongs to a wanted operation, or that its messages led to. */
   #follow(event: TraceEvent, operation: number): void {
     const { id, kind, node, peer } = event;
     if (kind === "invoke") this.#operations.set(operation, { client: node, invoked: id, received: [] });
     const events = this.#operations.get(operation);
     if (events === undefined) return;
+
     if (isRedirect(event)) this.#redirects.add(id);
     // Among the messages that a client missed, only the response matters, because its loss explains a retry.
     const isAnswer = event.operation === operation && !this.#redirects.has(event.cause);
-    if (kind === "drop" && (node < this.#run.header.nodes.length || isAnswer))
+    if (kind === "drop" && (node < this.#run.header.nodes.length || isAnswer)) {
       this.#missed.push({ id, node, peer, operation });
+    }
+
     if (event.operation !== operation) return;
     if (kind === "deliver" && peer === events.client) events.received.push(id);
     else if (kind === "ok" || kind === "fail" || kind === "info") events.completed = id;
-    else if (isRedirect(event) && events.received.includes(event.cause))
+    else if (isRedirect(event) && events.received.includes(event.cause)) {
       events.received.splice(events.received.indexOf(event.cause), 1);
+    }
   }
 
-  /** Its invocation, the reply and its completion; and where it was received, unless the reply says that already. */
+  /** An operation's invocation, reply and completion, and where it was received, unless the reply shows that already. */
   stepsOf(operation: number): number[] {
     const events = this.#operations.get(operation);
     if (events === undefined) return [];
     const { invoked, received, completed, client } = events;
+
     const reply =
       completed === undefined
         ? undefined
         : pathTo(this.#run.events, completed, MOST_CAUSES).find(({ kind, peer }) => kind === "send" && peer === client);
     const attempts =
       received.length > MOST_ATTEMPTS ? [...received.slice(0, 1), ...received.slice(1 - MOST_ATTEMPTS)] : received;
-    return [
-      invoked,
-      ...(reply !== undefined && attempts.length === 1 ? [] : attempts),
-      ...(reply === undefined ? [] : [reply.id]),
-      ...(completed === undefined ? [] : [completed]),
-    ];
+
+    const steps = [invoked];
+    if (reply === undefined || attempts.length !== 1) steps.push(...attempts);
+    if (reply !== undefined) steps.push(reply.id);
+    if (completed !== undefined) steps.push(completed);
+    return steps;
   }
 
   /** The node's last crash or pause up to an event, and its end. */
   lastOutage(node: number, upTo: number): number[] {
-    const own = this.#outages.filter((one) => one.node === node && one.id <= upTo);
-    const start = own.findLastIndex(({ isStart }) => isStart);
-    return start < 0 ? [] : own.slice(start, start + 2).map(({ id }) => id);
+    const ofNode = this.#outages.filter((outage) => outage.node === node && outage.id <= upTo);
+    const start = ofNode.findLastIndex(({ isStart }) => isStart);
+    return start < 0 ? [] : ofNode.slice(start, start + 2).map(({ id }) => id);
   }
 
   /** For each wanted operation, its first message that did not reach this node. */
   missedBy(node: number, upTo: number): number[] {
-    const missed = this.#missed.filter((one) => one.node === node && one.id <= upTo);
-    return [...this.#wanted].flatMap((operation) => missed.find((one) => one.operation === operation)?.id ?? []);
+    const missed = this.#missed.filter((drop) => drop.node === node && drop.id <= upTo);
+    return [...this.#wanted].flatMap((operation) => missed.find((drop) => drop.operation === operation)?.id ?? []);
   }
 }

@@ -1,4 +1,7 @@
-/** The story of a change in an architecture: the handlers and calls that its requests led to. */
+/**
+ * The story of a change in an architecture: the handlers and calls that its requests led to. If several
+ * requests took part, each has a letter, which starts the lines of its steps.
+ */
 import type { CallEnded, CallStarted, HandlerReceived } from "../trace/architecture.ts";
 import { formatInstant } from "../text/times.ts";
 import { countOf, formatDuration } from "../text/units.ts";
@@ -75,41 +78,53 @@ export const letterOf = (request: number): string =>
 
 const LONGEST_VALUE = 200;
 
+/** `k1 = 5`, or only the key if there is no value. */
 export const entry = (key: string, value: unknown): string =>
   value == null ? key : `${key} = ${formatValue(value, LONGEST_VALUE)}`;
 
+/** A handler's call, without the node and the result: `calls db.write(k1, 5)`. */
 export function callText({ target, method, key, value, conditions, items }: Called): string {
-  if (items !== undefined)
-    return `calls ${target}.batch(${items.map((one) => formatValue(one, LONGEST_VALUE)).join(", ")})`;
+  if (items !== undefined) {
+    return `calls ${target}.batch(${items.map((item) => formatValue(item, LONGEST_VALUE)).join(", ")})`;
+  }
+
   if (target === "sleep") return `sleeps for ${formatDuration(value as number)}`;
   if (target === "assert") return `fails an assertion: ${value as string}`;
   if (target === "now" || target === "crash") return `calls ${target}()`;
   if (target === "pick") return `calls pick(${formatValue(value, LONGEST_VALUE)})`;
-  const rest = [value, conditions].flatMap((one) => (one === undefined ? [] : [formatValue(one, LONGEST_VALUE)]));
-  return `calls ${target}.${method}(${[key, ...rest].join(", ")})`;
+
+  const otherArguments = [value, conditions].flatMap((argument) =>
+    argument === undefined ? [] : [formatValue(argument, LONGEST_VALUE)],
+  );
+  return `calls ${target}.${method}(${[key, ...otherArguments].join(", ")})`;
 }
 
 type CallStep = Extract<ChangeStep, { type: "call" }>;
 
-/** A request's own write needs no remark. */
+/** Which writes a read saw: ` (written by A at 2s)`. The reading request's writes are left out. */
 function seenText({ saw = [], method, request: reader }: CallStep): string {
   const parts = saw
     .filter(({ request }) => request !== reader)
     .map(({ key, atNs, node, isDelete, isLastOfSeveral, request }) => {
-      const start = `${method === "scan" ? `${key} ` : ""}${isLastOfSeveral ? "last " : ""}`;
-      return `${start}${isDelete ? "deleted" : "written"} by ${request === undefined ? node : letterOf(request)} at ${formatInstant(atNs)}`;
+      const row = method === "scan" ? `${key} ` : "";
+      const verb = `${isLastOfSeveral ? "last " : ""}${isDelete ? "deleted" : "written"}`;
+      const writer = request === undefined ? node : letterOf(request);
+      return `${row}${verb} by ${writer} at ${formatInstant(atNs)}`;
     });
   return parts.length === 0 ? "" : ` (${parts.join("; ")})`;
 }
 
 export const resultText = (step: CallStep): string => replyText(step) + seenText(step);
 
+/** How a call ended, starting with a colon. Empty if it never returned, or has no result worth showing. */
 function replyText({ target, method, ended }: CallStep): string {
   if (ended === undefined || target === "sleep") return "";
+
   const { reply, isRejected, afterNs } = ended;
   if (isRejected) return `: not written (${reply.error})`;
   if (reply.type !== "ok") return `: fails after ${formatDuration(afterNs)} (${reply.error})`;
   if (target === "now") return `: returns ${formatDuration(reply.value as number)}`;
+
   const version = method === "readWithVersion" ? `, version ${formatValue(reply.version ?? 0)}` : "";
   if (reply.value == null) return method.startsWith("read") ? `: returns no value${version}` : "";
   const others = ended.otherRows ? `, and ${countOf(ended.otherRows, "other row")}` : "";
@@ -146,14 +161,18 @@ export function changeStepText(step: ChangeStep): string {
 }
 
 const lettersOf = (count: number): string =>
-  count > 3 ? `A to ${letterOf(count - 1)}` : listOf(Array.from({ length: count }, (_, at) => letterOf(at)));
+  count > 3 ? `A to ${letterOf(count - 1)}` : listOf(Array.from({ length: count }, (_, request) => letterOf(request)));
 
-export const changeStoryTitle = ({ key, requests }: ChangeStory): string =>
-  `What happened${key && ` to ${key}`}${requests > 1 ? ` (requests ${lettersOf(requests)})` : ""}`;
+export function changeStoryTitle({ key, requests }: ChangeStory): string {
+  const subject = key && ` to ${key}`;
+  const letters = requests > 1 ? ` (requests ${lettersOf(requests)})` : "";
+  return `What happened${subject}${letters}`;
+}
 
-/** A step with its request's letter, if there are several, and its line. */
+/** A step with its request's letter, if there are several requests, and its line in the source. */
 export function changeStepLine(step: ChangeStep, { requests }: ChangeStory): string {
-  const letter = requests > 1 && step.type !== "omitted" && step.type !== "fault" ? `${letterOf(step.request)}: ` : "";
+  const hasRequest = step.type !== "omitted" && step.type !== "fault";
+  const letter = requests > 1 && hasRequest ? `${letterOf(step.request)}: ` : "";
   return `${letter}${changeStepText(step)}${step.place === undefined ? "" : ` [${step.place}]`}`;
 }
 
@@ -166,6 +185,7 @@ export function stepsOfChange(story: ChangeStory, violation: { event: number; at
     kind: step.type === "crashed" || step.type === "fault" ? "fault" : "event",
     text: changeStepLine(step, story),
   }));
-  const before = steps.filter((step) => step.timeNs <= timeNs).length;
-  return { steps: steps.toSpliced(before, 0, { event, timeNs, kind: "harm", text }), focus: before };
+
+  const violationIndex = steps.filter((step) => step.timeNs <= timeNs).length;
+  return { steps: steps.toSpliced(violationIndex, 0, { event, timeNs, kind: "harm", text }), focus: violationIndex };
 }

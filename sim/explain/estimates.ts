@@ -23,7 +23,8 @@ export type DifferenceBound = "lower" | "upper" | "unknown";
 
 export function signed({ mean, bound }: { mean: number; bound?: DifferenceBound | undefined }, unit: Unit): string {
   if (bound === "unknown") return "unknown";
-  return `${bound === "lower" ? "≥ " : bound === "upper" ? "≤ " : ""}${mean > 0 ? "+" : ""}${figure(mean, unit)}`;
+  const prefix = bound === undefined ? "" : { lower: "≥ ", upper: "≤ " }[bound];
+  return `${prefix}${mean > 0 ? "+" : ""}${figure(mean, unit)}`;
 }
 
 /** `7 of 20 runs`; empty if a figure covers every run. */

@@ -1,4 +1,7 @@
-/** Each operation's fate, from a trace. It runs in the browser too. */
+/**
+ * Reads each operation's fate from a trace: how it ended, its attempts, and whether it was stale, lost or discarded.
+ * What the events do not show comes from the notes in the run's result. It runs in the browser too.
+ */
 import { Fates } from "../metrics/fates/fates.ts";
 import { RunRecord } from "../record/record.ts";
 import type { Attempt, FateNotes, OperationFate } from "../metrics/fates/record.ts";
@@ -10,7 +13,7 @@ import { longPollOf } from "../trace/outage.ts";
 import { workloadSteps, type WorkloadOptions, type WorkloadStep } from "./workload.ts";
 import { writeNotesOf } from "./write-fates.ts";
 
-/** Fills a log from events, as the metrics of a run do. */
+/** Fills a log of operations from events, as the metrics of a run do. The log has a row for each operation. */
 export class FateReader implements TraceSink {
   readonly record = new RunRecord();
   readonly log = this.record.operations;
@@ -30,20 +33,24 @@ export class FateReader implements TraceSink {
     this.nowNs = event.time;
     if (kind === "send" && this.#isRepeat(event)) this.#updates?.repeat(operation);
     if (kind === "send" || kind === "deliver") return log.message(event);
+
     const poll = longPollOf(event);
     if (poll !== undefined) return log.poll(poll);
+
     this.record.event(event);
     const step = this.#stepOf(event);
     if (step === "invoke") {
       log.invoke(event);
       return this.#updates?.invoke(event);
     }
+
     const row = step && log.pendingRow(operation);
     if (row === undefined) return;
     const invocation = { event: log.ids[row]!, timeNs: log.startsNs[row]! };
     log.end(event, step === "success", this.#updates?.end(event, invocation, log.responderTo(event)));
   }
 
+  /** Whether a client is sending a request of a pending operation again. */
   #isRepeat(send: TraceEvent): boolean {
     const row = this.log.pendingRow(send.operation);
     return row !== undefined && send.node === this.log.clients[row] && isRepeat(requestKind(send, this.log.ids[row]));
@@ -62,17 +69,20 @@ export function fatesOf(trace: Source, model = trace.header.model): OperationFat
   const { log } = reader;
   for (const { id, ending, endNs } of notes?.late ?? []) log.endLate(log.rowOf(id)!, ending, endNs);
   const fates = new Fates(reader.record, notes?.rules ?? {}, reader.nowNs);
+
   const writeNotes = writeNotesOf(notes);
   const lacked = new Map(notes?.copies?.missed);
   if (model === "counter" && !Object(trace.footer.result).understatesStaleness) log.dateStaleReads(lacked);
+
   const declared = notes?.reasons.filter(({ isOfAttempts }) => !isOfAttempts);
   const reasons = new Map(declared?.flatMap(({ text, ids }) => ids.map((id) => [id, text] as const)));
-  const byAck = new Map(log.lags.size === 0 ? [] : log.endEvents.map((event, row) => [event, log.ids[row]!]));
+  const invocationByAck = new Map(log.lags.size === 0 ? [] : log.endEvents.map((event, row) => [event, log.ids[row]!]));
+
   return log.ids.map((id, row) => {
     const lag = log.lags.get(row);
     // A read's result shows which update would have changed it, unless it is a sum. The oldest update that its replica
     // lacked may change nothing, such as a second removal of one element.
-    const missed = model === "counter" ? lacked.get(id) : byAck.get(lag?.missedAck ?? NaN);
+    const missed = model === "counter" ? lacked.get(id) : invocationByAck.get(lag?.missedAck ?? NaN);
     return {
       id,
       endEvent: log.endEvents[row]!,
@@ -92,12 +102,14 @@ export function fatesOf(trace: Source, model = trace.header.model): OperationFat
   });
 }
 
+/** One pass over the trace. `attempts` and `errors` are by the operation's row in the reader's log. */
 function read(trace: Source, notes: FateNotes | undefined, model: string | undefined) {
   const { header } = trace;
   const endpoints = [...header.nodes, ...header.clients];
   const isAddWins = Object(header.drawn?.["replicas"]).seen !== undefined;
   const refusals = Object.fromEntries(notes?.refusals.map((error) => [error, true]) ?? []);
   const reader = new FateReader({ names: header, refusals }, new Updates({ model, isAddWins }));
+
   const attempts: Attempt[][] = [];
   const errors = new Map<number, string>();
   trace.forEach({
@@ -106,9 +118,13 @@ function read(trace: Source, notes: FateNotes | undefined, model: string | undef
       const { id, kind, node, peer, time, reason, operation, name } = event;
       if (kind === "invoke" && notes?.ownOperations.includes(name)) return;
       const row = reader.log.pendingRow(operation);
-      if (row !== undefined && kind === "send" && node === reader.log.clients[row])
-        (attempts[row] ??= []).push({ event: id, timeNs: time, node: endpoints[peer]! });
-      if (row !== undefined && (kind === "fail" || kind === "info")) errors.set(row, reason);
+      if (row !== undefined) {
+        if (kind === "send" && node === reader.log.clients[row]) {
+          attempts[row] ??= [];
+          attempts[row].push({ event: id, timeNs: time, node: endpoints[peer]! });
+        }
+        if (kind === "fail" || kind === "info") errors.set(row, reason);
+      }
       reader.event(event);
     },
   });

@@ -11,7 +11,7 @@ import { fieldText } from "./value.ts";
 /** Where an error was thrown, `(my-protocol.ts:12)`. A shrunk scenario's module has another name. */
 const PLACE = / \([^()\s]+:\d+\)$/;
 
-/** A message without names and numbers, and without how many of them there are. */
+/** A message with `#` in place of each number, each name with a digit, and each list of those. */
 export function templateOf(message: string): string {
   return message
     .replace(PLACE, "")
@@ -19,15 +19,17 @@ export function templateOf(message: string): string {
     .replace(/#(,? (and )?#)+/g, "#");
 }
 
-/** For runs without a verdict that have only a sentence: errors, unknown checks, and hangs in earlier journals. */
+/** Replaces numbers and durations with `#`. It is for errors, unknown checks and hangs, which have only a sentence. */
 export const withoutFigures = (message: string): string =>
   message.replace(/(\d+[hm](?=\d))*(\d+[hm]\b|[\d.,]+(ns|us|ms|s)?)/g, "#");
 
-/** Random ids also come without a digit, or with `+` and `/` inside: base64, hex, UUIDs and nanoids. */
-const isRandomId = (word: string): boolean =>
-  /[\d+=]/.test(word) ||
-  /^[a-f]+$/.test(word) ||
-  ((word.match(/[A-Z]/g)?.length ?? 0) > word.length / 4 && /[a-z]/.test(word));
+/** Whether a long word looks like a random id: base64, hex, a UUID or a nanoid. Those may have no digit. */
+function isRandomId(word: string): boolean {
+  if (/[\d+=]/.test(word) || /^[a-f]+$/.test(word)) return true;
+
+  const capitals = word.match(/[A-Z]/g)?.length ?? 0;
+  return capitals > word.length / 4 && /[a-z]/.test(word);
+}
 
 /** The template of an exception's message, which often names a connection or a document. */
 export const exceptionTemplateOf = (message: string): string =>
@@ -54,10 +56,12 @@ export type WordCounts = readonly (readonly [word: string, count: number])[];
 function directionOf(message: string): string | undefined {
   const [, left, right] = COMPARISON.exec(message) ?? [];
   if (left !== undefined) return Number(left) > Number(right) ? ">" : "<";
+
   // Beside another number, a count may be a total that shrinks with the run, as in "4 rows, expected 5".
   const counted = message.match(BARE_NUMBER)?.length === 1 ? /(?<!\S)(\d+) [a-z]{3,}s\b/ : /(?<!\S)(\d+) times\b/;
   const count = Number(counted.exec(message)?.[1]);
-  return count > 1 ? ">" : count === 0 ? "<" : undefined;
+  if (count > 1) return ">";
+  return count === 0 ? "<" : undefined;
 }
 
 /** The words of a test's message, without ids, numbers and plural endings. Its direction counts as a word. */
@@ -73,13 +77,14 @@ export function wordsOfMessage(message: string): WordCounts {
 
 /** A word is gone, and another one has become more frequent. */
 function isReplacedIn(before: WordCounts, after: WordCounts): boolean {
-  const [earlier, later] = [new Map(before), new Map(after)];
+  const earlier = new Map(before);
+  const later = new Map(after);
   return before.some(([word]) => !later.has(word)) && after.some(([word, count]) => count > (earlier.get(word) ?? 0));
 }
 
-/** A smaller run only drops details, or shows some that were elided. It replaces no word. */
-export const isOtherWording = (one: WordCounts, other: WordCounts): boolean =>
-  isReplacedIn(one, other) || isReplacedIn(other, one);
+/** Whether two messages differ in substance. A smaller run only drops details or shows elided ones, and replaces no word. */
+export const isOtherWording = (counts: WordCounts, other: WordCounts): boolean =>
+  isReplacedIn(counts, other) || isReplacedIn(other, counts);
 
 export const withoutTimes = (message: string): string => message.replace(/ at \d[\d.]*[mµun]?s\b/g, "");
 
@@ -99,6 +104,7 @@ export interface Mentions {
   readonly index?: number | undefined;
 }
 
+/** What a message mentions: its words, the values that it says were returned or written, and a log position. */
 export function mentionsIn(message: string): Mentions {
   const index = /\b(?:index|slot|entry) (\d+)\b/.exec(message)?.[1];
   const values = [...message.matchAll(/(?:returned|returns|write of|=) ([\w-]+)/g)].map(([, value]) => value!);
@@ -124,49 +130,62 @@ type Field = readonly [name: string, text: string];
 const ACTORS = new Set(["node", "member", "worker", "leader", "primary", "follower", "candidate", "coordinator"]);
 
 /**
- * With the meaning "A node declares `member` dead.", n3's event reads `n3 declares n1 dead`. `unused`: the fields that
- * the phrase lacks; if the meaning names some, only those.
+ * An event as a phrase, from its declared meaning. With "A node declares `member` dead.", n3's event reads
+ * `n3 declares n1 dead`. `unused` has the fields that the phrase lacks. If the meaning's later sentences name some
+ * fields, it has only those, and one identifier.
  */
 export function phraseOfMeaning(
   name: string,
   meaning: string | undefined,
-  who: string,
+  emitter: string,
   fields: readonly Field[],
   isNode: (name: string) => boolean,
 ): { readonly text: string; readonly unused: readonly Field[] } {
-  if (meaning === undefined) return { text: `${who}: ${name.replace(/[./]/g, " ")}`, unused: fields };
-  const [, first = "", notes = ""] = /^(.*?)(?:\.(\s.*)?)?$/s.exec(meaning) ?? [];
+  if (meaning === undefined) return { text: `${emitter}: ${name.replace(/[./]/g, " ")}`, unused: fields };
+
+  // Fill in the fields that the first sentence quotes.
+  const [, firstSentenceText = "", notes = ""] = /^(.*?)(?:\.(\s.*)?)?$/s.exec(meaning) ?? [];
   const used = new Set<string>();
-  const filled = first.replace(/`(\w+)`/g, (_, field: string) => {
+  const filled = firstSentenceText.replace(/`(\w+)`/g, (_, field: string) => {
     used.add(field);
-    return fields.find(([one]) => one === field)?.[1] ?? field;
+    return fields.find(([fieldName]) => fieldName === field)?.[1] ?? field;
   });
-  // "A job" is the one that the event names.
+
+  // "A job" is the one that the event names, so it becomes that field's value.
   const sentence = filled.replace(/\ban? (\w+ed )?(\w+)/gi, (words, adjective = "", noun: string) => {
-    const isOwn = (field: string): boolean => field === noun || (field === "name" && name.startsWith(`${noun}.`));
-    const [field, text] =
-      fields.find(([one, value]) => isOwn(one) && value !== who && /^[^\s[{]*\d$/.test(value)) ?? [];
+    const isFieldOfNoun = (field: string): boolean =>
+      field === noun || (field === "name" && name.startsWith(`${noun}.`));
+    const isIdentifier = (value: string): boolean => value !== emitter && /^[^\s[{]*\d$/.test(value);
+    const [field, text] = fields.find(([fieldName, value]) => isFieldOfNoun(fieldName) && isIdentifier(value)) ?? [];
     if (field === undefined || text === undefined || used.has(field) || ACTORS.has(noun)) return words;
     used.add(field);
     return adjective + fieldText(noun, text);
   });
-  const rest = fields.filter(([field, text]) => !used.has(field) && text !== who && text !== "null");
+
+  const remaining = fields.filter(([field, text]) => !used.has(field) && text !== emitter && text !== "null");
   const isNoted = ([field]: Field): boolean => notes.split(/\W+/).includes(field);
-  const named = rest.filter(isNoted);
-  const identifiers = rest.filter((field) => !named.includes(field) && /^[a-z]\S*\d/i.test(field[1]));
-  const unused = fields.some(isNoted) ? [...identifiers.slice(0, 1), ...named] : rest;
+  const noted = remaining.filter(isNoted);
+  const identifiers = remaining.filter((field) => !noted.includes(field) && /^[a-z]\S*\d/i.test(field[1]));
+  const unused = fields.some(isNoted) ? [...identifiers.slice(0, 1), ...noted] : remaining;
+
+  // Choose the subject.
   const [, noun = "", predicate = ""] = /^(?:An?|The) ([\p{L}-]+)((?:'s)? .*)$/su.exec(sentence) ?? [];
   // "A node leads" has no object. If a field names another node, that one is meant, and not the emitter.
-  const other = /\b(another|an?|the|its|one)\b|`/.test(first.slice(2))
-    ? undefined
-    : rest.find(([, text]) => isNode(text));
-  if (noun === "node" && other !== undefined)
-    return { text: `${who} reports that ${other[1]}${predicate}`, unused: unused.filter((field) => field !== other) };
+  const hasObject = /\b(another|an?|the|its|one)\b|`/.test(firstSentenceText.slice(2));
+  const otherNode = hasObject ? undefined : remaining.find(([, text]) => isNode(text));
+  if (noun === "node" && otherNode !== undefined) {
+    return {
+      text: `${emitter} reports that ${otherNode[1]}${predicate}`,
+      unused: unused.filter((field) => field !== otherNode),
+    };
+  }
+
+  const namesNodeInRole = ([field, text]: Field): boolean => field === noun && isNode(text);
+  const isActor = noun === "node" || (ACTORS.has(noun) && !remaining.some(namesNodeInRole));
   // Nodes are often named after their role: database-2.
-  const isActor =
-    noun === "node" || (ACTORS.has(noun) && !rest.some(([field, text]) => field === noun && isNode(text)));
-  if (isActor || (noun !== "" && who.startsWith(noun))) return { text: who + predicate, unused };
-  return { text: `${who}: ${sentence.replace(/^\p{Lu}(?!\p{Lu})/u, (letter) => letter.toLowerCase())}`, unused };
+  const isNamedAfterRole = noun !== "" && emitter.startsWith(noun);
+  if (isActor || isNamedAfterRole) return { text: emitter + predicate, unused };
+  return { text: `${emitter}: ${sentence.replace(/^\p{Lu}(?!\p{Lu})/u, (letter) => letter.toLowerCase())}`, unused };
 }
 
 /**
@@ -198,7 +217,8 @@ export function crashReasonOf(reason: string): CrashReason {
   const [, applied, of] = /^amid effects, (\d+) of (\d+) applied$/.exec(reason) ?? [];
   if (applied !== undefined) return { type: "effects", applied: Number(applied), of: Number(of) };
   if (/^(exited with code|was ended by|was killed after)/.test(reason)) return { type: "exit" };
-  return { type: reason === "" ? "plain" : /^amid a sync$/.test(reason) ? "sync" : "error" };
+  if (reason === "") return { type: "plain" };
+  return { type: /^amid a sync$/.test(reason) ? "sync" : "error" };
 }
 
 /** How a process ended, from the `message` of a result that has no `ending`. */

@@ -1,4 +1,10 @@
-/** Wording for the impact of faults, shared by the report and the replay. */
+/**
+ * Wording for the impact of faults, shared by the report and the replay.
+ *
+ * A group (`FaultImpact`) is one fault, or several that overlap or repeat. Its text has a title, a table of the
+ * operations in each phase (before, during and after the faults), and two notes: what the clients saw, and how the
+ * replicas caught up. Background faults are earlier faults that never ended.
+ */
 import { harmedIn, hasSlowerMaximum, hasSlowerMedian, isStaler } from "../metrics/impact/compare.ts";
 import { phases, type FaultImpact, type Impact, type LagUnit } from "../metrics/impact/record.ts";
 import type { OperationImpact, Phase, PhaseFigures, ReplicaCatchUp, SideImpact } from "../metrics/impact/record.ts";
@@ -52,12 +58,15 @@ export interface ImpactText {
 export const IMPACT_LEGEND = "share of operations that succeeded, median latency";
 
 const MOST_NAMES = 5;
-export const namesText = (names: readonly string[], most = MOST_NAMES): string =>
-  listOf(names.length <= most ? names : [...names.slice(0, most - 1), `${names.length - most + 1} more`]);
+
+/** `n1, n2 and n3`. A list of more than `limit` names ends in a count: `n1, n2, n3, n4 and 3 more`. */
+export const namesText = (names: readonly string[], limit = MOST_NAMES): string =>
+  listOf(names.length <= limit ? names : [...names.slice(0, limit - 1), `${names.length - limit + 1} more`]);
 
 export const lagText = (count: number, unit: LagUnit): string =>
   countOf(count, unit, unit === "log entry" ? "log entries" : undefined);
 
+/** A command's argument without punctuation: `{ add: ["n4", "n5"] }` becomes `add n4, n5`. */
 function argumentText(argument: unknown): string {
   if (argument === null || argument === true) return "";
   if (Array.isArray(argument)) return argument.map(argumentText).join(", ");
@@ -67,20 +76,25 @@ function argumentText(argument: unknown): string {
     .join(", ");
 }
 
-/** `crash n1 and n2 (3 faults)`. The faults have one name. */
+/** `crash n1 and n2 (3 faults)`. All the faults must have the same name. */
 function faultText(faults: readonly Fault[]): string {
-  // A command's `nodes` only received it.
-  const targets = faults.flatMap(({ nodes, to, command }) =>
-    command !== undefined ? argumentText(command) : to ? `${nodes.join(", ")} → ${to.join(", ")}` : nodes,
-  );
+  const targets = faults.flatMap(({ nodes, to, command }) => {
+    // A command's `nodes` only received it, so its argument is shown instead.
+    if (command !== undefined) return argumentText(command);
+    return to ? `${nodes.join(", ")} → ${to.join(", ")}` : nodes;
+  });
+
   const { name, fault } = faults[0]!;
-  const what = `${fault} ${namesText([...new Set(targets)])}`.trimEnd();
-  return `${name === fault ? what : `“${name}”: ${what}`}${faults.length > 1 ? ` (${faults.length} faults)` : ""}`;
+  const action = `${fault} ${namesText([...new Set(targets)])}`.trimEnd();
+  const label = name === fault ? "" : `“${name}”: `;
+  const count = faults.length > 1 ? ` (${faults.length} faults)` : "";
+  return label + action + count;
 }
 
+/** Describes the faults of each name. With more than two names, it only lists the names. */
 function faultsText(faults: readonly Fault[]): string {
   const names = [...new Set(faults.map(({ name }) => name))];
-  const each = names.map((name) => faultText(faults.filter((one) => one.name === name)));
+  const each = names.map((name) => faultText(faults.filter((fault) => fault.name === name)));
   return names.length > 2 ? `${faults.length} faults (${namesText(names)})` : each.join(" + ");
 }
 
@@ -92,119 +106,147 @@ function titleOf({ fromNs, untilNs }: FaultImpact, faults: readonly Fault[], bac
   return `${what}, ${when}${together}`;
 }
 
-/** The slowest success, if it stands out from the median and from the earlier periods. */
-function tailOf(one: OperationImpact, phase: Phase): string | undefined {
-  const { latency } = one[phase];
-  const earlier = phase === "after" ? [one.before, one.during] : [one.before];
-  const standsOut = earlier.every((other) => hasSlowerMaximum(one[phase], other));
-  return standsOut && latency!.maxNs > 2 * latency!.p50Ns ? formatDuration(latency!.maxNs) : undefined;
+/** The latency of the slowest success, if it stands out from the phase's median and from the earlier phases. */
+function tailOf(impact: OperationImpact, phase: Phase): string | undefined {
+  const { latency } = impact[phase];
+  const earlierPhases = phase === "after" ? [impact.before, impact.during] : [impact.before];
+  const isSlowerThanEarlier = earlierPhases.every((earlier) => hasSlowerMaximum(impact[phase], earlier));
+  return isSlowerThanEarlier && latency!.maxNs > 2 * latency!.p50Ns ? formatDuration(latency!.maxNs) : undefined;
 }
 
-function rowsOf(one: OperationImpact, shown: readonly Phase[], isNarrow: boolean): string[][] {
-  const tails = shown.map((phase) => tailOf(one, phase) ?? "");
-  const cell = (phase: Phase, at: number): string => {
-    const { operations, succeeded, latency } = one[phase];
+/** The table's rows for one type of operation: its share of successes and its latency, then indented details. */
+function rowsOf(impact: OperationImpact, columns: readonly Phase[], isNarrow: boolean): string[][] {
+  const tails = columns.map((phase) => tailOf(impact, phase) ?? "");
+  const mainCell = (phase: Phase, column: number): string => {
+    const { operations, succeeded, latency } = impact[phase];
     if (operations === 0) return NOTHING;
+
     const share = formatRatio(succeeded / operations) + (phase === "during" ? ` of ${formatCount(operations)}` : "");
     if (latency === null) return share;
-    return `${share}, ${formatDuration(latency.p50Ns)}${tails[at] && !isNarrow ? `, max ${tails[at]}` : ""}`;
+
+    const tail = tails[column] && !isNarrow ? `, max ${tails[column]}` : "";
+    return `${share}, ${formatDuration(latency.p50Ns)}${tail}`;
   };
-  const details = (["stale", "refused"] as const).filter((what) => shown.some((phase) => one[phase][what]));
-  const shares = details.map((what) => [
-    `  ${what}`,
-    ...shown.map((at) => (one[at].succeeded === 0 ? NOTHING : formatRatio(one[at][what]! / one[at].succeeded))),
-  ]);
-  const ages = shown.map((at) =>
-    one[at].staleNs === undefined ? NOTHING : `up to ${formatDuration(one[at].staleNs)}`,
-  );
-  if (shown.some((at) => one[at].staleNs !== undefined)) shares.splice(1, 0, ["  age", ...ages]);
-  return [
-    [one.operation, ...shown.map(cell)],
-    ...(isNarrow && tails.some(Boolean) ? [["  max", ...tails]] : []),
-    ...shares,
-  ];
+
+  // The shares of the successes that were stale reads or refusals, if any were.
+  const details = (["stale", "refused"] as const).filter((detail) => columns.some((phase) => impact[phase][detail]));
+  const detailRows = details.map((detail) => {
+    const cells = columns.map((phase) => {
+      const figures = impact[phase];
+      return figures.succeeded === 0 ? NOTHING : formatRatio(figures[detail]! / figures.succeeded);
+    });
+    return [`  ${detail}`, ...cells];
+  });
+
+  // The age of the stalest read goes below the share of stale reads.
+  const agesNs = columns.map((phase) => impact[phase].staleNs);
+  if (agesNs.some((ageNs) => ageNs !== undefined)) {
+    const cells = agesNs.map((ageNs) => (ageNs === undefined ? NOTHING : `up to ${formatDuration(ageNs)}`));
+    detailRows.splice(1, 0, ["  age", ...cells]);
+  }
+
+  const tailRows = isNarrow && tails.some(Boolean) ? [["  max", ...tails]] : [];
+  return [[impact.operation, ...columns.map(mainCell)], ...tailRows, ...detailRows];
 }
 
+/** The heading above the rows of one side: some clients, or the requests that were first sent to some nodes. */
 function sideText({ nodes, clients, isAnsweredElsewhere }: SideImpact): string {
   if (nodes.length === 0) return `${byCount(clients.length, "client", "clients")} ${namesText(clients)}:`;
   if (isAnsweredElsewhere) return `first sent to ${namesText(nodes)}:`;
   return `sent to ${namesText(nodes)}${clients.length === 0 ? "" : ` (all requests of ${namesText(clients)})`}:`;
 }
 
+/** A column for each phase that had operations. If the sides differ, each side gets its own rows. */
 function tableOf({ operations, sides }: FaultImpact, isNarrow: boolean): string[][] {
-  const shown = phases.filter((phase) => operations.some((one) => one[phase].operations > 0));
-  const rows = (some: readonly OperationImpact[]): string[][] => some.flatMap((one) => rowsOf(one, shown, isNarrow));
-  return [
-    ["", ...shown],
-    ...(sides?.flatMap((side) => [[sideText(side)], ...rows(side.operations)]) ?? rows(operations)),
-  ];
+  const columns = phases.filter((phase) => operations.some((impact) => impact[phase].operations > 0));
+  const rowsFor = (impacts: readonly OperationImpact[]): string[][] =>
+    impacts.flatMap((impact) => rowsOf(impact, columns, isNarrow));
+
+  const rowsBySide = sides?.flatMap((side) => [[sideText(side)], ...rowsFor(side.operations)]);
+  return [["", ...columns], ...(rowsBySide ?? rowsFor(operations))];
 }
 
 const hasWrites = ({ operations }: FaultImpact): boolean => operations.some(({ operation }) => !isReadOnly(operation));
 
-const longestOf = ({ outages }: FaultImpact) => outages.toSorted((a, b) => lengthOf(b) - lengthOf(a))[0];
+const longestOutageOf = ({ outages }: FaultImpact) => outages.toSorted((a, b) => lengthOf(b) - lengthOf(a))[0];
 
-/** The figures without a conclusion: without a control run, chance may explain a difference, or hide one. */
+/**
+ * The figures without a conclusion: without a control run, randomness may explain a difference, or hide one.
+ * `hasStaleStep`: the timeline already has a step for the group's stale reads.
+ */
 function figuresText({ operations }: FaultImpact, hasStaleStep: boolean): string {
   const phase = operations.some(({ during }) => during.operations > 0) ? "during" : "after";
-  const sum = (count: (one: PhaseFigures) => number): number => operations.reduce((n, one) => n + count(one[phase]), 0);
-  const [all, succeeded, refused] = [
-    sum((one) => one.operations),
-    sum((one) => one.succeeded),
-    sum((one) => one.refused),
-  ];
-  const slowestNs = (at: Phase): number => Math.max(0, ...operations.map((one) => one[at].latency?.maxNs ?? 0));
-  const before = (text: string): string => (slowestNs("before") === 0 ? "" : ` (before: ${text})`);
-  const staleText = ({ stale, succeeded: reads, staleNs = 0 }: PhaseFigures, verb = ""): string =>
-    stale ? `${formatCount(stale)} of ${countOf(reads, "read")}${verb}, by up to ${formatDuration(staleNs)}` : "none";
-  const read = operations.find((one) => one[phase].stale);
-  return [
-    `${formatCount(succeeded)} of ${countOf(all, "operation")} ${phase === "after" ? "after it " : ""}succeeded`,
-    refused > 0 && ` (${formatCount(refused)} with a refusal)`,
-    succeeded > 0 &&
-      `, the slowest in ${formatDuration(slowestNs(phase))}${before(formatDuration(slowestNs("before")))}`,
-    // The timeline counts them until the last stale read, so a count until the fault's end would differ from it.
-    read && hasStaleStep && "; its stale reads are counted above",
-    read &&
-      !hasStaleStep &&
-      `; ${staleText(read[phase], byCount(read[phase].stale!, " was stale", " were stale"))}${before(staleText(read.before))}`,
-  ]
-    .filter(Boolean)
-    .join("");
+  const sum = (countIn: (figures: PhaseFigures) => number): number =>
+    operations.reduce((total, impact) => total + countIn(impact[phase]), 0);
+  const slowestNs = (period: Phase): number =>
+    Math.max(0, ...operations.map((impact) => impact[period].latency?.maxNs ?? 0));
+  const beforeNote = (text: string): string => (slowestNs("before") === 0 ? "" : ` (before: ${text})`);
+
+  const total = sum((figures) => figures.operations);
+  const succeeded = sum((figures) => figures.succeeded);
+  const refused = sum((figures) => figures.refused);
+
+  let text = `${formatCount(succeeded)} of ${countOf(total, "operation")} ${phase === "after" ? "after it " : ""}succeeded`;
+  if (refused > 0) text += ` (${formatCount(refused)} with a refusal)`;
+  if (succeeded > 0) {
+    text += `, the slowest in ${formatDuration(slowestNs(phase))}${beforeNote(formatDuration(slowestNs("before")))}`;
+  }
+
+  const reads = operations.find((impact) => impact[phase].stale);
+  if (reads === undefined) return text;
+  // The timeline counts them until the last stale read, so a count until the fault's end would differ from it.
+  if (hasStaleStep) return `${text}; its stale reads are counted above`;
+
+  const verb = byCount(reads[phase].stale!, " was stale", " were stale");
+  return `${text}; ${staleText(reads[phase], verb)}${beforeNote(staleText(reads.before))}`;
 }
 
-/** Alone, "no outage" would read as "no effect". */
+/** `3 of 40 reads were stale, by up to 2s`, or `none`. */
+function staleText({ stale, succeeded: reads, staleNs = 0 }: PhaseFigures, verb = ""): string {
+  if (!stale) return "none";
+  return `${formatCount(stale)} of ${countOf(reads, "read")}${verb}, by up to ${formatDuration(staleNs)}`;
+}
+
+/** Lists the lesser harms, or else gives the figures, because "no outage" alone would read as "no effect". */
 function noOutageText(group: FaultImpact, hasStaleStep: boolean): string {
   const { operations, staleClients = [], failoverWaitNs } = group;
   if (failoverWaitNs !== undefined) return `a request waited ${formatDuration(failoverWaitNs)} for a failover`;
-  const readers = staleClients.length > 5 ? countOf(staleClients.length, "client") : staleClients.join(", ");
+
+  const harms: string[] = [];
+  if (operations.some(({ during }) => during.succeeded + during.blocked < during.operations)) harms.push("failures");
+  if (operations.some(({ during, before }) => during.refused > before.refused)) harms.push("refusals");
+
+  const gotStaler = ({ during, before }: OperationImpact) =>
+    isStaler(during, before) || (during.stale && before.stale === 0);
+  if (operations.some(gotStaler)) {
+    const readers = staleClients.length > 5 ? countOf(staleClients.length, "client") : staleClients.join(", ");
+    harms.push(readers === "" ? "stale reads" : `stale reads (${readers})`);
+  }
+
+  // A tail that stands out takes precedence over a higher median.
   const [slowest] = operations
-    .filter((one) => tailOf(one, "during"))
+    .filter((impact) => tailOf(impact, "during"))
     .sort((a, b) => b.during.latency!.maxNs - a.during.latency!.maxNs);
-  const slower = operations
+  const withSlowerMedian = operations
     .filter(({ during, before }) => hasSlowerMedian(during, before))
     .map(({ operation }) => operation);
-  const harms = [
-    operations.some(({ during }) => during.succeeded + during.blocked < during.operations) && "failures",
-    operations.some(({ during, before }) => during.refused > before.refused) && "refusals",
-    operations.some(({ during, before }) => isStaler(during, before) || (during.stale && before.stale === 0)) &&
-      `stale reads${readers && ` (${readers})`}`,
-    slowest && `${slowest.operation} latency of up to ${tailOf(slowest, "during")}`,
-    !slowest && slower.length > 0 && `a higher ${listOf(slower)} latency`,
-  ].flatMap((harm) => harm || []);
+  if (slowest !== undefined) harms.push(`${slowest.operation} latency of up to ${tailOf(slowest, "during")}`);
+  else if (withSlowerMedian.length > 0) harms.push(`a higher ${listOf(withSlowerMedian)} latency`);
+
   return harms.length === 0 ? `no outage; ${figuresText(group, hasStaleStep)}` : `no outage, but ${listOf(harms)}`;
 }
 
-/** When an outage began. Outside the fault, it may have another cause. */
+/** When an outage began, with a note if that was before or after the fault, because it may then have another cause. */
 function onsetText(atNs: number, { fromNs, untilNs, outages }: FaultImpact): string {
   const from = `from ${formatInstant(atNs)}`;
   if (atNs < fromNs - MIN_OUTAGE_NS) return `${from} (before the fault began)`;
   if (untilNs === null || untilNs === fromNs || atNs <= untilNs) return from;
+
   const later = `${from} (${formatDuration(atNs - untilNs)} after the fault ended)`;
-  return outages.every((one) => one.fromNs > untilNs) ? `no outage during the fault; ${later}` : later;
+  return outages.every((outage) => outage.fromNs > untilNs) ? `no outage during the fault; ${later}` : later;
 }
 
-/** An outage's figures cover all of it, so they do not describe this fault if a later one began during the outage. */
+/** Describes the longest outage. If it continued under a later fault, its figures cover both, and are left out. */
 function longestText(outage: Outage, group: FaultImpact, { impact, facts }: ImpactFacts): string {
   const onset = onsetText(outage.fromNs, group);
   const next = impact?.groups.find(({ fromNs }) => fromNs > group.fromNs && fromNs < outage.untilNs);
@@ -213,33 +255,42 @@ function longestText(outage: Outage, group: FaultImpact, { impact, facts }: Impa
   return `${onset}, an outage that continued under the next fault, at ${formatInstant(next.fromNs)}`;
 }
 
+/** The note on what the clients saw: the longest outage, or else the lesser harms or the figures, and then caveats. */
 function clientsText(group: FaultImpact, faults: readonly Fault[], facts: ImpactFacts): string {
   const { utilization = [], disruptions = [], metrics } = facts;
-  const lost = metrics["writes.lost"];
   const { effect, operations, outages } = group;
-  const total = (count: (one: OperationImpact) => number): number => operations.reduce((n, one) => n + count(one), 0);
-  const blocked = total(({ during }) => during.blocked);
-  const isBlind =
-    hasWrites(group) && operations.some(({ operation, during }) => operation === "read" && during.stale === null);
-  const longest = longestOf(group);
-  const overload = faults.length === 1 ? overloadText(faults[0]!, outages, utilization) : undefined;
-  const among = outages.length > 1 ? ` (the longest of ${outages.length} outages)` : "";
+  if (effect === "untested") return "no operation ran during the fault";
+
+  const longest = longestOutageOf(group);
   const hasStaleStep = disruptions.some(
     ({ type, fromNs }) => type === "stale" && fromNs >= group.fromNs && fromNs <= (group.untilNs ?? Infinity),
   );
-  if (effect === "untested") return "no operation ran during the fault";
-  return [
-    effect === "none" && figuresText(group, hasStaleStep),
-    effect === "some" && longest === undefined && noOutageText(group, hasStaleStep),
-    longest && `${longestText(longest, group, facts)}${among}`,
-    overload,
-    blocked > 0 &&
-      `${countOf(blocked, "operation")} succeeded only after the fault, which blocked each for over ${formatDuration(floorsFor(facts.fates?.rules?.timeoutNs).partialNs)}`,
-    lost && `the run lost ${countOf(lost, "acknowledged write")}`,
-    isBlind && "stale reads are not measured",
-  ]
-    .filter(Boolean)
-    .join("; ");
+
+  const clauses: (string | undefined)[] = [];
+  if (effect === "none") clauses.push(figuresText(group, hasStaleStep));
+  else if (longest === undefined) clauses.push(noOutageText(group, hasStaleStep));
+
+  if (longest !== undefined) {
+    const among = outages.length > 1 ? ` (the longest of ${outages.length} outages)` : "";
+    clauses.push(longestText(longest, group, facts) + among);
+  }
+  if (faults.length === 1) clauses.push(overloadText(faults[0]!, outages, utilization));
+
+  const blocked = operations.reduce((total, { during }) => total + during.blocked, 0);
+  if (blocked > 0) {
+    const threshold = formatDuration(floorsFor(facts.fates?.rules?.timeoutNs).partialNs);
+    clauses.push(
+      `${countOf(blocked, "operation")} succeeded only after the fault, which blocked each for over ${threshold}`,
+    );
+  }
+
+  const lostWrites = metrics["writes.lost"];
+  if (lostWrites) clauses.push(`the run lost ${countOf(lostWrites, "acknowledged write")}`);
+
+  const hasUnmeasuredReads = operations.some(({ operation, during }) => operation === "read" && during.stale === null);
+  if (hasWrites(group) && hasUnmeasuredReads) clauses.push("stale reads are not measured");
+
+  return clauses.filter(Boolean).join("; ");
 }
 
 /** When the last replica had caught up. Undefined if one never did, or if that is not known. */
@@ -248,23 +299,26 @@ export function caughtUpNs({ catchUp, untilNs }: FaultImpact): number | undefine
   return untilNs! + Math.max(...catchUp.map(({ afterNs }) => afterNs!));
 }
 
-/** `n2 and n3 were up to 430 writes behind`. It leaves out those with less than a tenth of that, which is usual lag. */
+/** `n2 and n3 were up to 430 writes behind`. Replicas with less than a tenth of the largest lag are left out. */
 function behindText(replicas: readonly Pick<ReplicaCatchUp, "replica" | "behind">[], unit: LagUnit): string {
-  const most = Math.max(0, ...replicas.map(({ behind }) => behind));
-  if (most === 0) return "none was behind";
-  const far = replicas.filter(({ behind }) => 10 * behind >= most);
-  const amount = `${far.some(({ behind }) => behind < most) ? "up to " : ""}${lagText(most, unit)}`;
-  return `${namesText(far.map(({ replica }) => replica))} ${byCount(far.length, "was", "were")} ${amount} behind`;
+  const mostBehind = Math.max(0, ...replicas.map(({ behind }) => behind));
+  if (mostBehind === 0) return "none was behind";
+
+  const farBehind = replicas.filter(({ behind }) => 10 * behind >= mostBehind);
+  const amount = `${farBehind.some(({ behind }) => behind < mostBehind) ? "up to " : ""}${lagText(mostBehind, unit)}`;
+  return `${namesText(farBehind.map(({ replica }) => replica))} ${byCount(farBehind.length, "was", "were")} ${amount} behind`;
 }
 
+/** The note on the replicas: how they caught up, which diverged, and which the measurement leaves out. */
 export function replicasText(group: FaultImpact, facts: ImpactFacts): string {
   const down = group.downReplicas ?? [];
   const downReplicas = down.filter((node) => isReplica(node, facts.conditions));
   const formerReplicas = [...(group.formerReplicas ?? []), ...down.filter((node) => !downReplicas.includes(node))];
-  const leftOut = [
-    ...(downReplicas.length > 0 ? [`${namesText(downReplicas)} (down)`] : []),
-    ...(formerReplicas.length > 0 ? [`${namesText(formerReplicas)} (no longer a replica)`] : []),
-  ];
+
+  const leftOut: string[] = [];
+  if (downReplicas.length > 0) leftOut.push(`${namesText(downReplicas)} (down)`);
+  if (formerReplicas.length > 0) leftOut.push(`${namesText(formerReplicas)} (no longer a replica)`);
+
   const diverged = facts.fates?.copies?.diverged.filter(({ replica }) => !formerReplicas.includes(replica));
   const parts = [
     catchUpText(group, facts),
@@ -274,47 +328,67 @@ export function replicasText(group: FaultImpact, facts: ImpactFacts): string {
   return parts.filter(Boolean).join("; ");
 }
 
-/** A newer value counts as catching up, although the replica may never have had the write that it replaced. */
+/**
+ * Qualifies "caught up" if writes were lost. A newer value counts as catching up, although the replica may never have
+ * had the write that it replaced.
+ */
 function exceptionText({ lostWrites }: FaultImpact, { metrics, impact }: ImpactFacts): string {
   if (lostWrites) return `, except for ${countOf(lostWrites, "lost write")}`;
-  const isUnidentified = metrics["writes.lost"] && !impact?.groups.some((one) => one.lostWrites);
-  return isUnidentified ? ", except for any lost writes" : "";
+
+  const hasUnattributedLoss = metrics["writes.lost"] && !impact?.groups.some((group) => group.lostWrites);
+  return hasUnattributedLoss ? ", except for any lost writes" : "";
 }
 
+/** Whether and when the replicas caught up after the fault, or why that is not known. */
 function catchUpText(group: FaultImpact, facts: ImpactFacts): string {
-  const { impact, virtualTimeNs } = facts;
-  const except = exceptionText(group, facts);
-  const [{ catchUp, untilNs }, lag, atNs] = [group, impact?.lag, caughtUpNs(group)];
+  const { catchUp, untilNs } = group;
+  const lag = facts.impact?.lag;
   if (lag === undefined && !hasWrites(group)) return "catch-up is not measured: no client wrote anything";
   if (lag === undefined) return "catch-up is not measured: no replica shows which writes it has";
-  const atEnd = lag.replicas
-    .filter(({ replica }) => isReplica(replica, facts.conditions))
-    .map(({ replica, behind }) => ({ replica, behind: behind.at(-1) ?? 0 }));
-  if (untilNs === null) return `the fault never ended; ${behindText(atEnd, lag.unit)} at the end of the run`;
-  if (catchUp === undefined) return "no write was acknowledged before the fault ended";
-  const behind = `${behindText(catchUp, lag.unit)} at ${formatInstant(untilNs)}`;
-  // A paused replica handles all its queued messages in the instant in which it resumes.
-  if (atNs === untilNs)
-    return catchUp.some((one) => one.behind > 0)
-      ? `caught up as soon as the fault ended${except}; ${behind}`
-      : `all were up to date when the fault ended${except}`;
-  if (atNs !== undefined) {
-    const caughtUp = `caught up at ${formatInstant(atNs, [untilNs])}, ${formatDuration(atNs - untilNs)} after the fault${except}`;
-    return catchUp.some((one) => one.behind > 0) ? `${caughtUp}; ${behind}` : caughtUp;
+
+  if (untilNs === null) {
+    const finalLags = lag.replicas
+      .filter(({ replica }) => isReplica(replica, facts.conditions))
+      .map(({ replica, behind }) => ({ replica, behind: behind.at(-1) ?? 0 }));
+    return `the fault never ended; ${behindText(finalLags, lag.unit)} at the end of the run`;
   }
-  const waiting = catchUp.filter(({ afterNs }) => afterNs === null);
-  const late = waiting.filter((one) => one.behind > 0 || facts.fates?.copies === undefined);
-  if (late.length === 0)
-    return `${namesText(waiting.map(({ replica }) => replica))} stored every write when the fault ended, but did not show them all at the end of the run`;
-  const names = namesText(late.map(({ replica }) => replica));
-  if (late.some(({ isCutOff }) => isCutOff)) return `${names} could not catch up while the earlier fault lasted`;
-  const when = `when the run ended, ${formatDuration(virtualTimeNs - untilNs)} after the fault`;
+  if (catchUp === undefined) return "no write was acknowledged before the fault ended";
+
+  // Every replica caught up.
+  const atNs = caughtUpNs(group);
+  if (atNs !== undefined) {
+    const exception = exceptionText(group, facts);
+    const wasAnyBehind = catchUp.some(({ behind }) => behind > 0);
+    const lagAtFaultEnd = `${behindText(catchUp, lag.unit)} at ${formatInstant(untilNs)}`;
+
+    // A paused replica handles all its queued messages in the instant in which it resumes.
+    if (atNs === untilNs) {
+      return wasAnyBehind
+        ? `caught up as soon as the fault ended${exception}; ${lagAtFaultEnd}`
+        : `all were up to date when the fault ended${exception}`;
+    }
+
+    const caughtUp = `caught up at ${formatInstant(atNs, [untilNs])}, ${formatDuration(atNs - untilNs)} after the fault${exception}`;
+    return wasAnyBehind ? `${caughtUp}; ${lagAtFaultEnd}` : caughtUp;
+  }
+
+  // At least one replica had not caught up when the run ended.
+  const unfinished = catchUp.filter(({ afterNs }) => afterNs === null);
+  const lagging = unfinished.filter(({ behind }) => behind > 0 || facts.fates?.copies === undefined);
+  if (lagging.length === 0) {
+    return `${namesText(unfinished.map(({ replica }) => replica))} stored every write when the fault ended, but did not show them all at the end of the run`;
+  }
+
+  const names = namesText(lagging.map(({ replica }) => replica));
+  if (lagging.some(({ isCutOff }) => isCutOff)) return `${names} could not catch up while the earlier fault lasted`;
+
+  const when = `when the run ended, ${formatDuration(facts.virtualTimeNs - untilNs)} after the fault`;
   // Replicas that have all lost a write may agree, and have no replica to catch up with.
-  if (lag.unit === "write" && late.length === catchUp.length) return `${names} lacked an acknowledged write ${when}`;
+  if (lag.unit === "write" && lagging.length === catchUp.length) return `${names} lacked an acknowledged write ${when}`;
   return `${names} had not caught up ${when}`;
 }
 
-/** `isNarrow`: the slowest operations get a row of their own. */
+/** The title, table and notes of one group. With `isNarrow`, the maximum latencies get a separate row. */
 export function impactText(group: FaultImpact, facts: ImpactFacts, isNarrow = false): ImpactText {
   const faults = group.faults.map((index) => facts.faults[index]!);
   return {
@@ -327,21 +401,23 @@ export function impactText(group: FaultImpact, facts: ImpactFacts, isNarrow = fa
   };
 }
 
-/** By harmed operations, then by outage, then by catch-up time. */
+/** Sorts the groups by harmed operations, then by the length of their outages, then by catch-up time. */
 export function worstFirst(groups: readonly FaultImpact[]): FaultImpact[] {
-  const harmed = ({ operations, effect }: FaultImpact): number =>
-    operations
-      .flatMap(({ during, after }) => (effect === "some" ? [during, after] : []))
-      .reduce((sum, one) => sum + harmedIn(one), Number(effect === "some"));
+  // The count starts at 1, so that any effect ranks above none.
+  const directHarm = ({ operations, effect }: FaultImpact): number => {
+    if (effect !== "some") return 0;
+    return operations.reduce((sum, { during, after }) => sum + harmedIn(during) + harmedIn(after), 1);
+  };
+
   // A fault that never ends shares in the harm of all later ones.
-  const shared = (group: FaultImpact): number =>
-    groups.reduce(
-      (sum, one) =>
-        one === group || one.background?.some((at) => group.faults.includes(at)) ? sum + harmed(one) : sum,
-      0,
-    );
-  const outageNs = ({ outages }: FaultImpact): number => outages.reduce((sum, one) => sum + lengthOf(one), 0);
+  const totalHarm = (group: FaultImpact): number =>
+    groups
+      .filter((other) => other === group || other.background?.some((fault) => group.faults.includes(fault)))
+      .reduce((sum, other) => sum + directHarm(other), 0);
+
+  const outageNs = ({ outages }: FaultImpact): number => outages.reduce((sum, outage) => sum + lengthOf(outage), 0);
   const lagNs = ({ catchUp = [] }: FaultImpact): number =>
     Math.max(0, ...catchUp.map(({ afterNs }) => afterNs ?? Number.MAX_SAFE_INTEGER));
-  return groups.toSorted((a, b) => shared(b) - shared(a) || outageNs(b) - outageNs(a) || lagNs(b) - lagNs(a));
+
+  return groups.toSorted((a, b) => totalHarm(b) - totalHarm(a) || outageNs(b) - outageNs(a) || lagNs(b) - lagNs(a));
 }

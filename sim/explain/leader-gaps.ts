@@ -1,4 +1,7 @@
-/** Wording for why no leader was elected. */
+/**
+ * Wording for why no leader was elected. A gap is a period without a working leader. It consists of phases, each with
+ * one cause: no quorum, no candidate, elections without a winner, or a reason that the protocol declares.
+ */
 import type { GapPhase, LeaderGap } from "../metrics/leader-gap.ts";
 import { lengthOf, overlapOf } from "../metrics/outages/outage.ts";
 import { formatInstant } from "../text/times.ts";
@@ -7,7 +10,7 @@ import { listOf } from "./value.ts";
 
 const MOST_EXPLAINED = 3;
 const MOST_CANDIDATES = 4;
-/** A phase with a smaller share of its gap explains nothing. */
+/** A phase that takes a smaller share of its gap is not mentioned. */
 const MIN_SHARE = 0.03;
 
 const LOSSES = {
@@ -19,11 +22,12 @@ const LOSSES = {
 
 type Period = Pick<LeaderGap, "fromNs" | "untilNs">;
 
-const longestFirst = <One extends Period>(periods: readonly One[]): One[] =>
+const longestFirst = <Item extends Period>(periods: readonly Item[]): Item[] =>
   periods.toSorted((a, b) => lengthOf(b) - lengthOf(a));
+
 const leaderOf = ({ part }: LeaderGap): string => (part === "" ? "leader" : `leader of ${part}`);
 
-/** The longest, in order of time. */
+/** The few longest gaps, in order of time. */
 export const mainGaps = (gaps: readonly LeaderGap[] = []): LeaderGap[] =>
   longestFirst(gaps)
     .slice(0, MOST_EXPLAINED)
@@ -42,33 +46,38 @@ export function gapLabel(gap: LeaderGap): string {
   return `no new ${leaderOf(gap)} for ${formatDuration(lengthOf(gap))}${why}`;
 }
 
-/** Full sentences. */
+/** The whole gap in full sentences: how the leader was lost, the cause of each phase, and which node led next. */
 export function gapText(gap: LeaderGap): string {
   const { lost, successor, phases } = gap;
-  const shown = phases.filter((phase) => lengthOf(phase) >= MIN_SHARE * lengthOf(gap));
-  const ending = successor === lost?.node ? "led again" : "took over";
-  return [
-    lost && `${lost.node} ${LOSSES[lost.how]}.`,
-    ...shown.map((phase, at) => `${at > 0 ? `From ${formatInstant(phase.fromNs)}: ` : ""}${causeText(phase)}`),
-    successor !== undefined && `Then ${successor} ${ending}.`,
-  ]
-    .filter(Boolean)
-    .join(" ");
+  const mainPhases = phases.filter((phase) => lengthOf(phase) >= MIN_SHARE * lengthOf(gap));
+  const phaseTexts = mainPhases.map((phase, index) =>
+    index === 0 ? causeText(phase) : `From ${formatInstant(phase.fromNs)}: ${causeText(phase)}`,
+  );
+
+  const opening = lost && `${lost.node} ${LOSSES[lost.how]}.`;
+  const verb = successor === lost?.node ? "led again" : "took over";
+  const ending = successor !== undefined && `Then ${successor} ${verb}.`;
+  return [opening, ...phaseTexts, ending].filter(Boolean).join(" ");
 }
 
-/** Why operations waited during this period, if a long gap covers most of it. Without details, only a declared reason. */
+/**
+ * Why operations waited during a period, if a gap of at least `leastNs` covers most of it. Without `hasDetails`, it
+ * returns a text only if the protocol declares the reason.
+ */
 export function gapReason(
   gaps: readonly LeaderGap[],
   period: Period,
   leastNs: number,
   hasDetails = true,
 ): string | undefined {
-  const gap = gaps.find((one) => one.part === "" && 2 * overlapOf(one, period) > lengthOf(period));
+  const gap = gaps.find((candidate) => candidate.part === "" && 2 * overlapOf(candidate, period) > lengthOf(period));
   if (gap === undefined || lengthOf(gap) < leastNs) return undefined;
+
   const [phase] = gap.phases.toSorted((a, b) => overlapOf(b, period) - overlapOf(a, period));
   if (!hasDetails && phase?.cause.type !== "declared") return undefined;
+
   const fact = gap.isOpen ? "No leader is elected." : `There is no working leader until ${formatInstant(gap.untilNs)}.`;
-  // Split and denied votes are as often a symptom, such as of a stalled disk.
+  // Split and denied votes are left out: they are often only a symptom, for example of a stalled disk.
   return phase === undefined || phase.cause.type === "elections" ? fact : `${fact} ${causeText(phase)}`;
 }
 
@@ -83,15 +92,16 @@ function causeText({ cause }: GapPhase): string {
       return `No ${quorum} was reachable. It takes ${needed} of ${voters} voters, and no node reached more than ${largest}.`;
     }
     case "noCandidate":
-      if (cause.timer !== undefined)
+      if (cause.timer !== undefined) {
         return `The first candidate, ${cause.node}, waited for its “${cause.timer}” timer.`;
+      }
       return `No node that could win was a candidate${cause.node === undefined ? "" : `, until ${cause.node} became one`}.`;
     case "elections":
       return electionsText(cause);
   }
 }
 
-/** What the steps around it do not show: all but the waits for a candidate. Full sentences, or "". */
+/** The causes that the surrounding steps do not show, which excludes waits for a candidate. Full sentences, or "". */
 export const gapObstacles = (gap: LeaderGap): string =>
   gap.phases
     .filter((phase) => phase.cause.type !== "noCandidate" && lengthOf(phase) >= MIN_SHARE * lengthOf(gap))
@@ -105,16 +115,22 @@ function electionsText(cause: Extract<GapPhase["cause"], { readonly type: "elect
     nodes.length > MOST_CANDIDATES ? countOf(nodes.length, "node") : listOf(nodes);
   const stale = staleCandidates.length === 0 ? "a candidate" : named(staleCandidates);
   const were = (count: number, noun: string): string => `${countOf(count, noun)} ${byCount(count, "was", "were")}`;
-  const attempts = started > 0 ? `started ${countOf(started, "candidacy", "candidacies")}` : "requested votes";
-  return [
-    candidates.length === 0
-      ? deniedPreVotes > 0 && "No node got past the pre-vote."
-      : `${named(candidates)} ${attempts}.`,
-    splitTerms > 0 && `The vote was split between several candidates in ${countOf(splitTerms, "term")}.`,
-    staleLogs > 0 &&
-      `${were(staleLogs, "vote")} denied to ${stale}, whose ${staleCandidates.length > 1 ? "logs were" : "log was"} stale.`,
-    deniedPreVotes > 0 && `${were(deniedPreVotes, "pre-vote")} denied, by voters with a newer log or a recent leader.`,
-  ]
-    .filter(Boolean)
-    .join(" ");
+
+  const sentences: string[] = [];
+  if (candidates.length > 0) {
+    const attempts = started > 0 ? `started ${countOf(started, "candidacy", "candidacies")}` : "requested votes";
+    sentences.push(`${named(candidates)} ${attempts}.`);
+  } else if (deniedPreVotes > 0) sentences.push("No node got past the pre-vote.");
+
+  if (splitTerms > 0) {
+    sentences.push(`The vote was split between several candidates in ${countOf(splitTerms, "term")}.`);
+  }
+  if (staleLogs > 0) {
+    const logsWere = staleCandidates.length > 1 ? "logs were" : "log was";
+    sentences.push(`${were(staleLogs, "vote")} denied to ${stale}, whose ${logsWere} stale.`);
+  }
+  if (deniedPreVotes > 0) {
+    sentences.push(`${were(deniedPreVotes, "pre-vote")} denied, by voters with a newer log or a recent leader.`);
+  }
+  return sentences.join(" ");
 }

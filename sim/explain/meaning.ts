@@ -64,7 +64,7 @@ export function describeEmitted(
     const isTime = typeof value === "number" && durations.includes(field);
     return [field, isTime ? formatDuration(value) : valueText(value)] as const;
   });
-  const isEndpoint = (one: string): boolean => names.nodes.includes(one) || names.clients.includes(one);
+  const isEndpoint = (endpoint: string): boolean => names.nodes.includes(endpoint) || names.clients.includes(endpoint);
   const meaning = Object.hasOwn(meanings, name) ? meanings[name] : undefined;
   const { text, unused } = phraseOfMeaning(name, meaning, who, fields, isEndpoint);
   const details = unused.slice(0, MOST_FIELDS).map(([field, value]) => fieldText(fieldLabel(field, names), value));
@@ -73,7 +73,7 @@ export function describeEmitted(
 
 /** A long list of consecutive numbers is a range. */
 function valueText(value: unknown): string {
-  const isRange = Array.isArray(value) && value.length > 2 && value.every((one, at) => one === value[0] + at);
+  const isRange = Array.isArray(value) && value.length > 2 && value.every((element, at) => element === value[0] + at);
   return isRange
     ? `${value[0]} to ${value.at(-1)}`
     : formatValue(value, typeof value === "string" ? 100 : 60).replace(/^"(.*?)"?$/, "$1");

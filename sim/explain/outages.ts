@@ -1,4 +1,10 @@
-/** Wording for outages, shared by the report, the post-mortem and the replay. */
+/**
+ * Wording for outages, shared by the report, the post-mortem and the replay.
+ *
+ * An outage's scope says what was not served: every operation, writes, reads, some clients, or a share of the
+ * operations. It is uniform if its symptom lasted throughout, and is otherwise called a disruption. A silence is a
+ * time in which no operation succeeded.
+ */
 import { lengthOf, overlapOf, type Outage } from "../metrics/outages/outage.ts";
 import { formatInstant } from "../text/times.ts";
 import { byCount, countOf, formatCount, formatDuration } from "../text/units.ts";
@@ -7,7 +13,7 @@ import { listOf } from "./value.ts";
 
 type Tense = "present" | "past";
 
-/** The fact that states the time without a success of this scope in a period, if that time is the run's longest. */
+/** The report's fact about an outage of this scope, if it overlaps a period. Such a fact states the run's longest. */
 export function outageFactIn(
   period: Pick<Outage, "fromNs" | "untilNs">,
   scope: Outage["scope"],
@@ -26,8 +32,8 @@ export function outageFactIn(
  * before that. Whatever shows an outage beside the headline gives it the headline's length, which is the metric's.
  */
 export function withStatedLength(outage: Outage, facts: readonly Fact[] | undefined): Outage {
-  const silence = outage.silenceNs === undefined ? undefined : outageFactIn(outage, "all", facts);
-  const stated = { ...outage, ...(silence && { silenceNs: silence.lengthNs }) };
+  const totalFact = outage.silenceNs === undefined ? undefined : outageFactIn(outage, "all", facts);
+  const stated = { ...outage, ...(totalFact && { silenceNs: totalFact.lengthNs }) };
 
   const fact = outageFactIn(outage, outage.scope, facts);
   if (fact === undefined) return stated;
@@ -41,14 +47,17 @@ export function outageSymptom(
   tense: Tense = "present",
 ): string {
   const isPast = tense === "past";
-  if (scope === "some" && isOnlyDelay)
-    return `${Math.round(share * 100)}% of operations ${isPast ? "were" : "are"} delayed`;
-  if (scope === "some")
-    return `${Math.round(share * 100)}% of operations ${isPast ? "failed or were too slow" : "fail or are too slow"}`;
-  if (scope === "client")
-    return clients === 1
-      ? `one client complete${isPast ? "d" : "s"} no operation`
-      : `${clients} clients complete${isPast ? "d" : ""} no operation`;
+  if (scope === "some") {
+    const operations = `${Math.round(share * 100)}% of operations`;
+    if (isOnlyDelay) return `${operations} ${isPast ? "were" : "are"} delayed`;
+    return `${operations} ${isPast ? "failed or were too slow" : "fail or are too slow"}`;
+  }
+  if (scope === "client") {
+    if (clients === 1) return `one client ${isPast ? "completed" : "completes"} no operation`;
+    return `${clients} clients ${isPast ? "completed" : "complete"} no operation`;
+  }
+
+  // oxlint-disable-next-line id-denylist -- `all` is the stored name of a scope.
   const noun = { all: "operation", writes: "write", reads: "read" }[scope];
   return `no ${noun} ${isPast ? "succeeded" : "succeeds"}`;
 }
@@ -58,9 +67,12 @@ const isUniform = (outage: Outage): boolean => outage.longestNs >= 0.95 * length
 
 /** `no write succeeded after 2.000s`, for an outage that never ended. */
 export function openOutageText(outage: Outage): string {
-  const [symptom, start] = [outageSymptom(outage, "past"), formatInstant(outage.fromNs)];
-  if (outage.servedLast !== undefined)
+  const symptom = outageSymptom(outage, "past");
+  const start = formatInstant(outage.fromNs);
+
+  if (outage.servedLast !== undefined) {
     return `${symptom} for ${formatDuration(outage.longestNs)} after ${start}${endingText(outage)}`;
+  }
   if (outage.scope === "some" || isUniform(outage)) return `${symptom} after ${start}`;
   return `${symptom} for up to ${formatDuration(outage.longestNs)} at a time after ${start}`;
 }
@@ -68,13 +80,16 @@ export function openOutageText(outage: Outage): string {
 /** `no write succeeds for 2m`, or `disruption of 53s: no operation succeeds for up to 1.6s at a time` */
 export function outageText(outage: Outage, tense: Tense = "present"): string {
   const { scope, longestNs, clients = 1 } = outage;
-  const [length, symptom] = [formatDuration(lengthOf(outage)), outageSymptom(outage, tense)];
+  const length = formatDuration(lengthOf(outage));
+  const symptom = outageSymptom(outage, tense);
   const ending = endingText(outage);
   const place = placeText(outage);
   const silence = innerSilenceText(outage, tense);
   if (isUniform(outage)) return `${symptom} for ${clients > 1 ? "up to " : ""}${length}${place}${ending}${silence}`;
+
   const longest = formatDuration(longestNs);
-  return `disruption of ${length}${ending}: ${symptom} for ${scope === "some" ? longest : `up to ${longest} at a time`}${place}${silence}`;
+  const duration = scope === "some" ? longest : `up to ${longest} at a time`;
+  return `disruption of ${length}${ending}: ${symptom} for ${duration}${place}${silence}`;
 }
 
 /** `no write succeeds for 2m`. It leaves out the lesser harm around that time. */
@@ -84,14 +99,16 @@ export function silenceText(outage: Outage): string {
   return `${outageSymptom(outage)} for ${length}${endingText(outage)}${innerSilenceText(outage, "present")}`;
 }
 
+/** A clause on an outage that lasted until the end. Empty for one that ended. */
 function endingText({ isOpen, isOnlyDelay, servedLast }: Outage): string {
   if (!isOpen) return "";
-  if (servedLast !== undefined)
+  if (servedLast !== undefined) {
     return `, recovery unconfirmed (the last ${servedLast === 1 ? "one" : servedLast} succeeded)`;
+  }
   return isOnlyDelay ? ", until the workload's end" : ", without recovery";
 }
 
-/** The name of a partial outage would hide that it was total for a while. */
+/** A clause on the time in which a partial outage was total, which its symptom alone would hide. */
 function innerSilenceText(outage: Outage, tense: Tense): string {
   if (outage.silenceNs === undefined) return "";
   const symptom = outageSymptom({ ...outage, scope: "all" }, tense);
@@ -99,7 +116,7 @@ function innerSilenceText(outage: Outage, tense: Tense): string {
 }
 
 const MOST_PLACES = 4;
-const MOST = 0.5;
+const MIN_REASON_SHARE = 0.5;
 
 /** ` (partitions orders-0 and orders-2)` */
 function placeText({ place }: Outage): string {
@@ -107,13 +124,19 @@ function placeText({ place }: Outage): string {
   const { type, names } = place;
   const shown = names.length <= MOST_PLACES ? names : [...names.slice(0, 3), `${names.length - 3} more`];
   const noun = `${type}${byCount(names.length, "", "s")}`;
-  const what = { node: "those first sent to", zone: `clients in ${noun}`, client: noun, key: noun, partition: noun };
-  return ` (${what[type]} ${listOf(shown)})`;
+  const prefixes = {
+    node: "those first sent to",
+    zone: `clients in ${noun}`,
+    client: noun,
+    key: noun,
+    partition: noun,
+  };
+  return ` (${prefixes[type]} ${listOf(shown)})`;
 }
 
 /** Full sentences. Undefined unless one reason holds for most of the outage. */
 const reasonText = ({ reason }: Outage): string | undefined =>
-  reason !== undefined && reason.share > MOST ? reason.text : undefined;
+  reason !== undefined && reason.share > MIN_REASON_SHARE ? reason.text : undefined;
 
 /** {@link outageText}, followed by its reason. */
 export function explainedOutageText(outage: Outage): string {
@@ -124,6 +147,7 @@ export function explainedOutageText(outage: Outage): string {
 export const delaysText = (_: string, { downNs, workloadNs }: { downNs: number; workloadNs: number }): string =>
   `operations were delayed for ${formatDuration(downNs)} of a ${formatDuration(workloadNs)} workload`;
 
+/** For an outage that returned after the metric had counted a recovery. */
 export const relapseText = (
   metric: string,
   { unserved, sent, fromNs, untilNs }: Record<"unserved" | "sent" | "fromNs" | "untilNs", number>,

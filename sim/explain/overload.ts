@@ -17,12 +17,14 @@ export function overloadText(
 ): string | undefined {
   if (!unavailableNs) return undefined;
   const saturated = resources.flatMap((resource) => resource.saturated ?? []);
-  const wasOverloaded = saturated.some((one) => one.fromNs + SATURATION_STEP_NS <= fromNs && fromNs <= one.untilNs);
+  const wasOverloaded = saturated.some(
+    (period) => period.fromNs + SATURATION_STEP_NS <= fromNs && fromNs <= period.untilNs,
+  );
   const endNs = untilNs ?? Infinity;
-  const lasting = outages.find((one) => one.fromNs <= endNs && endNs < one.untilNs);
+  const lasting = outages.find((period) => period.fromNs <= endNs && endNs < period.untilNs);
   const after = { fromNs: endNs, untilNs: lasting?.untilNs ?? endNs };
   const afterNs = lasting ? Math.min(unavailableNs, after.untilNs - endNs) : 0;
-  const saturatedNs = saturated.reduce((sum, one) => sum + overlapOf(one, after), 0);
+  const saturatedNs = saturated.reduce((sum, period) => sum + overlapOf(period, after), 0);
   if (afterNs >= SATURATION_STEP_NS && 2 * saturatedNs >= afterNs) {
     const during = formatDuration(unavailableNs - afterNs);
     return `${during}, then ${formatDuration(afterNs)} under ${wasOverloaded ? "an earlier " : ""}overload`;

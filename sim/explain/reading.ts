@@ -30,10 +30,10 @@ export function readThrough(trace: Trace, { words = {}, refusals, timeline }: De
   const workload = { names: header, refusals, outages: recordedOutages(trace) };
   const waits = new Waits(workload);
   const list = new RunSteps(header, { timeline }, { hasDetails: false });
-  const all: readonly TraceSink[] = [waits, list];
+  const readers: readonly TraceSink[] = [waits, list];
   trace.forEach({
     event: (event) => {
-      for (const sink of all) sink.event(event);
+      for (const sink of readers) sink.event(event);
     },
     annotation: (annotation) => list.annotation(annotation),
   });
@@ -58,7 +58,8 @@ export function turnsBefore(broken: Broken, run: Reading): readonly Told[] {
   for (const describedStep of wayTo(broken, run).slice(0, -1)) take(describedStep);
   // A timer's setter may have decided it too.
   const causes = pathTo(run.events, broken.event ?? -1, CAUSES + 1, () => false).slice(1);
-  for (const event of causes)
+  for (const event of causes) {
     take({ event: event.id, timeNs: event.time, text: describeEvent(event, run.header, run.words) });
+  }
   return [...turns.values()].sort((a, b) => a.event - b.event);
 }

@@ -10,7 +10,7 @@ export function describeReason(reason: Reason): string {
   if (reason.type === "declared") return reason.text;
   const { length } = reason.nodes;
   const nodes = length > MOST_NODES ? `${length} nodes` : listOf(reason.nodes);
-  const verb = (one: string, several: string): string => byCount(length, one, several);
+  const verb = (singular: string, several: string): string => byCount(length, singular, several);
   return {
     down: `Requests to ${nodes} are lost while ${verb("it is", "they are")} down.`,
     partitioned: `Requests to ${nodes} are lost in a partition.`,

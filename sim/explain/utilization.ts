@@ -12,7 +12,8 @@ const IDLE_SHARE = 0.05;
 export const isBusy = ({ share, saturated = [] }: Utilization): boolean => share >= IDLE_SHARE || saturated.length > 0;
 
 /** `n1's CPU at 96%` */
-export const utilizationText = (one: Utilization): string => `${resourceName(one)} at ${percentOf(one.share)}`;
+export const utilizationText = (utilization: Utilization): string =>
+  `${resourceName(utilization)} at ${percentOf(utilization.share)}`;
 
 /** `n1's CPU saturated for 8s (46% on average)`, where the mean would hide that. */
 export function bottleneckText(utilization: Utilization): string {

@@ -7,6 +7,7 @@ import { describeEvent, lossText, type Words } from "./event.ts";
 import type { Names } from "./names.ts";
 import type { Wait, Waits } from "./wait.ts";
 
+/** One step of a path, as a sentence. */
 export interface Told {
   readonly event: number;
   readonly timeNs: number;
@@ -35,12 +36,18 @@ export interface ReadRun {
 export function wayTo({ kind, event, name, atNs }: Broken, { causes, events, waits, header, words }: ReadRun): Told[] {
   // A violation found at the end is attributed to the run's last event, which is unrelated to it.
   if (kind === "violation" && atNs === header.durationNs) return [];
+
   const wait = kind === "wait" ? waits.first : undefined;
   const end = wait?.event ?? event;
   if (end === undefined) return [];
+
   const trace = causes.around([end]);
-  const outcome = kind === "violation" ? `: ${name} is violated` : kind === "wait" ? ", which ends the outage" : "";
-  return ((wait && pathThroughLoss(trace, wait)) ?? pathFromFault(trace, end)).flatMap((id) => {
+  const path = (wait && pathThroughLoss(trace, wait)) ?? pathFromFault(trace, end);
+  let outcome = "";
+  if (kind === "violation") outcome = `: ${name} is violated`;
+  else if (kind === "wait") outcome = ", which ends the outage";
+
+  return path.flatMap((id) => {
     const found = events.at(id);
     if (found === undefined) return [];
     const described = describeStep(found, { events, header, words });
@@ -48,17 +55,20 @@ export function wayTo({ kind, event, name, atNs }: Broken, { causes, events, wai
   });
 }
 
-/** Through the first message that an operation of the outage lost to a fault. */
+/** For an outage: a fault, the first operation that lost a message to a fault, that loss, and the outage's end. */
 function pathThroughLoss(trace: CausalTrace, { fromNs, event: end }: Wait): number[] | undefined {
   let first = end;
   while ((trace.at(first - 1)?.time ?? -1) >= fromNs) first -= 1;
+
   for (let id = first; id < end; id += 1) {
     const invoke = trace.at(id);
     if (invoke?.kind !== "invoke") continue;
+
     const ends = awaited(trace, id, end, invoke.node).missing.map(({ send }) => trace.endOf(send));
-    const lost = ends.find((one) => one !== undefined && one.fault >= 0 && one.id < end);
-    if (lost !== undefined)
+    const lost = ends.find((ending) => ending !== undefined && ending.fault >= 0 && ending.id < end);
+    if (lost !== undefined) {
       return [...new Set([trace.faults.get(lost.fault) ?? id, id, lost.id, end])].sort((a, b) => a - b);
+    }
   }
   return undefined;
 }
@@ -67,12 +77,18 @@ export function describeStep(
   event: TraceEvent,
   { events, header, words }: Pick<ReadRun, "events" | "header" | "words">,
 ): Told {
-  const text = fateInWords(event, events.at(event.cause), (one) => describeEvent(one, header, words));
+  const text = withMessageContents(event, events.at(event.cause), (described) =>
+    describeEvent(described, header, words),
+  );
   return { event: event.id, timeNs: event.time, text };
 }
 
 /** Describes an event. A delivery or a loss also gets the message's contents. */
-function fateInWords(event: TraceEvent, cause: TraceEvent | undefined, inWords: (event: TraceEvent) => string): string {
+function withMessageContents(
+  event: TraceEvent,
+  cause: TraceEvent | undefined,
+  inWords: (event: TraceEvent) => string,
+): string {
   if (cause?.kind !== "send" || (event.kind !== "drop" && event.kind !== "deliver")) return inWords(event);
   return `${inWords(cause)} – ${event.kind === "drop" ? lossText(event.reason) : "arrives"}`;
 }

@@ -1,4 +1,10 @@
-/** What a timer, an operation or the operations of a disruption were waiting for. */
+/**
+ * Finds what a timer, an operation or the operations of a disruption were waiting for.
+ *
+ * The cause is a timeout, a missing message, a slow hop, an election whose replies were late, or a split vote. A hop
+ * is one step in a chain of causes: a message in flight, or a wait within a node. Elections are referred to by their
+ * index in `trace.elections`, which lists both starts and wins.
+ */
 import { groupBy } from "../../data/group-by.ts";
 import { sum } from "../../data/sum.ts";
 import type { Cause, SlowHop, Timeout } from "../../record/causes.ts";
@@ -20,14 +26,14 @@ import {
 import type { Hop, Missing } from "./causes.ts";
 import { REDIRECT, type CausalEvent, type CausalTrace, type ElectionEvent } from "./trace.ts";
 
-/** So many of a disruption's operations are examined. */
+/** How many of a disruption's operations are examined. */
 const SAMPLES = 9;
-/** A hop is named from this share of its operation's time. */
+/** Besides the longest, a hop is named if it takes this share of its operation's time. */
 const LONG_HOP = 0.25;
 const MOST_HOPS = 2;
 /** If an operation has more attempts than this, only the longest are examined. */
 const MOST_ATTEMPTS = 16;
-/** The rivals of an election are among so many neighbours in the list of elections. */
+/** How far the list of elections is searched, in each direction, for those that compete with one. */
 const MOST_RIVALS = 200;
 
 /** A cause, with the events that a drawing needs. */
@@ -44,30 +50,33 @@ export interface FoundCause {
   readonly earlier?: Cause;
 }
 
-/** Undefined if nothing was waited for. */
+/** The cause of the wait that ended with an event, or of an invocation's wait. Undefined if nothing was waited for. */
 export function causeAt(trace: CausalTrace, id: number): FoundCause | undefined {
   const event = trace.at(id);
   if (event === undefined) return undefined;
   if (event.kind === "invoke") return causeOfOperation(trace, event) ?? causeOfDeadline(trace, event);
-  const election = trace.elections.findIndex((one) => one.id === id && !one.isWon);
+
+  const election = trace.elections.findIndex((election) => election.id === id && !election.isWon);
   const failure = election < 0 ? undefined : causeOfElection(trace, election);
   const wait = causeOfEvent(trace, event);
-  return failure?.cause.type === "splitVote" ? { ...wait, ...failure, earlier: wait?.cause } : (failure ?? wait);
+  if (failure?.cause.type === "splitVote") return { ...wait, ...failure, earlier: wait?.cause };
+  return failure ?? wait;
 }
 
 /** For an operation that a node answered when its own timer fired, as a coordinator does if a vote is missing. */
 function causeOfDeadline(trace: CausalTrace, invoke: CausalEvent): FoundCause | undefined {
   const timer = pathTo(trace, trace.courseOf(invoke).end?.id ?? invoke.id).at(-1)!;
-  const isOwn = timer.kind === "timer" && trace.at(timer.cause)?.operation === invoke.operation;
-  return isOwn && !trace.isClient(timer.node) ? causeOfEvent(trace, timer) : undefined;
+  const isOfOperation = timer.kind === "timer" && trace.at(timer.cause)?.operation === invoke.operation;
+  return isOfOperation && !trace.isClient(timer.node) ? causeOfEvent(trace, timer) : undefined;
 }
 
-/** Another node's timer is no wait of this one. */
+/** The timeout that led to an event. Only a timer of the event's node counts. */
 function causeOfEvent(trace: CausalTrace, { id, node }: CausalEvent): FoundCause | undefined {
   const path = pathTo(trace, id);
   const timer = path.at(-1)!;
   const found = timer.kind === "timer" && timer.node === node ? timeoutOf(trace, timer) : undefined;
   if (found === undefined) return undefined;
+
   const { timeout, missing } = found;
   // A periodic timer, such as a heartbeat, only sent the message whose reply led to the event.
   const isPeriodic = trace.at(timer.cause)!.name === timer.name && path.some(({ kind }) => kind === "deliver");
@@ -75,15 +84,18 @@ function causeOfEvent(trace: CausalTrace, { id, node }: CausalEvent): FoundCause
   return { cause: { type: "timeout", event: id, ...timeout }, timer, missing };
 }
 
+/** What a timer was waiting for: the messages that were missing when it fired, or a peer that had stopped. */
 function timeoutOf(trace: CausalTrace, timer: CausalEvent): { timeout: Timeout; missing: Missing[] } | undefined {
   const setter = trace.at(timer.cause);
   if (setter === undefined || setter.time === timer.time) return undefined;
+
   const wait = { node: trace.nameOf(timer.node), timer: timer.name, waitedNs: timer.time - setter.time };
-  const withMissing = (missing: Missing[], more?: Pick<Timeout, "heard">) => ({
-    timeout: { ...wait, ...more, missing: absenceOf(trace, mainMissing(missing), timer.time) },
+  const withMissing = (missing: Missing[], extra?: Pick<Timeout, "heard">) => ({
+    timeout: { ...wait, ...extra, missing: absenceOf(trace, mainMissing(missing), timer.time) },
     missing,
   });
-  // If a message set the timer, its successor would have set it again.
+
+  // If a peer's message set the timer, the peer's next message of that type would have reset it.
   const isFromPeer = setter.kind === "deliver" && setter.peer !== setter.node && !trace.isClient(setter.peer);
   const sent = isFromPeer ? hopsOf(pathTo(trace, setter.id))[0] : undefined;
   if (sent !== undefined) {
@@ -94,48 +106,51 @@ function timeoutOf(trace: CausalTrace, timer: CausalEvent): { timeout: Timeout; 
     const stop = trace.stops.find(({ node, id }) => node === setter.peer && id > sent.from.id && id < timer.id)?.kind;
     if (stop === "crash" || stop === "pause") return { timeout: { ...wait, heard: { ...heard, stop } }, missing: [] };
   }
+
   const missing = missingIn(trace, setter.id, timer.id, timer.node);
   return missing.length === 0 ? undefined : withMissing(missing);
 }
 
-/** The later starts in its part, until the next win. */
-function startsAfter({ elections }: CausalTrace, at: number): ElectionEvent[] {
+/** The later elections that start in the same part of the protocol, until the next win. */
+function startsAfter({ elections }: CausalTrace, index: number): ElectionEvent[] {
   const later = elections
-    .slice(at + 1, at + MOST_RIVALS)
-    .filter((one) => partOf(one.name) === partOf(elections[at]!.name));
+    .slice(index + 1, index + MOST_RIVALS)
+    .filter((election) => partOf(election.name) === partOf(elections[index]!.name));
   const win = later.findIndex(({ isWon }) => isWon);
   return win < 0 ? later : later.slice(0, win);
 }
 
-/** Its candidate started again before any node had won, or its term was split and another began. */
-function hasFailed(trace: CausalTrace, at: number): boolean {
-  const { isWon, node, term } = trace.elections[at]!;
-  const winner = trace.elections.slice(at + 1, at + MOST_RIVALS).find((one) => one.isWon);
+/** Whether an election failed: before any node won, its candidate started again, or an election of another term began. */
+function hasFailed(trace: CausalTrace, index: number): boolean {
+  const { isWon, node, term } = trace.elections[index]!;
+  const winner = trace.elections.slice(index + 1, index + MOST_RIVALS).find((election) => election.isWon);
   if (isWon || (term !== undefined && winner?.term === term)) return false;
-  return startsAfter(trace, at).some((one) => one.node === node || one.term !== term);
+  return startsAfter(trace, index).some((election) => election.node === node || election.term !== term);
 }
 
 /** Whether this event starts an election that no node wins. */
 export function startsLostElection(trace: CausalTrace, id: number): boolean {
-  const at = trace.elections.findIndex((one) => one.id === id);
-  return at >= 0 && hasFailed(trace, at);
+  const index = trace.elections.findIndex((election) => election.id === id);
+  return index >= 0 && hasFailed(trace, index);
 }
 
 /** The event with which that election is over for its candidate: its next start, or any win. Otherwise Infinity. */
 export function endOfElection({ elections }: CausalTrace, id: number): number {
-  const at = elections.findIndex((one) => one.id === id);
-  const { name, node } = elections[at]!;
-  const later = elections.slice(at + 1).filter((one) => partOf(one.name) === partOf(name));
-  return later.find((one) => one.isWon || one.node === node)?.id ?? Infinity;
+  const index = elections.findIndex((election) => election.id === id);
+  const { name, node } = elections[index]!;
+  const later = elections.slice(index + 1).filter((election) => partOf(election.name) === partOf(name));
+  return later.find((election) => election.isWon || election.node === node)?.id ?? Infinity;
 }
 
 /** For an election that failed: replies that were too late for its candidate's timer, or else a split vote. */
-function causeOfElection(trace: CausalTrace, at: number): FoundCause | undefined {
-  if (!hasFailed(trace, at)) return undefined;
-  const start = trace.elections[at]!;
-  const next = startsAfter(trace, at).find(({ node }) => node === start.node);
+function causeOfElection(trace: CausalTrace, index: number): FoundCause | undefined {
+  if (!hasFailed(trace, index)) return undefined;
+
+  const start = trace.elections[index]!;
+  const next = startsAfter(trace, index).find(({ node }) => node === start.node);
   const timer = next && pathTo(trace, next.id).at(-1);
-  if (timer?.kind === "timer" && timer.node === start.node && timer.id > start.id) {
+  const restartedOnTimer = timer?.kind === "timer" && timer.node === start.node && timer.id > start.id;
+  if (restartedOnTimer) {
     const missing = missingIn(trace, start.cause, timer.id, start.node);
     const late = mainMissing(missing.filter(({ fate }) => fate === "late"));
     const wait = { node: trace.nameOf(start.node), timer: timer.name, waitedNs: timer.time - start.time };
@@ -145,17 +160,19 @@ function causeOfElection(trace: CausalTrace, at: number): FoundCause | undefined
       return { cause, timer: { ...timer, cause: start.cause }, missing: late, rounds: [start.cause, next!.cause] };
     }
   }
+
   const rivals = trace.elections
-    .slice(Math.max(0, at - MOST_RIVALS), at + MOST_RIVALS)
+    .slice(Math.max(0, index - MOST_RIVALS), index + MOST_RIVALS)
     .filter(({ name, term }) => name === start.name && term === start.term && term !== undefined);
   // Candidates that never answer each other, as in a partition or with stalled disks, have not split a vote.
-  const answers = ({ node }: CausalEvent): boolean =>
+  const repliedInTime = ({ node }: CausalEvent): boolean =>
     trace.effectsOf(start.cause).some((request) => {
       const end = request.kind === "send" && request.peer === node ? trace.endOf(request) : undefined;
       const reply = end && trace.effectsOf(end.id).find(({ kind, peer }) => kind === "send" && peer === start.node);
       return reply !== undefined && fateOf(trace, reply, next?.id ?? Infinity) === undefined;
     });
-  if (!rivals.some((rival) => rival.node !== start.node && answers(rival))) return undefined;
+  if (!rivals.some((rival) => rival.node !== start.node && repliedInTime(rival))) return undefined;
+
   const candidates = namesOf(
     trace,
     rivals.map(({ node }) => node),
@@ -163,7 +180,7 @@ function causeOfElection(trace: CausalTrace, at: number): FoundCause | undefined
   return { cause: { type: "splitVote", event: start.id, candidates }, rounds: rivals.map(({ cause }) => cause) };
 }
 
-/** A share of an operation's time. Parts with one `key` have the same cause, and "" is none. */
+/** A piece of an operation's time. Pieces with the same `key` have the same cause, and the key "" means no known cause. */
 interface Part {
   readonly key: string;
   readonly ns: number;
@@ -172,35 +189,44 @@ interface Part {
   readonly untilNs?: number;
 }
 
-/** The hops that led to its end, as far back as the client last waited, and before them one wait for each attempt. */
+/**
+ * Divides an operation's time into parts: the hops that led to its end, as far back as the client last waited, and
+ * before them one wait for each attempt.
+ */
 function partsOf(trace: CausalTrace, invoke: CausalEvent, attempts: CausalEvent[], end: CausalEvent): Part[] {
-  const all = hopsOf(pathTo(trace, end.id));
+  const pathHops = hopsOf(pathTo(trace, end.id));
   // Another operation's request may have set off the round that completed this one.
-  const isOthers = ({ node, operation }: CausalEvent): boolean =>
+  const isOtherRequest = ({ node, operation }: CausalEvent): boolean =>
     trace.isClient(node) && operation !== invoke.operation && (node !== invoke.node || attempts.length > 0);
-  const first = all.findIndex(
-    ({ from, to, isMessage }) => from.id < invoke.id || (isMessage ? isOthers(from) : to.node === invoke.node),
-  );
-  const hops = first < 0 ? all : all.slice(0, first);
+  const firstForeign = pathHops.findIndex(({ from, to, isMessage }) => {
+    if (from.id < invoke.id) return true;
+    return isMessage ? isOtherRequest(from) : to.node === invoke.node;
+  });
+  const hops = firstForeign < 0 ? pathHops : pathHops.slice(0, firstForeign);
+
   const pathStart = hops.at(-1)?.from ?? end;
   const waits = attempts
     .filter(({ time }) => time < pathStart.time)
-    .map((send, at, earlier) => ({ send, until: earlier[at + 1] ?? pathStart }))
+    .map((send, index, earlier) => ({ send, until: earlier[index + 1] ?? pathStart }))
     .sort((a, b) => b.until.time - b.send.time - (a.until.time - a.send.time))
     .slice(0, MOST_ATTEMPTS);
+
   return [
     ...hops.map((hop) => ({ key: keyOfHop(trace, hop), ns: hop.to.time - hop.from.time, hop })),
     ...waits.map(({ send, until }) => {
       const missing = mainMissing(missingAfter(trace, send, until.id));
-      const [one] = missing;
-      // A stalled connection holds up every type of message, and a client's requests are named after its operations.
-      const type = one?.fate === "retransmitted" || one?.send === send ? "" : one?.send.name;
-      const key = one === undefined ? "" : type + one.fate;
+      const [first] = missing;
+      // The key omits the type of message where that varies: a stalled connection delays every type, and a client's
+      // requests are named after its operations.
+      const omitsType = first?.fate === "retransmitted" || first?.send === send;
+      const type = omitsType ? "" : first?.send.name;
+      const key = first === undefined ? "" : type + first.fate;
       return { key, ns: until.time - send.time, missing, untilNs: until.time };
     }),
   ];
 }
 
+/** Why a hop took time, as the key of a `Part`. */
 function keyOfHop(trace: CausalTrace, { from, to, isMessage }: Hop): string {
   if (isMessage) return trace.isRetransmitted(from, to.id) ? "retransmitted" : "flight";
   if (trace.pausesWithin(from.node, from.time, to.time)) return "";
@@ -208,37 +234,48 @@ function keyOfHop(trace: CausalTrace, { from, to, isMessage }: Hop): string {
   return writes || (to.kind === "send" && trace.isHeldBySync(to)) ? "sync" : "";
 }
 
+/** The messages that kept an attempt from completing before the event `until`: the attempt itself, or those it led to. */
 function missingAfter(trace: CausalTrace, attempt: CausalEvent, until: number): Missing[] {
   const fate = fateOf(trace, attempt, until);
   if (fate !== undefined) return [{ send: attempt, fate }];
+
   const arrival = trace.endOf(attempt)!;
   const isRedirected = trace.effectsOf(arrival.id).some(({ reason }) => reason === REDIRECT);
   if (isRedirected) return [];
+
   const { missing, held, messages } = awaited(trace, arrival.id, until, attempt.peer);
   // A request that has led to no message is queued behind its node's own exchanges, as in a batch.
   return messages + held.length > 0 ? missing : missingAround(trace, arrival.id, until, attempt.peer);
 }
 
-/** The cause that covers more than half of its time. */
+/** The cause that covers more than half of an operation's time, if one does. */
 function causeOfOperation(trace: CausalTrace, invoke: CausalEvent): (FoundCause & Part) | undefined {
   const { attempts, end = trace.at(trace.last)! } = trace.courseOf(invoke);
   const ns = end.time - invoke.time;
   const hasEnded = end.operation === invoke.operation && end.node === invoke.node;
   const parts = partsOf(trace, invoke, attempts, hasEnded ? end : { ...end, id: trace.last + 1 });
-  const main = [...groupBy(parts, ({ key }) => key).values()].find((alike) => 2 * sum(alike.map((one) => one.ns)) > ns);
+
+  const main = [...groupBy(parts, ({ key }) => key).values()].find(
+    (alike) => 2 * sum(alike.map((part) => part.ns)) > ns,
+  );
   const [longest, ...others] = main?.sort((a, b) => b.ns - a.ns) ?? [];
-  // The round trip of a quick refusal is no wait.
-  if (longest === undefined || longest.key === "" || (longest.key === "flight" && end.kind !== "ok")) return undefined;
+  if (longest === undefined || longest.key === "") return undefined;
+  // The round trip of a quick refusal is not a wait.
+  if (longest.key === "flight" && end.kind !== "ok") return undefined;
+
   const { key, missing, untilNs = 0 } = longest;
   if (missing !== undefined) {
     const cause = { type: "missing", event: invoke.id, missing: absenceOf(trace, missing, untilNs) } as const;
-    return { key, ns, cause, missing: main!.flatMap((one) => one.missing ?? []) };
+    return { key, ns, cause, missing: main!.flatMap((part) => part.missing ?? []) };
   }
-  const hops = [longest, ...others.filter((one) => one.ns >= LONG_HOP * ns)]
+
+  const hops = [longest, ...others.filter((part) => part.ns >= LONG_HOP * ns)]
     .flatMap(({ hop }) => hop ?? [])
     .slice(0, MOST_HOPS);
+  const messageName = (send: CausalEvent): string =>
+    send.node === invoke.node && send.name === invoke.name ? "request" : send.name;
   const slow = hops.map(({ from, to, isMessage }): SlowHop => ({
-    name: !isMessage ? "" : from.node === invoke.node && from.name === invoke.name ? "request" : from.name,
+    name: isMessage ? messageName(from) : "",
     from: trace.nameOf(from.node),
     to: trace.nameOf(to.node),
     ns: to.time - from.time,
@@ -249,23 +286,25 @@ function causeOfOperation(trace: CausalTrace, invoke: CausalEvent): (FoundCause 
   return { key, ns, cause: { type: "slow", event: invoke.id, hops: slow }, hops };
 }
 
-/** The slowest of a sample, if more than half of it have one cause. `invokes` are in order. */
+/** If more than half of an even sample of operations have the same cause: that of the slowest. `invokes` are in order. */
 export function causeOfOperations(trace: CausalTrace, invokes: readonly number[]): Cause | undefined {
   const length = Math.min(SAMPLES, invokes.length);
-  const sample = Array.from({ length }, (_, at) =>
-    trace.at(invokes[Math.floor(((at + 0.5) * invokes.length) / length)]!),
+  const sample = Array.from({ length }, (_, index) =>
+    trace.at(invokes[Math.floor(((index + 0.5) * invokes.length) / length)]!),
   );
+
   const found = sample.flatMap((invoke) => (invoke && causeOfOperation(trace, invoke)) ?? []);
   const alike = commonest(found, ({ key }) => key);
   return 2 * alike.length > length ? alike.sort((a, b) => b.ns - a.ns)[0]!.cause : undefined;
 }
 
-/** The first failed election of the period's most frequent candidate. */
+/** The cause of the first failed election of the candidate that failed most often in a period, with the count of failures. */
 export function causeOfElections(trace: CausalTrace, fromNs: number, untilNs: number): Cause | undefined {
   const { elections } = trace;
   const failed = [...elections.keys()].filter(
-    (at) => elections[at]!.time >= fromNs && elections[at]!.time <= untilNs && hasFailed(trace, at),
+    (index) => elections[index]!.time >= fromNs && elections[index]!.time <= untilNs && hasFailed(trace, index),
   );
+
   const [first] = commonest(failed, (at) => elections[at]!.node);
   const cause = first === undefined ? undefined : causeOfElection(trace, first)?.cause;
   if (cause?.type !== "lateElection" && cause?.type !== "splitVote") return undefined;

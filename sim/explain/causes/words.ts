@@ -19,21 +19,20 @@ const nodesText = (names: readonly string[]): string =>
   names.length > MOST_NAMED ? countOf(names.length, "node") : listOf(names);
 
 function absenceText({ name, fate, count, from, to, lateNs }: Absence): string {
-  const isOne = count === 1;
-  const subject = isOne ? `one ${name}` : `${formatCount(count)} ${name} messages`;
+  const isSingle = count === 1;
+  const subject = isSingle ? `one ${name}` : `${formatCount(count)} ${name} messages`;
   const receiver = `${nodesText(to)} ${byCount(to.length, "was", "were")}`;
-  const detail =
-    fate === "down" || fate === "paused"
-      ? ` (${receiver} ${fate})`
-      : lateNs === undefined
-        ? ""
-        : `${count > 1 ? ", the first" : ""} by ${formatDuration(lateNs)}`;
-  return `${subject} from ${nodesText(from)} to ${nodesText(to)} ${isOne ? "was" : "were"} ${FATE_WORDS[fate]}${detail}`;
+
+  let detail = "";
+  if (fate === "down" || fate === "paused") detail = ` (${receiver} ${fate})`;
+  else if (lateNs !== undefined) detail = `${count > 1 ? ", the first" : ""} by ${formatDuration(lateNs)}`;
+  return `${subject} from ${nodesText(from)} to ${nodesText(to)} ${isSingle ? "was" : "were"} ${FATE_WORDS[fate]}${detail}`;
 }
 
 function timeoutText({ node, timer, waitedNs, heard, missing }: Timeout): string {
   const wait = formatDuration(waitedNs);
-  const fired = `${node}'s ${timer} timer fired ${heard ? `${wait} after ${heard.name} from ${heard.from}` : `after ${wait}`}`;
+  const when = heard ? `${wait} after ${heard.name} from ${heard.from}` : `after ${wait}`;
+  const fired = `${node}'s ${timer} timer fired ${when}`;
   if (missing?.fate === "late") return `${fired}, and ${absenceText(missing)}.`;
   const stop = heard?.stop === "crash" ? "crashed" : "was paused";
   return `${fired}. Meanwhile, ${missing ? absenceText(missing) : `${heard!.from} ${stop}`}.`;

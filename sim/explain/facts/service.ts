@@ -21,6 +21,7 @@ export interface Outages {
 }
 
 export const outageClause = ({ scope, lengthNs, isOpen }: Outages): string =>
+  // oxlint-disable-next-line id-denylist -- `all` is the stored name of a scope.
   `no ${{ all: "operation", writes: "write", reads: "read" }[scope]} succeeded for ${isOpen ? "the last " : ""}${formatDuration(lengthNs)}`;
 
 export const outagesText = (fact: Outages): string =>

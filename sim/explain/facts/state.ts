@@ -1,4 +1,7 @@
-/** The cluster's state when operations were harmed. It says what held at the time, and names no cause. */
+/**
+ * The cluster's state when operations were harmed, as a list of conditions such as "n1 was down". It says what was
+ * true at the time, and does not claim a cause.
+ */
 import { groupBy } from "../../data/group-by.ts";
 import { faultRecord } from "../../faults/kinds.ts";
 import { byCount, countOf, formatCount } from "../../text/units.ts";
@@ -43,40 +46,51 @@ const LINKS = new Map([
 
 export const were = (count: number): string => byCount(count, "was", "were");
 
+/** Distinct names, the shorter first, so that `n2` precedes `n10`. */
 const inOrder = (names: readonly string[]): string[] =>
   [...new Set(names)].sort((a, b) => a.length - b.length || (a < b ? -1 : 1));
 
+/** `n1 (leader) and n2`, or only a count if there are many. */
 export function namesOf(names: readonly string[], titles: Condition["titles"] = {}, noun = "node"): string {
-  const all = inOrder(names);
-  if (all.length > MOST_NAMED) return countOf(all.length, noun);
-  return listOf(all.map((name) => (Object.hasOwn(titles, name) ? `${name} (${titles[name]})` : name)));
+  const sorted = inOrder(names);
+  if (sorted.length > MOST_NAMED) return countOf(sorted.length, noun);
+  return listOf(sorted.map((name) => (Object.hasOwn(titles, name) ? `${name} (${titles[name]})` : name)));
 }
 
 function conditionText({ type, nodes, others = [], titles }: Condition): string {
-  const who = namesOf(nodes, titles);
+  const names = namesOf(nodes, titles);
   const verb = were(new Set(nodes).size);
-  if (type === "down" || type === "paused") return `${who} ${verb} ${type}`;
-  if (type === "partitioned")
-    return `${who} ${verb} partitioned from ${others.length > 2 ? `the other ${others.length} nodes` : namesOf(others)}`;
-  if (others.length > 0 && String(others) === String(nodes)) return `the links among ${who} were cut`;
+  if (type === "down" || type === "paused") return `${names} ${verb} ${type}`;
+  if (type === "partitioned") {
+    const otherSide = others.length > 2 ? `the other ${others.length} nodes` : namesOf(others);
+    return `${names} ${verb} partitioned from ${otherSide}`;
+  }
+
+  if (others.length > 0 && String(others) === String(nodes)) return `the links among ${names} were cut`;
   if (others.length > 0) {
     const count = nodes.length * others.length;
-    return `the ${byCount(count, "link", "links")} between ${who} and ${namesOf(others)} ${were(count)} cut`;
+    return `the ${byCount(count, "link", "links")} between ${names} and ${namesOf(others)} ${were(count)} cut`;
   }
-  if (IMPAIRMENTS.has(type)) return `${who} had ${IMPAIRMENTS.get(type)}`;
+
+  if (IMPAIRMENTS.has(type)) return `${names} had ${IMPAIRMENTS.get(type)}`;
   const links = LINKS.get(type);
-  if (links !== undefined) return `${nodes.length > 0 ? `the links of ${who}` : "some links"} ${links}`;
-  const where = nodes.length > 0 && nodes.length <= 2 ? ` on ${who}` : "";
+  if (links !== undefined) return `${nodes.length > 0 ? `the links of ${names}` : "some links"} ${links}`;
+
+  const where = nodes.length > 0 && nodes.length <= 2 ? ` on ${names}` : "";
   return `the ${faultRecord(type)?.noun ?? type}${where} was active`;
 }
 
 /** Conditions of one type share a clause, except partitions and cut links. */
 function merged(conditions: readonly Condition[]): Condition[] {
   const byType = new Map<string | Condition, Condition>();
-  for (const one of conditions) {
-    const key = one.others === undefined ? one.type : one;
+  for (const condition of conditions) {
+    const key = condition.others === undefined ? condition.type : condition;
     const { nodes = [], titles } = byType.get(key) ?? {};
-    byType.set(key, { ...one, nodes: [...nodes, ...one.nodes], titles: { ...titles, ...one.titles } });
+    byType.set(key, {
+      ...condition,
+      nodes: [...nodes, ...condition.nodes],
+      titles: { ...titles, ...condition.titles },
+    });
   }
   return [...byType.values()];
 }
@@ -84,21 +98,26 @@ function merged(conditions: readonly Condition[]): Condition[] {
 /** A title that several nodes had stays with the node of the latest condition, unless two nodes shared it then. */
 function withUniqueTitles(conditions: readonly Condition[]): Condition[] {
   const holders = new Map<string, string | undefined>();
-  for (const { titles } of conditions)
-    for (const [title, nodes] of groupBy(Object.keys(titles), (node) => titles[node]!))
+  for (const { titles } of conditions) {
+    for (const [title, nodes] of groupBy(Object.keys(titles), (node) => titles[node]!)) {
       holders.set(title, nodes.length === 1 ? nodes[0] : undefined);
-  return conditions.map((one) => {
-    const titles = Object.entries(one.titles).filter(([node, title]) => holders.get(title) === node);
-    return { ...one, titles: Object.fromEntries(titles) };
+    }
+  }
+  return conditions.map((condition) => {
+    const titles = Object.entries(condition.titles).filter(([node, title]) => holders.get(title) === node);
+    return { ...condition, titles: Object.fromEntries(titles) };
   });
 }
 
-/** `, while n1 (leader) was down`, or nothing. `some` introduces a state that not all operations met. */
-export function stateText(state: ClusterState | undefined, some?: string): string {
+/** `, while n1 (leader) was down`, or nothing. `subsetText` introduces a state that not all operations met. */
+export function stateText(state: ClusterState | undefined, subsetText?: string): string {
   if (state === undefined) return "";
   const clauses = merged(withUniqueTitles(state.conditions)).map(conditionText);
   const text = clauses.length > MOST_CLAUSES ? `${state.conditions.length} faults were active` : clauses.join(", and ");
-  return `, ${state.count === undefined ? "" : `${some ?? `${formatCount(state.count)} of them`} `}while ${text}`;
+  if (state.count === undefined) return `, while ${text}`;
+
+  const subset = subsetText ?? `${formatCount(state.count)} of them`;
+  return `, ${subset} while ${text}`;
 }
 
 /** A further sentence without its full stop, or nothing. */

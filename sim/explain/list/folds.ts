@@ -56,13 +56,17 @@ export class EventSeries {
 
   /** `hasFewOperations`: the run is small, so each subject belongs to one of its operations. */
   steps(hasFewOperations: boolean): Moment[] {
-    const all = [...this.#subjects.values()];
-    const { first } = all[0]!;
+    const subjects = [...this.#subjects.values()];
+    const { first } = subjects[0]!;
     const latest = this.#latest!;
-    if (this.#isOneStep)
-      return [this.#count === 1 ? first : withCount(first, this.#count, latest, all.length > 1 ? " such events" : "")];
-    const most = hasFewOperations ? FEW_OPERATIONS : first.effect === "decision" ? MOST_DECISIONS : MOST_ALIKE;
-    if (all.length <= most) return all.flatMap(stepsOfSubject);
+    if (this.#isOneStep) {
+      return [
+        this.#count === 1 ? first : withCount(first, this.#count, latest, subjects.length > 1 ? " such events" : ""),
+      ];
+    }
+    const usualLimit = first.effect === "decision" ? MOST_DECISIONS : MOST_ALIKE;
+    const most = hasFewOperations ? FEW_OPERATIONS : usualLimit;
+    if (subjects.length <= most) return subjects.flatMap(stepsOfSubject);
     // Without the last election, the reader does not know who leads in the end.
     if (first.effect !== "election") return [withCount(first, this.#count, latest, " such events")];
     return [withCount(first, this.#count - 1, this.#previous!, " such events"), latest];

@@ -8,7 +8,7 @@ const MOST_REPAIRS = 3;
 
 function termOf(entry: unknown): number | undefined {
   const { term, view, epoch } = Object(entry);
-  return [term, view, epoch].find((one) => typeof one === "number");
+  return [term, view, epoch].find((value) => typeof value === "number");
 }
 
 export class LogRepairs implements TraceSink {
@@ -62,10 +62,10 @@ export class LogRepairs implements TraceSink {
 
   /** The first few that the protocol does not report itself. `keptAll`: the copies show that no write was lost. */
   stepsBesides(reportedNs: readonly number[], keptAll: boolean): Moment[] {
-    const all = this.#steps.filter(({ timeNs }) => !reportedNs.includes(timeNs));
-    return all.slice(0, MOST_REPAIRS).map((step, at) => {
-      const more = at === MOST_REPAIRS - 1 && all.length > MOST_REPAIRS;
-      const rest = more ? ` (and ${countOf(all.length - MOST_REPAIRS, "later repair")})` : "";
+    const unreported = this.#steps.filter(({ timeNs }) => !reportedNs.includes(timeNs));
+    return unreported.slice(0, MOST_REPAIRS).map((step, at) => {
+      const more = at === MOST_REPAIRS - 1 && unreported.length > MOST_REPAIRS;
+      const rest = more ? ` (and ${countOf(unreported.length - MOST_REPAIRS, "later repair")})` : "";
       return { ...step, text: step.text + rest + (keptAll && at === 0 ? "; no acknowledged write is lost" : "") };
     });
   }

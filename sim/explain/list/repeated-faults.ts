@@ -1,4 +1,7 @@
-/** Folds a repeating fault: its first occurrence is described in full, and one line sums up the others. */
+/**
+ * Folds a repeating fault in a run's list: its first occurrence is described in full, and one line sums up the others.
+ * A series is a run of occurrences that do not overlap, between two starts or ends of any other fault.
+ */
 import { groupBy } from "../../data/group-by.ts";
 import { HARMS, type Disruption, type HarmCounts } from "../../metrics/disruptions/disruption.ts";
 import type { OutcomeCounts } from "../../record/outcomes.ts";
@@ -21,24 +24,32 @@ export interface SeriesFacts extends DisruptionFacts {
   readonly faults: readonly Occurrence[];
 }
 
+/** The list, with each series of a fault folded. */
 export function withoutRepeats(moments: readonly Moment[], facts: SeriesFacts): readonly Moment[] {
+  // Occurrences are alike if they come from one recurring fault, or else have the same length and text.
   const keyOf = ({ name, fromNs, untilNs }: Occurrence): string =>
     facts.recurringFaults?.includes(name)
       ? name
       : `${untilNs! - fromNs} ${moments.find(({ kind, timeNs }) => kind === "fault" && timeNs === fromNs)?.text}`;
   const ended =
     facts.disruptions === undefined ? [] : facts.faults.filter(({ did, untilNs }) => did && untilNs !== null);
+
   let folded = moments;
-  for (const all of groupBy(ended, (one) => `${one.name} ${keyOf(one)}`).values()) {
+  for (const occurrences of groupBy(ended, (fault) => `${fault.name} ${keyOf(fault)}`).values()) {
+    if (occurrences.length < LEAST_OCCURRENCES) continue;
+
     // Another fault's harm must keep its own lines, so only the occurrences between two of its changes are added up.
-    const changesNs = facts.faults.flatMap((one) => (all.includes(one) ? [] : [one.fromNs, one.untilNs ?? 0]));
+    const otherFaults = facts.faults.filter((fault) => !occurrences.includes(fault));
+    const changesNs = otherFaults.flatMap((fault) => [fault.fromNs, fault.untilNs ?? 0]);
     const nextChangeNs = ({ fromNs }: Occurrence): number => Math.min(...changesNs.filter((ns) => ns >= fromNs));
-    for (const [changeNs, some] of all.length < LEAST_OCCURRENCES ? [] : groupBy(all, nextChangeNs)) {
-      const series = some.filter(({ untilNs }) => untilNs! < changeNs);
-      const isApart = series.every(({ fromNs }, at) => at === 0 || fromNs > series[at - 1]!.untilNs!);
-      for (const alike of isApart ? splitAtNews(series, changeNs, moments, facts) : []) {
-        const nextNs = some[some.indexOf(alike.at(-1)!) + 1]?.fromNs ?? changeNs;
-        if (alike.length >= LEAST_OCCURRENCES) folded = withSeries(folded, alike, nextNs, facts);
+    for (const [changeNs, beforeChange] of groupBy(occurrences, nextChangeNs)) {
+      const series = beforeChange.filter(({ untilNs }) => untilNs! < changeNs);
+      const areDisjoint = series.every(({ fromNs }, index) => index === 0 || fromNs > series[index - 1]!.untilNs!);
+      if (!areDisjoint) continue;
+
+      for (const group of splitAtNewEffects(series, changeNs, moments, facts)) {
+        const nextNs = beforeChange[beforeChange.indexOf(group.at(-1)!) + 1]?.fromNs ?? changeNs;
+        if (group.length >= LEAST_OCCURRENCES) folded = withSeries(folded, group, nextNs, facts);
       }
     }
   }
@@ -46,7 +57,7 @@ export function withoutRepeats(moments: readonly Moment[], facts: SeriesFacts): 
 }
 
 /** Starts a new group at each occurrence with a new kind of harm or reaction, so that it is described in full. */
-function splitAtNews(
+function splitAtNewEffects(
   series: readonly Occurrence[],
   endNs: number,
   moments: readonly Moment[],
@@ -54,18 +65,20 @@ function splitAtNews(
 ): Occurrence[][] {
   const groups: Occurrence[][] = [];
   const seen = new Set(["served", "outage served"]);
-  for (const [at, one] of series.entries()) {
-    const isOwn = (ns: number): boolean => ns >= one.fromNs && ns < (series[at + 1]?.fromNs ?? endNs);
+  for (const [index, occurrence] of series.entries()) {
+    const isInPeriod = (ns: number): boolean => ns >= occurrence.fromNs && ns < (series[index + 1]?.fromNs ?? endNs);
     const known = seen.size;
-    for (const { timeNs, kind, effect, isDetail } of moments)
-      if (isOwn(timeNs) && !isDetail) seen.add(`${kind} ${effect}`);
-    for (const { fromNs, type } of facts.disruptions!) if (isOwn(fromNs)) seen.add(type);
-    if (at === 0 || seen.size > known) groups.push([]);
-    groups.at(-1)!.push(one);
+    for (const { timeNs, kind, effect, isDetail } of moments) {
+      if (isInPeriod(timeNs) && !isDetail) seen.add(`${kind} ${effect}`);
+    }
+    for (const { fromNs, type } of facts.disruptions!) if (isInPeriod(fromNs)) seen.add(type);
+    if (index === 0 || seen.size > known) groups.push([]);
+    groups.at(-1)!.push(occurrence);
   }
   return groups;
 }
 
+/** Replaces the entries of all occurrences but the first with one line. Violations and crashes keep their entries. */
 function withSeries(
   moments: readonly Moment[],
   [first, ...repeats]: readonly Occurrence[],
@@ -74,45 +87,56 @@ function withSeries(
 ): Moment[] {
   const { name, fault, fromNs, isCutLink } = repeats[0]!;
   const lastNs = repeats.at(-1)!.untilNs!;
+  // The last occurrence is followed for as long as the pause between the first two.
   const untilNs = Math.min(changeNs, lastNs + fromNs - first!.untilNs!);
   const isInside = (ns: number): boolean => ns >= fromNs && ns < untilNs;
   const isFolded = ({ timeNs, kind, effect }: Moment): boolean =>
     isInside(timeNs) && kind !== "violation" && effect !== "crash";
-  const own = moments.filter((one) => isFolded(one) && !one.isDetail);
-  const elections = own.reduce((sum, { effect, count = 1 }) => sum + (effect === "election" ? count : 0), 0);
-  const nodes = [...new Set(repeats.flatMap((one) => one.nodes ?? []))].sort();
-  const moves = repeats.some((one) => String(one.nodes) !== String(first!.nodes)) && nodes.length <= MOST_NODES;
-  const what = name === fault ? `the ${faultNoun(fault, isCutLink)}` : `“${name}”`;
+  const folded = moments.filter((moment) => isFolded(moment) && !moment.isDetail);
+
+  const elections = folded.reduce((sum, { effect, count = 1 }) => sum + (effect === "election" ? count : 0), 0);
+  const nodes = [...new Set(repeats.flatMap((repeat) => repeat.nodes ?? []))].sort();
+  const moves = repeats.some((repeat) => String(repeat.nodes) !== String(first!.nodes)) && nodes.length <= MOST_NODES;
+  const subject = name === fault ? `the ${faultNoun(fault, isCutLink)}` : `“${name}”`;
   const harms = harmTexts(
-    facts.disruptions!.filter((one) => isInside(one.fromNs)),
+    facts.disruptions!.filter((disruption) => isInside(disruption.fromNs)),
     facts,
   );
-  const text =
-    `${what} occurs ${countOf(repeats.length, "more time")} until ${formatInstant(lastNs)}` +
-    (moves ? ` (on ${listOf(nodes)})` : "") +
-    (elections > 0 ? `, with ${countOf(elections, "leader change")}` : "") +
-    (harms.length > 0 ? `: ${harms.join("; ")}` : "");
-  const line: Moment = { timeNs: fromNs, event: own[0]?.event ?? 0, kind: "fault", text, count: repeats.length };
-  return moments.flatMap((one) => (one === own[0] ? line : isFolded(one) ? [] : one));
+
+  let text = `${subject} occurs ${countOf(repeats.length, "more time")} until ${formatInstant(lastNs)}`;
+  if (moves) text += ` (on ${listOf(nodes)})`;
+  if (elections > 0) text += `, with ${countOf(elections, "leader change")}`;
+  if (harms.length > 0) text += `: ${harms.join("; ")}`;
+
+  const line: Moment = { timeNs: fromNs, event: folded[0]?.event ?? 0, kind: "fault", text, count: repeats.length };
+  return moments.flatMap((moment) => {
+    if (moment === folded[0]) return line;
+    return isFolded(moment) ? [] : moment;
+  });
 }
 
-const sumOf = <Key extends string>(all: readonly Record<Key, number>[], key: Key): number =>
-  all.reduce((sum, one) => sum + one[key], 0);
+const sumOf = <Key extends string>(items: readonly Record<Key, number>[], key: Key): number =>
+  items.reduce((sum, item) => sum + item[key], 0);
 
-const slowestOf = (all: readonly { slowestNs: number }[]): number => Math.max(...all.map((one) => one.slowestNs));
+const slowestOf = (items: readonly { slowestNs: number }[]): number => Math.max(...items.map((item) => item.slowestNs));
 
-const ofType = <Type extends Disruption["type"]>(all: readonly Disruption[], type: Type) =>
-  all.filter((one): one is Extract<Disruption, { type: Type }> => one.type === type);
+const ofType = <Type extends Disruption["type"]>(disruptions: readonly Disruption[], type: Type) =>
+  disruptions.filter((disruption): disruption is Extract<Disruption, { type: Type }> => disruption.type === type);
 
-function unservedTexts(all: readonly Disruption[], facts: SeriesFacts): string[] {
-  const unserved = ofType(all, "unserved");
+/** The sum of the operations that were not served, and the longest outage among them. */
+function unservedTexts(disruptions: readonly Disruption[], facts: SeriesFacts): string[] {
+  const unserved = ofType(disruptions, "unserved");
   if (unserved.length === 0) return [];
-  const each = unserved.flatMap(({ counts }) => counts);
-  const sums = Object.fromEntries([...HARMS, "sent" as const].map((key) => [key, sumOf(each, key)]));
+
+  const countsByOperation = unserved.flatMap(({ counts }) => counts);
+  const sums = Object.fromEntries([...HARMS, "sent" as const].map((key) => [key, sumOf(countsByOperation, key)]));
   const counts = [{ operation: "operation", ...sums } as HarmCounts];
-  const errors = [...new Set(unserved.flatMap((one) => one.errors))];
-  const outcomes = unserved.reduce<Record<string, number> | undefined>((all, { outcomes: own }) => {
-    return all && own && Object.fromEntries(Object.entries(own).map(([key, count]) => [key, count + (all[key] ?? 0)]));
+  const errors = [...new Set(unserved.flatMap((disruption) => disruption.errors))];
+
+  // The outcomes are summed only if every disruption has them.
+  const outcomes = unserved.reduce<Record<string, number> | undefined>((totals, { outcomes: next }) => {
+    if (!totals || !next) return undefined;
+    return Object.fromEntries(Object.entries(next).map(([key, count]) => [key, count + (totals[key] ?? 0)]));
   }, {}) as OutcomeCounts | undefined;
   const total = {
     counts,
@@ -124,6 +148,7 @@ function unservedTexts(all: readonly Disruption[], facts: SeriesFacts): string[]
     untilNs: 0,
     event: 0,
   };
+
   const [longest] = unserved
     .flatMap(({ outages }) => outages.filter(({ scope }) => scope !== "some" && scope !== "client"))
     .sort((a, b) => b.longestNs - a.longestNs);
@@ -131,22 +156,24 @@ function unservedTexts(all: readonly Disruption[], facts: SeriesFacts): string[]
   return [disruptionText({ type: "unserved", ...total }, facts), ...worst];
 }
 
-function harmTexts(all: readonly Disruption[], facts: SeriesFacts): string[] {
-  const stale = ofType(all, "stale");
+/** A clause for each kind of harm, summed over the disruptions. */
+function harmTexts(disruptions: readonly Disruption[], facts: SeriesFacts): string[] {
+  const stale = ofType(disruptions, "stale");
   const isBound = facts.understatesStaleness === true || facts.lowerBounds?.["staleness.share"] !== undefined;
   const age = staleAgeText(Math.max(0, ...stale.map(({ ageNs }) => ageNs)), isBound);
-  const medianNs = Math.max(...ofType(all, "slower").flatMap(({ medians }) => medians.map(({ ns }) => ns)));
-  const late = ofType(all, "work").filter(({ needs }) => needs?.length !== 0);
+  const medianNs = Math.max(...ofType(disruptions, "slower").flatMap(({ medians }) => medians.map(({ ns }) => ns)));
+  const late = ofType(disruptions, "work").filter(({ needs }) => needs?.length !== 0);
   const are = (count: number, noun: string, state: string) =>
     count > 0 && `${countOf(count, noun)} ${byCount(count, "is", "are")} ${state}`;
+
   return [
-    are(sumOf(ofType(all, "lost"), "count"), "acknowledged write", "later lost"),
-    ...unservedTexts(all, facts),
+    are(sumOf(ofType(disruptions, "lost"), "count"), "acknowledged write", "later lost"),
+    ...unservedTexts(disruptions, facts),
     medianNs > 0 && `a median latency reaches ${formatDuration(medianNs)}`,
     are(sumOf(stale, "stale"), "read", `stale, ${age}`),
-    are(sumOf(ofType(all, "refused"), "refused"), "operation", "refused"),
-    ...Array.from(groupBy(late, ({ noun }) => noun).values(), (own) =>
-      disruptionText({ ...own[0]!, count: sumOf(own, "count"), slowestNs: slowestOf(own) }, facts),
+    are(sumOf(ofType(disruptions, "refused"), "refused"), "operation", "refused"),
+    ...Array.from(groupBy(late, ({ noun }) => noun).values(), (sameNoun) =>
+      disruptionText({ ...sameNoun[0]!, count: sumOf(sameNoun, "count"), slowestNs: slowestOf(sameNoun) }, facts),
     ),
   ].flatMap((text) => text || []);
 }

@@ -36,8 +36,9 @@ export class StepDowns {
     if (this.#names.nodes[event.node] !== this.#leader) return undefined;
     if (event.cause !== this.#input) return "";
     // The runtime's own timers, such as that of a signal, have their names in parentheses.
-    if (this.#sender < 0)
+    if (this.#sender < 0) {
       return this.#namesTimers && this.#name[0] !== "(" ? ` when its ${this.#name} timer fires` : "";
+    }
     const sender = endpointName(this.#sender, this.#names);
     if (typeof this.#term !== "number") return ` on ${this.#name} from ${sender}`;
     return `, because ${sender} has a higher ${termName(this.#names)} (${this.#term})`;

@@ -11,7 +11,7 @@ export interface RemarkFields {
 
 export function remarkFields(given: readonly Remark[]): RemarkFields {
   const remarks = given.toSorted(bySeverity);
-  const of = (severity: Severity): Remark[] => remarks.filter((one) => one.severity === severity);
+  const of = (severity: Severity): Remark[] => remarks.filter((remark) => remark.severity === severity);
   const fields = {
     remarks,
     unchecked: of("harm").map(({ subject, text }) => ({ name: subject, text })),

@@ -49,14 +49,14 @@ export const rowOf = ({ kind }: Remark): RemarkRow<never> => remarkKinds[kind] ?
 
 export const remarkKey = ({ kind, subject }: Remark): string => `${kind} ${subject}`;
 
-export const appliesTo = (scope: RemarkScope, one: Remark): boolean =>
-  SCOPES.indexOf(scope) <= SCOPES.indexOf(rowOf(one).scope);
+export const appliesTo = (scope: RemarkScope, remark: Remark): boolean =>
+  SCOPES.indexOf(scope) <= SCOPES.indexOf(rowOf(remark).scope);
 
-export const bySeverity = (one: Pick<Remark, "severity">, other: Pick<Remark, "severity">): number =>
-  SEVERITIES.indexOf(one.severity) - SEVERITIES.indexOf(other.severity);
+export const bySeverity = (remark: Pick<Remark, "severity">, other: Pick<Remark, "severity">): number =>
+  SEVERITIES.indexOf(remark.severity) - SEVERITIES.indexOf(other.severity);
 
-export const bySeriousness = (one: Remark, other: Remark): number =>
-  bySeverity(one, other) || (rowOf(other).priority ?? 0) - (rowOf(one).priority ?? 0);
+export const bySeriousness = (remark: Remark, other: Remark): number =>
+  bySeverity(remark, other) || (rowOf(other).priority ?? 0) - (rowOf(remark).priority ?? 0);
 
 const HARM_KINDS = new Map<string, Extract<RemarkKind, `harm.${"lostWrites" | "downtime" | "untested"}`>>([
   ["writes.lost", "harm.lostWrites"],

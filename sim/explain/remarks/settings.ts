@@ -29,7 +29,7 @@ export function unreadText(file: string, { names }: { names: readonly { name: st
 }
 
 export function fixedText(_: string, { settings }: { settings: readonly (Place & { name: string })[] }): string {
-  const named = new Map(settings.map((one) => [one.name, `${one.name} (${placeText(one)})`]));
+  const named = new Map(settings.map((setting) => [setting.name, `${setting.name} (${placeText(setting)})`]));
   return `not modelled with your value, so the real system's default is used: ${[...named.values()].join(", ")}`;
 }
 

@@ -45,10 +45,12 @@ export function cannotFailText(name: string, { fields }: { fields: readonly Fiel
 export function blindSpotText(name: string, { spot }: { spot: BlindSpot }): string {
   const invariant = `the invariant “${name}”`;
   const field = quoted(spot.path);
-  if (spot.type === "absent")
+  if (spot.type === "absent") {
     return `${invariant} reads ${field}${spot.event === undefined ? "" : ` of the event ${spot.event}`}, which was always undefined`;
-  if (spot.type === "unlisted")
+  }
+  if (spot.type === "unlisted") {
     return `${invariant} reads ${field}, which its \`fields\` omits; with that field listed, it fails: ${spot.message}`;
+  }
   const cause =
     spot.type === "word"
       ? `compares ${field} with "${spot.word}", but ${valuesText(spot).join()}`

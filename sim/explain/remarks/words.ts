@@ -15,7 +15,7 @@ function harmText({ text, runs, seed, isAsWritten }: CountedRemark): string {
 
 const harmsText = (harms: readonly CountedRemark[], hasKeys = true): string =>
   uncheckedText(
-    harms.map((one) => ({ name: one.subject, text: harmText(one) })),
+    harms.map((remark) => ({ name: remark.subject, text: harmText(remark) })),
     hasKeys,
   );
 
@@ -36,14 +36,14 @@ export function reservationOf(remarks: readonly CountedRemark[] = [], hasKeys = 
   const clauses = [
     ...(unmet.length === 0 ? [] : [`in the scenario as written, ${listOf(unmet.slice(0, MOST_REMARKS))}${more}`]),
     ...(harms.length === 0 ? [] : [harmsText(harms, hasKeys)]),
-    ...remarks.filter(({ severity }) => severity === "reservation").map((one) => remarkText(one)),
+    ...remarks.filter(({ severity }) => severity === "reservation").map((remark) => remarkText(remark)),
   ];
   return clauses.join("; also, ") || undefined;
 }
 
 /** What follows a verdict other than a pass, with its separator. */
 export const possibleCauses = (remarks: readonly CountedRemark[] = []): string =>
-  remarks.flatMap((one) => (rowOf(one).mayCauseFailure ? `; also, ${remarkText(one)}` : [])).join("");
+  remarks.flatMap((remark) => (rowOf(remark).mayCauseFailure ? `; also, ${remarkText(remark)}` : [])).join("");
 
 export interface RemarkLine {
   readonly label: "warning" | "note";
@@ -54,11 +54,11 @@ export interface RemarkLine {
 export const remarkLines = (remarks: readonly CountedRemark[] = [], hasKeys = true): RemarkLine[] =>
   remarks
     .toSorted(bySeriousness)
-    .map((one) => ({ label: one.severity === "note" ? "note" : "warning", text: remarkText(one, hasKeys) }));
+    .map((remark) => ({ label: remark.severity === "note" ? "note" : "warning", text: remarkText(remark, hasKeys) }));
 
 /** Those that `reservationOf` leaves out. */
 export const linesBelowVerdict = (remarks: readonly CountedRemark[] = []): RemarkLine[] =>
-  remarkLines(remarks.filter((one) => !isInVerdictLine(one)));
+  remarkLines(remarks.filter((remark) => !isInVerdictLine(remark)));
 
 /** Those that a report's other sentences do not already contain. */
 export const linesBesides = (
