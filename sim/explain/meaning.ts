@@ -46,8 +46,9 @@ export const withValues = (meaning: string, data: unknown): string =>
 interface Wording {
   readonly meanings: Meanings;
   readonly timeline?: Timeline | undefined;
-  /** The fields that hold a duration, and further details. */
+  /** The fields that hold a duration. */
   readonly durations?: readonly unknown[];
+  /** Further details, which follow the fields. */
   readonly more?: readonly string[];
 }
 
@@ -57,16 +58,18 @@ export function describeEmitted(
   names: Names,
   { meanings, timeline = {}, durations = [], more = [] }: Wording,
 ): string {
-  const who = endpointName(node, names);
-  const declared = timelineText(timeline, name, data, who) ?? describeServerEvent(who, name, data);
+  const emitter = endpointName(node, names);
+  const declared = timelineText(timeline, name, data, emitter) ?? describeServerEvent(emitter, name, data);
   if (declared !== undefined) return declared;
+
   const fields = Object.entries(Object(withReadableTimes(data))).map(([field, value]) => {
     const isTime = typeof value === "number" && durations.includes(field);
     return [field, isTime ? formatDuration(value) : valueText(value)] as const;
   });
+
   const isEndpoint = (endpoint: string): boolean => names.nodes.includes(endpoint) || names.clients.includes(endpoint);
   const meaning = Object.hasOwn(meanings, name) ? meanings[name] : undefined;
-  const { text, unused } = phraseOfMeaning(name, meaning, who, fields, isEndpoint);
+  const { text, unused } = phraseOfMeaning(name, meaning, emitter, fields, isEndpoint);
   const details = unused.slice(0, MOST_FIELDS).map(([field, value]) => fieldText(fieldLabel(field, names), value));
   return details.length + more.length === 0 ? text : `${text} (${[...details, ...more].join(", ")})`;
 }

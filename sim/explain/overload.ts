@@ -20,14 +20,17 @@ export function overloadText(
   const wasOverloaded = saturated.some(
     (period) => period.fromNs + SATURATION_STEP_NS <= fromNs && fromNs <= period.untilNs,
   );
+
+  // The rest of an outage that outlasted the fault counts as overload if resources were saturated for half of it.
   const endNs = untilNs ?? Infinity;
-  const lasting = outages.find((period) => period.fromNs <= endNs && endNs < period.untilNs);
-  const after = { fromNs: endNs, untilNs: lasting?.untilNs ?? endNs };
-  const afterNs = lasting ? Math.min(unavailableNs, after.untilNs - endNs) : 0;
+  const outageAtEnd = outages.find((period) => period.fromNs <= endNs && endNs < period.untilNs);
+  const after = { fromNs: endNs, untilNs: outageAtEnd?.untilNs ?? endNs };
+  const afterNs = outageAtEnd ? Math.min(unavailableNs, after.untilNs - endNs) : 0;
   const saturatedNs = saturated.reduce((sum, period) => sum + overlapOf(period, after), 0);
   if (afterNs >= SATURATION_STEP_NS && 2 * saturatedNs >= afterNs) {
     const during = formatDuration(unavailableNs - afterNs);
     return `${during}, then ${formatDuration(afterNs)} under ${wasOverloaded ? "an earlier " : ""}overload`;
   }
+
   return wasOverloaded ? `${formatDuration(unavailableNs)}, under an earlier overload` : undefined;
 }

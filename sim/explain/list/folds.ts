@@ -3,9 +3,9 @@ import { formatInstant } from "../../text/times.ts";
 import { countOf, formatCount } from "../../text/units.ts";
 import type { Moment } from "./moment.ts";
 
-/** So many steps of one event, or changes of one leader, are shown apart. */
+/** Up to this many sentences of one event, or changes of one leader, get separate steps. */
 export const MOST_ALIKE = 3;
-/** A run with at most so many operations is small. */
+/** A run with at most this many operations is small. */
 export const FEW_OPERATIONS = 16;
 /** Each decision matters, but a partition of a large cluster causes one for each member. */
 const MOST_DECISIONS = 8;
@@ -59,20 +59,24 @@ export class EventSeries {
     const subjects = [...this.#subjects.values()];
     const { first } = subjects[0]!;
     const latest = this.#latest!;
+
     if (this.#isOneStep) {
       return [
         this.#count === 1 ? first : withCount(first, this.#count, latest, subjects.length > 1 ? " such events" : ""),
       ];
     }
+
     const usualLimit = first.effect === "decision" ? MOST_DECISIONS : MOST_ALIKE;
     const most = hasFewOperations ? FEW_OPERATIONS : usualLimit;
     if (subjects.length <= most) return subjects.flatMap(stepsOfSubject);
+
     // Without the last election, the reader does not know who leads in the end.
     if (first.effect !== "election") return [withCount(first, this.#count, latest, " such events")];
     return [withCount(first, this.#count - 1, this.#previous!, " such events"), latest];
   }
 }
 
+/** One or two steps for events with the same subject. If each came from another node, the step counts the nodes. */
 function stepsOfSubject({ first, latest, count, sources, hasSource }: Alike): Moment[] {
   if (count === 1) return [first];
   if (count === 2 && (first.text !== latest.text || first.timeNs !== latest.timeNs)) return [first, latest];
@@ -82,10 +86,10 @@ function stepsOfSubject({ first, latest, count, sources, hasSource }: Alike): Mo
   ];
 }
 
-/** So many changes of leader just before a violation each get a step. */
+/** This many changes of leader just before a violation each get a step. */
 const MOST_BEFORE_VIOLATION = 10;
 
-/** Folds the elections and step-downs of one group, in such a period. */
+/** Folds one group's elections and step-downs, except the last few before a violation. */
 export function leaderSteps(moments: readonly Moment[], violationNs = -1): Moment[] {
   const early = moments.filter(({ timeNs }) => timeNs <= violationNs);
   const first = early.filter(({ effect }) => effect === "election").at(-MOST_BEFORE_VIOLATION);
@@ -93,6 +97,7 @@ export function leaderSteps(moments: readonly Moment[], violationNs = -1): Momen
   return [...folded(early.slice(0, from)), ...early.slice(from), ...folded(moments.slice(early.length))];
 }
 
+/** Of many elections, keeps only the first and the last, and nothing between them. */
 function folded(moments: readonly Moment[]): readonly Moment[] {
   const elections = moments.filter(({ effect }) => effect === "election");
   if (elections.length <= MOST_ALIKE) return moments;

@@ -31,12 +31,16 @@ export class LogRepairs implements TraceSink {
     for (const [field, change] of Object.entries(annotation.change)) {
       if (change.type === "set") this.#logs.delete(`${annotation.node} ${field}`);
       if (change.type !== "log") continue;
+
       const log = this.#logs.get(`${annotation.node} ${field}`) ?? [];
       const terms = change.entries.map(termOf);
       // An entry that keeps its term was updated in place.
-      const dropped = log.slice(change.from).filter((term, at) => term !== undefined && term !== terms[at]);
+      const dropped = log.slice(change.from).filter((term, index) => term !== undefined && term !== terms[index]);
       // A log that only became shorter may have lost its end in a crash.
-      const hasConflict = terms.some((term, at) => term !== undefined && term !== (log[change.from + at] ?? term));
+      const hasConflict = terms.some(
+        (term, index) => term !== undefined && term !== (log[change.from + index] ?? term),
+      );
+
       log.length = change.from;
       for (const term of terms) log.push(term);
       this.#logs.set(`${annotation.node} ${field}`, log);
@@ -63,10 +67,10 @@ export class LogRepairs implements TraceSink {
   /** The first few that the protocol does not report itself. `keptAll`: the copies show that no write was lost. */
   stepsBesides(reportedNs: readonly number[], keptAll: boolean): Moment[] {
     const unreported = this.#steps.filter(({ timeNs }) => !reportedNs.includes(timeNs));
-    return unreported.slice(0, MOST_REPAIRS).map((step, at) => {
-      const more = at === MOST_REPAIRS - 1 && unreported.length > MOST_REPAIRS;
-      const rest = more ? ` (and ${countOf(unreported.length - MOST_REPAIRS, "later repair")})` : "";
-      return { ...step, text: step.text + rest + (keptAll && at === 0 ? "; no acknowledged write is lost" : "") };
+    return unreported.slice(0, MOST_REPAIRS).map((step, index) => {
+      const isLastShown = index === MOST_REPAIRS - 1 && unreported.length > MOST_REPAIRS;
+      const rest = isLastShown ? ` (and ${countOf(unreported.length - MOST_REPAIRS, "later repair")})` : "";
+      return { ...step, text: step.text + rest + (keptAll && index === 0 ? "; no acknowledged write is lost" : "") };
     });
   }
 }

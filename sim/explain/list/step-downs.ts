@@ -27,23 +27,30 @@ export class StepDowns {
     this.#term = undefined;
   }
 
-  /** For a protocol's event that is a step-down: a clause with its cause, or "". A replaced leader's is no news. */
+  /**
+   * If the newest leader steps down in this event: a clause with the cause, or "" if that is not known. Undefined for
+   * any other event, including the step-down of a leader that has been replaced already.
+   */
   event(event: TraceEvent): string | undefined {
     const { name } = event;
     const change = leaderChangeOf(event, this.#names.nodes);
     if (change?.group === "") this.#leader = change.leader;
     if (name !== "leader.stepped-down" && name !== "primary.stepped-down") return undefined;
     if (this.#names.nodes[event.node] !== this.#leader) return undefined;
+
     if (event.cause !== this.#input) return "";
-    // The runtime's own timers, such as that of a signal, have their names in parentheses.
     if (this.#sender < 0) {
-      return this.#namesTimers && this.#name[0] !== "(" ? ` when its ${this.#name} timer fires` : "";
+      // The runtime's own timers, such as that of a signal, have their names in parentheses.
+      const isProtocolTimer = this.#name[0] !== "(";
+      return this.#namesTimers && isProtocolTimer ? ` when its ${this.#name} timer fires` : "";
     }
+
     const sender = endpointName(this.#sender, this.#names);
     if (typeof this.#term !== "number") return ` on ${this.#name} from ${sender}`;
     return `, because ${sender} has a higher ${termName(this.#names)} (${this.#term})`;
   }
 
+  /** Notes a term that the current handler sets. */
   change(event: number, { currentTerm, term = currentTerm }: Change): void {
     if (event === this.#input && term?.type === "set") this.#term = term.value;
   }

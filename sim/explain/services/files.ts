@@ -69,15 +69,19 @@ export class FilePaths implements TraceSink {
     const entry = journalEntryOf(event);
     if (entry === undefined) return;
     const { op, inode, path = this.#bases.get(event.node), to } = entry;
+
     const names = this.#names.get(event.node) ?? new Map<number, string>();
     this.#names.set(event.node, names);
     this.#bases.delete(event.node);
     if (op === "base") this.#bases.set(event.node, path!);
+
     if (op === "rename") {
+      // Renaming a directory also changes the paths below it.
       for (const [number, name] of names) {
         if (`${name}/`.startsWith(`${path}/`)) names.set(number, to + name.slice(path!.length));
       }
     }
+
     if (inode === undefined) return;
     if (path !== undefined) names.set(inode, path);
     if (names.has(inode)) this.#byEvent.set(event.id, names.get(inode)!);
