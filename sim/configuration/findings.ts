@@ -28,7 +28,7 @@ export type SettingsFinding = FilePlace &
     | { readonly type: "services" }
     /** Helm values, which leave out the chart's defaults. */
     | { readonly type: "chart" }
-    /** One member's setting, and the node that has got it. */
+    /** One member's setting, and the node that it was applied to. */
     | { readonly type: "member"; readonly name: string; readonly node: string }
     | (ListedSize & { readonly type: "size"; readonly simulated: number; readonly isStated: boolean })
   );
@@ -62,5 +62,5 @@ export class SettingsRecord {
 }
 
 export const distinct = (findings: readonly SettingsFinding[]): SettingsFinding[] => [
-  ...new Map(findings.map((one) => [JSON.stringify(one), one])).values(),
+  ...new Map(findings.map((finding) => [JSON.stringify(finding), finding])).values(),
 ];

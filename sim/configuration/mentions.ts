@@ -32,9 +32,10 @@ export function mentionsIn(text: string, vocabulary: Vocabulary): Mention[] {
     .flatMap((line, index) => {
       const indent = line.search(/\S/);
       return [...line.matchAll(hasDots ? /\w[\w.-]*/g : /\w[\w-]*/g)].flatMap(({ 0: whole, index: at }) => {
+        // Java's `-Dname=value`.
         const word = line[at - 1] === "-" ? whole.replace(/^D(?=[a-z])/, "") : whole;
         const endings = word.length > 100 ? [] : endingsOf(word, vocabulary);
-        const name = endings.map((one) => names.get(normalized(renamed(one)))).find(Boolean);
+        const name = endings.map((ending) => names.get(normalized(renamed(ending)))).find(Boolean);
         // An ordinary word, such as `save`, counts only where a key would be.
         const isKey =
           at === indent ||
@@ -42,9 +43,8 @@ export function mentionsIn(text: string, vocabulary: Vocabulary): Mention[] {
           line.startsWith("--", at - 2) ||
           /^["']? ?([:=]|\d|yes\b|no\b)/.test(line.slice(at + whole.length, at + whole.length + 6));
         const isFlagOfOther = name?.length === 1 && line[at - 1] === "-";
-        return name === undefined || isFlagOfOther || (/^[a-z]+$/.test(name) && !isKey)
-          ? []
-          : { name, line: index + 1 };
+        if (name === undefined || isFlagOfOther) return [];
+        return /^[a-z]+$/.test(name) && !isKey ? [] : { name, line: index + 1 };
       });
     });
 }

@@ -4,24 +4,27 @@ import type { Text } from "./text.ts";
 export const HOCON = /^[ \t]*(datastax-java-driver\b|[\w.-]+[ \t]*=?[ \t]*\{)/m;
 /** A comment, or else a string, a substitution, a mark or a word. */
 const TOKEN = /(?:#|\/\/).*|("(?:\\.|[^"\\\n])*"|\$\{[^{}\n]*\}|[{}[\],=:\n]|[^\s{}[\],=:"#]+)/g;
-const DEEPEST = 16;
+const MAX_DEPTH = 16;
 
 export function readHocon(text: Text): void {
   const blocks: string[] = [];
   let words: string[] = [];
   let start = 0;
-  let lists = 0;
+  let listDepth = 0;
+
   const endEntry = (): void => {
     const [name, ...value] = words;
     if (name === "include") text.add("line", name, value.join(""), start);
-    else if (name !== undefined && blocks.length < DEEPEST)
+    else if (name !== undefined && blocks.length < MAX_DEPTH) {
       text.add("key", [...blocks, name].join("."), value.join(" "), start);
+    }
     words = [];
   };
+
   for (const { 1: token, index } of `${text.text}\n`.matchAll(TOKEN)) {
     if (token === undefined || token === "=" || token === ":") continue;
-    if (token === "[" || token === "]") lists = Math.max(0, lists + (token === "[" ? 1 : -1));
-    else if (lists > 0) continue;
+    if (token === "[" || token === "]") listDepth = Math.max(0, listDepth + (token === "[" ? 1 : -1));
+    else if (listDepth > 0) continue;
     else if (token === "{") blocks.push(words.splice(0)[0] ?? "");
     else if (token === "}" || token === "," || token === "\n") {
       endEntry();

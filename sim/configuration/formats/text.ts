@@ -83,7 +83,7 @@ export class Text {
     file.entries.push({ syntax, name, keys, text, isEmbedded, unit, beside, at: () => this.#locate(offset) });
   }
 
-  /** Reads the value that stands between two offsets, whatever quotes or indentation it has there. */
+  /** Reads a value as a nested text. `from` and `to` are its offsets here, where it may be quoted or indented. */
   embed(value: string, from: number, to: number): void {
     if (this.#depth === DEEPEST_EMBEDDING || value === this.text) return;
     this.file.budget.step(1 + (value.length >> 6));
@@ -105,11 +105,12 @@ export class Text {
   }
 }
 
-/** By the offset of each word in a value: its offset in the quoted form, where it is the same occurrence. */
+/** Maps the offset of each word in `value` to the offset of the same occurrence in its `quoted` form. */
 function sameWords(value: string, quoted: string): Map<number, number> {
   const later = new Map<string, number[]>();
-  for (const { 0: word, index } of [...quoted.replace(/\\[nrt]/g, "  ").matchAll(/\w+/g)].reverse())
+  for (const { 0: word, index } of [...quoted.replace(/\\[nrt]/g, "  ").matchAll(/\w+/g)].reverse()) {
     (later.get(word) ?? later.set(word, []).get(word)!).push(index);
+  }
   return new Map([...value.matchAll(/\w+/g)].map(({ 0: word, index }) => [index, later.get(word)?.pop() ?? 0]));
 }
 

@@ -1,4 +1,7 @@
-/** YAML and JSON, with the argument lists, environments and texts that manifests and Helm values embed. */
+/**
+ * Reads YAML and JSON. Each scalar becomes an entry named by its path. Manifests and Helm values also embed
+ * environments, argument lists and whole configuration files. Those are recognized by their keys, and read too.
+ */
 import {
   isAlias,
   isMap,
@@ -15,10 +18,10 @@ import {
 import { readArguments, readVariable, type Word } from "./lines.ts";
 import { MOST_ENTRIES, type Text } from "./text.ts";
 
-const DEEPEST = 16;
-const ENVIRONMENT = /^(env|environment|.*Env(Vars)?)$/;
-const ARGUMENTS = /^(command|entrypoint|test|cmd)$|(args?|flags|opts)$/i;
-const CONFIGURATION = /(conf|config|configuration|configmap|script)$|\.\w+$/i;
+const MAX_DEPTH = 16;
+const ENVIRONMENT_KEY = /^(env|environment|.*Env(Vars)?)$/;
+const ARGUMENTS_KEY = /^(command|entrypoint|test|cmd)$|(args?|flags|opts)$/i;
+const CONFIGURATION_KEY = /(conf|config|configuration|configmap|script)$|\.\w+$/i;
 
 const startOf = (node: unknown): number => (isNode(node) ? (node.range?.[0] ?? 0) : 0);
 const textOf = (node: unknown): string => (isScalar(node) && node.value !== null ? node.toString() : "");
@@ -28,6 +31,7 @@ const wordOf = (node: unknown): Word => ({
   to: isNode(node) ? (node.range?.[1] ?? 0) : 0,
 });
 
+/** A hint for a syntax error. */
 function likelyCause(source: string): string {
   if (/^ *\t/m.test(source)) return "it is indented with tabs, and YAML needs spaces";
   return source.includes("\u00A0") ? "it has a no-break space" : "if it is a template, use its output";
@@ -37,7 +41,7 @@ function likelyCause(source: string): string {
 const OLD_INTEGER = /^[-+]?(0[0-7_]+|0b[01_]+|0x[\da-fA-F_]+|[1-9][\d_]*(:[0-5]?\d)*)$/;
 
 /** Words such as `yes` and `off` need no change, because a boolean option accepts them anyway. */
-function useOldNumbers(document: Document): void {
+function useYaml11Integers(document: Document): void {
   visit(document, {
     Scalar(place, node) {
       const isInteger = node.type === "PLAIN" && node.tag === undefined && OLD_INTEGER.test(node.source ?? "");
@@ -48,19 +52,21 @@ function useOldNumbers(document: Document): void {
 
 export function readYaml(text: Text, source = text.text): void {
   if (/([[{]\s*){100}|(- ){100}|^ {1000}/m.test(source)) return text.fail("is nested too deeply", 0);
+
   const documents = parseAllDocuments(source, { uniqueKeys: false, prettyErrors: false, logLevel: "silent" });
   const [error] = documents.flatMap(({ errors }) => errors);
   if (error !== undefined) return text.fail(`is not valid YAML or JSON; ${likelyCause(source)}`, error.pos[0]);
-  if (text.file.formats.includes("yaml-1.1")) documents.forEach(useOldNumbers);
+
+  if (text.file.formats.includes("yaml-1.1")) documents.forEach(useYaml11Integers);
   const { unit } = text;
   for (const [index, { contents }] of documents.entries()) {
     text.unit = `${unit}/${index}`;
     text.values = new Map();
-    new Walk(text).visit(contents, [], 0, 0);
+    new DocumentWalk(text).visit(contents, [], 0, 0);
   }
 }
 
-class Walk {
+class DocumentWalk {
   readonly #text: Text;
   readonly #anchors = new Map<string, Node>();
 
@@ -79,25 +85,33 @@ class Walk {
     const text = this.#text;
     const node = this.#resolve(given);
     text.file.budget.step();
+    // Each Compose service is a separate unit.
     if (path.length === 2 && path[0] === "services") text.unit = path[1]!;
-    if (depth > DEEPEST || !(isMap(node) || isSeq(node)) || node.items.length === 0) this.#leaf(node, path, at);
-    else if (isSeq(node)) this.#list(node, path, at, depth);
-    else
-      for (const { key, value } of node.items) {
-        const name = isScalar(key) ? key.toString() : "?";
-        const merged = name === "<<" ? this.#resolve(value) : undefined;
-        if (name !== "<<") this.visit(value, [...path, name], startOf(key), depth + 1);
-        else for (const one of isSeq(merged) ? merged.items : [merged]) this.visit(one, path, at, depth + 1);
+
+    const isLeaf = depth > MAX_DEPTH || !(isMap(node) || isSeq(node)) || node.items.length === 0;
+    if (isLeaf) return this.#leaf(node, path, at);
+    if (isSeq(node)) return this.#list(node, path, at, depth);
+
+    for (const { key, value } of node.items) {
+      const name = isScalar(key) ? key.toString() : "?";
+      if (name !== "<<") {
+        this.visit(value, [...path, name], startOf(key), depth + 1);
+        continue;
       }
+      // A merge key adds the entries of one map, or of a list of maps, to this one.
+      const merged = this.#resolve(value);
+      for (const map of isSeq(merged) ? merged.items : [merged]) this.visit(map, path, at, depth + 1);
+    }
   }
 
   #leaf(node: unknown, path: readonly string[], at: number): void {
     const [key = "", parent = ""] = path.toReversed();
     const value = wordOf(node);
-    if (ENVIRONMENT.test(parent)) return readVariable(this.#text, key, value, at);
-    if (ARGUMENTS.test(parent)) return this.#text.add("flag", key.replace(/^--/, ""), value.text, at);
+    if (ENVIRONMENT_KEY.test(parent)) return readVariable(this.#text, key, value, at);
+    if (ARGUMENTS_KEY.test(parent)) return this.#text.add("flag", key.replace(/^--/, ""), value.text, at);
     this.#text.add("key", path, value.text, at);
-    const isText = /\n.|^--/.test(value.text) || ARGUMENTS.test(key) || CONFIGURATION.test(key);
+
+    const isText = /\n.|^--/.test(value.text) || ARGUMENTS_KEY.test(key) || CONFIGURATION_KEY.test(key);
     // A line of a Procfile is valid YAML.
     const isProcess = path.length === 1 && / --[a-z]/.test(value.text);
     if ((isText || isProcess) && value.text !== "") this.#text.embed(value.text, value.from, value.to);
@@ -107,21 +121,25 @@ class Walk {
     const text = this.#text;
     const key = path.at(-1) ?? "";
     const items = list.items.map((item) => this.#resolve(item));
+
     if (items.every(isScalar)) {
       const words = items.map(wordOf);
       text.file.budget.step(words.length);
       text.add("key", path, words.map((word) => word.text).join(","), at);
-      if (ENVIRONMENT.test(key) || ARGUMENTS.test(key) || words.some((word) => word.text.startsWith("--")))
-        readArguments(text, words);
-      else if (CONFIGURATION.test(key)) for (const word of words) text.embed(word.text, word.from, word.to);
+      const holdsArguments =
+        ENVIRONMENT_KEY.test(key) || ARGUMENTS_KEY.test(key) || words.some((word) => word.text.startsWith("--"));
+      if (holdsArguments) readArguments(text, words);
+      else if (CONFIGURATION_KEY.test(key)) for (const word of words) text.embed(word.text, word.from, word.to);
       return;
     }
+
+    // Kubernetes writes a variable as an item with `name` and `value`.
     for (const [position, item] of items.entries()) {
       const name = isMap(item) ? this.#resolve(item.get("name", true)) : undefined;
       const value = isMap(item) ? this.#resolve(item.get("value", true)) : undefined;
-      if (isScalar(name) && isScalar(value) && (ENVIRONMENT.test(key) || ARGUMENTS.test(key)))
+      if (isScalar(name) && isScalar(value) && (ENVIRONMENT_KEY.test(key) || ARGUMENTS_KEY.test(key))) {
         this.#leaf(value, [...path, textOf(name)], startOf(name));
-      else this.visit(item, [...path, String(position)], startOf(item), depth + 1);
+      } else this.visit(item, [...path, String(position)], startOf(item), depth + 1);
     }
   }
 }
@@ -132,12 +150,14 @@ export function flattened(root: unknown, prefix: string, resolve: (node: unknown
   const visit = (given: unknown, path: readonly string[]): void => {
     // Aliases can multiply.
     if (entries.length > MOST_ENTRIES) return;
+
     const node = resolve(given);
     const add = (text: string) => entries.push({ name: path.join("."), text });
-    if (path.length > DEEPEST || !(isMap(node) || isSeq(node)) || node.items.length === 0) add(textOf(node));
-    else if (isMap(node))
+    const isLeaf = path.length > MAX_DEPTH || !(isMap(node) || isSeq(node)) || node.items.length === 0;
+    if (isLeaf) add(textOf(node));
+    else if (isMap(node)) {
       for (const { key, value } of node.items) visit(value, String(key) === "<<" ? path : [...path, String(key)]);
-    else if (node.items.every(isScalar)) add(node.items.join(","));
+    } else if (node.items.every(isScalar)) add(node.items.join(","));
     else node.items.forEach((item, position) => visit(item, [...path, String(position)]));
   };
   visit(root, prefix === "" ? [] : [prefix]);
