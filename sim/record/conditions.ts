@@ -43,7 +43,9 @@ export const isReplica = (node: string, conditions: Conditions | undefined): boo
 /** The joins, and then the decommissions, that had not finished at the end. */
 export const unfinishedChanges = (conditions: Conditions | undefined) =>
   (["joining", "leaving"] as const).flatMap((change) => {
-    const own = (conditions?.members ?? []).flatMap((one) => (one.type === change ? one : []));
-    const waitsFor = [...new Set(own.flatMap((one) => ("waitsFor" in one && one.waitsFor) || []))];
-    return own.length === 0 ? [] : { change, nodes: own.map(({ node }) => node), waitsFor };
+    const members = (conditions?.members ?? []).flatMap((member) => (member.type === change ? member : []));
+    if (members.length === 0) return [];
+
+    const awaited = members.flatMap((member) => ("waitsFor" in member && member.waitsFor) || []);
+    return { change, nodes: members.map(({ node }) => node), waitsFor: [...new Set(awaited)] };
   });

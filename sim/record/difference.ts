@@ -44,8 +44,9 @@ function isLess(a: Comparable, b: Comparable): boolean {
     return a.most <= (a.most < b.least ? share : FAR_LESS) * b.most && b.most - a.most > resolution;
   }
   if (a.type === "ratio" && b.type === "ratio") return b.value - a.value >= LEAST_POINTS;
-  if (a.type === "count" && b.type === "count")
+  if (a.type === "count" && b.type === "count") {
     return b.value - a.value > (a.value === 0 ? 0 : COUNT_DEVIATIONS * Math.sqrt(a.value + b.value));
+  }
   if (a.type === "typical" && b.type === "typical") return a.value < b.value && a.value <= TYPICALLY_LESS * b.value;
   throw new TypeError(`cannot compare a ${a.type} with a ${b.type}`);
 }

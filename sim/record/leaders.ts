@@ -28,8 +28,8 @@ export interface LeaderChange {
 /** Undefined unless this event of a protocol reports a new leader. `nodes`: their names, by number. */
 export function leaderChangeOf(event: TraceEvent, nodes: readonly string[]): LeaderChange | undefined {
   const { id, time, name, node, data } = event;
-  const own = withinPart(name);
-  if (own !== ELECTED && own !== PROMOTED && own !== ASSIGNED) return undefined;
-  const { partition = "", leader = nodes[node] ?? "" } = own === ASSIGNED ? Object(data) : {};
-  return { event: id, timeNs: time, name, isElection: own === ELECTED, group: partOf(name) + partition, leader };
+  const localName = withinPart(name);
+  if (localName !== ELECTED && localName !== PROMOTED && localName !== ASSIGNED) return undefined;
+  const { partition = "", leader = nodes[node] ?? "" } = localName === ASSIGNED ? Object(data) : {};
+  return { event: id, timeNs: time, name, isElection: localName === ELECTED, group: partOf(name) + partition, leader };
 }

@@ -10,8 +10,10 @@ export type OperationOutcome = "ok" | "mismatch" | "refused" | "failed" | "timed
 export type OutcomeCounts = Readonly<Record<OperationOutcome, number>>;
 
 /** For an `info` event with this reason. */
-export const unknownOutcomeOf = (reason: string): "timedOut" | "unknown" | "pending" =>
-  reason === "timeout" ? "timedOut" : reason === "end of run" ? "pending" : "unknown";
+export function unknownOutcomeOf(reason: string): "timedOut" | "unknown" | "pending" {
+  if (reason === "timeout") return "timedOut";
+  return reason === "end of run" ? "pending" : "unknown";
+}
 
 export function countOutcomes(outcomes: Iterable<OperationOutcome>): OutcomeCounts {
   const counts = { ok: 0, mismatch: 0, refused: 0, failed: 0, timedOut: 0, unknown: 0, pending: 0 };

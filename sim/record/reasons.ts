@@ -37,25 +37,26 @@ const MOST_DECLARED = 10;
 
 /** The most frequent first. A reason has its general wording if its details differed between the operations. */
 export function declaredReasons(waits: readonly Waiting[]): DeclaredReason[] {
-  const met = waits.flatMap((wait) => wait.samples.flatMap(({ reason }) => (reason ? { wait, ...reason } : [])));
-  const reasons = Array.from(groupBy(met, ({ general }) => general).values(), (alike) => {
+  const encounters = waits.flatMap((wait) => wait.samples.flatMap(({ reason }) => (reason ? { wait, ...reason } : [])));
+  const reasons = Array.from(groupBy(encounters, ({ general }) => general).values(), (alike) => {
     const { type, text, general } = alike[0]!;
     const count = new Set(alike.map(({ wait }) => wait)).size;
-    return { type, text: alike.every((one) => one.text === text) ? text : general, count };
+    return { type, text: alike.every((sample) => sample.text === text) ? text : general, count };
   });
   return reasons.sort((a, b) => b.count - a.count).slice(0, MOST_DECLARED);
 }
 
-const MOST = 0.5;
+const MAJORITY = 0.5;
 
 const totalNs = (parts: readonly { readonly ns: number }[]): number => parts.reduce((sum, { ns }) => sum + ns, 0);
 
+/** The group of parts with the greatest share of the time. Parts without a key count only towards the total. */
 function longestOf<Part extends { readonly ns: number }, Key>(
-  all: readonly Part[],
+  stages: readonly Part[],
   keyOf: (part: Part) => Key | undefined,
 ) {
-  const wholeNs = totalNs(all);
-  const known = [...groupBy(all, keyOf)].flatMap(([key, parts]) =>
+  const wholeNs = totalNs(stages);
+  const known = [...groupBy(stages, keyOf)].flatMap(([key, parts]) =>
     key === undefined ? [] : { key, parts, share: totalNs(parts) / wholeNs },
   );
   return known.sort((a, b) => b.share - a.share)[0];
@@ -64,20 +65,27 @@ function longestOf<Part extends { readonly ns: number }, Key>(
 /** The reason that holds for more than the share `least` of the time that these operations waited before `untilNs`. */
 export function mainReason(
   waits: readonly Waiting[],
-  { least = MOST, untilNs = Infinity } = {},
+  { least = MAJORITY, untilNs = Infinity } = {},
 ): { readonly reason: Reason; readonly share: number } | undefined {
   const isEarly = ({ atNs }: Stage): boolean => atNs < untilNs;
-  const samples = waits.flatMap((one) => one.samples.filter(isEarly));
+  const samples = waits.flatMap((wait) => wait.samples.filter(isEarly));
   const declared = longestOf(samples, ({ reason }) => reason?.text);
-  if (declared && declared.share > least)
+  if (declared && declared.share > least) {
     return { reason: { type: "declared", text: declared.key }, share: declared.share };
+  }
+
   // Sentences that name a key or a coordinator differ in their words.
-  if (declared && totalNs(samples.filter(({ reason }) => reason !== undefined)) > least * totalNs(samples))
+  if (declared && totalNs(samples.filter(({ reason }) => reason !== undefined)) > least * totalNs(samples)) {
     return { reason: { type: "declared", text: declared.key, isExample: true }, share: declared.share };
-  const own = longestOf(
-    waits.flatMap((one) => one.attempts.filter(isEarly)),
+  }
+
+  const longestFate = longestOf(
+    waits.flatMap((wait) => wait.attempts.filter(isEarly)),
     ({ fate }) => fate,
   );
-  if (own === undefined || !(own.share > least)) return undefined;
-  return { reason: { type: own.key, nodes: [...new Set(own.parts.map(({ node }) => node))].sort() }, share: own.share };
+  if (longestFate === undefined || !(longestFate.share > least)) return undefined;
+  return {
+    reason: { type: longestFate.key, nodes: [...new Set(longestFate.parts.map(({ node }) => node))].sort() },
+    share: longestFate.share,
+  };
 }

@@ -17,6 +17,7 @@ import { isRecord } from "../data/is-record.ts";
 /** A field with at most this many changes in a block keeps them all. */
 export const FEW_CHANGES = 4;
 
+// The forms of an item. PRINTS is a log's change with fingerprints in place of its entries.
 const WHOLE = 0;
 const MERGED = 1;
 const PRINTS = 2;
@@ -48,6 +49,7 @@ export function abridgeChanges(
 ): { readonly changes: ByteWriter; readonly hasTurns: boolean } {
   const collector = new Collector();
   skimChanges(annotations, firstEvent, collector);
+
   let hasTurns = false;
   for (const fields of collector.byNode.values()) {
     for (const [field, items] of fields) {
@@ -55,15 +57,12 @@ export function abridgeChanges(
       else if (items.length > FEW_CHANGES) shorten(items);
     }
   }
-  return {
-    changes: encode(
-      collector.items.filter((item) => "violation" in item || item.changes > 0),
-      firstEvent,
-    ),
-    hasTurns,
-  };
+
+  const kept = collector.items.filter((item) => "violation" in item || item.changes > 0);
+  return { changes: encode(kept, firstEvent), hasTurns };
 }
 
+/** Collects a block's items in order, and also groups the field changes by node and field. */
 class Collector implements ChangeVisitor {
   readonly items: Item[] = [];
   readonly byNode = new Map<number, Map<string, FieldItem[]>>();
@@ -73,8 +72,12 @@ class Collector implements ChangeVisitor {
     const item = { position, event, node, field, annotation: this.#annotation, change, form: WHOLE, changes: 1 };
     this.items.push(item);
     if (isLast) this.#annotation += 1;
+
     let fields = this.byNode.get(node);
-    if (fields === undefined) this.byNode.set(node, (fields = new Map()));
+    if (fields === undefined) {
+      fields = new Map();
+      this.byNode.set(node, fields);
+    }
     const items = fields.get(field);
     if (items === undefined) fields.set(field, [item]);
     else items.push(item);
@@ -89,11 +92,13 @@ class Collector implements ChangeVisitor {
 function shorten(items: readonly FieldItem[]): void {
   let kept: FieldItem | undefined;
   for (const item of items) {
-    item.form = item.change.type !== "log" ? MERGED : item.change.base ? COMPACTED_PRINTS : PRINTS;
-    const both = kept && merged(kept.change, item.change);
-    if (kept === undefined || both === undefined) kept = item;
+    if (item.change.type === "log") item.form = item.change.base ? COMPACTED_PRINTS : PRINTS;
+    else item.form = MERGED;
+
+    const combined = kept && merged(kept.change, item.change);
+    if (kept === undefined || combined === undefined) kept = item;
     else {
-      kept.change = both;
+      kept.change = combined;
       kept.changes += 1;
       item.changes = 0;
     }
@@ -105,10 +110,12 @@ function shorten(items: readonly FieldItem[]): void {
  * log.
  */
 function merged(first: SkimmedChange, next: SkimmedChange): SkimmedChange | undefined {
-  if (first.type === "set" && next.type === "set")
+  if (first.type === "set" && next.type === "set") {
     return isRecord(first.value) === isRecord(next.value) ? next : undefined;
+  }
   if (first.type === "array" && next.type === "array") return mergedArrays(first, next);
   if (first.type !== "record" || next.type !== "record") return undefined;
+
   const set = first.set as { [key: string]: unknown };
   for (const key of next.gone) {
     delete set[key];
@@ -135,10 +142,10 @@ function encode(items: readonly Item[], firstEvent: number): ByteWriter {
       out.byte(VIOLATION);
       return writeValue(item.violation, out, names);
     }
+
     const next = items[at + 1];
-    out.byte(
-      item.form + (next !== undefined && "annotation" in next && next.annotation === item.annotation ? MORE : 0),
-    );
+    const hasMore = next !== undefined && "annotation" in next && next.annotation === item.annotation;
+    out.byte(item.form + (hasMore ? MORE : 0));
     out.zigzag(firstEvent + position - 1 - item.event);
     out.varint(item.node + 1);
     names.write(item.field, out);
@@ -159,28 +166,28 @@ function encodeChange({ change, changes, form }: FieldItem, out: ByteWriter, nam
 
 /** Reads what {@link abridgeChanges} wrote. Throws a MalformedError on anything else. */
 export function skimAbridged(bytes: Uint8Array, firstEvent: number, visitor: ChangeVisitor): void {
-  const from = new ByteReader(bytes);
+  const reader = new ByteReader(bytes);
   const names = new NameReader();
-  const prints = new PrintReader(from, names);
+  const prints = new PrintReader(reader, names);
   let position = 0;
-  while (!from.isAtEnd) {
-    position += from.varint();
-    const first = from.byte();
-    if (first === VIOLATION) {
-      visitor.violation(position, readValue(from, names) as Violation);
+  while (!reader.isAtEnd) {
+    position += reader.varint();
+    const formByte = reader.byte();
+    if (formByte === VIOLATION) {
+      visitor.violation(position, readValue(reader, names) as Violation);
       continue;
     }
-    const event = firstEvent + position - 1 - from.zigzag();
-    const node = from.varint() - 1;
-    const field = names.read(from);
-    const form = first & ~MORE;
-    const change =
-      form === PRINTS || form === COMPACTED_PRINTS
-        ? readPrints(from, form === PRINTS ? 0 : from.varint())
-        : form === MERGED
-          ? readMerged(from, names)
-          : skimFieldChange(from, names, prints);
-    visitor.field(position, event, node, field, change, (first & MORE) === 0);
+
+    const event = firstEvent + position - 1 - reader.zigzag();
+    const node = reader.varint() - 1;
+    const field = names.read(reader);
+    const form = formByte & ~MORE;
+    let change: SkimmedChange;
+    if (form === PRINTS) change = readPrints(reader, 0);
+    else if (form === COMPACTED_PRINTS) change = readPrints(reader, reader.varint());
+    else if (form === MERGED) change = readMerged(reader, names);
+    else change = skimFieldChange(reader, names, prints);
+    visitor.field(position, event, node, field, change, (formByte & MORE) === 0);
   }
 }
 

@@ -1,4 +1,8 @@
-/** A gist summarizes a block's events for a survey of the run. It is built from the block, or read from its outline. */
+/**
+ * A gist summarizes a block's events for a survey of the run. It is built from the block, or read from its outline.
+ * It has three levels of detail: the time, cause and node of every event; a few more columns for sent messages
+ * (departures) and for other events that matter (notes); and the rare events, such as crashes, in full.
+ */
 import { type EventKind, eventKinds, TraceEvent } from "./event.ts";
 import { BLOCK_EVENTS } from "./layout.ts";
 import { pack, unpack } from "./packed.ts";
@@ -20,6 +24,7 @@ const notedKinds: readonly EventKind[] = [
   "info",
 ];
 
+// By a kind's code.
 const isReported = eventKinds.map((kind) => reportedKinds.includes(kind));
 const isNoted = eventKinds.map((kind) => notedKinds.includes(kind));
 const [SEND, DUPLICATE, DELIVER, EMIT, FAIL] = (["send", "duplicate", "deliver", "emit", "fail"] as const).map((kind) =>
@@ -56,9 +61,11 @@ class Selection {
     const values = new Float64Array(this.count);
     out.varint(this.count);
     for (const column of [this.at, this.id]) {
-      for (let row = 0, last = -1; row < values.length; last = column[row++] as number) {
+      let last = -1;
+      for (let row = 0; row < values.length; row += 1) {
         const step = (column[row] as number) - last - 1;
         values[row] = ((step << 1) ^ (step >> 31)) >>> 0;
+        last = column[row] as number;
       }
       pack(values, out);
     }
@@ -69,12 +76,14 @@ class Selection {
   }
 
   read(from: ByteReader): void {
-    const count = (this.count = from.varint());
+    const count = from.varint();
+    this.count = count;
     for (const column of [this.at, this.id]) {
       unpack(from, count, column);
       for (let row = 0, last = -1; row < count; row += 1) {
         const step = column[row] as number;
-        column[row] = last = (last + 1 + ((step >>> 1) ^ -(step & 1))) | 0;
+        last = (last + 1 + ((step >>> 1) ^ -(step & 1))) | 0;
+        column[row] = last;
       }
     }
     for (const column of [this.peer, this.text, this.detail]) unpack(from, count, column);
@@ -106,28 +115,41 @@ export class Gist {
   /** The events of the {@link reportedKinds}, in order. */
   told: TraceEvent[] = [];
 
+  /** Replaces the contents with the summary of this block. `readInFull` is called only if it has a rare event. */
   take(columns: EventColumns, readInFull: ReadInFull): void {
     const { cause, count, first, kind, message, name, node, operation, peer, reason, time } = columns;
     const { ago, departures, gap, notes } = this;
-    [this.first, this.count, this.texts, this.told] = [first, count, columns.texts, []];
-    departures.count = notes.count = 0;
-    let hasTold = false;
-    for (let at = 0, lastNs = 0; at < count; lastNs = time[at++] as number) {
+    this.first = first;
+    this.count = count;
+    this.texts = columns.texts;
+    this.told = [];
+    departures.count = 0;
+    notes.count = 0;
+
+    let hasReported = false;
+    let lastNs = 0;
+    for (let at = 0; at < count; at += 1) {
       gap[at] = (time[at] as number) - lastNs;
+      lastNs = time[at] as number;
       ago[at] = (cause[at] as number) < 0 ? 0 : first + at - (cause[at] as number);
       this.node[at] = (node[at] as number) + 1;
+
       const code = kind[at] as number;
       const id = message[at] as number;
       if (code === SEND || code === DUPLICATE) departures.push(at, id, (peer[at] as number) + 1, name[at] as number, 0);
       if (isNoted[code] !== true) continue;
-      const text = code === EMIT || code === DUPLICATE ? name[at] : code === FAIL ? reason[at] : 0;
+
+      let text: number | undefined = 0;
+      if (code === EMIT || code === DUPLICATE) text = name[at];
+      else if (code === FAIL) text = reason[at];
       notes.push(at, id < 0 ? (operation[at] as number) : id, (peer[at] as number) + 1, text as number, code);
-      hasTold ||= isReported[code] === true;
+      hasReported ||= isReported[code] === true;
     }
-    if (hasTold)
-      readInFull(
-        (event) => void (reportedKinds.includes(event.kind) && this.told.push(Object.assign(new TraceEvent(), event))),
-      );
+
+    if (!hasReported) return;
+    readInFull((event) => {
+      if (reportedKinds.includes(event.kind)) this.told.push(Object.assign(new TraceEvent(), event));
+    });
   }
 
   /**
@@ -137,22 +159,22 @@ export class Gist {
   pairDeliveries(): void {
     const { departures, notes } = this;
     const { at, count, detail, id, peer, text } = notes;
-    const wayOf = (row: number): number => ((this.node[at[row] as number] as number) << 15) ^ (peer[row] as number);
-    const lastOn = new Map<number, number>();
-    for (let row = 0; row < count; row += 1) if (detail[row] === DELIVER) lastOn.set(wayOf(row), row);
+    const linkOf = (row: number): number => ((this.node[at[row] as number] as number) << 15) ^ (peer[row] as number);
+    const lastDeliveryByLink = new Map<number, number>();
+    for (let row = 0; row < count; row += 1) if (detail[row] === DELIVER) lastDeliveryByLink.set(linkOf(row), row);
+
     const stays = new Uint8Array(count);
-    for (const row of lastOn.values()) stays[row] = 1;
+    for (const row of lastDeliveryByLink.values()) stays[row] = 1;
+
+    // Rewrite the notes in place. A message's departure is looked up on the assumption that ids are consecutive.
     notes.count = 0;
     for (let row = 0; row < count; row += 1) {
       const departure = (id[row] as number) - (departures.id[0] as number);
+      const canMove = detail[row] === DELIVER && stays[row] === 0;
       const isPaired =
-        detail[row] === DELIVER &&
-        stays[row] === 0 &&
-        departure >= 0 &&
-        departure < departures.count &&
-        departures.id[departure] === id[row];
+        canMove && departure >= 0 && departure < departures.count && departures.id[departure] === id[row];
       if (isPaired) departures.detail[departure] ||= (at[row] as number) - (departures.at[departure] as number);
-      else
+      else {
         notes.push(
           at[row] as number,
           id[row] as number,
@@ -160,6 +182,7 @@ export class Gist {
           text[row] as number,
           detail[row] as number,
         );
+      }
     }
   }
 
@@ -176,12 +199,15 @@ export class Gist {
 
   /** Throws a MalformedError on bytes that {@link write} did not write. */
   read(from: ByteReader, first: number, count: number): void {
-    [this.first, this.count] = [first, count];
+    this.first = first;
+    this.count = count;
     for (const column of [this.gap, this.ago, this.node]) unpack(from, count, column);
     this.departures.read(from);
     this.notes.read(from);
     const rest = readValue(from, new NameReader());
     if (!Array.isArray(rest)) throw new MalformedError("an array was expected");
-    [this.texts, this.told] = rest as [string[], TraceEvent[]];
+    const [texts, told] = rest as [string[], TraceEvent[]];
+    this.texts = texts;
+    this.told = told;
   }
 }

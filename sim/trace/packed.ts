@@ -43,8 +43,9 @@ export function unpack(from: ByteReader, count: number, into: Int32Array | Float
   const bytes = from.raw(width * count);
   if (width === 0) into.fill(0, 0, count);
   else if (width === 1) into.set(bytes);
-  else
+  else {
     for (let at = 0; at < count; at += 1) into[at] = (bytes[2 * at] as number) | ((bytes[2 * at + 1] as number) << 8);
+  }
   for (let left = from.varint(), at = 0; left > 0; left -= 1) {
     at += from.varint();
     into[at] = from.varint();

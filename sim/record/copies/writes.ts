@@ -62,6 +62,7 @@ export function writtenValue(f: string | undefined, input: unknown): unknown {
 
 export class Writes {
   /** By the operation's number. */
+  // oxlint-disable-next-line id-denylist -- read under this name by the diagnosis of a run
   readonly all = new Map<number, Write>();
   /** In the order of acknowledgement. */
   readonly acknowledged: Write[] = [];
