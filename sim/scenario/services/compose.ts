@@ -1,6 +1,7 @@
 /**
  * Reads `compose`. The project's services are in the document only while it is read, so failure files and traces
- * refer to the project's files, and never contain the values of its `.env`.
+ * refer to the project's files, and never contain the values of its `.env`. An entry in the scenario's `services`
+ * with the name of a Compose service is an override: its keys replace those of that service.
  */
 import { isMap, isScalar, Pair, visit, YAMLMap, type Node } from "yaml";
 import type { AnyProtocol } from "../../protocol.ts";
@@ -35,14 +36,19 @@ export function withCompose<T>(protocol: AnyProtocol | undefined, reader: Reader
   const { document } = reader;
   const { root, isOverridden } = document;
   if (!isMap(root) || !root.has(COMPOSE)) return read();
+
   const written = root.items;
-  const own = written.find((pair) => nameOf(pair) === SERVICES);
-  const project = projectOf(protocol, reader, pairsOf(document, own?.value));
+  const writtenServices = written.find((pair) => nameOf(pair) === SERVICES);
+  const project = projectOf(protocol, reader, pairsOf(document, writtenServices?.value));
+
   const services = new YAMLMap();
   const key = document.yaml.createNode(SERVICES);
-  services.range = key.range = (written.find((pair) => nameOf(pair) === COMPOSE)?.key as Node).range ?? null;
-  services.items = mergedServices(project.services, pairsOf(document, own?.value), document);
-  root.items = [...written.filter((pair) => pair !== own), new Pair(own?.key ?? key, services)];
+  const composeKey = written.find((pair) => nameOf(pair) === COMPOSE)?.key as Node;
+  key.range = composeKey.range ?? null;
+  services.range = key.range;
+  services.items = mergedServices(project.services, pairsOf(document, writtenServices?.value), document);
+
+  root.items = [...written.filter((pair) => pair !== writtenServices), new Pair(writtenServices?.key ?? key, services)];
   document.isOverridden = isOverridden;
   try {
     return read();
@@ -51,109 +57,141 @@ export function withCompose<T>(protocol: AnyProtocol | undefined, reader: Reader
   }
 }
 
-/** Throws an InputError, because without the project's services every name in the scenario would be a mistake. */
+/**
+ * Loads the project. Throws an InputError, because without its services every name in the scenario would be an
+ * error.
+ */
 function projectOf(protocol: AnyProtocol | undefined, reader: Reader, overrides: readonly Pair[]): Composed {
   const { document } = reader;
   const pairs = pairsOf(document, document.root);
-  const own = new Reader(document, readers);
-  const spot = own.below(own.root(), valueAt(pairs, COMPOSE), COMPOSE);
-  const value = own.read(composeShape, spot) as readonly string[] | ComposeRequest;
+  const composeReader = new Reader(document, readers);
+  const spot = composeReader.below(composeReader.root(), valueAt(pairs, COMPOSE), COMPOSE);
+  const value = composeReader.read(composeShape, spot) as readonly string[] | ComposeRequest;
   const loader = loaderOf(protocol);
-  if (loader === undefined)
-    own.report(spot, "`compose` needs the project's files, which are not available here", "use `npx splitbrain run`");
-  if (loader === undefined || own.diagnostics.length > 0) throw new InputError(own.diagnostics);
+  if (loader === undefined) {
+    composeReader.report(
+      spot,
+      "`compose` needs the project's files, which are not available here",
+      "use `npx splitbrain run`",
+    );
+  }
+  if (loader === undefined || composeReader.diagnostics.length > 0) throw new InputError(composeReader.diagnostics);
 
   const folderNode = document.resolve(valueAt(pairs, "folder"));
   const folder = isScalar(folderNode) ? String(folderNode.value) : ".";
-  const named = document.resolve(valueAt(pairsOf(document, valueAt(pairs, "test")), "service"));
-  const testService = isScalar(named) ? String(named.value) : undefined;
-  const request = { ...("files" in value ? value : { files: value }), ...factsOf(overrides, document), testService };
+  const testServiceNode = document.resolve(valueAt(pairsOf(document, valueAt(pairs, "test")), "service"));
+  const testService = isScalar(testServiceNode) ? String(testServiceNode.value) : undefined;
+  const request = {
+    ...("files" in value ? value : { files: value }),
+    ...requestOverrides(overrides, document),
+    testService,
+  };
   for (const path of request.files) {
     const problem = loader.problemWith(folder, path, true);
-    if (problem !== undefined) own.report(own.spotOf(`${COMPOSE}.files`, COMPOSE), problem, folderHint(folder));
+    if (problem !== undefined) {
+      composeReader.report(composeReader.spotOf(`${COMPOSE}.files`, COMPOSE), problem, folderHint(folder));
+    }
   }
-  if (own.diagnostics.length > 0) throw new InputError(own.diagnostics);
+  if (composeReader.diagnostics.length > 0) throw new InputError(composeReader.diagnostics);
 
   const project = loader.compose(folder, request);
-  for (const name of (request.without ?? []).filter((one) => !project.names.includes(one)))
-    own.report(own.spotOf(`${COMPOSE}.without`), misspelt(`there is no service \`${name}\``, name, project.names));
-  checkOverrides(overrides, project, own);
-  if (project.services.length + overrides.length === 0) own.report(spot, "no service of this project is active");
-  own.diagnostics.push(...project.problems);
-  if (own.diagnostics.length > 0) throw new InputError(own.diagnostics);
+  for (const name of (request.without ?? []).filter((excluded) => !project.names.includes(excluded))) {
+    composeReader.report(
+      composeReader.spotOf(`${COMPOSE}.without`),
+      misspelt(`there is no service \`${name}\``, name, project.names),
+    );
+  }
+  checkOverrides(overrides, project, composeReader);
+  if (project.services.length + overrides.length === 0) {
+    composeReader.report(spot, "no service of this project is active");
+  }
+  composeReader.diagnostics.push(...project.problems);
+  if (composeReader.diagnostics.length > 0) throw new InputError(composeReader.diagnostics);
   reader.warnings.push(...project.warnings);
   return project;
 }
 
 /** What the scenario's own `services` change in how the project is read. */
-function factsOf(overrides: readonly Pair[], document: ScenarioDocument): Pick<ComposeRequest, "counts" | "replaced"> {
+function requestOverrides(
+  overrides: readonly Pair[],
+  document: ScenarioDocument,
+): Pick<ComposeRequest, "counts" | "replaced"> {
   const counts = overrides.flatMap((pair) => {
     const count = document.resolve(valueAt(pairsOf(document, pair.value), "count"));
     return isScalar(count) && typeof count.value === "number" ? [[nameOf(pair), count.value] as const] : [];
   });
   const replaced = overrides.filter(({ value }) =>
-    pairsOf(document, value).some((one) => OTHER_KINDS.includes(nameOf(one))),
+    pairsOf(document, value).some((field) => OTHER_KINDS.includes(nameOf(field))),
   );
   return { counts: Object.fromEntries(counts), replaced: replaced.map(nameOf) };
 }
 
-/** A service without a program of its own can only be meant as an override. */
+/** Reports a service that has no program and overrides no active service of the project. */
 function checkOverrides(overrides: readonly Pair[], { services, inactive }: Composed, reader: Reader): void {
   const names = services.map(({ name }) => name);
   const programKeys = [...Object.keys(serviceKinds), "image", "build"];
-  for (const pair of overrides.filter((one) => !names.includes(nameOf(one)))) {
-    if (pairsOf(reader.document, pair.value).some((one) => programKeys.includes(nameOf(one)))) continue;
+  for (const pair of overrides.filter((override) => !names.includes(nameOf(override)))) {
+    if (pairsOf(reader.document, pair.value).some((field) => programKeys.includes(nameOf(field)))) continue;
     const name = nameOf(pair);
     const spot = reader.below(reader.root(), pair.key, name);
-    if (inactive.includes(name))
+    if (inactive.includes(name)) {
       reader.report(spot, `the profile of ${name} is not active`, "add it to `compose.profiles`");
-    else
+    } else {
       reader.report(
         spot,
         misspelt(`the Compose project runs no \`${name}\``, name, names),
         `services: ${names.join(", ")}`,
       );
+    }
   }
 }
 
+/** The project's services with their overrides applied, followed by the scenario's other services. */
 function mergedServices(
   composed: readonly ComposedService[],
   overrides: readonly Pair[],
   document: ScenarioDocument,
 ): Pair[] {
   const merged = composed.map((service) => {
-    const own = pairsOf(document, valueAt(overrides, service.name));
-    const ownKeys = own.map(nameOf);
-    // Another image is not what the project builds.
-    const isKept = (key: string): boolean => !ownKeys.includes(key) && !(key === "build" && ownKeys.includes("image"));
-    const node = (value: unknown, key?: string): Node => placedNode(value, service, key, document);
-    const map = node({}) as YAMLMap;
+    const overridePairs = pairsOf(document, valueAt(overrides, service.name));
+    const overriddenKeys = overridePairs.map(nameOf);
+    // An override with another `image` also drops the project's `build`.
+    const isKept = (key: string): boolean =>
+      !overriddenKeys.includes(key) && !(key === "build" && overriddenKeys.includes("image"));
+    const nodeFor = (value: unknown, key?: string): Node => placedNode(value, service, key, document);
+
+    const map = nodeFor({}) as YAMLMap;
     map.items = [
       ...Object.entries(service.keys).flatMap(([key, value]) =>
-        isKept(key) ? new Pair(node(key, key), node(value, key)) : [],
+        isKept(key) ? new Pair(nodeFor(key, key), nodeFor(value, key)) : [],
       ),
-      ...own.map((pair) =>
-        nameOf(pair) === "env" ? withBase(pair, node(service.keys["env"] ?? {}, "env"), document) : pair,
+      ...overridePairs.map((pair) =>
+        nameOf(pair) === "env" ? withProjectEnv(pair, nodeFor(service.keys["env"] ?? {}, "env"), document) : pair,
       ),
     ];
-    for (const { key, value } of own)
-      for (const one of [key, value])
-        if (document.originOf(one) === undefined) document.setOrigin(one, document.source);
-    return new Pair(node(service.name), map);
+
+    for (const { key, value } of overridePairs) {
+      for (const written of [key, value]) {
+        if (document.originOf(written) === undefined) document.setOrigin(written, document.source);
+      }
+    }
+    return new Pair(nodeFor(service.name), map);
   });
   return [...merged, ...overrides.filter((pair) => !composed.some(({ name }) => name === nameOf(pair)))];
 }
 
 /** `env` adds to the project's variables. Every other key replaces the project's. */
-function withBase(pair: Pair, base: Node, document: ScenarioDocument): Pair {
-  const own = pairsOf(document, pair.value);
-  if (own.length === 0 || !isMap(base)) return pair;
-  for (const { value } of own) if (document.originOf(value) === undefined) document.setOrigin(value, document.source);
-  base.items = [...base.items.filter((one) => valueAt(own, nameOf(one)) === undefined), ...own];
+function withProjectEnv(pair: Pair, base: Node, document: ScenarioDocument): Pair {
+  const variables = pairsOf(document, pair.value);
+  if (variables.length === 0 || !isMap(base)) return pair;
+  for (const { value } of variables) {
+    if (document.originOf(value) === undefined) document.setOrigin(value, document.source);
+  }
+  base.items = [...base.items.filter((variable) => valueAt(variables, nameOf(variable)) === undefined), ...variables];
   return new Pair(pair.key, base);
 }
 
-/** A node whose mistakes are reported at the service's key in the Compose file. */
+/** A YAML node whose errors are reported at the service's key in the Compose file. */
 function placedNode(
   value: unknown,
   service: ComposedService,
@@ -162,7 +200,11 @@ function placedNode(
 ): Node {
   const { source, from, to } = service.placeOf(key);
   const root = document.yaml.createNode(value, { aliasDuplicateObjects: false }) as Node;
-  visit(root, { Node: (_, node) => void (node.range = [from, to, to]) });
+  visit(root, {
+    Node(_, node) {
+      node.range = [from, to, to];
+    },
+  });
   document.setOrigin(root, source);
   return root;
 }

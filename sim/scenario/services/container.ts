@@ -1,4 +1,7 @@
-/** Reads the keys of a service with `image` or `build`, and its `healthcheck`. */
+/**
+ * Reads the keys of a service with `image` or `build`, and its `healthcheck`. The `owner` of those keys is their path
+ * in the scenario: `services.NAME`, or `test`.
+ */
 import { containerFields } from "../format/container.ts";
 import { didYouMean } from "../reading/diagnostics.ts";
 import type { Reader } from "../reading/reader.ts";
@@ -26,39 +29,43 @@ export interface ContainerFile {
   readonly healthcheck?: boolean | (Omit<HealthCheck, "test"> & { readonly test?: Command });
 }
 
-type Refuse = (key: string, message: string, hint?: string) => undefined;
+/** Reports an error at one of the owner's keys. */
+type Report = (key: string, message: string, hint?: string) => undefined;
 
-const refuser =
-  (owner: string, reader: Reader): Refuse =>
+const reporterFor =
+  (owner: string, reader: Reader): Report =>
   (key, message, hint) => {
     const path = `${owner}.${key}`;
     return reader.report(reader.spotOf(path, path.replace(/\.\d+$/, ""), owner), message, hint);
   };
 
-function wordsOf(key: "command" | "entrypoint", file: ContainerFile, refuse: Refuse): readonly string[] | undefined {
+function wordsOf(key: "command" | "entrypoint", file: ContainerFile, report: Report): readonly string[] | undefined {
   const value = file[key];
   if (typeof value !== "string") return value;
-  return splitWords(value) ?? refuse(key, `\`${key}\` has a quote that is not closed, or ends in a backslash`);
+  return splitWords(value) ?? report(key, `\`${key}\` has a quote that is not closed, or ends in a backslash`);
 }
 
-/** Without `.`, `..` and empty names. */
-function pathInImage(path: string | undefined, key: string, refuse: Refuse): string {
+/** Normalizes an absolute path: without `.`, `..` and empty names. An absent path is the root. */
+function pathInImage(path: string | undefined, key: string, report: Report): string {
   if (path === undefined) return "/";
   if (!path.startsWith("/") || path.includes("\0")) {
     const hint = path.includes(":") ? "for a file of the project, write `mounts: [{ from: …, to: … }]`" : undefined;
-    refuse(key, `${quote(path)} is not an absolute path in the image`, hint);
+    report(key, `${quote(path)} is not an absolute path in the image`, hint);
   }
+
   const names: string[] = [];
-  for (const name of path.split("/"))
+  for (const name of path.split("/")) {
     if (name === "..") names.pop();
     else if (name !== "" && name !== ".") names.push(name);
+  }
   return `/${names.join("/")}`;
 }
 
-function mountPoint(path: string | undefined, key: string, refuse: Refuse): string {
-  const point = pathInImage(path, key, refuse);
-  if (path !== undefined && /^\/((proc|sys|dev)(\/.*)?)?$/.test(point))
-    refuse(key, `nothing can be mounted at ${quote(path)}`);
+function mountPoint(path: string | undefined, key: string, report: Report): string {
+  const point = pathInImage(path, key, report);
+  if (path !== undefined && /^\/((proc|sys|dev)(\/.*)?)?$/.test(point)) {
+    report(key, `nothing can be mounted at ${quote(path)}`);
+  }
   return point;
 }
 
@@ -74,36 +81,42 @@ function buildOf(build: ContainerFile["build"]): Build | undefined {
   return { context, dockerfile, args, target, external };
 }
 
-function limitsOf(written: NonNullable<ContainerFile["ulimits"]>, refuse: Refuse): Limits {
+/** A single number is both the soft and the hard limit. A negative one means unlimited. */
+function limitsOf(written: NonNullable<ContainerFile["ulimits"]>, report: Report): Limits {
   const entries = Object.entries(written).map(([name, value = 0]) => {
     const { soft, hard } = typeof value === "number" ? { soft: value, hard: value } : value;
-    if (!RESOURCES.includes(name))
-      refuse(`ulimits.${name}`, `${quote(name)} is not a resource${didYouMean(name, RESOURCES)}`);
-    else if (hard >= 0 && (soft < 0 || soft > hard)) refuse(`ulimits.${name}`, "`soft` is above `hard`");
+    if (!RESOURCES.includes(name)) {
+      report(`ulimits.${name}`, `${quote(name)} is not a resource${didYouMean(name, RESOURCES)}`);
+    } else if (hard >= 0 && (soft < 0 || soft > hard)) report(`ulimits.${name}`, "`soft` is above `hard`");
     return [name, { soft, hard }];
   });
   return Object.fromEntries(entries);
 }
 
-function checkKeys(owner: string, file: ContainerFile, reader: Reader, refuse: Refuse): void {
+/** Reports keys that cannot be used with an image, and invalid names. */
+function checkKeys(owner: string, file: ContainerFile, reader: Reader, report: Report): void {
   for (const key of [...Object.keys(serviceKinds).filter((kind) => kind !== "command"), "files"]) {
     const spot = reader.keyAt(`${owner}.${key}`);
     const hint = key === "files" ? "write `mounts: [{ from: …, to: … }]`" : undefined;
     if (spot !== undefined) reader.report(spot, `\`${key}\` cannot be used with an image`, hint);
   }
+
   const { image, build, hostname, stopSignal } = file;
   const problem = image === undefined || isImagePath(image) ? undefined : imageNameProblem(image);
-  if (problem !== undefined) refuse("image", ...problem);
-  if (image !== undefined && build !== undefined && isImagePath(image))
-    refuse("image", "with `build`, `image` is the name that the image gets, and cannot be a path");
-  if (hostname !== undefined && !/^[\w.-]{1,64}$/.test(hostname))
-    refuse("hostname", `${quote(hostname)} is not a host name`);
-  if (stopSignal !== undefined && signalNumber(stopSignal) === undefined)
-    refuse("stopSignal", `${quote(stopSignal)} is not a signal`, "for example SIGTERM, SIGINT or SIGQUIT");
+  if (problem !== undefined) report("image", ...problem);
+  if (image !== undefined && build !== undefined && isImagePath(image)) {
+    report("image", "with `build`, `image` is the name that the image gets, and cannot be a path");
+  }
+  if (hostname !== undefined && !/^[\w.-]{1,64}$/.test(hostname)) {
+    report("hostname", `${quote(hostname)} is not a host name`);
+  }
+  if (stopSignal !== undefined && signalNumber(stopSignal) === undefined) {
+    report("stopSignal", `${quote(stopSignal)} is not a signal`, "for example SIGTERM, SIGINT or SIGQUIT");
+  }
 }
 
 export const volumesOf = (owner: string, { volumes = [] }: ContainerFile, reader: Reader): string[] =>
-  volumes.map((path, at) => mountPoint(path, `volumes.${at}`, refuser(owner, reader)));
+  volumes.map((path, at) => mountPoint(path, `volumes.${at}`, reporterFor(owner, reader)));
 
 /** `owner` is the path of a service, or `test`. Undefined if it has no image, and inherits none. */
 export function containerOf(
@@ -112,48 +125,52 @@ export function containerOf(
   reader: Reader,
   inherits = false,
 ): Container | undefined {
-  const refuse = refuser(owner, reader);
+  const report = reporterFor(owner, reader);
   const keyAt = (key: string) => reader.keyAt(`${owner}.${key}`);
-  if (!inherits && keyAt("image") === undefined && keyAt("build") === undefined) {
+  const hasImage = inherits || keyAt("image") !== undefined || keyAt("build") !== undefined;
+  if (!hasImage) {
     for (const key of Object.keys(containerFields)) {
       const spot = keyAt(key);
-      if (spot === undefined || (key === "volumes" && keyAt("command") !== undefined)) continue;
+      if (spot === undefined) continue;
       if (key !== "volumes") reader.report(spot, `\`${key}\` requires \`image\` or \`build\``);
-      else reader.report(spot, "`volumes` requires `image` or `command`", "`run` takes the project's files in `files`");
+      else if (keyAt("command") === undefined) {
+        reader.report(spot, "`volumes` requires `image` or `command`", "`run` takes the project's files in `files`");
+      }
     }
     return undefined;
   }
-  checkKeys(owner, file, reader, refuse);
+
+  checkKeys(owner, file, reader, report);
   const { image, user, workdir, hostname, stopSignal, mounts = [] } = file;
   return {
     image,
     build: buildOf(file.build),
-    command: wordsOf("command", file, refuse),
-    entrypoint: wordsOf("entrypoint", file, refuse),
+    command: wordsOf("command", file, report),
+    entrypoint: wordsOf("entrypoint", file, report),
     user,
     hostname,
-    workdir: workdir === undefined ? undefined : pathInImage(workdir, "workdir", refuse),
+    workdir: workdir === undefined ? undefined : pathInImage(workdir, "workdir", report),
     stopSignal: stopSignal === undefined ? undefined : signalNumber(stopSignal),
     init: file.init,
     stdinOpen: file.stdinOpen,
-    ulimits: file.ulimits && limitsOf(file.ulimits, refuse),
+    ulimits: file.ulimits && limitsOf(file.ulimits, report),
     mounts: mounts.map(({ from = ".", to, readOnly = false } = {}, at) => ({
       from,
-      to: mountPoint(to, `mounts.${at}.to`, refuse),
+      to: mountPoint(to, `mounts.${at}.to`, report),
       readOnly,
     })),
     volumes: volumesOf(owner, file, reader),
   };
 }
 
-/** As in Docker's DNS, other machines also find it by its `hostname`. */
+/** Adds the container's `hostname` to its `hosts`. As in Docker's DNS, other machines also find it by that name. */
 export function withHostname(
   hosts: readonly string[],
   container: Container | undefined,
   names: readonly string[],
 ): readonly string[] {
   const hostname = container?.hostname?.toLowerCase();
-  const isKnown = ["localhost", ...names, ...hosts].some((one) => String(one).toLowerCase() === hostname);
+  const isKnown = ["localhost", ...names, ...hosts].some((host) => String(host).toLowerCase() === hostname);
   return hostname === undefined || isKnown ? hosts : [...hosts, hostname];
 }
 
@@ -166,18 +183,21 @@ export function healthCommand(test: Command): Command | false {
   return first === "CMD" ? rest : test;
 }
 
+/** False if the check is disabled. Undefined if the service sets none, or an invalid one. */
 export function healthCheckOf(
   name: string,
   { healthcheck, image, build, command }: ContainerFile,
   reader: Reader,
 ): HealthCheck | false | undefined {
   if (healthcheck === undefined || healthcheck === false) return healthcheck;
-  const refuse = refuser(`services.${name}`, reader);
+
+  const report = reporterFor(`services.${name}`, reader);
   const hasImage = image !== undefined || build !== undefined;
-  if (!hasImage && command === undefined) return refuse("healthcheck", "`healthcheck` requires `image` or `command`");
+  if (!hasImage && command === undefined) return report("healthcheck", "`healthcheck` requires `image` or `command`");
+
   const settings = healthcheck === true ? {} : healthcheck;
   const test = settings.test === undefined ? undefined : healthCommand(settings.test);
-  if (test === undefined && !hasImage) return refuse("healthcheck", "`healthcheck` needs a `test`");
-  if (test !== undefined && String(test).trim() === "") return refuse("healthcheck.test", "`test` is empty");
+  if (test === undefined && !hasImage) return report("healthcheck", "`healthcheck` needs a `test`");
+  if (test !== undefined && String(test).trim() === "") return report("healthcheck.test", "`test` is empty");
   return test === false ? false : { ...settings, test };
 }

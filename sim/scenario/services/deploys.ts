@@ -8,12 +8,16 @@ import { imageNameProblem, isImagePath } from "./image-names.ts";
 
 type Fault = NonNullable<ScenarioFile["faults"]>[number];
 
-/** The kind of each target; undefined for one that is no program. */
+/** The kind of each target; undefined for one that is not a program. */
 function kindsOf(fault: Fault, services: readonly ServiceConfig[]): (string | undefined)[] {
   const selector = fault?.kind === "deploy" ? (fault.params.value as Selector | undefined) : undefined;
-  const targets = selector?.type === "list" ? selector.of : selector === undefined ? [] : [selector];
-  return targets.map((one) => {
-    const target = one.type === "node" ? one.node : one.type === "role" ? one.role : "";
+  if (selector === undefined) return [];
+
+  const targets = selector?.type === "list" ? selector.of : [selector];
+  return targets.map((member) => {
+    let target = "";
+    if (member.type === "node") target = member.node;
+    else if (member.type === "role") target = member.role;
     const service = programsOf(services).find(({ name, instances }) => name === target || instances.includes(target));
     return service?.container === undefined ? service?.kind : "image";
   });
@@ -37,10 +41,11 @@ export function checkDeploys({ faults = [] }: ScenarioFile, services: readonly S
       .filter((kind) => kinds.has(kind))
       .map(quote)
       .slice(0, 2);
-    if (kinds.has(undefined))
+    if (kinds.has(undefined)) {
       reader.report(reader.spotOf(`faults.${at}.deploy`), "`deploy` takes the name of a program", hint);
-    else if (kinds.size > 1)
+    } else if (kinds.size > 1) {
       reader.report(reader.spotOf(`faults.${at}.deploy`), `one \`deploy\` cannot target both ${both.join(" and ")}`);
+    }
     const to = fault?.params["to"];
     const problem = kinds.has("image") && typeof to === "string" && !isImagePath(to) ? imageNameProblem(to) : undefined;
     if (problem !== undefined) reader.report(reader.spotOf(`faults.${at}.to`), ...problem);

@@ -1,4 +1,7 @@
-/** A test's failures and the exits of processes as lines of text, for the command line and for the library's errors. */
+/**
+ * Formats a test's failures and the exits of processes as lines of text, for the command line and for the library's
+ * errors. Each `…Lines` function returns the body of one section, which is empty if there is nothing to report.
+ */
 import { withoutLogStamps } from "../../explain/free-text.ts";
 import { accountLines } from "../../explain/cluster/words.ts";
 import { storyCode, storyLines } from "../../explain/data/report.ts";
@@ -24,16 +27,17 @@ const indented = (text: string, indent: string): string[] =>
 /** Packages' frames are left out, unless there are no others. */
 export function frameLines(stack: string): string[] {
   const frames = stack.split("\n").flatMap((frame) => frame.trim() || []);
-  const own = frames.filter((frame) => !frame.includes("node_modules/"));
-  return (own.length > 0 ? own : frames).slice(0, MAX_FRAMES).map((frame) => `    ${frame}`);
+  const userFrames = frames.filter((frame) => !frame.includes("node_modules/"));
+  return (userFrames.length > 0 ? userFrames : frames).slice(0, MAX_FRAMES).map((frame) => `    ${frame}`);
 }
 
-const MORE_TIME = { check: "`duration` but not `workload.until`", recovers: "`within` of `recovers`" };
+const SETTING_TO_RAISE = { check: "`duration` but not `workload.until`", recovers: "`within` of `recovers`" };
 
+/** What a longer run showed, with advice if the system recovered in it. */
 export function longerRunLines(result: ServicesResult | undefined): string[] {
   const longer = result?.longerRun;
   if (longer === undefined) return [];
-  const advice = `If so slow a recovery is acceptable, raise ${MORE_TIME[longer.name]}.`;
+  const advice = `If so slow a recovery is acceptable, raise ${SETTING_TO_RAISE[longer.name]}.`;
   return [longerRunText(longer), ...(longer.recoveredNs === undefined ? [] : [advice])];
 }
 
@@ -42,6 +46,7 @@ const errorLines = (failure: TestFailure): string[] => [
   ...frameLines(failure.stack),
 ];
 
+/** Log lines in columns: the time, the node and the text. */
 export function logLines({ logs }: Pick<TestFailure, "logs">): string[] {
   const width = Math.max(...logs.map(({ node }) => node.length));
   return logs.flatMap(({ node, atNs, text }) => {
@@ -68,25 +73,26 @@ export const RELATED_LOGS = "Logged during these steps";
 export const relatedLines = (failure: TestFailure | undefined): string[] =>
   logLines({ logs: failure?.relatedLogs ?? [] });
 
-/** Without those that `relatedLines` has. */
+/** A failure's last log lines, without those that `relatedLines` has. Of a repeated line, only the last is kept. */
 export function lastLines({ logs, relatedLogs = [], story }: TestFailure): string[] {
   // Earlier lines are mostly banners from the start.
   const fromNs = story?.steps[0]?.timeNs ?? 0;
   const isShown = ({ node, atNs, text }: LogLine): boolean =>
-    relatedLogs.some((one) => one.node === node && one.atNs === atNs && one.text === text);
+    relatedLogs.some((related) => related.node === node && related.atNs === atNs && related.text === text);
   const isRepeated = ({ node, text }: LogLine, at: number): boolean => {
-    const next = logs.slice(at + 1).find((one) => one.node === node);
+    const next = logs.slice(at + 1).find((later) => later.node === node);
     return next !== undefined && withoutLogStamps(next.text) === withoutLogStamps(text);
   };
+
   return logLines({ logs: logs.filter((line, at) => line.atNs >= fromNs && !isShown(line) && !isRepeated(line, at)) });
 }
 
 export const PRINTED = "Logged while the calls failed";
 
-/** A failure has its own lines, and so has a crash. */
+/** The run's log lines, unless a crash or a failure with its own lines already explains the result. */
 export function printedLines({ logs = [], failures, exits }: ServicesResult): string[] {
   const isExplained = exits.some(({ isCrash }) => isCrash);
-  return isExplained || failures.some((one) => one.logs.length > 0) ? [] : logLines({ logs });
+  return isExplained || failures.some((failure) => failure.logs.length > 0) ? [] : logLines({ logs });
 }
 
 /** Exits with the same cause share one stack. */
@@ -96,6 +102,7 @@ export function exitLines({ exits }: ServicesResult): string[] {
     const key = `${exit.node}\n${withoutLogStamps(exit.message)}\n${exit.stack}`;
     groups.set(key, [...(groups.get(key) ?? []), exit]);
   }
+
   const lines = [...groups.values()].slice(0, MAX_EXITS).flatMap((group) => {
     const { node, message, stack } = group[0] as ProcessExitResult;
     const times = group.slice(0, 3).map(({ atNs }) => formatInstant(atNs));
@@ -106,29 +113,33 @@ export function exitLines({ exits }: ServicesResult): string[] {
 }
 
 /** Errors that are only counted get no stack, unless nothing else may explain a failure. */
-export function programErrorLines({ programErrors = [], failures }: ServicesResult, most = MAX_EXITS): string[] {
-  const all = programErrors.filter(({ kind, isExit }) => !(isExit && kind === "exception"));
-  const lines = all.slice(0, most).flatMap(({ node, atNs, kind, message, place, stack, count, defects }, at) => {
+export function programErrorLines({ programErrors = [], failures }: ServicesResult, limit = MAX_EXITS): string[] {
+  const errors = programErrors.filter(({ kind, isExit }) => !(isExit && kind === "exception"));
+  const lines = errors.slice(0, limit).flatMap(({ node, atNs, kind, message, place, stack, count, defects }, at) => {
     const times = count === 1 ? "" : ` and ${countOf(count - 1, "more time")}`;
     const hasStack = defects > 0 || kind === "bug" || (at === 0 && failures.length > 0);
-    const what = `${kind === "thread" ? "a thread died of " : ""}${hasStack ? message : errorText({ message, ...(place && { place }) })}`;
+    const prefix = kind === "thread" ? "a thread died of " : "";
+    const what = prefix + (hasStack ? message : errorText({ message, ...(place && { place }) }));
     return [
       ...indented(`At ${formatInstant(atNs)}${times}: ${node}: ${what}`, "  "),
       ...frameLines(hasStack ? stack : ""),
     ];
   });
-  return all.length > most ? [...lines, `  … and ${formatCount(all.length - most)} more`] : lines;
+  return errors.length > limit ? [...lines, `  … and ${formatCount(errors.length - limit)} more`] : lines;
 }
 
 /** A test that fails because a service never recovered has the story of both. */
 export function storyFor({ failures, stall }: ServicesResult, name: string): DataStory | undefined {
-  const own = [...failures, ...(stall ? [stall] : [])].find((one) => one.name === name);
-  return (own ?? (name === RECOVERS ? failures[0] : undefined))?.story;
+  const candidates = stall ? [...failures, stall] : failures;
+  const named = candidates.find((failure) => failure.name === name);
+  const fallback = name === RECOVERS ? failures[0] : undefined;
+  return (named ?? fallback)?.story;
 }
 
 export const failedCallLines = ({ errors }: ServicesResult): string[] =>
   errors.slice(0, MAX_ERRORS).map(({ message, count }) => `  ${formatCount(count)} × ${message}`);
 
+/** The sections of the report on services, in order. Some may have no lines. */
 export function servicesSections(result: ServicesResult | undefined): [title: string, lines: string[]][] {
   if (result === undefined) return [];
   const { failures, account } = result;

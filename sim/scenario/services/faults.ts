@@ -1,4 +1,7 @@
-/** The input errors of `exec`, `stall`, `hold`, `reset` and `join` in a scenario with services. */
+/**
+ * Validates the faults of a scenario with services. Some need a real program as their target, `action` and `load`
+ * need exports of the test, and `join` needs an instance that can start late.
+ */
 import type { ScenarioFile } from "../file.ts";
 import { misspelt, type Message } from "../reading/diagnostics.ts";
 import type { Reader } from "../reading/reader.ts";
@@ -15,28 +18,35 @@ export const SERVICE_FAULTS: readonly string[] = [...PROGRAM_FAULTS, "action", "
 export const programsIn = (services: readonly ServiceConfig[]): string[] =>
   services.flatMap(({ kind, instances }) => (realKinds.includes(kind) ? instances : []));
 
+/** Checks the `PROGRAM_FAULTS`. If no service is a real program, any target is an error. */
 function checkProgramTargets({ faults = [] }: ScenarioFile, services: readonly ServiceConfig[], reader: Reader): void {
   for (const [at, fault] of faults.entries()) {
     if (fault === undefined || !PROGRAM_FAULTS.includes(fault.kind)) continue;
+
     const named = namedTargets(fault.params);
     const simulated = services.filter(({ kind }) => !realKinds.includes(kind));
-    const wrong =
+    const simulatedTarget =
       simulated.length === services.length
         ? simulated[0]
-        : simulated.find(({ name, instances }) => [name, ...instances].some((one) => named.has(one)));
-    if (wrong !== undefined)
+        : simulated.find(({ name, instances }) => [name, ...instances].some((target) => named.has(target)));
+    if (simulatedTarget !== undefined) {
       reader.report(
         reader.spotOf(`faults.${at}.${fault.kind}`),
-        `\`${fault.kind}\` needs a real program, and ${wrong.name} runs on the simulated Node.js`,
+        `\`${fault.kind}\` needs a real program, and ${simulatedTarget.name} runs on the simulated Node.js`,
         "start it with `command` in place of `run`",
       );
-    if (fault.kind === "silentClient" && reader.at("test") === undefined)
+    }
+
+    if (fault.kind === "silentClient" && reader.at("test") === undefined) {
       reader.report(reader.spotOf(`faults.${at}.silentClient`), "`silentClient` needs a `test`, whose machine it uses");
-    if (fault.kind === "exec" && String(fault.params["run"] ?? "x").trim() === "")
+    }
+    if (fault.kind === "exec" && String(fault.params["run"] ?? "x").trim() === "") {
       reader.report(reader.spotOf(`faults.${at}.run`), "`run` is empty");
+    }
   }
 }
 
+/** Reports each `action` fault that names none of the test's `actions`. */
 export function checkActions({ faults = [] }: ScenarioFile, actions: readonly string[], reader: Reader): void {
   for (const [at, fault] of faults.entries()) {
     const name: unknown = fault?.kind === "action" ? fault.params["run"] : undefined;
@@ -53,41 +63,50 @@ export function checkActions({ faults = [] }: ScenarioFile, actions: readonly st
   }
 }
 
-/** In a closed loop, each added operation would start a loop of its own. */
+/** `load` needs an open-loop workload. In a closed loop, each added operation would start another loop. */
 export function checkLoads({ faults = [], workload }: ScenarioFile, hasOperations: boolean, reader: Reader): void {
   const isOpenLoop = (workload?.script ?? workload?.think) === undefined && workload?.clients !== 0;
   if (hasOperations && isOpenLoop) return;
   const message = hasOperations
     ? "`load` needs a workload with clients and a `rate`, and no `script` or `think`"
     : "`load` needs a test that exports `operations`";
-  for (const [at, fault] of faults.entries())
+  for (const [at, fault] of faults.entries()) {
     if (fault?.kind === "load") reader.report(reader.spotOf(`faults.${at}.load`), message);
+  }
 }
 
 /** An error and its hint, if this instance cannot start late. */
 function problemWithJoin(name: string, services: readonly ServiceConfig[]): readonly [Message, string] | undefined {
   const service = services.find(({ instances }) => instances.includes(name));
   const names = services.flatMap(({ instances }) => instances);
-  if (service === undefined)
+  if (service === undefined) {
     return [
       misspelt(`there is no instance ${quote(name)}`, name, names),
       `\`count\` includes the instances that join later; instances: ${names.join(", ")}`,
     ];
+  }
+
   if (service.isJob) return [`${name} is a job, which finishes before any fault starts`, "remove `once`"];
-  if (isServer(service))
+  if (isServer(service)) {
     return [`${name} is a built-in server, which is up when the run begins`, "start it with `command` or `image`"];
-  const waiting = services.find(({ after }) => after.includes(service.name));
-  const hint = `${waiting?.name} could then start only after the test has begun`;
-  return waiting && service.instances.length === 1
-    ? [`${name} cannot join late: it is in an \`after\``, hint]
-    : undefined;
+  }
+
+  const dependent = services.find(({ after }) => after.includes(service.name));
+  if (dependent === undefined || service.instances.length !== 1) return undefined;
+  return [
+    `${name} cannot join late: it is in an \`after\``,
+    `${dependent.name} could then start only after the test has begun`,
+  ];
 }
 
 export function checkServiceFaults(file: ScenarioFile, services: readonly ServiceConfig[], reader: Reader): void {
   checkProgramTargets(file, services, reader);
-  for (const [at, fault] of (file.faults ?? []).entries())
-    for (const name of fault?.kind === "join" ? ((fault.params.value ?? []) as readonly string[]) : []) {
+
+  for (const [at, fault] of (file.faults ?? []).entries()) {
+    if (fault?.kind !== "join") continue;
+    for (const name of (fault.params.value ?? []) as readonly string[]) {
       const problem = problemWithJoin(name, services);
       if (problem !== undefined) reader.report(reader.spotOf(`faults.${at}.join`), ...problem);
     }
+  }
 }

@@ -1,4 +1,8 @@
-/** Reads what a test's `operations` and `leader` change in a scenario: its workload, its model and its cluster. */
+/**
+ * Applies a test's `operations` and `leader` to a scenario, in two steps. Before the scenario is read,
+ * `withTestInterface` gives the protocol the test's operations and model. Afterwards, `withOperations` finds the
+ * cluster that they address, the client's policy, and the time of the final reads.
+ */
 import { isMap, isScalar, type YAMLMap } from "yaml";
 import { models, transactionModels, type Model } from "../../check/index.ts";
 import { NS_PER_MS } from "../../kernel/time.ts";
@@ -24,7 +28,7 @@ import { LEADER, NOTHING_TO_COMPARE } from "./requests.ts";
 import { checksRaft, RAFT, readsRole } from "./state.ts";
 
 /** Each run of a hunt is parsed, so the adapted protocols are shared. */
-const adapted = new WeakMap<AnyProtocol, Map<TestInterface, AnyProtocol>>();
+const adaptedCache = new WeakMap<AnyProtocol, Map<TestInterface, AnyProtocol>>();
 
 function textAt(document: ScenarioDocument, key: string): string | undefined {
   const node = isMap(document.root) ? document.resolve(document.root.get(key, true)) : null;
@@ -32,7 +36,7 @@ function textAt(document: ScenarioDocument, key: string): string | undefined {
 }
 
 /** Whether the scenario says anything that only a test's `operations` or `leader` can serve. */
-function asksForCluster(document: ScenarioDocument): boolean {
+function needsCluster(document: ScenarioDocument): boolean {
   const { root } = document;
   if (!isMap(root)) return false;
   const textOf = (key: string): string => String(document.resolve(root.get(key, true)) ?? "");
@@ -47,17 +51,17 @@ export function withTestInterface(given: AnyProtocol, document: ScenarioDocument
   const protocol = checksRaft(document) ? withDrawnLog(given) : given;
   const fields = isMap(document.root) ? document.resolve(document.root.get("test", true)) : null;
   if (isMap(fields) && !fields.has("operations")) return withRecordedOperations(protocol, textAt(document, "model"));
+
   const test = textAt(document, "test");
   const folder = textAt(document, "folder") ?? ".";
   const loader = loaderOf(protocol);
-  const found = isMap(fields)
-    ? loader && interfaceOfTemplates(fields, document)
-    : test === undefined
-      ? undefined
-      : loader?.interfaceOf(folder, test, asksForCluster(document));
+  let found: TestInterface | undefined;
+  if (isMap(fields)) found = loader && interfaceOfTemplates(fields, document);
+  else if (test !== undefined) found = loader?.interfaceOf(folder, test, needsCluster(document));
   if (found === undefined) return protocol;
-  const known = adapted.get(protocol) ?? new Map<TestInterface, AnyProtocol>();
-  adapted.set(protocol, known);
+
+  const known = adaptedCache.get(protocol) ?? new Map<TestInterface, AnyProtocol>();
+  adaptedCache.set(protocol, known);
   if (!known.has(found)) {
     const hasCasTemplate = isMap(fields) && found.operations?.includes("cas") === true;
     const parts = { ...operationParts(protocol, found), ...(hasCasTemplate && { refusals: CAS_REFUSALS }) };
@@ -66,11 +70,12 @@ export function withTestInterface(given: AnyProtocol, document: ScenarioDocument
   return known.get(found) as AnyProtocol;
 }
 
-/** The store has responded to such a `cas`, so it is no outage. */
+/** The store has responded to such a `cas`, so it does not count as an outage. */
 const CAS_REFUSALS = { [NOTHING_TO_COMPARE]: "A request template cannot compare a key with no value." };
 
 const templateInterfaces = new Map<string, TestInterface>();
 
+/** Equal interfaces are the same object, because `adaptedCache` is keyed by identity. */
 function interfaceOfTemplates(test: YAMLMap, document: ScenarioDocument): TestInterface {
   const given = document.resolve(test.get("operations", true));
   const operations = ["read", "write", ...(isMap(given) && given.has("cas") ? ["cas"] : [])];
@@ -80,24 +85,28 @@ function interfaceOfTemplates(test: YAMLMap, document: ScenarioDocument): TestIn
   return templateInterfaces.get(key) as TestInterface;
 }
 
-const drawing = new WeakMap<AnyProtocol, AnyProtocol>();
+const withLogCache = new WeakMap<AnyProtocol, AnyProtocol>();
 
 /** The replay renders the reported indexes as it does the log of the Raft model. */
 function withDrawnLog(protocol: AnyProtocol): AnyProtocol {
   if (loaderOf(protocol) === undefined) return protocol;
-  if (!drawing.has(protocol)) drawing.set(protocol, { ...protocol, drawn: { log: { field: "last", safe: "commit" } } });
-  return drawing.get(protocol) as AnyProtocol;
+  if (!withLogCache.has(protocol)) {
+    withLogCache.set(protocol, { ...protocol, drawn: { log: { field: "last", safe: "commit" } } });
+  }
+  return withLogCache.get(protocol) as AnyProtocol;
 }
 
-const recording = new WeakMap<AnyProtocol, Map<string, AnyProtocol>>();
+const recordingCache = new WeakMap<AnyProtocol, Map<string, AnyProtocol>>();
 
 /** A test's commands choose their own operations, and record them. */
 function withRecordedOperations(protocol: AnyProtocol, name: string | undefined): AnyProtocol {
   if (loaderOf(protocol) === undefined) return protocol;
-  const known = recording.get(protocol) ?? new Map<string, AnyProtocol>();
-  recording.set(protocol, known);
+
+  const known = recordingCache.get(protocol) ?? new Map<string, AnyProtocol>();
+  recordingCache.set(protocol, known);
   const key = isModel(name) ? (name as string) : "kv";
-  // A model of the user's own, from the scenario, is on the protocol already.
+
+  // If the scenario has a custom model, it is already on the protocol.
   const model = (protocol.model as string | Model | undefined) ?? key;
   const invokes = typeof model === "string" ? operationsOfModel(model) : model.functions;
   const client = { ...programOf(protocol), invokes, generator: () => () => COMMAND_CALL };
@@ -105,16 +114,18 @@ function withRecordedOperations(protocol: AnyProtocol, name: string | undefined)
   return known.get(key) as AnyProtocol;
 }
 
+/** The protocol's `client` and `model` for these operations, which all use the handler that calls the test. */
 function operationParts(protocol: AnyProtocol, { operations, model }: TestInterface): object {
+  if (operations === undefined) return {};
+
   const { generator: _, ...client } = programOf(protocol) ?? {
     onOperation: {} as { [f: string]: unknown },
     generator: undefined,
   };
-  if (operations === undefined) return {};
   const onOperation = Object.fromEntries(operations.map((f) => [f, client.onOperation[CALL]]));
-  const usual = operations.join() === TXN ? "list-append" : "kv";
-  // A model of the user's own, from the scenario, is on the protocol already.
-  return { client: { ...client, onOperation }, model: protocol.model ?? (isModel(model) ? model : usual) };
+  const defaultModel = operations.join() === TXN ? "list-append" : "kv";
+  // If the scenario has a custom model, it is already on the protocol.
+  return { client: { ...client, onOperation }, model: protocol.model ?? (isModel(model) ? model : defaultModel) };
 }
 
 export const operationsOfModel = (name: string): readonly string[] =>
@@ -127,27 +138,37 @@ const isModel = (name: string | undefined): boolean => modelNames().includes(nam
 export function withOperations(given: ScenarioFile, protocol: AnyProtocol | undefined, reader: Reader): ScenarioFile {
   const file = withRecoveryLimit(given);
   const { deployment } = file;
-  const key = reader.keyAt("workload.service");
-  if (reader.keyAt("services") === undefined && key !== undefined) reader.report(key, "`service` requires `services`");
+  const serviceKey = reader.keyAt("workload.service");
+  if (reader.keyAt("services") === undefined && serviceKey !== undefined) {
+    reader.report(serviceKey, "`service` requires `services`");
+  }
   if (deployment === undefined || protocol === undefined) return file;
+
   const { operations, model, isGuessed = false, ...found } = interfaceOf(protocol) ?? {};
-  const hasLeader = "hasLeader" in found && found.hasLeader && !(isGuessed && meantBy(file).length !== 1);
+  // A guessed `leader` is ignored unless exactly one service can be meant.
+  const exportsLeader = "hasLeader" in found && found.hasLeader;
+  const hasLeader = exportsLeader && !(isGuessed && meantBy(file).length !== 1);
   if (model !== undefined && !isModel(model)) {
     const message = `the test's \`model\` is ${quote(model)}, which is not a model${didYouMean(model, modelNames())}`;
     reader.report(reader.spotOf("test"), message, `models: ${modelNames().join(", ")}`);
   }
+
+  // If neither the test nor the workload names a cluster, it is the first service that has roles or a primary.
   const servers = [...reportingRoles(file), ...deployment.services.filter(hasPrimary)];
-  const isImplied = operations === undefined && !hasLeader && key === undefined;
-  if (isImplied && servers.length === 0)
+  const isImplied = operations === undefined && !hasLeader && serviceKey === undefined;
+  if (isImplied && servers.length === 0) {
     return { ...file, deployment: { ...deployment, services: withPeers(file, [], reader) } };
+  }
   const instances = isImplied ? (servers[0]?.instances ?? []) : instancesOf(file, reader);
+
   const cluster: Cluster = {
     instances,
     hasLeader,
     hasOperations: operations !== undefined,
     ...(hasLeader && isGuessed && { isGuessed }),
-    ...(servers.some((one) => one.instances[0] === instances[0]) && { hasPrimary: true }),
+    ...(servers.some((server) => server.instances[0] === instances[0]) && { hasPrimary: true }),
   };
+
   const client = operations && clientPolicyOf(file, cluster, operations, reader);
   const services = withPeers(file, instances, reader);
   const clustered = {
@@ -167,27 +188,36 @@ function withComparedKeys(file: ScenarioFile, reader: Reader): ScenarioFile {
   return { ...file, workload: { ...workload, keys: { ...workload?.keys, count: COMPARED_KEYS } } };
 }
 
+/** The services whose instances report their roles, through `state` or for `invariants: raft`. */
 function reportingRoles(file: ScenarioFile): readonly ServiceConfig[] {
   const { services = [], invariants } = file.deployment ?? {};
   const logging = services.filter(({ state }) => state?.some(readsRole));
   return logging.length === 0 && invariants?.includes(RAFT) ? meantBy(file) : logging;
 }
 
+/** How the client finds the leader and retries. Undefined without request templates or `retry: true`. */
 function clientPolicyOf(file: ScenarioFile, cluster: Cluster, operations: readonly string[], reader: Reader) {
   const { requests, services = [] } = file.deployment ?? {};
   const retry = reader.keyAt("workload.retry") === undefined ? undefined : file.workload?.retry;
-  if (typeof retry === "object")
+  if (typeof retry === "object") {
     reader.report(reader.spotOf("workload.retry"), "with `services`, `retry` is `true` or `false`");
+  }
   if (requests === undefined && retry !== true) return undefined;
-  if (Object.values(requests?.templates ?? {}).some(({ request }) => placeholdersIn(request).includes("port")))
-    requirePorts(cluster.instances, services, "test.operations", reader);
+
+  const usesPort = Object.values(requests?.templates ?? {}).some(({ request }) =>
+    placeholdersIn(request).includes("port"),
+  );
+  if (usesPort) requirePorts(cluster.instances, services, "test.operations", reader);
+
   const probes = operations.includes("read") && operations.includes("write");
-  const isInferred = probes && !cluster.hasLeader && !cluster.hasPrimary && cluster.instances.length > 1;
+  const reportsLeader = cluster.hasLeader || cluster.hasPrimary;
+  const infersLeader = probes && !reportsLeader && cluster.instances.length > 1;
+  const inferredFrom = infersLeader ? "write" : undefined;
   return {
     retries: retry !== false,
     comparesReplicas: convergedWithin(file) !== undefined,
     probes,
-    leaderFrom: requests?.templates[LEADER] ? LEADER : isInferred ? "write" : undefined,
+    leaderFrom: requests?.templates[LEADER] ? LEADER : inferredFrom,
   } satisfies ClientPolicy;
 }
 
@@ -200,12 +230,16 @@ function withFinalReads(file: ScenarioFile, protocol: AnyProtocol, reader: Reade
     reader.report(reader.spotOf("expect.converged"), message);
     return file;
   }
-  if (reader.keyAt("workload.final") !== undefined || !canCompare || clientsOf(file, protocol, reader) === 0)
+
+  if (reader.keyAt("workload.final") !== undefined || !canCompare || clientsOf(file, protocol, reader) === 0) {
     return file;
+  }
+
   const leftNs = (file.duration ?? 0) - lastEnd(file, protocol, reader).at;
-  const isStated = typeof file.expect?.["converged"] === "object";
-  const halfNs = Math.floor(leftNs / 2 / NS_PER_MS) * NS_PER_MS;
-  const after = isStated ? (within as number) : Math.max(within ?? 0, halfNs);
   if (within === undefined && leftNs < 2 * READING) return file;
+
+  const statesDeadline = typeof file.expect?.["converged"] === "object";
+  const halfNs = Math.floor(leftNs / 2 / NS_PER_MS) * NS_PER_MS;
+  const after = statesDeadline ? (within as number) : Math.max(within ?? 0, halfNs);
   return { ...file, workload: { ...file.workload, final: { after } } };
 }

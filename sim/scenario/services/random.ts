@@ -1,4 +1,8 @@
-/** What differs in a random schedule for services: its kinds, its targets, the test's links, and its triggers. */
+/**
+ * Adapts a schedule of random faults to services. It removes the targets that cannot have a fault, and adds three
+ * sorts of fault: a blocked link between the clients and a node, faults at the code's fault points, and faults at one
+ * step of a request. The order of the calls to `dice` decides which schedule a seed generates.
+ */
 import { hasEffect } from "../../faults/kinds.ts";
 import { ms, NS_PER_MS } from "../../kernel/time.ts";
 import type { RequestStep } from "../../runtime/process.ts";
@@ -26,7 +30,7 @@ const probabilities = {
   statements: 0.8,
   recoveries: 0.7,
 };
-/** A schedule has one fault for a statement in each such stretch, in milliseconds, up to a limit. */
+/** A schedule has one fault at a statement for each `everyMs` of its window, up to `max`. */
 const STATEMENT_FAULTS = { everyMs: 700, max: 24 };
 /** How many distinct statements the services have is not known, so each schedule assumes one of these. */
 const STATEMENT_COUNTS = [2, 4, 4, 8, 8, 16, 32];
@@ -57,6 +61,7 @@ export function isUsualForServices(kind: string, { usesDisk }: ServicesScene): b
 export const sparesReliable = (fault: string): boolean =>
   hasEffect(fault, "shutdown", "diskFailure", "diskDamage", "clock", "membership", "byzantine");
 
+/** Whether the service is exempt from this kind of fault, because it is `reliable` or its kind does not model it. */
 function omits({ kind, isReliable }: ServiceConfig, fault: string): boolean {
   return (isReliable && sparesReliable(fault)) || serviceKinds[kind]?.omits?.includes(fault) === true;
 }
@@ -67,71 +72,96 @@ export const clusterKinds = (service: ServiceConfig): string[] =>
 
 /** The nodes that a generated selector means. */
 export function namesOf(selector: unknown, nodes: readonly string[], dice: Dice): readonly string[] {
-  if (Array.isArray(selector)) return selector.flatMap((one) => namesOf(one, nodes, dice));
+  if (Array.isArray(selector)) return selector.flatMap((member) => namesOf(member, nodes, dice));
+  // oxlint-disable-next-line id-denylist -- the selector's name in a scenario
   const counts = { all: nodes.length, random: 1, minority: (nodes.length - 1) >> 1, majority: (nodes.length >> 1) + 1 };
   const name = String(selector);
   return Object.hasOwn(counts, name) ? dice.some(nodes, counts[name as keyof typeof counts]) : [name];
 }
 
-/** The fault without the targets that cannot model it; nothing if none is left. */
+/** The fault without the targets that are exempt from it. The list is empty if no target remains. */
 function withoutOmitted(fault: DrawnFault, { services, cluster = [] }: ServicesScene, dice: Dice): DrawnFault[] {
   const kind = Object.keys(fault).find((key) => services.some((service) => omits(service, key)));
   if (kind === undefined) return [fault];
+
   const value = fault[kind] as { readonly nodes?: unknown };
   const hasNodes = typeof value === "object" && "nodes" in value;
-  if (typeof value === "object" && !hasNodes && !Array.isArray(value)) return [fault];
+  const isLinkFault = typeof value === "object" && !hasNodes && !Array.isArray(value);
+  if (isLinkFault) return [fault];
+
   const spared = services.filter((service) => omits(service, kind)).flatMap(({ instances }) => instances);
   const clusters = services.filter(({ instances }) => instances.length > 1);
   const reliable = services.flatMap(({ isReliable, instances }) => (isReliable ? instances : []));
-  const sparesCluster = cluster.some((one) => reliable.includes(one) && spared.includes(one));
-  if (sparesCluster || (clusters.length > 0 && clusters.every((service) => omits(service, kind))))
-    spared.push("leader", "follower");
+  const sparesCluster = cluster.some((instance) => reliable.includes(instance) && spared.includes(instance));
+  const sparesEveryCluster = clusters.length > 0 && clusters.every((service) => omits(service, kind));
+  // These selectors are resolved during the run, and could then select an exempt instance.
+  if (sparesCluster || sparesEveryCluster) spared.push("leader", "follower");
+
   const nodes = services.flatMap(({ instances }) => instances);
   const spelledOut = (name: string) => (name === "random(2)" && reliable.length > 0 ? dice.some(nodes, 2) : name);
-  const left = namesOf(hasNodes ? value.nodes : value, nodes, dice)
+  const remaining = namesOf(hasNodes ? value.nodes : value, nodes, dice)
     .flatMap(spelledOut)
     .filter((name) => !spared.includes(name));
-  const selector = left.length === 1 ? left[0] : left;
-  return left.length === 0 ? [] : [{ ...fault, [kind]: hasNodes ? { ...value, nodes: selector } : selector }];
+  if (remaining.length === 0) return [];
+
+  const selector = remaining.length === 1 ? remaining[0] : remaining;
+  return [{ ...fault, [kind]: hasNodes ? { ...value, nodes: selector } : selector }];
 }
 
-const time = (count: number): string => formatDuration(ms(count));
+const durationText = (count: number): string => formatDuration(ms(count));
 
+/** At most one `block` between the clients and the nodes, in one direction. */
 function clientLinkFaults([from, until]: Window, kinds: readonly string[], scene: Scene, dice: Dice): DrawnFault[] {
   const { clients } = scene.services as ServicesScene;
   if (clients.length === 0 || !kinds.includes("block") || scene.reach !== undefined) return [];
-  if (!dice.chance(scene.nodes.length === 1 ? 2 * probabilities.clientLink : probabilities.clientLink)) return [];
+  const probability = scene.nodes.length === 1 ? 2 * probabilities.clientLink : probabilities.clientLink;
+  if (!dice.chance(probability)) return [];
+
   const lasts = Math.min(until - from, dice.pick([200, 1_000, 3_000]));
   const node = dice.chance(0.5) ? "all" : dice.pick(scene.nodes);
   const block = dice.chance(0.7) ? { from: node, to: clients } : { from: clients, to: node };
-  return [{ at: time(dice.whole(from, until - lasts)), for: time(lasts), block }];
+  return [{ at: durationText(dice.whole(from, until - lasts)), for: durationText(lasts), block }];
 }
 
-/** If a `reliable` service may reach the point, the fault names another that does. Undefined if there is none. */
+/**
+ * The kind and target of a fault at a fault point. It targets the instance that reaches the point, unless that could
+ * kill a `reliable` service. Then it names another service with that point, and is undefined if there is none.
+ */
 function atFaultPoint(point: string, kind: string, { services, faultPointsOf }: ServicesScene, nth: number) {
-  const emitters = services.filter((one) =>
-    (serviceKinds[one.kind]?.faultPoints ?? faultPointsOf?.[one.name])?.includes(point),
+  const emitters = services.filter((service) =>
+    (serviceKinds[service.kind]?.faultPoints ?? faultPointsOf?.[service.name])?.includes(point),
   );
-  const mortal = emitters.filter(({ isReliable }) => !isReliable);
-  if (kind === "pause" || mortal.length === emitters.length) return { [kind]: "emitter" };
-  return mortal.length === 0 ? undefined : { [kind]: mortal[nth % mortal.length]!.name };
+  const unreliable = emitters.filter(({ isReliable }) => !isReliable);
+  if (kind === "pause" || unreliable.length === emitters.length) return { [kind]: "emitter" };
+  return unreliable.length === 0 ? undefined : { [kind]: unreliable[nth % unreliable.length]!.name };
 }
 
+/** Up to `MAX_FAULT_POINTS` faults, each triggered when a fault point is reached for the nth time. */
 function faultPointFaults([from, until]: Window, kinds: readonly string[], scene: Scene, dice: Dice): DrawnFault[] {
-  const { services, faultPoints: inCode } = scene.services as ServicesScene;
+  const { services, faultPoints: pointsInCode } = scene.services as ServicesScene;
   const faultPoints = [
-    ...new Set([...inCode, ...services.flatMap(({ kind }) => serviceKinds[kind]?.faultPoints ?? [])]),
+    ...new Set([...pointsInCode, ...services.flatMap(({ kind }) => serviceKinds[kind]?.faultPoints ?? [])]),
   ];
   const usable = ["kill", "kill", "crash", "pause"].filter((kind) => kinds.includes(kind));
   if (faultPoints.length === 0 || usable.length === 0 || scene.reach !== undefined) return [];
   if (!dice.chance(probabilities.faultPoints)) return [];
+
   return Array.from({ length: dice.whole(1, MAX_FAULT_POINTS) }, () => {
     const start = dice.chance(0.5) ? from : dice.whole(from, Math.floor((from + until) / 2));
     const lasts = Math.min(Math.floor((until - start) / 2), dice.pick([MIN_LENGTH_MS, 500, 2_500]));
     const nth = dice.whole(1, 4);
     const trigger = { when: dice.pick(faultPoints), ...(nth > 1 && { nth }) };
     const item = atFaultPoint(trigger.when, dice.pick(usable), scene.services as ServicesScene, nth);
-    return item ? [{ ...trigger, between: [time(start), time(until)] as const, for: time(lasts), ...item }] : [];
+    return item
+      ? [
+          {
+            ...trigger,
+            between: [durationText(start), durationText(until)] as const,
+            for: durationText(lasts),
+            ...item,
+          },
+        ]
+      : [];
   }).flat();
 }
 
@@ -141,21 +171,29 @@ function requestFaults([from, until]: Window, kinds: readonly string[], scene: S
   const count = Math.min(STATEMENT_FAULTS.max, Math.floor((until - from) / STATEMENT_FAULTS.everyMs));
   if (usable.length === 0 || scene.reach !== undefined) return [];
   const { clients } = scene.services as ServicesScene;
-  const faultAt = (start: number, type: string, nth: number, ways: typeof usable): DrawnFault => {
-    const { step, kind } = dice.pick(ways);
+
+  const faultAt = (start: number, type: string, nth: number, choices: typeof usable): DrawnFault => {
+    const { step, kind } = dice.pick(choices);
     const lasts = Math.min(Math.floor((until - start) / 2), dice.pick(kind === "kill" ? DOWNTIMES_MS : DELAYS_MS));
     const target = kind === "block" ? { from: "emitter", to: ["all", ...clients] } : "emitter";
-    const between = [time(start), time(until)] as const;
-    return { when: triggerText({ step, type }), ...(nth > 1 && { nth }), between, for: time(lasts), [kind]: target };
+    const between = [durationText(start), durationText(until)] as const;
+    return {
+      when: triggerText({ step, type }),
+      ...(nth > 1 && { nth }),
+      between,
+      for: durationText(lasts),
+      [kind]: target,
+    };
   };
+
   const starts = Array.from({ length: count }, (_, at) => from + Math.floor((at * (until - from)) / count));
   const statements = dice.pick(STATEMENT_COUNTS);
-  const aimed = dice.chance(probabilities.statements) ? starts : [];
+  const statementStarts = dice.chance(probabilities.statements) ? starts : [];
   const kills = usable.filter(({ kind }) => kind === "kill");
-  const recovering = kills.length > 0 && dice.chance(probabilities.recoveries) ? starts : [];
+  const recoveryStarts = kills.length > 0 && dice.chance(probabilities.recoveries) ? starts : [];
   return [
-    ...aimed.map((start) => faultAt(start, DISTINCT, dice.whole(1, statements), usable)),
-    ...recovering.filter((_, at) => at % 2 === 0).map((start) => faultAt(start, RECOVERY, dice.whole(1, 3), kills)),
+    ...statementStarts.map((start) => faultAt(start, DISTINCT, dice.whole(1, statements), usable)),
+    ...recoveryStarts.filter((_, at) => at % 2 === 0).map((start) => faultAt(start, RECOVERY, dice.whole(1, 3), kills)),
   ];
 }
 
@@ -165,16 +203,18 @@ type Window = readonly [from: number, until: number];
 /** No real clock stops, and a program that waits for `Date.now()` to pass a deadline is not wrong. */
 export const stopsClock = ({ skew }: DrawnFault): boolean => Object.hasOwn(Object(skew) as object, "stopped");
 
+/** The generated faults, adapted to services. Without services they are unchanged. */
 export function forServices(faults: DrawnFault[], settings: RandomSettings, scene: Scene, dice: Dice): DrawnFault[] {
   const { services } = scene;
   if (services === undefined) return faults;
+
   const window: Window = [Math.ceil(settings.fromNs / NS_PER_MS), Math.floor(settings.untilNs / NS_PER_MS)];
   const kinds = settings.isUsual ? usualKinds : settings.kinds;
   const added = [
     ...clientLinkFaults(window, kinds, scene, dice),
     ...(settings.moments ? faultPointFaults(window, kinds, scene, dice) : []),
   ];
-  const kept = faults.filter((fault) => !stopsClock(fault)).flatMap((one) => withoutOmitted(one, services, dice));
+  const kept = faults.filter((fault) => !stopsClock(fault)).flatMap((fault) => withoutOmitted(fault, services, dice));
   if (settings.moments) added.push(...requestFaults(window, kinds, scene, dice));
   return [...kept, ...added.map((fault) => (settings.name === undefined ? fault : { name: settings.name, ...fault }))];
 }

@@ -1,4 +1,7 @@
-/** Reads `services` and `test`: the nodes that they make, their mistakes, and what they change in a run. */
+/**
+ * Reads `services` and `test`. `withServices` turns them into a deployment, validates it, and makes each instance of a
+ * service a node. `withDeployment` later applies that deployment to the configuration of the run.
+ */
 import { NS_PER_MS } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import { EXEC_SUCCEEDED } from "../../runtime/process.ts";
@@ -62,36 +65,40 @@ const DEFAULT_RATE = 10;
 /** Values of six digits can be recognized in the messages between replicas. */
 const VALUE_OFFSET = 100_000;
 
+/** Keys that do not apply to services. Those in `keysOfOperations` do if the test has `operations`. */
 const unusedKeys = ["protocol", "nodes", "roles", "model", "options", "explore", "schedule"];
 const unusedWorkloadKeys = ["keys", "values", "txn", "crossShard", "final", "retry", "hedge", "target"];
 const keysOfOperations = ["model", "keys", "values", "txn", "final", "target", "retry"];
 
-/** The file with the nodes that its services make. */
+/** The file with its deployment, and with a node for each instance of its services. */
 export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefined, reader: Reader): ScenarioFile {
   if (reader.keyAt("services") === undefined) {
     refuseWithoutServices(file, reader);
     return file;
   }
+
   refuseUnusedKeys(file, protocol, reader);
   const loader = loaderOf(protocol);
-  if (protocol === undefined)
+  if (protocol === undefined) {
     refuseKey(
       reader,
       "services",
       "`services` need the files of their programs, which are not available here",
       "use `npx splitbrain run`, or `verify` in a test",
     );
+  }
   if (loader === undefined || file.services === undefined) return { ...file, nodes: undefined as never };
 
-  const all = Object.entries(file.services).flatMap(([name, one = {}]) =>
-    withReplicas(serviceOf(name, one, reader), reader),
+  const allServices = Object.entries(file.services).flatMap(([name, service = {}]) =>
+    withReplicas(serviceOf(name, service, reader), reader),
   );
-  const deployment = deploymentOf(file, all, protocol, reader);
+  const deployment = deploymentOf(file, allServices, protocol, reader);
   const { services } = deployment;
+
   checkDate(file.date, reader);
   checkJobs(file, services, reader);
   checkNames(services, reader);
-  checkPaths(file, { ...deployment, services: all }, loader, reader);
+  checkPaths(file, { ...deployment, services: allServices }, loader, reader);
   checkDeploys(file, services, reader);
   checkServiceFaults(file, services, reader);
   checkLoads(file, interfaceOf(protocol)?.operations !== undefined, reader);
@@ -99,12 +106,11 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
   checkState(file, services, reader);
   checkPromotions(file, services, reader);
   checkUnmodelled(file, services, reader);
+
   const codeFacts = reader.diagnostics.length === 0 ? loader.load(deployment) : undefined;
-  const events = services.flatMap(({ kind }) => serviceKinds[kind]?.events ?? []);
-  const infersLeader = deployment.requests !== undefined || reader.keyAt("workload.retry") !== undefined;
-  if (interfaceOf(protocol)?.hasLeader === true || infersLeader || services.some(hasPrimary)) events.push(ELECTED);
-  if (reportsState(deployment)) events.push(...Object.values(stateEvents));
+  const events = eventsOf(deployment, protocol, reader);
   if (codeFacts !== undefined) checkEvents(file, codeFacts, events, programsIn(services), reader);
+
   return {
     ...file,
     deployment,
@@ -115,25 +121,40 @@ export function withServices(file: ScenarioFile, protocol: AnyProtocol | undefin
   };
 }
 
-/** `all` includes the services that are only for the test. */
+/** The events that these services emit, besides their fault points and the built-in events. */
+function eventsOf(deployment: Deployment, protocol: AnyProtocol | undefined, reader: Reader): string[] {
+  const { services, requests } = deployment;
+  const events = services.flatMap(({ kind }) => serviceKinds[kind]?.events ?? []);
+  const infersLeader = requests !== undefined || reader.keyAt("workload.retry") !== undefined;
+  if (interfaceOf(protocol)?.hasLeader === true || infersLeader || services.some(hasPrimary)) events.push(ELECTED);
+  if (reportsState(deployment)) events.push(...Object.values(stateEvents));
+  return events;
+}
+
+/** `allServices` includes the services that are only for the test. */
 function deploymentOf(
   file: ScenarioFile,
-  all: readonly ServiceConfig[],
+  allServices: readonly ServiceConfig[],
   protocol: AnyProtocol | undefined,
   reader: Reader,
 ): Deployment {
-  const services = all.filter(({ name }) => file.services?.[name]?.testOnly !== true);
-  if (services.length === 0 && all.length > 0) refuseKey(reader, "services", "no service starts, besides the test");
-  const [releases, commandReleases] = [releasesOf(file, services, "run"), releasesOf(file, services, "command")];
+  const services = allServices.filter(({ name }) => file.services?.[name]?.testOnly !== true);
+  if (services.length === 0 && allServices.length > 0) {
+    refuseKey(reader, "services", "no service starts, besides the test");
+  }
+
+  const releases = releasesOf(file, services, "run");
+  const commandReleases = releasesOf(file, services, "command");
   const imageReleases = releasesOf(file, services, "image");
   const { actions, usesActions } = interfaceOf(protocol) ?? {};
-  // A test from before hunts called `actions` may have a table of that name, but its scenario has none of these keys.
+  // An older test may export an unrelated table named `actions`. Its scenario then has none of these newer keys.
   const hasState = file.invariants?.[0] !== undefined || services.some(({ state }) => state !== undefined);
   const meansActions = !usesActions || hasState || file.faults?.some((fault) => fault?.kind === "action");
+
   return {
     folder: file.folder ?? ".",
     services,
-    ...readTest(file, all, placeOf(reader, "test"), protocol, reader),
+    ...readTest(file, allServices, placeOf(reader, "test"), protocol, reader),
     releases,
     commandReleases,
     imageReleases,
@@ -148,34 +169,47 @@ function refuseUnusedKeys(file: ScenarioFile, protocol: AnyProtocol | undefined,
   const { operations } = interfaceOf(protocol) ?? {};
   const isUnused = (key: string): boolean => operations === undefined || !keysOfOperations.includes(key);
   const isUnusedAtTop = (key: string): boolean => isUnused(key) && !(key === "model" && typeof file.test === "object");
-  for (const key of unusedKeys.filter(isUnusedAtTop))
+  for (const key of unusedKeys.filter(isUnusedAtTop)) {
     refuseKey(reader, key, `\`${key}\` and \`services\` cannot be used together`);
+  }
+
   if (loaderOf(protocol) === undefined || file.services === undefined) return;
-  for (const key of unusedWorkloadKeys.filter(isUnused))
+  for (const key of unusedWorkloadKeys.filter(isUnused)) {
     refuseKey(reader, `workload.${key}`, `\`${key}\` has no effect: the test makes the requests`);
+  }
   if (reader.keyAt("test") === undefined) refuseKey(reader, "workload", "`workload` requires a `test` to call");
 }
 
+/** Reports the keys and faults that need `services`, in a scenario that has none. */
 function refuseWithoutServices(file: ScenarioFile, reader: Reader): void {
-  for (const key of ["test", "date", "folder", "bootFiles", "bootSeed", "restartSeed", "savedBoots", "imageDigests"])
+  for (const key of ["test", "date", "folder", "bootFiles", "bootSeed", "restartSeed", "savedBoots", "imageDigests"]) {
     refuseKey(reader, key, `\`${key}\` requires \`services\``);
-  for (const [at, item] of (file.faults ?? []).entries())
-    if (item?.kind === "deploy" && item.isCommand !== true && reader.format?.preset !== undefined)
-      for (const key of ["to", "address", "keep"])
+  }
+
+  for (const [at, item] of (file.faults ?? []).entries()) {
+    if (item === undefined || item.isCommand === true) continue;
+
+    if (item.kind === "deploy" && reader.format?.preset !== undefined) {
+      for (const key of ["to", "address", "keep"]) {
         refuseKey(reader, `faults.${at}.${key}`, `\`${key}\` requires \`services\``, "a preset's nodes only restart");
-    else if (item?.kind === "deploy" && item.isCommand !== true)
+      }
+    } else if (item.kind === "deploy") {
       refuseKey(reader, `faults.${at}.deploy`, "`deploy` requires `services`", "a protocol has `upgrade` instead");
-    else if (item?.kind === "promote" && item.isCommand !== true)
+    } else if (item.kind === "promote") {
       refuseKey(reader, `faults.${at}.promote`, "`promote` requires a `postgres` service with `replicas`");
-    else if (item !== undefined && SERVICE_FAULTS.includes(item.kind) && item.isCommand !== true)
+    } else if (SERVICE_FAULTS.includes(item.kind)) {
       refuseKey(reader, `faults.${at}.${item.kind}`, `\`${item.kind}\` requires \`services\``);
+    }
+  }
 }
 
+/** Reports an error at a key, if the file has that key. */
 function refuseKey(reader: Reader, path: string, message: string, hint?: string): void {
   const key = reader.keyAt(path);
   if (key !== undefined) reader.report(key, message, hint);
 }
 
+/** Where a key is in the file, for errors that are found later. */
 function placeOf(reader: Reader, path: string): ServiceConfig["place"] {
   const { node, source } = reader.keyAt(path) ?? {};
   const from = node?.range?.[0];
@@ -186,16 +220,21 @@ function placeOf(reader: Reader, path: string): ServiceConfig["place"] {
 
 function serviceOf(name: string, file: ServiceFile, reader: Reader): ServiceConfig {
   const { count = 1, hosts = [], env = {}, envFile = [], files = [], args = [], restart } = file;
-  const kinds = Object.keys(serviceKinds);
-  // A kind whose keys all have defaults is filled in although the file does not name it.
   const container = containerOf(`services.${name}`, file, reader);
   const healthcheck = healthCheckOf(name, file, reader);
-  const kind = container ? "command" : ((Object.keys(file).find((key) => kinds.includes(key)) ?? kinds[0]) as string);
+
+  const kinds = Object.keys(serviceKinds);
+  // A kind whose keys all have defaults is filled in although the file does not name it.
+  const namedKind = (Object.keys(file).find((key) => kinds.includes(key)) ?? kinds[0]) as string;
+  const kind = container ? "command" : namedKind;
   const instances = count === 1 ? [name] : Array.from({ length: count }, (_, at) => `${name}-${at + 1}`);
   const restarts = restart !== false && restart !== "no" && file.once !== true;
-  const place = placeOf(reader, `services.${name}.${container ? ("build" in file ? "build" : "image") : kind}`);
-  if (file.resets === false && file.reliable !== true)
+  const imageKey = "build" in file ? "build" : "image";
+  const place = placeOf(reader, `services.${name}.${container ? imageKey : kind}`);
+  if (file.resets === false && file.reliable !== true) {
     refuseKey(reader, `services.${name}.resets`, "`resets: false` requires `reliable: true`");
+  }
+
   return {
     name,
     kind,
@@ -222,7 +261,7 @@ function serviceOf(name: string, file: ServiceFile, reader: Reader): ServiceConf
 
 const HOST_NAME = /^(?!localhost$)(?=.*[a-z])[a-z\d_-]+(\.[a-z\d_-]+)*$/i;
 
-/** Host names ignore case. */
+/** Reports invalid service and host names, and host names that two services share. Host names ignore case. */
 function checkNames(services: readonly ServiceConfig[], reader: Reader): void {
   const taken = new Set<string>();
   for (const service of services) {
@@ -230,37 +269,45 @@ function checkNames(services: readonly ServiceConfig[], reader: Reader): void {
     const path = `services.${replication?.name ?? name}`;
     const problem = nameProblem(name, [])?.replace("node name", "service name");
     if (problem !== undefined) refuseKey(reader, path, problem);
-    else if (RESERVED_NAMES.includes(name.toLowerCase()))
+    else if (RESERVED_NAMES.includes(name.toLowerCase())) {
       refuseKey(reader, path, `${quote(name)} is not a valid service name: it is reserved`);
-    for (const host of hosts.filter((one) => one !== undefined && !HOST_NAME.test(one)))
+    }
+
+    for (const host of hosts.filter((candidate) => candidate !== undefined && !HOST_NAME.test(candidate))) {
       reader.report(
         reader.spotOf(`${path}.hosts`),
         `${quote(host)} is not a host name`,
         "leave out the scheme and port",
       );
-    for (const host of new Set(hostNamesOf(service).map((one) => String(one).toLowerCase()))) {
+    }
+
+    for (const host of new Set(hostNamesOf(service).map((hostName) => String(hostName).toLowerCase()))) {
       if (taken.has(host)) refuseKey(reader, path, `two services have the host name ${quote(host)}`);
       taken.add(host);
     }
   }
 }
 
+/** Checks each path to a file or folder of the project. */
 function checkPaths(file: ScenarioFile, deployment: Deployment, loader: DeploymentLoader, reader: Reader): void {
   const check = (path: unknown, mayBeFolder: boolean, ...where: string[]): void => {
     const problem = typeof path === "string" ? loader.problemWith(deployment.folder, path, mayBeFolder) : undefined;
     if (problem !== undefined) reader.report(reader.spotOf(...where), problem, folderHint(deployment.folder));
   };
+
   if (deployment.requests === undefined) check(deployment.test, false, "test");
   for (const { name, kind, spec, envFile, files, container } of deployment.services) {
     const path = `services.${name}`;
     if (kind === "run") check(spec, false, `${path}.run`);
-    if (kind === "postgres" || kind === "mariadb")
-      (spec as PostgresSpec | undefined)?.init?.forEach((one) => check(one, true, `${path}.${kind}.init`));
-    envFile.forEach((one, at) => check(one, false, `${path}.envFile.${at}`, `${path}.envFile`));
-    files.forEach((one, at) => check(one, true, `${path}.files.${at}`, `${path}.files`));
+    if (kind === "postgres" || kind === "mariadb") {
+      (spec as PostgresSpec | undefined)?.init?.forEach((script) => check(script, true, `${path}.${kind}.init`));
+    }
+    envFile.forEach((entry, at) => check(entry, false, `${path}.envFile.${at}`, `${path}.envFile`));
+    files.forEach((entry, at) => check(entry, true, `${path}.files.${at}`, `${path}.files`));
     container?.mounts.forEach(({ from }, at) => check(from, true, `${path}.mounts.${at}.from`, path));
     if (isImagePath(container?.image ?? "")) check(container?.image, true, `${path}.image`);
   }
+
   for (const [at, item] of (file.faults ?? []).entries()) {
     const to = item?.kind === "deploy" ? (item.params["to"] as string) : "";
     if (deployment.releases.includes(to)) check(to, false, `faults.${at}.to`);
@@ -274,8 +321,9 @@ function checkUnmodelled({ faults = [] }: ScenarioFile, services: readonly Servi
     if (item === undefined || item.kind === "deploy") continue;
     const named = namedTargets(item.params);
     for (const { name, kind, instances } of services) {
-      if (!serviceKinds[kind]?.omits?.includes(item.kind) || ![name, ...instances].some((one) => named.has(one)))
-        continue;
+      const isUnmodelled = serviceKinds[kind]?.omits?.includes(item.kind);
+      if (!isUnmodelled || ![name, ...instances].some((target) => named.has(target))) continue;
+
       const message = `\`${item.kind}\` cannot affect ${name}, because such damage to a real program's files is not simulated`;
       reader.report(reader.spotOf(`faults.${at}.${item.kind}`), message, "use `crash` or `bitrot`");
     }
@@ -283,8 +331,9 @@ function checkUnmodelled({ faults = [] }: ScenarioFile, services: readonly Servi
 }
 
 /** The events of every deployment. Each fault point is one too. */
-const ownEvents = ["acknowledgement", "process.exited", "test.setup"];
+const builtInEvents = ["acknowledgement", "process.exited", "test.setup"];
 
+/** Checks that each fault's `when` is a known event, or a valid trigger for a request or a step. */
 function checkEvents(
   { faults = [] }: ScenarioFile,
   code: CodeFacts,
@@ -292,17 +341,20 @@ function checkEvents(
   programs: readonly string[],
   reader: Reader,
 ): void {
-  const ofExec = faults.some((item) => item?.kind === "exec") ? [EXEC_SUCCEEDED] : [];
-  const known = [...new Set([...code.faultPoints, ...events, ...ownEvents, ...ofExec])];
+  const execEvents = faults.some((item) => item?.kind === "exec") ? [EXEC_SUCCEEDED] : [];
+  const known = [...new Set([...code.faultPoints, ...events, ...builtInEvents, ...execEvents])];
+
   for (const [at, item] of faults.entries()) {
     const event = item?.common["when"];
     if (typeof event !== "string" || known.includes(event)) continue;
+
     const place = reader.spotOf(`faults.${at}.when`);
-    const [request, step] = [parseTrigger(event), parseStep(event)];
-    const trigger = request ?? step;
+    const request = parseTrigger(event);
+    const step = parseStep(event);
     const problem = request ? problemWithTrigger(request) : step && problemWithStep(step, programs.length > 0);
     if (problem !== undefined) reader.report(place, ...problem);
-    if (trigger !== undefined || code.hasHiddenFaultPoints === true) continue;
+    if (request !== undefined || step !== undefined || code.hasHiddenFaultPoints === true) continue;
+
     const message = misspelt(`no service calls faultPoint(${JSON.stringify(event)})`, event, known);
     reader.report(
       place,
@@ -320,15 +372,17 @@ function lastStartOf({ start }: FaultConfig): number {
   return start.type === "at" ? start.at[1] : (start.between?.[1] ?? 0);
 }
 
+/** The run's configuration, with the deployment as the protocol's options and the test as its workload. */
 export function withDeployment(world: WorldConfig, deployment: Deployment, reader: Reader): WorldConfig {
   const { duration, workload, faults } = world;
-  // Nothing but the test's own code gives up on a call of `client`.
   const servers = deployment.cluster?.hasOperations === true ? deployment.cluster.instances : undefined;
-  const timeout =
-    reader.at("workload.timeout") === undefined && servers === undefined ? duration + 1 : workload.timeout;
+  // By default, a call of the test's `client` never times out. Only the test's own code gives up on it.
+  const hasTimeout = reader.at("workload.timeout") !== undefined || servers !== undefined;
+  const timeout = hasTimeout ? workload.timeout : duration + 1;
+
   const checkFromNs = Math.max(workload.until, workload.final?.at ?? 0, ...faults.map(lastStartOf));
   const options = { deployment, checkFromNs, durationNs: duration, timeoutNs: timeout } satisfies DeploymentOptions;
-  const late = faults.flatMap(({ kind, params }) => (kind === "join" ? (params.value as readonly string[]) : []));
+  const lateNodes = faults.flatMap(({ kind, params }) => (kind === "join" ? (params.value as readonly string[]) : []));
   const hasTest = deployment.test !== undefined;
   const services = hasTest ? [TEST_MACHINE] : [];
   return {
@@ -337,7 +391,7 @@ export function withDeployment(world: WorldConfig, deployment: Deployment, reade
     waitsForSetup: hasTest,
     jobs: jobsOf(deployment),
     programs: programsIn(deployment.services),
-    ...(late.length > 0 && { lateNodes: [...new Set(late)] }),
+    ...(lateNodes.length > 0 && { lateNodes: [...new Set(lateNodes)] }),
     workload: {
       ...workloadOfTest(workload, commandsOf(deployment)),
       timeout,

@@ -1,3 +1,4 @@
+/** Whether a scenario starts real programs, as opposed to only simulated ones. */
 import { commandOf } from "../../runtime/process.ts";
 import { COMPOSE } from "../../scenario/services/compose.ts";
 import { realKinds } from "../../scenario/services/kinds.ts";
@@ -14,8 +15,8 @@ type Planned = { text: string; file: string; overrides: readonly Override[]; mod
 function hasCommands(test: unknown): boolean {
   if (typeof test !== "object" || test === null) return false;
   const { operations, leader } = test as RequestsFile;
-  const texts = [...Object.values(operations ?? {}), leader].map((one) =>
-    typeof one === "object" ? one?.request : one,
+  const texts = [...Object.values(operations ?? {}), leader].map((template) =>
+    typeof template === "object" ? template?.request : template,
   );
   const isCommand = (text: unknown): boolean => typeof text === "string" && "command" in parseTemplate(text);
   return operations === undefined || texts.some(isCommand);

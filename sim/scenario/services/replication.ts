@@ -1,4 +1,8 @@
-/** The instances, host names and mistakes of a server with `replicas`, `sentinels` or `cluster`. */
+/**
+ * Expands and validates a built-in server with `replicas`, `sentinels` or `cluster`. For example, the Redis service
+ * `cache` with 1 replica and 3 Sentinels has the instances `cache-1` and `cache-2`, and a second service,
+ * `cache-sentinel`, with three instances.
+ */
 import type { Selector } from "../../world/config.ts";
 import type { ScenarioFile } from "../file.ts";
 import type { Reader } from "../reading/reader.ts";
@@ -11,25 +15,31 @@ type Spec = PostgresSpec & RedisSpec;
 const numbered = (name: string, count: number): string[] =>
   Array.from({ length: count }, (_, at) => `${name}-${at + 1}`);
 
+/** Reports the keys that contradict each other, or that need `replicas`. */
 function checkKeys({ name, kind, instances }: ServiceConfig, spec: Spec, reader: Reader): void {
   const { replicas = 0, sentinels = 0, cluster, replicaLag, failoverAfter } = spec;
   const refuse = (key: string, message: string, hint?: string): void =>
     reader.report(reader.spotOf(`services.${name}.${key}`), message, hint);
+
   const key = cluster === undefined ? "replicas" : "cluster";
   const isReplicated = replicas > 0 || cluster !== undefined;
-  if (isReplicated && instances.length > 1)
+  if (isReplicated && instances.length > 1) {
     refuse("count", `\`count\` and \`${key}\` cannot be used together`, "`count` makes independent servers");
-  if (isReplicated && replicaLag !== undefined)
+  }
+  if (isReplicated && replicaLag !== undefined) {
     refuse(
       `${kind}.replicaLag`,
       `\`replicaLag\` and \`${key}\` cannot be used together`,
       "to make real replicas lag, use a `slow` fault",
     );
-  if (sentinels > 0 && cluster !== undefined)
+  }
+
+  if (sentinels > 0 && cluster !== undefined) {
     refuse(`${kind}.sentinels`, "`sentinels` and `cluster` cannot be used together", "a cluster fails over by itself");
-  else if (sentinels > 0 && replicas === 0) refuse(`${kind}.sentinels`, "`sentinels` requires `replicas`");
-  if (failoverAfter !== undefined && replicas === 0)
+  } else if (sentinels > 0 && replicas === 0) refuse(`${kind}.sentinels`, "`sentinels` requires `replicas`");
+  if (failoverAfter !== undefined && replicas === 0) {
     refuse(`${kind}.failoverAfter`, "`failoverAfter` requires `replicas`");
+  }
 }
 
 /** The service with the instances that replication gives it, followed by its Sentinels as a service of their own. */
@@ -39,6 +49,7 @@ export function withReplicas(service: ServiceConfig, reader: Reader): ServiceCon
   const { replicas = 0, sentinels = 0, cluster } = spec;
   checkKeys(service, spec, reader);
   if (replicas === 0 && cluster === undefined) return [service];
+
   const { name } = service;
   const replication: Replication = {
     name,
@@ -47,6 +58,7 @@ export function withReplicas(service: ServiceConfig, reader: Reader): ServiceCon
     shards: cluster,
     replicaHost: cluster === undefined ? `${name}-replica` : undefined,
   };
+
   const servers = { ...service, instances: replication.servers, replication };
   if (sentinels === 0) return [servers];
   return [servers, { ...servers, name: `${name}-sentinel`, instances: replication.sentinels, hosts: [] }];
@@ -55,6 +67,7 @@ export function withReplicas(service: ServiceConfig, reader: Reader): ServiceCon
 export const isSentinel = ({ name, replication }: ServiceConfig): boolean =>
   replication !== undefined && replication.name !== name;
 
+/** Whether the service is a replicated server, and not its Sentinels. */
 export const hasPrimary = (service: ServiceConfig): boolean =>
   service.replication !== undefined && !isSentinel(service);
 
@@ -70,24 +83,35 @@ export const startsFromOneCopy = (service: ServiceConfig): boolean =>
 /** The single server on which jobs prepare that data. It must not wait for replicas. */
 export function withoutReplicas(service: ServiceConfig): ServiceConfig {
   const { replication: _, ...rest } = service;
-  const alone = service.kind === "postgres" ? { synchronous_commit: "local" } : { "min-replicas-to-write": "0" };
-  const own = Object.entries((service.spec as Spec).settings ?? {}).filter(
+  const standalone = service.kind === "postgres" ? { synchronous_commit: "local" } : { "min-replicas-to-write": "0" };
+
+  const serverSettings = Object.entries((service.spec as Spec).settings ?? {}).filter(
     ([name]) => !SENTINEL_SETTINGS.includes(name),
   );
-  const settings = { ...Object.fromEntries(own), ...alone };
+  const settings = { ...Object.fromEntries(serverSettings), ...standalone };
   const unset = { replicas: undefined, sentinels: undefined, failoverAfter: undefined };
   return { ...rest, instances: [service.name], spec: { ...(service.spec as Spec), ...unset, settings } };
 }
 
-export function checkPromotions({ faults = [] }: ScenarioFile, all: readonly ServiceConfig[], reader: Reader): void {
-  const names = all.filter((one) => one.kind === "postgres" && hasPrimary(one)).flatMap((one) => one.instances);
+/** Checks that each `promote` fault targets a replicated PostgreSQL service. */
+export function checkPromotions(
+  { faults = [] }: ScenarioFile,
+  services: readonly ServiceConfig[],
+  reader: Reader,
+): void {
+  const names = services
+    .filter((service) => service.kind === "postgres" && hasPrimary(service))
+    .flatMap((service) => service.instances);
   for (const [at, fault] of faults.entries()) {
     const selector = fault?.kind === "promote" ? (fault.params.value as Selector | undefined) : undefined;
     if (selector === undefined) continue;
+
     const spot = reader.spotOf(`faults.${at}.promote`);
-    if (names.length === 0)
+    const isValidTarget = selector.type === "follower" || (selector.type === "node" && names.includes(selector.node));
+    if (names.length === 0) {
       reader.report(spot, "`promote` requires a `postgres` service with `replicas`", "Redis fails over by `sentinels`");
-    else if (selector.type !== "follower" && !(selector.type === "node" && names.includes(selector.node)))
+    } else if (!isValidTarget) {
       reader.report(spot, "`promote` takes one PostgreSQL instance, or `follower`", `instances: ${names.join(", ")}`);
+    }
   }
 }

@@ -1,4 +1,10 @@
-/** Parses one request template, such as `PUT http://{node}:8080/kv/{key} {value}`, and fills in its placeholders. */
+/**
+ * Parses one request template, and fills in its placeholders. A template has one of three forms:
+ *
+ * - HTTP: `PUT http://{node}:8080/kv/{key} {value}`
+ * - a line over TCP: `tcp://{node}:7000 GET {key}`
+ * - anything else, which is a command: `kvctl --host {node} get {key}`
+ */
 import { closest } from "../reading/diagnostics.ts";
 import { isPort } from "./ports.ts";
 
@@ -28,27 +34,28 @@ const METHOD = /^(GET|PUT|POST|PATCH|DELETE)$/i;
 const HEADER_NAME = /^[\w!#$%&'*+.^`|~-]+$/;
 const PLACEHOLDER = new RegExp(`\\{(${PLACEHOLDERS.join("|")})\\}`, "g");
 const EXAMPLES = "for example `GET http://{node}:8080/kv/{key}` or `tcp://{node}:7000 GET {key}`";
-/** They only show whether an address is well formed. */
+/** Dummy values, with which a template's address and body can be examined. */
 const SAMPLES: Placeholders = { node: "n", index: "1", port: "1", key: "k", value: "1", expected: "1", id: "1" };
 
 /** Braces around anything else, as in JSON, stay as they are. */
 export const fillIn = (text: string, values: Placeholders, escape = (value: string) => value): string =>
   text.replace(PLACEHOLDER, (whole, name: Placeholder) => (values[name] === undefined ? whole : escape(values[name])));
 
-const textsOf = (request: StoreRequest): string[] =>
-  request.type === "http"
-    ? [request.url, request.body ?? "", ...Object.values(request.headers)]
-    : request.type === "tcp"
-      ? [request.address, request.line]
-      : [request.command];
+/** The parts of a request that may contain placeholders. */
+function textsOf(request: StoreRequest): string[] {
+  if (request.type === "http") return [request.url, request.body ?? "", ...Object.values(request.headers)];
+  return request.type === "tcp" ? [request.address, request.line] : [request.command];
+}
 
 export const placeholdersIn = (request: StoreRequest): Placeholder[] =>
   PLACEHOLDERS.filter((name) => textsOf(request).some((text) => text.includes(`{${name}}`)));
 
+/** Fills in every part of a request. Values in a URL are percent-encoded. */
 export function filledRequest(request: StoreRequest, values: Placeholders): StoreRequest {
   const fill = (text: string): string => fillIn(text, values);
   if (request.type === "command") return { ...request, command: fill(request.command) };
   if (request.type === "tcp") return { ...request, address: fill(request.address), line: fill(request.line) };
+
   const headers = Object.fromEntries(Object.entries(request.headers).map(([name, value]) => [name, fill(value)]));
   const url = fillIn(request.url, values, encodeURIComponent);
   return { ...request, url, headers, ...(request.body !== undefined && { body: fill(request.body) }) };
@@ -57,14 +64,17 @@ export function filledRequest(request: StoreRequest, values: Placeholders): Stor
 /** A shell, `awk` and `curl -w` also use braces, so only a near miss is an error. */
 export function problemWithPlaceholders(text: string): TemplateProblem | undefined {
   for (const [whole, prefix, name = ""] of text.matchAll(/([$%]?)\{(\w+)\}/g)) {
-    const isKnown = PLACEHOLDERS.some((one) => one === name);
+    const isKnown = PLACEHOLDERS.some((placeholder) => placeholder === name);
     if (isKnown && prefix === "$") return { message: `write \`{${name}}\`, without \`$\`` };
-    const meant = isKnown || prefix !== "" ? undefined : closest(name, PLACEHOLDERS);
-    if (meant !== undefined) return { message: `there is no placeholder \`${whole}\`; did you mean \`{${meant}}\`?` };
+    const suggestion = isKnown || prefix !== "" ? undefined : closest(name, PLACEHOLDERS);
+    if (suggestion !== undefined) {
+      return { message: `there is no placeholder \`${whole}\`; did you mean \`{${suggestion}}\`?` };
+    }
   }
   return undefined;
 }
 
+/** Guesses the content type from the body's form. */
 function contentTypeOf(body: string): string {
   if (/^\s*[{["]/.test(fillIn(body, SAMPLES))) return "application/json";
   return /^[\w{}]+=\S*$/.test(body) ? "application/x-www-form-urlencoded" : "text/plain";
@@ -77,15 +87,24 @@ function parseHttp(method: string, url: string, body: string, given: Headers): S
     const hint = `write it as a command, such as \`curl -k -fsSL -X ${method} '${url}'${data}\`${missing}`;
     return { message: "the built-in client does not support https://", hint };
   }
-  if (!/^http:\/\//i.test(url) || !URL.canParse(fillIn(url, SAMPLES)))
+
+  if (!/^http:\/\//i.test(url) || !URL.canParse(fillIn(url, SAMPLES))) {
     return { message: `\`${method}\` must be followed by a URL that starts with http://`, hint: EXAMPLES };
-  if (method === "GET" && body !== "")
+  }
+  if (method === "GET" && body !== "") {
     return { message: "a GET cannot have a body", hint: "if the server needs one, use `curl` as a command" };
-  const wrong = Object.entries(given).find(([name, value]) => !HEADER_NAME.test(name) || /[^\t -~]/.test(value));
-  if (wrong !== undefined) return { message: `${JSON.stringify(wrong.join(": "))} is not a valid header` };
-  const own = Object.fromEntries(Object.entries(given).map(([name, value]) => [name.toLowerCase(), value]));
-  if (body === "") return { type: "http", method, url, headers: own };
-  return { type: "http", method, url, headers: { "content-type": contentTypeOf(body), ...own }, body };
+  }
+
+  const invalidHeader = Object.entries(given).find(
+    ([name, value]) => !HEADER_NAME.test(name) || /[^\t -~]/.test(value),
+  );
+  if (invalidHeader !== undefined) {
+    return { message: `${JSON.stringify(invalidHeader.join(": "))} is not a valid header` };
+  }
+
+  const headers = Object.fromEntries(Object.entries(given).map(([name, value]) => [name.toLowerCase(), value]));
+  if (body === "") return { type: "http", method, url, headers };
+  return { type: "http", method, url, headers: { "content-type": contentTypeOf(body), ...headers }, body };
 }
 
 function parseTcp(address: string, line: string): StoreRequest | TemplateProblem {
@@ -107,13 +126,17 @@ export function parseTemplate(text: string, headers: Headers = {}): StoreRequest
   if (text.includes("\0")) return { message: "the request contains a zero byte" };
   const problem = problemWithPlaceholders([text, ...Object.values(headers)].join("\n"));
   if (problem !== undefined) return problem;
+
   const [url, body] = splitWord(rest);
-  // `get` and `put` may be programs.
-  if (METHOD.test(first) && (first === first.toUpperCase() || /^https?:/i.test(url)))
-    return parseHttp(first.toUpperCase(), url, body.trimEnd(), headers);
+  // In lower case, `get` and `put` may be programs, so they count as methods only before a URL.
+  const isHttp = METHOD.test(first) && (first === first.toUpperCase() || /^https?:/i.test(url));
+  if (isHttp) return parseHttp(first.toUpperCase(), url, body.trimEnd(), headers);
+
   if (Object.keys(headers).length > 0) return { message: "only an HTTP request has `headers`", hint: EXAMPLES };
   if (/^tcp:\/\//i.test(first)) return parseTcp(first.slice("tcp://".length), rest);
-  if (/^(\w+:\/\/|\{node\}|SET$)/.test(first))
+  // A command would not start with another scheme, a host, or `SET`.
+  if (/^(\w+:\/\/|\{node\}|SET$)/.test(first)) {
     return { message: "a request starts with an HTTP method or `tcp://`, or is a command", hint: EXAMPLES };
+  }
   return { type: "command", command: text.trim() };
 }

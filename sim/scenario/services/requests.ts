@@ -59,8 +59,9 @@ function problemWith(f: string, { request, ok, mismatch }: RequestTemplate): str
   const extra = used.find((name) => OF_OPERATION.includes(name) && !needed.includes(name));
   if (lacking !== undefined) return `\`${f}\` must contain \`{${lacking}}\``;
   if (extra !== undefined) return `\`${f}\` has no \`{${extra}}\` to send`;
-  if (!used.includes("node") && !used.includes("index"))
+  if (!used.includes("node") && !used.includes("index")) {
     return `\`${f}\` must contain \`{node}\`, so that the client can choose the instance`;
+  }
   if (f === "cas" && mismatch === undefined) return "`cas` needs `mismatch`: the reply if the key has another value";
   return f === LEADER && ok === undefined ? "`leader` needs `ok`: a text that only the leader replies" : undefined;
 }
@@ -74,7 +75,7 @@ function readTemplate(f: string, given: string | TemplateFields, shared: readonl
   if ("message" in request) return reader.report(spot, request.message, request.hint);
   const template = { ...fields, request, refused: [...shared, ...(fields.refused ?? [])] };
   const { ok = [], refused, missing = [], mismatch = [] } = template;
-  const isBlank = [...ok, ...refused, ...missing, ...mismatch].some((one) => String(one).trim() === "");
+  const isBlank = [...ok, ...refused, ...missing, ...mismatch].some((reply) => String(reply).trim() === "");
   const problem = isBlank ? "an empty text would match every reply" : problemWith(f, template);
   return problem === undefined ? template : reader.report(spot, problem);
 }

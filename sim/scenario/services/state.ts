@@ -81,9 +81,11 @@ function problemWithPattern(text: string): Message | undefined {
 
 export function checkState({ invariants }: ScenarioFile, services: readonly ServiceConfig[], reader: Reader): void {
   const hint = `use ${[...shipped.keys()].join(", ")}, or a regular expression such as 'now (?<role>\\w+)'`;
-  for (const { name, state = [] } of services)
-    for (const problem of state.flatMap((text) => (text === undefined ? [] : (problemWithPattern(text) ?? []))))
+  for (const { name, state = [] } of services) {
+    for (const problem of state.flatMap((text) => (text === undefined ? [] : (problemWithPattern(text) ?? [])))) {
       reader.report(reader.spotOf(`services.${name}.state`), problem, hint);
+    }
+  }
   const names = (invariants ?? []).filter((name) => name !== undefined);
   const spot = reader.spotOf("invariants");
   const [module, ...others] = names.toSpliced(names.indexOf(RAFT), Number(names.includes(RAFT)));

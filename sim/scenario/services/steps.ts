@@ -34,15 +34,18 @@ export function problemWithStep(
   hasPrograms: boolean,
 ): readonly [Message, string] | undefined {
   const words = Object.keys(anyStep);
-  if (kind === "step")
+  if (kind === "step") {
     return words.includes(pattern)
       ? undefined
       : [misspelt(`there is no \`step(${pattern})\``, pattern, words), `steps: ${words.join(", ")}`];
-  if (pattern.trim() === "")
+  }
+  if (pattern.trim() === "") {
     return [`\`${kind}\` needs ${kind === "logged" ? "a text" : "a path"}`, `\`${kind}(*)\` matches any`];
+  }
   if (kind === "logged" && /[\r\n]/.test(pattern)) return ["`logged` matches one line", "remove the line break"];
-  if (kind !== "logged" && !hasPrograms)
+  if (kind !== "logged" && !hasPrograms) {
     return [`\`${kind}\` needs a real program`, "start a service with `command` in place of `run`"];
+  }
   return undefined;
 }
 

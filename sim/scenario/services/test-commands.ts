@@ -1,4 +1,7 @@
-/** Reads a `test` that is made of commands. */
+/**
+ * Reads a `test` that is a map instead of a JavaScript module. It has either commands for its stages (`setup`,
+ * `client` and `check`, or a `template`), or request templates under `operations`.
+ */
 import type { AnyProtocol } from "../../protocol.ts";
 import { programOf } from "../../runtime/program.ts";
 import type { WorkloadConfig } from "../../world/config.ts";
@@ -28,14 +31,14 @@ export interface TestCommands extends Omit<TestFile, keyof RequestsFile> {
   readonly container?: Container | undefined;
   /** The variables of `service`, which the test's own override. */
   readonly inherited?: Pick<ServiceConfig, "env" | "envFile">;
-  /** The scenario says when calls start. */
+  /** Whether the scenario says when calls start. */
   readonly isPaced: boolean;
-  /** Those that the commands may record. */
+  /** The operations that the commands may record. */
   readonly operations: readonly string[];
   readonly place?: ServiceConfig["place"];
 }
 
-/** Each has a sandbox of its own. Further calls wait. */
+/** Each running command has its own sandbox. Further calls wait. */
 export const MAX_RUNNING_COMMANDS = 48;
 const TEMPLATE_CLIENTS = 3;
 const STAGES = ["setup", "client", "check"] as const;
@@ -52,23 +55,31 @@ export const programsOfTest = (deployment: Deployment | undefined): TestCommands
 export const isInImage = (template: string, container: Container | undefined): boolean =>
   container !== undefined && template.startsWith("/");
 
+/** Reports keys that cannot be combined, and commands that are empty or missing. */
 function checkTest(test: TestFile, reader: Reader): void {
-  const refuse = (key: string, message: string, hint?: string): void =>
-    void reader.report(reader.spotOf(key, "test"), message, hint);
+  const refuse = (key: string, message: string, hint?: string): void => {
+    reader.report(reader.spotOf(key, "test"), message, hint);
+  };
+
   const hasOperations = reader.keyAt("test.operations") !== undefined;
   const misplaced = hasOperations ? [...STAGES, "template", "overlap"] : ["refused", "leader"];
   const problem = hasOperations ? "and `operations` cannot be used together" : "requires `operations`";
-  for (const key of misplaced.filter((one) => reader.keyAt(`test.${one}`) !== undefined))
+  for (const key of misplaced.filter((candidate) => reader.keyAt(`test.${candidate}`) !== undefined)) {
     refuse(`test.${key}`, `\`${key}\` ${problem}`);
+  }
+
   for (const stage of STAGES) {
     const text = test[stage] === undefined ? "." : [test[stage]].flat().join("");
     if (text.trim() === "") refuse(`test.${stage}`, `\`${stage}\` is empty`);
     if (text.includes("\0")) refuse(`test.${stage}`, `\`${stage}\` contains a zero byte`);
   }
-  if (test.template !== undefined && test.client !== undefined)
+
+  if (test.template !== undefined && test.client !== undefined) {
     refuse("test.client", "`client` and `template` cannot be used together", "the template's drivers are the clients");
-  if ([...STAGES, "template", "operations"].every((key) => reader.keyAt(`test.${key}`) === undefined))
+  }
+  if ([...STAGES, "template", "operations"].every((key) => reader.keyAt(`test.${key}`) === undefined)) {
     refuse("test", "the test has no command", "give `client`, `check` or `template`");
+  }
 }
 
 function checkPaths(
@@ -77,18 +88,25 @@ function checkPaths(
   loader: DeploymentLoader,
   reader: Reader,
 ): void {
-  const report = (problem: string | undefined, ...keys: string[]): void =>
-    void (problem && reader.report(reader.spotOf(...keys), problem));
-  if (isImagePath(container?.image ?? ""))
+  const report = (problem: string | undefined, ...keys: string[]): void => {
+    if (problem) reader.report(reader.spotOf(...keys), problem);
+  };
+
+  if (isImagePath(container?.image ?? "")) {
     report(loader.problemWith(folder, container?.image ?? "", true), "test.image", "test");
-  for (const [at, { from }] of (container?.mounts ?? []).entries())
+  }
+  for (const [at, { from }] of (container?.mounts ?? []).entries()) {
     report(loader.problemWith(folder, from, true), `test.mounts.${at}.from`, "test");
-  if (template !== undefined && !isInImage(template, container))
+  }
+  if (template !== undefined && !isInImage(template, container)) {
     report(loader.problemWithTemplate(folder, template), "test.template");
-  for (const [at, path] of envFile.entries())
+  }
+  for (const [at, path] of envFile.entries()) {
     report(path && loader.problemWith(folder, path, false), `test.envFile.${at}`, "test.envFile");
+  }
 }
 
+/** A module's path is returned as it is. Request templates get `REQUESTS_MODULE` in place of a module. */
 export function readTest(
   { test, workload, folder = "." }: ScenarioFile,
   services: readonly ServiceConfig[],
@@ -97,20 +115,26 @@ export function readTest(
   reader: Reader,
 ): Pick<Deployment, "test" | "requests"> {
   if (typeof test !== "object") return { test };
-  const has = (key: string): boolean => reader.keyAt(`workload.${key}`) !== undefined;
+  const setsWorkload = (key: string): boolean => reader.keyAt(`workload.${key}`) !== undefined;
   checkTest(test, reader);
-  if ((workload?.clients ?? 0) > MAX_RUNNING_COMMANDS)
+  if ((workload?.clients ?? 0) > MAX_RUNNING_COMMANDS) {
     reader.report(reader.spotOf("workload.clients"), `a test of commands has at most ${MAX_RUNNING_COMMANDS} clients`);
+  }
+
   const surroundings = surroundingsOf(test, services, reader);
   checkPaths({ ...test, ...surroundings }, folder, loaderOf(protocol) as DeploymentLoader, reader);
-  const isOpenLoop = ["rate", "bursts", "arrivals"].some(has);
-  const isPaced = isOpenLoop || has("think") || has("script");
+
+  const isOpenLoop = ["rate", "bursts", "arrivals"].some(setsWorkload);
+  const isPaced = isOpenLoop || setsWorkload("think") || setsWorkload("script");
   const operations = programOf(protocol)?.invokes ?? [];
   const commands = { ...test, overlap: test.overlap ?? isOpenLoop, isPaced, operations, ...surroundings, place };
   if (!hasTemplates(test)) return { test: commands };
+
   const templates = readTemplates(test, reader);
-  const client = Object.values(templates).flatMap(({ request }) => (request.type === "command" ? request.command : []));
-  const programs = client.length > 0 && { commands: { ...commands, client: client.join("\n") } };
+  const commandTexts = Object.values(templates).flatMap(({ request }) =>
+    request.type === "command" ? request.command : [],
+  );
+  const programs = commandTexts.length > 0 && { commands: { ...commands, client: commandTexts.join("\n") } };
   return { test: REQUESTS_MODULE, requests: { templates, ...programs } };
 }
 
@@ -118,13 +142,16 @@ export function readTest(
 export function workloadFileOf({ test, workload }: ScenarioFile, reader: Reader): WorkloadFile {
   if (test === undefined) return { clients: 0 };
   if (typeof test === "object" && hasTemplates(test)) {
-    const operations = Object.keys(test.operations ?? {}).map((f) => ({ f, weight: 50 }));
-    return test.operations?.["cas"] === undefined || workload?.operations !== undefined ? {} : { operations };
+    // With a `cas` template, all operations get the same weight by default.
+    if (test.operations?.["cas"] === undefined || workload?.operations !== undefined) return {};
+    return { operations: Object.keys(test.operations).map((f) => ({ f, weight: 50 })) };
   }
   if (typeof test === "string" || reader.keyAt("workload.clients") !== undefined) return {};
+
+  // There are at least as many clients as the script's highest client number.
   const scripted = (workload?.script ?? []).map((call) => Number(/^c(\d{1,2})$/.exec(call?.client ?? "")?.[1] ?? 0));
-  const usual = test.template === undefined ? Number(test.client !== undefined) : TEMPLATE_CLIENTS;
-  return { clients: scripted.reduce((most, client) => Math.max(most, client), usual) };
+  const defaultClients = test.template === undefined ? Number(test.client !== undefined) : TEMPLATE_CLIENTS;
+  return { clients: scripted.reduce((most, client) => Math.max(most, client), defaultClients) };
 }
 
 /** Unless the scenario sets their pace, a call starts when its client's last one has ended. */
@@ -134,7 +161,10 @@ export function workloadOfTest(workload: WorkloadConfig, test: TestCommands | un
   return { ...rest, think: { type: "constant", value: 0 } };
 }
 
-/** The commands run as those of a service do. Its `spec` has the words of all, so that each finds what it names. */
+/**
+ * The test as a service, so that its commands run as a service's do. `spec` lists all of them, for the files they
+ * name.
+ */
 export function serviceOfTest({
   setup,
   client,

@@ -8,25 +8,27 @@ import { isServer } from "./kinds.ts";
 import type { TestCommands, TestFile } from "./test-commands.ts";
 
 function serviceNamed(name: string, services: readonly ServiceConfig[], reader: Reader): ServiceConfig | undefined {
-  const [spot, names] = [reader.spotOf("test.service"), services.map((one) => one.name)];
+  const spot = reader.spotOf("test.service");
+  const names = services.map((service) => service.name);
   // A Compose service whose name is reserved or invalid has been renamed.
   const service =
-    services.find((one) => one.name === name) ??
-    services.find((one) => one.name === `${name}-service` || one.hosts.includes(name));
-  if (service === undefined)
+    services.find((candidate) => candidate.name === name) ??
+    services.find((candidate) => candidate.name === `${name}-service` || candidate.hosts.includes(name));
+  if (service === undefined) {
     return reader.report(
       spot,
       misspelt(`there is no service ${quote(name)}`, name, names),
       `services: ${names.join(", ")}`,
     );
+  }
   if (!isServer(service)) return service;
   return reader.report(spot, `${name} is an installed server, which has no image or variables for the test`);
 }
 
-function merged(base: Container, own: Container): Container {
-  const { image, build } = (own.image ?? own.build) === undefined ? base : own;
-  const { entrypoint = base.entrypoint, user = base.user, workdir = base.workdir } = own;
-  const mounts = [...base.mounts, ...own.mounts];
+function merged(base: Container, testContainer: Container): Container {
+  const { image, build } = (testContainer.image ?? testContainer.build) === undefined ? base : testContainer;
+  const { entrypoint = base.entrypoint, user = base.user, workdir = base.workdir } = testContainer;
+  const mounts = [...base.mounts, ...testContainer.mounts];
   return { image, build, entrypoint, user, workdir, mounts, volumes: base.volumes, ulimits: base.ulimits };
 }
 
@@ -38,9 +40,11 @@ export function surroundingsOf(
 ): Pick<TestCommands, "container" | "inherited"> {
   const service = test.service === undefined ? undefined : serviceNamed(test.service, services, reader);
   const base = service?.container;
-  const own = containerOf("test", test, reader, service ? base !== undefined : test.service !== undefined);
+  const testContainer = containerOf("test", test, reader, service ? base !== undefined : test.service !== undefined);
   return {
-    container: own && (base ? merged(base, own) : { ...own, entrypoint: own.entrypoint ?? [] }),
+    container:
+      testContainer &&
+      (base ? merged(base, testContainer) : { ...testContainer, entrypoint: testContainer.entrypoint ?? [] }),
     ...(service && { inherited: { env: service.env, envFile: service.envFile } }),
   };
 }

@@ -36,9 +36,13 @@ export function startsStatement(start: string, statement: string): boolean {
 export function problemWithTrigger({ step, type, statement }: RequestTrigger): readonly [Message, string] | undefined {
   const ofRequests: readonly string[] =
     statement === undefined ? [...REQUEST_TYPES, DISTINCT, RECOVERY] : REQUEST_TYPES;
-  const all = [...new Set([...REQUEST_TYPES, DISTINCT, RECOVERY, ...OTHER_TYPES])];
-  if (!all.includes(type))
-    return [misspelt(`services send no message of type \`${type}\``, type, all), `types: ${all.join(", ")}`];
+  const knownTypes = [...new Set([...REQUEST_TYPES, DISTINCT, RECOVERY, ...OTHER_TYPES])];
+  if (!knownTypes.includes(type)) {
+    return [
+      misspelt(`services send no message of type \`${type}\``, type, knownTypes),
+      `types: ${knownTypes.join(", ")}`,
+    ];
+  }
   if (ofRequests.includes(type) || (statement === undefined && step !== "sending")) return undefined;
   const what = statement === undefined ? "`sending`" : "a statement";
   return [`${what} needs a type of request, and \`${type}\` is not one`, `requests: ${REQUEST_TYPES.join(", ")}`];
