@@ -1,8 +1,12 @@
-/** Finds the option for a real setting, and converts the real system's spelling of its value. */
+/**
+ * Finds the option for a real setting, and converts the real system's spelling of its value: `on` becomes true, and
+ * `2 min` becomes `120000ms`, or 120 for an option whose unit is seconds.
+ */
 import type { Shape } from "../../protocol.ts";
 import { normalized } from "../../text/normalized.ts";
 import type { FileShape } from "../reading/shape.ts";
 
+/** The option that a setting maps to. */
 export interface Target {
   readonly path: readonly string[];
   readonly shape: Shape;
@@ -14,12 +18,14 @@ export function targetOf(
   [key, ...rest]: readonly string[],
   path: readonly string[] = [],
 ): Target | undefined {
-  if (shape.type === "either")
+  if (shape.type === "either") {
     return key === undefined ? { path, shape: shape.scalar } : targetOf(shape.map, [key, ...rest], path);
+  }
+
   if (key === undefined) return { path, shape };
   if (shape.type === "map") return targetOf(shape.values, rest, [...path, key]);
   if (shape.type !== "fields") return undefined;
-  const name = Object.keys(shape.fields).find((one) => normalized(one) === normalized(key));
+  const name = Object.keys(shape.fields).find((field) => normalized(field) === normalized(key));
   return name === undefined ? undefined : targetOf(shape.fields[name]!, rest, [...path, name]);
 }
 
@@ -45,10 +51,10 @@ function millisecondsOf(text: string): number | undefined {
   return factor && Math.round(Number(number) * factor * 1000) / 1000;
 }
 
-const TRUTHS = new Map(
+const BOOLEANS = new Map(
   Object.entries({ true: true, on: true, yes: true, 1: true, false: false, off: false, no: false, 0: false }),
 );
-const truthOf = (text: string): boolean | undefined => TRUTHS.get(text.toLowerCase());
+const booleanOf = (text: string): boolean | undefined => BOOLEANS.get(text.toLowerCase());
 
 /** Any text, number or boolean. */
 export const SETTING: FileShape = { type: "either", scalar: { type: "scalar" }, map: { type: "boolean" } };
@@ -61,17 +67,17 @@ export function realSpellingsOf(shape: FileShape, unit?: "ms" | "s"): FileShape 
     map: other,
     summary: shape.summary ?? "",
   });
-  const truths: FileShape = { type: "choice", of: [...TRUTHS.keys()] };
+  const booleans: FileShape = { type: "choice", of: [...BOOLEANS.keys()] };
   switch (shape.type) {
     case "boolean":
-      return or(truths);
+      return or(booleans);
     case "text":
       return or(SETTING);
     case "choice": {
-      const hasTruth = shape.of.some((one) => !/\d/.test(one) && truthOf(one) !== undefined);
+      const hasBoolean = shape.of.some((choice) => !/\d/.test(choice) && booleanOf(choice) !== undefined);
       return or({
         type: "choice",
-        of: [...shape.of.map((one) => one.toLowerCase()), ...(hasTruth ? TRUTHS.keys() : [])],
+        of: [...shape.of.map((choice) => choice.toLowerCase()), ...(hasBoolean ? BOOLEANS.keys() : [])],
       });
     }
     case "either":
@@ -91,28 +97,29 @@ export function realSpellingsOf(shape: FileShape, unit?: "ms" | "s"): FileShape 
 /** A text that does not fit stays as it is, and the scenario's reader reports it. */
 export function valueOf(text: string, shape: Shape, unit: "ms" | "s" | undefined): string | number | boolean {
   const time = millisecondsOf(text);
-  const truth = truthOf(text);
+  const truth = booleanOf(text);
+
   if (shape.type === "text") return text;
   if (shape.type === "boolean") return truth ?? text;
   if (shape.type === "duration" && time !== undefined) return /^\d+m?s$/.test(text) ? text : `${time}ms`;
-  if (shape.type === "choice")
-    return (
-      shape.of.find(
-        (one) =>
-          one.toLowerCase() === text.toLowerCase() ||
-          (truth !== undefined && !/\d/.test(one) && truthOf(one) === truth),
-      ) ?? text
-    );
+  if (shape.type === "choice") {
+    const isSameBoolean = (choice: string): boolean =>
+      truth !== undefined && !/\d/.test(choice) && booleanOf(choice) === truth;
+    return shape.of.find((choice) => choice.toLowerCase() === text.toLowerCase() || isSameBoolean(choice)) ?? text;
+  }
   if (unit !== undefined && time !== undefined) return time / MILLISECONDS.get(unit)!;
   return /^-?\d+(\.\d+)?$/.test(text) ? Number(text) : text;
 }
 
 /** Whether a text is a value of the shape's kind, whatever its range. */
 export function fits(text: string, shape: Shape): boolean {
+  if (text === "") return true;
+
   const value = valueOf(text, shape, "ms");
-  if (shape.type === "choice") return text === "" || shape.of.includes(value as string);
-  if (shape.type === "boolean") return text === "" || typeof value === "boolean";
-  return text === "" || !["integer", "number"].includes(shape.type) || typeof value === "number";
+  if (shape.type === "choice") return shape.of.includes(value as string);
+  if (shape.type === "boolean") return typeof value === "boolean";
+  if (shape.type === "integer" || shape.type === "number") return typeof value === "number";
+  return true;
 }
 
 /** Like `fits`, and a number must also be in its range. */

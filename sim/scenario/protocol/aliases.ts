@@ -9,8 +9,8 @@ type Aliases = { readonly [setting: string]: string };
 /** A protocol's aliases, followed by those of its parts with paths such as `config.electionTimeout`. */
 export function aliasesOf(protocol: AnyProtocol): Aliases {
   const { aliases = {} } = protocol;
-  const ofParts = Object.entries(declaredParts(protocol)).flatMap(([part, one]) =>
-    Object.entries(one?.aliases ?? {}).map(([setting, option]) => [setting, `${part}.${option}`] as const),
+  const ofParts = Object.entries(declaredParts(protocol)).flatMap(([part, declared]) =>
+    Object.entries(declared?.aliases ?? {}).map(([setting, option]) => [setting, `${part}.${option}`] as const),
   );
   return { ...aliases, ...Object.fromEntries(ofParts.filter(([setting]) => !Object.hasOwn(aliases, setting))) };
 }
@@ -21,9 +21,9 @@ export function aliasesOf(protocol: AnyProtocol): Aliases {
  */
 export function keyForSetting(name: string, keys: readonly string[], aliases: Aliases = {}): string | undefined {
   const wanted = normalized(name);
-  const own = keys.map(normalized);
-  if (own.includes(wanted)) return undefined;
+  const normalizedKeys = keys.map(normalized);
+  if (normalizedKeys.includes(wanted)) return undefined;
   const settings = new Map(Object.entries(aliases).map(([setting, key]) => [normalized(setting), key]));
-  const nearest = closest(wanted, [...own, ...settings.keys()]);
-  return nearest === undefined || own.includes(nearest) ? undefined : settings.get(nearest);
+  const nearest = closest(wanted, [...normalizedKeys, ...settings.keys()]);
+  return nearest === undefined || normalizedKeys.includes(nearest) ? undefined : settings.get(nearest);
 }

@@ -15,13 +15,16 @@ const INVARIANT_FIELDS: readonly (readonly [names: string, check: Check, must: s
   ["onEvent", isTable, "an object of functions by event"],
 ];
 
-/** Why an item of a list of invariants is none. */
+/** Why an item of a list of invariants is not a valid invariant. Undefined if it is one. */
 export function invariantMistake(value: unknown, index: number): string | undefined {
-  if (!isRecord(value) || !isText(value["name"]))
+  if (!isRecord(value) || !isText(value["name"])) {
     return `item ${index + 1} is not an invariant, because it has no \`name\`: use defineInvariant`;
-  for (const [names, check, must] of INVARIANT_FIELDS)
-    for (const name of names.split(" "))
+  }
+  for (const [names, check, must] of INVARIANT_FIELDS) {
+    for (const name of names.split(" ")) {
       if (value[name] != null && !check(value[name])) return `\`${name}\` of “${value["name"]}” must be ${must}`;
+    }
+  }
   // Without this, { name, check } would be an invariant that always holds.
   return ["begin", "onChange", "onClientChange", "onEvent", "onReply", "onEnd"].some((name) => value[name])
     ? undefined

@@ -1,6 +1,7 @@
 /**
- * A scenario's `invariants`. Whoever loads them attaches them to the protocols, and they take effect when a scenario with
- * that key is parsed. So a hunt's probes of the protocol do not see them, and it generates the same runs without them.
+ * A scenario's custom `invariants`. The loader attaches them to the protocols, and they take effect only when a
+ * scenario with that key is parsed. So a hunt's probes of the protocol do not see them, and the hunt generates the
+ * same runs with and without them.
  */
 import { isSeq } from "yaml";
 import type { AnyProtocol, Invariant } from "../../protocol.ts";
@@ -22,52 +23,67 @@ type Registry = { readonly [name: string]: AnyProtocol };
 
 export const attachedTo = (protocol: AnyProtocol): readonly Invariant[] | undefined => Reflect.get(protocol, ATTACHED);
 
-/** A property parses thousands of scenarios, and much is cached by the protocol's identity. */
-const attached = new WeakMap<readonly Invariant[], WeakMap<AnyProtocol, AnyProtocol>>();
+/**
+ * A property test parses thousands of scenarios, and much is cached by the protocol's identity, so copies are
+ * reused.
+ */
+const attachedCache = new WeakMap<readonly Invariant[], WeakMap<AnyProtocol, AnyProtocol>>();
 
+/** A copy of the registry in which each protocol carries the invariants. */
 export function attachInvariants(
   protocols: Registry,
   invariants: readonly Invariant[] | undefined,
   bundled: readonly AnyProtocol[] = [],
 ): Registry {
   if (invariants === undefined) return protocols;
-  const known = attached.get(invariants) ?? new WeakMap();
-  attached.set(invariants, known);
-  for (const protocol of Object.values(protocols))
-    if (!known.has(protocol))
+
+  const known = attachedCache.get(invariants) ?? new WeakMap();
+  attachedCache.set(invariants, known);
+  for (const protocol of Object.values(protocols)) {
+    if (!known.has(protocol)) {
       known.set(protocol, {
         ...protocol,
         [ATTACHED]: invariants,
         [IS_BUNDLED]: bundled.includes(protocol),
       } as AnyProtocol);
+    }
+  }
+
   return Object.fromEntries(Object.entries(protocols).map(([name, protocol]) => [name, known.get(protocol)!]));
 }
 
 /** The protocol that the scenario runs. The verdict on services evaluates their invariants itself. */
 export function withScenarioInvariants(protocol: AnyProtocol, file: ScenarioFile): AnyProtocol {
-  const added = file.invariants === undefined || file.services !== undefined ? undefined : attachedTo(protocol);
+  if (file.invariants === undefined || file.services !== undefined) return protocol;
+  const added = attachedTo(protocol);
   if (added === undefined) return protocol;
-  const all = [...(protocol.invariants ?? [])];
+
+  const invariants = [...(protocol.invariants ?? [])];
   for (const invariant of added) {
     const { declared } = recordOf(invariant);
-    const at = all.findIndex((one) => one.name === invariant.name && recordOf(one).declared === declared);
-    all[at < 0 ? all.length : at] = asAdded(invariant, !Reflect.get(protocol, IS_BUNDLED));
+    const at = invariants.findIndex(
+      (existing) => existing.name === invariant.name && recordOf(existing).declared === declared,
+    );
+    // An invariant that the protocol already has is replaced, so that it is not listed twice.
+    const position = at < 0 ? invariants.length : at;
+    invariants[position] = asAdded(invariant, !Reflect.get(protocol, IS_BUNDLED));
   }
-  return { ...protocol, invariants: all };
+  return { ...protocol, invariants };
 }
 
 /** Why a value is not a list of invariants; undefined if it is one. */
 export function invariantsProblem(list: unknown): string | undefined {
   if (!Array.isArray(list)) return "expected a list of invariants";
-  for (const [index, one] of (list as Invariant[]).entries()) {
-    const mistake = invariantMistake(one, index);
-    if (mistake !== undefined) return mistake;
-    for (const key of Object.keys(one).filter((name) => !Object.hasOwn(ofInvariant, name))) {
-      const meant = didYouMean(key, Object.keys(ofInvariant));
-      if (meant !== "") return `the invariant “${one.name}” has an unknown field \`${key}\`${meant}`;
+  for (const [index, invariant] of (list as Invariant[]).entries()) {
+    const problem = invariantMistake(invariant, index);
+    if (problem !== undefined) return problem;
+    for (const key of Object.keys(invariant).filter((name) => !Object.hasOwn(ofInvariant, name))) {
+      const suggestion = didYouMean(key, Object.keys(ofInvariant));
+      if (suggestion !== "") return `the invariant “${invariant.name}” has an unknown field \`${key}\`${suggestion}`;
     }
-    if (HOOKS.every((hook) => one[hook] === undefined))
-      return `the invariant “${one.name}” checks nothing: it needs one of ${HOOKS.join(", ")}`;
+    if (HOOKS.every((hook) => invariant[hook] === undefined)) {
+      return `the invariant “${invariant.name}” checks nothing: it needs one of ${HOOKS.join(", ")}`;
+    }
   }
   return undefined;
 }
@@ -77,25 +93,34 @@ export function checkOwnInvariants(file: ScenarioFile, protocol: AnyProtocol, re
   const named = (file.invariants ?? []).filter((name) => name !== undefined);
   const [first] = named;
   if (first === undefined || file.services !== undefined) return;
+
   const spot = reader.spotOf("invariants");
-  const all = (withScenarioInvariants(protocol, file).invariants ?? []).map(({ name }) => name);
-  const missing = named.filter((name) => !all.includes(name));
-  if (isSeq(spot.node) ? missing.some(isModule) : !isModule(first))
+  const knownNames = (withScenarioInvariants(protocol, file).invariants ?? []).map(({ name }) => name);
+  const missing = named.filter((name) => !knownNames.includes(name));
+  const isList = isSeq(spot.node);
+
+  if (isList ? missing.some(isModule) : !isModule(first)) {
     return reader.report(spot, "`invariants` takes the path of one module, such as ./invariants.ts", EXAMPLE);
-  if (isSeq(spot.node) && missing.length > 0)
+  }
+  if (isList && missing.length > 0) {
     return reader.report(
       spot,
       `this scenario needs the module that defines ${missing.map((name) => `“${name}”`).join(", ")}`,
       "export your invariants as a module's default list, and add --set invariants=./invariants.ts",
     );
-  if (!isSeq(spot.node) && attachedTo(protocol) === undefined)
+  }
+  if (!isList && attachedTo(protocol) === undefined) {
     return reader.report(
       spot,
       `the invariants in ${first} are not loaded`,
       "use the command line, or pass them to the library: run(scenario, { invariants })",
     );
-  if (file.expect?.["invariants"] === "off")
+  }
+
+  if (file.expect?.["invariants"] === "off") {
     reader.warnings.push("your invariants are not checked, because `expect.invariants` is off");
+  }
+
   const events = Object.keys(protocol.events ?? {});
   for (const invariant of attachedTo(protocol) ?? []) {
     const { name, onEvent = {} } = invariant;
@@ -104,11 +129,14 @@ export function checkOwnInvariants(file: ScenarioFile, protocol: AnyProtocol, re
     } catch (error) {
       reader.report(spot, `\`begin\` of “${name}” threw ${thrownInWords(error)}`);
     }
-    if (all.indexOf(name) !== all.lastIndexOf(name)) reader.report(spot, `two invariants are named “${name}”`);
-    for (const event of Object.keys(onEvent).filter((one) => !events.includes(one)))
+    if (knownNames.indexOf(name) !== knownNames.lastIndexOf(name)) {
+      reader.report(spot, `two invariants are named “${name}”`);
+    }
+    for (const event of Object.keys(onEvent).filter((handled) => !events.includes(handled))) {
       reader.report(
         spot,
         `“${name}” checks \`${event}\`, which is not an event of ${protocol.name}${didYouMean(event, events)}`,
       );
+    }
   }
 }

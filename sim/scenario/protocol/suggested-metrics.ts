@@ -7,7 +7,7 @@ import type { AnyProtocol } from "../../protocol.ts";
 import { loaderOf } from "../services/config.ts";
 
 export function suggestedMetrics(protocol: AnyProtocol | undefined): string[] {
-  const all = Object.keys(metricsFor(protocol));
+  const available = Object.keys(metricsFor(protocol));
   const isOfServices = protocol === undefined || loaderOf(protocol) !== undefined;
   // The elections and the log of an inner part have the part's name before them.
   const elects = isOfServices || protocol.events === undefined || Object.hasOwn(protocol.events, "election.won");
@@ -15,6 +15,6 @@ export function suggestedMetrics(protocol: AnyProtocol | undefined): string[] {
     Object.hasOwn(brokeredMetrics, name) || name.startsWith("process.")
       ? isOfServices
       : elects || !(Object.hasOwn(electionMetrics, name) || Object.hasOwn(replicationMetrics, name));
-  const own = all.filter((name) => !Object.hasOwn(metrics, name));
-  return [...new Set([...COMMON_METRICS, ...own, ...all.filter(applies)])];
+  const protocolMetrics = available.filter((name) => !Object.hasOwn(metrics, name));
+  return [...new Set([...COMMON_METRICS, ...protocolMetrics, ...available.filter(applies)])];
 }

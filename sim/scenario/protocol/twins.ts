@@ -3,6 +3,6 @@ export const twinsField = {
   check: (value: unknown): boolean =>
     typeof value === "object" &&
     value !== null &&
-    Object.entries(value).every(([key, one]) => ["tolerated", "claims"].includes(key) && typeof one === "function"),
+    Object.entries(value).every(([key, field]) => ["tolerated", "claims"].includes(key) && typeof field === "function"),
   must: "an object with the functions `tolerated`, `claims` or both",
 };

@@ -1,4 +1,4 @@
-/** Where to go from a `protocol` that names a real system without a model of its own. */
+/** The hint for a `protocol` that names a real system without a bundled model. */
 
 /** A short list of protocols is more help than a command that prints it. */
 const MOST_LISTED = 8;
@@ -16,9 +16,9 @@ const NEAREST_MODELS: ReadonlyMap<string, string> = new Map([
 
 /** `isMisspelt`: the message already suggests a bundled protocol. */
 export function unknownProtocolHint(name: string, bundled: readonly string[], isMisspelt: boolean): string {
-  const own = "for your own, give its path: ./my-protocol.ts";
-  if (bundled.length <= MOST_LISTED) return `bundled protocols: ${bundled.join(", ")}; ${own}`;
-  const list = `\`splitbrain list protocols\` lists the models; ${own}`;
+  const customHint = "for your own, give its path: ./my-protocol.ts";
+  if (bundled.length <= MOST_LISTED) return `bundled protocols: ${bundled.join(", ")}; ${customHint}`;
+  const list = `\`splitbrain list protocols\` lists the models; ${customHint}`;
   if (isMisspelt) return list;
   const nearest = NEAREST_MODELS.get(name.toLowerCase().replace(/[^a-z]/g, ""));
   const service = /[a-z][a-z\d]*/.exec(name.toLowerCase())?.[0] ?? "db";

@@ -1,4 +1,7 @@
-/** Calls the `validate` hooks of a protocol and its parts, and positions what they report in the scenario. */
+/**
+ * Calls the `validate` hooks of a protocol and its parts, and reports their problems at the right place in the
+ * scenario. A hook sees the final options: with the defaults of presets, and after the protocol's `withRegions`.
+ */
 import { isMap } from "yaml";
 import { us } from "../../kernel/time.ts";
 import type { AnyProtocol, Cluster, ClusterNode, OptionProblem, Setup, Shape } from "../../protocol.ts";
@@ -16,19 +19,25 @@ import { found } from "../reading/spot.ts";
 type Options = { readonly [name: string]: unknown };
 
 /** The options with the defaults that their presets give them, also in parts. */
-export function withPresets(protocol: AnyProtocol, own: Options, reader: Reader, path = "options"): Options {
+export function withPresets(protocol: AnyProtocol, written: Options, reader: Reader, path = "options"): Options {
   const isSet = (option: string): boolean => reader.at(`${path}.${option}`) !== undefined;
-  const ofParts = Object.entries(protocol.parts ?? {}).flatMap(([part, one]) =>
-    own[part] === undefined ? [] : [[part, withPresets(one, own[part] as Options, reader, `${path}.${part}`)]],
+  const partOptions = Object.entries(protocol.parts ?? {}).flatMap(([part, partProtocol]) =>
+    written[part] === undefined
+      ? []
+      : [[part, withPresets(partProtocol, written[part] as Options, reader, `${path}.${part}`)]],
   );
-  const given: Options = { ...own, ...Object.fromEntries(ofParts) };
+  const given: Options = { ...written, ...Object.fromEntries(partOptions) };
+
   const defaults = Object.entries<Shape>(protocol.options ?? {}).flatMap(([name, shape]) =>
     shape.type === "choice" ? Object.entries(shape.presets?.[String(given[name])]?.(given, isSet) ?? {}) : [],
   );
   return { ...given, ...Object.fromEntries(defaults.filter(([option]) => !isSet(option))) };
 }
 
-/** A `withRegions` that throws, or returns no options, is the definition's own helper. */
+/**
+ * The options as the protocol's `withRegions` adapts them to these regions. One that throws, or does not return
+ * options, is taken to be an unrelated helper of the definition, and is ignored with a warning.
+ */
 export function optionsIn(
   regions: readonly string[] | undefined,
   protocol: AnyProtocol,
@@ -36,11 +45,13 @@ export function optionsIn(
   warnings: string[] = [],
 ): Options {
   if (regions === undefined || typeof protocol.withRegions !== "function") return options;
+
   const names = Object.keys(protocol.options ?? {});
   try {
     const result = protocol.withRegions(options, regions) ?? options;
     const isRecord = typeof result === "object" && !Array.isArray(result);
-    if (isRecord && (names.length === 0 || names.some((name) => name in result))) return result;
+    const isOptions = isRecord && (names.length === 0 || names.some((name) => name in result));
+    if (isOptions) return result;
     warnings.push("the protocol's `withRegions` is ignored, because it did not return the options");
   } catch (error) {
     warnings.push(`the protocol's \`withRegions\` is ignored, because it threw ${String(error)}`);
@@ -55,20 +66,19 @@ export function checkOptions(file: ScenarioFile, protocol: AnyProtocol, reader: 
   const { mutant: _mutant, ...options } = file.options ?? {};
   // A custom protocol may use a duration for something other than a timer.
   if (isBundled && reportNanoseconds(optionsShape(protocol), options, "options", reader)) return;
+
   const { workload, clientNames: clients = [] } = file;
   const keys = workload?.script === undefined && workload?.clients !== 0 ? workload?.keys?.count : undefined;
   const setup = { isSet: (option: string) => reader.at(`options.${option}`) !== undefined, keys, clients };
   const regions = regionsConfig(file, reader)?.names;
-  const problems = optionProblems(
-    protocol,
-    optionsIn(regions, protocol, withPresets(protocol, options, reader), reader.warnings),
-    clusterOf(file, reader, regions),
-    setup,
-  );
+  const finalOptions = optionsIn(regions, protocol, withPresets(protocol, options, reader), reader.warnings);
+  const problems = optionProblems(protocol, finalOptions, clusterOf(file, reader, regions), setup);
+
   for (const { option, severity, message, hint } of problems) {
     if (severity === "warning") reader.warnings.push(hint === undefined ? message : `${message}; ${hint}`);
-    else
+    else {
       reader.report(reader.spotOf(...enclosingPaths(option), "nodes", "roles", "options", "protocol"), message, hint);
+    }
   }
 }
 
@@ -78,25 +88,31 @@ export function checkOptions(file: ScenarioFile, protocol: AnyProtocol, reader: 
  */
 function reportNanoseconds(shape: FileShape, value: unknown, path: string, reader: Reader): boolean {
   if (value === undefined || reader.at(path) === undefined) return false;
-  if (shape.type === "either")
+  if (shape.type === "either") {
     return reportNanoseconds(isMap(reader.at(path)?.node) ? shape.map : shape.scalar, value, path, reader);
+  }
   if (shape.type === "fields" || shape.type === "map") {
     const shapeOf = (key: string): FileShape =>
       (shape.type === "map" ? shape.values : shape.fields[key]) ?? { type: "anything" };
-    return (
-      Object.entries(value as object).filter(([key, item]) =>
-        reportNanoseconds(shapeOf(key), item, `${path}.${key}`, reader),
-      ).length > 0
+    // Not `some`, which would stop at the first error.
+    const reported = Object.entries(value as object).filter(([key, item]) =>
+      reportNanoseconds(shapeOf(key), item, `${path}.${key}`, reader),
     );
+    return reported.length > 0;
   }
+
   if (shape.type !== "duration" && shape.type !== "durationRange") return false;
   const isTiny = (time: unknown): boolean => {
     const longest = Math.max(...([time ?? 0].flat() as number[]));
     return longest > 0 && longest < us(1);
   };
-  if (!isTiny(value) || shape.signed === true || isTiny(shape.default) || (isTiny(shape.min) && shape.min !== 1))
-    return false;
-  const message = `${quote(path.slice("options.".length))} must be ${(shape.min ?? 0) > 0 ? "" : "0 or "}at least 1us, found ${found(reader.spotOf(path))}`;
+  if (!isTiny(value)) return false;
+  const hasTinyMinimum = isTiny(shape.min) && shape.min !== 1;
+  const takesNanoseconds = shape.signed === true || isTiny(shape.default) || hasTinyMinimum;
+  if (takesNanoseconds) return false;
+
+  const allowed = (shape.min ?? 0) > 0 ? "at least 1us" : "0 or at least 1us";
+  const message = `${quote(path.slice("options.".length))} must be ${allowed}, found ${found(reader.spotOf(path))}`;
   reader.report(reader.spotOf(path), message, "check the unit: ns is nanoseconds, ms is milliseconds");
   return true;
 }
@@ -113,24 +129,33 @@ export function hasValidOptions(protocol: AnyProtocol, world: WorldConfig): bool
   return optionProblems(protocol, world.options, cluster, setup).every(({ severity }) => severity !== "error");
 }
 
-/** What the hooks of the protocol and of its parts report. A part's options are named by their path: `config.preVote`. */
+/**
+ * What the hooks of the protocol and of its parts report. A part's options are named by their path:
+ * `config.preVote`.
+ */
 function optionProblems(protocol: AnyProtocol, options: Options, cluster: Cluster, setup: Setup): OptionProblem[] {
-  const ofParts = Object.entries(protocol.parts ?? {}).flatMap(([part, one]) =>
-    callHook(one, optionsOfPart(protocol, options, part), clusterOfPart(protocol, part, cluster), {
-      ...setup,
-      isSet: (option) => setup.isSet(`${declaredName(protocol, part)}.${option}`),
-    }).map((problem) => ({
+  const partProblems = Object.entries(protocol.parts ?? {}).flatMap(([part, partProtocol]) => {
+    const pathOf = (option: string): string => `${declaredName(protocol, part)}.${option}`;
+    const partSetup: Setup = { ...setup, isSet: (option) => setup.isSet(pathOf(option)) };
+    const problems = callHook(
+      partProtocol,
+      optionsOfPart(protocol, options, part),
+      clusterOfPart(protocol, part, cluster),
+      partSetup,
+    );
+    return problems.map((problem) => ({
       ...problem,
-      option: `${declaredName(protocol, part)}.${problem.option}`,
+      option: pathOf(problem.option),
       message: `in the part \`${part}\`: ${problem.message}`,
-    })),
-  );
-  return [...callHook(protocol, options, cluster, setup), ...ofParts];
+    }));
+  });
+  return [...callHook(protocol, options, cluster, setup), ...partProblems];
 }
 
+/** A hook that throws or returns an invalid value yields one error. */
 function callHook(protocol: AnyProtocol, options: Options, cluster: Cluster, setup: Setup): readonly OptionProblem[] {
   if (typeof protocol?.validate !== "function") return [];
-  const broken = (what: string): OptionProblem[] => [
+  const hookError = (what: string): OptionProblem[] => [
     {
       option: "",
       severity: "error",
@@ -140,9 +165,9 @@ function callHook(protocol: AnyProtocol, options: Options, cluster: Cluster, set
   ];
   try {
     const problems: unknown = protocol.validate(options, cluster, setup);
-    return Array.isArray(problems) && problems.every(isProblem) ? problems : broken("returned an invalid value");
+    return Array.isArray(problems) && problems.every(isProblem) ? problems : hookError("returned an invalid value");
   } catch (error) {
-    return broken(`threw: ${error instanceof Error ? error.message : String(error)}`);
+    return hookError(`threw: ${error instanceof Error ? error.message : String(error)}`);
   }
 }
 
@@ -151,8 +176,10 @@ function isProblem(value: unknown): value is OptionProblem {
   return typeof option === "string" && typeof message === "string" && (severity === "error" || severity === "warning");
 }
 
+/** Whether a value has no `undefined` at any depth, which is what a parse error leaves. */
 function isComplete(value: unknown): boolean {
-  return value !== undefined && (typeof value !== "object" || value === null || Object.values(value).every(isComplete));
+  if (typeof value === "object" && value !== null) return Object.values(value).every(isComplete);
+  return value !== undefined;
 }
 
 interface Nodes {
@@ -162,18 +189,20 @@ interface Nodes {
   readonly twins?: readonly string[] | undefined;
 }
 
+/** `nodes` lists the initial nodes, then those that join, then the twins. `newcomers` counts the last two groups. */
 function clusterOf(
   { nodes = [], roleOf, newcomers = 0, twins = [] }: Nodes,
   { zones }: Pick<WorldConfig, "zones">,
   regions: readonly string[] | undefined,
 ): Cluster {
-  const all = nodes.map((name, index): ClusterNode => {
+  const members = nodes.map((name, index): ClusterNode => {
     const zone = zones[index] || undefined;
     return { name, zone, region: zone && regionOf(zone, regions), role: roleOf?.[index] };
   });
+
   return {
-    nodes: all.slice(0, all.length - newcomers),
-    joining: all.slice(all.length - newcomers, all.length - twins.length),
+    nodes: members.slice(0, members.length - newcomers),
+    joining: members.slice(members.length - newcomers, members.length - twins.length),
   };
 }
 

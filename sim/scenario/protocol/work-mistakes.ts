@@ -1,4 +1,7 @@
-/** What is wrong with the work that a protocol declares. */
+/**
+ * Validates a protocol's `work`: the kinds of item that it processes, such as jobs, each with the events that accept
+ * and complete an item. Only the first problem of each kind is reported.
+ */
 import { BAD_OUTCOMES, WORK_METRIC, workMetric } from "../../metrics/work/balance.ts";
 import type { AnyProtocol, Work } from "../../protocol.ts";
 import { didYouMean } from "../reading/diagnostics.ts";
@@ -9,9 +12,9 @@ const EXAMPLE =
 const REQUIRED = ["noun", "key", "accepted", "completed"] as const;
 const FIELDS = [...REQUIRED, ...BAD_OUTCOMES, "verb", "duplicated", "durable", "held", "within", "derivedBy"];
 
-export const wrongWork = (protocol: AnyProtocol): PartMistake[] => [...wrongKinds(protocol), ...wrongMetrics(protocol)];
+export const wrongWork = (protocol: AnyProtocol): PartMistake[] => [...kindErrors(protocol), ...metricErrors(protocol)];
 
-function wrongMetrics({ work = {}, metrics = {} }: AnyProtocol): PartMistake[] {
+function metricErrors({ work = {}, metrics = {} }: AnyProtocol): PartMistake[] {
   return Object.entries(metrics).flatMap(([name, { work: kind }]) => {
     if (kind === undefined || Object.hasOwn(work, kind)) return [];
     const message = `the metric \`${name}\` is about the undeclared work \`${kind}\`${didYouMean(String(kind), Object.keys(work))}`;
@@ -19,9 +22,9 @@ function wrongMetrics({ work = {}, metrics = {} }: AnyProtocol): PartMistake[] {
   });
 }
 
-function wrongKinds({ work = {}, events = {} }: AnyProtocol): PartMistake[] {
-  return Object.entries(work).flatMap(([name, one]) => {
-    const problem = wrongFields(name, one) ?? wrongEvents(one, Object.keys(events));
+function kindErrors({ work = {}, events = {} }: AnyProtocol): PartMistake[] {
+  return Object.entries(work).flatMap(([name, kind]) => {
+    const problem = fieldProblem(name, kind) ?? eventProblem(kind, Object.keys(events));
     return problem === undefined ? [] : [{ message: `the work \`${name}\` ${problem}`, hint: EXAMPLE, about: name }];
   });
 }
@@ -30,33 +33,41 @@ const isTextTable = (value: unknown): boolean =>
   typeof value === "object" &&
   value !== null &&
   !Array.isArray(value) &&
-  Object.values(value).every((one) => typeof one === "string");
+  Object.values(value).every((text) => typeof text === "string");
 
-function wrongFields(name: string, work: Work): string | undefined {
+/** The first problem, as the rest of a sentence that starts with "the work `name`". */
+function fieldProblem(name: string, work: Work): string | undefined {
   if (!new RegExp(WORK_METRIC).test(workMetric(name, "open"))) return "needs a name of letters, digits, _ and -";
+
   const unknown = Object.keys(work).find((field) => !FIELDS.includes(field));
   if (unknown !== undefined) return `has the unknown field \`${unknown}\`${didYouMean(unknown, FIELDS)}`;
   const missing = REQUIRED.find((field) => typeof work[field] !== "string");
   if (missing !== undefined) return `needs \`${missing}\`, a string`;
+
   const { verb = "", held, within, derivedBy } = work;
-  const outcome = BAD_OUTCOMES.find((one) => !isTextTable(work[one] ?? {}));
+  const outcome = BAD_OUTCOMES.find((field) => !isTextTable(work[field] ?? {}));
   if (outcome !== undefined) return `needs words by event in \`${outcome}\`, as in { "job.died": "dead-lettered" }`;
   if (typeof verb !== "string") return "has a `verb` that is not a string";
-  if (held !== undefined && [held?.event, held?.field].some((one) => typeof one !== "string"))
+  if (held !== undefined && [held?.event, held?.field].some((part) => typeof part !== "string")) {
     return "needs `event` and `field` in `held`";
+  }
   if (within !== undefined && typeof within !== "function") return "needs a function of the options in `within`";
-  if (derivedBy !== undefined && (typeof derivedBy?.begin !== "function" || !derivedBy.onEvent))
+  if (derivedBy !== undefined && (typeof derivedBy?.begin !== "function" || !derivedBy.onEvent)) {
     return "needs `begin` and `onEvent` in `derivedBy`";
+  }
   return undefined;
 }
 
-function wrongEvents(work: Work, declared: readonly string[]): string | undefined {
-  const own = [work.accepted, work.completed, ...BAD_OUTCOMES.flatMap((outcome) => Object.keys(work[outcome] ?? {}))];
-  if (work.duplicated !== undefined) own.push(work.duplicated);
-  const repeated = own.find((event, at) => own.indexOf(event) < at);
+/** Each event may have one meaning, and must be declared if the protocol declares any. */
+function eventProblem(work: Work, declared: readonly string[]): string | undefined {
+  const used = [work.accepted, work.completed, ...BAD_OUTCOMES.flatMap((outcome) => Object.keys(work[outcome] ?? {}))];
+  if (work.duplicated !== undefined) used.push(work.duplicated);
+  const repeated = used.find((event, at) => used.indexOf(event) < at);
   if (repeated !== undefined) return `uses the event \`${repeated}\` twice`;
+
+  // With `derivedBy`, the protocol emits the events that `onEvent` handles, and the others are derived from those.
   const emitted = [
-    ...(work.derivedBy ? Object.keys(work.derivedBy.onEvent) : own),
+    ...(work.derivedBy ? Object.keys(work.derivedBy.onEvent) : used),
     ...(work.held ? [work.held.event] : []),
   ];
   const unknown = declared.length === 0 ? undefined : emitted.find((event) => !declared.includes(event));
