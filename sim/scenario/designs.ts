@@ -3,7 +3,7 @@
 export interface Design {
   /** Such as `architectures/retry-queue`. */
   readonly name: string;
-  /** It names its module by `module.name`, which no module of a user's beside a scenario has. */
+  /** The scenario. It refers to its module by `module.name`, which does not clash with a user's modules. */
   readonly text: string;
   /** `script` is the body of a function of `module` and `require`, with the lines of `source`. */
   readonly module: { readonly name: string; readonly source: string; readonly script: string };
@@ -17,13 +17,13 @@ export const withBundledName = (text: string): string => text.replace(PROTOCOL, 
 /** `files`: the texts in `scenarios/architectures`, by file name. Its modules have no type annotations. */
 export function designsIn(files: { readonly [file: string]: string }): Design[] {
   return Object.entries(files).flatMap(([file, text]) => {
-    const own = file.endsWith(".yml") ? PROTOCOL.exec(text)?.[1] : undefined;
-    if (own === undefined) return [];
-    const source = files[own]!;
+    const moduleFile = file.endsWith(".yml") ? PROTOCOL.exec(text)?.[1] : undefined;
+    if (moduleFile === undefined) return [];
+    const source = files[moduleFile]!;
     const script = `"use strict";${source}`
       .replace(/^import (\{.*\}) from "splitbrain";/m, 'const $1 = require("splitbrain");')
       .replace(/^export default /m, "module.exports = ");
-    const module = { name: `architectures/${own}`, source, script };
+    const module = { name: `architectures/${moduleFile}`, source, script };
     return {
       name: `architectures/${file.slice(0, -".yml".length)}`,
       text: withBundledName(text),

@@ -1,4 +1,7 @@
-/** Reads `alerts`, `monitoring` and `slo`, and warns about rules that cannot work in this run. */
+/**
+ * Reads `alerts`, `monitoring` and `slo`. An invalid setting is an error. A valid rule that cannot work in this run
+ * gets only a warning: it is unsupported, uses an unknown metric, or needs more time or samples than the run has.
+ */
 import type { MonitoringConfig, Slo } from "../../metrics/alerts/config.ts";
 import { selectorsIn } from "../../metrics/alerts/promql/ast.ts";
 import type { Rule, SkippedRule } from "../../metrics/alerts/rules.ts";
@@ -16,8 +19,8 @@ import { readDuration, readRules, readTexts } from "./rules.ts";
 const MS = 1_000_000;
 const DEFAULT_WINDOW_MS = 30 * 86_400_000;
 /** The selected samples of every scrape stay in memory. */
-const MOST_SCRAPES = 100_000;
-const MOST_NAMED = 3;
+const MAX_SCRAPES = 100_000;
+const MAX_NAMED = 3;
 
 /** Undefined if the scenario has none of the three keys, so that the run does no extra work. */
 export function readMonitoring(
@@ -26,29 +29,38 @@ export function readMonitoring(
   reader: Reader,
 ): MonitoringConfig | undefined {
   if (["alerts", "monitoring", "slo"].every((key) => reader.at(key) === undefined)) return undefined;
+
   const scrapeIntervalNs = file.monitoring?.scrapeInterval ?? monitoringDefaults.scrapeInterval;
-  const interval = reader.spotOf("monitoring.scrapeInterval", "alerts");
-  if (scrapeIntervalNs % MS !== 0)
-    reader.report(interval, "the scrape interval must be a whole number of milliseconds");
-  const read = withoutIgnored(readRules(reader, scrapeIntervalNs / MS), file, reader);
-  const rules = read?.filter((rule) => "expr" in rule);
-  const skipped = read?.filter((rule) => "reason" in rule) ?? [];
+  const intervalSpot = reader.spotOf("monitoring.scrapeInterval", "alerts");
+  if (scrapeIntervalNs % MS !== 0) {
+    reader.report(intervalSpot, "the scrape interval must be a whole number of milliseconds");
+  }
+
+  const parsed = withoutIgnored(readRules(reader, scrapeIntervalNs / MS), file, reader);
+  const rules = parsed?.filter((rule) => "expr" in rule);
+  const skipped = parsed?.filter((rule) => "reason" in rule) ?? [];
+
   const { exporter, before } = file.monitoring ?? {};
   checkExporter(exporter, protocol, file, reader);
+
   const durationNs = file.duration ?? 0;
   const shortestNs = Math.min(scrapeIntervalNs, ...(rules ?? []).map(({ intervalMs }) => intervalMs * MS));
-  if (rules !== undefined && durationNs / shortestNs > MOST_SCRAPES)
+  if (rules !== undefined && durationNs / shortestNs > MAX_SCRAPES) {
     reader.report(
-      interval,
-      `an interval of ${formatDuration(shortestNs)} needs more than the limit of ${MOST_SCRAPES} scrapes or evaluations`,
-      `use at least ${formatDuration(Math.ceil(durationNs / MOST_SCRAPES / MS) * MS)}`,
+      intervalSpot,
+      `an interval of ${formatDuration(shortestNs)} needs more than the limit of ${MAX_SCRAPES} scrapes or evaluations`,
+      `use at least ${formatDuration(Math.ceil(durationNs / MAX_SCRAPES / MS) * MS)}`,
     );
-  if (rules !== undefined)
+  }
+
+  if (rules !== undefined) {
     reader.warnings.push(
-      ...skippedRules(skipped),
-      ...unknownMetrics(rules, skipped, protocol, exporter),
-      ...misfits(rules, scrapeIntervalNs, durationNs),
+      ...skippedRuleWarnings(skipped),
+      ...unknownMetricWarnings(rules, skipped, protocol, exporter),
+      ...timingWarnings(rules, scrapeIntervalNs, durationNs),
     );
+  }
+
   return {
     scrapeIntervalNs,
     minOutageNs: file.monitoring?.minOutage ?? monitoringDefaults.minOutage,
@@ -62,23 +74,30 @@ export function readMonitoring(
   };
 }
 
+/** Removes the rules that `monitoring.ignore` lists, and reports listed names that match no rule. */
 function withoutIgnored<Named extends { readonly name: string }>(
   rules: readonly Named[] | undefined,
   { monitoring }: ScenarioFile,
   reader: Reader,
 ): Named[] | undefined {
-  const [ignored, names] = [monitoring?.ignore ?? [], rules?.map(({ name }) => name) ?? []];
-  for (const [at, name] of ignored.entries())
-    if (name !== undefined && !names.includes(name))
+  const ignored = monitoring?.ignore ?? [];
+  const names = rules?.map(({ name }) => name) ?? [];
+  for (const [at, name] of ignored.entries()) {
+    if (name !== undefined && !names.includes(name)) {
       reader.report(
         reader.spotOf(`monitoring.ignore.${at}`, "monitoring.ignore"),
         misspelt(`there is no rule ${quote(name)}`, name, names),
       );
+    }
+  }
+
   return rules?.filter(({ name }) => !ignored.includes(name));
 }
 
-function skippedRules(skipped: readonly SkippedRule[]): string[] {
-  return [...new Set(skipped.map(({ reason }) => reason))].map((reason) => {
+/** One warning for each reason. */
+function skippedRuleWarnings(skipped: readonly SkippedRule[]): string[] {
+  const reasons = new Set(skipped.map(({ reason }) => reason));
+  return [...reasons].map((reason) => {
     const names = [...new Set(skipped.filter((rule) => rule.reason === reason).map(({ name }) => name))];
     return `skipped ${names.length === 1 ? "the rule" : "the rules"} ${oneOf(names, "and")}: ${reason}`;
   });
@@ -86,17 +105,19 @@ function skippedRules(skipped: readonly SkippedRule[]): string[] {
 
 function readSlo({ slo }: ScenarioFile, reader: Reader): Slo | undefined {
   if (slo?.objective === undefined) return undefined;
-  if (slo.objective === 1)
+  if (slo.objective === 1) {
     reader.report(reader.spotOf("slo.objective"), "an objective of 100% leaves no error budget", "for example: 99.9%");
+  }
   const windowMs = readDuration(reader, "slo.window") ?? DEFAULT_WINDOW_MS;
   if (windowMs === 0) reader.report(reader.spotOf("slo.window"), "this must be greater than 0");
+
   const { metric, within } = slo.freshness ?? {};
   const freshness = metric === undefined || within === undefined ? undefined : { metric, withinNs: within };
   return { objective: slo.objective, windowNs: windowMs * MS, latencyNs: slo.latency, freshness };
 }
 
 /** Not an error, because a real rule file also watches things that are not simulated. */
-function unknownMetrics(
+function unknownMetricWarnings(
   rules: readonly Rule[],
   skipped: readonly SkippedRule[],
   protocol: AnyProtocol,
@@ -105,40 +126,48 @@ function unknownMetrics(
   const families = [...allFamilies(protocol.metrics), ...(exporters[exporter ?? ""]?.families ?? [])];
   const recorded = [...rules, ...skipped].filter(({ type }) => type === "record").map(({ name }) => name);
   const known = [...families.flatMap(sampleNames), ...recorded, "ALERTS"];
+
   const used = rules.flatMap(({ expr }) => selectorsIn(expr).flatMap(({ name }) => name ?? []));
   const unknown = [...new Set(used)].filter((name) => !known.includes(name));
   const [first] = unknown;
   if (first === undefined) return [];
-  const meant = unknown.length === 1 ? didYouMean(first, known) : "";
+
+  const spellingHint = unknown.length === 1 ? didYouMean(first, known) : "";
+  const exporterHint = exporter === undefined && suggestExporter(used, protocol);
   const fallback = exporter === undefined ? "; a recording rule can map a simulated metric to your name" : "";
-  const advice = (exporter === undefined && suggestExporter(used, protocol)) || meant || fallback;
+  const advice = exporterHint || spellingHint || fallback;
   return [
-    `the rules use ${unknown.length === 1 ? "a metric" : "metrics"} that this run does not have: ${some(unknown)}${advice}`,
+    `the rules use ${unknown.length === 1 ? "a metric" : "metrics"} that this run does not have: ${abridgedList(unknown)}${advice}`,
   ];
 }
 
-function misfits(rules: readonly Rule[], scrapeIntervalNs: number, durationNs: number): string[] {
-  const namesOf = (is: (rule: Rule) => boolean): string[] => [...new Set(rules.filter(is).map(({ name }) => name))];
-  const late = namesOf(({ forMs }) => forMs * MS > durationNs);
-  const narrow = namesOf(({ expr }) =>
+/** Warns about a `for` that is longer than the run, and a range that is shorter than the scrape interval. */
+function timingWarnings(rules: readonly Rule[], scrapeIntervalNs: number, durationNs: number): string[] {
+  const namesWhere = (matches: (rule: Rule) => boolean): string[] => [
+    ...new Set(rules.filter(matches).map(({ name }) => name)),
+  ];
+  const warnings: string[] = [];
+
+  const tooSlow = namesWhere(({ forMs }) => forMs * MS > durationNs);
+  if (tooSlow.length > 0) {
+    warnings.push(
+      `the \`for\` of ${abridgedList(tooSlow)} is longer than the run's ${formatDuration(durationNs)}, so ${tooSlow.length === 1 ? "it" : "they"} can only become pending`,
+    );
+  }
+
+  const tooNarrow = namesWhere(({ expr }) =>
     selectorsIn(expr).some(({ rangeMs = Infinity }) => rangeMs * MS < scrapeIntervalNs),
   );
-  return [
-    ...(late.length === 0
-      ? []
-      : [
-          `the \`for\` of ${some(late)} is longer than the run's ${formatDuration(durationNs)}, so ${late.length === 1 ? "it" : "they"} can only become pending`,
-        ]),
-    ...(narrow.length === 0
-      ? []
-      : [
-          `a range in ${some(narrow)} is shorter than the scrape interval of ${formatDuration(scrapeIntervalNs)}, so it never holds two samples`,
-        ]),
-  ];
+  if (tooNarrow.length > 0) {
+    warnings.push(
+      `a range in ${abridgedList(tooNarrow)} is shorter than the scrape interval of ${formatDuration(scrapeIntervalNs)}, so it never holds two samples`,
+    );
+  }
+  return warnings;
 }
 
-const some = (names: readonly string[]): string =>
-  oneOf(
-    names.length > MOST_NAMED ? [...names.slice(0, MOST_NAMED), `${names.length - MOST_NAMED} more`] : names,
-    "and",
-  );
+/** Such as "a, b, c and 2 more". */
+function abridgedList(names: readonly string[]): string {
+  if (names.length <= MAX_NAMED) return oneOf(names, "and");
+  return oneOf([...names.slice(0, MAX_NAMED), `${names.length - MAX_NAMED} more`], "and");
+}

@@ -1,4 +1,8 @@
-/** Reads the rules under `alerts`. Errors point into the expression, in the scenario or in the rule file. */
+/**
+ * Reads the Prometheus rules under `alerts`. That key holds one entry or a list, and an entry is either a single rule
+ * or a rule file with `groups`. A rule in a group is skipped if it uses unsupported PromQL; elsewhere that is an error.
+ * Errors point into the expression, in the scenario or in the rule file.
+ */
 import { isMap, isScalar, isSeq } from "yaml";
 import { PromQLError, UnsupportedError, type Expr } from "../../metrics/alerts/promql/ast.ts";
 import { durationMs } from "../../metrics/alerts/promql/literals.ts";
@@ -10,51 +14,68 @@ import { found, textOf, type Spot } from "../reading/spot.ts";
 import { parseDuration, QuantityError, quote } from "../values/quantities.ts";
 
 type Texts = { readonly [name: string]: string };
-type Inherited = Pick<Rule, "intervalMs" | "queryOffsetMs" | "limit" | "labels">;
+type GroupSettings = Pick<Rule, "intervalMs" | "queryOffsetMs" | "limit" | "labels">;
 
-type Read = Rule | SkippedRule;
+type ParsedRule = Rule | SkippedRule;
 
 const RULE_KEYS = ["expr", "for", "keep_firing_for", "labels", "annotations"];
 
 /** Undefined if the scenario has no `alerts`. Rules with errors are reported and left out. */
-export function readRules(reader: Reader, intervalMs: number): Read[] | undefined {
+export function readRules(reader: Reader, intervalMs: number): ParsedRule[] | undefined {
   const spot = reader.at("alerts");
   if (spot === undefined) return undefined;
-  return (isSeq(spot.node) ? itemsAt(reader, "alerts") : ["alerts"]).flatMap((path) => {
+
+  const entryPaths = isSeq(spot.node) ? itemPaths(reader, "alerts") : ["alerts"];
+  return entryPaths.flatMap((path) => {
     if (!isMap(reader.at(path)?.node)) return [];
     if (reader.at(`${path}.groups`) !== undefined) {
-      for (const key of RULE_KEYS.flatMap((name) => reader.keyAt(`${path}.${name}`) ?? []))
+      for (const key of RULE_KEYS.flatMap((name) => reader.keyAt(`${path}.${name}`) ?? [])) {
         reader.report(key, `${found(key)} belongs to a rule inside \`groups\``);
-      return itemsAt(reader, `${path}.groups`).flatMap((group) => readGroup(reader, group, intervalMs));
+      }
+      return itemPaths(reader, `${path}.groups`).flatMap((group) => readGroup(reader, group, intervalMs));
     }
+
     if (reader.at(`${path}.expr`) === undefined) reader.report(reader.spotOf(path), "the key `expr` is missing");
     return readRule(reader, path, { intervalMs, queryOffsetMs: 0, limit: 0, labels: {} });
   });
 }
 
-function itemsAt(reader: Reader, path: string): string[] {
+function itemPaths(reader: Reader, path: string): string[] {
   const node = reader.at(path)?.node;
   return isSeq(node) ? node.items.map((_, at) => `${path}.${at}`) : [];
 }
 
-function readGroup(reader: Reader, path: string, scrapeMs: number): Read[] {
+function readGroup(reader: Reader, path: string, scrapeMs: number): ParsedRule[] {
   const intervalMs = readDuration(reader, `${path}.interval`) || scrapeMs;
   const labels = readTexts(reader, `${path}.labels`);
   const queryOffsetMs = readDuration(reader, `${path}.query_offset`) ?? 0;
   const limitSpot = reader.at(`${path}.limit`);
-  const inherited = { intervalMs, queryOffsetMs, limit: Number(limitSpot && textOf(limitSpot)) || 0, labels };
-  return itemsAt(reader, `${path}.rules`).flatMap((rule) => readRule(reader, rule, inherited, true));
+  const limit = Number(limitSpot && textOf(limitSpot)) || 0;
+  const inherited = { intervalMs, queryOffsetMs, limit, labels };
+  return itemPaths(reader, `${path}.rules`).flatMap((rule) => readRule(reader, rule, inherited, true));
 }
 
-function readRule(reader: Reader, path: string, { labels, ...inherited }: Inherited, maySkip = false): Read[] {
+/** Returns one rule, or none if it has no name or no valid expression. */
+function readRule(
+  reader: Reader,
+  path: string,
+  { labels, ...inherited }: GroupSettings,
+  maySkip = false,
+): ParsedRule[] {
   const record = reader.at(`${path}.record`);
   const nameSpot = record ?? reader.at(`${path}.alert`) ?? reader.at(`${path}.name`);
   const name = nameSpot && textOf(nameSpot);
   if (name?.trim() === "") reader.report(nameSpot as Spot, "a rule needs a name");
-  else if (record !== undefined && name !== undefined && !/^[A-Za-z_:][\w:]*$/.test(name))
+  else if (record !== undefined && name !== undefined && !/^[A-Za-z_:][\w:]*$/.test(name)) {
     reader.report(record, `${quote(name)} is not a valid metric name`, "use letters, digits, _ and :");
-  for (const key of ["for", "keep_firing_for", "annotations"].flatMap((one) => reader.keyAt(`${path}.${one}`) ?? []))
-    if (record !== undefined) reader.report(key, `a recording rule cannot have ${found(key)}`);
+  }
+  const alertOnlyKeys = ["for", "keep_firing_for", "annotations"].flatMap(
+    (key) => reader.keyAt(`${path}.${key}`) ?? [],
+  );
+  if (record !== undefined) {
+    for (const key of alertOnlyKeys) reader.report(key, `a recording rule cannot have ${found(key)}`);
+  }
+
   const expr = readExpr(reader, `${path}.expr`, maySkip);
   const rest = {
     ...inherited,
@@ -63,6 +84,7 @@ function readRule(reader: Reader, path: string, { labels, ...inherited }: Inheri
     labels: { ...labels, ...readTexts(reader, `${path}.labels`) },
     summary: readTexts(reader, `${path}.annotations`)["summary"],
   };
+
   if (name === undefined || expr === undefined) return [];
 
   const rule = { type: record ? "record" : "alert", name, ...rest } as const;
@@ -76,8 +98,9 @@ function unknownLabelReason({ type, labels, forMs }: Omit<Rule, "expr">): string
   if (type !== "alert" || forMs === 0) return undefined;
   for (const [label, template] of Object.entries(labels)) {
     const action = unsupportedChangingAction(template);
-    if (action !== undefined)
+    if (action !== undefined) {
       return `its label \`${label}\` has the unsupported template \`${action}\`, and may change`;
+    }
   }
   return undefined;
 }
@@ -96,25 +119,34 @@ export function readDuration(reader: Reader, path: string): number | undefined {
   }
 }
 
+/** Reads a map of labels or annotations. It is empty if the key is absent or null. */
 export function readTexts(reader: Reader, path: string): Texts {
   const spot = reader.at(path);
   if (spot === undefined || (isScalar(spot.node) && spot.node.value === null)) return {};
-  if (!isMap(spot.node))
+  if (!isMap(spot.node)) {
     return reader.report(spot, `expected a map such as { severity: page }, found ${found(spot)}`) ?? {};
+  }
+
   const entries = spot.node.items.map(({ key, value }) => {
     const keySpot = reader.below(spot, key, "");
     const name = textOf(keySpot) ?? "";
     const valueSpot = reader.below(spot, value, name);
-    if (!/^[A-Za-z_]\w*$/.test(name) || name === "__name__")
+
+    if (!/^[A-Za-z_]\w*$/.test(name) || name === "__name__") {
       reader.report(keySpot, `${found(keySpot)} is not a valid label name`);
-    if (isMap(valueSpot.node) || isSeq(valueSpot.node))
+    }
+    if (isMap(valueSpot.node) || isSeq(valueSpot.node)) {
       reader.report(valueSpot, `expected text, found ${found(valueSpot)}`, "put quotes around a template");
+    }
     return [name, textOf(valueSpot) ?? ""] as const;
   });
   return Object.fromEntries(entries);
 }
 
-/** A text says why a rule is skipped: one unsupported rule must not refuse a file that Prometheus accepts. */
+/**
+ * Returns the expression, the reason for skipping the rule, or undefined if it is absent or invalid. Skipping exists
+ * so that one unsupported rule does not reject a file that Prometheus accepts.
+ */
 function readExpr(reader: Reader, path: string, maySkip: boolean): Expr | string | undefined {
   const spot = reader.at(path);
   const text = spot && textOf(spot);
@@ -124,18 +156,25 @@ function readExpr(reader: Reader, path: string, maySkip: boolean): Expr | string
   } catch (error) {
     if (!(error instanceof PromQLError)) throw error;
     if (maySkip && error instanceof UnsupportedError) return error.message;
-    const [from, last] = [positionOf(spot, text, error.from), positionOf(spot, text, error.to - 1)];
+
+    const from = positionOf(spot, text, error.from);
+    const last = positionOf(spot, text, error.to - 1);
     reader.diagnostics.push(spot.source.diagnostic(from, last + 1, error.message, error.hint));
     return undefined;
   }
 }
 
 /** Where a character of a scalar's value is in the file. YAML changes only quotes, escapes and white space. */
-function positionOf({ node, source }: Spot, value: string, at: number): number {
+function positionOf({ node, source }: Spot, value: string, index: number): number {
   const [start = 0, end = 0] = node?.range ?? [];
   const written = source.text.slice(source.offset + start, source.offset + end);
-  let position = /^[|>]/.test(written) ? written.indexOf("\n") : /^["']/.test(written) ? 0 : -1;
-  for (const character of value.slice(0, at + 1).replace(/\s/g, "")) {
+
+  // Start the search after a block scalar's header line, or after an opening quote.
+  let position = -1;
+  if (/^[|>]/.test(written)) position = written.indexOf("\n");
+  else if (/^["']/.test(written)) position = 0;
+
+  for (const character of value.slice(0, index + 1).replace(/\s/g, "")) {
     const next = written.indexOf(character, position + 1);
     if (next >= 0) position = next;
   }

@@ -1,4 +1,10 @@
-/** A loaded scenario's faults, each with what ends it: its `for`, a `heal` or a `restart`. Times are nanoseconds. */
+/**
+ * A loaded scenario's faults, each with what ends it: its `for`, a `heal` or a `restart`. Times are nanoseconds.
+ *
+ * A repair is a `heal` or `restart` item that ends another fault. In `[{ at: 1s, crash: n1 }, { at: 2s, restart: n1 }]`
+ * the restart repairs the crash; without the crash it would be a fault itself. A series is a fault with `every`, and
+ * a span is one occurrence of a fault in a run.
+ */
 import { hasEffect } from "../../faults/kinds.ts";
 import { stopsNodes, type FaultSpan } from "../../record/faults.ts";
 import type { FaultConfig, Selector, WorldConfig } from "../../world/config.ts";
@@ -36,19 +42,24 @@ export function listFaults(world: Cluster, spansAt?: ReadonlyMap<number, readonl
   const placed = world.faults.map((config, position): PlacedFault => {
     const { start, kind, params, isCommand } = config;
     const spans = spansAt?.get(position) ?? [];
+
     if (spansAt !== undefined) {
       const nodes = [...new Set(spans.flatMap(({ sides }) => sides.flat()))];
       const times = { firstNs: spans[0]?.fromNs ?? Infinity, lastNs: spans.at(-1)?.fromNs ?? -1 };
       return { config, position, spans, nodes, ...times };
     }
+
     const [firstNs, lastNs] = start.type === "at" ? start.at : (start.between ?? [0, Infinity]);
     const hasNodes = !isCommand && (kind === "restart" || stopsNodes(kind));
-    return { config, position, spans, firstNs, lastNs, nodes: hasNodes ? nodesOf(params.value, position, world) : [] };
+    const nodes = hasNodes ? nodesOf(params.value, position, world) : [];
+    return { config, position, spans, firstNs, lastNs, nodes };
   });
+
   const candidates = placed
     .filter(({ config }) => !config.isCommand && (config.kind === "heal" || config.kind === "restart"))
     .sort((a, b) => a.firstNs - b.firstNs);
   const ended = placed.map((fault) => ({ ...fault, ...endOf(fault, candidates) }));
+
   return ended.map((fault) => {
     const repaired = candidates.includes(placed[fault.position]!) ? repairedBy(fault, ended) : [];
     const onlyRepairs = repaired.length > 0 && repaired.length >= fault.nodes.length;
@@ -57,29 +68,37 @@ export function listFaults(world: Cluster, spansAt?: ReadonlyMap<number, readonl
   });
 }
 
+/** Resolves a selector without a run. One that depends on the run becomes a placeholder, such as `role(broker)`. */
 function nodesOf(selector: Selector, position: number, world: Cluster): readonly string[] {
   if (selector.type === "node") return [selector.node];
-  if (selector.type === "list") return selector.of.flatMap((one) => nodesOf(one, position, world));
+  if (selector.type === "list") return selector.of.flatMap((member) => nodesOf(member, position, world));
   if (selector.type === "all" && selector.part === undefined) return world.nodes;
   if (selector.type === "zone") return world.nodes.filter((_, at) => isWithin(world.zones[at]!, selector.zone));
   return [selector.type === "role" ? `role(${selector.role})` : `${selector.type}(${position})`];
 }
 
+/** Finds the fault's repairs among `candidates`, which are sorted by time. Stops once the fault has certainly ended. */
 function endOf(fault: PlacedFault, candidates: readonly PlacedFault[]): Pick<ListedFault, "repairs" | "isLasting"> {
   const { config } = fault;
   const repairs: ListedFault["repairs"][number][] = [];
-  const canLast =
-    !config.isCommand && !isClockJump(config) && (stays(config.kind) || hasEffect(config.kind, "diskDamage"));
+  const isPersistentKind = stays(config.kind) || hasEffect(config.kind, "diskDamage");
+  const canLast = !config.isCommand && !isClockJump(config) && isPersistentKind;
   if (!canLast) return { repairs, isLasting: false };
+
   let down = fault.nodes;
   for (const repair of candidates) {
-    const isBefore = (repair.lastNs - fault.firstNs || repair.position - fault.position) < 0;
-    if (isBefore || repair.firstNs > fault.lastNs + (config.lasts?.[1] ?? Infinity)) continue;
+    // At equal times, the order in the file decides.
+    const isBeforeStart = (repair.lastNs - fault.firstNs || repair.position - fault.position) < 0;
+    const isAfterEnd = repair.firstNs > fault.lastNs + (config.lasts?.[1] ?? Infinity);
+    if (isBeforeStart || isAfterEnd) continue;
+
     const { kind, params } = repair.config;
-    const nodes = kind === "heal" ? down : restarted(repair, config, down);
-    if (kind === "heal" ? ![EVERYTHING, config.name, config.kind].includes(params.value) : nodes.length === 0) continue;
+    const nodes = kind === "heal" ? down : restartedNodes(repair, config, down);
+    const applies = kind === "heal" ? [EVERYTHING, config.name, config.kind].includes(params.value) : nodes.length > 0;
+    if (!applies) continue;
     repairs.push({ position: repair.position, nodes });
-    if (!follows(repair, fault)) continue;
+
+    if (!certainlyFollows(repair, fault)) continue;
     down = down.filter((node) => !nodes.includes(node));
     if (down.length === 0) return { repairs, isLasting: false };
   }
@@ -87,30 +106,40 @@ function endOf(fault: PlacedFault, candidates: readonly PlacedFault[]): Pick<Lis
 }
 
 /** Whether the repair is certain to come after the fault's last occurrence. */
-function follows(repair: PlacedFault, fault: PlacedFault): boolean {
+function certainlyFollows(repair: PlacedFault, fault: PlacedFault): boolean {
   if (repair.spans.length > 0) return repair.lastNs >= fault.lastNs;
-  const own = repair.config.start;
-  const other = fault.config.start;
-  if (own.type !== "when") {
+
+  const repairStart = repair.config.start;
+  const faultStart = fault.config.start;
+  if (repairStart.type !== "when") {
     // A series of heals has one in its last period. A series of restarts is a fault itself.
-    const isSeries = own.type === "every" && repair.config.kind === "heal" && fault.lastNs < Infinity;
-    return repair.firstNs >= fault.lastNs || (isSeries && repair.lastNs - own.every[1] >= fault.lastNs);
+    if (repair.firstNs >= fault.lastNs) return true;
+    const isHealSeries = repairStart.type === "every" && repair.config.kind === "heal" && fault.lastNs < Infinity;
+    return isHealSeries && repair.lastNs - repairStart.every[1] >= fault.lastNs;
   }
-  if (other.type !== "when" || own.event !== other.event) return false;
-  if (own.nth === other.nth) return own.after[0] > other.after[1];
-  return own.nth > other.nth && own.after[0] >= other.after[1] && String(own.between) === String(other.between);
+
+  // Triggered faults can be ordered only if the same event triggers both.
+  if (faultStart.type !== "when" || repairStart.event !== faultStart.event) return false;
+  if (repairStart.nth === faultStart.nth) return repairStart.after[0] > faultStart.after[1];
+  const hasSameWindow = String(repairStart.between) === String(faultStart.between);
+  return repairStart.nth > faultStart.nth && repairStart.after[0] >= faultStart.after[1] && hasSameWindow;
 }
 
-/** Those of the nodes that a fault keeps `down` which a restart starts. */
-function restarted({ config, nodes }: PlacedFault, fault: FaultConfig, down: readonly string[]): readonly string[] {
+/** The nodes in `down` that this restart brings back. */
+function restartedNodes(
+  { config, nodes }: PlacedFault,
+  fault: FaultConfig,
+  down: readonly string[],
+): readonly string[] {
   if (!stopsNodes(fault.kind)) return [];
   const selector: Selector = config.params.value;
   const isAll = selector.type === "all" && selector.part === undefined;
   return isAll ? down : down.filter((node) => nodes.includes(node));
 }
 
+/** The nodes of `faults` that the item at this position brings back. */
 const repairedBy = ({ position }: PlacedFault, faults: readonly Pick<ListedFault, "repairs">[]): string[] => [
-  ...new Set(faults.flatMap(({ repairs }) => repairs.find((one) => one.position === position)?.nodes ?? [])),
+  ...new Set(faults.flatMap(({ repairs }) => repairs.find((repair) => repair.position === position)?.nodes ?? [])),
 ];
 
 /** The kinds of the faults that nothing ends. */
@@ -123,22 +152,25 @@ export const lastingKinds = (world: Cluster): string[] =>
  * `delayNs`: how much a late start of services postponed every fault.
  */
 export function withoutFaults(list: readonly ListedFault[], removed: readonly FaultSpan[], delayNs = 0): FaultConfig[] {
-  const gone = list.filter(({ spans, isRepair }) => !isRepair && removed.includes(spans[0]!));
-  const kept = list.filter((fault) => !gone.includes(fault));
+  const dropped = list.filter(({ spans, isRepair }) => !isRepair && removed.includes(spans[0]!));
+  const kept = list.filter((fault) => !dropped.includes(fault));
   return list.flatMap((fault): FaultConfig | [] => {
     const { config, spans, isRepair } = fault;
     const { start } = config;
     if (config.kind === "restart" && (spans.length === 1 || isRepair)) {
       const needed = repairedBy(fault, kept);
-      const needless = gone.includes(fault) ? fault.nodes : repairedBy(fault, gone);
+      const needless = dropped.includes(fault) ? fault.nodes : repairedBy(fault, dropped);
       const nodes = fault.nodes.filter((node) => needed.includes(node) || !needless.includes(node));
       if (nodes.length === fault.nodes.length) return config;
+      if (nodes.length === 0) return [];
       const value: Selector = { type: "list", of: nodes.map((node) => ({ type: "node", node })) };
-      return nodes.length === 0 ? [] : { ...config, params: { ...config.params, value }, targets: undefined };
+      return { ...config, params: { ...config.params, value }, targets: undefined };
     }
-    if (gone.includes(fault)) return [];
-    const first = spans.find((span) => removed.includes(span));
-    if (first === undefined || isRepair || start.type !== "every") return config;
-    return { ...config, start: { ...start, between: [start.between[0], first.fromNs - delayNs - 1] } };
+
+    if (dropped.includes(fault)) return [];
+    const firstRemoved = spans.find((span) => removed.includes(span));
+    if (firstRemoved === undefined || isRepair || start.type !== "every") return config;
+    // End the series just before its first removed occurrence.
+    return { ...config, start: { ...start, between: [start.between[0], firstRemoved.fromNs - delayNs - 1] } };
   });
 }

@@ -1,4 +1,7 @@
-/** Nodes that join during a run. `{ at: 5s, join: n6 }` introduces one, and the rest of the file can then name it. */
+/**
+ * Nodes that join during a run. `{ at: 5s, join: n6 }` introduces one, and the rest of the file can then name it.
+ * Such a newcomer takes its zone and its role from the start of its name.
+ */
 import { isSeq } from "yaml";
 import type { AnyProtocol } from "../../protocol.ts";
 import type { ScenarioFile } from "../file.ts";
@@ -13,12 +16,13 @@ import { isNumberedClient, joinsOf, newClientHint } from "./joins.ts";
 export function readNewcomers(_shape: ShapeOf<"newcomers">, spot: Spot, reader: Reader): string[] | undefined {
   const spots = isSeq(spot.node) ? spot.node.items.map((item, position) => reader.below(spot, item, position)) : [spot];
   if (spots.length === 0) return reader.report(spot, "expected the names of new nodes, found an empty list");
-  const names = spots.map((one) => {
-    const name = textOf(one);
-    if (name === undefined) return reader.report(one, `expected the name of a new node, found ${found(one)}`);
+
+  const names = spots.map((nameSpot) => {
+    const name = textOf(nameSpot);
+    if (name === undefined) return reader.report(nameSpot, `expected the name of a new node, found ${found(nameSpot)}`);
     if (isNumberedClient(name) && spot.where.startsWith("schedule")) return name;
     const problem = nameProblem(name, []);
-    return problem === undefined ? name : reader.report(one, problem);
+    return problem === undefined ? name : reader.report(nameSpot, problem);
   });
   return names.includes(undefined) ? undefined : (names as string[]);
 }
@@ -28,33 +32,35 @@ export function withNewcomers(file: ScenarioFile, reader: Reader): ScenarioFile 
   const { nodes } = file;
   // A service's `count` includes the instances that join.
   if (nodes === undefined || file.deployment !== undefined) return file;
+
   const joining = new Set<string>();
   for (const [path, names] of joinsOf(file)) {
     for (const [at, name] of names.entries()) {
       const spot = reader.spotOf(`${path}.${at}`, path);
-      if (file.clientNames?.includes(name) === true || isNumberedClient(name)) continue;
-      if (nodes.includes(name))
+      const isClient = file.clientNames?.includes(name) === true || isNumberedClient(name);
+      if (isClient) continue;
+
+      if (nodes.includes(name)) {
         reader.report(
           spot,
           `${quote(name)} cannot join, because it is one of the initial nodes`,
           "give the new node an unused name",
         );
-      else if (file.roleOf !== undefined && roleOf(name, file.roleOf) === "")
+      } else if (file.roleOf !== undefined && longestPrefixOf(name, file.roleOf) === "") {
         reader.report(
           spot,
           `${quote(name)} has no role`,
           `start its name with the role, as in ${file.roleOf[0]}-${nodes.length + 1}` +
             (file.clientNames === undefined ? "" : `; or ${newClientHint(file.clientNames)}`),
         );
-      else joining.add(name);
+      } else joining.add(name);
     }
   }
+
   if (joining.size === 0) return file;
-  if (reader.zones.length > 0) for (const name of joining) reader.zones.push(zoneOf(name, reader.zones));
-  const roles = file.roleOf && [
-    ...file.roleOf,
-    ...[...joining].map((name) => roleOf(name, file.roleOf as readonly string[])),
-  ];
+  if (reader.zones.length > 0) for (const name of joining) reader.zones.push(longestPrefixOf(name, reader.zones));
+  const { roleOf } = file;
+  const roles = roleOf && [...roleOf, ...Array.from(joining, (name) => longestPrefixOf(name, roleOf))];
   return {
     ...file,
     nodes: [...nodes, ...joining],
@@ -63,21 +69,20 @@ export function withNewcomers(file: ScenarioFile, reader: Reader): ScenarioFile 
   };
 }
 
-/** The zone or role that a name starts with: `eu-4` is in the zone `eu`, and `broker-4` is a broker. */
-function zoneOf(name: string, zones: readonly string[]): string {
-  return (
-    zones.filter((zone) => zone !== "" && name.startsWith(`${zone}-`)).sort((a, b) => b.length - a.length)[0] ?? ""
-  );
+/** The zone or role that a name starts with, or "": `eu-4` is in the zone `eu`, and `broker-4` is a broker. */
+function longestPrefixOf(name: string, prefixes: readonly string[]): string {
+  const matching = prefixes.filter((prefix) => prefix !== "" && name.startsWith(`${prefix}-`));
+  return matching.sort((a, b) => b.length - a.length)[0] ?? "";
 }
-const roleOf = zoneOf;
 
 /** Reports each upgrade to a version that the protocol does not have. */
 export function checkUpgrades(file: ScenarioFile, { name, versions = {} }: AnyProtocol, reader: Reader): void {
   const known = [1, ...Object.keys(versions).map(Number)];
   for (const [position, item] of (file.faults ?? []).entries()) {
     const to = item?.kind === "upgrade" ? (item.params["to"] as number | undefined) : undefined;
+
     if (to === undefined || known.includes(to)) continue;
-    const cure = known.length === 1 ? "the protocol declares no `versions`" : `versions: ${known.join(", ")}`;
-    reader.report(reader.spotOf(`faults.${position}.to`), `${name} has no version ${to}`, cure);
+    const hint = known.length === 1 ? "the protocol declares no `versions`" : `versions: ${known.join(", ")}`;
+    reader.report(reader.spotOf(`faults.${position}.to`), `${name} has no version ${to}`, hint);
   }
 }

@@ -16,11 +16,13 @@ function namesIn(selector: Selector): (string | undefined)[] {
 function problemWith(name: string | undefined, file: ScenarioFile): readonly [string, string] | undefined {
   const { nodes = [], newcomers = 0 } = file;
   const founders = nodes.slice(0, nodes.length - newcomers);
-  if (file.services !== undefined || file.deployment !== undefined)
+  if (file.services !== undefined || file.deployment !== undefined) {
     return ["`twin` works only on protocols", "two instances of a service cannot share a TCP connection"];
+  }
   if (name === undefined) return ["`twin` needs the names of nodes", `for example, \`twin: ${founders[0]}\``];
-  if (!founders.includes(name) && [...nodes, ...founders.map(twinOf)].includes(name))
+  if (!founders.includes(name) && [...nodes, ...founders.map(twinOf)].includes(name)) {
     return [`${quote(name)} cannot have a twin`, `name an initial node, such as ${founders[0]}`];
+  }
   if (nodes.includes(twinOf(name))) return [`the name ${quote(twinOf(name))} is already in use`, "rename that node"];
   return undefined;
 }
@@ -39,8 +41,9 @@ export function withTwins(file: ScenarioFile, reader: Reader): ScenarioFile {
       // The check of selectors reports an unknown name.
       else if (nodes.includes(name!) && !twins.includes(name!)) twins.push(name!);
     }
-    if (twins.length === nodes.length)
+    if (twins.length === nodes.length) {
       reader.report(spot, "every node has a twin, so no correct node is left to check", "leave a node without one");
+    }
   }
   if (twins.length === 0) return file;
   const ofOriginals = (values: readonly string[]): string[] => twins.map((name) => values[nodes.indexOf(name)]!);

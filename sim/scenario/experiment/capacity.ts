@@ -12,22 +12,25 @@ export interface CapacityKeys {
 }
 
 export function checkCapacity({ between }: CapacityKeys, reader: Reader): void {
-  if (reader.keyAt("services") ?? reader.keyAt("compose"))
+  if (reader.keyAt("services") ?? reader.keyAt("compose")) {
     reader.report(
       reader.spotOf("experiment.capacity"),
       "`capacity` does not apply to services, whose code takes no simulated CPU time",
     );
-  if (between.length !== 2 || !(between[0] > 0 && between[0] < between[1]))
+  }
+  if (between.length !== 2 || !(between[0] > 0 && between[0] < between[1])) {
     reader.report(
       reader.spotOf("experiment.capacity.between"),
       "expected a lower and a higher rate",
       "for example [100/s, 50000/s]",
     );
-  if (variedPaths(reader.document).some(({ path, bases }) => path === "workload.rate" || bases?.has("workload.rate")))
+  }
+  if (variedPaths(reader.document).some(({ path, bases }) => path === "workload.rate" || bases?.has("workload.rate"))) {
     reader.report(
       reader.spotOf("experiment.capacity"),
       "`capacity` sets `workload.rate`, so `vary` and `cells` cannot",
     );
+  }
 }
 
 export const writtenCapacity = ({ between, target }: CapacityKeys): object => ({

@@ -18,7 +18,7 @@ type Entry = Pair<Node, Node | null>;
 
 const rootKey = (path: string): string => path.split(".")[0] as string;
 
-/** The original values of the top-level keys that the cells override. No cell must have been applied yet. */
+/** The original values of the top-level keys that the cells override. Call it before applying any cell. */
 export function basesOf(document: ScenarioDocument, cells: readonly Node[]): Bases {
   const paths = cells.flatMap((cell) =>
     isMap(cell) ? cell.items.map(({ key }) => (isScalar(key) ? String(key.value) : "")) : [],
@@ -35,10 +35,13 @@ export function applyNamed(
   overrides: readonly Override[],
 ): Diagnostic[] {
   removeNamed(document, bases);
-  for (const base of bases.values())
-    if (base !== undefined)
+  for (const base of bases.values()) {
+    if (base !== undefined) {
       (document.root as YAMLMap).items.push(new Pair(base.key, base.value && copyOf(document, base.value)));
-  const mistakes = !isMap(cell)
+    }
+  }
+
+  const errors = !isMap(cell)
     ? []
     : cell.items.flatMap(({ key, value }) => {
         const setting = document.resolve(value);
@@ -51,15 +54,17 @@ export function applyNamed(
           { key, source: from },
         );
       });
+
   const given = overrides.filter(({ path }) => bases.has(rootKey(path)));
-  return [...mistakes, ...applyOverrides(document, given)];
+  return [...errors, ...applyOverrides(document, given)];
 }
 
 /** Removes every top-level key that some cell overrides. */
 export function removeNamed(document: ScenarioDocument, bases: Bases): void {
   if (!isMap(document.root)) return;
-  for (const key of bases.keys())
+  for (const key of bases.keys()) {
     document.root.items = document.root.items.filter((pair) => !(isScalar(pair.key) && pair.key.value === key));
+  }
 }
 
 /** The document's current values for the keys that cells override. */

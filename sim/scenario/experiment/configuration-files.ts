@@ -11,8 +11,8 @@ import type { Axis, Experiment } from "../scenario.ts";
 import { removeExperiment } from "./experiment.ts";
 
 const OPTIONS = "options";
-const SIZE = /^(nodes|roles)\b/;
-const FILES = `${OPTIONS}.${PROPERTIES}`;
+const SIZE_PATH = /^(nodes|roles)\b/;
+const FILES_PATH = `${OPTIONS}.${PROPERTIES}`;
 
 export interface Embedder {
   /** The scenario as the user wrote it, with the command line's overrides. */
@@ -23,61 +23,75 @@ export interface Embedder {
 
 /** `first` is the document of the first cell, which gets its options too. */
 export function withEmbeddedFiles(given: Experiment, first: ScenarioDocument, embedder: Embedder): Experiment {
-  if (first.yaml.hasIn([OPTIONS, PROPERTIES]) && namesFile(optionsIn(first))) embedder.embed(first);
-  const variesSize = given.axes.some(({ path }) => SIZE.test(path));
-  const read: ScenarioDocument[] = [];
+  const firstNamesFile = first.yaml.hasIn([OPTIONS, PROPERTIES]) && namesFile(optionsIn(first));
+  if (firstNamesFile) embedder.embed(first);
+
+  const variesSize = given.axes.some(({ path }) => SIZE_PATH.test(path));
+  const documents: ScenarioDocument[] = [];
   const settingsOf = (overrides: readonly Override[]): Override[] => {
-    const document = embedded(overrides, embedder);
-    read.push(document);
-    return [{ path: OPTIONS, value: optionsIn(document) }, ...(variesSize ? [] : document.settings.decided)];
+    const document = embeddedDocument(overrides, embedder);
+    documents.push(document);
+    const sizes = variesSize ? [] : document.settings.decided;
+    return [{ path: OPTIONS, value: optionsIn(document) }, ...sizes];
   };
   const axes = given.axes.map((axis) => embeddedAxis(axis, settingsOf));
-  const findings: SettingsFinding[] = read.flatMap(({ settings }) => settings.findings);
-  const experiment = read.length === 0 ? given : { ...given, text: withoutSizes(given.text, first), findings };
-  if (!experiment.axes.some(({ path, override }) => path === FILES && override === undefined))
-    return { ...experiment, axes };
+
+  const findings: SettingsFinding[] = documents.flatMap(({ settings }) => settings.findings);
+  const experiment = documents.length === 0 ? given : { ...given, text: withoutSizes(given.text, first), findings };
+  const variesFiles = experiment.axes.some(({ path, override }) => path === FILES_PATH && override === undefined);
+  if (!variesFiles) return { ...experiment, axes };
+
   // That axis now sets all options, so the axes of single options must be applied after it.
-  const sorted = [...axes.filter((axis) => !isOfOption(axis)), ...axes.filter(isOfOption)];
-  const plots = experiment.plots.map((plot) => ({ ...plot, by: plot.by.map((by) => (by === FILES ? OPTIONS : by)) }));
+  const sorted = [...axes.filter((axis) => !variesOneOption(axis)), ...axes.filter(variesOneOption)];
+  const plots = experiment.plots.map((plot) => ({
+    ...plot,
+    by: plot.by.map((by) => (by === FILES_PATH ? OPTIONS : by)),
+  }));
   return { ...experiment, axes: sorted, plots };
 }
 
-const isOfOption = ({ path }: Axis): boolean => path.startsWith(`${OPTIONS}.`);
+const variesOneOption = ({ path }: Axis): boolean => path.startsWith(`${OPTIONS}.`);
 
-/** The size that the first cell's file has decided is not the other cells'. */
+/** Removes the cluster size that the first cell's files have set, because it does not apply to the other cells. */
 function withoutSizes(text: string, { settings: { decided } }: ScenarioDocument): string {
   if (decided.length === 0) return text;
   const document = new ScenarioDocument(text, "-");
-  for (const keys of decided.map(({ path }) => path.split(".")))
+
+  for (const keys of decided.map(({ path }) => path.split("."))) {
     if (document.yaml.hasIn(keys)) document.yaml.deleteIn(keys);
+  }
   document.isOverridden = true;
   return document.text;
 }
 
-/** `settingsOf` returns the options, and then any size that the files decide. */
+/** Replaces file names in an axis's values. `settingsOf` returns the options, then any size that the files decide. */
 function embeddedAxis(axis: Axis, settingsOf: (overrides: readonly Override[]) => Override[]): Axis {
   const { path, override } = axis;
   if (override !== undefined) return axis;
+
   const values = axis.values.map((value) => {
     const { text, overrides } = value;
-    if (path === FILES || (path === OPTIONS && namesFile(text))) {
-      const own = settingsOf([{ path, value: text }]);
-      return { ...value, text: own[0]!.value, ...(own.length > 1 && { overrides: own }) };
+    const isFileChoice = path === FILES_PATH || (path === OPTIONS && namesFile(text));
+    if (isFileChoice) {
+      const settings = settingsOf([{ path, value: text }]);
+      return { ...value, text: settings[0]!.value, ...(settings.length > 1 && { overrides: settings }) };
     }
-    if (!overrides?.some((one) => one.path === OPTIONS && namesFile(one.value))) return value;
-    const own = settingsOf(overrides);
-    return { ...value, overrides: overrides.flatMap((one) => (one.path === OPTIONS ? own : one)) };
+    // A named cell has its settings in `overrides`.
+    if (!overrides?.some((setting) => setting.path === OPTIONS && namesFile(setting.value))) return value;
+    const settings = settingsOf(overrides);
+    return { ...value, overrides: overrides.flatMap((setting) => (setting.path === OPTIONS ? settings : setting)) };
   });
-  return { ...axis, path: path === FILES ? OPTIONS : path, values };
+  return { ...axis, path: path === FILES_PATH ? OPTIONS : path, values };
 }
 
-/** `options` is JSON. A connection string is no file. */
+/** Whether `options`, which is JSON, names a configuration file. A connection string does not count. */
 function namesFile(options: string): boolean {
   const named: unknown = Object(JSON.parse(options))[PROPERTIES];
-  return [named].flat().some((one) => typeof one === "string" && !one.includes("://"));
+  return [named].flat().some((entry) => typeof entry === "string" && !entry.includes("://"));
 }
 
-function embedded(overrides: readonly Override[], { written, embed }: Embedder): ScenarioDocument {
+/** The scenario with these overrides applied and its files embedded. */
+function embeddedDocument(overrides: readonly Override[], { written, embed }: Embedder): ScenarioDocument {
   const document = written();
   removeExperiment(document);
   applyOverrides(document, overrides);

@@ -17,8 +17,8 @@ export function withDatagrams({ text, axes, ...others }: Experiment): Experiment
         ...value,
         ...(axis.path === "network" && { text: networkWith(value.text) }),
         ...(value.overrides && {
-          overrides: value.overrides.map((one) =>
-            one.path === "network" ? { ...one, value: networkWith(one.value) } : one,
+          overrides: value.overrides.map((override) =>
+            override.path === "network" ? { ...override, value: networkWith(override.value) } : override,
           ),
         }),
       })),

@@ -12,12 +12,15 @@ export function caveatsOf(
 ): Pick<RunResult, "caveats"> {
   const caveats = [...(quoted ?? metricsIn(question?.answer ?? "")), ...measured].flatMap((metric) => {
     const limit = facts.metrics[metric] ?? null;
+    if (limit === null) return [];
     // Bad events that were counted did happen. Only their absence needs evidence.
-    if (limit === null || (limit > 0 && metricInfo(metric)?.kind === "events" && metric.endsWith(".count"))) return [];
+    if (limit > 0 && metricInfo(metric)?.kind === "events" && metric.endsWith(".count")) return [];
+
     const bound = facts.lowerBounds?.[metric];
     const evidence = facts.evidenceOf({ metric, limit, isUpperBound: true });
     const isLowerBound = bound !== undefined || evidence.isLowerBound === true;
-    const remark = isLowerBound ? evidence.note : measured.includes(metric) ? evidence.warning : undefined;
+    const warning = measured.includes(metric) ? evidence.warning : undefined;
+    const remark = isLowerBound ? evidence.note : warning;
     const text = bound ?? evidence.gap ?? remark;
     return text === undefined ? [] : [[metric, { text, isLowerBound }] as const];
   });

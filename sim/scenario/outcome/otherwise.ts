@@ -52,26 +52,27 @@ export function readOtherwise(
     return { settings, scenario: parse(yaml.toString({ lineWidth: 0 }), settings) };
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
-    for (const diagnostic of error.diagnostics)
-      reader.report(
-        spotOfMistake(diagnostic, reader, path.join(".")),
-        `${what}: ${diagnostic.message}`,
-        diagnostic.hint,
-      );
+    for (const diagnostic of error.diagnostics) {
+      reader.report(spotOfError(diagnostic, reader, path.join(".")), `${what}: ${diagnostic.message}`, diagnostic.hint);
+    }
     throw new InputError(reader.diagnostics);
   }
 }
 
 /** Where to report a diagnostic: at a setting's key or value if that is invalid, and otherwise at the whole map. */
-function spotOfMistake({ file, line, column }: Diagnostic, reader: Reader, at: string): Spot {
+function spotOfError({ file, line, column }: Diagnostic, reader: Reader, at: string): Spot {
   const settings = reader.spotOf(at);
   const items = isMap(settings.node) ? settings.node.items : [];
   // The settings are applied like `--set` flags, so their diagnostics name `--set` as the file.
-  const own = items.find(({ key }) => isScalar(key) && file.startsWith(`--set ${String(key.value)}=`));
-  if (own === undefined) return settings;
-  const path = String((own.key as Scalar).value);
+  const setting = items.find(({ key }) => isScalar(key) && file.startsWith(`--set ${String(key.value)}=`));
+  if (setting === undefined) return settings;
+  const path = String((setting.key as Scalar).value);
   const valueColumn = line === 1 ? column - `${path}=`.length : column;
-  return reader.below(settings, valueColumn <= 0 ? own.key : partAt(own.value as Node, line, valueColumn), path);
+  return reader.below(
+    settings,
+    valueColumn <= 0 ? setting.key : partAt(setting.value as Node, line, valueColumn),
+    path,
+  );
 }
 
 const flowText = (value: unknown): string => stringify(value, { collectionStyle: "flow", lineWidth: 0 }).trim();

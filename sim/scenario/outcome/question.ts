@@ -1,4 +1,10 @@
-/** Scenarios that answer a question with figures from their run, and from a second run with changed settings. */
+/**
+ * Scenarios that answer a question with figures from their run, and from a second run with changed settings.
+ *
+ * An answer is a template such as "Yes. {jobs.dead.count} jobs died." Its fixed words were written for one outcome,
+ * which the scenario's expectations on the quoted metrics describe. Those are its premises. If a run contradicts
+ * them, the answer lists only the figures.
+ */
 import { labelledInfo, metricInfo, metricsFor } from "../../metrics/index.ts";
 import { splitSlice } from "../../metrics/slices.ts";
 import type { AnyProtocol } from "../../protocol.ts";
@@ -16,6 +22,7 @@ import { withStatistic } from "../../metrics/percentiles.ts";
 export function checkQuestion(file: ScenarioFile, protocol: AnyProtocol, reader: Reader): void {
   const { answer, changed } = file.question ?? {};
   if (answer !== undefined) checkTemplate(answer, "question.answer", protocol, reader);
+
   if (changed === undefined) return;
   checkTemplate(changed, "question.changed", protocol, reader);
   if (reader.at("question.change") !== undefined) return;
@@ -27,25 +34,33 @@ export function checkQuestion(file: ScenarioFile, protocol: AnyProtocol, reader:
 }
 
 function checkTemplate(template: string, path: string, protocol: AnyProtocol, reader: Reader): void {
-  const at = reader.at(path);
-  if (at === undefined) return;
+  const spot = reader.at(path);
+  if (spot === undefined) return;
+
   const placeholders = placeholdersIn(template);
-  if (placeholders.length === 0)
-    reader.report(at, "an answer must quote at least one metric", "write the metric's name in braces: {latency.p99}");
+  if (placeholders.length === 0) {
+    reader.report(spot, "an answer must quote at least one metric", "write the metric's name in braces: {latency.p99}");
+  }
+
   const known = Object.keys(metricsFor(protocol));
   for (const placeholder of placeholders) {
-    const [{ text }, { metric }] = [placeholder, splitSlice(placeholder.metric)];
-    reader.metrics.push({ spot: at, name: placeholder.metric });
-    const usual = withStatistic(metric, "p99");
-    const isKnown = known.includes(usual) || labelledInfo(usual, protocol.metrics) !== undefined;
-    if (!isKnown && !(metric.startsWith("latency.") && metricInfo(metric) !== undefined))
-      reader.report(at, misspelt(`unknown metric '${metric}'`, metric, known), "see `splitbrain list metrics`");
-    else if (!isWellFormed(placeholder))
+    const { text } = placeholder;
+    const { metric } = splitSlice(placeholder.metric);
+    reader.metrics.push({ spot, name: placeholder.metric });
+
+    // Other percentiles are looked up under the name of their p99.
+    const listedName = withStatistic(metric, "p99");
+    const isListed = known.includes(listedName) || labelledInfo(listedName, protocol.metrics) !== undefined;
+    const isKnown = isListed || (metric.startsWith("latency.") && metricInfo(metric) !== undefined);
+    if (!isKnown) {
+      reader.report(spot, misspelt(`unknown metric '${metric}'`, metric, known), "see `splitbrain list metrics`");
+    } else if (!isWellFormed(placeholder)) {
       reader.report(
-        at,
+        spot,
         `${text} needs two alternatives separated by |`,
         `write {${metric} singular|plural} or {${metric}? text if above zero|text if zero}`,
       );
+    }
   }
 }
 
@@ -54,6 +69,7 @@ export function questionOf({ question }: ScenarioFile, reader: Reader, parse: Pa
   if (question === undefined) return undefined;
   const { asks = "", answer = "", changed } = question;
   if (reader.at("question.change") === undefined) return { asks, answer };
+
   const { settings, scenario } = readOtherwise(reader, ["question", "change"], "with the change", parse, (yaml) =>
     yaml.get("expect", true),
   );
@@ -62,18 +78,19 @@ export function questionOf({ question }: ScenarioFile, reader: Reader, parse: Pa
 }
 
 /** The metrics that a template quotes without adapting its wording to them through `{metric? …|…}`. */
-function assumedBy(template: string): string[] {
+function assumedMetrics(template: string): string[] {
   const choices = placeholdersIn(template).filter(({ isChoice }) => isChoice);
   return metricsIn(template).filter((metric) => !choices.some((choice) => choice.metric === metric));
 }
 
 /** The scenario's expectations on those metrics describe the outcome that `answer` was written for. */
 function premisesOf(template: string, { expectations }: RunResult): ExpectationResult[] {
-  const assumed = assumedBy(template);
+  const assumed = assumedMetrics(template);
   return expectations.filter(({ name }) => assumed.includes(name));
 }
 
-const holds = ({ verdict }: ExpectationResult): boolean => verdict === "pass";
+const passes = ({ verdict }: ExpectationResult): boolean => verdict === "pass";
+/** The "Yes" or "No" that a template starts with. */
 const fixedYesOrNo = (template: string): string | undefined => /^(?:Yes|No)(?=[.,:;!])/.exec(template)?.[0];
 
 /** Replaces a sentence that may be false for this run: "jobs.dead.count was 0 and jobs.time.max was 2s." */
@@ -86,11 +103,13 @@ function figuresOnly(template: string, run: RunResult): string {
   return `In this run, ${list}.`;
 }
 
-function sentence(template: string, run: RunResult, applies: boolean): string {
+/** Fills in the template if its wording `applies` and its figures are final, and appends the run's caveats. */
+function renderAnswer(template: string, run: RunResult, applies: boolean): string {
   const isMeasured = metricsIn(template).every((metric) => valueOf(metric, run.metrics) !== null);
   const caveats = Object.entries(run.caveats ?? {});
   // "It caught up after 20s" is false if that interval never ended.
   const isFinal = !caveats.some(([metric, { isLowerBound }]) => isLowerBound && /\.(max|last)$/.test(metric));
+
   const remarks = caveats.map(
     ([metric, { text, isLowerBound }]) => `${metric} is ${isLowerBound ? "a lower bound" : "incomplete"}: ${text}.`,
   );
@@ -103,14 +122,16 @@ function answerWithChange({ answer, changedAnswer }: Question, first: RunResult,
     // A fixed "No." after a fixed "Yes." claims that the change helped, which is false if the problem is still there.
     const claim = fixedYesOrNo(changedAnswer);
     const premises = premisesOf(changedAnswer, second);
-    const persists = premises.length > 0 && premises.every(holds);
-    return sentence(changedAnswer, second, claim === undefined || claim === fixedYesOrNo(answer) || !persists);
+    const persists = premises.length > 0 && premises.every(passes);
+    const reversesAnswer = claim !== undefined && claim !== fixedYesOrNo(answer);
+    return renderAnswer(changedAnswer, second, !(reversesAnswer && persists));
   }
+
   // Without a sentence of its own, the second run reuses `answer` unless the outcome may have flipped.
   const isZero = (metric: string, run: RunResult): boolean => valueOf(metric, run.metrics) === 0;
-  const flipped = assumedBy(answer).some((metric) => isZero(metric, first) !== isZero(metric, second));
-  const applies = !flipped && fixedYesOrNo(answer) === undefined && premisesOf(answer, second).every(holds);
-  return sentence(answer, second, applies);
+  const flipped = assumedMetrics(answer).some((metric) => isZero(metric, first) !== isZero(metric, second));
+  const applies = !flipped && fixedYesOrNo(answer) === undefined && premisesOf(answer, second).every(passes);
+  return renderAnswer(answer, second, applies);
 }
 
 /** Adds the answers to a result. `changed` is the result of the run with the question's `change`. */
@@ -121,7 +142,7 @@ export function withAnswer(result: RunResult, question: Question, changed?: RunR
     ...result,
     question: {
       asks,
-      answer: sentence(answer, result, premisesOf(answer, result).every(holds)),
+      answer: renderAnswer(answer, result, premisesOf(answer, result).every(passes)),
       ...(changed !== undefined && { change: settings, changed: answerWithChange(question, result, changed) }),
     },
   };

@@ -1,4 +1,7 @@
-/** A scenario's slices: those that it declares, those of its clients' regions, and the periods of its faults. */
+/**
+ * A slice is a subset of a run's operations, by client or by time, that metrics can measure: `latency.p99@eu`.
+ * A scenario has the slices that it declares, one for each region with clients, and the periods of its faults.
+ */
 import { PERIODS, splitPeriod } from "../../metrics/periods.ts";
 import { isSliceable, splitSlice, type Slice } from "../../metrics/slices.ts";
 import { regionOf } from "../../metrics/traffic.ts";
@@ -12,59 +15,73 @@ import { quote } from "../values/quantities.ts";
 
 const NAME = /^[A-Za-z][\w-]*$/;
 /** Every operation is compared with every slice. */
-const MOST_SLICES = 100;
+const MAX_SLICES = 100;
 
-const endpointsOf = ({ nodes }: Places, clients: number): number[] =>
+/** Clients are numbered after the nodes. */
+const clientEndpoints = ({ nodes }: Places, clients: number): number[] =>
   Array.from({ length: clients }, (_, index) => nodes + index);
 
 const selects = (end: End, client: number, places: Places): boolean => end.type === "all" || isAt(end, client, places);
 
 /** The regions come first. A slice of all clients is followed by its part in each region, such as `during.eu`. */
 export function slicesOf({ slices = {} }: ScenarioFile, places: Places, count: number): Slice[] {
-  const all = endpointsOf(places, count);
+  const endpoints = clientEndpoints(places, count);
   const byRegion = new Map<string, number[]>();
-  for (const client of all) {
+  for (const client of endpoints) {
     const region = regionOf(places.zones[client]!, places.regions?.names);
-    if (region !== "") (byRegion.get(region) ?? byRegion.set(region, []).get(region)!).push(client);
+    if (region === "") continue;
+    if (!byRegion.has(region)) byRegion.set(region, []);
+    byRegion.get(region)!.push(client);
   }
   const regions = Array.from(byRegion, ([region, clients]) => ({ name: region, region, clients }));
+
   const declared = Object.entries(slices).flatMap(([name, { clients, between } = {}]): Slice[] => {
     const period = between && { between: { fromNs: between[0], untilNs: between[1] } };
-    if (clients === undefined)
-      return [{ name, ...period }, ...regions.map((one) => ({ ...one, ...period, name: `${name}.${one.name}` }))];
-    return [{ name, ...period, clients: all.filter((client) => clients.some((end) => selects(end, client, places))) }];
+    if (clients === undefined) {
+      const perRegion = regions.map((region) => ({ ...region, ...period, name: `${name}.${region.name}` }));
+      return [{ name, ...period }, ...perRegion];
+    }
+    const isSelected = (client: number): boolean => clients.some((end) => selects(end, client, places));
+    return [{ name, ...period, clients: endpoints.filter(isSelected) }];
   });
+
   return [...regions.filter(({ name }) => !Object.hasOwn(slices, name)), ...declared];
 }
 
 /** Adds the periods that these metrics name, unless the scenario has slices with those names. */
 export function withPeriods(slices: readonly Slice[], metrics: readonly string[]): Slice[] {
-  const has = (name: string): boolean => slices.some((slice) => slice.name === name);
+  const isDeclared = (name: string): boolean => slices.some((slice) => slice.name === name);
   const named = new Set(metrics.flatMap((metric) => splitSlice(metric).slice ?? []));
   const periods = [...named].flatMap((name): Slice[] => {
     const { period, region } = splitPeriod(name) ?? {};
-    if (period === undefined || has(name) || has(period)) return [];
+    if (period === undefined || isDeclared(name) || isDeclared(period)) return [];
+
     if (region === undefined) return [{ name, period }];
-    return slices.filter((slice) => slice.name === region && slice.region).map((one) => ({ ...one, name, period }));
+    return slices.filter((slice) => slice.name === region && slice.region).map((slice) => ({ ...slice, name, period }));
   });
   return [...slices, ...periods];
 }
 
+/** Says how to get a slice that does not exist. */
 function sliceHint(slice: string, reader: Reader): string {
   const zones = [...new Set(reader.zones)];
   const region = splitPeriod(slice)?.region ?? slice;
-  if (zones.some((zone) => isWithin(zone, region)))
+  if (zones.some((zone) => isWithin(zone, region))) {
     return `place clients there, in \`workload\`: \`at: { ${zones.map((zone) => `${zone}: 1`).join(", ")} }\``;
+  }
   const builtIn = `${PERIODS.join(", ")} and each region in \`workload.at\` are slices`;
   return `${builtIn}; to declare another, write \`slices: { ${slice.split(".")[0]}: { between: [5s, 10s] } }\``;
 }
 
+/** Checks the declared slices, and each metric in the file that names a slice. */
 export function checkSlices(file: ScenarioFile, clients: number | undefined, reader: Reader): void {
   const declared = Object.entries(file.slices ?? {});
-  const named = reader.metrics.filter(({ name }) => splitSlice(name).slice !== undefined);
-  if (clients === undefined || declared.length + named.length === 0) return;
-  if (declared.length > MOST_SLICES)
-    return reader.report(reader.spotOf("slices"), `there are ${declared.length} slices; the limit is ${MOST_SLICES}`);
+  const slicedMetrics = reader.metrics.filter(({ name }) => splitSlice(name).slice !== undefined);
+  if (clients === undefined || declared.length + slicedMetrics.length === 0) return;
+
+  if (declared.length > MAX_SLICES) {
+    return reader.report(reader.spotOf("slices"), `there are ${declared.length} slices; the limit is ${MAX_SLICES}`);
+  }
   for (const [name, slice] of declared) {
     const path = `slices.${name}`;
     // In a result, `Ns` at the end of a metric's name marks a duration.
@@ -72,14 +89,18 @@ export function checkSlices(file: ScenarioFile, clients: number | undefined, rea
       const rule = "start with a letter, then use letters, digits, - and _, and do not end with Ns";
       reader.report(reader.keyAt(path) ?? reader.spotOf(path), `${quote(name)} is not a valid slice name: ${rule}`);
     }
-    for (const end of slice?.clients ?? [])
-      if (end.type === "name" && file.nodes?.includes(end.name) === true)
+    for (const end of slice?.clients ?? []) {
+      if (end.type === "name" && file.nodes?.includes(end.name) === true) {
         reader.report(reader.spotOf(`${path}.clients`), `a slice selects clients, but ${quote(end.name)} is a node`);
+      }
+    }
   }
-  const own = slicesOf(file, placesOf(file, clients, reader), clients);
-  const wanted = [...named.map(({ name }) => name), ...PERIODS.map((period) => `availability@${period}`)];
-  const known = withPeriods(own, wanted).map(({ name }) => name);
-  for (const { name, spot } of named) {
+
+  const slices = slicesOf(file, placesOf(file, clients, reader), clients);
+  // Every period is requested too, so that a misspelt one gets a suggestion.
+  const wanted = [...slicedMetrics.map(({ name }) => name), ...PERIODS.map((period) => `availability@${period}`)];
+  const known = withPeriods(slices, wanted).map(({ name }) => name);
+  for (const { name, spot } of slicedMetrics) {
     const { metric, slice = "" } = splitSlice(name);
     if (!isSliceable(metric)) {
       const sliceable = "latency.*, staleness.*, availability, operations.perSecond and operations.invoked";

@@ -1,4 +1,4 @@
-/** A trace's result with the fields that this version gives it. */
+/** Upgrades the result in an older trace to the fields that this version gives it. */
 import { endingIn, factsInDetail } from "../../explain/free-text.ts";
 import { metricInfo } from "../../metrics/index.ts";
 import { RESULT_REVISION, type ExpectationResult, type RunResult } from "../../result/result.ts";
@@ -12,12 +12,16 @@ const PARSERS = new Map<string, (text: string) => number>([
   ["bytes", parseSize],
 ]);
 
-/** Anything that is no run's result is returned as it is. */
+/** Anything other than a run's result is returned unchanged. */
 export function upgradedResult<Stored>(given: Stored): Stored {
   const stored = withEndings(withCurrentNames(given));
   const { revision, expectations, metrics = {} } = Object(stored) as Partial<RunResult>;
   if (revision !== undefined || !Array.isArray(expectations)) return stored;
-  return { ...stored, revision: RESULT_REVISION, expectations: expectations.map((one) => upgraded(one, metrics)) };
+  return {
+    ...stored,
+    revision: RESULT_REVISION,
+    expectations: expectations.map((expectation) => upgraded(expectation, metrics)),
+  };
 }
 
 /** A result names options, and may have a metric whose name had the prefix. */

@@ -1,4 +1,7 @@
-/** A verdict other than pass as the message of an exception, for a test runner to show. */
+/**
+ * Formats a failed or unknown verdict as the message of an exception, for a test runner to show. The message is a
+ * series of titled sections, such as "Faults" and "Last log lines". Empty sections are left out.
+ */
 import { STACKS, stackLines } from "../services/describe.ts";
 import { accountLines } from "../../explain/cluster/words.ts";
 import { storyCode, storyLines } from "../../explain/data/report.ts";
@@ -28,6 +31,7 @@ export interface Described {
 const MAX_FAULTS = 12;
 const MAX_ERRORS = 3;
 
+/** One line for each fault that took effect, up to `MAX_FAULTS`. */
 function faultLines(faults: readonly FaultResult[]): string[] {
   const injected = faults.filter(({ did }) => did);
   const lines = injected.slice(0, MAX_FAULTS).map(({ fault, nodes, to, fromNs, untilNs }) => {
@@ -37,24 +41,28 @@ function faultLines(faults: readonly FaultResult[]): string[] {
   return injected.length > MAX_FAULTS ? [...lines, `  … and ${injected.length - MAX_FAULTS} more`] : lines;
 }
 
+/** One text with the title and the lines, or none if there are no lines. */
 const section = (title: string, lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : [[`${title}:`, ...lines].join("\n")];
 
 /** What a hunt shows below a failure's message. */
 export function detailLines({ services, faults }: RunResult, name: string): string[] {
-  const failure = services?.failures.find((one) => one.name === name);
+  const failure = services?.failures.find((candidate) => candidate.name === name);
   const account = services?.account?.name === name ? services.account : undefined;
   const story = services && storyFor(services, name);
   const steps = story?.steps ?? [];
+
   // The story of a failover has its faults, and a cluster's last log lines are rarely about the failure.
   const isOfCluster = account !== undefined || steps.some(({ type }) => type === "leader");
   const hasLogs = failure !== undefined && failure.story?.pattern === undefined && !isOfCluster;
+
+  const omitsFaults = account !== undefined || (isOfCluster && faults.length <= 2);
   const sections = [
     ...section("Code", storyCode(story)),
     ...section("What happened", account === undefined ? [] : accountLines(account)),
     ...section(STACKS, stackLines(services)),
     ...section(DOWN, downLines(failure)),
-    ...section("Faults", account !== undefined || (isOfCluster && faults.length <= 2) ? [] : faultLines(faults)),
+    ...section("Faults", omitsFaults ? [] : faultLines(faults)),
     ...section("Errors inside programs", services === undefined ? [] : programErrorLines(services, MAX_ERRORS)),
     ...section(RELATED_LOGS, relatedLines(failure)),
     ...section("Last log lines", hasLogs ? lastLines(failure) : []),
@@ -71,10 +79,15 @@ export function detailLines({ services, faults }: RunResult, name: string): stri
 export function describeFailure(result: RunResult, command: string, folder: string, origin?: string): Described {
   const { services, verdict, expectations, warnings = [] } = result;
   const [failure] = services?.failures ?? [];
-  const open = expectations.filter((one) => one.verdict === verdict).map(({ name, detail }) => `${name}: ${detail}`);
-  const headline = verdict === "fail" ? open.join("\n") : `The verdict is unknown. ${open.join("\n")}`;
-  const [faults, story] = [faultLines(result.faults), (services?.stall ?? failure)?.story];
+  const reasons = expectations
+    .filter((expectation) => expectation.verdict === verdict)
+    .map(({ name, detail }) => `${name}: ${detail}`);
+  const headline = verdict === "fail" ? reasons.join("\n") : `The verdict is unknown. ${reasons.join("\n")}`;
+
+  const faults = faultLines(result.faults);
+  const story = (services?.stall ?? failure)?.story;
   const where = failure && `The test failed in ${failure.name} at ${formatInstant(failure.atNs)}.`;
+
   const parts = [
     failure?.message.trimEnd() ?? headline,
     [where, origin, faults.length === 0 ? "No fault was injected." : undefined].filter(Boolean).join(" "),
@@ -94,9 +107,11 @@ export function describeFailure(result: RunResult, command: string, folder: stri
     ),
     ...section("Repeat it with", [`  ${command}`]),
   ];
+
   const frames = (failure?.stack.split("\n") ?? []).filter((frame) => frame !== "" && !frame.includes("node_modules/"));
-  const absolute = (frame: string): string => frame.replace(/^( *at (?:.*? \()?)/, (start) => `${start}${folder}/`);
-  return { message: parts.filter((part) => part !== "").join("\n\n"), frames: frames.map(absolute) };
+  const withAbsolutePath = (frame: string): string =>
+    frame.replace(/^( *at (?:.*? \()?)/, (start) => `${start}${folder}/`);
+  return { message: parts.filter((part) => part !== "").join("\n\n"), frames: frames.map(withAbsolutePath) };
 }
 
 interface UndecidedHunt {
@@ -110,11 +125,12 @@ interface UndecidedHunt {
   }[];
 }
 
+/** The message for a hunt whose verdict is unknown. */
 export function describeUndecided({ runs, withoutVerdict, warnings = [] }: UndecidedHunt): string {
-  const reasons = withoutVerdict.map(
-    (one) =>
-      `  ${countOf(one.runs, "run")}, first with seed ${one.seed}: ${one.message}${one.scenario === undefined ? "" : `\n    The run is in ${one.scenario}.`}`,
-  );
+  const reasons = withoutVerdict.map((group) => {
+    const location = group.scenario === undefined ? "" : `\n    The run is in ${group.scenario}.`;
+    return `  ${countOf(group.runs, "run")}, first with seed ${group.seed}: ${group.message}${location}`;
+  });
   const why = reasons.length === 0 ? ["  No fault took effect, or no operation completed."] : reasons;
   return [`The verdict of ${countOf(runs, "run")} is unknown:`, ...why, ...section("Warnings", warnings)].join("\n");
 }

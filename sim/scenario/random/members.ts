@@ -7,22 +7,21 @@ import type { Scene } from "./victims.ts";
 /** A node's group is its name without the number, such as `broker-`. A new node is named after a group. */
 const groupOf = (name: string): string => name.replace(/\d+$/, "");
 
-const named = (): boolean => true;
-const oneOf = ({ nodes, reach }: Scene, dice: Dice): string =>
+const always = (): boolean => true;
+const pickNode = ({ nodes, reach }: Scene, dice: Dice): string =>
   dice.pick(reach === undefined ? nodes : reach.among.filter((name) => nodes.includes(name)));
 
 /** These faults have no end. {@link Members} finalizes their targets once the whole schedule is generated. */
 export const memberKinds: { readonly [kind: string]: DrawableKind } = {
-  join: { isOnlyNamed: named, draw: (dice, { nodes }) => ({ value: groupOf(dice.pick(nodes)) }) },
+  join: { isOnlyNamed: always, draw: (dice, { nodes }) => ({ value: groupOf(dice.pick(nodes)) }) },
   leave: {
-    isOnlyNamed: named,
-    lacks: ({ nodes, reach }) =>
-      nodes.length < 3
-        ? "at least three nodes"
-        : reach?.among.some((name) => nodes.includes(name)) === false
-          ? "targets that are selected by name, zone or role"
-          : undefined,
-    draw: (dice, scene) => ({ value: oneOf(scene, dice) }),
+    isOnlyNamed: always,
+    lacks: ({ nodes, reach }) => {
+      if (nodes.length < 3) return "at least three nodes";
+      const hasNamedTarget = reach === undefined || reach.among.some((name) => nodes.includes(name));
+      return hasNamedTarget ? undefined : "targets that are selected by name, zone or role";
+    },
+    draw: (dice, scene) => ({ value: pickNode(scene, dice) }),
   },
 };
 
@@ -64,8 +63,9 @@ export class Members {
 
   #mayLeave(name: string): boolean {
     const isOfGroup = (other: string): boolean => groupOf(other) === groupOf(name);
-    const [size, gone] = [this.#nodes.filter(isOfGroup).length, [...this.#left].filter(isOfGroup).length];
-    if (this.#left.has(name) || gone + 1 > Math.floor((size - 1) / 2)) return false;
+    const size = this.#nodes.filter(isOfGroup).length;
+    const departed = [...this.#left].filter(isOfGroup).length;
+    if (this.#left.has(name) || departed + 1 > Math.floor((size - 1) / 2)) return false;
     this.#left.add(name);
     return true;
   }

@@ -1,4 +1,8 @@
-/** Which nodes random faults may target, and how many at once: `random: { nodes: role(broker), atMost: minority }`. */
+/**
+ * The reach of random faults: which nodes they may target, and how many at once. For example,
+ * `random: { nodes: role(broker), atMost: minority }`. An item is one generated fault, and the scene describes the
+ * cluster for which the faults are generated.
+ */
 import { isWithin } from "../../world/network/link.ts";
 import type { Selector } from "../../world/config.ts";
 import type { ScenarioFile } from "../file.ts";
@@ -24,32 +28,26 @@ export function reachOf(
   dice: Dice,
 ): Reach | undefined {
   if (selector === undefined && atMost === undefined) return undefined;
+
   const { nodes, hasLeader } = scene;
-  const named =
-    selector === undefined
-      ? nodes
-      : [
-          ...new Set(
-            namesOf(
-              selector,
-              { nodes, zones, roles: file.roleOf ?? [], parts: scene.parts ?? {}, clients: scene.programs ?? [] },
-              dice,
-            ),
-          ),
-        ];
-  const words = selector === undefined && hasLeader ? ["leader", "follower"] : [];
+  const cluster = { nodes, zones, roles: file.roleOf ?? [], parts: scene.parts ?? {}, clients: scene.programs ?? [] };
+  const named = selector === undefined ? nodes : [...new Set(namesOf(selector, cluster, dice))];
+  const dynamicTargets = selector === undefined && hasLeader ? ["leader", "follower"] : [];
   return {
-    among: [...named, ...words],
+    among: [...named, ...dynamicTargets],
     atMost: atMost === "minority" ? Math.floor((named.length - 1) / 2) : (atMost ?? Infinity),
   };
 }
 
-/** The scene of a schedule that has this reach. Client programs are targeted only if `nodes` is left out or names them. */
+/**
+ * The scene of a schedule that has this reach. Client programs are targeted only if `nodes` is left out or names
+ * them.
+ */
 export function sceneWithin(scene: Scene, reach: Reach | undefined, { nodes }: RandomParams): Scene {
   if (nodes === undefined) return { ...scene, reach };
-  const names = (reach?.among ?? []).filter(
-    (name) => (/^c[1-9]\d*$/.test(name) || scene.programs?.includes(name) === true) && !scene.nodes.includes(name),
-  );
+
+  const isClient = (name: string): boolean => /^c[1-9]\d*$/.test(name) || scene.programs?.includes(name) === true;
+  const names = (reach?.among ?? []).filter((name) => isClient(name) && !scene.nodes.includes(name));
   const arePrograms = (scene.programs ?? []).length > 0;
   return { ...scene, reach, programs: [], ...(names.length > 0 && { targetedClients: { names, arePrograms } }) };
 }
@@ -68,7 +66,7 @@ interface Cluster {
 }
 
 /** The nodes that run a part, or a random one of its instances. */
-function runnersOf(part: string, { parts }: Cluster, dice: Dice): readonly string[] {
+function nodesRunning(part: string, { parts }: Cluster, dice: Dice): readonly string[] {
   const instances = Object.keys(parts).filter((name) => name.replace(/-\d+$/, "") === part);
   return parts[part] ?? parts[dice.pick(instances)] ?? [];
 }
@@ -77,15 +75,18 @@ function runnersOf(part: string, { parts }: Cluster, dice: Dice): readonly strin
 function namesOf(selector: Selector, cluster: Cluster, dice: Dice): readonly string[] {
   const { zones, roles } = cluster;
   const isOfPart = selector.type === "all" || selector.type === "minority" || selector.type === "majority";
-  const nodes = isOfPart && selector.part !== undefined ? runnersOf(selector.part, cluster, dice) : cluster.nodes;
+  const nodes = isOfPart && selector.part !== undefined ? nodesRunning(selector.part, cluster, dice) : cluster.nodes;
+
+  // A role also selects by name: `worker` selects `worker-1` and `worker-2`, whether they are nodes or clients.
   const role = "role" in selector ? selector.role : undefined;
-  const named = [...nodes, ...cluster.clients].filter((name) => name.replace(/-\d+$/, "") === role);
-  if (named.length > 0) return selector.type === "random" ? dice.some(named, 1) : named;
+  const instances = [...nodes, ...cluster.clients].filter((name) => name.replace(/-\d+$/, "") === role);
+  if (instances.length > 0) return selector.type === "random" ? dice.some(instances, 1) : instances;
+
   switch (selector.type) {
     case "node":
       return [selector.node];
     case "list":
-      return selector.of.flatMap((one) => namesOf(one, cluster, dice));
+      return selector.of.flatMap((member) => namesOf(member, cluster, dice));
     case "all":
     case "rest":
       return nodes;
@@ -118,48 +119,55 @@ export const isUncounted = (name: string): boolean => name.startsWith("role(");
 export function withinReach(items: readonly Item[], scene: Scene, dice: Dice): Item[] {
   const { atMost = Infinity } = scene.reach ?? {};
   if (atMost === Infinity) return items.slice();
+
   const kept: Item[] = [];
   // Permanent faults come first, because all others must fit around them.
-  const inTurn = [
+  const ordered = [
     ...items.filter(({ lasts }) => lasts === undefined),
     ...items.filter(({ lasts }) => lasts !== undefined).sort((a, b) => a.at - b.at),
   ];
-  for (const item of inTurn) {
-    const around = kept.filter((other) => meet(spanOf(other), spanOf(item)));
-    const fits = (one: Item): boolean => mostAtOnce([...around, one], scene) <= atMost;
-    const targeted = [...new Set(around.flatMap((other) => targetsOfItem(other, scene)))].filter((name) =>
-      isNamed(name, scene),
-    );
-    const others = { ...scene, reach: { among: targeted, atMost } };
-    const aimed =
-      fits(item) || targeted.length === 0 || lacksTargets(item.kind, others)
-        ? item
-        : { ...item, params: { ...item.params, value: drawableIn(scene, item.kind).draw(dice, others).value } };
-    if (fits(aimed)) kept.push(aimed);
+
+  for (const item of ordered) {
+    const concurrent = kept.filter((other) => overlap(spanOf(other), spanOf(item)));
+    const fits = (candidate: Item): boolean => peakFaultyNodes([...concurrent, candidate], scene) <= atMost;
+    if (fits(item)) {
+      kept.push(item);
+      continue;
+    }
+
+    const targeted = new Set(concurrent.flatMap((other) => targetsOfItem(other, scene)));
+    const faulty = [...targeted].filter((name) => isNamed(name, scene));
+    const amongFaulty = { ...scene, reach: { among: faulty, atMost } };
+    if (faulty.length === 0 || lacksTargets(item.kind, amongFaulty)) continue;
+
+    const { value } = drawableIn(scene, item.kind).draw(dice, amongFaulty);
+    const redirected = { ...item, params: { ...item.params, value } };
+    if (fits(redirected)) kept.push(redirected);
   }
   return kept;
 }
 
 /** A fault with `amid` waits at most this many milliseconds for its trigger. */
-const LURKS = 2_000;
+const TRIGGER_WAIT_MS = 2_000;
 
 /** The period in which a fault may be active, in milliseconds. */
 function spanOf({ at, lasts = Infinity, wait, params: { beside } }: Item): Span {
-  return wait?.between ?? [at, at + lasts + (beside?.["amid"] === undefined ? 0 : LURKS)];
+  return wait?.between ?? [at, at + lasts + (beside?.["amid"] === undefined ? 0 : TRIGGER_WAIT_MS)];
 }
 
-const meet = ([from, until]: Span, [start, end]: Span): boolean => from <= end && start <= until;
+const overlap = ([from, until]: Span, [start, end]: Span): boolean => from <= end && start <= until;
 
-function mostAtOnce(items: readonly Item[], scene: Scene): number {
-  const starts = items.map((item) => spanOf(item)[0]);
-  return Math.max(
-    ...starts.map((time) =>
-      countOf(
-        items.filter((item) => meet(spanOf(item), [time, time])).flatMap((item) => targetsOfItem(item, scene)),
-        scene,
-      ),
-    ),
-  );
+/** The greatest number of faulty nodes at one time. It can rise only when a fault starts. */
+function peakFaultyNodes(items: readonly Item[], scene: Scene): number {
+  const counts = items.map((item) => {
+    const [time] = spanOf(item);
+    const active = items.filter((other) => overlap(spanOf(other), [time, time]));
+    return countOf(
+      active.flatMap((other) => targetsOfItem(other, scene)),
+      scene,
+    );
+  });
+  return Math.max(...counts);
 }
 
 /** Counts the targets. Each use of a selector counts separately, because it may select a different node. */
@@ -170,9 +178,8 @@ function countOf(targeted: readonly string[], scene: Scene): number {
 
 /** The nodes that a fault makes faulty. Commands and joins have none, and client programs do not count. */
 function targetsOfItem({ kind, params }: Item, { commands = {}, programs = [] }: Scene): string[] {
-  return Object.hasOwn(commands, kind) || kind === "join"
-    ? []
-    : namesIn(params.value).filter((name) => !programs.includes(name));
+  if (Object.hasOwn(commands, kind) || kind === "join") return [];
+  return namesIn(params.value).filter((name) => !programs.includes(name));
 }
 
 /** The targets in a fault's value. `rest` is the healthy side, and does not count. */

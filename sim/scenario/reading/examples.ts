@@ -18,10 +18,10 @@ interface Bounds {
   readonly max?: number | undefined;
 }
 
-const within = (value: number, { min = -Infinity, max = Infinity }: Bounds): number =>
+const clamp = (value: number, { min = -Infinity, max = Infinity }: Bounds): number =>
   Math.min(max, Math.max(min, value));
-const number = (bounds: Bounds): string => String(within(3, bounds));
-const duration = (bounds: Bounds): string => formatDuration(within(2e9, bounds));
+const number = (bounds: Bounds): string => String(clamp(3, bounds));
+const duration = (bounds: Bounds): string => formatDuration(clamp(2e9, bounds));
 
 const examples: { readonly [Type in FileShape["type"]]: string | ((shape: ShapeOf<Type>) => string) } = {
   boolean: "true",
@@ -80,16 +80,16 @@ const examples: { readonly [Type in FileShape["type"]]: string | ((shape: ShapeO
 const SHOWS_DEFAULT = new Set(["integer", "number", "duration", "durationRange", "text"]);
 
 export function exampleOf(shape: FileShape): string {
-  const usual = "default" in shape && SHOWS_DEFAULT.has(shape.type) ? shape.default : undefined;
-  if ([usual].flat().some(Boolean)) return writtenText(shape, usual);
+  const defaultValue = "default" in shape && SHOWS_DEFAULT.has(shape.type) ? shape.default : undefined;
+  if ([defaultValue].flat().some(Boolean)) return writtenText(shape, defaultValue);
   const example = examples[shape.type] as string | ((shape: FileShape) => string);
   return typeof example === "string" ? example : example(shape);
 }
 
 function fieldsExample({ fields, required = [], oneOf = [], others, shown = [] }: FieldsShape): string {
   const needed = new Set([...required, ...oneOf.map(([first]) => first), ...shown]);
-  const all = Object.entries(fields);
-  const chosen = needed.size > 0 ? all.filter(([name]) => needed.has(name)) : all.slice(0, 1);
+  const entries = Object.entries(fields);
+  const chosen = needed.size > 0 ? entries.filter(([name]) => needed.has(name)) : entries.slice(0, 1);
   if (chosen.length === 0) return others === undefined ? "{}" : `{ NAME: ${exampleOf(others.shape)} }`;
   return `{ ${chosen.map(([name, shape]) => `${flowText(name)}: ${exampleOf(shape)}`).join(", ")} }`;
 }
@@ -105,7 +105,8 @@ export function faultExample(
   kind: string,
   { params, beside = {}, required = [], company, instant, isCommand }: FaultKind,
 ): string {
-  const timing = company !== undefined ? [] : instant || isCommand ? ["at: 5s"] : ["at: 5s", "for: 2s"];
+  const times = instant || isCommand ? ["at: 5s"] : ["at: 5s", "for: 2s"];
+  const timing = company !== undefined ? [] : times;
   const others = required.map((name) => `${name}: ${exampleOf(beside[name] as FileShape)}`);
   return `{ ${[...timing, `${kind}: ${exampleOf(params as FileShape)}`, ...others].join(", ")} }`;
 }

@@ -1,4 +1,8 @@
-/** Where to go from an unknown key that is no misspelling: another word for a key, or a key of another section. */
+/**
+ * Suggestions for an unknown key that is not a misspelling. A lead names the key that the user probably wants, with
+ * a hint. The unknown key may be another word for it (`leadByWord`), or the right key in the wrong section
+ * (`leadByPlace`).
+ */
 import { isMap } from "yaml";
 import { fullMetricName } from "../../metrics/short-names.ts";
 import { normalized } from "../../text/normalized.ts";
@@ -22,37 +26,38 @@ export interface Lead {
 /** The top level, and the maps below it among which keys get misplaced. */
 const SECTIONS = ["", "workload", "network", "expect", "options", "experiment", "clocks", "disk", "cpu"];
 
-const fieldOf = (shape: FileShape | undefined, name: string): FileShape | undefined =>
-  shape?.type !== "fields"
-    ? undefined
-    : Object.hasOwn(shape.fields, name)
-      ? shape.fields[name]
-      : shape.others?.shapeOf(name);
+function fieldOf(shape: FileShape | undefined, name: string): FileShape | undefined {
+  if (shape?.type !== "fields") return undefined;
+  return Object.hasOwn(shape.fields, name) ? shape.fields[name] : shape.others?.shapeOf(name);
+}
 
-/** A metric's name has dots of its own. */
-function split(path: string): { readonly section: string; readonly key: string } {
+/** Splits at the first dot only, because a metric's name has dots too. */
+function splitPath(path: string): { readonly section: string; readonly key: string } {
   const dot = path.indexOf(".");
   return { section: path.slice(0, Math.max(0, dot)), key: path.slice(dot + 1) };
 }
 
-const LONGEST_REPEATED = 40;
+const MAX_QUOTED_LENGTH = 40;
 
 /** What the user wrote, if it fits into a hint. */
 function writtenAt({ node }: Spot): string | undefined {
   const value: unknown = node?.toJSON() ?? undefined;
   const text = value === undefined ? undefined : flowText(value);
-  return text !== undefined && text.length <= LONGEST_REPEATED ? text : undefined;
+  return text !== undefined && text.length <= MAX_QUOTED_LENGTH ? text : undefined;
 }
 
-/** `written` was the value of another word for the key, so it is repeated only if it is one of the key's choices. */
+/**
+ * The lead to `path` from the section `from`, or undefined if the scenario has no such key. Its example shows `value`,
+ * or a generated one. `written` is the unknown key's value, which is shown instead if it is one of the key's choices.
+ */
 function leadTo(path: string, from: string, root: FieldsShape, value?: string, written?: string): Lead | undefined {
-  const { section, key } = split(path);
-  const shape = fieldOf(
-    section === "" ? root : fieldOf(root, section),
-    section === "expect" ? fullMetricName(key) : key,
-  );
+  const { section, key } = splitPath(path);
+  const sectionShape = section === "" ? root : fieldOf(root, section);
+  const shape = fieldOf(sectionShape, section === "expect" ? fullMetricName(key) : key);
   if (shape === undefined) return undefined;
-  const isChoice = (shape.type === "mutant" || shape.type === "choice") && shape.of.some((one) => one === written);
+
+  const isChoice =
+    (shape.type === "mutant" || shape.type === "choice") && shape.of.some((choice) => choice === written);
   const entry = `${key}: ${isChoice ? written : (value ?? exampleOf(shape))}`;
   if (section === from) return { key, isRename: true, hint: `for example ${entry}` };
   return { key: path, hint: `at the top level, write ${section === "" ? entry : `${section}: { ${entry} }`}` };
@@ -64,18 +69,26 @@ const sortedWords = (name: string): string => wordsOf(name).sort().join(" ");
 /** `section` is where the name was written, and `root` the shape of the whole scenario. */
 export function leadByWord(name: string, section: string, root: FieldsShape, value: Spot): Lead | undefined {
   const timing = section === "faults" ? FAULT_WORDS.get(name) : undefined;
-  if (timing !== undefined)
+  if (timing !== undefined) {
     return { key: timing, hint: "a fault from 5s to 7s has `at: 5s, for: 2s`; `every: 5s` repeats one" };
+  }
+
   if (section === "options") return leadByKind(name, section, root, value);
   if (!SECTIONS.includes(section)) return undefined;
+
   const isSame = (word: string): boolean =>
     normalized(word) === normalized(name) || sortedWords(word) === sortedWords(name);
   const rows = USUAL_WORDS.filter(([, words]) => words.split(" ").some(isSame));
-  const row = rows.find(([path]) => split(path).section === section) ?? (section === "expect" ? undefined : rows[0]);
-  const counts = row?.[0] === "nodes" && isCountByZone(value) ? writtenAt(value) : undefined;
-  return (
-    leadByKind(name, section, root, value) ?? (row && leadTo(row[0], section, root, counts ?? row[2], writtenAt(value)))
-  );
+  // A key of the same section is preferred. A word under `expect` never leads to another section.
+  const sameSection = rows.find(([path]) => splitPath(path).section === section);
+  const row = sameSection ?? (section === "expect" ? undefined : rows[0]);
+
+  const kindLead = leadByKind(name, section, root, value);
+  if (kindLead !== undefined || row === undefined) return kindLead;
+
+  const [path, , example] = row;
+  const counts = path === "nodes" && isCountByZone(value) ? writtenAt(value) : undefined;
+  return leadTo(path, section, root, counts ?? example, writtenAt(value));
 }
 
 const isCountByZone = ({ node }: Spot): boolean => isMap(node) && Object.values(node.toJSON()).every(Number.isInteger);
@@ -83,41 +96,53 @@ const isCountByZone = ({ node }: Spot): boolean => isMap(node) && Object.values(
 /** `brokers: 3` and `producers: 2` count the nodes of one role, or the clients of one kind. */
 function leadByKind(name: string, section: string, root: FieldsShape, value: Spot): Lead | undefined {
   if (!["", "workload", "options"].includes(section)) return undefined;
+
   const given: unknown = value.node?.toJSON();
-  const count = (usual: number): number => (Number.isInteger(given) ? (given as number) : usual);
+  const count = (fallback: number): number => (Number.isInteger(given) ? (given as number) : fallback);
   const kind = name.replace(/s$/, "");
   const roles = fieldOf(root, "roles");
   const clients = fieldOf(fieldOf(root, "workload"), "clients");
-  if (roles?.type === "roles" && roles.of?.includes(kind))
+
+  if (roles?.type === "roles" && roles.of?.includes(kind)) {
     return leadTo("roles", section, root, `{ ${kind}: ${count(3)} }`);
-  if (fieldOf(clients?.type === "either" ? clients.map : clients, kind) === undefined) return undefined;
+  }
+  const clientKinds = clients?.type === "either" ? clients.map : clients;
+  if (fieldOf(clientKinds, kind) === undefined) return undefined;
   return leadTo("workload.clients", section, root, `{ ${kind}: ${count(2)} }`);
 }
 
+/** For a name that is a key of another section, or a kind of fault. */
 export function leadByPlace(name: string, section: string, root: FieldsShape, value: Spot): Lead | undefined {
   if (!SECTIONS.includes(section)) return undefined;
   const paths = SECTIONS.map((other) => (other === "" ? name : `${other}.${name}`));
-  const lead = paths.map((path) => leadTo(path, section, root, writtenAt(value))).find((one) => one !== undefined);
-  if (lead !== undefined && section === "experiment")
+  const lead = paths
+    .map((path) => leadTo(path, section, root, writtenAt(value)))
+    .find((candidate) => candidate !== undefined);
+  if (lead !== undefined && section === "experiment") {
     return { key: "vary", hint: `list the values to compare under \`vary\`: vary: { ${lead.key}: [A, B] }` };
+  }
+
+  if (lead !== undefined) return lead;
   const faults = root.fields["faults"];
   const kinds = faults?.type === "list" && faults.of.type === "fault" ? faults.of.kinds : {};
-  if (lead !== undefined || !Object.hasOwn(kinds, name)) return lead;
+  if (!Object.hasOwn(kinds, name)) return undefined;
   return { key: "faults", hint: `at the top level, write faults: [${faultExample(name, kinds[name]!)}]` };
 }
 
-const MOST_RELATED = 4;
+const MAX_RELATED = 4;
 
 /** The keys that share the most words with a name, by their own names or by other systems' names for them. */
 export function relatedKeys(name: string, keys: readonly string[], aliases: FieldsShape["aliases"] = {}): string[] {
   const stems = (text: string): string[] => wordsOf(text).map((word) => word.replace(/(e[sd]?|s)$/, ""));
   const given = stems(name.slice(0, 100));
+
   const scored = [...keys.map((key) => [key, key] as const), ...Object.entries(aliases)].map(([known, key]) => ({
     key,
     score: stems(known).filter((word) => given.includes(word)).length,
   }));
+
   const best = Math.max(1, ...scored.map(({ score }) => score));
-  return [...new Set(scored.filter(({ score }) => score === best).map(({ key }) => key))].slice(0, MOST_RELATED);
+  return [...new Set(scored.filter(({ score }) => score === best).map(({ key }) => key))].slice(0, MAX_RELATED);
 }
 
 /** The command that prints all keys of a section. */
@@ -139,21 +164,28 @@ export function keysHint(
 ): string | undefined {
   const names = (noun === "option" && suggested) || Object.keys(fields);
   if (names.length === 0) return "no keys are allowed here";
+
   const command = commandFor(section, protocolName);
   const isShort = names.length <= MOST_LISTED;
   if (hasLead) return isShort ? `expected ${oneOf(names)}` : undefined;
+
   const related = relatedKeys(name, suggested ?? names, aliases).map((key) =>
     noun === "option" && fields[key] ? `\`${key}: ${valuesOf(fields[key])}\`` : `\`${key}\``,
   );
-  const some = related.length === 0 ? `expected a name such as ${oneOf(names.slice(0, MOST_LISTED))}; ` : "";
-  const rest =
-    section === "" && !isShort
-      ? "the usual keys are protocol, options, nodes, duration, network, workload, faults and expect"
-      : !isShort && Object.hasOwn(fields, "availability")
-        ? `${related.length === 0 ? `${USUAL_METRICS}; ` : ""}${listOfMetrics(protocolName)} and \`splitbrain list levels\` list the others`
-        : isShort || command === undefined
-          ? `expected ${someOf(names, "or", command, name)}`
-          : `${some}\`${command}\` lists all`;
+
+  let rest: string;
+  if (!isShort && section === "") {
+    rest = "the usual keys are protocol, options, nodes, duration, network, workload, faults and expect";
+  } else if (!isShort && Object.hasOwn(fields, "availability")) {
+    // The keys are metrics.
+    const usual = related.length === 0 ? `${USUAL_METRICS}; ` : "";
+    rest = `${usual}${listOfMetrics(protocolName)} and \`splitbrain list levels\` list the others`;
+  } else if (isShort || command === undefined) {
+    rest = `expected ${someOf(names, "or", command, name)}`;
+  } else {
+    const examples = related.length === 0 ? `expected a name such as ${oneOf(names.slice(0, MOST_LISTED))}; ` : "";
+    rest = `${examples}\`${command}\` lists all`;
+  }
   return related.length === 0 ? rest : `try ${oneOf(related)}; ${rest}`;
 }
 
@@ -177,12 +209,12 @@ export function choiceHint({ summary }: FileShape, spot: Spot, root: FieldsShape
     : `${summary ?? ""} For the unsafe variant, write \`mutant: ${mutant}\` instead.`.trim();
 }
 
-/** The only option that has this word among its choices. `off` and its like say nothing about the option. */
+/** The only option that has this word among its choices. Generic words such as `off` do not identify an option. */
 export function onlyKeyTaking({ fields }: FieldsShape, value: Spot): string | undefined {
   const word = textOf(value) ?? "";
   if (!/^[a-z]{4}/i.test(word) || ["none", "true", "false", "always", "never"].includes(word)) return undefined;
-  const keys = Object.entries(fields).flatMap(([key, one]) =>
-    one.type === "choice" && [one.of].flat().includes(word) ? key : [],
+  const keys = Object.entries(fields).flatMap(([key, shape]) =>
+    shape.type === "choice" && [shape.of].flat().includes(word) ? key : [],
   );
   return keys.length === 1 ? keys[0] : undefined;
 }

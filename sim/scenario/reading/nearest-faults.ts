@@ -1,4 +1,7 @@
-/** The kinds of fault that an unknown name may mean. */
+/**
+ * Suggests the kinds of fault that an unknown name may mean. Each kind has phrases that users may call it, and a name
+ * is compared with those word by word.
+ */
 import { wordsForFault } from "../../faults/words.ts";
 import { closest, oneOf } from "./diagnostics.ts";
 import { parse } from "yaml";
@@ -9,22 +12,27 @@ import { flowText } from "./written.ts";
 
 const MAX_SUGGESTIONS = 3;
 /** A misspelt word counts for less than half a phrase, so that `remove` finds "remove node" before "recover". */
-const MISSPELT = 0.4;
+const MISSPELT_WEIGHT = 0.4;
 
+/** `["slow", "disk"]` for `slowDisk` or `slow-disk`. */
 export const wordsOf = (name: string): string[] =>
   name
     .replace(/([a-z])([A-Z])/g, "$1 $2")
     .toLowerCase()
     .match(/[a-z\d]+/g) ?? [];
 
-/** 1 if the name is one of the kind's phrases, and otherwise the largest share of words that it has in common with one. */
-function likeness(name: string, kind: string): number {
+/**
+ * 1 if the name is one of the kind's phrases, and otherwise the largest share of words that it has in common with
+ * one.
+ */
+function similarity(name: string, kind: string): number {
   const given = wordsOf(name);
   const shares = [kind, ...wordsForFault(kind)].map(wordsOf).map((phrase) => {
     if (phrase.join("") === given.join("")) return 1;
+
     const common = phrase.filter((word) => (word.length > 4 ? closest(word, given) : given.includes(word)));
     const exact = common.filter((word) => given.includes(word)).length;
-    return (exact + MISSPELT * (common.length - exact)) / Math.max(phrase.length, given.length);
+    return (exact + MISSPELT_WEIGHT * (common.length - exact)) / Math.max(phrase.length, given.length);
   });
   return Math.max(...shares);
 }
@@ -37,9 +45,10 @@ export function kindCalled(name: string, kinds: readonly string[]): string | und
   return exact.length === 1 && closest(name, exact) === undefined ? exact[0] : undefined;
 }
 
+/** The kinds that tie for the best score, if any resembles the name. */
 export function nearestFaults(name: string, kinds: readonly string[]): string[] {
   const ranked = kinds
-    .map((kind) => ({ kind, score: likeness(name, kind) }))
+    .map((kind) => ({ kind, score: similarity(name, kind) }))
     .filter(({ score }) => score > 0)
     .sort((a, b) => b.score - a.score);
   return ranked.filter(({ score }) => score === ranked[0]?.score).map(({ kind }) => kind);
@@ -51,15 +60,16 @@ export function faultHint(name: string, kinds: readonly string[], meant?: string
     .filter((kind) => kind !== meant)
     .slice(0, MAX_SUGGESTIONS)
     .map((kind) => `\`${kind}\``);
-  const all = "`splitbrain list faults` lists all faults";
-  return nearest.length === 0 ? all : `${meant === undefined ? "try" : "or try"} ${oneOf(nearest)}; ${all}`;
+  const listHint = "`splitbrain list faults` lists all faults";
+  return nearest.length === 0 ? listHint : `${meant === undefined ? "try" : "or try"} ${oneOf(nearest)}; ${listHint}`;
 }
 
 const TIMING = ["at", "every", "when", "for"];
 const DURATION = /^[-+]?\d[\d.]*(us|ms|s|m|h)(\.\.\w+)?$/;
 const SHARE = /^\d[\d.]*%$/;
+/** Whether a value looks like a node or a selector, or a list of them. */
 const isTarget = (value: unknown): boolean =>
-  [value].flat().every((one) => typeof one === "string" && /^[a-z]/i.test(one));
+  [value].flat().every((item) => typeof item === "string" && /^[a-z]/i.test(item));
 
 /** An example of `kind` with the times, target and amount of an item that called it `name`. */
 export function rewrittenFault(
@@ -70,28 +80,38 @@ export function rewrittenFault(
 ): string {
   const { at, for: _, ...example } = parse(faultExample(kind, definition));
   if (at === undefined) return flowText(example);
+
+  // Sort what the user wrote into times, targets and other values. The fault's parameters may be nested under its name.
   const times = Object.entries(item).filter(([key]) => TIMING.includes(key) && !(key === "for" && definition.instant));
   const given = { ...item, ...(typeof item[name] === "object" && item[name]) };
   const values = Object.entries(given).flatMap(([key, value]) =>
     TIMING.includes(key) || FAULT_WORDS.has(key) ? [] : [value],
   );
   const targets = values.filter(isTarget);
-  const ends = targets.length === 1 ? targets.flat() : targets;
-  const own = (key: string, usual: unknown): unknown => {
-    if (key === "from" || key === "to") return ends[key === "from" ? 0 : 1] ?? (key === "to" ? "rest" : usual);
-    if (typeof usual === "string" && isTarget(usual)) return targets[0] ?? (key === "nodes" ? "all" : usual);
-    const form = [DURATION, SHARE].find((one) => one.test(String(usual)));
-    return values.find((one) => typeof one === "string" && form?.test(one)) ?? usual;
+  const linkEnds = targets.length === 1 ? targets.flat() : targets;
+
+  const defaultStart = times.every(([key]) => key === "for") && { at };
+  const withTimes = (fault: object): string => flowText({ ...defaultStart, ...Object.fromEntries(times), ...fault });
+
+  const cutsLink = kind === "flaky" && wordsOf(name).some((word) => word === "cut" || word === "link");
+  if (cutsLink) {
+    const link = [linkEnds[0] ?? "n1", linkEnds[1] ?? (linkEnds.length === 0 ? "n2" : "rest")];
+    const loss = values.find((value) => SHARE.test(String(value))) ?? "100%";
+    return withTimes({ flaky: { link, loss } });
+  }
+
+  // For each parameter of the example, prefer a value of the same form that the user wrote.
+  const valueFor = (key: string, sample: unknown): unknown => {
+    if (key === "from") return linkEnds[0] ?? sample;
+    if (key === "to") return linkEnds[1] ?? "rest";
+    if (typeof sample === "string" && isTarget(sample)) return targets[0] ?? (key === "nodes" ? "all" : sample);
+    const form = [DURATION, SHARE].find((pattern) => pattern.test(String(sample)));
+    return values.find((value) => typeof value === "string" && form?.test(value)) ?? sample;
   };
-  const value =
+  const params =
     definition.params.type === "fields"
-      ? Object.fromEntries(Object.entries(example[kind]).map(([key, usual]) => [key, own(key, usual)]))
-      : own(kind, example[kind]);
-  const start = times.every(([key]) => key === "for") && { at };
-  const loss = kind === "crash" && /wipe|amnesia|(disk|data)loss/i.test(name) && { lose: "disk" };
-  const timed = (fault: object): string => flowText({ ...start, ...Object.fromEntries(times), ...fault });
-  const link = [ends[0] ?? "n1", ends[1] ?? (ends.length === 0 ? "n2" : "rest")];
-  const cut = timed({ flaky: { link, loss: values.find((one) => SHARE.test(String(one))) ?? "100%" } });
-  if (kind === "flaky" && wordsOf(name).some((word) => word === "cut" || word === "link")) return cut;
-  return timed({ ...example, [kind]: value, ...loss });
+      ? Object.fromEntries(Object.entries(example[kind]).map(([key, sample]) => [key, valueFor(key, sample)]))
+      : valueFor(kind, example[kind]);
+  const losesDisk = kind === "crash" && /wipe|amnesia|(disk|data)loss/i.test(name);
+  return withTimes({ ...example, [kind]: params, ...(losesDisk && { lose: "disk" }) });
 }

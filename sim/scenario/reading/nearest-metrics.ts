@@ -4,7 +4,7 @@ import { SERVICES } from "../services/config.ts";
 import { wordsOf } from "./nearest-faults.ts";
 import { COMMON_METRICS } from "../../metrics/index.ts";
 
-/** Usual names, and the metrics for them, of which the first that the protocol has is meant. */
+/** Common names, and the metrics that they may mean. The first that the protocol has is suggested. */
 const MEANINGS: readonly (readonly [names: string, metrics: string])[] = [
   ["latency responseTime", "latency.p50"],
   ["latency.read", "latency.read.p50"],
@@ -42,8 +42,11 @@ const stems = (name: string): string =>
 export function metricMeant(name: string, known: readonly string[]): string | undefined {
   const { metric, slice } = splitSlice(name);
   const given = stems(metric);
-  const [, usual = ""] = MEANINGS.find(([names]) => names.split(" ").some((one) => stems(one) === given)) ?? [];
-  const meant = usual.split(" ").find((one) => known.includes(one)) ?? known.find((one) => stems(one) === given);
+  const [, usual = ""] =
+    MEANINGS.find(([names]) => names.split(" ").some((candidate) => stems(candidate) === given)) ?? [];
+  const meant =
+    usual.split(" ").find((candidate) => known.includes(candidate)) ??
+    known.find((candidate) => stems(candidate) === given);
   if (meant === undefined || meant === metric) return undefined;
   return slice !== undefined && isSliceable(meant) ? `${meant}@${slice}` : meant;
 }

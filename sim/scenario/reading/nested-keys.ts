@@ -10,7 +10,8 @@ export function overnestedKey(node: unknown, levels = 0): Node | undefined {
   if (levels > MAX_LEVELS) return node;
   let found: Node | undefined;
   if (isSeq(node)) for (const item of node.items) found ??= overnestedKey(item, levels);
-  if (isMap(node))
+  if (isMap(node)) {
     for (const { key, value } of node.items) found ??= overnestedKey(key, levels + 1) ?? overnestedKey(value, levels);
+  }
   return found;
 }

@@ -1,6 +1,7 @@
 /**
- * Slips that a parser trips over without knowing them: a missing space after a colon, an invisible character, quotes and dashes from a
- * word processor. Where a line is wrong anyway and has one of them, the slip is what is told.
+ * A slip is a common typing error that the parser does not recognize: a missing space after a colon, an invisible
+ * character, or quotes and dashes from a word processor. If a line has an error and a slip, the slip is reported
+ * instead, because its message says how to fix the line.
  */
 import type { Diagnostic } from "./diagnostics.ts";
 import type { Source } from "./document.ts";
@@ -25,8 +26,8 @@ const LOOKS_LIKE_SPACE = /[\u00a0\u2000-\u200a\u202f\u205f\u3000]/;
 const codeOf = (character: string): string =>
   `U+${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, "0")}`;
 
-/** What breaks the lines of a file. A slip of theirs may show lines later. */
-const ofLines: readonly Slip[] = [
+/** Slips that break the syntax of a line. The parser may notice one only several lines later. */
+const lineSlips: readonly Slip[] = [
   { pattern: /^\s*(?:```|~~~).*/, message: () => "this line is a Markdown code fence: remove it" },
   {
     pattern: new RegExp(`[${INVISIBLE.map(([characters]) => characters).join("")}]`),
@@ -62,7 +63,7 @@ const UNIT = String.raw`(?:[nuµμm]?s|m|h|%|ppm|ppb|[kKMG]i?B|B|[kKMGT]?bps|/(?
 const NUMBER = String.raw`[-−–]?\d+(?:\.\d+)?`;
 
 /** Common typing errors within a value. */
-const ofValues: readonly Slip[] = [
+const valueSlips: readonly Slip[] = [
   {
     pattern: /(?<=[:[,{(-]\s*)[“”„‟‘’‚«»].*?[“”„‟‘’‚«»]/,
     message: () => "these are typographic quotes",
@@ -113,85 +114,94 @@ const ofValues: readonly Slip[] = [
   },
 ];
 
-/** A slip in a line, from a column on. */
-interface Found {
+/** An occurrence of a slip in a line. Columns start at 1. */
+interface FoundSlip {
   readonly column: number;
   readonly length: number;
   readonly message: string;
   readonly hint?: string;
 }
 
-/** Longer lines are no person's. */
-const LONGEST = 1000;
+/** Longer lines were not typed by hand, and are not searched. */
+const MAX_LINE_LENGTH = 1000;
 
-/** The first of each kind, those that lie within another left out. */
-function slipsIn(line: string, slips: readonly Slip[]): Found[] {
-  const found: Found[] = [];
+/** Every match in the line, except those that overlap an earlier one. */
+function slipsIn(line: string, slips: readonly Slip[]): FoundSlip[] {
+  const found: FoundSlip[] = [];
   for (const { pattern, message, hint } of slips) {
     for (const match of line.matchAll(new RegExp(pattern, "g"))) {
-      const [column, { length }] = [match.index + 1, match[0]];
-      if (found.some((other) => column < other.column + other.length && other.column < column + length)) continue;
-      const cure = hint?.(match);
-      found.push({ column, length, message: message(match), ...(cure !== undefined && { hint: cure }) });
+      const column = match.index + 1;
+      const { length } = match[0];
+      if (found.some((other) => overlaps(other, column, length))) continue;
+
+      const fix = hint?.(match);
+      found.push({ column, length, message: message(match), ...(fix !== undefined && { hint: fix }) });
     }
   }
   return found;
 }
 
-/** The same mistakes, with a slip in place of what comes of it. */
-export function withSlips(diagnostics: readonly Diagnostic[], source: Source): Diagnostic[] {
-  const lines = new Map<string, { readonly slips: readonly Found[]; readonly told: Set<Found> }>();
-  const isOurs = ({ file }: Diagnostic): boolean => file === source.file || file.startsWith("--");
-  const found = diagnostics.flatMap((one): Diagnostic[] => {
-    const { file, line, excerpt = "", column, length = 1 } = one;
-    const place = `${file}:${line}`;
-    if (!lines.has(place))
-      lines.set(place, {
-        slips:
-          isOurs(one) && excerpt.length <= LONGEST
-            ? [
-                ...(file === source.file ? slipsIn(withoutTexts(excerpt), ofLines) : []),
-                ...slipsIn(excerpt.replace(/\s#.*/, ""), ofValues),
-              ]
-            : [],
-        told: new Set(),
-      });
-    const { slips, told } = lines.get(place)!;
-    const slip = slips.find(
-      (other) => other.column < column + Math.max(length, 1) && column < other.column + other.length,
-    );
-    if (slip === undefined) return [one];
-    if (told.has(slip)) return [];
-    told.add(slip);
-    return [{ file, line, ...slip, excerpt }];
-  });
-  // A key has nothing where the lines below it are not taken for what they are.
-  return found.filter(({ file, line, lacksValue }) => !lacksValue || !lines.get(`${file}:${line + 1}`)?.told.size);
+const overlaps = (slip: FoundSlip, column: number, length: number): boolean =>
+  column < slip.column + slip.length && slip.column < column + length;
+
+/** The slips in a diagnostic's line. A flag such as `--set` has only values, and other files are not searched. */
+function slipsAt({ file, excerpt = "" }: Diagnostic, source: Source): FoundSlip[] {
+  const isScenario = file === source.file;
+  if (!(isScenario || file.startsWith("--")) || excerpt.length > MAX_LINE_LENGTH) return [];
+
+  const inSyntax = isScenario ? slipsIn(withoutQuoted(excerpt), lineSlips) : [];
+  return [...inSyntax, ...slipsIn(excerpt.replace(/\s#.*/, ""), valueSlips)];
 }
 
-/** As many are told of a file that is no YAML, and looked for in so many lines. */
-const MOST = 10;
-const MOST_LINES = 5000;
+/** Replaces each diagnostic that overlaps a slip with that slip. A slip is reported once. */
+export function withSlips(diagnostics: readonly Diagnostic[], source: Source): Diagnostic[] {
+  const lines = new Map<string, { readonly slips: readonly FoundSlip[]; readonly reported: Set<FoundSlip> }>();
+  const replaced = diagnostics.flatMap((diagnostic): Diagnostic[] => {
+    const { file, line, excerpt = "", column, length = 1 } = diagnostic;
+    const place = `${file}:${line}`;
+    if (!lines.has(place)) lines.set(place, { slips: slipsAt(diagnostic, source), reported: new Set() });
+
+    const { slips, reported } = lines.get(place)!;
+    const slip = slips.find((candidate) => overlaps(candidate, column, Math.max(length, 1)));
+    if (slip === undefined) return [diagnostic];
+    if (reported.has(slip)) return [];
+    reported.add(slip);
+    return [{ file, line, ...slip, excerpt }];
+  });
+
+  // A slip in the next line can make a key appear to lack its value, so that error is dropped.
+  return replaced.filter(
+    ({ file, line, lacksValue }) => !lacksValue || !lines.get(`${file}:${line + 1}`)?.reported.size,
+  );
+}
+
+/** In a file that is not valid YAML, the search stops after this many slips or lines. */
+const MAX_SLIPS = 10;
+const MAX_LINES = 5000;
 
 /**
  * Diagnoses a text that is not YAML, or not a map: known typing errors, and the parser's messages for the other lines.
  * The parser may report an error several lines after its cause.
  */
-export function slipsOrElse(source: Source, mistakes: readonly Diagnostic[]): Diagnostic[] {
+export function slipsOrElse(source: Source, parserErrors: readonly Diagnostic[]): Diagnostic[] {
   const slips: Diagnostic[] = [];
   let start = 0;
-  for (const line of source.text.slice(source.offset).split("\n", MOST_LINES)) {
-    const found = line.length > LONGEST ? [] : slipsIn(withoutTexts(line), ofLines);
-    for (const { column, length, message, hint } of found)
+  for (const line of source.text.slice(source.offset).split("\n", MAX_LINES)) {
+    const found = line.length > MAX_LINE_LENGTH ? [] : slipsIn(withoutQuoted(line), lineSlips);
+    for (const { column, length, message, hint } of found) {
       slips.push(source.diagnostic(start + column - 1, start + column - 1 + length, message, hint));
+    }
     start += line.length + 1;
-    if (slips.length >= MOST) break;
+    if (slips.length >= MAX_SLIPS) break;
   }
-  const rest = mistakes.filter((one) => !slips.some((slip) => one.line >= slip.line - 1 && one.line <= slip.line + 2));
+
+  const isNearSlip = ({ line }: Diagnostic): boolean =>
+    slips.some((slip) => line >= slip.line - 1 && line <= slip.line + 2);
+  const rest = parserErrors.filter((error) => !isNearSlip(error));
   return [...slips, ...withSlips(rest, source)].sort((a, b) => a.line - b.line);
 }
 
-/** A line without its comment and the texts in quotes, of the same length. */
-function withoutTexts(line: string): string {
+/** Masks a line's quoted strings and its comment, so that columns stay the same. */
+function withoutQuoted(line: string): string {
   return line.replace(/"(?:[^"\\]|\\.)*"|'[^']*'|(?<=^|\s)#.*/g, (text) => "_".repeat(text.length)).replace(/\r$/, "");
 }

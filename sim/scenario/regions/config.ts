@@ -1,4 +1,8 @@
-/** `network.regions`: checks a scenario's zones against the table, and derives their latencies. */
+/**
+ * `network.regions`: checks a scenario's zones against a table of round trips, and derives their latencies. A zone
+ * belongs to the region that its name starts with: `eu-west-1-a` is in `eu-west-1`. A link's median latency is half
+ * of the round trip.
+ */
 import type { Distribution } from "../../kernel/distribution.ts";
 import type { RegionsConfig } from "../../world/config.ts";
 import { isWithin } from "../../world/network/link.ts";
@@ -12,15 +16,17 @@ import { hasLatency, occupiedZones, pairsAmong, pairsText } from "./pairs.ts";
 import { readRoundTrips } from "./read.ts";
 import { cloudTable, type RoundTrips } from "./table.ts";
 
-/** Tables have no tails. A message's 99th percentile is assumed to exceed its median by this share. */
+/** Tables give no percentiles. A message's 99th percentile is assumed to exceed its median by this share. */
 export const JITTER = 0.02;
 
 /** Every run of a campaign reads the same table. */
-let last: { readonly value: string; readonly table: RoundTrips } | undefined;
+let cached: { readonly value: string; readonly table: RoundTrips } | undefined;
 
 function tableOf(value: string): RoundTrips {
-  if (last?.value !== value) last = { value, table: isCloud(value) ? cloudTable(value) : readRoundTrips("", value) };
-  return last.table;
+  if (cached?.value !== value) {
+    cached = { value, table: isCloud(value) ? cloudTable(value) : readRoundTrips("", value) };
+  }
+  return cached.table;
 }
 
 /** Undefined if there is no table, or if it is wrong, which is then reported. */
@@ -28,16 +34,18 @@ export function readTableOf({ network }: ScenarioFile, reader: Reader): RoundTri
   const value = network?.regions;
   if (value === undefined) return undefined;
   const spot = reader.spotOf("network.regions");
-  if (!isCloud(value) && !isInline(value))
-    return reader.diagnostics.length > 0
-      ? undefined
-      : reader.report(spot, "expected aws, gcp or the name of a CSV file");
+  if (!isCloud(value) && !isInline(value)) {
+    if (reader.diagnostics.length === 0) reader.report(spot, "expected aws, gcp or the name of a CSV file");
+    return undefined;
+  }
+
   try {
     return tableOf(value);
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
-    for (const { line, message, hint } of error.diagnostics)
+    for (const { line, message, hint } of error.diagnostics) {
       reader.report(spot, `line ${line} of the table: ${message}`, hint);
+    }
     return undefined;
   }
 }
@@ -52,6 +60,7 @@ function regionIn({ names }: RoundTrips, zone: string): string | undefined {
 export function regionsConfig(file: ScenarioFile, reader: Reader): RegionsConfig | undefined {
   const table = readTableOf(file, reader);
   if (table === undefined) return undefined;
+
   const zones = occupiedZones(file, reader);
   const regionOf = (zone: string): string => regionIn(table, zone) ?? zone;
   const between = pairsAmong(zones).filter(([a, b]) => regionOf(a) !== regionOf(b));
@@ -61,6 +70,7 @@ export function regionsConfig(file: ScenarioFile, reader: Reader): RegionsConfig
     const ns = table.between(regionOf(a), regionOf(b));
     return ns === undefined ? [] : [{ a, b, link: { latency: oneWay(ns) } }];
   });
+
   const value = file.network?.regions ?? "";
   return { names: [...new Set(zones.map(regionOf))], latencies, ...(isCloud(value) && { cloud: value }) };
 }
@@ -75,30 +85,39 @@ export function checkRegions(file: ScenarioFile, table: RoundTrips, reader: Read
   const zones = occupiedZones(file, reader);
   const regionOf = (zone: string): string => regionIn(table, zone) ?? zone;
   const isStated = hasLatency(file, zones);
+
   const missing = pairsAmong(zones)
     .filter((pair) => pair.some((zone) => reader.zones.includes(zone)) && !isStated(...pair))
     .map(([a, b]) => [regionOf(a), regionOf(b)] as const)
     .filter(([a, b]) => a !== b && table.between(a, b) === undefined);
+
   const unknown = zones.filter((zone) => !regionIn(table, zone) && !zones.some((other) => isStated(zone, other)));
   for (const zone of unknown) reportUnknown(zone, file.network?.regions ?? "", table, reader);
+
   const spot = reader.keyAt("network.regions") ?? reader.root();
   if (unknown.length === 0 && missing.length > 0) {
     const hint = `add it to the table, or set the one-way latency: \`network.zones: { ${missing[0]!.join("-")}: 40ms }\``;
     reader.report(spot, `the table of regions has no round trip ${pairsText(missing)}`, hint);
   }
+
   // Selectors and `preferredLeader` match by prefix.
-  for (const [a, b] of pairsAmong([...new Set(zones.map(regionOf))].sort()))
-    if (unknown.length === 0 && isWithin(b, a))
+  for (const [a, b] of pairsAmong([...new Set(zones.map(regionOf))].sort())) {
+    if (unknown.length === 0 && isWithin(b, a)) {
       reader.report(spot, `the region ${quote(b)} reads as a zone of the region ${quote(a)}: rename one of them`);
+    }
+  }
 }
 
+/** Reports a zone that is in no region of the table. `eu-west-1a` gets the hint to write `eu-west-1-a`. */
 function reportUnknown(zone: string, value: string, table: RoundTrips, reader: Reader): void {
   const spot = reader.keyAt(`nodes.${zone}`) ?? reader.keyAt(`workload.at.${zone}`) ?? reader.spotOf("nodes", "roles");
-  const which = isCloud(value) ? `the ${CLOUDS[value].name} table of ${CLOUDS[value].date}` : "the table";
-  const message = `${which} has no region ${quote(zone)}`;
+  const tableName = isCloud(value) ? `the ${CLOUDS[value].name} table of ${CLOUDS[value].date}` : "the table";
+  const message = `${tableName} has no region ${quote(zone)}`;
+
   const region = zone.slice(0, -1);
-  if (/\d[a-z]$/.test(zone) && table.names.includes(region))
+  if (/\d[a-z]$/.test(zone) && table.names.includes(region)) {
     return reader.report(spot, message, `write a zone of ${region} with a hyphen: ${region}-${zone.at(-1)}`);
+  }
   const hint = `regions: ${table.names.join(", ")}; any other needs its latencies in \`network.zones\``;
   reader.report(spot, misspelt(message, zone, table.names), hint);
 }

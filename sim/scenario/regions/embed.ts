@@ -25,9 +25,10 @@ export function embedRegions(document: ScenarioDocument, files: Files | undefine
     if (path !== "" && !SECTION.test(path)) return [];
     const source = document.originOf(item) ?? outer;
     const below = (name: unknown): string => (path === "" ? String(name) : `${path}.${String(name)}`);
-    if (isSeq(item)) return item.items.flatMap((one, at) => visit(one, below(at), source));
-    if (isMap(item))
+    if (isSeq(item)) return item.items.flatMap((child, at) => visit(child, below(at), source));
+    if (isMap(item)) {
       return item.items.flatMap(({ key, value }) => visit(value, below(key), document.originOf(key) ?? source));
+    }
     if (!isScalar(item) || typeof item.value !== "string" || isCloud(item.value) || isInline(item.value)) return [];
     if (!PATHS.some((pattern) => pattern.test(path)) || OF_ZONE.test(path)) return [];
     document.isOverridden = true;

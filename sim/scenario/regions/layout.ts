@@ -1,4 +1,11 @@
-/** Finds the measurements in a table of regions, which is either a matrix or a list of pairs. */
+/**
+ * Finds the measurements in a table of regions, which is either a matrix or a list of pairs:
+ *
+ *     rtt_ms,eu,us      from,to,rtt_ms
+ *     eu,1,80           eu,us,80
+ *
+ * Tables come from spreadsheets, so they may also have titles, notes, a row of units and totals.
+ */
 import { isErrorValue, type Cell, type Row } from "../values/csv.ts";
 
 export interface Measurement {
@@ -22,7 +29,7 @@ export const LAYOUT_HINT =
 /** The table is copied into the scenario, and so into every trace. */
 export const MOST_REGIONS = 100;
 /** The header is among the first rows. */
-const MOST_HEADINGS = 10;
+const MAX_HEADER_ROWS = 10;
 const FROM = /\b(from|source|src|origin)\b/;
 const TO = /\b(to|destination|dest|dst|target)\b/;
 /** Among several columns of numbers, the first of these that matches just one heading selects it. */
@@ -58,88 +65,111 @@ export function regionName({ text }: Cell): string {
   return plain.split(/[\s()]+/).find((word) => /^[a-z]+(-[a-z]+)+-?\d+$/.test(word)) ?? plain.replace(/[\s().,']/g, "");
 }
 
-export function layoutOf(all: readonly Row[], reject: Reject): Layout {
-  const tooLarge = all.find(({ cells }, at) => cells.length > 2 * MOST_REGIONS || at > 2 * MOST_REGIONS ** 2);
-  if (tooLarge)
+/** Drops summary rows, such as totals, and reads the rest as a matrix or else as pairs. */
+export function layoutOf(allRows: readonly Row[], reject: Reject): Layout {
+  const tooLarge = allRows.find(({ cells }, at) => cells.length > 2 * MOST_REGIONS || at > 2 * MOST_REGIONS ** 2);
+  if (tooLarge) {
     reject(
       cellAt(tooLarge, 0),
       `this table is too large for the limit of ${MOST_REGIONS} regions`,
       "keep one value for each pair that you may use",
     );
-  const rows = all.filter(({ cells }) => !SUMMARY.test(cells.find(isWord)?.text ?? ""));
+  }
+
+  const rows = allRows.filter(({ cells }) => !SUMMARY.test(cells.find(isWord)?.text ?? ""));
   return matrixOf(rows, reject) ?? pairsOf(rows, reject);
 }
 
 /** A matrix has a header of regions, and at least one of them also labels a row. */
 function matrixOf(rows: readonly Row[], reject: Reject): Layout | undefined {
-  for (const [at, header] of rows.slice(0, MOST_HEADINGS).entries()) {
+  for (const [at, header] of rows.slice(0, MAX_HEADER_ROWS).entries()) {
     if (header.cells.some(isNumber)) continue;
-    const body = rows.slice(at + 1).filter((row) => !isSame(row, header));
+
+    const body = rows.slice(at + 1).filter((row) => !isSameRow(row, header));
     const measured = body.filter(({ cells }) => cells.some(isNumber));
     const names = header.cells.map((cell) => (isWord(cell) && !SUMMARY.test(cell.text) ? regionName(cell) : undefined));
     const labelsIn = (column: number): string[] => body.map((row) => regionName(cellAt(row, column)));
-    const has = (column: number, is: (cell: Cell) => boolean): boolean =>
-      measured.some((row) => is(cellAt(row, column)));
-    const regions = new Set(names.filter((_, column) => has(column, (cell) => isNumber(cell) || isBlank(cell))));
-    const label = names.findIndex((_, column) => labelsIn(column).some((name) => regions.has(name)));
-    if (label < 0) continue;
-    const labels = new Set(labelsIn(label));
+    const anyCell = (column: number, matches: (cell: Cell) => boolean): boolean =>
+      measured.some((row) => matches(cellAt(row, column)));
+
+    // A region's column holds numbers or blanks. The label column is the first that names such a region in its rows.
+    const regions = new Set(names.filter((_, column) => anyCell(column, (cell) => isNumber(cell) || isBlank(cell))));
+    const labelColumn = names.findIndex((_, column) => labelsIn(column).some((name) => regions.has(name)));
+    if (labelColumn < 0) continue;
+
+    const labels = new Set(labelsIn(labelColumn));
     // Other columns have row numbers or notes.
-    const columns = [...header.cells.entries()].filter(
-      ([column]) =>
-        column !== label && names[column] && (labels.has(names[column]) || (column > label && has(column, isNumber))),
-    );
-    for (const row of measured) rejectExtra(row, header, label, reject);
-    const isUnits = (row: Row): boolean => cellAt(row, label).text === "" && !row.cells.some(isNumber);
+    const isRegionColumn = (column: number): boolean => {
+      if (column === labelColumn || !names[column]) return false;
+      return labels.has(names[column]) || (column > labelColumn && anyCell(column, isNumber));
+    };
+    const columns = [...header.cells.entries()].filter(([column]) => isRegionColumn(column));
+
+    for (const row of measured) rejectExtra(row, header, labelColumn, reject);
+
+    // A row without a label or numbers may give the unit.
+    const isUnits = (row: Row): boolean => cellAt(row, labelColumn).text === "" && !row.cells.some(isNumber);
     const measurements = body
       .filter((row) => !isUnits(row) && columns.some(([column]) => cellAt(row, column).text !== ""))
-      .flatMap((row) => columns.map(([column, to]) => ({ from: cellAt(row, label), to, time: cellAt(row, column) })));
+      .flatMap((row) =>
+        columns.map(([column, to]) => ({ from: cellAt(row, labelColumn), to, time: cellAt(row, column) })),
+      );
     return {
       measurements,
-      headings: [cellAt(header, label), ...(body.find(isUnits)?.cells ?? []), ...titlesOf(rows, at)],
+      headings: [cellAt(header, labelColumn), ...(body.find(isUnits)?.cells ?? []), ...titlesOf(rows, at)],
     };
   }
   return undefined;
 }
 
+/** A list of pairs has two names and a number in each row. Its first such row shows which column holds what. */
 function pairsOf(rows: readonly Row[], reject: Reject): Layout {
   const isPair = ({ cells }: Row): boolean => cells.filter(isWord).length >= 2 && cells.some(isNumber);
   const first = rows.find(isPair);
-  if (first === undefined)
+  if (first === undefined) {
     return reject(
       rows[0]?.cells[0] ?? { text: "", at: 0 },
       "this table has no round trips between regions",
       LAYOUT_HINT,
     );
-  // A first row whose value is wrong is still a row, and no heading.
+  }
+
+  // The body starts at the first row that names a known region, so a row with an invalid value is not a heading.
   const namesIn = ({ cells }: Row): string[] => cells.filter(isWord).map(regionName);
   const known = new Set(rows.filter(isPair).flatMap(namesIn));
   const start = rows.findIndex((row) => namesIn(row).length >= 2 && namesIn(row).some((name) => known.has(name)));
   const above = rows.slice(0, start);
   const header = above.findLast(({ cells }) => cells.filter(isWord).length >= 3) ?? { cells: [], at: first.at };
-  const columnsOf = (is: (cell: Cell) => boolean): number[] => first.cells.flatMap((cell, at) => (is(cell) ? at : []));
-  const headed = (columns: readonly number[], pattern: RegExp): number[] =>
+  const columnsOf = (matches: (cell: Cell) => boolean): number[] =>
+    first.cells.flatMap((cell, at) => (matches(cell) ? at : []));
+  const withHeading = (columns: readonly number[], pattern: RegExp): number[] =>
     columns.filter((column) => pattern.test(wordsOf(cellAt(header, column))));
 
-  const names = columnsOf(isWord);
-  const from = headed(names, FROM)[0] ?? names[0]!;
-  const to = [...headed(names, TO), ...names].find((column) => column !== from)!;
-  const numbers = columnsOf(isNumber);
-  const time = [numbers, ...TIME_HEADINGS.map((one) => headed(numbers, one))].find(({ length }) => length === 1)?.[0];
-  if (time === undefined)
+  // Headings select the columns. Without them, the first two names are the source and the destination.
+  const nameColumns = columnsOf(isWord);
+  const from = withHeading(nameColumns, FROM)[0] ?? nameColumns[0]!;
+  const to = [...withHeading(nameColumns, TO), ...nameColumns].find((column) => column !== from)!;
+  const numberColumns = columnsOf(isNumber);
+  const timeCandidates = [numberColumns, ...TIME_HEADINGS.map((pattern) => withHeading(numberColumns, pattern))];
+  const time = timeCandidates.find((columns) => columns.length === 1)?.[0];
+  if (time === undefined) {
     return reject(
-      cellAt(header, numbers[0]!),
+      cellAt(header, numberColumns[0]!),
       "several columns could be the round trip",
       "keep one, and name it `rtt_ms`",
     );
+  }
 
   const isNote = (row: Row): boolean => row.cells.filter(({ text }) => text !== "").length === 1;
-  const body = rows.slice(start).filter((row) => !isSame(row, header) && !isNote(row));
+  const body = rows.slice(start).filter((row) => !isSameRow(row, header) && !isNote(row));
   for (const row of body) rejectExtra(row, header.cells.length > 0 ? header : first, time, reject);
-  const unit = headed(names, /^units?$/)[0];
+
+  const unitColumn = withHeading(nameColumns, /^units?$/)[0];
   const timeOf = (row: Row): Cell => {
     const cell = cellAt(row, time);
-    return unit === undefined || isBlank(cell) ? cell : { ...cell, text: `${cell.text} ${cellAt(row, unit).text}` };
+    return unitColumn === undefined || isBlank(cell)
+      ? cell
+      : { ...cell, text: `${cell.text} ${cellAt(row, unitColumn).text}` };
   };
   return {
     measurements: body.map((row) => ({ from: cellAt(row, from), to: cellAt(row, to), time: timeOf(row) })),
@@ -147,14 +177,16 @@ function pairsOf(rows: readonly Row[], reject: Reject): Layout {
   };
 }
 
+/** The cells above the header row. */
 const titlesOf = (rows: readonly Row[], header: number): Cell[] =>
   rows.slice(0, Math.max(0, header)).flatMap(({ cells }) => cells);
 
-const isSame = (a: Row, b: Row): boolean => a.cells.every(({ text }, at) => text === cellAt(b, at).text);
+const isSameRow = (a: Row, b: Row): boolean => a.cells.every(({ text }, at) => text === cellAt(b, at).text);
 
-/** An unquoted decimal comma, or a matrix without a corner, shifts values into the wrong columns. */
+/** Rejects a number in a column without a heading. An unquoted decimal comma or a missing corner cell causes one. */
 function rejectExtra({ cells }: Row, header: Row, after: number, reject: Reject): void {
   const extra = cells.find((cell, column) => column > after && isNumber(cell) && cellAt(header, column).text === "");
-  if (extra !== undefined)
+  if (extra !== undefined) {
     reject(extra, "this value's column has no heading", "check for a decimal comma, or a missing cell in the header");
+  }
 }

@@ -1,4 +1,7 @@
-/** Pairs of zones, and which of them `network.zones` covers. */
+/**
+ * Pairs of zones, and which of them `network.zones` covers. A key of that map joins two zones or regions with a
+ * hyphen, as in `eu-us: 40ms`. Those are its sides.
+ */
 import { isWithin } from "../../world/network/link.ts";
 import { sidesOf, withRegions } from "../cluster/zones.ts";
 import type { ScenarioFile } from "../file.ts";
@@ -22,34 +25,41 @@ export function hasLatency({ network }: ScenarioFile, zones: readonly string[]):
   const stated = Object.entries(network?.zones ?? {})
     .filter(([, link]) => link === undefined || "type" in link || link.latency !== undefined)
     .flatMap(([key]) => sidesOf(key, known));
-  return (one, other) =>
-    stated.some(([a, b]) => (isWithin(one, a) && isWithin(other, b)) || (isWithin(one, b) && isWithin(other, a)));
+
+  return (zone, other) =>
+    stated.some(([a, b]) => (isWithin(zone, a) && isWithin(other, b)) || (isWithin(zone, b) && isWithin(other, a)));
 }
 
 /** `between a and b or between a and c` */
 export function pairsText(pairs: readonly Pair[]): string {
-  const all = [...new Set(pairs.map(([a, b]) => `between ${a} and ${b}`))];
+  const phrases = [...new Set(pairs.map(([a, b]) => `between ${a} and ${b}`))];
   const named =
-    all.length > MOST_NAMED + 1 ? [...all.slice(0, MOST_NAMED), `for ${all.length - MOST_NAMED} more pairs`] : all;
+    phrases.length > MOST_NAMED + 1
+      ? [...phrases.slice(0, MOST_NAMED), `for ${phrases.length - MOST_NAMED} more pairs`]
+      : phrases;
   return oneOf(named, "or");
 }
 
 /**
- * Zones that this placement leaves empty, so that one `network.zones` serves every placement of a sweep. A misspelt name
- * does not qualify: an empty zone has a latency to every zone with nodes, and those have latencies to each other.
+ * Zones that this placement leaves empty, so that one `network.zones` serves every placement of a sweep. A misspelt
+ * name does not qualify: an empty zone has a latency to every zone with nodes, and those have latencies to each
+ * other.
  */
 export function emptyZones(file: ScenarioFile, reader: Reader): string[] {
   const zones = occupiedZones(file, reader);
   const known = withRegions(zones);
-  const unread = Object.keys(file.network?.zones ?? {}).filter((key) => sidesOf(key, known).length === 0);
-  if (unread.length === 0) return [];
+  const unmatchedKeys = Object.keys(file.network?.zones ?? {}).filter((key) => sidesOf(key, known).length === 0);
+  if (unmatchedKeys.length === 0) return [];
+
   const ofNodes = zones.filter((zone) => reader.zones.includes(zone));
   const longestFirst = known.toSorted((a, b) => b.length - a.length);
-  const candidates = unread.flatMap((key) => {
+  // If one side of a key is a known zone, the other side may be an empty one.
+  const candidates = unmatchedKeys.flatMap((key) => {
     const side = longestFirst.find((zone) => key.startsWith(`${zone}-`) || key.endsWith(`-${zone}`));
     if (side === undefined) return [];
     return key.startsWith(`${side}-`) ? key.slice(side.length + 1) : key.slice(0, -side.length - 1);
   });
+
   return [...new Set(candidates)].filter((name) => {
     const isStated = hasLatency(file, [...zones, name]);
     return pairsAmong([...ofNodes, name]).every((pair) => isStated(...pair));

@@ -1,4 +1,7 @@
-/** Reads a user's table of round trips. */
+/**
+ * Reads a user's CSV table of round trips. A value's unit comes from the value itself, or else from a heading or a
+ * comment. If those say "one way", the values are doubled.
+ */
 import { InputError } from "../reading/diagnostics.ts";
 import { Source } from "../reading/document.ts";
 import { ZONE_PATTERN } from "../format/network.ts";
@@ -8,7 +11,7 @@ import { formatDuration, quote } from "../values/quantities.ts";
 import { isBlank, layoutOf, MOST_REGIONS, regionName, SUMMARY, wordsOf, type Reject } from "./layout.ts";
 import { RoundTrips } from "./table.ts";
 
-const LONGEST_NS = 60e9;
+const MAX_ROUND_TRIP_NS = 60e9;
 const NAME = new RegExp(ZONE_PATTERN);
 const UNITS: readonly (readonly [RegExp, number])[] = [
   [/^(ns|nanoseconds?)$/, 1],
@@ -17,16 +20,19 @@ const UNITS: readonly (readonly [RegExp, number])[] = [
   [/^(s|secs?|seconds?)$/, 1e9],
 ];
 
+/** The nanoseconds in a unit. */
 const unitOf = (word: string): number | undefined => UNITS.find(([pattern]) => pattern.test(word))?.[1];
 
 /** In a title, `us` and `s` are usually not units: "US regions", "last week's pings". */
 function unitIn(heading: Cell): number | undefined {
   const words = wordsOf(heading).split(" ");
-  const isLastClear =
+  const endsInUnit =
     /[_([](us|s)[)\]]?$/.test(heading.text) || /^((rtt|latency|ping|time) )?(us|s)$/.test(words.join(" "));
-  const clear = words.filter((word, at) => !/^u?s$/.test(word) || (isLastClear && at === words.length - 1));
+  const unambiguous = words.filter((word, at) => !/^u?s$/.test(word) || (endsInUnit && at === words.length - 1));
+
   // "Sampled for 60 seconds" is a duration.
-  return clear.map(unitOf).find((unit, at) => unit !== undefined && !/^\d+$/.test(clear[at - 1] ?? ""));
+  const followsNumber = (at: number): boolean => /^\d+$/.test(unambiguous[at - 1] ?? "");
+  return unambiguous.map(unitOf).find((unit, at) => unit !== undefined && !followsNumber(at));
 }
 
 /** Throws an InputError at the first cell that is wrong or ambiguous. */
@@ -34,46 +40,52 @@ export function readRoundTrips(file: string, text: string): RoundTrips {
   const reject: Reject = ({ at, text: cell }, message, hint) => {
     throw new InputError([new Source(file, text).diagnostic(at, at + cell.length, message, hint)]);
   };
+
   const { rows, comments, separator } = readCsv(text.replace(/\r(?!\n)/g, "\n"));
   const { measurements, headings } = layoutOf(rows, reject);
-  const written =
-    statedDecimal(comments) ??
-    decimalOf(
-      measurements.map(({ time }) => time),
-      separator,
-    );
-  if ("doubtful" in written) return reject(written.doubtful, written.why, DECIMAL_HINT);
-  const unit = [...headings, ...comments].map(unitIn).find((one) => one !== undefined);
-  const kind = [...headings, ...comments].map(wordsOf).find((words) => /\b(one ?way|rtt|round ?trips?)\b/.test(words));
-  const legs = kind === undefined || /\b(rtt|round ?trips?)\b/.test(kind) ? 1 : 2;
+  const times = measurements.map(({ time }) => time);
+  const numberFormat = statedDecimal(comments) ?? decimalOf(times, separator);
+  if ("doubtful" in numberFormat) return reject(numberFormat.doubtful, numberFormat.why, DECIMAL_HINT);
+
+  const labels = [...headings, ...comments];
+  const unit = labels.map(unitIn).find((found) => found !== undefined);
+  const kind = labels.map(wordsOf).find((words) => /\b(one ?way|rtt|round ?trips?)\b/.test(words));
+  const isOneWay = kind !== undefined && !/\b(rtt|round ?trips?)\b/.test(kind);
+  const legs = isOneWay ? 2 : 1;
 
   const table = new RoundTrips();
   const names = new Set<string>();
   const nameOf = (cell: Cell): string => {
     const name = validName(cell, reject);
-    if (names.add(name).size > MOST_REGIONS)
+    if (names.add(name).size > MOST_REGIONS) {
       reject(cell, `the table has more than ${MOST_REGIONS} regions`, "keep only those that you may use");
+    }
     return name;
   };
+
   for (const { time, ...pair } of measurements) {
     const from = nameOf(pair.from);
     const to = nameOf(pair.to);
     if (isBlank(time)) continue;
-    const ns = legs * nanosecondsOf(time, written.decimal, unit, reject);
-    if (ns > LONGEST_NS) reject(time, `the round trip from ${from} to ${to} is over a minute`, "check the unit");
+
+    const ns = legs * nanosecondsOf(time, numberFormat.decimal, unit, reject);
+    if (ns > MAX_ROUND_TRIP_NS) reject(time, `the round trip from ${from} to ${to} is over a minute`, "check the unit");
     // Spreadsheets fill the diagonal and unmeasured pairs with zeros.
     if (ns === 0) continue;
+
     const earlier = table.measuredFrom(from, to) ?? ns;
-    if (earlier !== ns)
+    if (earlier !== ns) {
       reject(
         time,
         `the round trip from ${from} to ${to} is already given as ${formatDuration(earlier)}`,
         "keep one value",
       );
+    }
     table.set(from, to, ns);
   }
-  if (table.names.length === 0)
+  if (table.names.length === 0) {
     reject(measurements[0]?.time ?? { text: "", at: 0 }, "this table has no round trip greater than 0");
+  }
   return table;
 }
 
@@ -81,20 +93,25 @@ function validName(cell: Cell, reject: Reject): string {
   const name = regionName(cell);
   if (name === "") reject(cell, "the name of a region is missing here");
   if (SUMMARY.test(name)) reject(cell, `${quote(cell.text)} is a summary, not a region`, "delete this line");
-  if (!NAME.test(name))
+  if (!NAME.test(name)) {
     reject(cell, `${quote(cell.text)} is not a valid region name: start with a letter, then use letters, digits and -`);
+  }
   return name;
 }
 
-function nanosecondsOf(cell: Cell, decimal: Decimal, usual: number | undefined, reject: Reject): number {
+function nanosecondsOf(cell: Cell, decimal: Decimal, defaultUnit: number | undefined, reject: Reject): number {
   const match = /^\+?((?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?)\s*([a-zµμ]*)$/.exec(
     plainNumber(cell.text, decimal).toLowerCase(),
   );
   if (match === null) return reject(cell, `expected a round trip such as 68ms, found ${quote(cell.text)}`);
-  const [, digits, own = ""] = match;
-  const unit = own === "" ? usual : unitOf(own);
+
+  const [, digits, writtenUnit = ""] = match;
+  const unit = writtenUnit === "" ? defaultUnit : unitOf(writtenUnit);
   if (unit !== undefined || Number(digits) === 0) return Math.round(Number(digits) * (unit ?? 0));
-  if (own !== "") return reject(cell, `${quote(own)} is not a unit of a round trip`, "units: ns, us, ms, s");
+
+  if (writtenUnit !== "") {
+    return reject(cell, `${quote(writtenUnit)} is not a unit of a round trip`, "units: ns, us, ms, s");
+  }
   const hint = `write ${cell.text}ms, or put \`rtt_ms\` in the column's heading or the matrix's corner`;
   return reject(cell, `${quote(cell.text)} has no unit`, hint);
 }

@@ -44,7 +44,8 @@ export class RoundTrips {
 export function cloudTable(cloud: Cloud): RoundTrips {
   const table = new RoundTrips();
   const rows = Object.entries(CLOUDS[cloud].rows);
-  for (const [from, times] of rows)
+  for (const [from, times] of rows) {
     for (const [at, ms] of times.entries()) table.set(from, rows[at]![0], Math.round(ms * NS_PER_MS));
+  }
   return table;
 }

@@ -1,4 +1,7 @@
-/** Detects a table's number format: `1.5` or `1,5`, `1,234.5`, `1.234,5` or `1 234,5`. A table must use one format. */
+/**
+ * Detects a table's number format: `1.5` or `1,5`, `1,234.5`, `1.234,5` or `1 234,5`. A table must use one format.
+ * `1,234` alone is ambiguous, so the decimal mark is taken from the numbers that can be read in only one way.
+ */
 import type { Cell, Separator } from "./csv.ts";
 
 export type Decimal = "." | ",";
@@ -22,45 +25,58 @@ export function statedDecimal(comments: readonly Cell[]): { readonly decimal: De
   return stated === undefined ? undefined : { decimal: stated as Decimal };
 }
 
+/** Infers the decimal mark from a table's cells. */
 export function decimalOf(cells: readonly Cell[], separator: Separator): Found {
   let certainDecimal: Decimal | undefined;
-  const open: { readonly [mark in Decimal]: Cell[] } = { ".": [], ",": [] };
-  let hasWhole = false;
+  const ambiguous: { readonly [mark in Decimal]: Cell[] } = { ".": [], ",": [] };
+  let hasInteger = false;
+
   for (const cell of cells) {
     const digits = NUMBER.exec(cell.text)?.[2]?.replace(GAPS, "");
     if (digits === undefined) continue;
+
     const mark = markIn(digits);
-    if (mark === undefined) hasWhole = true;
-    else if (mark.isSure && certainDecimal !== undefined && certainDecimal !== mark.decimal)
-      return { doubtful: cell, why: `\`${cell.text}\` uses a different decimal mark from the numbers above it` };
-    else if (mark.isSure) certainDecimal = mark.decimal;
-    else open[mark.decimal].push(cell);
+    if (mark === undefined) hasInteger = true;
+    else if (!mark.isSure) ambiguous[mark.decimal].push(cell);
+    else if (certainDecimal === undefined || certainDecimal === mark.decimal) certainDecimal = mark.decimal;
+    else return { doubtful: cell, why: `\`${cell.text}\` uses a different decimal mark from the numbers above it` };
   }
-  return certainDecimal === undefined ? usual(open, separator, hasWhole) : { decimal: certainDecimal };
+
+  return certainDecimal === undefined ? guessDecimal(ambiguous, separator, hasInteger) : { decimal: certainDecimal };
 }
 
 /** A number's decimal mark, and whether it is certainly not a thousands separator. Undefined if it has no mark. */
 function markIn(digits: string): { readonly decimal: Decimal; readonly isSure: boolean } | undefined {
-  const [dot, comma] = [digits.lastIndexOf("."), digits.lastIndexOf(",")];
+  const dot = digits.lastIndexOf(".");
+  const comma = digits.lastIndexOf(",");
   if (dot === -1 && comma === -1) return undefined;
   const last = dot > comma ? "." : ",";
   if (dot !== -1 && comma !== -1) return { decimal: last, isSure: true };
+
   const [before = "", after = "", more] = digits.split(last);
+  // A mark that occurs twice separates thousands.
   if (more !== undefined) return { decimal: last === "." ? "," : ".", isSure: true };
-  return { decimal: last, isSure: after.length !== 3 || before.length > 3 || /^0?$/.test(before) };
+  const couldSeparateThousands = after.length === 3 && before.length <= 3 && !/^0?$/.test(before);
+  return { decimal: last, isSure: !couldSeparateThousands };
 }
 
 /** Guesses the decimal mark if every number is ambiguous, like `1.234` and `1,234`. */
-function usual(open: { readonly [mark in Decimal]: readonly Cell[] }, separator: Separator, hasWhole: boolean): Found {
-  const [[point], [comma]] = [open["."], open[","]];
-  const isOpen = (cell: Cell): Found => ({
+function guessDecimal(
+  ambiguous: { readonly [mark in Decimal]: readonly Cell[] },
+  separator: Separator,
+  hasInteger: boolean,
+): Found {
+  const [point] = ambiguous["."];
+  const [comma] = ambiguous[","];
+  const doubt = (cell: Cell): Found => ({
     doubtful: cell,
     why: `\`${cell.text}\` is ambiguous: it could be ${cell.text.replace(/[.,]/, "")} or ${cell.text.replace(",", ".")}`,
   });
-  if (point !== undefined && comma !== undefined) return isOpen(point);
+
+  if (point !== undefined && comma !== undefined) return doubt(point);
   // A file that separates its cells by semicolons usually does so because it has decimal commas.
-  if (comma !== undefined) return separator === ";" ? { decimal: "," } : isOpen(comma);
-  return point !== undefined && separator === ";" && hasWhole ? isOpen(point) : { decimal: "." };
+  if (comma !== undefined) return separator === ";" ? { decimal: "," } : doubt(comma);
+  return point !== undefined && separator === ";" && hasInteger ? doubt(point) : { decimal: "." };
 }
 
 /** Rewrites a leading number with a decimal point and no thousands separators. Any other text is unchanged. */
@@ -68,6 +84,7 @@ export function plainNumber(text: string, decimal: Decimal): string {
   const thousands = decimal === "." ? /,(?=\d{3}(?!\d))/g : /\.(?=\d{3}(?!\d))/g;
   return text.replace(NUMBER, (_, sign: string, digits: string, end: string) => {
     const [whole = "", ...decimals] = digits.replace(GAPS, "").split(decimal);
-    return `${sign.replace("−", "-")}${[whole.replace(thousands, ""), ...decimals].join(".")}${end === decimal ? "." : end}`;
+    const number = [whole.replace(thousands, ""), ...decimals].join(".");
+    return `${sign.replace("−", "-")}${number}${end === decimal ? "." : end}`;
   });
 }

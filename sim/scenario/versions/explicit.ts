@@ -1,4 +1,7 @@
-/** Writes what a version's defaults chose as explicit settings, so that a derived scenario keeps the meaning. */
+/**
+ * Writes what a version's defaults chose as explicit settings, so that a derived scenario keeps the meaning. For
+ * example, a default duration becomes `duration: 25s`, and a `skew` whose clock is reset gets `reset: true`.
+ */
 import { isMap } from "yaml";
 import type { Selector } from "../../world/config.ts";
 import { isWithin } from "../../world/network/link.ts";
@@ -12,6 +15,7 @@ import type { Scenario } from "../scenario.ts";
 import { formatDuration } from "../values/quantities.ts";
 import { GUARANTEES_OFF } from "../protocol/added-guarantees.ts";
 
+/** The scenario's text with these settings applied. */
 export function withSettings(text: string, settings: readonly Override[]): string {
   if (settings.length === 0) return text;
   const document = new ScenarioDocument(text, "-");
@@ -32,21 +36,24 @@ export function explicitTimes(file: ScenarioFile, reader: Reader): Override[] {
   );
 }
 
+/** A selector's members, with nested lists flattened. */
 export const partsOf = (selector: Selector): readonly Selector[] =>
   selector.type === "list" ? selector.of.flatMap(partsOf) : [selector];
 
 /** The zones that an `isolate` names. */
-export const isolatedZones = ({ kind, params, isCommand }: FaultItem): string[] =>
-  kind !== "isolate" || isCommand
-    ? []
-    : partsOf(params.value as Selector).flatMap((one) => (one.type === "zone" ? one.zone : []));
+export function isolatedZones({ kind, params, isCommand }: FaultItem): string[] {
+  if (kind !== "isolate" || isCommand) return [];
+  return partsOf(params.value as Selector).flatMap((selector) => (selector.type === "zone" ? selector.zone : []));
+}
 
+/** Whether a fault is a `skew` with a `for` that does not say whether the clock is reset when it ends. */
 export const isSkewWithEnd = ({ kind, params, common, isCommand }: FaultItem): boolean =>
   kind === "skew" &&
   !isCommand &&
   (common as FaultTimes).for !== undefined &&
   (params.value as { reset?: boolean }).reset === undefined;
 
+/** The settings that spell out the faults whose meaning depends on the version. */
 export function explicitFaults(file: ScenarioFile, reader: Reader): Override[] {
   const { isolatesWholeZones, resetsClocks } = reader.defaults;
   return (file.faults ?? []).flatMap((fault, position): Override[] => {
@@ -58,21 +65,25 @@ export function explicitFaults(file: ScenarioFile, reader: Reader): Override[] {
   });
 }
 
-/** Each isolated zone becomes a group. A partition leaves a zone's clients with its nodes. */
+/** Rewrites an `isolate` of zones as a `partition`, with a group for each. A zone's clients stay with its nodes. */
 function asPartition(file: ScenarioFile, fault: FaultItem, path: string, reader: Reader): object {
   const { node } = reader.spotOf(path);
   const { isolate, ...others } = isMap(node) ? node.toJS(reader.document.yaml) : { isolate: [] };
   const groups: unknown[] = [isolate].flat(Infinity);
+
+  // A zone that has only clients, and is not isolated, is listed explicitly beside `rest`.
   const isApart = (zone: string): boolean =>
-    !reader.zones.some((one) => isWithin(one, zone)) && !isolatedZones(fault).some((one) => isWithin(zone, one));
-  const ofClients = Object.entries(file.workload?.at ?? {}).flatMap(([zone, count]) => (count ? zone : []));
-  const apart = ofClients.filter(isApart).map((zone) => `zone(${zone})`);
+    !reader.zones.some((other) => isWithin(other, zone)) &&
+    !isolatedZones(fault).some((other) => isWithin(zone, other));
+  const clientZones = Object.entries(file.workload?.at ?? {}).flatMap(([zone, count]) => (count ? zone : []));
+  const otherZones = clientZones.filter(isApart).map((zone) => `zone(${zone})`);
+
   // `heal: isolate` ends the faults with that kind or name.
   const isHealed = file.faults!.some((other) => other?.kind === "heal" && other.params.value === "isolate");
   return {
     ...(isHealed && { name: "isolate" }),
     ...others,
-    partition: [...groups, apart.length === 0 ? "rest" : ["rest", ...apart]],
+    partition: [...groups, otherZones.length === 0 ? "rest" : ["rest", ...otherZones]],
   };
 }
 
@@ -87,6 +98,7 @@ export function withoutNewDefaults(document: ScenarioDocument, scenario: Scenari
   const olderSettings = [transport, [GUARANTEES_OFF], [...transport, GUARANTEES_OFF]];
   const isExplicit = written === undefined || olderSettings.some((added) => withSettings(written, added) === source);
   if (isExplicit && defaults?.waitsForCluster !== true) return;
+
   const faultsIn = ({ yaml }: ScenarioDocument): object[] => yaml.toJS().faults ?? [];
   const listed = faultsIn(new ScenarioDocument(source, "-")).filter((_, at) => random?.isGenerated[at] !== true);
   const positions = faultsIn(document).flatMap((fault, at) => ("random" in fault ? [] : at));

@@ -1,4 +1,7 @@
-/** `workload.clients` for a protocol whose clients have kinds: `{ producer: 2, consumer: 3 }`. */
+/**
+ * `workload.clients` for a protocol whose clients have kinds: `{ producer: 2, consumer: 3 }`. Such clients are named
+ * after their kind, as in `producer-1`.
+ */
 import type { AnyProtocol } from "../../protocol.ts";
 import { kindOf, kindsOf } from "../../runtime/program.ts";
 import type { ClientConfig, WorkloadConfig } from "../../world/config.ts";
@@ -19,24 +22,28 @@ export function countedKinds(protocol: AnyProtocol | undefined): [kind: string, 
 
 /** The shape of `workload.clients`, given that of a plain count. */
 export function clientsShape(protocol: AnyProtocol | undefined, count: FileShape & { type: "integer" }): FileShape {
-  const { default: _, summary: __, ...each } = count;
+  const { default: _, summary: __, ...perKind } = count;
   const either = (map: FileShape): FileShape => ({ type: "either", scalar: count, map, summary: count.summary ?? "" });
-  if (protocol === undefined) return either({ type: "map", values: each });
+  if (protocol === undefined) return either({ type: "map", values: perKind });
+
   const kinds = countedKinds(protocol);
   if (kinds.length === 0) return count;
   const fields = Object.fromEntries(
-    kinds.map(([kind, usual, summary]) => [kind, { ...each, default: usual, summary }]),
+    kinds.map(([kind, defaultCount, summary]) => [kind, { ...perKind, default: defaultCount, summary }]),
   );
   return either({ type: "fields", noun: "kind of client", fields });
 }
 
-/** A plain number counts the first kind and leaves the others at their defaults, except that 0 means no clients at all. */
+/**
+ * A plain number counts the first kind and leaves the others at their defaults, except that 0 means no clients at
+ * all.
+ */
 function countsOf(given: unknown, protocol: AnyProtocol | undefined): Counts {
   const kinds = countedKinds(protocol);
   if (typeof given === "object") return given as Counts;
   if (given === 0) return {};
   return Object.fromEntries(
-    kinds.map(([kind, usual], at) => [kind, at === 0 && typeof given === "number" ? given : usual]),
+    kinds.map(([kind, defaultCount], at) => [kind, at === 0 && typeof given === "number" ? given : defaultCount]),
   );
 }
 
@@ -44,8 +51,10 @@ function countsOf(given: unknown, protocol: AnyProtocol | undefined): Counts {
 export function withClientKinds(file: ScenarioFile, protocol: AnyProtocol | undefined, reader: Reader): ScenarioFile {
   const kinds = countedKinds(protocol).map(([kind]) => kind);
   if (kinds.length === 0 || file.workload === undefined) return file;
+
   const counts = countsOf(reader.at("workload.clients") && file.workload.clients, protocol);
   const initial = kinds.flatMap((kind) => Array.from({ length: counts[kind] ?? 0 }, (_, at) => `${kind}-${at + 1}`));
+
   const joining = new Set<string>();
   for (const [path, names] of joinsOf(file)) {
     for (const name of names) {
@@ -59,6 +68,7 @@ export function withClientKinds(file: ScenarioFile, protocol: AnyProtocol | unde
       }
     }
   }
+
   const clientNames = [...initial, ...joining];
   const workload = { ...file.workload, clients: clientNames.length };
   return { ...file, workload, clientNames, joiningClients: joining.size };
@@ -68,20 +78,27 @@ export function withClientKinds(file: ScenarioFile, protocol: AnyProtocol | unde
 export function kindConfig(
   { clientNames, joiningClients = 0 }: ScenarioFile,
   protocol: AnyProtocol,
-  all: WorkloadConfig["operations"],
+  workloadOperations: WorkloadConfig["operations"],
 ): Pick<WorkloadConfig, "members" | "driven"> {
   if (clientNames === undefined) return {};
+  // `driven` counts the clients that share the rate, and `turn` is a client's position among them.
   let driven = 0;
   const members = clientNames.map((name, at): ClientConfig => {
     const supported = kindsOf(protocol)[kindOf(protocol, name) as string]?.operations ?? [];
-    const operations = all.filter(({ f, weight }) => weight > 0 && supported.includes(f));
+    const operations = workloadOperations.filter(({ f, weight }) => weight > 0 && supported.includes(f));
     const joins = at >= clientNames.length - joiningClients;
-    return { name, operations, joins, turn: operations.length > 0 && !joins ? driven++ : 0 };
+    const sharesRate = operations.length > 0 && !joins;
+    const turn = sharesRate ? driven : 0;
+    if (sharesRate) driven += 1;
+    return { name, operations, joins, turn };
   });
   return { members, driven: Math.max(1, driven) };
 }
 
-/** A client's position, from 0, or Infinity if there is none of that name. With kinds, `c2` also means the second client. */
+/**
+ * A client's position, from 0, or Infinity if there is none of that name. With kinds, `c2` also means the second
+ * client.
+ */
 export function clientIndex(name: string, names: readonly string[] = []): number {
   if (names.includes(name)) return names.indexOf(name);
   const match = /^c([1-9]\d*)$/.exec(name);
@@ -92,5 +109,6 @@ export function clientIndex(name: string, names: readonly string[] = []): number
 export function knownClients(count: number, names: readonly string[] | undefined): string {
   if (count === 0) return "the workload has no clients";
   if (names === undefined) return `clients: c1 to c${count}`;
-  return `clients: ${names.length > 12 ? `${names.slice(0, 11).join(", ")}, … ${names.at(-1)}` : names.join(", ")}`;
+  const listed = names.length > 12 ? `${names.slice(0, 11).join(", ")}, … ${names.at(-1)}` : names.join(", ");
+  return `clients: ${listed}`;
 }

@@ -13,11 +13,13 @@ export function checkCrossShard(file: ScenarioFile, protocol: AnyProtocol, reade
   if (spot === undefined || workload?.crossShard === undefined) return;
   if (protocol.shardOf === undefined) {
     const hint = "use sharded-transactions, or a protocol that declares `shardOf`";
-    return void reader.report(spot, `\`crossShard\` needs a sharded protocol, and ${protocol.name} is not one`, hint);
+    return reader.report(spot, `\`crossShard\` needs a sharded protocol, and ${protocol.name} is not one`, hint);
   }
-  if (workload.script !== undefined)
-    return void reader.report(spot, "`crossShard` has no effect on a script, which names its own keys");
+  if (workload.script !== undefined) {
+    return reader.report(spot, "`crossShard` has no effect on a script, which names its own keys");
+  }
   if (reader.diagnostics.length > 0 || workload.crossShard === 0) return;
+
   const count = isTransactional(file, protocol) ? Math.min(workload.keys?.count ?? 1, KEYS_EXAMINED) : KEYS_EXAMINED;
   try {
     const shards = new Set(Array.from({ length: count }, (_, index) => protocol.shardOf?.(`k${index + 1}`, options)));

@@ -18,7 +18,7 @@ export function checkKnownOperations(file: ScenarioFile, protocol: AnyProtocol, 
   const functions = functionsOf(model);
   if (functions === undefined) return;
   const reported = new Set<string>();
-  for (const { f, path } of askedFor(file, protocol)) {
+  for (const { f, path } of usedOperations(file, protocol)) {
     if (functions.includes(f) || reported.has(f)) continue;
     reported.add(f);
     const why = `\`${level}\` is checked against the model ${name}, which does not define \`${f}\`; it defines ${functions.join(", ")}`;
@@ -37,15 +37,16 @@ function functionsOf(named: string | Model): readonly string[] | undefined {
   return model.anyFunction === true ? undefined : model.functions;
 }
 
-interface Asked {
+interface UsedOperation {
   readonly f: string;
   readonly path: string;
 }
 
-function askedFor({ workload }: ScenarioFile, protocol: AnyProtocol): Asked[] {
+function usedOperations({ workload }: ScenarioFile, protocol: AnyProtocol): UsedOperation[] {
   const { script, operations } = workload ?? {};
-  if (script === undefined)
+  if (script === undefined) {
     return (operations ?? usualOperations(protocol)).map(({ f }) => ({ f, path: `workload.operations.${f}` }));
+  }
   const served = Object.keys(protocol.onRequest);
   return script.flatMap((item, position) =>
     Object.keys(item ?? {})

@@ -20,11 +20,11 @@ export function stepValues(step: ScriptedFile, served: readonly string[], path: 
   return Object.fromEntries(given.map((name) => [name, dataOf(name)]));
 }
 
-const DEEPEST = 32;
+const MAX_DEPTH = 32;
 
 function dataAt(spot: Spot, reader: Reader, depth = 0): unknown {
   const { node } = spot;
-  if (depth > DEEPEST) return reader.report(spot, `a value may be nested at most ${DEEPEST} levels deep`);
+  if (depth > MAX_DEPTH) return reader.report(spot, `a value may be nested at most ${MAX_DEPTH} levels deep`);
   const inner = (below: Spot): unknown => {
     reader.read({ type: "anything" }, below); // Counts towards the limit on aliases that multiply.
     return dataAt(below, reader, depth + 1);
@@ -46,14 +46,17 @@ export function checkStepValues(
   const { value, index } = stepValues(step, served, path, reader);
   if (f === undefined || (value === undefined && index === undefined)) return;
   const spot = reader.spotOf(`${path}.${index === undefined ? "value" : "index"}`);
-  if (Array.isArray(step[TXN]))
-    return void reader.report(spot, "a transaction takes no `value` or `index`; its values are generated");
+  if (Array.isArray(step[TXN])) {
+    return reader.report(spot, "a transaction takes no `value` or `index`; its values are generated");
+  }
+
   const name = modelOfHistory(file, protocol);
   const model = typeof name === "string" ? models[name] : undefined;
   if (model?.functions.includes(f) !== true) return;
-  if (index !== undefined) return void reader.report(spot, `\`${f}\` takes no \`index\` in the model ${model.name}`);
-  if (f === "read" && model.collection !== "list")
-    return void reader.report(spot, "`read` takes no `value`", "use `returns` to check its result");
+  if (index !== undefined) return reader.report(spot, `\`${f}\` takes no \`index\` in the model ${model.name}`);
+  if (f === "read" && model.collection !== "list") {
+    return reader.report(spot, "`read` takes no `value`", "use `returns` to check its result");
+  }
   const problem = model.misfit({ f, key: String(step[f]), input: value, output: null, outcome: "info" } as Operation);
   if (problem !== undefined) reader.report(spot, problem);
 }
