@@ -74,7 +74,7 @@ export function mainReason(
     return { reason: { type: "declared", text: declared.key }, share: declared.share };
   }
 
-  // Sentences that name a key or a coordinator differ in their words.
+  // Texts that name a key or a coordinator differ. If declared reasons dominate together, the longest is an example.
   if (declared && totalNs(samples.filter(({ reason }) => reason !== undefined)) > least * totalNs(samples)) {
     return { reason: { type: "declared", text: declared.key, isExample: true }, share: declared.share };
   }

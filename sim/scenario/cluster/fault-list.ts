@@ -62,6 +62,7 @@ export function listFaults(world: Cluster, spansAt?: ReadonlyMap<number, readonl
 
   return ended.map((fault) => {
     const repaired = candidates.includes(placed[fault.position]!) ? repairedBy(fault, ended) : [];
+    // A restart that also hits a running node is a fault itself.
     const onlyRepairs = repaired.length > 0 && repaired.length >= fault.nodes.length;
     const isRepair = fault.spans.length > 0 ? fault.spans.every((span) => span.isRepair) : onlyRepairs;
     return { ...fault, isRepair: isRepair || fault.config.kind === "heal" };
@@ -158,6 +159,7 @@ export function withoutFaults(list: readonly ListedFault[], removed: readonly Fa
     const { config, spans, isRepair } = fault;
     const { start } = config;
     if (config.kind === "restart" && (spans.length === 1 || isRepair)) {
+      // Keep the nodes that a remaining fault stops, and drop those that only a removed one did.
       const needed = repairedBy(fault, kept);
       const needless = dropped.includes(fault) ? fault.nodes : repairedBy(fault, dropped);
       const nodes = fault.nodes.filter((node) => needed.includes(node) || !needless.includes(node));

@@ -34,6 +34,7 @@ export function applyNamed(
   from: Source,
   overrides: readonly Override[],
 ): Diagnostic[] {
+  // Undo the previous cell.
   removeNamed(document, bases);
   for (const base of bases.values()) {
     if (base !== undefined) {
@@ -41,19 +42,18 @@ export function applyNamed(
     }
   }
 
-  const errors = !isMap(cell)
-    ? []
-    : cell.items.flatMap(({ key, value }) => {
-        const setting = document.resolve(value);
-        if (!isScalar(key) || setting === null) return [];
-        const source = document.originOf(value) ?? from;
-        return applyVaried(
-          document,
-          String(key.value),
-          { value: copyOf(document, setting), from: source },
-          { key, source: from },
-        );
-      });
+  const settings = isMap(cell) ? cell.items : [];
+  const errors = settings.flatMap(({ key, value }) => {
+    const setting = document.resolve(value);
+    if (!isScalar(key) || setting === null) return [];
+    const source = document.originOf(value) ?? from;
+    return applyVaried(
+      document,
+      String(key.value),
+      { value: copyOf(document, setting), from: source },
+      { key, source: from },
+    );
+  });
 
   const given = overrides.filter(({ path }) => bases.has(rootKey(path)));
   return [...errors, ...applyOverrides(document, given)];

@@ -11,10 +11,12 @@ export function suggestedMetrics(protocol: AnyProtocol | undefined): string[] {
   const isOfServices = protocol === undefined || loaderOf(protocol) !== undefined;
   // The elections and the log of an inner part have the part's name before them.
   const elects = isOfServices || protocol.events === undefined || Object.hasOwn(protocol.events, "election.won");
-  const applies = (name: string): boolean =>
-    Object.hasOwn(brokeredMetrics, name) || name.startsWith("process.")
-      ? isOfServices
-      : elects || !(Object.hasOwn(electionMetrics, name) || Object.hasOwn(replicationMetrics, name));
+  const applies = (name: string): boolean => {
+    if (Object.hasOwn(brokeredMetrics, name) || name.startsWith("process.")) return isOfServices;
+    const needsElections = Object.hasOwn(electionMetrics, name) || Object.hasOwn(replicationMetrics, name);
+    return elects || !needsElections;
+  };
+
   const protocolMetrics = available.filter((name) => !Object.hasOwn(metrics, name));
   return [...new Set([...COMMON_METRICS, ...protocolMetrics, ...available.filter(applies)])];
 }

@@ -86,11 +86,15 @@ export function checkState({ invariants }: ScenarioFile, services: readonly Serv
       reader.report(reader.spotOf(`services.${name}.state`), problem, hint);
     }
   }
+
   const names = (invariants ?? []).filter((name) => name !== undefined);
   const spot = reader.spotOf("invariants");
-  const [module, ...others] = names.toSpliced(names.indexOf(RAFT), Number(names.includes(RAFT)));
+  const hasRaft = names.includes(RAFT);
+  const [module, ...others] = hasRaft ? names.toSpliced(names.indexOf(RAFT), 1) : names;
   if (module === undefined) return;
-  if (others.length > 0 || !isModule(module) || (isSeq(spot.node) && !names.includes(RAFT))) {
+
+  const isListWithoutRaft = isSeq(spot.node) && !hasRaft;
+  if (others.length > 0 || !isModule(module) || isListWithoutRaft) {
     const message = "with `services`, `invariants` is either `raft` or the path of one module";
     reader.report(spot, message, "for both, write [raft, ./invariants.ts]");
   }

@@ -72,13 +72,14 @@ export function matchesStep({ kind, pattern }: StepTrigger, subject: string): bo
 /** The trigger that matches this line or path, and those that differ from it only in numbers, times and ids. */
 export function templateOf(kind: FileStep | "logged", subject: string): string {
   if (kind !== "logged") return `${kind}(${subject.replace(/(?<=\btmp)\w{6,}|[\da-f-]*\d[\da-f-]*/g, "*")})`;
+
+  // Words with a digit and characters outside printable ASCII become `*`. Wildcards with no letter between them merge.
   const words = subject.slice(0, 4 * MAX_TEMPLATE_LENGTH).split(/([^\w.:-]+)/);
   const masked = words.map((word) => (/\d/.test(word) ? "*" : word.replace(/[^ -~]+/g, "*"))).join("");
   const text = masked.replace(/[^ -~]/g, "*").replace(/\*[^a-zA-Z]*\*/g, "*");
-  return `logged(${
-    text
-      .replace(/^[^a-zA-Z]+/, "")
-      .slice(0, MAX_TEMPLATE_LENGTH)
-      .replace(/[* ]+$/, "") || "*"
-  })`;
+  const trimmed = text
+    .replace(/^[^a-zA-Z]+/, "")
+    .slice(0, MAX_TEMPLATE_LENGTH)
+    .replace(/[* ]+$/, "");
+  return `logged(${trimmed || "*"})`;
 }
