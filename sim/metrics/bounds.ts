@@ -57,14 +57,21 @@ export class Sample {
     const { finished, unfinished, count } = this;
     if (count === 0) return undefined;
     const isLowerBound = unfinished.count > 0;
-    const all = isLowerBound ? finished.copy() : finished;
-    all.merge(unfinished);
+    const combined = isLowerBound ? finished.copy() : finished;
+    combined.merge(unfinished);
     const ranks = Object.values(PER_MILLE).map((perMille) => Math.ceil((perMille * count) / 1000));
     const exact = finished.atRanks(ranks.filter((rank) => rank <= finished.count));
-    const values = [...exact, ...all.atRanks(ranks.slice(exact.length))];
+    const values = [...exact, ...combined.atRanks(ranks.slice(exact.length))];
     const at = (index: number): Measurement => ({ value: values[index]!, isLowerBound: index >= exact.length });
-    const max = { value: all.max!, isLowerBound };
-    return { p50: at(0), p95: at(1), p99: at(2), p999: at(3), max, mean: { ...max, value: Math.round(all.mean!) } };
+    const max = { value: combined.max!, isLowerBound };
+    return {
+      p50: at(0),
+      p95: at(1),
+      p99: at(2),
+      p999: at(3),
+      max,
+      mean: { ...max, value: Math.round(combined.mean!) },
+    };
   }
 
   /** Any percentile, such as `p90`. The sample must not be empty. */

@@ -45,8 +45,9 @@ export interface Measured {
 export function measureBrokered(messages: readonly BrokeredMessage[], endNs: number): Required<Measured> {
   if (messages.length === 0) return { values: {}, lowerBounds: {} };
   const times = new Sample();
-  for (const { publishedNs, acknowledgedNs } of messages)
+  for (const { publishedNs, acknowledgedNs } of messages) {
     (acknowledgedNs === undefined ? times.unfinished : times.finished).add((acknowledgedNs ?? endNs) - publishedNs);
+  }
   const values: MetricValues = {
     "brokered.messages": messages.length,
     "brokered.redeliveries": messages.reduce((sum, { deliveries }) => sum + Math.max(0, deliveries - 1), 0),

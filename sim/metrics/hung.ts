@@ -31,10 +31,16 @@ export class HungOperations {
 
   complete(name: string, tookNs: number): void {
     let latencies = this.#latencies.get(name);
-    if (latencies === undefined) this.#latencies.set(name, (latencies = new Histogram()));
+    if (latencies === undefined) {
+      latencies = new Histogram();
+      this.#latencies.set(name, latencies);
+    }
     latencies.add(tookNs);
-    if ((latencies.count & (latencies.count - 1)) === 0)
+
+    const isPowerOfTwo = (latencies.count & (latencies.count - 1)) === 0;
+    if (isPowerOfTwo) {
       this.#slowestSoFar.set(name, [this.#slowestSoFar.get(name)?.[1] ?? 0, latencies.max!]);
+    }
   }
 
   /** The highest latency among the first quarter to half of the completed operations of this name. */
@@ -58,11 +64,11 @@ export class HungOperations {
 
   /** Call it once, when the run has ended. */
   finish(): Interrupted[] {
-    const all = this.#interrupted.filter(({ lateNs }) => lateNs > 0);
-    if (this.#isBacklog(all, [...this.#latencies.values()])) return all;
+    const waiting = this.#interrupted.filter(({ lateNs }) => lateNs > 0);
+    if (this.#isBacklog(waiting, [...this.#latencies.values()])) return waiting;
     const limits = new Map<string, number>();
-    for (const { name } of all) if (!limits.has(name)) limits.set(name, this.#limitNs(name, all));
-    return all.filter(({ name, lateNs }) => lateNs > limits.get(name)!);
+    for (const { name } of waiting) if (!limits.has(name)) limits.set(name, this.#limitNs(name, waiting));
+    return waiting.filter(({ name, lateNs }) => lateNs > limits.get(name)!);
   }
 
   copy(): HungOperations {
@@ -80,15 +86,16 @@ export class HungOperations {
     if (interrupted.length < least) return false;
     // The early operations show which waits are usual, such as those of a few distant clients.
     const usual = new Map<string, number>();
-    for (const [name, latencies] of this.#latencies)
+    for (const [name, latencies] of this.#latencies) {
       usual.set(name, Math.max(latencies.percentile(900)!, this.slowestEarlyNs(name)));
+    }
     const queued = interrupted.filter(({ name, lateNs }) => lateNs > Math.max(MIN_OUTAGE_NS, usual.get(name) ?? 0));
     return queued.length >= least;
   }
 
   /** The longest wait of an operation that is merely in flight. */
   #limitNs(name: string, interrupted: readonly Interrupted[]): number {
-    const late = interrupted.filter((one) => one.name === name && one.lateNs > MIN_OUTAGE_NS);
+    const late = interrupted.filter((operation) => operation.name === name && operation.lateNs > MIN_OUTAGE_NS);
     if (late.length === 0) return MIN_OUTAGE_NS;
     const latencies = this.#latencies.get(name) ?? new Histogram();
     if (this.#isBacklog(late, [latencies])) return 0;

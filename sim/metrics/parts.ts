@@ -57,12 +57,12 @@ export class PartMetrics {
 
   report(values: MetricValues, elections: Leaderships, nowNs: number, percentiles?: readonly string[]): void {
     for (const [part, { sent, bytes }] of this.#parts) {
-      const own: MetricValues = {
+      const partValues: MetricValues = {
         ...elections.values(nowNs, part, percentiles),
         "messages.sent": sent,
         "messages.bytes": bytes,
       };
-      for (const name in { ...perPart, ...own }) values[`${part}.${name}`] = own[name] ?? null;
+      for (const name in { ...perPart, ...partValues }) values[`${part}.${name}`] = partValues[name] ?? null;
     }
   }
 

@@ -27,7 +27,9 @@ export function valueAt(histogram: Histogram, percentile: string): number | null
 }
 
 export function percentileValues(family: string, histogram: Histogram, percentiles: readonly string[]): MetricValues {
-  return Object.fromEntries(percentiles.map((one) => [`${family}.${one}`, valueAt(histogram, one)]));
+  return Object.fromEntries(
+    percentiles.map((percentile) => [`${family}.${percentile}`, valueAt(histogram, percentile)]),
+  );
 }
 
 /** Derived from what `infoOf` knows about the same metric's p99. */

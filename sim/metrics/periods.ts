@@ -11,7 +11,7 @@ export type Period = (typeof PERIODS)[number];
 /** `during.eu` is the period `during` for the clients in the region `eu`. */
 export function splitPeriod(slice: string): { readonly period: Period; readonly region?: string } | undefined {
   const [first, ...others] = slice.split(".");
-  const period = PERIODS.find((one) => one === first);
+  const period = PERIODS.find((name) => name === first);
   return period && { period, ...(others.length > 0 && { region: others.join(".") }) };
 }
 
@@ -23,22 +23,22 @@ export function rowsByPeriod(fates: Fates): PhaseRows {
   const phases = rowsByPhase(fates, rows, groups);
   // Nothing comes after a fault that never ends.
   const lasting = groups.findIndex(({ untilNs }) => untilNs === Infinity);
-  const isOver = (at: number): boolean => lasting < 0 || at <= lasting;
+  const isOver = (index: number): boolean => lasting < 0 || index <= lasting;
   return {
     before: phases[0]?.before ?? rows,
-    during: phases.flatMap(({ during, after }, at) => (isOver(at) ? during : during.concat(after))),
+    during: phases.flatMap(({ during, after }, index) => (isOver(index) ? during : during.concat(after))),
     blocked: phases.flatMap(({ blocked }) => blocked),
-    after: phases.flatMap(({ after }, at) => (isOver(at) ? after : [])),
+    after: phases.flatMap(({ after }, index) => (isOver(index) ? after : [])),
   };
 }
 
 /** The parts of a window that belong to a period. */
 export function spansOfPeriod({ faults, readyNs }: RunRecord, period: Period, window: Span): Span[] {
   const during = unionOf(faults.effective);
-  const all = {
+  const spansByPeriod = {
     before: [{ fromNs: readyNs, untilNs: during[0]?.fromNs ?? Infinity }],
     during,
-    after: during.map(({ untilNs }, at) => ({ fromNs: untilNs, untilNs: during[at + 1]?.fromNs ?? Infinity })),
+    after: during.map(({ untilNs }, index) => ({ fromNs: untilNs, untilNs: during[index + 1]?.fromNs ?? Infinity })),
   };
-  return all[period].map((span) => clip(span, window)).filter(({ fromNs, untilNs }) => fromNs < untilNs);
+  return spansByPeriod[period].map((span) => clip(span, window)).filter(({ fromNs, untilNs }) => fromNs < untilNs);
 }

@@ -24,8 +24,9 @@ export class Presence {
     if (kind === "crash" && reason === LEAVES) this.#leave(node, time);
     if (kind !== "fault" || name !== "leave") return;
     // A node that is down leaves without a crash.
-    for (const one of (data as { readonly nodes?: readonly string[] } | null)?.nodes ?? [])
-      this.#leave(this.#names.indexOf(one), time);
+    for (const leaver of (data as { readonly nodes?: readonly string[] } | null)?.nodes ?? []) {
+      this.#leave(this.#names.indexOf(leaver), time);
+    }
   }
 
   #leave(node: number, timeNs: number): void {

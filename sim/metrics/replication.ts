@@ -40,8 +40,9 @@ export class ReplicationSampler {
 
   /** `nodes`: what each running node shows. Returns the time of the next sample. */
   sample(nowNs: number, nodes: ReadonlyMap<string, Shown>): number {
-    for (const [node, shown] of nodes)
+    for (const [node, shown] of nodes) {
       for (const field in shown) if (field.endsWith(COMMIT_INDEX)) this.#note(field, node, shown);
+    }
     if (this.#committed.size === 0 && nodes.size > 0) return Infinity;
     const before = this.#lag.count;
     for (const [prefix, committed] of this.#committed) this.#measureLag(prefix, committed, nodes);
@@ -51,7 +52,8 @@ export class ReplicationSampler {
 
   #note(field: string, node: string, shown: Shown): void {
     const prefix = field.slice(0, -COMMIT_INDEX.length);
-    const [index, log] = [shown[field], shown[`${prefix}log`]];
+    const index = shown[field];
+    const log = shown[`${prefix}log`];
     if (typeof index !== "number" || !(log instanceof Log)) return;
     this.#committed.set(prefix, (this.#committed.get(prefix) ?? new Map<string, number>()).set(node, index));
     this.#mostEntries = Math.max(this.#mostEntries ?? 0, log.length - log.base);

@@ -87,8 +87,9 @@ export class SliceFigures {
       if (event < (this.firstFailure?.event ?? Infinity)) this.firstFailure = { event, timeNs };
       const state = interrupted.get(log.ids[row]!);
       if (state === "inFlight") this.inFlight += 1;
-      if (state === "hung" || log.endings[row] === "unknown")
+      if (state === "hung" || log.endings[row] === "unknown") {
         this.latency.abandon({ name, waitedNs: log.latencyOf(row), event: log.ids[row]!, timeNs: log.startsNs[row]! });
+      }
     }
   }
 

@@ -1,4 +1,9 @@
-/** Evaluates the rules on a run and on its fault-free control, and grades the alerts. Times are nanoseconds. */
+/**
+ * Evaluates the alerting rules on a run and on its control, which is the same run without faults, and grades the alerts.
+ *
+ * A rule is *blind* if it reads series that the run lacks. It cannot fire, so an outage that it might have caught in
+ * production is graded as unknown, and not as missed.
+ */
 import { exporters } from "../series/exporters/index.ts";
 import type { SeriesSource } from "../series/scraper.ts";
 import { baselinesOf, extendBack, healthyPeriod, type Period } from "../series/steady.ts";
@@ -33,48 +38,58 @@ export function assess(run: MonitoredRun): { grades: AlertGrades; errors: Evalua
   const { rules = [], skipped = [], scrapeIntervalNs, minOutageNs } = config;
   const recordings = [recording, ...(control === undefined ? [] : [control.recording])];
   const lacks = blindRules(rules, lackingIn(source, recordings));
-  const live = rules.filter((rule) => !lacks.has(rule));
-  const isSteady = config.before !== "empty" && addPast(run, recordings, live);
-  const [own, ofControl] = recordings.map(({ store }) => evaluateRules(live, store, Math.floor(run.endNs / MS)));
+  const runnable = rules.filter((rule) => !lacks.has(rule));
+
+  const isSteady = config.before !== "empty" && addSteadyPast(run, recordings, runnable);
+  const [ofRun, ofControl] = recordings.map(({ store }) => evaluateRules(runnable, store, Math.floor(run.endNs / MS)));
+
   const timingOf = timingsOf(rules, scrapeIntervalNs / MS);
-  const suspects = suspectsOf(config, lacks, timingOf);
-  const alerting = live.filter(({ type }) => type === "alert");
+  const unusable = unusableRules(config, lacks, timingOf);
+  const alerting = runnable.filter(({ type }) => type === "alert");
+
   const grades: AlertGrades = {
     scrapeIntervalNs,
     minOutageNs,
     rules: [...new Set([...rules, ...skipped].filter(({ type }) => type === "alert").map(({ name }) => name))],
     canFire: alerting.length,
-    blind: suspects.map(({ rule }) => rule),
-    ...(live.some(({ expr }) => looksBack(expr)) && { before: isSteady ? "steady" : "empty" }),
+    blind: unusable.map(({ rule }) => rule),
+    ...(runnable.some(({ expr }) => looksBack(expr)) && { before: isSteady ? "steady" : "empty" }),
     ...grade({
-      episodes: own!.episodes,
+      episodes: ofRun!.episodes,
       outages,
       faults,
       control: control && { episodes: ofControl!.episodes, outages: control.outages },
       timingOf,
-      needsRecovery: recoveryTest(recording.store, live, Math.floor(run.endNs / MS)),
+      needsRecovery: recoveryTest(recording.store, runnable, Math.floor(run.endNs / MS)),
       mightCatch: (outage) => [
-        ...new Set(suspects.filter((one) => mightCatch(one, outage, run)).map(({ rule }) => rule.name)),
+        ...new Set(unusable.filter((rule) => mightCatch(rule, outage, run)).map(({ rule }) => rule.name)),
       ],
     }),
   };
-  return { grades, errors: own!.errors };
+  return { grades, errors: ofRun!.errors };
 }
 
-const looksBack = (expr: Expr): boolean =>
-  expr.kind === "subquery" ||
-  (expr.kind === "selector" ? expr.rangeMs !== undefined || expr.offsetMs > 0 : operandsOf(expr).some(looksBack));
+/** Whether the expression reads earlier samples, through a range, an offset or a subquery. */
+function looksBack(expr: Expr): boolean {
+  if (expr.kind === "subquery") return true;
+  if (expr.kind === "selector") return expr.rangeMs !== undefined || expr.offsetMs > 0;
+  return operandsOf(expr).some(looksBack);
+}
 
 const periodOf = ({ fromNs, untilNs }: Span): Period => ({ fromMs: fromNs / MS, untilMs: untilNs / MS });
 
-/** False if there is no healthy period to measure. */
-function addPast(run: MonitoredRun, recordings: readonly Recording[], rules: readonly Rule[]): boolean {
+/**
+ * Extends every series to before the run, at the level or rate of a healthy period, so that long ranges find samples.
+ * False if there is no healthy period to measure.
+ */
+function addSteadyPast(run: MonitoredRun, recordings: readonly Recording[], rules: readonly Rule[]): boolean {
   const { recording, outages } = run.control ?? run;
   const { intervalMs } = recording.store;
   const firstFaultNs = run.faults.reduce((first, { fromNs }) => Math.min(first, fromNs), Infinity);
   const untilNs = Math.min(run.workload.untilNs, run.endNs, run.control === undefined ? firstFaultNs : Infinity);
   const period = healthyPeriod(periodOf({ ...run.workload, untilNs }), outages.map(periodOf), intervalMs);
   if (period === undefined) return false;
+
   const baselines = baselinesOf(recording.store, period, (labels) => recording.isCounter(labels));
   for (const { store } of recordings) {
     extendBack(store, baselines, firstFaultNs === 0 ? -intervalMs : 0);
@@ -83,19 +98,19 @@ function addPast(run: MonitoredRun, recordings: readonly Recording[], rules: rea
   return true;
 }
 
-/** A rule that cannot fire here. */
-interface Suspect {
+/** An alerting rule that cannot fire here: it is blind, or uses PromQL that is not supported. */
+interface UnusableRule {
   readonly rule: BlindRule;
   /** An outage must last this long to satisfy its `for`. */
   readonly needsNs: number;
   readonly isAboutStorage: boolean;
 }
 
-function suspectsOf(
+function unusableRules(
   { skipped = [], exporter = "" }: MonitoringConfig,
   blind: ReadonlyMap<Rule, readonly string[]>,
   timingOf: (rule: Rule) => Timing,
-): Suspect[] {
+): UnusableRule[] {
   const isStorage = (lack: string): boolean =>
     exporters[exporter]?.storage.test(lack.replace(/^\{__name__=~"/, "")) === true;
   return [
@@ -115,7 +130,7 @@ function suspectsOf(
 }
 
 /** A rule reacts to an outage's faults too, and they can last longer than the outage. */
-function mightCatch({ needsNs, isAboutStorage }: Suspect, outage: Span, run: MonitoredRun): boolean {
+function mightCatch({ needsNs, isAboutStorage }: UnusableRule, outage: Span, run: MonitoredRun): boolean {
   const faults = run.faults.filter((fault) => overlaps(fault, outage));
   if (isAboutStorage && !faults.some(({ affectsDisk }) => affectsDisk)) return false;
   return [outage, ...faults].some(({ fromNs, untilNs }) => untilNs - fromNs >= needsNs);

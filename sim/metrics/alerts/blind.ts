@@ -40,8 +40,9 @@ function reachOf(expr: Expr, ofSelector: (selector: Selector) => Reach): Reach {
   const operands = operandsOf(expr).map((operand) => reachOf(operand, ofSelector));
   const [left, right] = operands;
   if (expr.kind === "binary" && expr.operator === "or") return union(operands);
-  if (expr.kind === "binary" && expr.operator === "unless" && right!.result === "empty")
+  if (expr.kind === "binary" && expr.operator === "unless" && right!.result === "empty") {
     return { result: left!.result, lacks: union(operands).lacks };
+  }
   const empty = operands.filter(({ result }) => result === "empty");
   if (empty.length === 0) return operands.length === 0 ? { result: "fixed", lacks: [] } : union(operands);
   const isAbsent = expr.kind === "call" && expr.name.startsWith("absent");
@@ -49,9 +50,9 @@ function reachOf(expr: Expr, ofSelector: (selector: Selector) => Reach): Reach {
 }
 
 function union(reaches: readonly Reach[]): Reach {
-  const has = (wanted: Reach["result"]): boolean => reaches.some(({ result }) => result === wanted);
+  const strongestFirst = ["varies", "fixed"] as const;
   return {
-    result: has("varies") ? "varies" : has("fixed") ? "fixed" : "empty",
+    result: strongestFirst.find((wanted) => reaches.some(({ result }) => result === wanted)) ?? "empty",
     lacks: [...new Set(reaches.flatMap(({ lacks }) => lacks))],
   };
 }

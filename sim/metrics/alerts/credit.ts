@@ -1,4 +1,10 @@
-/** Decides which alerts a fault or an outage caused. Times are nanoseconds. */
+/**
+ * Decides which alerts a fault or an outage caused.
+ *
+ * An *episode* is one activation of an alert: it becomes pending, may fire, and may resolve. Its *twins* are the episodes
+ * with the same rule and labels in the control, which is the same run without faults. An alert gets credit only for a
+ * time at which no twin that fires is active. Episodes have times in milliseconds, and spans in nanoseconds.
+ */
 import { seriesKey } from "../series/labels.ts";
 import type { Episode, Rule } from "./rules.ts";
 import type { Timing } from "./timing.ts";
@@ -26,6 +32,8 @@ const MS = 1_000_000;
 
 export const overlaps = (a: Span, b: Span): boolean => a.fromNs <= b.untilNs && b.fromNs <= a.untilNs;
 const endMs = ({ resolvedMs }: Episode): number => resolvedMs ?? Infinity;
+const isActiveAt = (episode: Episode, timeMs: number): boolean =>
+  episode.pendingMs <= timeMs && timeMs < endMs(episode);
 
 export class Credit {
   readonly #circumstances: Circumstances;
@@ -37,10 +45,8 @@ export class Credit {
     this.#circumstances = circumstances;
     this.#firstFaultNs = circumstances.faults.reduce((first, { fromNs }) => Math.min(first, fromNs), Infinity);
     for (const episode of circumstances.control?.episodes ?? []) {
-      const [byLabels, key] = [
-        this.#twins.get(episode.rule) ?? new Map<string, Episode[]>(),
-        seriesKey(episode.labels),
-      ];
+      const byLabels = this.#twins.get(episode.rule) ?? new Map<string, Episode[]>();
+      const key = seriesKey(episode.labels);
       if (!byLabels.has(key)) byLabels.set(key, []);
       byLabels.get(key)!.push(episode);
       this.#twins.set(episode.rule, byLabels);
@@ -58,28 +64,34 @@ export class Credit {
   firedFor(episode: Episode, span: Span, isOutage: boolean): number | undefined {
     const { control } = this.#circumstances;
     if (episode.firedMs === null || !this.isNear(episode, span)) return undefined;
+
     // An outage that the workload causes is in the control too, and so are its true alerts.
-    if (control === undefined || (isOutage && control.outages.some((outage) => overlaps(outage, span))))
-      return this.#isConstant(episode) ? undefined : episode.firedMs * MS;
-    const ownMs = this.#aloneFromMs(episode, Math.max(episode.firedMs, span.fromNs / MS));
-    if (ownMs >= endMs(episode)) return undefined;
-    if (ownMs <= Math.max(episode.firedMs, span.fromNs / MS)) return episode.firedMs * MS;
-    return this.isNear({ ...episode, pendingMs: ownMs - episode.rule.forMs }, span) ? ownMs * MS : undefined;
+    const isAlsoInControl = isOutage && control?.outages.some((outage) => overlaps(outage, span));
+    if (control === undefined || isAlsoInControl) return this.#isConstant(episode) ? undefined : episode.firedMs * MS;
+
+    const startMs = Math.max(episode.firedMs, span.fromNs / MS);
+    const aloneMs = this.#aloneFromMs(episode, startMs);
+    if (aloneMs >= endMs(episode)) return undefined;
+    if (aloneMs <= startMs) return episode.firedMs * MS;
+
+    // The alert outlasted its twin, so it counts as if it had fired when the twin resolved.
+    const asIfLater = { ...episode, pendingMs: aloneMs - episode.rule.forMs };
+    return this.isNear(asIfLater, span) ? aloneMs * MS : undefined;
   }
 
   /** Whether the control has the same alert when this one starts. */
   occursAnyway(episode: Episode): boolean {
     const startMs = episode.firedMs ?? episode.pendingMs;
-    return this.#twinsOf(episode).some(
-      (twin) =>
-        (twin.firedMs !== null || episode.firedMs === null) && twin.pendingMs <= startMs && startMs < endMs(twin),
-    );
+    return this.#twinsOf(episode).some((twin) => {
+      const getsAsFar = twin.firedMs !== null || episode.firedMs === null;
+      return getsAsFar && isActiveAt(twin, startMs);
+    });
   }
 
-  /** The first time from `fromMs` on at which the control does not have this alert. */
+  /** When the control's alert that is active at `fromMs` resolves, or `fromMs` if it has none that fires. */
   #aloneFromMs(episode: Episode, fromMs: number): number {
     const twin = this.#twinsOf(episode).find(
-      (one) => one.firedMs !== null && one.pendingMs <= fromMs && fromMs < endMs(one),
+      (candidate) => candidate.firedMs !== null && isActiveAt(candidate, fromMs),
     );
     return twin === undefined ? fromMs : endMs(twin);
   }
@@ -88,10 +100,19 @@ export class Credit {
     return this.#twins.get(rule)?.get(seriesKey(labels)) ?? [];
   }
 
-  /** Without a control: a watchdog, or a threshold that normal traffic exceeds, would otherwise catch every outage. */
+  /**
+   * Whether the alert was active before the first fault, and never resolved. Without a control, a watchdog or a
+   * threshold that normal traffic exceeds would otherwise catch every outage.
+   */
   #isConstant({ pendingMs, resolvedMs }: Episode): boolean {
+    if (resolvedMs !== null) return false;
+
     const firstFaultNs = this.#firstFaultNs;
-    const healthyUntilNs = firstFaultNs <= (this.#circumstances.outages[0]?.fromNs ?? Infinity) ? firstFaultNs : 0;
-    return resolvedMs === null && (pendingMs * MS < healthyUntilNs || (pendingMs === 0 && firstFaultNs > 0));
+    if (pendingMs === 0 && firstFaultNs > 0) return true;
+
+    const firstOutageNs = this.#circumstances.outages[0]?.fromNs ?? Infinity;
+    const wasHealthyUntilFault = firstFaultNs <= firstOutageNs;
+    const healthyUntilNs = wasHealthyUntilFault ? firstFaultNs : 0;
+    return pendingMs * MS < healthyUntilNs;
   }
 }

@@ -1,4 +1,7 @@
-/** Grades a run's alerts against its outages and faults. Times are nanoseconds. */
+/**
+ * Grades a run's alerts against its outages and faults. An outage is caught if an alert fired because of it. Otherwise it
+ * is missed, unless a rule was still pending or could not fire here. An alert that belongs to no outage is a false alarm.
+ */
 import { Credit, overlaps, type Circumstances, type Span } from "./credit.ts";
 import type { Disruption, Symptom } from "./impact.ts";
 import type { Episode } from "./rules.ts";
@@ -107,34 +110,44 @@ export function grade(observed: Observed): Pick<AlertGrades, "fired" | "outages"
   const fired = episodes.filter(({ firedMs }) => firedMs !== null).sort((a, b) => a.firedMs! - b.firedMs!);
   const firingsFor = (span: Span, isOutage: boolean): Firing[] =>
     fired
-      .flatMap((episode) =>
-        [credit.firedFor(episode, span, isOutage)].flatMap((atNs) => (atNs === undefined ? [] : [{ episode, atNs }])),
-      )
+      .flatMap((episode) => {
+        const atNs = credit.firedFor(episode, span, isOutage);
+        return atNs === undefined ? [] : { episode, atNs };
+      })
       .sort((a, b) => a.atNs - b.atNs);
-  // An alert that caught an outage and still fires is an open incident, so it covers a relapse.
-  const [related, catching] = [new Set<Episode>(), new Set<Episode>()];
+
+  // The episodes that fired for some outage, and those of them that count as catching one.
+  const related = new Set<Episode>();
+  const catching = new Set<Episode>();
+
   const gradeOutage = (outage: Disruption): GradedOutage => {
-    const [firings, sinceNs] = [firingsFor(outage, true), triggerNs(outage, faults)];
+    const firings = firingsFor(outage, true);
+    const sinceNs = triggerNs(outage, faults);
+    // An alert that caught an earlier outage and still fires is an open incident, so it covers a relapse.
     const caused = firings.filter(({ episode, atNs }) => atNs >= sinceNs || catching.has(episode));
-    // One alert is enough, and the test evaluates the rules again.
+    // `needsRecovery` evaluates the rules again, so stop at the first alert that passes it.
     const first = caused.findIndex(({ episode }) => !observed.needsRecovery(episode, outage));
-    const own = first < 0 ? [] : caused.slice(first);
+    const detections = first < 0 ? [] : caused.slice(first);
+
     for (const { episode } of firings) related.add(episode);
-    for (const { episode } of own) catching.add(episode);
+    for (const { episode } of detections) catching.add(episode);
     return {
       ...outage,
-      detection: detectionOf(own[0], outage),
-      ...(own.length === 0 && whyUncaught(outage, observed, credit, caused[0]?.episode.rule.name)),
+      detection: detectionOf(detections[0], outage),
+      ...(detections.length === 0 && whyUncaught(outage, observed, credit, caused[0]?.episode.rule.name)),
     };
   };
+
   const gradeFault = ({ fault, fromNs, untilNs }: FaultSpan): GradedFault => {
     // An outage can outlast the fault that caused it.
     const outlasting = outages.find((outage) => outage.fromNs <= untilNs && outage.untilNs > untilNs);
     const span = { fromNs, untilNs: outlasting?.untilNs ?? untilNs };
-    const own = firingsFor(span, false);
-    const first = own.find(({ atNs }) => atNs >= fromNs) ?? own.find(({ episode }) => catching.has(episode));
+    const firings = firingsFor(span, false);
+    const first = firings.find(({ atNs }) => atNs >= fromNs) ?? firings.find(({ episode }) => catching.has(episode));
     return { fault, fromNs, detection: detectionOf(first, span) };
   };
+
+  // Outages are graded first, because that fills `related` and `catching`.
   const graded = outages.map(gradeOutage);
   return {
     fired: fired.map((episode) => firedAlert(episode, !related.has(episode), credit.occursAnyway(episode))),
@@ -150,6 +163,7 @@ function triggerNs({ fromNs }: Span, faults: readonly Span[]): number {
   return Math.min(lastNs, fromNs);
 }
 
+/** `onRecovery`: a rule that fired only because the system recovered. */
 function whyUncaught(
   outage: Span,
   observed: Observed,
@@ -160,11 +174,13 @@ function whyUncaught(
   const pending = near.filter((episode) => episode.firedMs === null && !credit.occursAnyway(episode));
   const undecided = [...new Set(pending.filter(({ resolvedMs }) => resolvedMs === null).map(({ rule }) => rule.name))];
   if (undecided.length > 0) return { unknown: { reason: "still pending", rules: undecided } };
+
   const rules = observed.mightCatch(outage);
   const unrelated = near.find(({ firedMs }) => firedMs !== null)?.rule.name;
   return {
     ...(pending[0] !== undefined && { pending: pending[0].rule.name }),
-    ...(onRecovery === undefined ? unrelated !== undefined && { unrelated } : { onRecovery }),
+    ...(onRecovery !== undefined && { onRecovery }),
+    ...(onRecovery === undefined && unrelated !== undefined && { unrelated }),
     ...(rules.length > 0 && { unknown: { reason: "cannot fire", rules } }),
   };
 }

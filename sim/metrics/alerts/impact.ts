@@ -1,4 +1,7 @@
-/** What users really experienced, taken from the events and not from scrapes. Alerts are graded against it. */
+/**
+ * What users really experienced, taken from the events and not from scrapes. Alerts are graded against it.
+ * It counts good and bad operations for the SLO, and finds the periods in which data was older than the SLO allows.
+ */
 import type { EventMetric } from "../../protocol/metric.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { longPollOf } from "../../trace/outage.ts";
@@ -25,6 +28,7 @@ export class Impact implements TraceSink {
   total = 0;
   bad = 0;
   lateEndings: LateEndings = new Map();
+  /** The bad operations that succeeded, but too slowly. */
   #slow = 0;
   readonly #warmupEndNs: () => number;
   readonly #config: MonitoringConfig;
@@ -51,15 +55,16 @@ export class Impact implements TraceSink {
 
   /** The run's outages and its periods of stale data that are long enough to need an alert, in order and without overlaps. */
   outages(ofClients: readonly Outage[]): Disruption[] {
-    const all = ofClients.map(({ fromNs, untilNs, event, scope }): Disruption => {
-      const symptom = scope === "all" ? "unavailable" : this.#slow > this.bad / 2 ? "latency" : "errors";
-      return { fromNs, untilNs, event, symptoms: [symptom] };
+    const partialSymptom = this.#slow > this.bad / 2 ? "latency" : "errors";
+    const outages = ofClients.map(({ fromNs, untilNs, event, scope }): Disruption => {
+      return { fromNs, untilNs, event, symptoms: [scope === "all" ? "unavailable" : partialSymptom] };
     });
+
     const merged: Disruption[] = [];
-    for (const one of [...all, ...this.#disruptions].sort((a, b) => a.fromNs - b.fromNs)) {
+    for (const disruption of [...outages, ...this.#disruptions].sort((a, b) => a.fromNs - b.fromNs)) {
       const last = merged.at(-1);
-      if (last === undefined || one.fromNs > last.untilNs) merged.push(one);
-      else extend(last, one.untilNs, one.symptoms);
+      if (last === undefined || disruption.fromNs > last.untilNs) merged.push(disruption);
+      else extend(last, disruption.untilNs, disruption.symptoms);
     }
     return merged.filter(({ fromNs, untilNs }) => untilNs - fromNs >= this.#config.minOutageNs);
   }
@@ -67,28 +72,38 @@ export class Impact implements TraceSink {
   #emit(event: TraceEvent): void {
     this.#workload.emit(event);
     const poll = longPollOf(event);
-    if (poll !== undefined && this.#allowedNs.has(poll.operation))
+    if (poll !== undefined && this.#allowedNs.has(poll.operation)) {
       this.#allowedNs.set(poll.operation, poll.dueNs - event.time);
+    }
+
     if (event.name !== this.#freshness?.event) return;
     const ageNs = (event.data as { readonly [field: string]: unknown } | null)?.[this.#freshness.field ?? ""];
     const overNs = typeof ageNs === "number" ? ageNs - (this.#config.slo?.freshness?.withinNs ?? 0) : 0;
     if (!(overNs > 0)) return;
+
+    // The data became too old `overNs` before this event.
     const fromNs = Math.max(0, event.time - overNs);
     const last = this.#disruptions.at(-1);
-    if (last !== undefined && last.fromNs <= fromNs && fromNs <= last.untilNs) extend(last, event.time, ["freshness"]);
+    const continuesLast = last !== undefined && last.fromNs <= fromNs && fromNs <= last.untilNs;
+    if (continuesLast) extend(last, event.time, ["freshness"]);
     else this.#disruptions.push({ fromNs, untilNs: event.time, event: event.id, symptoms: ["freshness"] });
   }
 
   #complete(event: TraceEvent): void {
     const completion = this.#workload.complete(event);
     if (completion === undefined) return;
+
+    // An operation that was pending at the end of the run may have a known later outcome.
     const late = this.lateEndings.get(event.operation);
     const invokedNs = event.time - completion.tookNs;
     const tookNs = (late?.timeNs ?? event.time) - invokedNs;
     const isError = late === undefined ? completion.isError : late.outcome !== "completed";
-    const isSlow = tookNs - (this.#allowedNs.get(event.operation) ?? 0) > (this.#config.slo?.latencyNs ?? Infinity);
+    const waitedNs = tookNs - (this.#allowedNs.get(event.operation) ?? 0);
+    const isSlow = waitedNs > (this.#config.slo?.latencyNs ?? Infinity);
     this.#allowedNs.delete(event.operation);
-    if (invokedNs < this.#warmupEndNs() || (completion.isInterrupted && late === undefined && !isSlow)) return;
+
+    const isMerelyInFlight = completion.isInterrupted && late === undefined && !isSlow;
+    if (invokedNs < this.#warmupEndNs() || isMerelyInFlight) return;
     this.total += 1;
     if (isError || isSlow) this.bad += 1;
     if (!isError && isSlow) this.#slow += 1;

@@ -30,13 +30,13 @@ export function lackingIn(source: SeriesSource, recordings: readonly Recording[]
     recordings
       .flatMap(({ scraped }) => (name === undefined ? [...scraped.values()] : (scraped.get(name) ?? [])))
       .flatMap((byKey) => [...byKey.values()]);
-  return ({ name, matchers: all }) => {
+  return ({ name, matchers: written }) => {
     if (name === "ALERTS") return undefined;
     const series = seriesOf(name);
     if (name !== undefined && series.length === 0) return late.has(name) ? undefined : name;
-    const matchers = all.filter(({ label }) => late.get(name ?? "")?.includes(label) !== true);
+    const matchers = written.filter(({ label }) => late.get(name ?? "")?.includes(label) !== true);
     if (series.some((labels) => selects({ matchers }, labels))) return undefined;
-    const failing = matchers.filter((one) => !series.some((labels) => selects({ matchers: [one] }, labels)));
+    const failing = matchers.filter((matcher) => !series.some((labels) => selects({ matchers: [matcher] }, labels)));
     const shown = failing.length > 0 ? failing : matchers.filter(({ label }) => label !== NAME || name === undefined);
     return `${name ?? ""}${textOf(shown)}`;
   };

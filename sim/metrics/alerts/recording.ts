@@ -35,8 +35,9 @@ export class Recording {
   *#samples(instruments: readonly Instrument[]): Iterable<Sample> {
     for (const instrument of instruments) {
       const { series, values } = instrument;
-      for (const at of this.#selected.get(instrument) ?? this.#register(instrument))
+      for (const at of this.#selected.get(instrument) ?? this.#register(instrument)) {
         yield { labels: series[at]!, value: values[at]! };
+      }
     }
   }
 
@@ -48,7 +49,7 @@ export class Recording {
       if (family.type !== "gauge") this.#counters.add(name);
     }
     const isStored = (labels: Labels): boolean =>
-      ALWAYS.includes(labels.get(NAME) ?? "") || this.#selectors.some((one) => selects(one, labels));
+      ALWAYS.includes(labels.get(NAME) ?? "") || this.#selectors.some((selector) => selects(selector, labels));
     const selected = [...series.keys()].filter((at) => isStored(series[at]!));
     this.#selected.set(instrument, selected);
     return selected;

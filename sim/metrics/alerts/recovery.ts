@@ -1,4 +1,8 @@
-/** The series as they would be if an outage had not ended. An alert that needs the difference reports the recovery. */
+/**
+ * Detects alerts that report a recovery and not the outage, such as one on a process restart or a leader change.
+ * It freezes each series that shows the recovery, as if the outage had not ended, and evaluates the rules again.
+ * An alert that no longer starts at about the same time needed the recovery.
+ */
 import { NAME, seriesKey } from "../series/labels.ts";
 import { countUpTo, type SeriesStore, type StoredSeries } from "../series/store.ts";
 import type { Span } from "./credit.ts";
@@ -21,17 +25,20 @@ export function recoveryTest(
 ): (episode: Episode, outage: Span) => boolean {
   const derived = new Set(["ALERTS", ...rules.filter(({ type }) => type === "record").map(({ name }) => name)]);
   const replays = new Map<Span, readonly Episode[]>();
+
   return ({ rule, labels, pendingMs }, outage) => {
     if (pendingMs < middleMs(outage)) return false;
     if (!replays.has(outage)) {
       const recovery = recoveryOf(store, outage);
-      const series = store.map((one) =>
-        derived.has(one.labels.get(NAME) ?? "")
-          ? { ...one, times: [], values: [], staleTimes: [] }
-          : heldFrom(recovery(one), one, store.intervalMs, endMs),
-      );
-      replays.set(outage, evaluateRules(rules, series, endMs).episodes);
+      const frozen = store.map((series) => {
+        // The rules will compute their own results again.
+        const isDerived = derived.has(series.labels.get(NAME) ?? "");
+        if (isDerived) return { ...series, times: [], values: [], staleTimes: [] };
+        return frozenFrom(recovery(series), series, store.intervalMs, endMs);
+      });
+      replays.set(outage, evaluateRules(rules, frozen, endMs).episodes);
     }
+
     const isSame = (other: Episode): boolean => other.rule === rule && seriesKey(other.labels) === seriesKey(labels);
     const isActive = (other: Episode): boolean =>
       other.pendingMs <= pendingMs + rule.intervalMs && (other.resolvedMs ?? Infinity) > pendingMs;
@@ -48,22 +55,27 @@ const middleMs = ({ fromNs, untilNs }: Span): number => (fromNs + untilNs) / 2 /
 function recoveryOf(store: SeriesStore, outage: Span): Recovery {
   const fromMs = middleMs(outage);
   const backAt = new Map<string, number>();
-  const note = ({ labels }: StoredSeries, timeMs: number | undefined): void => {
+  const noteReturn = ({ labels }: StoredSeries, timeMs: number | undefined): void => {
     const instance = labels.get("instance") ?? "";
     if (timeMs !== undefined) backAt.set(instance, Math.min(timeMs, backAt.get(instance) ?? Infinity));
   };
-  for (const series of store.series("process_start_time_seconds"))
-    note(
+
+  for (const series of store.series("process_start_time_seconds")) {
+    const startsMs = series.values.map((seconds) => Math.floor(seconds * 1_000));
+    noteReturn(
       series,
-      series.values.map((seconds) => Math.floor(seconds * 1_000)).find((ms) => ms >= fromMs),
+      startsMs.find((ms) => ms >= fromMs),
     );
+  }
   for (const series of store.series("up")) {
     const { times, values } = series;
-    const at = times.findIndex(
-      (_, index) => values[index] === 1 && values[index - 1] === 0 && times[index - 1]! >= fromMs,
+    const comesUp = (index: number): boolean => values[index] === 1 && values[index - 1] === 0;
+    noteReturn(
+      series,
+      times.find((_, index) => comesUp(index) && times[index - 1]! >= fromMs),
     );
-    note(series, times[at]);
   }
+
   const electedMs = Math.max(fromMs, outage.untilNs / MS - REDIRECT_MS);
   return ({ labels }) => {
     const backMs = backAt.get(labels.get("instance") ?? "");
@@ -72,16 +84,21 @@ function recoveryOf(store: SeriesStore, outage: Span): Recovery {
 }
 
 /** The series if it stays as it was before `cutMs`: at its last value, or stale. */
-function heldFrom(cutMs: number | undefined, series: StoredSeries, intervalMs: number, endMs: number): StoredSeries {
+function frozenFrom(cutMs: number | undefined, series: StoredSeries, intervalMs: number, endMs: number): StoredSeries {
   if (cutMs === undefined) return series;
   const kept = countUpTo(series.times, cutMs - 1);
-  const [times, values] = [series.times.slice(0, kept), series.values.slice(0, kept)];
+  const times = series.times.slice(0, kept);
+  const values = series.values.slice(0, kept);
   const staleTimes = series.staleTimes.filter((timeMs) => timeMs < cutMs);
-  const [lastMs, last] = [times.at(-1), values.at(-1)];
-  if (lastMs !== undefined && lastMs > (staleTimes.at(-1) ?? -Infinity))
+
+  const lastMs = times.at(-1);
+  const lastValue = values.at(-1)!;
+  const isLive = lastMs !== undefined && lastMs > (staleTimes.at(-1) ?? -Infinity);
+  if (isLive) {
     for (let timeMs = lastMs + intervalMs; timeMs <= endMs; timeMs += intervalMs) {
       times.push(timeMs);
-      values.push(last!);
+      values.push(lastValue);
     }
+  }
   return { ...series, times, values, staleTimes };
 }

@@ -26,8 +26,9 @@ const plus = (timing: Timing, delayMs: number, rangeMs = 0): Timing => ({
 export function timingsOf(rules: readonly Rule[], scrapeMs: number): (rule: Rule) => Timing {
   const known = new Map<Rule, Timing>();
   const ofExpr = (expr: Expr): Timing => {
-    if (expr.kind === "subquery")
+    if (expr.kind === "subquery") {
       return plus(ofExpr(expr.operand), expr.offsetMs + (expr.stepMs ?? scrapeMs), expr.rangeMs);
+    }
     if (expr.kind !== "selector") return longest(operandsOf(expr).map(ofExpr));
     const writers = rules.filter(({ type, name }) => (type === "record" ? name : "ALERTS") === expr.name);
     const inputs = writers.map((writer) => plus(ofRule(writer), writer.forMs));

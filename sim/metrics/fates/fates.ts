@@ -58,9 +58,9 @@ function usualLatencies({ operations: log, faults: { firstNs } }: RunRecord): Ma
     if (!log.isCompleted(row)) continue;
     const name = log.names[row]!;
     if (!byName.has(name)) byName.set(name, { waits: [], healthy: 0 });
-    const own = byName.get(name)!;
-    own.waits.push(log.waitOf(row));
-    if (log.endsNs[row]! <= firstNs) own.healthy = own.waits.length;
+    const successes = byName.get(name)!;
+    successes.waits.push(log.waitOf(row));
+    if (log.endsNs[row]! <= firstNs) successes.healthy = successes.waits.length;
     fastestNs = Math.min(fastestNs, log.waitOf(row));
   }
   const usualOf = (waits: readonly number[], healthy: number): number => {

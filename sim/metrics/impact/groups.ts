@@ -17,15 +17,15 @@ const reachOf = ({ fromNs, untilNs }: Span): number => (untilNs === Infinity ? f
 export function groupFaults(occurrences: readonly FaultSpan[], sources?: readonly number[]): FaultGroup[] {
   const groups: FaultSpan[][] = [];
   let reachNs = -1;
-  for (const one of occurrences) {
-    const repeats = (other: FaultSpan): boolean =>
-      other.untilNs < Infinity &&
-      one.untilNs < Infinity &&
-      ((sources !== undefined && sources[other.id] === sources[one.id]) ||
-        (other.kind === one.kind && haveSameSides(one, other)));
-    if (one.fromNs <= reachNs || groups.at(-1)?.some(repeats)) groups.at(-1)!.push(one);
-    else groups.push([one]);
-    reachNs = Math.max(reachNs, reachOf(one));
+  for (const fault of occurrences) {
+    const repeats = (other: FaultSpan): boolean => {
+      if (other.untilNs === Infinity || fault.untilNs === Infinity) return false;
+      const hasSameSource = sources !== undefined && sources[other.id] === sources[fault.id];
+      return hasSameSource || (other.kind === fault.kind && haveSameSides(fault, other));
+    };
+    if (fault.fromNs <= reachNs || groups.at(-1)?.some(repeats)) groups.at(-1)!.push(fault);
+    else groups.push([fault]);
+    reachNs = Math.max(reachNs, reachOf(fault));
   }
   return groups.map((members) => {
     const spans = unionOf(members);
@@ -34,9 +34,9 @@ export function groupFaults(occurrences: readonly FaultSpan[], sources?: readonl
 }
 
 /** Joins the spans that overlap or touch. They are in order of their start. */
-export function unionOf(all: readonly Span[]): Span[] {
+export function unionOf(sorted: readonly Span[]): Span[] {
   const spans: { fromNs: number; untilNs: number }[] = [];
-  for (const { fromNs, untilNs } of all) {
+  for (const { fromNs, untilNs } of sorted) {
     const last = spans.at(-1);
     if (last !== undefined && fromNs <= last.untilNs) last.untilNs = Math.max(last.untilNs, untilNs);
     else spans.push({ fromNs, untilNs });

@@ -26,8 +26,9 @@ export class Cadence {
   sample(timeNs: number, value: number): void {
     if (this.firstNs !== undefined && timeNs > this.lastNs) {
       const intervalNs = timeNs - this.lastNs;
-      if (intervalNs > (this.#intervals.max ?? 0))
+      if (intervalNs > (this.#intervals.max ?? 0)) {
         this.longest = { fromNs: this.lastNs, untilNs: timeNs, value: this.#value };
+      }
       this.#intervals.add(intervalNs);
     }
     this.firstNs ??= timeNs;

@@ -1,4 +1,8 @@
-/** The evidence behind a figure of a protocol's metric, by the metric's kind. */
+/**
+ * Says how well a run supports a claim about one of a protocol's metrics, such as `lag.max < 1s`. The evidence is the
+ * number of samples, and what may be missing from them: an interval that never ended, or a gauge that stopped reporting.
+ * That is a `gap` if it could change the verdict on the claim, and otherwise a `note`.
+ */
 import type { Evidence } from "../../check/evidence.ts";
 import { countOf, formatCount } from "../../text/units.ts";
 import type { EventMetric } from "../../protocol/metric.ts";
@@ -15,8 +19,8 @@ export interface Measured {
   readonly figure: Figure;
 }
 
-/** So many samples make a stream, whose end is a sign of trouble. */
-const STREAM = 10;
+/** From this many samples on, it is suspicious if they stop during a fault. */
+const MIN_STREAM_SAMPLES = 10;
 
 /** `sources`: the gauges that a derived gauge is computed from. It is only as fresh as they are. */
 export function figureEvidence(
@@ -29,6 +33,7 @@ export function figureEvidence(
   const kind = kindOf(metric);
   const count = figure.values.count;
   if (kind === "gauge") return { count, noun: "sample", ...gaugeGaps([measured, ...sources], claim, end) };
+
   const noun = kind === "interval" ? "interval" : "sample";
   if (figure.open !== undefined) {
     const text = gaps.openText(figure.open);
@@ -36,9 +41,10 @@ export function figureEvidence(
     if (gaps.isOverdue(figure.open)) return { ...open, [claim.isUpperBound ? "gap" : "note"]: text };
     return figure.open.longestNs === figure.greatest ? { ...open, note: text } : { count, noun };
   }
+
   // Without a start event, only intervals that ended are seen.
-  const isBlind = kind === "interval" && metric.start === undefined && metric.detects === undefined;
-  const isSuspect = isBlind && claim.isUpperBound && end.isFaultActive && count >= STREAM;
+  const seesOnlyEnded = kind === "interval" && metric.start === undefined && metric.detects === undefined;
+  const isSuspect = seesOnlyEnded && claim.isUpperBound && end.isFaultActive && count >= MIN_STREAM_SAMPLES;
   const sinceNs = isSuspect ? gaps.staleSince(figure.cadence, { ...end, endNs: end.workloadEndNs }) : undefined;
   return { count, noun, gap: sinceNs === undefined ? undefined : gaps.staleText(name, sinceNs, end) };
 }
@@ -62,13 +68,17 @@ export function firstStale(
   return stale.sort((a, b) => a.sinceNs - b.sinceNs)[0];
 }
 
+/** The first of `gauges` is the one that the claim is about, and the others are its sources. */
 function gaugeGaps(gauges: readonly Measured[], claim: gaps.Claim, end: gaps.RunEnd): Pick<Evidence, "gap" | "note"> {
   const isLast = claim.metric.endsWith(".last");
-  const weight = claim.isUpperBound || isLast ? "gap" : "note";
+  const field = claim.isUpperBound || isLast ? "gap" : "note";
+
   const stale = firstStale(gauges, end);
-  if (stale !== undefined) return { [weight]: gaps.staleText(stale.name, stale.sinceNs, end) };
-  if (gauges[0]!.figure.isTruncated) return { [weight]: `${gauges[0]!.name} has too many series to follow` };
+  if (stale !== undefined) return { [field]: gaps.staleText(stale.name, stale.sinceNs, end) };
+  if (gauges[0]!.figure.isTruncated) return { [field]: `${gauges[0]!.name} has too many series to follow` };
   if (isLast || !claim.isUpperBound) return {};
+
+  // An upper limit may also have been exceeded while the samples were interrupted.
   const limitNs = unitOf(gauges[0]!.metric) === "duration" ? claim.limit : undefined;
   const interruptions = seriesOf(gauges).flatMap(({ name, figure }) => {
     const gap = gaps.interruptionOf(figure.cadence);
@@ -81,10 +91,10 @@ function gaugeGaps(gauges: readonly Measured[], claim: gaps.Claim, end: gaps.Run
 }
 
 function seriesOf(gauges: readonly Measured[]): Pick<Measured, "name" | "figure">[] {
-  return gauges.flatMap(({ name, labels, figure: above }) =>
-    above.leaves().map(([more, figure]) => {
-      const all = [...labels, ...more];
-      return { name: all.length === 0 ? name : seriesName(name, all), figure };
+  return gauges.flatMap(({ name, labels, figure: parent }) =>
+    parent.leaves().map(([childLabels, figure]) => {
+      const seriesLabels = [...labels, ...childLabels];
+      return { name: seriesLabels.length === 0 ? name : seriesName(name, seriesLabels), figure };
     }),
   );
 }

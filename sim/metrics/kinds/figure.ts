@@ -40,7 +40,9 @@ export class Figure {
   isTruncated = false;
 
   copy(): Figure {
-    const reached = new Map([...this.reached].map(([what, one]) => [what, { ...one, nodes: new Set(one.nodes) }]));
+    const reached = new Map(
+      [...this.reached].map(([what, spread]) => [what, { ...spread, nodes: new Set(spread.nodes) }]),
+    );
     const series = new Map([...this.series].map(([label, figure]) => [label, figure.copy()]));
     const copies = { values: this.values.copy(), course: this.course.slice(), cadence: this.cadence.copy() };
     return Object.assign(new Figure(), this, copies, { reached, series, latest: new Map(this.latest) });

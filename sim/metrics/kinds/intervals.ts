@@ -29,7 +29,8 @@ export class StartedIntervals {
 
   /** A repeated start does not restart the interval. Events are reused by their source, so it keeps a copy. */
   start(event: Emitted): void {
-    const [key, { name, data, node, time, id }] = [this.#keyOf(event), event];
+    const key = this.#keyOf(event);
+    const { name, data, node, time, id } = event;
     const elapsed = this.#metric.elapsed === undefined ? 0 : Number(fieldOf(event, this.#metric.elapsed) ?? 0);
     if (!this.#starts.has(key)) this.#starts.set(key, { name, data, node, time: time - elapsed, id });
   }
@@ -51,8 +52,8 @@ export class StartedIntervals {
   #keyOf(event: Emitted): string {
     const { by = [], key } = this.#metric;
     // Otherwise one node's progress would end the wait of another that is stuck.
-    const own = key === undefined ? event.node : fieldOf(event, key);
+    const owner = key === undefined ? event.node : fieldOf(event, key);
     const labels = by.map((field) => labelOf(fieldOf(event, field)));
-    return `${labels.join("/")} ${typeof own === "object" ? JSON.stringify(own) : String(own)}`;
+    return `${labels.join("/")} ${typeof owner === "object" ? JSON.stringify(owner) : String(owner)}`;
   }
 }

@@ -34,7 +34,7 @@ export class UnsyncedEvents {
     if (held === undefined || kind === "persist") return NONE;
     if (kind === "crash") return held.splice(0).filter(() => name === "nothing");
     // A sync covers the handlers that had run when it started.
-    const later = held.findIndex((one) => one.cause > cause);
+    const later = held.findIndex((event) => event.cause > cause);
     return held.splice(0, later < 0 ? held.length : later);
   }
 

@@ -17,7 +17,9 @@ export class Downtime {
     this.fates = new Fates(record, rules, nowNs);
     this.#warmupEndNs = warmupEndNs;
     this.allOutages = findOutages(this.fates, nowNs);
-    this.allWaits = failoverWaits(this.fates).filter((wait) => !this.allOutages.some((one) => overlapOf(one, wait)));
+    this.allWaits = failoverWaits(this.fates).filter(
+      (wait) => !this.allOutages.some((outage) => overlapOf(outage, wait)),
+    );
   }
 
   /** After the warm-up, as are the next two. */

@@ -56,8 +56,13 @@ export function availabilityValues(waits: LongestWaits, downtime: Downtime, nowN
 }
 
 /** One of these metrics over the whole run. */
-export function valueWithWarmup(metric: string, waits: LongestWaits, all: Downtime, nowNs: number): number | undefined {
-  if (metric === "unavailable.total") return totalOf(outagesOrWaits(all.allOutages, all.allWaits));
+export function valueWithWarmup(
+  metric: string,
+  waits: LongestWaits,
+  downtime: Downtime,
+  nowNs: number,
+): number | undefined {
+  if (metric === "unavailable.total") return totalOf(outagesOrWaits(downtime.allOutages, downtime.allWaits));
   const scope = SCOPES.get(metric);
   return scope && waits.longestWithWarmupNs(scope, nowNs);
 }

@@ -8,7 +8,7 @@ export type WaitScope = "all" | "reads" | "writes" | "client";
 /** Takes the workload's operations: not final reads, commands, or what client programs start themselves. */
 export class LongestWaits {
   invoked = 0;
-  #all = new OutageClock();
+  #overall = new OutageClock();
   /** By kind of operation, or by the client's endpoint. */
   #clocks = new Map<"reads" | "writes" | number, OutageClock>();
   /** The operations that a timeout has aborted, until their clients learn of it. */
@@ -17,23 +17,23 @@ export class LongestWaits {
   #blocked = new Set<"all" | "reads" | "writes" | number>();
 
   get pending(): number {
-    return this.#all.pending;
+    return this.#overall.pending;
   }
 
   /** The end of the warm-up and of the workload. Call it before the first operation. */
   measure(fromNs: number, untilNs: number): void {
-    Object.assign(this.#all, { fromNs, untilNs });
+    Object.assign(this.#overall, { fromNs, untilNs });
   }
 
   invoke({ node, name, id, time }: TraceEvent): void {
     this.invoked += 1;
-    this.#all.invoke(id, time);
+    this.#overall.invoke(id, time);
     this.#clock(node).invoke(id, time);
     this.#clock(kindOf(name)).invoke(id, time);
   }
 
   startPoll(client: number, poll: LongPoll): void {
-    for (const clock of [this.#all, this.#clock(client), this.#clock(kindOf(poll.f))]) clock.startPoll(poll);
+    for (const clock of [this.#overall, this.#clock(client), this.#clock(kindOf(poll.f))]) clock.startPoll(poll);
   }
 
   emit(event: TraceEvent): void {
@@ -51,7 +51,7 @@ export class LongestWaits {
   #endIn(key: "all" | "reads" | "writes" | number, { kind, operation, id, time }: TraceEvent, isAnswer: boolean): void {
     if (kind === "ok") this.#blocked.delete(key);
     else if (this.#timedOut.has(operation)) this.#blocked.add(key);
-    const clock = key === "all" ? this.#all : this.#clock(key);
+    const clock = key === "all" ? this.#overall : this.#clock(key);
     clock.endPoll(operation, time);
     if (isAnswer && !this.#blocked.has(key)) clock.succeed(id, time);
     else clock.fail(time);
@@ -59,11 +59,12 @@ export class LongestWaits {
 
   /** The clock with the longest wait in a scope, however short. Undefined if the scope had no operation. */
   clockOf(scope: WaitScope, nowNs: number): OutageClock | undefined {
-    if (scope === "all") return this.invoked > 0 ? this.#all : undefined;
+    if (scope === "all") return this.invoked > 0 ? this.#overall : undefined;
     if (scope !== "client") return this.#clocks.get(scope);
     let worst: OutageClock | undefined;
-    for (const [key, clock] of this.#clocks)
+    for (const [key, clock] of this.#clocks) {
       if (typeof key === "number" && clock.longestNs(nowNs) > (worst?.longestNs(nowNs) ?? -1)) worst = clock;
+    }
     return worst;
   }
 
@@ -76,7 +77,7 @@ export class LongestWaits {
   copy(): LongestWaits {
     const copy = new LongestWaits();
     copy.invoked = this.invoked;
-    copy.#all = this.#all.copy();
+    copy.#overall = this.#overall.copy();
     copy.#clocks = new Map(Array.from(this.#clocks, ([key, clock]) => [key, clock.copy()]));
     copy.#timedOut = new Set(this.#timedOut);
     copy.#blocked = new Set(this.#blocked);
@@ -86,7 +87,7 @@ export class LongestWaits {
   #clock(key: "reads" | "writes" | number): OutageClock {
     let clock = this.#clocks.get(key);
     if (clock !== undefined) return clock;
-    clock = Object.assign(new OutageClock(), { fromNs: this.#all.fromNs, untilNs: this.#all.untilNs });
+    clock = Object.assign(new OutageClock(), { fromNs: this.#overall.fromNs, untilNs: this.#overall.untilNs });
     this.#clocks.set(key, clock);
     return clock;
   }

@@ -25,11 +25,13 @@ export class ConsensusSeries {
   change(node: number, change: Change): void {
     for (const field in change) {
       if (!this.#fields.has(field)) this.#fields.set(field, FIELD.exec(field));
-      const [match, how] = [this.#fields.get(field), change[field]];
-      if (!match || how?.type !== "set") continue;
+      const match = this.#fields.get(field);
+      const update = change[field];
+      if (!match || update?.type !== "set") continue;
+
       const part = match[1] ?? "";
-      if (match[2] === "role") this.#setRole(part, node, how.value === "leader" || how.value === "primary");
-      else if (typeof how.value === "number") this.#member(part, node).commitIndex = how.value;
+      if (match[2] === "role") this.#setRole(part, node, update.value === "leader" || update.value === "primary");
+      else if (typeof update.value === "number") this.#member(part, node).commitIndex = update.value;
     }
   }
 
@@ -37,8 +39,9 @@ export class ConsensusSeries {
   emit({ name, node }: TraceEvent): void {
     if (withinPart(name) !== "election.won") return;
     const part = partOf(name);
-    if (this.#member(part, node).isLeader === undefined)
+    if (this.#member(part, node).isLeader === undefined) {
       this.#targets[node]?.of(builtIn.leaderChanges, { part }).add(1);
+    }
   }
 
   /** Sets the gauges. Call it before each scrape. */

@@ -79,22 +79,24 @@ function typeOf({ field, unit, sum, gauge, kind }: EventMetric): Family["type"] 
 
 function suffixOf({ field, unit }: EventMetric): string {
   if (field === undefined) return "";
-  return unit === "duration" ? "_seconds" : unit === "bytes" ? "_bytes" : "";
+  if (unit === "duration") return "_seconds";
+  return unit === "bytes" ? "_bytes" : "";
 }
 
 /** A name that is already taken gets the prefix `protocol_`. */
 export function declaredFamilies(declared: DeclaredMetrics = {}): Map<EventMetric, Family> {
-  const namesOf = (one: Family): string[] => [one.name, ...sampleNames(one)];
+  const namesOf = (named: Family): string[] => [named.name, ...sampleNames(named)];
   const taken = new Set(Object.values(builtIn).flatMap(namesOf));
   const families = new Map<EventMetric, Family>();
   for (const [name, metric] of Object.entries(declared)) {
-    const [type, suffix] = [typeOf(metric), suffixOf(metric)];
+    const type = typeOf(metric);
+    const suffix = suffixOf(metric);
     const base = type === "counter" ? snakeCase(name).replace(/_total$/, "") : snakeCase(name);
     const help = metric.detects === undefined ? metric.summary : `The number of ${metric.event} events.`;
-    let one = family(base.endsWith(suffix) ? base : `${base}${suffix}`, type, help);
-    while (namesOf(one).some((used) => taken.has(used))) one = { ...one, name: `protocol_${one.name}` };
-    for (const used of namesOf(one)) taken.add(used);
-    families.set(metric, one);
+    let exposed = family(base.endsWith(suffix) ? base : `${base}${suffix}`, type, help);
+    while (namesOf(exposed).some((used) => taken.has(used))) exposed = { ...exposed, name: `protocol_${exposed.name}` };
+    for (const used of namesOf(exposed)) taken.add(used);
+    families.set(metric, exposed);
   }
   return families;
 }

@@ -1,4 +1,7 @@
-/** The metrics that a protocol declares, as series of the process that emits their events. */
+/**
+ * Exposes the metrics that a protocol declares as Prometheus series. A metric belongs to the process that emits its
+ * event. If an observer derives the event from others (`derivedBy`), it belongs to the simulator's own target.
+ */
 import type { EventMetric, Observation, Observer } from "../../protocol/metric.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 import type { DeclaredMetrics } from "../declared.ts";
@@ -19,7 +22,8 @@ interface Exposed {
 
 export class ProtocolSeries {
   readonly #byEvent = new Map<string, Exposed[]>();
-  readonly #memories = new Map<Observer, unknown>();
+  /** The state of each observer, which its `begin` returned. */
+  readonly #observerStates = new Map<Observer, unknown>();
   /** No process knows a derived metric, so the simulator itself exposes it. */
   readonly #simulator: Target;
   readonly #endpointNames: readonly string[];
@@ -30,7 +34,9 @@ export class ProtocolSeries {
     for (const [metric, family] of declaredFamilies(declared)) {
       const { event, derivedBy } = metric;
       this.#byEvent.set(event, [...(this.#byEvent.get(event) ?? []), { metric, family, reporters: new Map() }]);
-      if (derivedBy !== undefined && !this.#memories.has(derivedBy)) this.#memories.set(derivedBy, derivedBy.begin());
+      if (derivedBy !== undefined && !this.#observerStates.has(derivedBy)) {
+        this.#observerStates.set(derivedBy, derivedBy.begin());
+      }
     }
     this.boot(simulator);
   }
@@ -38,23 +44,30 @@ export class ProtocolSeries {
   /** Counters without labels start at 0, so that `increase` sees their first event. */
   boot(target: Target): void {
     for (const { metric, family } of [...this.#byEvent.values()].flat()) {
-      const isHere = (metric.derivedBy !== undefined) === (target === this.#simulator);
-      if (isHere && family.type === "counter" && metric.by === undefined) target.of(family);
+      const isDerived = metric.derivedBy !== undefined;
+      const belongsToTarget = isDerived === (target === this.#simulator);
+      const isPlainCounter = family.type === "counter" && metric.by === undefined;
+      if (belongsToTarget && isPlainCounter) target.of(family);
     }
   }
 
   emit(event: TraceEvent, target: Target): void {
     this.#record(event.name, event.data, target);
-    for (const [{ onEvent }, memory] of this.#memories)
-      if (Object.hasOwn(onEvent, event.name))
-        this.#derive(event, (at) => onEvent[event.name]?.(memory, event.data, at));
+    for (const [{ onEvent }, state] of this.#observerStates) {
+      if (Object.hasOwn(onEvent, event.name)) {
+        this.#derive(event, (observation) => onEvent[event.name]?.(state, event.data, observation));
+      }
+    }
   }
 
   crash(event: TraceEvent): void {
-    for (const [observer, memory] of this.#memories) this.#derive(event, (at) => observer.onCrash?.(memory, at));
+    for (const [observer, state] of this.#observerStates) {
+      this.#derive(event, (observation) => observer.onCrash?.(state, observation));
+    }
   }
 
-  #derive({ node, time }: TraceEvent, handle: (at: Observation) => void): void {
+  /** Calls an observer's handler, and records the events that it emits. */
+  #derive({ node, time }: TraceEvent, handle: (observation: Observation) => void): void {
     try {
       const emit: Observation["emit"] = (name, fields) => this.#record(name, fields, this.#simulator);
       handle({ timeNs: time, source: node, sourceName: this.#endpointNames[node], emit });
@@ -68,12 +81,15 @@ export class ProtocolSeries {
       const fields = (data ?? {}) as Fields;
       const amount = metric.field === undefined ? 1 : fields[metric.field];
       if (typeof amount !== "number" || !Number.isFinite(amount)) continue;
+
       const labels = Object.fromEntries((metric.by ?? []).map((name) => [snakeCase(name), labelValue(fields[name])]));
       const key = Object.values(labels).join("\0");
       const previous = reporters.get(key);
       if (previous === undefined && reporters.size === MOST_LABEL_SETS) continue;
+      // A shared gauge has one value for the cluster, so only its latest reporter exposes it.
       if (metric.gauge === "shared" && previous !== target) previous?.remove(family, labels);
       reporters.set(key, target);
+
       const value = metric.field !== undefined && metric.unit === "duration" ? amount / 1e9 : amount;
       const instrument = target.of(family, labels);
       if (family.type === "counter") instrument.add(value);

@@ -61,8 +61,9 @@ export class RequestSeries {
     const labels = { operation: event.name };
     if (!this.#operations.has(event.name)) {
       // `rate` cannot see the first error of a counter that did not exist before it.
-      for (const name of ["requests", "errors", "timeouts", "duration"] as const)
+      for (const name of ["requests", "errors", "timeouts", "duration"] as const) {
         this.#target.of(builtIn[name], labels);
+      }
       this.#operations.add(event.name);
     }
     this.#target.of(builtIn.inFlight, labels).add(1);
@@ -75,7 +76,8 @@ export class RequestSeries {
   complete(event: TraceEvent): void {
     const completion = this.#workload.complete(event);
     if (completion === undefined || completion.isInterrupted) return;
-    const [target, labels] = [this.#target, { operation: event.name }];
+    const target = this.#target;
+    const labels = { operation: event.name };
     target.of(builtIn.inFlight, labels).add(-1);
     target.of(builtIn.requests, labels).add(1);
     if (completion.isError) target.of(builtIn.errors, labels).add(1);

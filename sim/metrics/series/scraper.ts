@@ -1,4 +1,9 @@
-/** Scrapes a run in virtual time, as Prometheus would. It reads only the trace's records, live or from a file. */
+/**
+ * Scrapes a run in virtual time, as Prometheus would. It reads only the trace's records, live or from a file.
+ *
+ * A `Target` is one scraped process, and an `Instrument` is one of its counters, gauges or histograms. Events update the
+ * instruments, and each scrape passes those of the targets that are up to the listener.
+ */
 import { LEAVES, type Annotation, type TraceEvent, type TraceSink } from "../../trace/event.ts";
 import type { DeclaredMetrics } from "../declared.ts";
 import { ConsensusSeries } from "./consensus.ts";
@@ -47,26 +52,29 @@ export class Scraper implements TraceSink {
   readonly #consensus: ConsensusSeries;
   readonly #protocol: ProtocolSeries;
   readonly #exported: ExportedSeries | undefined;
+  /** The time of the next scrape. */
   #nextNs = 0;
 
   constructor(source: SeriesSource, intervalNs: number, listener: ScrapeListener) {
     const { nodes, roles = [], zones = [], clients, workloadClients } = source;
     const exporter = source.exporter === undefined ? undefined : exporters[source.exporter];
-    const labelsOf = (node: string, at: number): OwnLabels => ({
-      job: roles[at] || "node",
+    const labelsOf = (node: string, index: number): OwnLabels => ({
+      job: roles[index] || "node",
       instance: node,
       node,
-      zone: zones[at] ?? "",
-      ...exporter?.labelsOf(roles[at] ?? "", at),
+      zone: zones[index] ?? "",
+      ...exporter?.labelsOf(roles[index] ?? "", index),
       ...source.labels,
     });
+
     this.#intervalNs = intervalNs;
     this.#listener = listener;
     this.#nodes = nodes.length;
     this.#targets = [
-      ...nodes.map((node, at) => new Target(labelsOf(node, at))),
+      ...nodes.map((node, index) => new Target(labelsOf(node, index))),
       ...clients.slice(0, workloadClients).map((instance) => new Target({ job: "client", instance })),
     ];
+
     this.#requests = new RequestSeries(source, this.#clients);
     this.#consensus = new ConsensusSeries(this.#targets);
     this.#protocol = new ProtocolSeries(source.declared, this.#simulator, [...source.nodes, ...source.clients]);
@@ -76,15 +84,23 @@ export class Scraper implements TraceSink {
   event(event: TraceEvent): void {
     while (this.#nextNs < event.time) this.#scrape();
     this.#exported?.event(event);
+
     const { kind } = event;
     if (kind === "invoke") return this.#requests.invoke(event);
     if (kind === "ok" || kind === "fail" || kind === "info") return this.#requests.complete(event);
-    if (kind === "end") return this.#nextNs === event.time ? this.#scrape() : undefined;
-    if (kind === "emit") this.#requests.emit(event);
+    if (kind === "end") {
+      if (this.#nextNs === event.time) this.#scrape();
+      return;
+    }
+
     const target = this.#targets[event.node];
-    if (kind === "emit")
-      this.#protocol.emit(event, target === undefined || target.status === "absent" ? this.#clients : target);
+    if (kind === "emit") {
+      this.#requests.emit(event);
+      const isScraped = target !== undefined && target.status !== "absent";
+      this.#protocol.emit(event, isScraped ? target : this.#clients);
+    }
     if (target === undefined) return;
+
     this.#followStatus(event, target);
     if (event.node < this.#nodes) this.#count(event, target);
   }
@@ -113,6 +129,7 @@ export class Scraper implements TraceSink {
     }
   }
 
+  /** Updates a node's built-in counters and its inbox. */
   #count(event: TraceEvent, target: Target): void {
     switch (event.kind) {
       case "send":
@@ -122,12 +139,14 @@ export class Scraper implements TraceSink {
         this.#inboxes.get(event.node)?.delete(event.message);
         return target.of(builtIn.received).add(1);
       case "drop":
-        return void this.#inboxes.get(event.node)?.delete(event.message);
-      case "arrive":
-        return void this.#inboxes.set(
-          event.node,
-          (this.#inboxes.get(event.node) ?? new Set<number>()).add(event.message),
-        );
+        this.#inboxes.get(event.node)?.delete(event.message);
+        return;
+      case "arrive": {
+        const inbox = this.#inboxes.get(event.node) ?? new Set<number>();
+        inbox.add(event.message);
+        this.#inboxes.set(event.node, inbox);
+        return;
+      }
       case "synced":
         return target.of(builtIn.syncs).add(1);
       case "diskError":
@@ -141,16 +160,20 @@ export class Scraper implements TraceSink {
     this.#consensus.collect();
     this.#exported?.collect(this.#nextNs);
     for (const [node, { size }] of this.#inboxes) this.#targets[node]?.of(builtIn.inbox).set(size);
+
     const instruments = [...this.#clients.instruments(), ...this.#simulator.instruments()];
     for (const target of [...this.#targets, ...(this.#exported?.targets ?? [])]) {
       if (target.status === "absent") continue;
       const up = this.#up.get(target) ?? new Instrument(builtIn.up, target.labels);
       this.#up.set(target, up);
+
+      // An exporter that runs beside a node still responds while the node is down.
       const sidecar = this.#exported?.sidecarOf(target);
       up.set(Number(target.status === "up" || sidecar !== undefined));
       instruments.push(up, ...(sidecar ?? []));
       if (target.status === "up") for (const instrument of target.instruments()) instruments.push(instrument);
     }
+
     this.#listener(this.#nextNs, instruments);
     this.#nextNs += this.#intervalNs;
   }

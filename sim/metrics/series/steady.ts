@@ -45,14 +45,18 @@ export function baselinesOf(store: SeriesStore, period: Period, isCounter: (labe
 }
 
 function baselineOf({ labels, times, values }: StoredSeries, period: Period, isCounter: boolean): Baseline | undefined {
-  const [first, last] = [countUpTo(times, period.fromMs - 1), countUpTo(times, period.untilMs) - 1];
+  const first = countUpTo(times, period.fromMs - 1);
+  const last = countUpTo(times, period.untilMs) - 1;
   if (times[last] !== period.untilMs) return undefined;
+
   const seen = values.slice(first, last + 1);
   const middle = seen[seen.length >> 1]!;
   const isRising =
     seen[0]! < middle && middle < seen.at(-1)! && seen.every((value, at) => value >= (seen[at - 1] ?? value));
-  if (!isRising && !isCounter)
+  if (!isRising && !isCounter) {
     return { labels, isCumulative: false, value: seen.toSorted((a, b) => a - b)[seen.length >> 1]!, slope: 0 };
+  }
+
   const slope = isRising ? (values[last]! - values[first]!) / (times[last]! - times[first]!) : 0;
   const earliest = countUpTo(times, 0);
   const value = values[earliest]! - slope * times[earliest]!;

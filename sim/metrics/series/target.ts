@@ -81,10 +81,10 @@ export class Target {
   /** Prometheus renames a scraped label that collides with one of the target's. */
   #merge(labels: OwnLabels = {}): Labels {
     const isTaken = (name: string): boolean => this.labels.has(name) || name === "le";
-    const own = Object.entries(labels).map(
+    const renamed = Object.entries(labels).map(
       ([name, value]) => [isTaken(name) ? `exported_${name}` : name, value] as const,
     );
-    return labelsOf([...this.labels, ...own]);
+    return labelsOf([...this.labels, ...renamed]);
   }
 }
 

@@ -44,11 +44,12 @@ export class CounterHistory implements KeyHistory {
   }
 
   end(amount: number, { kind, id, time }: TraceEvent, _: Invocation, node: number): void {
-    const own = amount < 0 ? this.#down : this.#up;
-    if (kind !== "ok") own.started -= Math.abs(amount);
+    const sameDirection = amount < 0 ? this.#down : this.#up;
+    if (kind !== "ok") sameDirection.started -= Math.abs(amount);
     if (kind !== "ok" || amount === 0) return;
+
     if (!this.#byNode.has(node)) this.#byNode.set(node, direction());
-    for (const { events, times, totals } of [own, this.#byNode.get(node)!]) {
+    for (const { events, times, totals } of [sameDirection, this.#byNode.get(node)!]) {
       events.push(id);
       times.push(time);
       totals.push((totals.at(-1) ?? 0) + Math.abs(amount));
@@ -58,20 +59,24 @@ export class CounterHistory implements KeyHistory {
   lagOf(result: unknown, read: Invocation, node: number): Lag | undefined {
     const sum = result ?? 0;
     if (typeof sum !== "number") return undefined;
-    const [up, down] = [this.#up, this.#down];
+
+    const up = this.#up;
+    const down = this.#down;
+    // The sum includes at most `sum` plus all decrements of the increments, and likewise for the decrements.
     const lag = missed(up, down.started + sum, read) ?? missed(down, up.started - sum, read);
     if (lag === undefined) {
       if (node >= 0) this.#freshNs.set(node, read.timeNs);
       return FRESH;
     }
-    const lacked = Math.abs(up.started - down.started - sum);
+
+    // For the upper bound, suppose that everything missing came from one node, and try each node.
+    const missingAmount = Math.abs(up.started - down.started - sum);
     let oldestNs = read.timeNs - lag.ns;
     for (const { times, totals } of this.#byNode.values()) {
-      const held = totals.at(-1)! - lacked;
-      const first = Math.max(
-        held > 0 ? countBelow(totals, held) + 1 : 0,
-        countBelow(times, this.#freshNs.get(node) ?? 0),
-      );
+      const includedAmount = totals.at(-1)! - missingAmount;
+      const firstMissing = includedAmount > 0 ? countBelow(totals, includedAmount) + 1 : 0;
+      const firstSinceFreshRead = countBelow(times, this.#freshNs.get(node) ?? 0);
+      const first = Math.max(firstMissing, firstSinceFreshRead);
       oldestNs = Math.min(oldestNs, times[first] ?? Infinity);
     }
     return { ...lag, mostNs: read.timeNs - oldestNs };

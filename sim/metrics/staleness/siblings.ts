@@ -1,6 +1,12 @@
 /**
- * A read of siblings is stale by the acknowledged updates that it neither returns nor has replaced. An update replaces
- * the values that its client had seen, and so whatever those had replaced.
+ * Staleness in a multi-value register, whose read returns a list of concurrent values (siblings).
+ *
+ * An update replaces the values that its client had seen, and so whatever those had replaced. A read *covers* an update
+ * if it returns the update's value, or covers a later update that replaced it. It *misses* each update that was
+ * acknowledged before the read began and that it does not cover.
+ *
+ * Example: `a` is written, `b` replaces `a`, and `c` is written concurrently. Once all three are acknowledged, a read of
+ * [b, c] is fresh, a read of [a, c] misses `b`, and a read of [c] misses both `a` and `b`.
  */
 import type { TraceEvent } from "../../trace/event.ts";
 import type { Invocation } from "../metric.ts";
@@ -10,7 +16,7 @@ interface Update {
   /** A delete has no value, so it gets a unique object. */
   readonly value: unknown;
   readonly isDelete: boolean;
-  /** Undefined for a delete of whatever its coordinator finds. */
+  /** The values that it replaces. Undefined for a blind delete, which removes whatever its coordinator finds. */
   readonly seen: readonly unknown[] | undefined;
   ack: { readonly event: number; readonly timeNs: number } | undefined;
 }
@@ -18,62 +24,102 @@ interface Update {
 export class SiblingHistory implements KeyHistory {
   /** In the order in which they began, so each follows those that it has seen. */
   #updates: Update[] = [];
+  /** The value of every update that has begun. */
   #values = new Set<unknown>();
   /** The values that are acknowledged, and that no acknowledged update has seen. */
   #latest = new Set<unknown>();
   /** The positions of the deletes that are in progress or have an unknown outcome. Any read may reflect them. */
   #openDeletes = new Set<number>();
-  /** A plain `write` does not say which values it replaces, so later reads cannot be judged. */
+  /** A plain `write` does not say which values it replaces, so later reads cannot be checked. */
   #hasPlainWrite = false;
 
+  /** Returns the update's position. The argument is `seen` for a delete, and otherwise `[seen, value]` or a bare value. */
   begin(name: string, argument: unknown): number {
-    const isDelete = name === "delete";
+    const position = this.#updates.length;
     this.#hasPlainWrite ||= name === "write";
-    const [seen, written] = isDelete ? [argument] : Array.isArray(argument) ? argument : [[], argument];
-    const value = isDelete ? {} : identityOf(written);
-    if (isDelete) this.#openDeletes.add(this.#updates.length);
-    this.#values.add(value);
-    const listed = Array.isArray(seen) ? seen.map(identityOf) : isDelete ? undefined : [];
-    return this.#updates.push({ value, isDelete, seen: listed, ack: undefined }) - 1;
+
+    let update: Update;
+    if (name === "delete") {
+      const seen = Array.isArray(argument) ? argument.map(identityOf) : undefined;
+      update = { value: {}, isDelete: true, seen, ack: undefined };
+      this.#openDeletes.add(position);
+    } else {
+      const [context, written] = Array.isArray(argument) ? argument : [[], argument];
+      const value = identityOf(written);
+      const seen = Array.isArray(context) ? context.map(identityOf) : [];
+      update = { value, isDelete: false, seen, ack: undefined };
+    }
+
+    this.#values.add(update.value);
+    this.#updates.push(update);
+    return position;
   }
 
   end(position: number, { kind, id, time }: TraceEvent): void {
     const update = this.#updates[position]!;
     this.#openDeletes.delete(position);
     if (kind !== "ok") return;
+
     update.ack = { event: id, timeNs: time };
-    // It may have found any write that has begun. Which of them it did find is unknown, so none counts as missed.
     if (update.seen === undefined) {
+      // A blind delete may have removed any write that has begun. Which ones is unknown, so none counts as missed.
       this.#latest.clear();
       for (const other of this.#updates) other.ack = undefined;
+    } else {
+      for (const value of update.seen) this.#latest.delete(value);
+      this.#latest.add(update.value);
     }
-    for (const value of update.seen ?? []) this.#latest.delete(value);
-    if (update.seen !== undefined) this.#latest.add(update.value);
   }
 
+  /** Undefined if the read cannot be checked, for example because it returned a value that no update wrote. */
   lagOf(result: unknown, read: Invocation): Lag | undefined {
-    const list = result ?? [];
-    const returned = new Set(Array.isArray(list) ? list.map(identityOf) : []);
-    const isUnknown = !Array.isArray(list) || [...returned].some((value) => !this.#values.has(value));
-    if (isUnknown || this.#hasPlainWrite) return undefined;
-    const open = Array.from(this.#openDeletes, (position) => this.#updates[position]!);
-    if (open.some(({ seen }) => seen === undefined)) return FRESH;
-    const covered = new Set([...returned, ...open.map(({ value }) => value)]);
-    const wanted = new Set(this.#latest);
+    const siblings = result ?? [];
+    if (!Array.isArray(siblings)) return undefined;
+
+    const returned = new Set(siblings.map(identityOf));
+    const hasUnknownValue = [...returned].some((value) => !this.#values.has(value));
+    if (hasUnknownValue || this.#hasPlainWrite) return undefined;
+
+    const openDeletes = Array.from(this.#openDeletes, (position) => this.#updates[position]!);
+    const hasOpenBlindDelete = openDeletes.some(({ seen }) => seen === undefined);
+    if (hasOpenBlindDelete) return FRESH;
+
+    return this.#countMissed(read, returned, openDeletes);
+  }
+
+  /**
+   * Walks the updates from the newest to the oldest. An update follows those that it replaced, so by the time the walk
+   * reaches it, its status is settled:
+   *
+   * - `covered` has the returned values, the open deletes, and whatever a covered update replaced;
+   * - `expected` has the latest values, and whatever an expected update that is not covered replaced.
+   *
+   * The lag counts the missed updates, and its age is that of the earliest acknowledgement among them.
+   */
+  #countMissed(read: Invocation, returned: ReadonlySet<unknown>, openDeletes: readonly Update[]): Lag {
+    const covered = new Set([...returned, ...openDeletes.map(({ value }) => value)]);
+    const expected = new Set(this.#latest);
     let lag = FRESH;
-    for (let at = this.#updates.length - 1; at >= 0 && wanted.size > 0; at -= 1) {
-      const { value, isDelete, seen = [], ack } = this.#updates[at]!;
-      const isWanted = wanted.delete(value);
-      // A delete shows only in the absence of its values.
-      const isCovered = covered.has(value) || (isDelete && !seen.some((one) => returned.has(one)));
-      if (isCovered || isWanted) for (const one of seen) (isCovered ? covered : wanted).add(one);
-      if (isWanted && !isCovered && ack !== undefined && ack.event < read.event) {
-        const isOldest = lag.versions === 0 || ack.event < lag.missedAck!;
-        lag = {
-          ...(isOldest ? { ns: read.timeNs - ack.timeNs, missedAck: ack.event } : lag),
-          versions: lag.versions + 1,
-        };
+
+    for (let position = this.#updates.length - 1; position >= 0 && expected.size > 0; position -= 1) {
+      const { value, isDelete, seen = [], ack } = this.#updates[position]!;
+      const isExpected = expected.delete(value);
+
+      // A delete shows only in the absence of the values that it removed.
+      const isCovered = covered.has(value) || (isDelete && !seen.some((removed) => returned.has(removed)));
+      if (isCovered) {
+        for (const replaced of seen) covered.add(replaced);
+        continue;
       }
+      if (!isExpected) continue;
+      for (const replaced of seen) expected.add(replaced);
+
+      const wasAcknowledgedBeforeRead = ack !== undefined && ack.event < read.event;
+      if (!wasAcknowledgedBeforeRead) continue;
+
+      const versions = lag.versions + 1;
+      const isOldest = lag.versions === 0 || ack.event < lag.missedAck!;
+      lag = isOldest ? { ns: read.timeNs - ack.timeNs, missedAck: ack.event, versions } : { ...lag, versions };
     }
     return lag;
   }

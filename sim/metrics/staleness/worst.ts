@@ -17,9 +17,15 @@ export function worstStaleness(
   for (const row of reads) {
     const { versions, ns, mostNs = ns } = operations.lags.get(row) ?? FRESH;
     const readNs = operations.startsNs[row]!;
+
+    // If the age is only a lower bound, it reaches back through every fault that may have delayed the update.
     let sinceNs = readNs - ns;
-    for (const { fromNs, untilNs } of mostNs > ns ? latestFirst : [])
-      if (fromNs <= readNs && untilNs + marginNs >= sinceNs) sinceNs = Math.min(sinceNs, fromNs - marginNs);
+    if (mostNs > ns) {
+      for (const { fromNs, untilNs } of latestFirst) {
+        const mayHaveDelayed = fromNs <= readNs && untilNs + marginNs >= sinceNs;
+        if (mayHaveDelayed) sinceNs = Math.min(sinceNs, fromNs - marginNs);
+      }
+    }
     worst.add({ versions, ns: Math.min(mostNs, readNs - sinceNs) }, operations.endEvents[row]!, readNs);
   }
   return worst;

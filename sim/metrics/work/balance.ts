@@ -73,8 +73,9 @@ export const endedAs = ({ endings }: WorkBalance, wanted: Ending["outcome"]): nu
 export function workValues(work: DeclaredWork | undefined, balances: readonly WorkBalance[]): MetricValues {
   const values: MetricValues = Object.fromEntries(Object.keys(workInfos(work)).map((name) => [name, null]));
   for (const balance of balances) {
-    for (const figure of ["accepted", "completed", "open", "overdue"] as const)
+    for (const figure of ["accepted", "completed", "open", "overdue"] as const) {
       values[workMetric(balance.name, figure)] = balance[figure];
+    }
     for (const outcome of BAD_OUTCOMES) values[workMetric(balance.name, outcome)] = endedAs(balance, outcome);
   }
   return values;

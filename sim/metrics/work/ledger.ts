@@ -1,4 +1,10 @@
-/** The items of one kind of work, from acceptance to their end. Times are nanoseconds. */
+/**
+ * Counts the items of one kind of work, such as jobs or messages. An accepted item is in one of three states:
+ *
+ * - open: it is in progress;
+ * - ended: it failed, was canceled or was lost. It may still complete late, and a failed item may be retried;
+ * - completed: it is counted, and its key is forgotten.
+ */
 import { seconds } from "../../kernel/time.ts";
 import type { Work } from "../../protocol/work.ts";
 import { Histogram } from "../histogram.ts";
@@ -6,13 +12,14 @@ import { BAD_OUTCOMES, type Ending, type WorkBalance } from "./balance.ts";
 import { ABNORMAL } from "../fates/fates.ts";
 
 interface Item {
+  /** A batch under one key counts as several items. */
   readonly count: number;
   readonly sinceNs: number;
 }
 
 /** A busy system always has items in progress. */
 const MIN_OVERDUE_NS = seconds(1);
-/** Under a fault, an item is overdue if nothing has completed for so many medians. */
+/** Under a fault, the work is stalled if nothing has completed for this many median completion times. */
 const STALL_MEDIANS = 10;
 /** Stands for the event of items that the protocol no longer holds. */
 const VANISHED = "";
@@ -24,27 +31,32 @@ export class Ledger {
   readonly #open = new Map<string, Item>();
   /** These may still be retried or complete late. Completed items are forgotten. */
   readonly #ended = new Map<string, { readonly event: string; readonly item: Item }>();
+  /** By the name of the event that ends items. */
   readonly #endings = new Map<string, Ending>();
-  readonly #times = new Histogram();
+  readonly #completionTimes = new Histogram();
   readonly #lateNs: number;
-  /** The completed items that took longer than that. */
+  /** The completed items that took longer than `#lateNs`. */
   readonly #slow: (Item & { readonly doneNs: number })[] = [];
-  /** When the latest of the others was accepted. */
+  /** The latest time of acceptance among the items that completed within `#lateNs`. */
   #promptNs = 0;
   #accepted = 0;
   #completed = 0;
-  #completedNs = 0;
+  #lastCompletionNs = 0;
 
   constructor(name: string, work: Work, lateNs = MIN_OVERDUE_NS) {
     this.#lateNs = lateNs;
     this.#name = name;
     this.#work = work;
-    for (const outcome of BAD_OUTCOMES)
-      for (const [event, words] of Object.entries(work[outcome] ?? {}))
+
+    for (const outcome of BAD_OUTCOMES) {
+      for (const [event, words] of Object.entries(work[outcome] ?? {})) {
         this.#endings.set(event, { outcome, event, words, count: 0 });
+      }
+    }
     this.#endings.set(VANISHED, { outcome: "lost", words: "lost", count: 0 });
   }
 
+  /** Whether an event of this name completes or ends an item. */
   ends(event: string): boolean {
     return event === this.#work.completed || this.#endings.has(event);
   }
@@ -52,10 +64,12 @@ export class Ledger {
   /** Returns whether the item is new. A repeated event does not restart it. */
   accept(key: string, item: Item): boolean {
     if (this.#open.has(key)) return false;
-    const earlier = this.#endings.get(this.#ended.get(key)?.event ?? VANISHED) as Ending;
-    const isRetry = earlier.outcome === "failed";
-    if (isRetry) this.#revive(key);
+
+    const previousEnding = this.#endings.get(this.#ended.get(key)?.event ?? VANISHED) as Ending;
+    const isRetry = previousEnding.outcome === "failed";
+    if (isRetry) this.#undoEnding(key);
     else this.#accepted += item.count;
+
     this.#ended.delete(key);
     this.#open.set(key, item);
     return !isRetry;
@@ -63,7 +77,8 @@ export class Ledger {
 
   /** Undefined for an item that has completed, or is unknown. */
   statusOf(key: string): "open" | "ended" | undefined {
-    return this.#open.has(key) ? "open" : this.#ended.has(key) ? "ended" : undefined;
+    if (this.#open.has(key)) return "open";
+    return this.#ended.has(key) ? "ended" : undefined;
   }
 
   /** Takes back an acceptance that a crash has undone. */
@@ -74,57 +89,63 @@ export class Ledger {
 
   /** Returns false if the item is unknown, or has completed already. */
   end(key: string, event: string, nowNs: number): boolean {
-    const item = this.#open.get(key) ?? this.#revive(key);
+    const item = this.#open.get(key) ?? this.#undoEnding(key);
     if (item === undefined) return false;
+
     if (event === this.#work.completed) {
-      if (this.#open.has(key)) this.#times.add(Math.max(0, nowNs - item.sinceNs));
-      if (nowNs - item.sinceNs > this.#lateNs) this.#slow.push({ ...item, doneNs: nowNs });
+      const tookNs = nowNs - item.sinceNs;
+      if (this.#open.has(key)) this.#completionTimes.add(Math.max(0, tookNs));
+      if (tookNs > this.#lateNs) this.#slow.push({ ...item, doneNs: nowNs });
       else this.#promptNs = Math.max(this.#promptNs, item.sinceNs);
       this.#completed += item.count;
-      this.#completedNs = nowNs;
+      this.#lastCompletionNs = nowNs;
     } else {
       this.#ended.set(key, { event, item });
-      this.#count(event, item.count);
+      this.#addToEnding(event, item.count);
     }
     this.#open.delete(key);
     return true;
   }
 
-  /** The protocol holds so many items. Any surplus is lost, the oldest first. */
-  reconcile(held: number, nowNs: number): void {
+  /** The protocol reports how many items it has. Open items beyond that number are lost, the oldest first. */
+  reconcile(heldCount: number, nowNs: number): void {
     for (const key of this.#open.keys()) {
-      if (this.#open.size <= held) return;
+      if (this.#open.size <= heldCount) return;
       this.end(key, VANISHED, nowNs);
     }
   }
 
-  #revive(key: string): Item | undefined {
+  /** Takes an ended item out of its ending's count, and returns it. */
+  #undoEnding(key: string): Item | undefined {
     const ended = this.#ended.get(key);
-    if (ended !== undefined) this.#count(ended.event, -ended.item.count);
+    if (ended !== undefined) this.#addToEnding(ended.event, -ended.item.count);
     this.#ended.delete(key);
     return ended?.item;
   }
 
-  #count(event: string, change: number): void {
+  #addToEnding(event: string, change: number): void {
     const ending = this.#endings.get(event) as Ending;
     this.#endings.set(event, { ...ending, count: ending.count + change });
   }
 
-  /** The items that completed after over `lateNs`, and four times as long as the fastest tenth. */
-  late(limitNs = Math.max(this.#lateNs, ABNORMAL * (this.#times.percentile(100) ?? 0))) {
+  /** The items that completed late. By default that is after both `lateNs` and `ABNORMAL` times the 10th percentile. */
+  late(limitNs = Math.max(this.#lateNs, ABNORMAL * (this.#completionTimes.percentile(100) ?? 0))) {
     const items = this.#slow.filter(({ sinceNs, doneNs }) => doneNs - sinceNs > limitNs);
     return { noun: this.#work.noun, verb: this.#work.verb ?? "completed", limitNs, items, promptNs: this.#promptNs };
   }
 
+  /** `withinNs`: the declared deadline of an item. Without one, the completion times decide what is overdue. */
   balance(endNs: number, withinNs: number | undefined, isFaultActive: boolean): WorkBalance {
     const open = [...this.#open.values()];
-    const olderThan = (ageNs: number): number =>
+    const countOlderThan = (ageNs: number): number =>
       open.reduce((sum, { count, sinceNs }) => sum + (endNs - sinceNs > ageNs ? count : 0), 0);
-    const [fastNs, medianNs] = this.#times.percentiles(100, 500);
+
+    const [fastNs, medianNs] = this.#completionTimes.percentiles(100, 500);
     const stallNs = Math.max(MIN_OVERDUE_NS, STALL_MEDIANS * (medianNs ?? 0));
-    // An earlier outage makes the longest time long, and would hide a later one.
-    const isStalled = isFaultActive && endNs - this.#completedNs > stallNs;
-    const usualNs = Math.min(2 * (this.#times.max ?? 0), isStalled ? stallNs : Infinity);
+    // An earlier outage raises the longest completion time, which would then hide a stall at the end of the run.
+    const isStalled = isFaultActive && endNs - this.#lastCompletionNs > stallNs;
+    const usualNs = Math.min(2 * (this.#completionTimes.max ?? 0), isStalled ? stallNs : Infinity);
+
     return {
       name: this.#name,
       noun: this.#work.noun,
@@ -132,9 +153,9 @@ export class Ledger {
       accepted: this.#accepted,
       completed: this.#completed,
       endings: [...this.#endings.values()].filter(({ count }) => count > 0),
-      open: olderThan(-Infinity),
-      overdue: olderThan(withinNs ?? Math.max(MIN_OVERDUE_NS, usualNs)),
-      waiting: olderThan(withinNs ?? Math.max(MIN_OVERDUE_NS, 2 * (fastNs ?? 0))),
+      open: countOlderThan(-Infinity),
+      overdue: countOlderThan(withinNs ?? Math.max(MIN_OVERDUE_NS, usualNs)),
+      waiting: countOlderThan(withinNs ?? Math.max(MIN_OVERDUE_NS, 2 * (fastNs ?? 0))),
       oldestNs: open.reduce((oldest, { sinceNs }) => Math.max(oldest, endNs - sinceNs), 0),
     };
   }

@@ -1,4 +1,10 @@
-/** Feeds a run's events to the ledger of one kind of work. It also runs in lean runs, which have no metrics. */
+/**
+ * Feeds a run's events to the ledger of one kind of work. It also runs in lean runs, which have no metrics.
+ *
+ * Work is declared in one of two ways. Either the protocol emits the events that accept and end items, or an observer
+ * (`derivedBy`) derives them from other events and from client operations. A declaration that throws, or whose events
+ * do not match, is reported as `problem`.
+ */
 import type { Value } from "../../protocol.ts";
 import type { Work, WorkObservation } from "../../protocol/work.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
@@ -7,13 +13,14 @@ import type { WorkBalance } from "./balance.ts";
 import { Ledger } from "./ledger.ts";
 import type { WriteLoss } from "../../record/copies/notes.ts";
 
-interface Unsynced {
+/** A node accepted a durable item, and has not synced its disk since. A crash can undo that. */
+interface UnsyncedAcceptance {
   readonly key: string;
   readonly node: number;
   readonly event: number;
 }
 
-type Moment = Pick<TraceEvent, "id" | "time" | "node">;
+type EventPosition = Pick<TraceEvent, "id" | "time" | "node">;
 
 export class WorkWatch implements TraceSink {
   readonly takesRoutine: boolean;
@@ -25,16 +32,19 @@ export class WorkWatch implements TraceSink {
   /** The nodes and then the clients, for the observer's `sourceName`. */
   endpointNames: readonly string[] = [];
   readonly #ledger: Ledger;
-  #memory: unknown;
+  /** What the observer's `begin` returned. While it is undefined, the observer is not called. */
+  #observerState: unknown;
   /** By operation: its `invoke` event and its argument. */
   readonly #invoked = new Map<number, { readonly id: number; readonly value: Value }>();
   /** By the key of an item that has not completed: the `invoke` event of the write that it came from. */
   readonly #writes = new Map<string, number>();
   /** By time, for `onItem`: the events that may have erased a write. */
-  readonly #erasures = new Map<number, Moment>();
-  #end: Moment | undefined;
-  #unsynced: Unsynced[] = [];
+  readonly #erasures = new Map<number, EventPosition>();
+  #endOfRun: EventPosition | undefined;
+  #unsynced: UnsyncedAcceptance[] = [];
+  /** Whether any event has ended a known item. */
   #hasMatch = false;
+  /** The name of the first event that tried to end an unknown or completed item. */
   #strayEvent: string | undefined;
   #problem: string | undefined;
 
@@ -44,79 +54,106 @@ export class WorkWatch implements TraceSink {
     this.#work = work;
     this.#options = options;
     this.#ledger = new Ledger(name, work, lateNs);
-    this.#guard(() => (this.#memory = work.derivedBy?.begin(options, clients)));
+    this.#catchProblem(() => {
+      this.#observerState = work.derivedBy?.begin(options, clients);
+    });
   }
 
   event(event: TraceEvent): void {
     const { id, time, kind } = event;
-    if (this.onItem && (kind === "crash" || event.name === this.#work.derivedBy?.lostWrite?.rolledBack))
-      this.#erasures.set(time, { id, time, node: event.node });
+    if (this.onItem) {
+      const mayEraseWrite = kind === "crash" || event.name === this.#work.derivedBy?.lostWrite?.rolledBack;
+      if (mayEraseWrite) this.#erasures.set(time, { id, time, node: event.node });
+    }
+
     switch (kind) {
       case "emit":
-        return this.#emit(event);
+        return this.#onEmit(event);
       case "synced":
         // A sync covers what the node had saved when it started.
-        if (this.#unsynced.length > 0)
-          this.#unsynced = this.#unsynced.filter((one) => one.node !== event.node || one.event > event.cause);
+        if (this.#unsynced.length > 0) {
+          this.#unsynced = this.#unsynced.filter((item) => item.node !== event.node || item.event > event.cause);
+        }
         return;
       case "crash":
-        for (const { key, node } of this.#unsynced)
+        for (const { key, node } of this.#unsynced) {
           if (node === event.node && event.name !== "nothing") this.#ledger.retract(key);
+        }
         this.#unsynced = this.#unsynced.filter(({ node }) => node !== event.node);
-        return this.#observe(event, (at) => this.#work.derivedBy?.onCrash?.(this.#memory, at));
+        return this.#observe(event, (observation) => this.#work.derivedBy?.onCrash?.(this.#observerState, observation));
       case "invoke":
       case "ok":
       case "fail":
       case "info":
-        return this.#work.derivedBy?.onOperation === undefined ? undefined : this.#operation(event);
+        if (this.#work.derivedBy?.onOperation !== undefined) this.#onOperation(event);
+        return;
       case "end":
-        this.#end = { id, time, node: -1 };
-        return this.#observe(event, (at) => this.#work.derivedBy?.onEnd?.(this.#memory, at));
+        this.#endOfRun = { id, time, node: -1 };
+        return this.#observe(event, (observation) => this.#work.derivedBy?.onEnd?.(this.#observerState, observation));
     }
   }
 
   /** Undefined if the run has no work of this kind. */
   balance(endNs: number, isFaultActive: boolean): WorkBalance | undefined {
+    if (this.#work.derivedBy !== undefined && this.#observerState === undefined) return undefined;
+
     let withinNs: number | undefined;
-    if (this.#work.derivedBy !== undefined && this.#memory === undefined) return undefined;
-    this.#guard(() => (withinNs = this.#work.within?.(this.#options)));
+    this.#catchProblem(() => {
+      withinNs = this.#work.within?.(this.#options);
+    });
     return this.#ledger.balance(endNs, withinNs, isFaultActive);
   }
 
   /** Why the balance cannot be trusted, as a clause. */
   get problem(): string | undefined {
     const { accepted, key } = this.#work;
-    const stray = `no ${this.#strayEvent} event had the \`${key}\` of an earlier ${accepted} event`;
-    const problem = this.#problem ?? (this.#strayEvent !== undefined && !this.#hasMatch ? stray : undefined);
+    const keysNeverMatch = this.#strayEvent !== undefined && !this.#hasMatch;
+    const mismatch = `no ${this.#strayEvent} event had the \`${key}\` of an earlier ${accepted} event`;
+    const problem = this.#problem ?? (keysNeverMatch ? mismatch : undefined);
     return problem && `the work \`${this.#name}\` does not add up: ${problem}`;
   }
 
-  #emit(event: TraceEvent): void {
+  #onEmit(event: TraceEvent): void {
     const { derivedBy, held, accepted, key } = this.#work;
-    const count = event.name === held?.event ? fieldOf(event, held.field) : undefined;
-    if (typeof count === "number") this.#ledger.reconcile(count, event.time);
+    const heldCount = event.name === held?.event ? fieldOf(event, held.field) : undefined;
+    if (typeof heldCount === "number") this.#ledger.reconcile(heldCount, event.time);
+
     if (derivedBy !== undefined) {
-      if (Object.hasOwn(derivedBy.onEvent, event.name))
-        this.#observe(event, (at) => derivedBy.onEvent[event.name]?.(this.#memory, event.data, at));
-    } else if (
-      event.name === accepted ||
-      (this.onItem && event.name === this.#work.duplicated) ||
-      this.#ledger.ends(event.name)
-    ) {
-      const id = fieldOf(event, key);
-      if (id === undefined) this.#problem ??= `the event ${event.name} has no field \`${key}\``;
-      else this.#record(event, event.name, typeof id === "object" ? JSON.stringify(id) : String(id));
+      if (Object.hasOwn(derivedBy.onEvent, event.name)) {
+        this.#observe(event, (observation) =>
+          derivedBy.onEvent[event.name]?.(this.#observerState, event.data, observation),
+        );
+      }
+      return;
     }
+
+    const isWatchedDuplicate = this.onItem && event.name === this.#work.duplicated;
+    const isAboutItem = event.name === accepted || isWatchedDuplicate || this.#ledger.ends(event.name);
+    if (!isAboutItem) return;
+
+    const id = fieldOf(event, key);
+    if (id === undefined) this.#problem ??= `the event ${event.name} has no field \`${key}\``;
+    else this.#record(event, event.name, typeof id === "object" ? JSON.stringify(id) : String(id));
   }
 
-  #operation(event: TraceEvent): void {
+  /** Passes each successful operation to the observer, with the argument of its invocation. */
+  #onOperation(event: TraceEvent): void {
     const { kind, operation, name: f, key } = event;
-    if (kind === "invoke") return void this.#invoked.set(operation, { id: event.id, value: event.data as Value });
+    if (kind === "invoke") {
+      this.#invoked.set(operation, { id: event.id, value: event.data as Value });
+      return;
+    }
+
     const { id, value = null } = this.#invoked.get(operation) ?? {};
     const succeeded = { f, key, value, result: event.data as Value };
     this.#invoked.delete(operation);
-    if (kind === "ok")
-      this.#observe(event, (at) => this.#work.derivedBy?.onOperation?.(this.#memory, succeeded, at), id);
+    if (kind === "ok") {
+      this.#observe(
+        event,
+        (observation) => this.#work.derivedBy?.onOperation?.(this.#observerState, succeeded, observation),
+        id,
+      );
+    }
   }
 
   /** After the run: ends the items whose writes are gone, whatever the observer had inferred about them. */
@@ -124,9 +161,12 @@ export class WorkWatch implements TraceSink {
     for (const [key, id] of this.#writes) {
       const { how, atNs } = lossOf(id) ?? {};
       const name = this.#work.derivedBy!.lostWrite![how === "rollback" ? "rolledBack" : "erased"];
-      if ((atNs === undefined && how !== "abandoned") || !this.#ledger.ends(name) || this.#end === undefined) continue;
-      const time = atNs ?? this.#end.time;
-      this.#record(this.#erasures.get(time) ?? { ...this.#end, time }, name, key);
+      const isLost = atNs !== undefined || how === "abandoned";
+      if (!isLost || !this.#ledger.ends(name)) continue;
+      if (this.#endOfRun === undefined) continue;
+
+      const time = atNs ?? this.#endOfRun.time;
+      this.#record(this.#erasures.get(time) ?? { ...this.#endOfRun, time }, name, key);
     }
   }
 
@@ -138,35 +178,47 @@ export class WorkWatch implements TraceSink {
     return this.#ledger.late(limitNs);
   }
 
-  #record({ time, node, id }: Moment, name: string, key: string, { count = 1, sinceNs = time } = {}): void {
+  /** Applies the event `name` to the item `key`, and reports it to `onItem`. */
+  #record({ time, node, id }: EventPosition, name: string, key: string, { count = 1, sinceNs = time } = {}): void {
     const isEnd = this.#ledger.ends(name);
-    if (this.onItem && (!isEnd || this.statusOf(key)))
-      this.onItem(name, key, { event: id, timeNs: sinceNs, endpoint: node }, count);
+    if (this.onItem) {
+      const endsUnknownItem = isEnd && this.statusOf(key) === undefined;
+      if (!endsUnknownItem) this.onItem(name, key, { event: id, timeNs: sinceNs, endpoint: node }, count);
+    }
     if (name === this.#work.duplicated && !isEnd) return;
+
     if (name === this.#work.accepted) {
       const isNew = this.#ledger.accept(key, { count, sinceNs });
       if (isNew && this.#work.durable === true) this.#unsynced.push({ key, node, event: id });
-    } else if (!isEnd) this.#problem ??= `its observer derived the undeclared event ${name}`;
-    else if (this.#ledger.end(key, name, time)) this.#hasMatch = true;
-    else this.#strayEvent ??= name;
+    } else if (isEnd) {
+      const wasKnown = this.#ledger.end(key, name, time);
+      if (wasKnown) this.#hasMatch = true;
+      else this.#strayEvent ??= name;
+    } else {
+      this.#problem ??= `its observer derived the undeclared event ${name}`;
+    }
   }
 
-  #observe(event: TraceEvent, handle: (at: WorkObservation) => void, write?: number): void {
-    if (this.#memory === undefined) return;
+  /** Calls a handler of the observer. `invokeEvent`: the invocation, if `event` completes a client's operation. */
+  #observe(event: TraceEvent, handle: (observation: WorkObservation) => void, invokeEvent?: number): void {
+    if (this.#observerState === undefined) return;
+
     const emit: WorkObservation["emit"] = (name, key, batch) => {
       const { accepted, lost = {}, derivedBy } = this.#work;
-      if (name === accepted && write !== undefined && derivedBy!.lostWrite) this.#writes.set(String(key), write);
+      const isAcceptedByWrite = name === accepted && invokeEvent !== undefined;
+      if (isAcceptedByWrite && derivedBy!.lostWrite) this.#writes.set(String(key), invokeEvent);
       else if (!Object.hasOwn(lost, name)) this.#writes.delete(String(key));
       this.#record(event, name, String(key), batch);
     };
     const duplicate = (key: string | number): void => {
       if (this.#work.duplicated !== undefined) emit(this.#work.duplicated, key);
     };
+
     const sourceName = this.endpointNames[event.node];
-    this.#guard(() => handle({ timeNs: event.time, source: event.node, sourceName, emit, duplicate }));
+    this.#catchProblem(() => handle({ timeNs: event.time, source: event.node, sourceName, emit, duplicate }));
   }
 
-  #guard(call: () => unknown): void {
+  #catchProblem(call: () => unknown): void {
     try {
       call();
     } catch (error) {

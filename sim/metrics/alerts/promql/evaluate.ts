@@ -21,8 +21,9 @@ export function query(expr: Expr, store: SeriesStore, timeMs: number): Vector {
 export function requireDistinct(vector: Vector): Vector {
   const keys = new Set<string>();
   for (const { labels } of vector) {
-    if (keys.has(seriesKey(labels)))
+    if (keys.has(seriesKey(labels))) {
       throw new EvaluationError(`several results have the labels ${seriesKey(labels) || "{}"}`);
+    }
     keys.add(seriesKey(labels));
   }
   return vector;
@@ -87,8 +88,9 @@ function windows(expr: Selector | Subquery, store: SeriesStore, timeMs: number):
 /** The results of a subquery's expression at every multiple of its step, up to `toMs` at least. */
 function resultsOf(subquery: Subquery, store: SeriesStore, toMs: number): SeriesStore {
   const { operand, stepMs = store.intervalMs } = subquery;
-  if (toMs / stepMs > MOST_SUBQUERY_STEPS)
+  if (toMs / stepMs > MOST_SUBQUERY_STEPS) {
     throw new EvaluationError(`a subquery needs more than the limit of ${MOST_SUBQUERY_STEPS} steps`);
+  }
   if (!subqueries.has(store)) subqueries.set(store, new Map());
   let progress = subqueries.get(store)!.get(subquery);
   if (progress === undefined) {

@@ -1,4 +1,8 @@
-/** PromQL's binary and aggregation operators. */
+/**
+ * PromQL's binary and aggregation operators. A vector is a list of samples, each with labels and a value.
+ * A `Grouping` selects labels: `by` and `on` keep the listed ones (`keeps`), while `without` and `ignoring` drop them.
+ * Samples whose selected labels are equal are aggregated together, or matched with each other.
+ */
 import { filterLabels, labelsOf, NAME, seriesKey, withLabels, withoutName, type Labels } from "../../series/labels.ts";
 import type { Sample } from "../../series/store.ts";
 import { EvaluationError, type Aggregate, type Binary, type Grouping } from "./ast.ts";
@@ -26,7 +30,7 @@ export const comparisons: { readonly [operator: string]: (a: number, b: number) 
 export const SET_OPERATORS = ["and", "or", "unless"];
 export const AGGREGATIONS = [...Object.keys(statistics), "group", "quantile", "topk", "bottomk", "count_values"];
 
-const groups = new WeakMap<Grouping, WeakMap<Labels, Labels>>();
+const groupCache = new WeakMap<Grouping, WeakMap<Labels, Labels>>();
 
 /** A node's label `node` repeats `instance`. A real target has no such label, so it must not keep series apart. */
 const isAlias = (name: string, labels: Labels): boolean =>
@@ -34,16 +38,22 @@ const isAlias = (name: string, labels: Labels): boolean =>
 
 function isKept(name: string, labels: Labels, { keeps, labels: listed }: Grouping): boolean {
   if (keeps) return listed.includes(name);
-  return !listed.includes(name) && !(listed.includes("instance") && isAlias(name, labels));
+  const isAliasOfListed = listed.includes("instance") && isAlias(name, labels);
+  return !listed.includes(name) && !isAliasOfListed;
 }
 
-/** The labels that identify a series' group. The same series come by at every evaluation, so they are cached. */
+/** The labels that identify a series' group. Every evaluation sees the same series, so they are cached. */
 function groupOf(labels: Labels, grouping: Grouping, isMatching = false): Labels {
-  const cache = groups.get(grouping) ?? new WeakMap<Labels, Labels>();
-  const isIgnored = (name: string): boolean =>
-    !grouping.keeps && (name === NAME || (isMatching && isAlias(name, labels)));
+  const cache = groupCache.get(grouping) ?? new WeakMap<Labels, Labels>();
+  // `without` and `ignoring` always drop the metric's name. `ignoring` also drops the alias.
+  const isIgnored = (name: string): boolean => {
+    if (grouping.keeps) return false;
+    return name === NAME || (isMatching && isAlias(name, labels));
+  };
+
   const group = cache.get(labels) ?? filterLabels(labels, (name) => isKept(name, labels, grouping) && !isIgnored(name));
-  groups.set(grouping, cache.set(labels, group));
+  cache.set(labels, group);
+  groupCache.set(grouping, cache);
   return group;
 }
 
@@ -60,18 +70,24 @@ function groupsOf(vector: Vector, grouping: Grouping): { labels: Labels; samples
 
 export function aggregate({ operator, grouping }: Aggregate, vector: Vector, parameter: number | string): Vector {
   if (typeof parameter === "string") return countValues(vector, grouping, parameter);
-  if (operator === "topk" || operator === "bottomk")
-    return groupsOf(vector, grouping).flatMap(({ samples }) => best(samples, parameter, operator === "topk" ? -1 : 1));
-  const reduce = (values: number[]): number =>
-    operator === "quantile" ? quantile(parameter, values) : operator === "group" ? 1 : statistics[operator]!(values);
+  if (operator === "topk" || operator === "bottomk") {
+    return groupsOf(vector, grouping).flatMap(({ samples }) =>
+      firstSorted(samples, parameter, operator === "topk" ? -1 : 1),
+    );
+  }
+
+  const reduce = (values: number[]): number => {
+    if (operator === "quantile") return quantile(parameter, values);
+    return operator === "group" ? 1 : statistics[operator]!(values);
+  };
   return groupsOf(vector, grouping).map(({ labels, samples }) => ({
     labels,
     value: reduce(samples.map(({ value }) => value)),
   }));
 }
 
-/** NaN comes last in both directions. */
-function best(samples: Vector, count: number, direction: number): Vector {
+/** The first `count` samples, in ascending (1) or descending (-1) order. NaN comes last in both directions. */
+function firstSorted(samples: Vector, count: number, direction: number): Vector {
   if (!Number.isFinite(count)) throw new EvaluationError(`${count} is not a number of series`);
   const order = ({ value: a }: Sample, { value: b }: Sample): number =>
     Number(Number.isNaN(a)) - Number(Number.isNaN(b)) || direction * (a - b) || 0;
@@ -89,23 +105,26 @@ function countValues(vector: Vector, grouping: Grouping, label: string): Vector 
 function operate({ operator, isBool }: Binary, a: number, b: number, kept: number): number | undefined {
   const compare = comparisons[operator];
   if (compare === undefined) return arithmetic[operator]!(a, b);
-  return isBool ? Number(compare(a, b)) : compare(a, b) ? kept : undefined;
+  if (isBool) return Number(compare(a, b));
+  return compare(a, b) ? kept : undefined;
 }
 
-const named = ({ operator, isBool }: Binary, labels: Labels): Labels =>
+/** Only a filter keeps the metric's name. */
+const withResultName = ({ operator, isBool }: Binary, labels: Labels): Labels =>
   operator in comparisons && !isBool ? labels : withoutName(labels);
 
 export function binary(expr: Binary, left: Vector | number, right: Vector | number): Vector | number {
-  const each = (vector: Vector, apply: (value: number) => number | undefined): Vector =>
+  const mapSamples = (vector: Vector, apply: (value: number) => number | undefined): Vector =>
     vector.flatMap((sample) => {
       const value = apply(sample.value);
-      return value === undefined ? [] : [{ labels: named(expr, sample.labels), value }];
+      return value === undefined ? [] : [{ labels: withResultName(expr, sample.labels), value }];
     });
+
   if (typeof left === "number") {
     if (typeof right === "number") return operate(expr, left, right, left) as number;
-    return each(right, (value) => operate(expr, left, value, value));
+    return mapSamples(right, (value) => operate(expr, left, value, value));
   }
-  if (typeof right === "number") return each(left, (value) => operate(expr, value, right, value));
+  if (typeof right === "number") return mapSamples(left, (value) => operate(expr, value, right, value));
   return SET_OPERATORS.includes(expr.operator) ? combineSets(expr, left, right) : matchVectors(expr, left, right);
 }
 
@@ -116,37 +135,50 @@ function combineSets({ operator, matching }: Binary, left: Vector, right: Vector
   return left.filter((sample) => keys.has(keyOf(sample)) === (operator === "and"));
 }
 
+/**
+ * Pairs each sample of the "many" side with the only matching sample of the "one" side. The left is the "many" side,
+ * except with `group_right`. Without `group_left` or `group_right`, the matches must be one-to-one.
+ */
 function matchVectors(expr: Binary, left: Vector, right: Vector): Vector {
   if (left.length === 0 || right.length === 0) return [];
   const isSwapped = expr.group?.side === "right";
+  const manySide = isSwapped ? right : left;
+  const oneSide = isSwapped ? left : right;
   const keyOf = ({ labels }: Sample): string => seriesKey(groupOf(labels, expr.matching, true));
-  const ones = new Map<string, Sample>();
-  for (const sample of isSwapped ? left : right) {
-    if (ones.has(keyOf(sample)))
+
+  const partners = new Map<string, Sample>();
+  for (const sample of oneSide) {
+    if (partners.has(keyOf(sample))) {
       throw new EvaluationError(
         `several series on the ${isSwapped ? "left" : "right"} of ${expr.operator} match ${keyOf(sample) || "{}"}`,
       );
-    ones.set(keyOf(sample), sample);
+    }
+    partners.set(keyOf(sample), sample);
   }
+
   const matched = new Set<Sample>();
-  return (isSwapped ? right : left).flatMap((sample) => {
-    const one = ones.get(keyOf(sample));
-    if (one === undefined) return [];
-    const [a, b] = isSwapped ? [one.value, sample.value] : [sample.value, one.value];
-    const value = operate(expr, a, b, a);
+  return manySide.flatMap((sample) => {
+    const partner = partners.get(keyOf(sample));
+    if (partner === undefined) return [];
+
+    const leftValue = isSwapped ? partner.value : sample.value;
+    const rightValue = isSwapped ? sample.value : partner.value;
+    const value = operate(expr, leftValue, rightValue, leftValue);
     if (value === undefined) return [];
-    if (expr.group === undefined && matched.has(one))
+
+    if (expr.group === undefined && matched.has(partner)) {
       throw new EvaluationError(
-        `several series on the left of ${expr.operator} match ${keyOf(one) || "{}"}; use group_left`,
+        `several series on the left of ${expr.operator} match ${keyOf(partner) || "{}"}; use group_left`,
       );
-    matched.add(one);
-    return [{ labels: resultLabels(expr, sample.labels, one.labels), value }];
+    }
+    matched.add(partner);
+    return [{ labels: resultLabels(expr, sample.labels, partner.labels), value }];
   });
 }
 
-function resultLabels(expr: Binary, many: Labels, one: Labels): Labels {
+function resultLabels(expr: Binary, manySide: Labels, oneSide: Labels): Labels {
   const { matching, group } = expr;
-  const labels = named(expr, many);
+  const labels = withResultName(expr, manySide);
   if (group === undefined) return filterLabels(labels, (name) => isKept(name, labels, matching));
-  return labelsOf([...labels, ...group.labels.map((name) => [name, one.get(name) ?? ""] as const)]);
+  return labelsOf([...labels, ...group.labels.map((name) => [name, oneSide.get(name) ?? ""] as const)]);
 }

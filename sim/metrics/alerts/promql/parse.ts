@@ -1,4 +1,7 @@
-/** From PromQL text to a type-checked expression. What is not supported is an error with its position. */
+/**
+ * Turns PromQL text into a type-checked expression. Prometheus's grammar gives a syntax tree, and each function named
+ * `…At` converts one kind of its nodes. Invalid or unsupported syntax is an error with its position.
+ */
 import { PromQLError, UnsupportedError, type Binary, type Expr, type ValueType } from "./ast.ts";
 import { functions } from "./functions.ts";
 import { numberOf, patternOf } from "./literals.ts";
@@ -8,6 +11,7 @@ import { childOf, readAt, syntaxOf, type Syntax } from "./syntax.ts";
 
 const NUMERIC: readonly ValueType[] = ["instant vector", "scalar"];
 
+/** The arguments that an aggregation takes before its vector. */
 const PARAMETERS: { readonly [aggregation: string]: readonly ValueType[] } = {
   quantile: ["scalar"],
   topk: ["scalar"],
@@ -23,7 +27,7 @@ const UNSUPPORTED: { readonly [type: string]: string } = {
 
 /** Throws a PromQLError. */
 export function parsePromQL(text: string): Expr {
-  return typed(syntaxOf(text), NUMERIC);
+  return typedExprAt(syntaxOf(text), NUMERIC);
 }
 
 function typeOf(expr: Expr): ValueType {
@@ -49,7 +53,8 @@ function typeOf(expr: Expr): ValueType {
 
 const withArticle = (type: ValueType): string => `${type === "instant vector" ? "an" : "a"} ${type}`;
 
-function typed(node: Syntax, types: readonly ValueType[]): Expr {
+/** Converts a node, and requires it to have one of these types. */
+function typedExprAt(node: Syntax, types: readonly ValueType[]): Expr {
   const expr = exprAt(node);
   const type = typeOf(expr);
   if (types.includes(type)) return expr;
@@ -71,7 +76,9 @@ function exprAt(node: Syntax): Expr {
     case "ParenExpr":
       return exprAt(first);
     case "UnaryExpr":
-      return first.text === "-" ? { kind: "negate", operand: typed(second, NUMERIC) } : typed(second, NUMERIC);
+      return first.text === "-"
+        ? { kind: "negate", operand: typedExprAt(second, NUMERIC) }
+        : typedExprAt(second, NUMERIC);
     case "VectorSelector":
       return selectorAt(node);
     case "MatrixSelector":
@@ -86,46 +93,60 @@ function exprAt(node: Syntax): Expr {
     case "FunctionCall":
       return callAt(first, second);
   }
+
+  // The error points to the modifier, which is what follows the first child.
   const what = UNSUPPORTED[node.type] ?? "this syntax";
-  const suffix = {
-    from: node.to - node.text.slice((first?.to ?? node.from) - node.from).trimStart().length,
-    to: node.to,
-  };
-  throw new UnsupportedError(suffix, `${what} is not supported`);
+  const operandEnd = first?.to ?? node.from;
+  const modifier = node.text.slice(operandEnd - node.from).trimStart();
+  throw new UnsupportedError({ from: node.to - modifier.length, to: node.to }, `${what} is not supported`);
 }
 
 function subqueryAt({ children }: Syntax): Expr {
   const [operand, range, step] = children as [Syntax, Syntax, Syntax?];
-  const [rangeMs, stepMs] = [durationAt(range), step && durationAt(step)];
-  return { kind: "subquery", operand: typed(operand, ["instant vector"]), rangeMs, stepMs, offsetMs: 0 };
+  const rangeMs = durationAt(range);
+  const stepMs = step && durationAt(step);
+  return { kind: "subquery", operand: typedExprAt(operand, ["instant vector"]), rangeMs, stepMs, offsetMs: 0 };
 }
 
 /** A selector with a range or an offset. */
 function modifiedAt(node: Syntax): Expr {
   const [operand, ...modifier] = node.children as [Syntax, ...Syntax[]];
-  const [selector, isRange] = [exprAt(operand), node.type === "MatrixSelector"];
+  const selector = exprAt(operand);
+  const isRange = node.type === "MatrixSelector";
   const allowed = isRange ? ["VectorSelector"] : ["VectorSelector", "MatrixSelector", "SubqueryExpr"];
-  if ((selector.kind !== "selector" && selector.kind !== "subquery") || !allowed.includes(operand.type))
+  const takesModifier = selector.kind === "selector" || selector.kind === "subquery";
+  if (!takesModifier || !allowed.includes(operand.type)) {
     throw new PromQLError(modifier[0] as Syntax, `${isRange ? "a range" : "an offset"} must follow a selector`);
-  return { ...selector, [isRange ? "rangeMs" : "offsetMs"]: durationAt(modifier.at(-1) as Syntax, !isRange) };
+  }
+
+  const ms = durationAt(modifier.at(-1) as Syntax, !isRange);
+  return isRange ? { ...selector, rangeMs: ms } : { ...selector, offsetMs: ms };
 }
 
 function binaryAt(node: Syntax): Expr {
   const [leftNode, sign] = node.children as [Syntax, Syntax];
   const operator = sign.text.toLowerCase();
   const isSet = SET_OPERATORS.includes(operator);
-  if (!isSet && !(operator in arithmetic) && !(operator in comparisons))
+  const isComparison = operator in comparisons;
+  if (!isSet && !isComparison && !(operator in arithmetic)) {
     throw new UnsupportedError(sign, `the operator \`${operator}\` is not supported`);
+  }
   const fill = childOf(node, "FillModifier");
   if (fill !== undefined) throw new UnsupportedError(fill, "`fill` is not supported");
+
   const types = isSet ? (["instant vector"] as const) : NUMERIC;
-  const [left, right] = [typed(leftNode, types), typed(node.children.at(-1) as Syntax, types)];
+  const left = typedExprAt(leftNode, types);
+  const right = typedExprAt(node.children.at(-1) as Syntax, types);
   const scalars = [left, right].filter((side) => typeOf(side) === "scalar").length;
-  const [bool, clause] = [childOf(node, "BoolModifier"), childOf(node, "MatchingModifierClause")];
-  if (bool !== undefined && !(operator in comparisons)) throw new PromQLError(bool, "`bool` needs a comparison");
-  if (bool === undefined && operator in comparisons && scalars === 2)
+
+  const bool = childOf(node, "BoolModifier");
+  const clause = childOf(node, "MatchingModifierClause");
+  if (bool !== undefined && !isComparison) throw new PromQLError(bool, "`bool` needs a comparison");
+  if (bool === undefined && isComparison && scalars === 2) {
     throw new PromQLError(sign, "a comparison of two scalars needs `bool`");
+  }
   if (clause !== undefined && scalars > 0) throw new PromQLError(clause, "label matching needs a vector on both sides");
+
   const expr: Binary = {
     kind: "binary",
     operator,
@@ -134,40 +155,48 @@ function binaryAt(node: Syntax): Expr {
     isBool: bool !== undefined,
     ...matchingAt(clause, isSet),
   };
+
   // The grammar reads the sign of `-2 ^ 2` as part of the number, but Prometheus negates the power.
-  if (operator !== "^" || left.kind !== "number" || !leftNode.text.startsWith("-")) return expr;
+  const hasSignedBase = operator === "^" && left.kind === "number" && leftNode.text.startsWith("-");
+  if (!hasSignedBase) return expr;
   return { kind: "negate", operand: { ...expr, left: { kind: "number", value: -left.value } } };
 }
 
+/** Reads `on (…)` or `ignoring (…)`, and then `group_left (…)` or `group_right (…)`. */
 function matchingAt(clause: Syntax | undefined, isSet: boolean): Pick<Binary, "matching" | "group"> {
   const [keyword, labels, side, copied] = clause?.children ?? [];
   const matching = { keeps: keyword?.type === "On", labels: labelsAt(labels) };
   if (side === undefined) return { matching };
+
   if (isSet) throw new PromQLError(side, `\`${side.text}\` cannot be used with \`and\`, \`or\` or \`unless\``);
-  const twice = labelsAt(copied).find((label) => matching.keeps && matching.labels.includes(label));
-  if (twice !== undefined)
-    throw new PromQLError(side, `the label \`${twice}\` cannot be in both \`on\` and \`${side.text}\``);
+  const duplicate = labelsAt(copied).find((label) => matching.keeps && matching.labels.includes(label));
+  if (duplicate !== undefined) {
+    throw new PromQLError(side, `the label \`${duplicate}\` cannot be in both \`on\` and \`${side.text}\``);
+  }
   return { matching, group: { side: side.type === "GroupLeft" ? "left" : "right", labels: labelsAt(copied) } };
 }
 
+/** `takes`: the types of the arguments, of which the last `optional` may be left out. */
 function argumentsAt(name: Syntax, { children }: Syntax, takes: readonly ValueType[], optional = 0): Expr[] {
   if (children.length > takes.length || children.length < takes.length - optional) {
     const count = `${optional > 0 ? `${takes.length - optional} or ` : ""}${takes.length}`;
     const message = `\`${name.text}\` takes ${count} argument${count === "1" ? "" : "s"}, found ${children.length}`;
     throw new PromQLError(name, message, `${name.text}(${takes.join(", ")})`);
   }
-  return children.map((child, at) => typed(child, [takes[at] as ValueType]));
+  return children.map((child, index) => typedExprAt(child, [takes[index] as ValueType]));
 }
 
 function aggregateAt(node: Syntax): Expr {
   const name = node.children[0] as Syntax;
   const operator = name.text.toLowerCase();
-  if (!AGGREGATIONS.includes(operator))
+  if (!AGGREGATIONS.includes(operator)) {
     throw new UnsupportedError(
       name,
       `the aggregation \`${operator}\` is not supported`,
       `supported: ${AGGREGATIONS.join(", ")}`,
     );
+  }
+
   const [keyword, labels] = childOf(node, "AggregateModifier")?.children ?? [];
   const takes: ValueType[] = [...(PARAMETERS[operator] ?? []), "instant vector"];
   const [operand, parameter] = argumentsAt(name, childOf(node, "FunctionCallBody") as Syntax, takes).reverse();
@@ -176,17 +205,21 @@ function aggregateAt(node: Syntax): Expr {
 }
 
 function callAt(name: Syntax, body: Syntax): Expr {
-  const known = Object.hasOwn(functions, name.text) ? functions[name.text] : undefined;
-  if (known === undefined) {
+  const definition = Object.hasOwn(functions, name.text) ? functions[name.text] : undefined;
+  if (definition === undefined) {
     const hint = `supported: ${Object.keys(functions).sort().join(", ")}`;
     throw new UnsupportedError(name, `the function \`${name.text}\` is not supported`, hint);
   }
-  const more = known.repeats === undefined ? [] : body.children.slice(known.takes.length).map(() => known.repeats!);
-  const args = argumentsAt(name, body, [...known.takes, ...more], known.optional);
+
+  const repeated =
+    definition.repeats === undefined ? [] : body.children.slice(definition.takes.length).map(() => definition.repeats!);
+  const args = argumentsAt(name, body, [...definition.takes, ...repeated], definition.optional);
+
   if (name.text === "label_replace") {
     const [, label = "", , , pattern = ""] = args.map((arg) => (arg.kind === "string" ? arg.value : ""));
-    if (!/^[A-Za-z_]\w*$/.test(label))
+    if (!/^[A-Za-z_]\w*$/.test(label)) {
       throw new PromQLError(body.children[1] as Syntax, "this is not a valid label name");
+    }
     readAt(body.children[4] as Syntax, () => patternOf(pattern));
   }
   return { kind: "call", name: name.text, args };

@@ -1,4 +1,7 @@
-/** The functions that reduce the samples of one series in a range to one value. */
+/**
+ * The functions that reduce the samples of one series in a range to one value, such as `rate` and `avg_over_time`.
+ * A counter that decreases is taken to have been reset to 0.
+ */
 import type { Labels } from "../../series/labels.ts";
 import { statistics, weighted } from "./statistics.ts";
 
@@ -23,34 +26,51 @@ export const valuesIn = ({ values, first, last }: Window): number[] => values.sl
 /** A series whose nearest sample is further than this many sample intervals from the range's edge starts or ends there. */
 const EDGE_INTERVALS = 1.1;
 
-/** The change over the range, extrapolated from the samples to its edges, and divided by `per`. */
-function extrapolated(window: Window, isCounter: boolean, per: number): number | undefined {
+/** The change over the range, extrapolated from the samples to its edges, and divided by `divisor`. */
+function extrapolated(window: Window, isCounter: boolean, divisor: number): number | undefined {
   const { times, values, weights, first, last, fromMs, toMs } = window;
   if (first === last) return undefined;
+
   let change = values[last]! - values[first]!;
-  if (isCounter) for (let at = first; at < last; at += 1) if (values[at + 1]! < values[at]!) change += values[at]!;
+  if (isCounter) {
+    for (let index = first; index < last; index += 1) {
+      const isReset = values[index + 1]! < values[index]!;
+      if (isReset) change += values[index]!;
+    }
+  }
+
+  // The durations below are in seconds.
   const sampled = (times[last]! - times[first]!) / 1000;
-  const interval = sampled / (weights === undefined ? last - first : weighted["count"]!(values, weights) - 1);
-  let before = (times[first]! - fromMs) / 1000;
-  // A counter cannot have been negative, except before the run.
-  if (isCounter && change > 0 && values[first]! >= 0 && weights === undefined)
-    before = Math.min(before, sampled * (values[first]! / change));
-  const covered = (gap: number): number => (gap < interval * EDGE_INTERVALS ? gap : interval / 2);
-  return change * ((sampled + covered(before) + covered((toMs - times[last]!) / 1000)) / sampled / per);
+  const intervalCount = weights === undefined ? last - first : weighted["count"]!(values, weights) - 1;
+  const interval = sampled / intervalCount;
+  let gapBefore = (times[first]! - fromMs) / 1000;
+  const gapAfter = (toMs - times[last]!) / 1000;
+
+  // A counter cannot have been negative, except before the run, so the extrapolation stops where it reaches 0.
+  const isRisingCounter = isCounter && change > 0 && values[first]! >= 0;
+  if (isRisingCounter && weights === undefined) gapBefore = Math.min(gapBefore, sampled * (values[first]! / change));
+
+  const extension = (gap: number): number => (gap < interval * EDGE_INTERVALS ? gap : interval / 2);
+  return change * ((sampled + extension(gapBefore) + extension(gapAfter)) / sampled / divisor);
 }
 
 function irate({ times, values, first, last }: Window): number | undefined {
   if (first === last) return undefined;
-  const [before, now] = [values[last - 1]!, values[last]!];
-  return (now < before ? now : now - before) / ((times[last]! - times[last - 1]!) / 1000);
+  const before = values[last - 1]!;
+  const now = values[last]!;
+  const increase = now < before ? now : now - before;
+  return increase / ((times[last]! - times[last - 1]!) / 1000);
 }
 
+/** Counts the pairs of consecutive samples that satisfy a condition. */
 function countPairs(
   { values, weights, first, last }: Window,
-  counts: (before: number, now: number) => boolean,
+  isCounted: (before: number, now: number) => boolean,
 ): number {
   let count = 0;
-  for (let at = first; at < last; at += 1) if (counts(values[at]!, values[at + 1]!)) count += weights?.[at + 1] ?? 1;
+  for (let index = first; index < last; index += 1) {
+    if (isCounted(values[index]!, values[index + 1]!)) count += weights?.[index + 1] ?? 1;
+  }
   return Math.round(count);
 }
 
@@ -58,11 +78,14 @@ function countPairs(
 export function regression(window: Window, originMs: number): { slope: number; intercept: number } | undefined {
   const ys = valuesIn(window);
   if (ys.length < 2) return undefined;
-  const xs = ys.map((_, at) => (window.times[window.first + at]! - originMs) / 1000);
+  const xs = ys.map((_, index) => (window.times[window.first + index]! - originMs) / 1000);
   const weights = window.weights ?? ys.map(() => 1);
-  const [meanX, meanY] = [weighted["avg"]!(xs, weights), weighted["avg"]!(ys, weights)];
-  const covariance = xs.reduce((sum, x, at) => sum + weights[at]! * (x - meanX) * (ys[at]! - meanY), 0);
-  const slope = covariance / xs.reduce((sum, x, at) => sum + weights[at]! * (x - meanX) * (x - meanX), 0);
+
+  const meanX = weighted["avg"]!(xs, weights);
+  const meanY = weighted["avg"]!(ys, weights);
+  const covariance = xs.reduce((sum, x, index) => sum + weights[index]! * (x - meanX) * (ys[index]! - meanY), 0);
+  const variance = xs.reduce((sum, x, index) => sum + weights[index]! * (x - meanX) * (x - meanX), 0);
+  const slope = covariance / variance;
   return { slope, intercept: meanY - slope * meanX };
 }
 

@@ -31,8 +31,9 @@ export function latest(series: readonly StoredSeries[], timeMs: number): (Sample
 export function windowsOf(series: readonly StoredSeries[], fromMs: number, toMs: number): Window[] {
   return series.flatMap(({ labels, times, values, past }): Window[] => {
     const [first, last] = [countUpTo(times, fromMs - 1), countUpTo(times, toMs) - 1];
-    if (past === undefined || fromMs > past.untilMs)
+    if (past === undefined || fromMs > past.untilMs) {
       return last < first ? [] : [{ labels, times, values, first, last, fromMs, toMs }];
+    }
     const points = pointsOf(past, fromMs, toMs);
     for (let at = first; at <= last; at += 1) {
       points.times.push(times[at]!);

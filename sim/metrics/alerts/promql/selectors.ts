@@ -10,10 +10,12 @@ const labelAt = (node: Syntax): string => (node.type === "QuotedLabelName" ? str
 
 export const labelsAt = (node: Syntax | undefined): string[] => node?.children.map(labelAt) ?? [];
 
+/** One condition on a label, such as `job="api"` or `code!~"5.."`. */
 function matcher(label: string, operator: Matcher["operator"], value: string): Matcher {
   const pattern = operator.endsWith("~") ? patternOf(value) : undefined;
   const isPositive = operator.startsWith("=");
   const accepts = (text: string): boolean => pattern?.test(text) ?? text === value;
+
   // Prometheus 2 stores a bucket's bound as the exporter wrote it, such as "1". Prometheus 3 stores "1.0".
   const acceptsBound = (text: string): boolean => accepts(text) || (/^\d+$/.test(text) && accepts(`${text}.0`));
   const test = label === "le" ? acceptsBound : accepts;
@@ -21,6 +23,7 @@ function matcher(label: string, operator: Matcher["operator"], value: string): M
 }
 
 function matcherAt(node: Syntax): Matcher {
+  // A quoted name by itself, as in {"http.requests"}, is the metric's name.
   if (node.type === "QuotedLabelName") return matcher(NAME, "=", stringAt(node));
   const [label, operator, value] = node.children as [Syntax, Syntax, Syntax];
   return readAt(value, () => matcher(labelAt(label), operator.text as Matcher["operator"], stringAt(value)));
@@ -29,11 +32,15 @@ function matcherAt(node: Syntax): Matcher {
 export function selectorAt(node: Syntax): Selector {
   const metric = childOf(node, "Identifier")?.text;
   const listed = childOf(node, "LabelMatchers")?.children.map(matcherAt) ?? [];
-  if (metric !== undefined && listed.some(({ label }) => label === NAME))
+  if (metric !== undefined && listed.some(({ label }) => label === NAME)) {
     throw new PromQLError(node, "this selector names its metric twice");
+  }
+
   const matchers = metric === undefined ? listed : [matcher(NAME, "=", metric), ...listed];
-  if (matchers.every(({ matches }) => matches("")))
+  if (matchers.every(({ matches }) => matches(""))) {
     throw new PromQLError(node, "a selector needs a metric name, or a matcher that rejects the empty string");
+  }
+
   const name = matchers.find(({ label, operator }) => label === NAME && operator === "=")?.value;
   return { kind: "selector", name, matchers, offsetMs: 0 };
 }
@@ -44,5 +51,7 @@ export function durationAt(node: Syntax, isOffset = false): number {
   const ms = isLiteral ? Math.round(numberOf(node.text) * 1000) : NaN;
   if (ms > 0 && Number.isSafeInteger(ms)) return ms;
   if (ms === 0 && isOffset) return 0;
-  throw new (ms === 0 ? PromQLError : UnsupportedError)(node, "expected a positive duration such as 30s or 5m");
+
+  const message = "expected a positive duration such as 30s or 5m";
+  throw ms === 0 ? new PromQLError(node, message) : new UnsupportedError(node, message);
 }

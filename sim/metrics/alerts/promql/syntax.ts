@@ -18,11 +18,12 @@ const MOST_DEPTH = 200;
 
 /** Throws a PromQLError at the first syntax error. */
 export function syntaxOf(text: string): Syntax {
-  if (text.length > MOST_CHARACTERS)
+  if (text.length > MOST_CHARACTERS) {
     throw new UnsupportedError(
       { from: 0, to: 1 },
       `this expression is longer than the limit of ${MOST_CHARACTERS} characters`,
     );
+  }
   const tree = parse(text);
   const offsets = offsetsIn(tree);
   return offsets.length === 0 ? tree : withOffsets(text, offsets);
@@ -62,8 +63,9 @@ function parse(text: string): Syntax {
     if (node.type.isError) throw syntaxError(text, node.from);
     if (depth > MOST_DEPTH) throw new PromQLError(node, "this expression is nested too deeply");
     const children: Syntax[] = [];
-    for (let child = node.firstChild; child !== null; child = child.nextSibling)
+    for (let child = node.firstChild; child !== null; child = child.nextSibling) {
       if (child.name !== "LineComment") children.push(convert(child, depth + 1));
+    }
     return { type: node.name, from: node.from, to: node.to, text: text.slice(node.from, node.to), children };
   };
   return convert(loadParser().parse(text).topNode, 0).children[0] as Syntax;
@@ -72,8 +74,9 @@ function parse(text: string): Syntax {
 function syntaxError(text: string, at: number): PromQLError {
   const [before, rest] = [text.slice(0, at).trimEnd(), text.slice(at).trimStart()];
   const end = { from: Math.max(0, before.length - 1), to: before.length };
-  if (rest === "")
+  if (rest === "") {
     return new PromQLError(end, before === "" ? "the expression is empty" : "the expression ends too early");
+  }
   const name = rest.startsWith("(") ? /[A-Za-z_:][\w:]*$/.exec(before)?.[0] : undefined;
   if (name !== undefined) {
     const span = { from: before.length - name.length, to: before.length };

@@ -1,4 +1,7 @@
-/** The metrics of an etcd member, for Raft. */
+/**
+ * The metrics of an etcd member, for Raft. Gauges come from the state that each node shows, and the rest from the
+ * trace's requests, syncs and messages. Of the storage metrics, only the WAL's fsync time is modelled.
+ */
 import type { Change, TraceEvent } from "../../../trace/event.ts";
 import { gauge, counter, histogram, replyType, type Collector, type Exporter, type Member } from "./exporter.ts";
 
@@ -9,8 +12,8 @@ interface Shown {
   readonly lastApplied: number;
 }
 
-const doubling = (first: number, count: number): number[] =>
-  Array.from({ length: count }, (_, at) => first * (1 << at));
+const doublingBuckets = (first: number, count: number): number[] =>
+  Array.from({ length: count }, (_, index) => first * (1 << index));
 const GRPC_BUCKETS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
 const families = {
@@ -23,11 +26,15 @@ const families = {
   applied: counter("etcd_server_proposals_applied", "The index of the last applied entry."),
   pending: gauge("etcd_server_proposals_pending", "Writes that wait at the member."),
   failed: counter("etcd_server_proposals_failed", "Writes that waited at the member until the client gave up."),
-  fsync: histogram("etcd_disk_wal_fsync_duration_seconds", "The latency of completed syncs.", doubling(0.001, 14)),
+  fsync: histogram(
+    "etcd_disk_wal_fsync_duration_seconds",
+    "The latency of completed syncs.",
+    doublingBuckets(0.001, 14),
+  ),
   roundTrip: histogram(
     "etcd_network_peer_round_trip_time_seconds",
     "The network's round trip to a peer.",
-    doubling(0.0001, 16),
+    doublingBuckets(0.0001, 16),
   ),
   sendFailures: counter("etcd_network_peer_sent_failures", "Messages to a peer that is down or partitioned."),
   handled: counter("grpc_server_handled", "Requests that ended at the member, by code."),
@@ -40,9 +47,12 @@ const CODES = ["OK", "Unknown"] as const;
 /** Reasons for a drop that a sender over TCP notices. */
 const SEND_FAILURES = new Set(["down", "cut", "reset"]);
 
-const methodOf = (operation: string): (typeof METHODS)[number] =>
-  operation === "read" ? "Range" : operation === "write" ? "Put" : "Txn";
-const callOf = (grpc_method: string) => ({ grpc_method, grpc_service: "etcdserverpb.KV", grpc_type: "unary" });
+function methodOf(operation: string): (typeof METHODS)[number] {
+  if (operation === "read") return "Range";
+  return operation === "write" ? "Put" : "Txn";
+}
+
+const grpcLabelsOf = (grpc_method: string) => ({ grpc_method, grpc_service: "etcdserverpb.KV", grpc_type: "unary" });
 
 /** Where the model redirects a client, etcd forwards the request. So it counts once, at the last member that got it. */
 interface Call {
@@ -53,11 +63,13 @@ interface Call {
 
 class EtcdCollector implements Collector {
   readonly #members: readonly Member<Shown>[];
+  /** By operation. */
   readonly #calls = new Map<number, Call>();
   /** The operations that a client still waits for, and that no member has completed. */
   readonly #open = new Set<number>();
   /** By node: the times of the events that can have started its current sync. */
   readonly #syncStarts: readonly Map<number, number>[];
+  /** By message between members that is in flight. */
   readonly #sentNs = new Map<number, number>();
   /** By sender and receiver: the latency of the last message since the previous scrape. */
   readonly #latenciesNs: readonly Map<number, number>[];
@@ -70,18 +82,26 @@ class EtcdCollector implements Collector {
 
   event(event: TraceEvent): void {
     const { kind, node, peer, operation } = event;
-    if (kind === "invoke") this.#open.add(operation);
-    else if (kind === "ok" || kind === "fail" || kind === "info") this.#endCall(event, "Unknown");
-    else if (node < 0 || node >= this.#members.length) return;
-    else if (kind === "crash") this.#forgetCalls(node);
+    if (kind === "invoke") {
+      this.#open.add(operation);
+      return;
+    }
+    // If no member has completed the call by now, its client has given up.
+    if (kind === "ok" || kind === "fail" || kind === "info") return this.#endCall(event, "Unknown");
+
+    const isAtMember = node >= 0 && node < this.#members.length;
+    if (!isAtMember) return;
+
+    if (kind === "crash") this.#forgetCalls(node);
     else if (kind === "persist" || kind === "synced" || kind === "diskError") this.#followDisk(event);
     else if (peer >= this.#members.length) this.#followClient(event);
     else if (peer >= 0) this.#followPeer(event);
   }
 
   change(node: number, { leader }: Change): void {
-    if (leader?.type === "set" && typeof leader.value === "string")
+    if (leader?.type === "set" && typeof leader.value === "string") {
       this.#members[node]?.target.of(families.leaderChanges).add(1);
+    }
   }
 
   collect(): void {
@@ -94,15 +114,19 @@ class EtcdCollector implements Collector {
       target.of(families.committed).set(shown.commitIndex ?? 0);
       target.of(families.applied).set(shown.lastApplied ?? 0);
       target.of(families.pending).set(writes.filter((call) => call.node === node).length);
+
+      // `of` creates a series at 0, so these exist before their first event.
       for (const family of [families.leaderChanges, families.failed, families.fsync]) target.of(family);
       for (const method of METHODS) {
-        target.of(families.handling, callOf(method));
-        for (const grpc_code of CODES) target.of(families.handled, { ...callOf(method), grpc_code });
+        target.of(families.handling, grpcLabelsOf(method));
+        for (const grpc_code of CODES) target.of(families.handled, { ...grpcLabelsOf(method), grpc_code });
       }
-      for (const [peer, thereNs] of this.#latenciesNs[node]!) {
-        const backNs = this.#latenciesNs[peer]!.get(node);
-        if (backNs !== undefined)
-          target.of(families.roundTrip, { To: this.#members[peer]!.name }).observe((thereNs + backNs) / 1e9);
+
+      for (const [peer, outboundNs] of this.#latenciesNs[node]!) {
+        const inboundNs = this.#latenciesNs[peer]!.get(node);
+        if (inboundNs !== undefined) {
+          target.of(families.roundTrip, { To: this.#members[peer]!.name }).observe((outboundNs + inboundNs) / 1e9);
+        }
       }
     }
     for (const latencies of this.#latenciesNs) latencies.clear();
@@ -110,8 +134,10 @@ class EtcdCollector implements Collector {
 
   #followClient(event: TraceEvent): void {
     const { kind, node, operation, name, time } = event;
-    if (kind === "deliver" && this.#open.has(operation))
+    // A redirected call keeps its method and its start, and moves to this member.
+    if (kind === "deliver" && this.#open.has(operation)) {
       this.#calls.set(operation, { method: methodOf(name), sinceNs: time, ...this.#calls.get(operation), node });
+    }
     const type = replyType(event, this.#members.length);
     if (type === "ok" || type === "fail") this.#endCall(event, "OK");
   }
@@ -121,9 +147,10 @@ class EtcdCollector implements Collector {
     this.#calls.delete(operation);
     this.#open.delete(operation);
     if (call === undefined || reason === "end of run") return;
+
     const { target } = this.#members[call.node]!;
-    target.of(families.handled, { ...callOf(call.method), grpc_code }).add(1);
-    target.of(families.handling, callOf(call.method)).observe((time - call.sinceNs) / 1e9);
+    target.of(families.handled, { ...grpcLabelsOf(call.method), grpc_code }).add(1);
+    target.of(families.handling, grpcLabelsOf(call.method)).observe((time - call.sinceNs) / 1e9);
     if (grpc_code !== "OK" && call.method !== "Range") target.of(families.failed).add(1);
   }
 
@@ -143,13 +170,19 @@ class EtcdCollector implements Collector {
   }
 
   #followPeer({ kind, node, peer, message, time, reason }: TraceEvent): void {
-    if (kind === "send") return void this.#sentNs.set(message, time);
+    if (kind === "send") {
+      this.#sentNs.set(message, time);
+      return;
+    }
     if (kind !== "deliver" && kind !== "drop") return;
+
+    // In a delivery or a drop, `node` is the receiver and `peer` the sender.
     const sentNs = this.#sentNs.get(message);
     this.#sentNs.delete(message);
     if (kind === "deliver" && sentNs !== undefined) this.#latenciesNs[peer]!.set(node, time - sentNs);
-    if (kind === "drop" && SEND_FAILURES.has(reason))
+    if (kind === "drop" && SEND_FAILURES.has(reason)) {
       this.#members[peer]!.target.of(families.sendFailures, { To: this.#members[node]!.name }).add(1);
+    }
   }
 }
 

@@ -1,10 +1,14 @@
-/** kafka_exporter: a client that reads the metadata, and gets offsets from partition leaders and the group coordinator. */
+/**
+ * Models kafka_exporter: a client that reads the cluster's metadata (an `Image`), and gets offsets from partition leaders
+ * and the group coordinator. Every scrape builds its series again, so one disappears while its source does not respond.
+ */
 import type { Family } from "../families.ts";
 import { Target, type OwnLabels } from "../target.ts";
 import { gauge } from "./exporter.ts";
 import { leads, OFFSETS, partitionLabels, type Image, type Partition, type Server } from "./kafka-state.ts";
 
-const [TOPIC, GROUP] = ["kafka_topic_partition", "kafka_consumergroup"];
+const TOPIC = "kafka_topic_partition";
+const GROUP = "kafka_consumergroup";
 
 export const exporterFamilies = {
   brokers: gauge("kafka_brokers", "Brokers that are not fenced."),
@@ -40,35 +44,41 @@ export class KafkaExporter {
   }
 
   collect(newest: Image): void {
-    if (this.#servers.some(({ status, shown }) => status === "running" && shown.partitions !== undefined))
-      this.#cached = newest;
+    const isAnyBrokerRunning = this.#servers.some(
+      ({ status, shown }) => status === "running" && shown.partitions !== undefined,
+    );
+    if (isAnyBrokerRunning) this.#cached = newest;
     const image = this.#cached;
     if (image === undefined) return;
+
     this.#rows.clear();
     for (const { fenced } of Object.values(image.brokers)) this.#add("brokers", {}, Number(!fenced));
     for (const [name, partition] of Object.entries(image.partitions)) this.#collectPartition(name, partition, image);
+
+    // The group coordinator is the leader of the offsets partition.
     const { groups = {}, offsets = {} } = this.#leaderOf(OFFSETS, image)?.shown ?? {};
-    for (const [consumergroup, { members }] of Object.entries(groups))
+    for (const [consumergroup, { members }] of Object.entries(groups)) {
       this.#add("members", { consumergroup }, Object.keys(members).length);
-    for (const [group, committed] of Object.entries(offsets))
+    }
+    for (const [group, committed] of Object.entries(offsets)) {
       for (const [name, offset] of Object.entries(committed)) this.#collectLag(group, name, offset, image);
-    for (const family of Object.values(exporterFamilies))
+    }
+
+    for (const family of Object.values(exporterFamilies)) {
       this.target.replace(family, [...(this.#rows.get(family)?.values() ?? [])]);
+    }
   }
 
   #collectPartition(name: string, { leader, replicas, isr }: Partition, image: Image): void {
     const labels = partitionLabels(name);
     this.#add("partitions", { topic: labels.topic }, 1);
-    if (leader !== "")
-      this.#add(
-        "leader",
-        labels,
-        this.#servers.findIndex((server) => server.name === leader),
-      );
+    const leaderId = this.#servers.findIndex((server) => server.name === leader);
+    if (leader !== "") this.#add("leader", labels, leaderId);
     this.#add("isPreferred", labels, Number(leader === replicas[0]));
     this.#add("replicas", labels, replicas.length);
     this.#add("inSync", labels, isr.length);
     this.#add("underReplicated", labels, Number(isr.length < replicas.length));
+
     const shown = this.#leaderOf(name, image)?.shown;
     if (shown === undefined) return;
     this.#add("newest", labels, shown.highWatermarks?.[name] ?? 0);
@@ -90,9 +100,13 @@ export class KafkaExporter {
     return server?.status === "running" && leads(server, partition) ? server : undefined;
   }
 
+  /** Adds to the sample with these labels, which starts at 0 in each scrape. */
   #add(name: Name, labels: OwnLabels, amount: number): void {
-    const rows = this.#rows.get(exporterFamilies[name]) ?? new Map<string, [OwnLabels, number]>();
+    const family = exporterFamilies[name];
+    const rows = this.#rows.get(family) ?? new Map<string, [OwnLabels, number]>();
     const key = Object.values(labels).join("\0");
-    this.#rows.set(exporterFamilies[name], rows.set(key, [labels, (rows.get(key)?.[1] ?? 0) + amount]));
+    const previous = rows.get(key)?.[1] ?? 0;
+    rows.set(key, [labels, previous + amount]);
+    this.#rows.set(family, rows);
   }
 }

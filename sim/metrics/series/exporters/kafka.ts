@@ -1,11 +1,16 @@
-/** The JMX metrics of Kafka's brokers and controllers, under the names and labels that Strimzi gives them. */
+/**
+ * The JMX metrics of Kafka's brokers and controllers, under the names and labels that Strimzi gives them. Log, volume
+ * and JVM metrics are not modelled. A server that shows `partitions` is a broker, and one that shows an `image` of the
+ * cluster's metadata is a controller.
+ */
 import type { TraceEvent } from "../../../trace/event.ts";
 import type { OwnLabels, Target } from "../target.ts";
 import { counter, gauge, type Collector, type Exporter, type Options } from "./exporter.ts";
 import { exporterFamilies, KafkaExporter } from "./kafka-exporter.ts";
 import { leads, partitionLabels, type Image, type Server } from "./kafka-state.ts";
 
-const [MANAGER, PARTITION] = ["kafka_server_replicamanager", "kafka_cluster_partition"];
+const MANAGER = "kafka_server_replicamanager";
+const PARTITION = "kafka_cluster_partition";
 const CONTROLLER = "kafka_controller_kafkacontroller";
 
 const families = {
@@ -34,14 +39,14 @@ const families = {
 };
 
 const RUNNING = 3;
-const count = <Item>(items: readonly Item[], is: (item: Item) => boolean): number => items.filter(is).length;
+const count = <Item>(items: readonly Item[], matches: (item: Item) => boolean): number => items.filter(matches).length;
 
 class KafkaCollector implements Collector {
   readonly targets: readonly Target[];
   readonly #servers: readonly Server[];
   readonly #exporter: KafkaExporter;
   readonly #minIsr: number;
-  /** The newest that any controller has had. */
+  /** The newest metadata that any controller has had. */
   #image: Image = { version: 0, brokers: {}, partitions: {} };
   /** The partitions whose leader has asked to remove a follower from the ISR. */
   readonly #lagging = new Set<string>();
@@ -58,18 +63,20 @@ class KafkaCollector implements Collector {
     const { partition = "" } = (data ?? {}) as { readonly partition?: string };
     if (name === "leader.unclean") this.#servers[node]?.target.of(families.unclean).add(1);
     if (name === "follower.lagged") this.#lagging.add(partition);
+
     // A controller also shrinks an ISR when it fences a broker, and no leader counts that.
     const isShrink = name === "isr.shrunk" && this.#lagging.delete(partition);
-    if (isShrink || name === "isr.expanded")
-      this.#servers
-        .find((server) => server.status === "running" && leads(server, partition))
-        ?.target.of(isShrink ? families.shrinks : families.expands)
-        .add(1);
+    if (!isShrink && name !== "isr.expanded") return;
+
+    const leader = this.#servers.find((server) => server.status === "running" && leads(server, partition));
+    leader?.target.of(isShrink ? families.shrinks : families.expands).add(1);
   }
 
   collect(): void {
-    for (const { shown } of this.#servers)
+    for (const { shown } of this.#servers) {
       if (shown.image !== undefined && shown.image.version > this.#image.version) this.#image = { ...shown.image };
+    }
+
     for (const server of this.#servers) {
       if (server.shown.partitions !== undefined) this.#collectBroker(server);
       if (server.shown.image !== undefined) collectController(server, server.shown.image);
@@ -86,33 +93,39 @@ class KafkaCollector implements Collector {
       replicas: this.#image.partitions[name]?.replicas.length ?? isr.length,
     }));
     type Row = (typeof rows)[number];
+
+    // Each condition has a gauge that counts partitions, and a gauge for each partition. Only leaders report it.
     const conditions = [
       [families.underReplicated, families.isUnderReplicated, ({ inSync, replicas }: Row) => inSync < replicas],
       [families.underMinIsr, families.isUnderMinIsr, ({ inSync }: Row) => inSync < this.#minIsr],
       [families.atMinIsr, families.isAtMinIsr, ({ inSync }: Row) => inSync === this.#minIsr],
     ] as const;
-    for (const [total, each, holds] of conditions) {
-      target.of(total).set(count(rows, (row) => row.isLeader && holds(row)));
+    for (const [totalFamily, partitionFamily, holds] of conditions) {
+      target.of(totalFamily).set(count(rows, (row) => row.isLeader && holds(row)));
       target.replace(
-        each,
+        partitionFamily,
         rows.map((row) => [row.labels, Number(row.isLeader && holds(row))]),
       );
     }
-    for (const field of ["inSync", "replicas"] as const)
+    for (const field of ["inSync", "replicas"] as const) {
       target.replace(
         families[field],
         rows.map((row) => [row.labels, row.isLeader ? row[field] : 0]),
       );
+    }
+
     target.of(families.state).set(RUNNING);
     target.of(families.partitions).set(rows.length);
     target.of(families.leaders).set(count(rows, ({ isLeader }) => isLeader));
+    // `of` creates a counter at 0, so these exist before their first event.
     target.of(families.shrinks);
     target.of(families.expands);
   }
 }
 
 function collectController({ target, shown }: Server, image: Image): void {
-  const [partitions, brokers] = [Object.values(image.partitions), Object.values(image.brokers)];
+  const partitions = Object.values(image.partitions);
+  const brokers = Object.values(image.brokers);
   target.of(families.isActive).set(Number(shown["metadata/role"] === "leader"));
   target.of(families.offline).set(count(partitions, ({ leader }) => leader === ""));
   target.of(families.imbalance).set(count(partitions, ({ leader, replicas }) => leader !== replicas[0]));

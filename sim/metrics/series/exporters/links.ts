@@ -32,10 +32,12 @@ export class Links {
   }
 
   event({ kind, node, peer, time }: TraceEvent): void {
-    const [member, sender] = [this.#members[node], this.#members[peer]];
+    const member = this.#members[node];
+    const sender = this.#members[peer];
     if (member === undefined) return;
-    if (kind === "deliver" && sender !== undefined && sender.status !== "crashed")
+    if (kind === "deliver" && sender !== undefined && sender.status !== "crashed") {
       this.#heardNs.get(member)?.set(sender, time);
+    }
     if (kind !== "crash") return;
     this.#heardNs.get(member)?.clear();
     for (const heard of this.#heardNs.values()) heard.delete(member);

@@ -31,8 +31,9 @@ class PostgresCollector implements Collector {
 
   event(event: TraceEvent): void {
     this.#links.event(event);
-    if (replyType(event, this.#members.length) === "ok")
+    if (replyType(event, this.#members.length) === "ok") {
       this.#members[event.node]?.target.of(families.commits, DATABASE).add(1);
+    }
   }
 
   collect(timeNs: number): void {
@@ -43,8 +44,9 @@ class PostgresCollector implements Collector {
       target.of(families.started).set(bootNs / 1e9);
       target.of(families.commits, DATABASE);
       target.of(families.isReplica).set(Number(!isPrimary(database)));
-      for (const family of [families.lag, families.olderLag, families.lastReplay])
+      for (const family of [families.lag, families.olderLag, families.lastReplay]) {
         target.of(family).set(lagNs(database, timeNs) / 1e9);
+      }
       const connected = this.#links.replicasOf(database, timeNs);
       const slots = isPrimary(database) ? this.#links.databases.filter((other) => other !== database) : [];
       target.replace(

@@ -29,8 +29,9 @@ class RedisCollector implements Collector {
 
   event(event: TraceEvent): void {
     this.#links.event(event);
-    if (replyType(event, this.#members.length) !== undefined)
+    if (replyType(event, this.#members.length) !== undefined) {
       this.#members[event.node]?.target.of(families.commands).add(1);
+    }
   }
 
   collect(timeNs: number): void {
@@ -65,11 +66,11 @@ class RedisCollector implements Collector {
     const labels = isPrimary(database) ? [] : [{ master_host: master?.name ?? "", master_port: PORT }];
     database.target.replace(
       families.linkUp,
-      labels.map((own) => [own, Number(silenceNs !== undefined)]),
+      labels.map((link) => [link, Number(silenceNs !== undefined)]),
     );
     database.target.replace(
       families.lastIo,
-      labels.map((own) => [own, silenceNs === undefined ? -1 : wholeSeconds(silenceNs)]),
+      labels.map((link) => [link, silenceNs === undefined ? -1 : wholeSeconds(silenceNs)]),
     );
   }
 }
