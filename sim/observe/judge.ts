@@ -21,6 +21,7 @@ import { SUBJECT } from "../run/subject.ts";
 /** What a run has shown when it ends. */
 export interface RunFacts {
   /** The results of the scenario's `expect`. */
+  // oxlint-disable-next-line id-denylist -- A field of an exported type, which the judges read.
   readonly own: readonly ExpectationResult[];
   readonly facts: Facts;
   readonly work: WorkDone;

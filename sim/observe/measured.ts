@@ -48,7 +48,7 @@ export function metricsOf(
       isScript: config.workload.script !== undefined || config.schedule !== undefined,
     },
     isAddWins: protocol.drawn?.replicas?.seen !== undefined,
-    partNodes: Object.fromEntries(Object.entries(parts).map(([part, own]) => [part, own.map(numberOf)])),
+    partNodes: Object.fromEntries(Object.entries(parts).map(([part, nodes]) => [part, nodes.map(numberOf)])),
     operationsOnly,
     skipsRoutine,
   });
@@ -59,8 +59,8 @@ export const expectsConvergence = (scenario: Scenario): boolean =>
 
 export function checksMetric({ expect, sometimes = [] }: Scenario, name: string): boolean {
   const metrics = [
-    ...expect.filter((one) => one.type === "metric"),
-    ...sometimes.flatMap((one) => (one.type === "metrics" ? one.metrics : [])),
+    ...expect.filter((check) => check.type === "metric"),
+    ...sometimes.flatMap((check) => (check.type === "metrics" ? check.metrics : [])),
   ];
   return metrics.some(({ metric }) => metric === name);
 }

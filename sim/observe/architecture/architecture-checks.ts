@@ -1,4 +1,10 @@
-/** What an architecture's `follows`, rules and assertions examined, and whether a handler could still mend a violation. */
+/**
+ * Supports the checks that an architecture declares: `follows`, `eventually` and `assert`. It counts what each check
+ * examined, and tracks the handlers in progress. A check that fails at the end of the run is skipped if such a handler
+ * can still reach one of its stores, and so may yet fix the violation.
+ *
+ * A task is one execution of a handler, and a tick is one execution of a periodic job.
+ */
 import { architectureOf, type ArchitectureFacts, type EndCheck } from "../../runtime/architecture.ts";
 import type { InvariantEvidence } from "../../runtime/invariants/evidence.ts";
 import type { NotAsked } from "../../result/result.ts";
@@ -14,7 +20,7 @@ interface OpenHandler {
   readonly sinceNs: number;
 }
 
-/** An input that has failed so often since the last fault is taken for poison, which no further attempt mends. */
+/** An input that has failed this often since the run settled counts as a poison message: no retry will succeed. */
 const POISON_FAILURES = 3;
 
 export const handlerOf = ({ service, handler }: HandlerReceived): string => `${service}.${handler}`;
@@ -29,11 +35,13 @@ export class ArchitectureChecks implements TraceSink {
   readonly open = new Map<number, OpenHandler>();
   readonly #facts: ArchitectureFacts | undefined;
   readonly #guarantees: readonly (readonly [name: string, check: EndCheck])[];
-  /** By a source's event `call.written`, and by rule. */
+  /** The number of writes to each source, by the name of its `call.written` event. */
   readonly #writes: Map<string, number>;
+  /** The number of checks that each guarantee made, by its name. */
   readonly #checks = new Map<string, number>();
-  /** When each tick started, and when the last failed attempts of each input did. */
+  /** When each tick started, by its `cause`. */
   readonly #ticks = new Map<number, number>();
+  /** By input: when its last failed attempts started. */
   readonly #failures = new Map<string, number[]>();
   /** By job: of the ticks that have ended, the one that started last. */
   readonly #lastTicks = new Map<string, OpenHandler>();
@@ -58,12 +66,14 @@ export class ArchitectureChecks implements TraceSink {
   }
 
   event({ kind, name, data, node, time }: TraceEvent): void {
-    if (kind === "crash") for (const [task, one] of this.open) if (one.node === node) this.#onEnded({ task });
+    if (kind === "crash") for (const [task, handler] of this.open) if (handler.node === node) this.#onEnded({ task });
     if (kind !== "emit" || this.#facts === undefined) return;
+
     if (this.#writes.has(name)) this.#writes.set(name, this.#writes.get(name)! + 1);
     if (name === "call.started" && (data as CallStarted).target === "assert") this.#asserted += 1;
     if (name === "handler.returned" || name === "handler.failed") this.#onEnded(data as HandlerEnded);
     if (name !== "handler.received") return;
+
     const input = data as HandlerReceived;
     this.open.set(input.task, { input, node, sinceNs: time });
     if (input.isTick) this.#ticks.set(input.cause, time);
@@ -72,30 +82,43 @@ export class ArchitectureChecks implements TraceSink {
   #onEnded({ task, error }: HandlerEnded): void {
     const ended = this.open.get(task);
     this.open.delete(task);
-    if (ended?.input.isTick && ended.sinceNs >= (this.#lastTicks.get(handlerOf(ended.input))?.sinceNs ?? 0))
-      this.#lastTicks.set(handlerOf(ended.input), ended);
-    if (ended === undefined || error === undefined) return;
-    const earlier = this.#failures.get(inputOf(ended.input)) ?? [];
-    this.#failures.set(inputOf(ended.input), [...earlier, ended.sinceNs].slice(-POISON_FAILURES));
+    if (ended === undefined) return;
+
+    if (ended.input.isTick) {
+      const job = handlerOf(ended.input);
+      const lastStartNs = this.#lastTicks.get(job)?.sinceNs ?? 0;
+      if (ended.sinceNs >= lastStartNs) this.#lastTicks.set(job, ended);
+    }
+    if (error !== undefined) {
+      const earlier = this.#failures.get(inputOf(ended.input)) ?? [];
+      this.#failures.set(inputOf(ended.input), [...earlier, ended.sinceNs].slice(-POISON_FAILURES));
+    }
   }
 
-  /** Evaluates the checks of the end. Returns those that do not hold yet, but that an open handler may still mend. */
+  /** Evaluates the end-of-run checks. Returns those that do not hold yet, but that a handler may still fix. */
   examine(world: World, settledNs: number, quietNs: number): NotAsked[] {
-    const menders = [...this.open.values()].filter(
-      ({ input }) =>
-        (this.#ticks.get(input.cause) ?? 0) < settledNs + quietNs &&
-        (this.#failures.get(inputOf(input))?.at(-POISON_FAILURES) ?? -1) < settledNs,
-    );
+    const inProgress = [...this.open.values()].filter(({ input }) => {
+      const isFromLateTick = (this.#ticks.get(input.cause) ?? 0) >= settledNs + quietNs;
+      const isPoison = (this.#failures.get(inputOf(input))?.at(-POISON_FAILURES) ?? -1) >= settledNs;
+      return !isFromLateTick && !isPoison;
+    });
     // One slow tick can outlast the settling time, and its job has then not seen the last rows.
     const overdue = [...this.#lastTicks.values()].filter(({ sinceNs }) => sinceNs < settledNs);
-    const oldest = new Map([...overdue, ...menders.toReversed()].map((one) => [handlerOf(one.input), one]));
+    // Later entries win, so each handler maps to its oldest task in progress, or else to its overdue tick.
+    const unfinished = new Map([...overdue, ...inProgress.toReversed()].map((task) => [handlerOf(task.input), task]));
+
     return this.#guarantees.flatMap(([name, { examine }]) => {
       const { checks = 0, stores = [] } = world.watch.examine(name, examine) ?? {};
       this.#checks.set(name, checks);
-      const mender = [...oldest].find(([, { input }]) => stores.some((one) => this.#facts!.reachOf(input).has(one)));
-      const violation = mender && world.watch.previewEnd([name], world.events - 1, world.now)[0];
-      if (mender === undefined || violation === undefined) return [];
-      const [handler, { sinceNs, input }] = mender;
+
+      const fixer = [...unfinished].find(([, { input }]) =>
+        stores.some((store) => this.#facts!.reachOf(input).has(store)),
+      );
+      if (fixer === undefined) return [];
+      const [violation] = world.watch.previewEnd([name], world.events - 1, world.now);
+      if (violation === undefined) return [];
+
+      const [handler, { sinceNs, input }] = fixer;
       const running = this.open.has(input.task)
         ? `${handler} has been running since ${formatInstant(sinceNs)}`
         : `${handler} has not finished a tick that started after ${formatInstant(settledNs)}`;
@@ -104,10 +127,10 @@ export class ArchitectureChecks implements TraceSink {
   }
 
   evidence(): InvariantEvidence[] {
-    const counts = this.#guarantees.map(
-      ([name, { source }]) =>
-        [name, (source ? this.#writes.get(`${source}/call.written`) : this.#checks.get(name)) ?? 0] as const,
-    );
+    const counts = this.#guarantees.map(([name, { source }]) => {
+      const count = source ? this.#writes.get(`${source}/call.written`) : this.#checks.get(name);
+      return [name, count ?? 0] as const;
+    });
     if (this.assertions !== undefined) counts.push([this.assertions, this.#asserted]);
     return counts.map(([name, evaluations]) => ({ name, evaluations, fields: [], missingFields: [] }));
   }

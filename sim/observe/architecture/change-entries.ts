@@ -1,4 +1,8 @@
-/** The recorded steps of an architecture's request, and which of them a story shows. */
+/**
+ * The recorded steps of an architecture's request, and the choice of those that the report of a violation shows.
+ * A task is one execution of a handler, and makes calls. An entry is one step: a call, or another fact such as a crash.
+ * The followed keys are the keys that the violation is about.
+ */
 import type { ChangeFact } from "../../explain/changes.ts";
 import type { CallEnded, CallStarted, HandlerReceived } from "../../trace/architecture.ts";
 
@@ -29,48 +33,58 @@ const WRITES = ["write", "delete", "add", "next", "batch"];
 
 export const isCall = (entry: Entry): entry is CallEntry => "call" in entry;
 export const isWrite = ({ started }: Call): boolean => WRITES.includes(started.method);
-export const keysOf = ({ key, items }: CallStarted): string[] => items?.map((one) => one.key) ?? [key];
+export const keysOf = ({ key, items }: CallStarted): string[] => items?.map((item) => item.key) ?? [key];
 
+/** Whether a step may involve one of `keys`. A scan may, and so may a step without a key. */
 function concerns(entry: Entry, keys: readonly string[]): boolean {
   if ("fact" in entry) return !("key" in entry.fact) || keys.includes(entry.fact.key);
   const { started } = entry.call;
-  return started.key === "" || started.method === "scan" || keysOf(started).some((key) => keys.includes(key));
+  if (started.key === "" || started.method === "scan") return true;
+  return keysOf(started).some((key) => keys.includes(key));
 }
 
 /** Whether the handler learned something from it: a value, a rejection or an error. */
-const hasResult = (call: Call): boolean =>
-  call.ended !== undefined &&
-  (call.ended.reply.type !== "ok" || call.ended.reply.value != null || call.started.method.startsWith("read"));
+function hasResult({ started, ended }: Call): boolean {
+  if (ended === undefined) return false;
+  const { type, value } = ended.reply;
+  return type !== "ok" || value != null || started.method.startsWith("read");
+}
 
 /**
- * The results on which a call may depend: those in its own round of a loop, and those from outside any loop, such as a
- * setting that was read once. `lineOf` tells the rounds apart.
+ * The results on which a call may depend: those in its own iteration of a loop, and those from outside any loop, such
+ * as a setting that was read once. A call is taken to be in a loop if its task made another call from the same line.
  */
 function inputsOf({ call }: CallEntry, kept: readonly Entry[], lineOf: (call: Call) => string): Entry[] {
   const { calls } = call.task;
   const earlier = calls.slice(0, calls.indexOf(call));
+  const position = earlier.length;
   const lines = calls.map(lineOf);
-  const isOnce = (at: number): boolean => lines.indexOf(lines[at]!) === lines.lastIndexOf(lines[at]!);
-  const loopStart = lines[lines.findIndex((_, at) => !isOnce(at))];
-  const roundStart = isOnce(earlier.length)
-    ? earlier.length
-    : Math.max(lines.lastIndexOf(loopStart!, earlier.length), earlier.map(lineOf).lastIndexOf(lineOf(call)) + 1);
-  const inputs = new Set(earlier.filter((one, at) => hasResult(one) && (at >= roundStart || isOnce(at))));
-  return kept.filter((one) => isCall(one) && inputs.has(one.call));
+  const isInLoop = (index: number): boolean => lines.indexOf(lines[index]!) !== lines.lastIndexOf(lines[index]!);
+
+  let iterationStart = position;
+  if (isInLoop(position)) {
+    const firstLineOfLoop = lines.find((_, index) => isInLoop(index))!;
+    const previousFromSameLine = earlier.map(lineOf).lastIndexOf(lineOf(call));
+    iterationStart = Math.max(lines.lastIndexOf(firstLineOfLoop, position), previousFromSameLine + 1);
+  }
+
+  const inScope = earlier.filter((_, index) => index >= iterationStart || !isInLoop(index));
+  const inputs = new Set(inScope.filter(hasResult));
+  return kept.filter((entry) => isCall(entry) && inputs.has(entry.call));
 }
 
 /** All steps of a short request. Of a long one, those about the keys and the results that led to them. */
 export function shownOf(kept: readonly Entry[], keys: readonly string[], lineOf: (call: Call) => string): Set<Entry> {
   if (kept.length <= SHOWN_STEPS) return new Set(kept);
-  const relevant = kept.filter((one, at) => at === 0 || concerns(one, keys));
-  const all = relevant.length > 1 ? relevant : kept;
-  const shown = [...all.slice(0, SHOWN_STEPS / 2), ...all.slice(-SHOWN_STEPS / 2)];
-  const decided = shown
-    .filter(isCall)
-    .filter(
-      ({ call: { started } }) => started.target === "assert" || keysOf(started).some((one) => keys.includes(one)),
-    );
-  const inputs = new Set(decided.flatMap((one) => inputsOf(one, kept, lineOf)));
+
+  const relevant = kept.filter((entry, index) => index === 0 || concerns(entry, keys));
+  const candidates = relevant.length > 1 ? relevant : kept;
+  const shown = [...candidates.slice(0, SHOWN_STEPS / 2), ...candidates.slice(-SHOWN_STEPS / 2)];
+
+  const needsInputs = ({ call: { started } }: CallEntry): boolean =>
+    started.target === "assert" || keysOf(started).some((key) => keys.includes(key));
+  const callsToExplain = shown.filter(isCall).filter(needsInputs);
+  const inputs = new Set(callsToExplain.flatMap((entry) => inputsOf(entry, kept, lineOf)));
   return new Set([...shown, ...[...inputs].slice(-SHOWN_STEPS)]);
 }
 

@@ -1,4 +1,10 @@
-/** Records the handlers and calls of an architecture by the request that led to them, for the story of a violation. */
+/**
+ * Records what an architecture's handlers did, so that a violation can be reported as a story: the steps of the
+ * requests involved, in order of time.
+ *
+ * Steps are grouped by `cause`, the id that all handlers and calls resulting from one client request or one tick share.
+ * This file calls such a group a request.
+ */
 import type { ChangeFact, ChangeStep, ChangeStory, SeenWrite } from "../../explain/changes.ts";
 import type { ArchitectureFacts } from "../../runtime/architecture.ts";
 import type { CallEnded, CallStarted, CallWritten, HandlerEnded, HandlerReceived } from "../../trace/architecture.ts";
@@ -8,14 +14,14 @@ import type { Call, CallEntry, Entry, Task } from "./change-entries.ts";
 import { SeenWrites, type RowWrite } from "./seen-writes.ts";
 import { scansPast } from "./skipped-rows.ts";
 
-/** These bound the steps that it keeps. Of a longer request it keeps the first and the last steps. */
+/** Limits on memory. The oldest request is dropped first, and a long request keeps its first and its last steps. */
 const MAX_REQUESTS = 20_000;
 const FIRST_STEPS = 12;
 const LAST_STEPS = 500;
-/** The requests that a story adds for their writes: in full if they raced or broke off, or else only that write. */
-const MAX_WRITERS = { racing: 3, all: 8 };
+/** Limits on the requests added to a story for their writes. One that raced or failed is shown with its other steps. */
+const MAX_WRITERS = { racing: 3, total: 8 };
 
-interface Entries {
+interface RequestLog {
   readonly kept: Entry[];
   omitted: number;
   /** The keys that it tried to write, each with the event of its first attempt. */
@@ -28,6 +34,7 @@ interface Entries {
 
 const writerOf = ({ entry }: RowWrite): number => entry.call.task.input.cause;
 
+/** Reduces the result of a scan to the rows that are shown, and counts the others. */
 function withFewRows(fact: ChangeFact, keys: readonly string[]): ChangeFact {
   if (fact.type !== "call" || fact.method !== "scan" || fact.ended === undefined) return fact;
   const { reply } = fact.ended;
@@ -39,12 +46,15 @@ function withFewRows(fact: ChangeFact, keys: readonly string[]): ChangeFact {
 
 export class ChangeJournal {
   readonly #facts: ArchitectureFacts;
-  readonly #byCause = new Map<number, Entries>();
-  /** By the event of a client's invocation, and by its operation. */
+  readonly #byCause = new Map<number, RequestLog>();
+  /** The number of a client's operation, by the id of its `invoke` event. */
   readonly #operations = new Map<number, number>();
+  /** By the number of a client's operation. */
   readonly #causes = new Map<number, number>();
+  /** The tasks and the calls in progress. */
   readonly #tasks = new Map<number, Task>();
   readonly #calls = new Map<number, Call>();
+  /** A cache of the source location of each call of a task. */
   readonly #places = new WeakMap<Task, readonly (string | undefined)[]>();
   readonly #faults = new Map<number, { event: number; atNs: number; fault: string; data: unknown; forNs?: number }>();
 
@@ -69,6 +79,7 @@ export class ChangeJournal {
       case "call.ended":
         return this.#onAttempt(event, event.data as CallEnded);
     }
+
     if (!event.name.endsWith("/call.written")) return;
     const { cause, key, value } = event.data as CallWritten;
     const store = event.name.slice(0, event.name.indexOf("/"));
@@ -80,7 +91,8 @@ export class ChangeJournal {
     if (input.operation !== undefined) this.#causes.set(input.operation, cause);
     this.#tasks.set(task, { input, node: event.node, calls: [] });
     if (input.isTick) return this.#add(cause, event, { fact: { type: "tick", handler } });
-    const isConsumer = this.#facts.layout.arrows.some((one) => one.from === handler && one.to === service);
+
+    const isConsumer = this.#facts.layout.arrows.some((arrow) => arrow.from === handler && arrow.to === service);
     const caller = parent === null ? null : (this.#calls.get(parent)?.task.input.service ?? "a service");
     this.#add(cause, event, { fact: { type: "input", from: isConsumer ? handler : caller, handler, key, value } });
     if (input.operation !== undefined) this.#byCause.get(cause)!.operation = input.operation;
@@ -90,8 +102,9 @@ export class ChangeJournal {
     const { cause, service, handler, operation } = this.#tasks.get(task)!.input;
     this.#tasks.delete(task);
     if (error === undefined && operation !== undefined) this.#add(cause, event, { fact: { type: "responded" } });
-    if (error !== undefined)
+    if (error !== undefined) {
       this.#add(cause, event, { fact: { type: "threw", handler: `${service}.${handler}`, error } });
+    }
   }
 
   #onCall(event: TraceEvent, started: CallStarted): void {
@@ -104,8 +117,9 @@ export class ChangeJournal {
 
   #onAttempt(event: TraceEvent, ended: CallEnded): void {
     const call = this.#calls.get(ended.call)!;
-    if (event.name === "call.retried")
+    if (event.name === "call.retried") {
       return this.#add(call.task.input.cause, event, { fact: { type: "retried", target: call.started.target } });
+    }
     call.ended = { ...ended, afterNs: event.time - call.startNs };
     this.#calls.delete(ended.call);
   }
@@ -113,31 +127,39 @@ export class ChangeJournal {
   #onFault({ kind, id, time, fault, name, data }: TraceEvent): void {
     const begun = this.#faults.get(fault);
     if (begun !== undefined) begun.forNs = time - begun.atNs;
-    else if (kind === "fault" && Object(data).did !== false)
+    else if (kind === "fault" && Object(data).did !== false) {
       this.#faults.set(fault, { event: id, atNs: time, fault: name, data });
+    }
   }
 
   #onCrash(event: TraceEvent): void {
-    for (const [number, { input, node, calls }] of this.#tasks) {
+    for (const [task, { input, node, calls }] of this.#tasks) {
       if (node !== event.node) continue;
-      this.#tasks.delete(number);
+      this.#tasks.delete(task);
       for (const { started } of calls) this.#calls.delete(started.call);
       this.#add(input.cause, event, { fact: { type: "crashed", handler: `${input.service}.${input.handler}` } });
     }
   }
 
-  #add(cause: number, { time, id, node }: TraceEvent, what: { fact: ChangeFact } | { call: Call }): void {
-    let entries = this.#byCause.get(cause);
-    if (entries === undefined)
-      this.#byCause.set(cause, (entries = { kept: [], omitted: 0, written: new Map(), isBroken: false }));
+  /** Appends a step to the request `cause`. */
+  #add(cause: number, { time, id, node }: TraceEvent, step: { fact: ChangeFact } | { call: Call }): void {
+    let log = this.#byCause.get(cause);
+    if (log === undefined) {
+      log = { kept: [], omitted: 0, written: new Map(), isBroken: false };
+      this.#byCause.set(cause, log);
+    }
     if (this.#byCause.size > MAX_REQUESTS) this.#byCause.delete(this.#byCause.keys().next().value!);
-    entries.kept.push({ atNs: time, event: id, node, ...what });
-    if ("fact" in what) entries.isBroken ||= what.fact.type === "threw" || what.fact.type === "crashed";
-    else if (isWrite(what.call))
-      for (const key of keysOf(what.call.started)) if (!entries.written.has(key)) entries.written.set(key, id);
-    if (entries.kept.length <= FIRST_STEPS + LAST_STEPS) return;
-    entries.kept.splice(FIRST_STEPS, 1);
-    entries.omitted += 1;
+
+    log.kept.push({ atNs: time, event: id, node, ...step });
+    if ("fact" in step) log.isBroken ||= step.fact.type === "threw" || step.fact.type === "crashed";
+    else if (isWrite(step.call)) {
+      for (const key of keysOf(step.call.started)) if (!log.written.has(key)) log.written.set(key, id);
+    }
+
+    if (log.kept.length > FIRST_STEPS + LAST_STEPS) {
+      log.kept.splice(FIRST_STEPS, 1);
+      log.omitted += 1;
+    }
   }
 
   /** The requests that tried to write one of these keys, to any store, up to the event `until`. */
@@ -166,6 +188,7 @@ export class ChangeJournal {
     until: number,
   ): Pick<ChangeStory, "requests" | "operations" | "steps"> | undefined {
     if (causes.length === 0 || causes.some((cause) => !this.#byCause.has(cause))) return undefined;
+
     const writes = new SeenWrites([...this.#byCause.values()].flatMap(({ kept }) => kept));
     const shown = this.#shownWith(causes, keys, writes);
     const order = [...shown.keys()].sort((a, b) => this.#keptOf(a)[0]!.event - this.#keptOf(b)[0]!.event);
@@ -174,23 +197,32 @@ export class ChangeJournal {
       const saw = writes.of(entry.call, keys).map((write) => this.#seenFact(write, order, nodes));
       return withFewRows({ ...this.#factOf(entry.call), ...(saw.length > 0 && { saw }) }, keys);
     };
+
     const steps = order.flatMap((cause, request) => {
       const { kept, omitted } = this.#byCause.get(cause)!;
-      const isOnlyWrite = !shown.get(cause)!.has(kept[0]!);
-      let count = 0;
-      return kept.flatMap((entry, at): ChangeStep[] => {
+      const shownEntries = shown.get(cause)!;
+      // A request that is included only for a write lacks its first step, and gets no markers for omitted steps.
+      const isOnlyWrite = !shownEntries.has(kept[0]!);
+      const requestSteps: ChangeStep[] = [];
+      let hidden = 0;
+
+      for (const [index, entry] of kept.entries()) {
+        const isShown = shownEntries.has(entry);
+        if (index === FIRST_STEPS) hidden += omitted;
+        if (!isShown) hidden += 1;
+        if (!isShown && index < kept.length - 1) continue;
+
         const where = { atNs: entry.atNs, event: entry.event, node: nodes[entry.node]!, request };
-        const isShown = shown.get(cause)!.has(entry);
-        count += (at === FIRST_STEPS ? omitted : 0) + Number(!isShown);
-        if (!isShown && (at < kept.length - 1 || isOnlyWrite)) return [];
-        const gap: ChangeStep[] = count > 0 && !isOnlyWrite ? [{ ...where, type: "omitted", count }] : [];
-        count = 0;
-        return isShown ? [...gap, { ...where, ...factOf(entry), ...(isOnlyWrite && { isOnlyWrite }) }] : gap;
-      });
+        if (hidden > 0 && !isOnlyWrite) requestSteps.push({ ...where, type: "omitted", count: hidden });
+        if (isShown) requestSteps.push({ ...where, ...factOf(entry), ...(isOnlyWrite && { isOnlyWrite }) });
+        hidden = 0;
+      }
+      return requestSteps;
     });
+
     const faults = [...this.#faults.values()]
       .filter(({ event }) => event <= until)
-      .map((one): ChangeStep => ({ ...one, type: "fault", nodes, node: "", request: 0 }));
+      .map((fault): ChangeStep => ({ ...fault, type: "fault", nodes, node: "", request: 0 }));
     const operations = [...new Set(order.flatMap((cause) => this.#byCause.get(cause)!.operation ?? []))];
     return { requests: order.length, operations, steps: [...steps, ...faults].sort((a, b) => a.event - b.event) };
   }
@@ -203,22 +235,27 @@ export class ChangeJournal {
   #shownWith(causes: readonly number[], keys: readonly string[], writes: SeenWrites): Map<number, Set<Entry>> {
     const lineOf = (call: Call): string => this.#placeOf(call) ?? `${call.started.target} ${call.started.method}`;
     const shown = new Map(causes.map((cause) => [cause, shownOf(this.#keptOf(cause), keys, lineOf)]));
-    const reads = (): { read: CallEntry; write: RowWrite }[] =>
+    const readsLatestFirst = (): { read: CallEntry; write: RowWrite }[] =>
       [...shown.values()]
         .flatMap((entries) => [...entries].filter(isCall))
         .sort((a, b) => b.event - a.event)
         .flatMap((read) => writes.of(read.call, keys).map((write) => ({ read, write })));
-    for (const { read, write } of reads()) {
+
+    // First add the writers that failed, or that were still in progress at the read, with their steps.
+    for (const { read, write } of readsLatestFirst()) {
       const cause = writerOf(write);
       const { kept, isBroken } = this.#byCause.get(cause)!;
       const isRacing = isBroken || kept.at(-1)!.event > read.event;
-      if (isRacing && !shown.has(cause) && shown.size < causes.length + MAX_WRITERS.racing)
+      if (isRacing && !shown.has(cause) && shown.size < causes.length + MAX_WRITERS.racing) {
         shown.set(cause, shownOf(kept, [...keys, write.key], lineOf));
+      }
     }
-    for (const { write } of reads()) {
+
+    // Then add every other write that a shown read returned, by itself.
+    for (const { write } of readsLatestFirst()) {
       const cause = writerOf(write);
       if (shown.has(cause)) shown.get(cause)!.add(write.entry);
-      else if (shown.size < causes.length + MAX_WRITERS.all) shown.set(cause, new Set([write.entry]));
+      else if (shown.size < causes.length + MAX_WRITERS.total) shown.set(cause, new Set([write.entry]));
     }
     return shown;
   }
@@ -231,10 +268,11 @@ export class ChangeJournal {
     return { key, atNs, event, node: nodes[node]!, isDelete: value === null, ...optional };
   }
 
+  /** The location in the source from which a call was made. */
   #placeOf(call: Call): string | undefined {
     const { task } = call;
     if (!this.#places.has(task)) {
-      const replies = task.calls.slice(0, -1).map((one) => one.ended!.reply);
+      const replies = task.calls.slice(0, -1).map((earlier) => earlier.ended!.reply);
       this.#places.set(task, this.#facts.placesOf(task.input, replies));
     }
     return this.#places.get(task)![task.calls.indexOf(call)];

@@ -15,7 +15,7 @@ import type { Run } from "../../run/run.ts";
 import { observeHistory } from "../checks/history.ts";
 import type { Observer } from "../../run/observer.ts";
 
-/** An error's text may contain a key. */
+/** Limits the distinct errors that are counted. An error's text may contain a key, so there can be many. */
 const MAX_ERRORS = 20;
 /** The requests that a story adds because they may be related. */
 const MAX_RELATED = 3;
@@ -23,17 +23,25 @@ const MAX_RELATED = 3;
 export function observeArchitecture(run: Run): (Observer & { readonly follows: ArchitectureChecks }) | undefined {
   const facts = architectureOf(run.scenario.protocol);
   if (facts === undefined) return undefined;
+
   const follows = new ArchitectureChecks(run.scenario);
   const hasChecks = follows.evidence().length > 0 || run.scenario.expect.some(({ type }) => type === "consistency");
   const { purpose, keepsAccount } = run.options;
-  const journal = hasChecks && (purpose !== "search" || keepsAccount === true) ? new ChangeJournal(facts) : undefined;
+  const needsStory = hasChecks && (purpose !== "search" || keepsAccount === true);
+  const journal = needsStory ? new ChangeJournal(facts) : undefined;
+
   const errors = new Map<string, HandlerErrors>();
   const sleeps = new Map<string, HandlerDoubt>();
   const scans = new FullScans();
+
+  /** Records the first suspiciously short sleep of each handler. */
   function noteSleep(call: CallStarted): void {
-    const input = isShortSleep(call) ? follows.open.get(call.task)?.input : undefined;
-    const handler = input && `${input.service}.${input.handler}`;
-    if (handler === undefined || sleeps.has(handler)) return;
+    if (!isShortSleep(call)) return;
+    const input = follows.open.get(call.task)?.input;
+    if (input === undefined) return;
+
+    const handler = `${input.service}.${input.handler}`;
+    if (sleeps.has(handler)) return;
     sleeps.set(handler, {
       type: "shortSleep",
       handler,
@@ -41,24 +49,28 @@ export function observeArchitecture(run: Run): (Observer & { readonly follows: A
       place: facts!.placeOfShortSleep(handler),
     });
   }
-  function event(one: TraceEvent): void {
-    journal?.event(one);
-    follows.event(one);
-    if (one.kind !== "emit") return;
-    scans.event(one, follows);
-    if (one.name === "call.started") noteSleep(one.data as CallStarted);
-    if (one.name !== "handler.failed") return;
-    const { service, handler, error } = one.data as HandlerErrors;
+
+  function onEvent(event: TraceEvent): void {
+    journal?.event(event);
+    follows.event(event);
+    if (event.kind !== "emit") return;
+
+    scans.event(event, follows);
+    if (event.name === "call.started") noteSleep(event.data as CallStarted);
+    if (event.name !== "handler.failed") return;
+
+    const { service, handler, error } = event.data as HandlerErrors;
     const name = `${service}.${handler} ${error}`;
     const count = (errors.get(name)?.count ?? 0) + 1;
     if (count > 1 || errors.size < MAX_ERRORS) errors.set(name, { service, handler, error, count });
   }
+
   return {
-    sinks: [{ event, takesAnnotations: false, takesRoutine: false }],
+    sinks: [{ event: onEvent, takesAnnotations: false, takesRoutine: false }],
     follows,
     remarks: () => [
-      ...facts.doubts().map((one) => remark("handler.doubt", `${one.handler} ${one.name}`, one)),
-      ...[...sleeps, ...scans.doubts].map(([handler, one]) => remark("handler.doubt", handler, one)),
+      ...facts.doubts().map((doubt) => remark("handler.doubt", `${doubt.handler} ${doubt.name}`, doubt)),
+      ...[...sleeps, ...scans.doubts].map(([handler, doubt]) => remark("handler.doubt", handler, doubt)),
     ],
     report({ expectations }) {
       const changeStory = journal && storyOf(run, journal, expectations);
@@ -68,7 +80,10 @@ export function observeArchitecture(run: Run): (Observer & { readonly follows: A
   };
 }
 
-/** The story of the first violation of `follows`, a rule or an assertion, or else of a consistency level. */
+/**
+ * The steps that led to the first violation of `follows`, a rule or an assertion, or else of a consistency level.
+ * A cause identifies a request in the journal.
+ */
 function storyOf(run: Run, journal: ChangeJournal, results: readonly ExpectationResult[]): ChangeStory | undefined {
   function story(
     check: string,
@@ -79,22 +94,24 @@ function storyOf(run: Run, journal: ChangeJournal, results: readonly Expectation
     const found = withoutMachine(() => journal.storyOf(causes, keys, run.scenario.world.nodes, until));
     return found && { check, key: keys[0]!, ...found };
   }
-  const {
-    invariant = "",
-    followed,
-    event,
-  } = run.world.watch.violations.find((one) => one.followed !== undefined) ?? {};
+
+  const violation = run.world.watch.violations.find(({ followed }) => followed !== undefined);
+  const { invariant = "", followed, event } = violation ?? {};
   if (followed !== undefined) {
     const { key, keys = [key], causes, isAssertion } = followed;
-    const writers = followed.keys || isAssertion ? journal.writersOf(keys, event!) : [];
+    const listsKeys = followed.keys !== undefined;
+    const writers = listsKeys || isAssertion ? journal.writersOf(keys, event!) : [];
     // An assertion often fails because an earlier request left its work half done.
     const related = isAssertion ? writers.filter(({ isBroken }) => isBroken).slice(-MAX_RELATED) : writers;
-    const skippers = followed.keys && !isAssertion ? journal.skippersOf(key) : [];
-    return story(invariant, keys, [...new Set([...causes, ...related.map(({ cause }) => cause), ...skippers])], event);
+    const skippers = listsKeys && !isAssertion ? journal.skippersOf(key) : [];
+    const involved = new Set([...causes, ...related.map(({ cause }) => cause), ...skippers]);
+    return story(invariant, keys, [...involved], event);
   }
-  const levels = run.scenario.expect.flatMap((one) => (one.type === "consistency" ? [one.level] : []));
+
+  const levels = run.scenario.expect.flatMap((check) => (check.type === "consistency" ? [check.level] : []));
   const level = results.find(({ name, key }) => key !== undefined && levels.includes(name));
   if (level === undefined) return undefined;
+
   const invocations = run.observer(observeHistory).counterexample(level.name);
   const causes = invocations.toSorted((a, b) => a - b).flatMap((invocation) => journal.causeOf(invocation) ?? []);
   return story(level.name, [level.key!], causes.slice(-MAX_RELATED), level.event);

@@ -1,4 +1,7 @@
-/** Which write a read of an architecture's store returned. If concurrent writes fit, it names none. */
+/**
+ * Finds the write that a read of an architecture's store returned, from the values and times of the recorded calls.
+ * If several concurrent writes fit, it names none.
+ */
 import { equal } from "../../data/equal.ts";
 import { isCall, isWrite, shownRows, type Call, type CallEntry, type Entry } from "./change-entries.ts";
 
@@ -16,7 +19,10 @@ const endOf = ({ startNs, ended }: Call): number => startNs + (ended?.afterNs ??
 
 function rowsWrittenBy({ started, ended }: Call): { readonly key: string; readonly value?: unknown }[] {
   const { method, key, value = null, items } = started;
-  return items ? [...items] : [{ key, value: method === "add" || method === "next" ? ended?.reply.value : value }];
+  if (items) return [...items];
+
+  const isComputedByStore = method === "add" || method === "next";
+  return [{ key, value: isComputedByStore ? ended?.reply.value : value }];
 }
 
 export class SeenWrites {
@@ -36,28 +42,36 @@ export class SeenWrites {
     }
   }
 
-  /** For a scan, the writes of the rows that a story about `keys` shows. */
+  /** The writes that a call returned: at most one for a read, and for a scan, one for each row that is shown. */
   of(read: Call, keys: readonly string[]): RowWrite[] {
     const { started, ended } = read;
     if (ended?.reply.type !== "ok") return [];
+
     const { value } = ended.reply;
-    const isScan = started.method === "scan" && Array.isArray(value);
-    const rows = isScan ? shownRows(value, keys) : started.method.startsWith("read") ? [{ ...started, value }] : [];
-    return rows.flatMap((row) => this.#writeOf(read, row?.key, row?.value ?? null) ?? []);
+    const writeOfRow = (row: { key: string; value?: unknown }) =>
+      this.#writeOf(read, row?.key, row?.value ?? null) ?? [];
+    if (started.method === "scan" && Array.isArray(value)) return shownRows(value, keys).flatMap(writeOfRow);
+    return started.method.startsWith("read") ? [{ ...started, value }].flatMap(writeOfRow) : [];
   }
 
   #writeOf(read: Call, key: string, value: unknown): RowWrite | undefined {
-    const all = this.#byRow.get(`${read.started.target} ${key}`) ?? [];
-    const earlier = all.filter(({ entry }) => entry.atNs < endOf(read));
-    const finished = earlier.filter(({ doneNs }) => doneNs <= read.startNs);
+    const rowWrites = this.#byRow.get(`${read.started.target} ${key}`) ?? [];
+    const begun = rowWrites.filter(({ entry }) => entry.atNs < endOf(read));
+    const matching = begun.filter((write) => write.value === undefined || equal(write.value, value));
+
+    // A write is overwritten if another one began after it was acknowledged, and finished before the read began.
+    const finished = begun.filter(({ doneNs }) => doneNs <= read.startNs);
     const lastStartNs = finished.at(-1)?.entry.atNs ?? -1;
-    const mayMatch = (write: RowWrite): boolean => write.value === undefined || equal(write.value, value);
-    const current = earlier.filter((write) => write.doneNs >= lastStartNs && mayMatch(write));
+    const current = matching.filter((write) => write.doneNs >= lastStartNs);
+
     // A stale read can return any older write. If it found no value, it may have seen none of them.
-    const [only, other] = current.length > 0 || value === null ? current : earlier.filter(mayMatch);
-    if (only?.value === undefined || other !== undefined) return undefined;
-    // The row may have had that value from the start.
-    if (value === null && finished.length === 0 && only.doneNs > endOf(read)) return undefined;
-    return earlier.filter(mayMatch).length > 1 ? { ...only, isLastOfSeveral: true } : only;
+    const candidates = current.length > 0 || value === null ? current : matching;
+    if (candidates.length !== 1) return undefined;
+    const source = candidates[0]!;
+    if (source.value === undefined) return undefined;
+
+    const mayBeInitialValue = value === null && finished.length === 0 && source.doneNs > endOf(read);
+    if (mayBeInitialValue) return undefined;
+    return matching.length > 1 ? { ...source, isLastOfSeveral: true } : source;
   }
 }

@@ -21,11 +21,11 @@ export function resultFigures(
   const { lowerBounds = {} } = facts;
   const metrics = { ...metricsJson(facts.metrics) };
   const atLeast: Record<string, number> = {};
-  for (const name of Object.keys(lowerBounds).filter((one) => neverFinished(one, fold))) {
+  for (const name of Object.keys(lowerBounds).filter((metric) => neverFinished(metric, fold))) {
     atLeast[`${name}Ns`] = facts.metrics[name]!;
     metrics[`${name}Ns`] = null;
   }
-  const limitsElections = scenario.expect.some((one) => one.type === "metric" && isElectionTime(one.metric));
+  const limitsElections = scenario.expect.some((check) => check.type === "metric" && isElectionTime(check.metric));
   return {
     metrics,
     ...(Object.keys(lowerBounds).length > 0 && { lowerBounds }),

@@ -1,4 +1,8 @@
-/** The invariants that look at a run's end, all violations, and what the scenario's own invariants examined. */
+/**
+ * Runs the invariants that check the end of a run (`onEnd`), and reports all violations and what the user's invariants
+ * examined. `onEnd` needs a quiet period without operations or faults. If the run ends too soon for that, a copy of its
+ * world continues past the end, and the check is made there.
+ */
 import { formatTime } from "../../explain/index.ts";
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import { invariantGaps, unknownFields } from "../../scenario/outcome/invariant-gaps.ts";
@@ -19,6 +23,7 @@ function violationResult({ invariant, time, nodes, message, event, place }: Viol
   return { invariant, at: formatTime(time), atNs: time, nodes, message, event, ...(place && { place }) };
 }
 
+/** When the last operation was due, or the last fault ended if that is later. */
 const settledAt = ({ scenario, faults }: Run): number =>
   Math.max(lastOperationNs(scenario.world.workload), faults.lastEndNs);
 
@@ -92,13 +97,13 @@ export function observeInvariants(run: Run): Observer & { facts(): InvariantFact
     },
     report({ expectations, notAsked }) {
       const { violations, ownInvariants } = facts();
-      const hasOwn = ownInvariants.length > 0 && expectations.some(({ name }) => name === "invariants");
+      const hasUserInvariants = ownInvariants.length > 0 && expectations.some(({ name }) => name === "invariants");
       const late = lateEnd?.result;
       const failedLate = late?.type === "checked" && late.violations.length > 0;
       return {
         ...(skipped.length > 0 && { notAsked: [...notAsked, ...skipped] }),
         violations: violations.map(violationResult),
-        ...(hasOwn && { ownInvariants }),
+        ...(hasUserInvariants && { ownInvariants }),
         ...(failedLate && { evidenceSettings: settingsToShow(run.world, late.shownAfterNs) }),
       };
     },

@@ -16,6 +16,7 @@ const MOST_NAMED = 2;
 /** Bundled protocols leave some changes unpersisted on purpose, so the hint would mislead there. */
 export function observeLostChanges(run: Run): Observer | undefined {
   if (!/[./]/.test(run.scenario.protocolName)) return undefined;
+
   return {
     report({ verdict }) {
       const lostChanges = verdict === "fail" ? lostChangesIn(run.world).slice(0, MOST_NAMED) : [];

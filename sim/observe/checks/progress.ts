@@ -44,9 +44,11 @@ export function observeProgress(run: Run): ProgressObserver {
 /** One success for each client and kind of operation ends `recovery.time`, although an outage may go on beyond its limit. */
 function relapseRemarks({ expectations, metrics, outages = [] }: RunResult, run: Run): Remark[] {
   const name = "recovery.time";
-  const { limit } = expectations.find((one) => one.name === name && one.verdict === "pass") ?? {};
+  const { limit } = expectations.find((result) => result.name === name && result.verdict === "pass") ?? {};
   const recoveryNs = metrics["recovery.timeNs"];
-  if (!limit?.comparison.startsWith("<") || typeof recoveryNs !== "number" || outages.length === 0) return [];
+  const hasUpperLimit = limit !== undefined && limit.comparison.startsWith("<");
+  if (!hasUpperLimit || typeof recoveryNs !== "number" || outages.length === 0) return [];
+
   const { fates } = run.observer(observeMetrics).fold.downtime;
   const sinceNs = fates.record.faults.lastChangeNs;
   const fromNs = sinceNs + recoveryNs;
@@ -54,6 +56,7 @@ function relapseRemarks({ expectations, metrics, outages = [] }: RunResult, run:
   const unserved = fates.log.rowsBetween(fromNs, endNs + 1).filter((row) => isUnserved(fates.of(row)));
   const untilNs = fates.log.startsNs[unserved.at(-1) ?? -1] ?? 0;
   if (untilNs <= sinceNs + limit.value) return [];
+
   const sent = fates.log.rowsBetween(fromNs, untilNs + 1).length;
   return [remark("recovery.relapse", name, { unserved: unserved.length, sent, fromNs, untilNs })];
 }

@@ -1,4 +1,7 @@
-/** Whether a run followed its explicit schedule and its pins, and whether the schedule's assertions held. */
+/**
+ * Reports whether a run followed its explicit schedule, and whether the schedule's assertions held. It also reports
+ * the pins (the items of `timing`) that the run never used.
+ */
 import { remark } from "../../explain/remarks/remark.ts";
 import type { ExpectationResult } from "../../result/result.ts";
 import { countOf } from "../../text/units.ts";
@@ -14,42 +17,55 @@ import type { Repeat } from "../../run/observer.ts";
 const isFollowed = ({ obstacles, failedAssertions }: Stepper): boolean =>
   obstacles.size + failedAssertions.length === 0;
 
-/** The step that lets the schedule be followed, if it precedes each timer: for all clocks, or for the timer's own. */
+/**
+ * Clocks stand still in an explicit schedule. This reruns it with an `advance` step before each timer: first for all
+ * clocks, then only for the clock of the timer's node. Returns the step that made the schedule work, as text.
+ */
 function missingAdvance({ scenario }: Run, steps: readonly ScheduleStep[], repeat: Repeat): string | undefined {
   const { protocol, world } = scenario;
   const byNs = protocol.preset?.failover(world.options) ?? longestTime(protocol, world.options);
-  for (const isOwn of byNs === 0 ? [] : [false, true]) {
-    const schedule = steps.flatMap((step): ScheduleStep[] =>
-      step.type === "timer"
-        ? [{ type: "advance", byNs, node: isOwn ? step.node : undefined, picks: [], syncs: 0 }, step]
-        : [step],
-    );
-    const duration = world.duration + (schedule.length - steps.length) * STEP_NS;
-    const { seen, result } = repeat({ ...scenario, world: { ...world, schedule, duration } }, {}, (other) => {
-      while (other.advance(Infinity));
-      return isFollowed(other.world.stepper!);
+  if (byNs === 0) return undefined;
+
+  for (const isOneClock of [false, true]) {
+    const schedule = steps.flatMap((step): ScheduleStep[] => {
+      if (step.type !== "timer") return [step];
+      return [{ type: "advance", byNs, node: isOneClock ? step.node : undefined, picks: [], syncs: 0 }, step];
     });
-    if (seen && result.violations.length === 0)
-      return `{ advance: ${formatDuration(byNs)}${isOwn ? ", node: ITS_NODE" : ""} }`;
+    const duration = world.duration + (schedule.length - steps.length) * STEP_NS;
+
+    const { seen: wasFollowed, result } = repeat(
+      { ...scenario, world: { ...world, schedule, duration } },
+      {},
+      (rerun) => {
+        while (rerun.advance(Infinity));
+        return isFollowed(rerun.world.stepper!);
+      },
+    );
+    if (wasFollowed && result.violations.length === 0) {
+      return `{ advance: ${formatDuration(byNs)}${isOneClock ? ", node: ITS_NODE" : ""} }`;
+    }
   }
   return undefined;
 }
 
-/** If it goes differently, a control run with advancing clocks shows whether the stopped ones are the cause. */
+/** If the schedule was not followed, a control run shows whether the stopped clocks are the cause. */
 export function observeSchedule(run: Run): Observer | undefined {
   const steps = run.scenario.world.schedule;
   if (steps === undefined) return undefined;
+
   let advance: string | undefined;
   return {
     baseline(repeat) {
-      if (run.options.purpose === "report" && run.isOver && !isFollowed(run.world.stepper!))
+      if (run.options.purpose === "report" && run.isOver && !isFollowed(run.world.stepper!)) {
         advance = missingAdvance(run, steps, repeat);
+      }
     },
     checks: () => ({ expectations: judgeSchedule(run, steps) }),
     remarks() {
       const [first, ...later] = run.world.stepper!.obstacles;
       const clock = advance === undefined ? [] : [remark("meaning.stoppedClock", advance)];
       if (first === undefined) return clock;
+
       const [index, obstacle] = first;
       const reason = `${writtenStep(steps[index]!)}: ${obstacleText(obstacle, steps[index]!)}`;
       return [
@@ -61,7 +77,10 @@ export function observeSchedule(run: Run): Observer | undefined {
   };
 }
 
-/** A saved counterexample is meant to go differently after a fix. A user's schedule has then not tested its case. */
+/**
+ * A skipped step makes the verdict unknown, because the run did not test the case that the user described. A saved
+ * counterexample (`writtenBy`) is exempt: it is meant to diverge after a fix.
+ */
 function judgeSchedule({ world, scenario }: Run, steps: readonly ScheduleStep[]): ExpectationResult[] {
   const stepper = world.stepper!;
   const assertions = judgeAssertions(stepper, steps);
@@ -82,6 +101,7 @@ function judgeAssertions(
 ): ExpectationResult[] {
   const count = steps.filter(({ type }) => type === "assert").length;
   if (count === 0) return [];
+
   const base = { name: "schedule", examined: { count: checkedAssertions, noun: "assertion" } };
   const [failed] = failedAssertions;
   if (failed !== undefined) {
@@ -89,8 +109,10 @@ function judgeAssertions(
     const detail = `The assertion of step ${failed.index + 1}${line === undefined ? "" : ` (line ${line})`} failed: ${assertionText(failed)}.`;
     return [{ ...base, verdict: "fail", detail, event: failed.event, atNs: (failed.index + 1) * STEP_NS }];
   }
-  if (checkedAssertions === count)
+
+  if (checkedAssertions === count) {
     return [{ ...base, verdict: "pass", detail: `${countOf(count, "assertion")} held.` }];
+  }
   return [
     { ...base, verdict: "unknown", detail: `The run ended before ${countOf(count - checkedAssertions, "assertion")}.` },
   ];
@@ -103,10 +125,13 @@ export function observePins(run: Run): Observer | undefined {
     remarks() {
       const { timing, now } = run.world;
       // A run that stopped early says nothing about a window that was still open.
-      const [first, ...others] = pins.filter(
-        (pin) => timing?.used.has(pin) === false && (!run.isStopped || pin.untilNs < now),
-      );
+      const unused = pins.filter((pin) => {
+        const wasStillOpen = run.isStopped && pin.untilNs >= now;
+        return timing?.used.has(pin) === false && !wasStillOpen;
+      });
+      const [first, ...others] = unused;
       if (first === undefined || !run.isOver) return [];
+
       const { subject, fromNs, untilNs } = first;
       return [
         remark("timing.unused", "", {

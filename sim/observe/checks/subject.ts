@@ -19,8 +19,9 @@ export function observeSubject(run: Run): Observer & { readonly judge: Judge } {
     },
     end() {
       const { values = {}, lowerBounds = {} } = judge.finish?.(run.isOver && !run.isStopped) ?? {};
-      for (const [name, value] of Object.entries({ "process.crashes": null, "process.defects": null, ...values }))
+      for (const [name, value] of Object.entries({ "process.crashes": null, "process.defects": null, ...values })) {
         run.observer(observeMetrics).fold.set(name, value, lowerBounds[name]);
+      }
     },
     control: (judgement) => judge.control?.(judgement) ?? judgement,
     report: ({ expectations }) => judge.report?.({ expectations, counterexample, endNs: run.world.now }) ?? {},

@@ -1,4 +1,9 @@
-/** Finds the checks that a user's protocol has lost: its base's invariants, and a `converged` that compares a constant. */
+/**
+ * Warns about checks that a user's protocol has lost without notice:
+ *
+ * - it extends a bundled protocol (its base), and dropped some of the base's invariants;
+ * - its `replicated` always returns the same value, so `converged` cannot fail.
+ */
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import { withoutMachine } from "../../platform/guard.ts";
 import { copyState, equal, type AnyProtocol, type Invariant } from "../../protocol.ts";
@@ -9,38 +14,47 @@ import type { Keeper } from "../../world/observe/copies.ts";
 import type { Run } from "../../run/run.ts";
 import type { Observer } from "../../run/observer.ts";
 
-/** A module may have had its own field of that name. */
-const isKnown = ({ knownUntested }: AnyProtocol, name: string): boolean =>
+/** Whether the protocol lists the check in `knownUntested`. A user's module may use that field for something else. */
+const isKnownUntested = ({ knownUntested }: AnyProtocol, name: string): boolean =>
   Array.isArray(knownUntested) && knownUntested.includes(name);
 
 function replacedInvariants(protocol: AnyProtocol): Remark[] {
   const ofParts = Object.values(declaredParts(protocol)).flatMap(replacedInvariants);
   const base = baseChecksOf(protocol);
-  const own = protocol.invariants ?? [];
-  if (base === undefined || base.invariants === own || isKnown(protocol, "inherited")) return ofParts;
+  const invariants = protocol.invariants ?? [];
+  if (base === undefined || base.invariants === invariants || isKnownUntested(protocol, "inherited")) return ofParts;
+
   // A part's invariant has another name in each of the part's instances.
-  const kept = new Set(own.flatMap((one) => [one.name, recordOf(one).declared]));
-  const isKept = (one: Invariant): boolean => kept.has(one.name) || kept.has(recordOf(one).declared);
-  const names = base.invariants.filter((one) => !isKept(one) && !isKnown(protocol, one.name)).map(({ name }) => name);
+  const kept = new Set(invariants.flatMap((invariant) => [invariant.name, recordOf(invariant).declared]));
+  const isKept = (invariant: Invariant): boolean => kept.has(invariant.name) || kept.has(recordOf(invariant).declared);
+  const names = base.invariants
+    .filter((invariant) => !isKept(invariant) && !isKnownUntested(protocol, invariant.name))
+    .map(({ name }) => name);
+
   const figures = { names, of: base.invariants.length };
   return names.length === 0 ? ofParts : [remark("checks.replaced", base.name, figures), ...ofParts];
 }
 
 /** The parts whose `replicated` the user wrote, with "" for the protocol itself. */
-function ownReplicated({ scenario: { protocol, expect }, options }: Run): string[] {
+function partsWithCustomReplicated({ scenario: { protocol, expect }, options }: Run): string[] {
   const isChecked = protocol.promises?.["converged"] || expect.some(({ type }) => type === "converged");
-  if (!isChecked || options.host !== undefined || isKnown(protocol, "converged")) return [];
+  if (!isChecked || options.host !== undefined || isKnownUntested(protocol, "converged")) return [];
+
   return [["", protocol] as const, ...comparedParts(protocol)]
-    .filter(([, one]) => one.replicated !== undefined && one.replicated !== baseChecksOf(one)?.replicated)
-    .flatMap(([part, one]) => (isKnown(one, "converged") ? [] : part));
+    .filter(
+      ([, definition]) =>
+        definition.replicated !== undefined && definition.replicated !== baseChecksOf(definition)?.replicated,
+    )
+    .flatMap(([part, definition]) => (isKnownUntested(definition, "converged") ? [] : part));
 }
 
 export function observeUntestedChecks(run: Run): Observer | undefined {
   const { protocol, invariants, world: config } = run.scenario;
   const replaced = invariants === "on" ? replacedInvariants(protocol) : [];
-  /** By part, until its value changes: the first that any node had. */
-  const constant = new Map<string, unknown>(ownReplicated(run).map((part) => [part, undefined]));
+  /** The parts whose `replicated` has not changed yet, each with the first value that any node returned. */
+  const constant = new Map<string, unknown>(partsWithCustomReplicated(run).map((part) => [part, undefined]));
   if (constant.size === 0) return replaced.length === 0 ? undefined : { remarks: () => replaced };
+
   let hasStarted = false;
   const sample = (node: number): void => {
     const acting: (Keeper & { part?(part: string): Keeper | undefined }) | undefined =
@@ -56,8 +70,10 @@ export function observeUntestedChecks(run: Run): Observer | undefined {
       }
     }
   };
+
   const sampleAll = (): void => withoutMachine(() => config.nodes.forEach((_, node) => sample(node)));
   const isInput = (kind: string): boolean => kind === "deliver" || kind === "timer";
+
   return {
     sinks: [
       {
@@ -66,7 +82,9 @@ export function observeUntestedChecks(run: Run): Observer | undefined {
         },
       },
     ],
-    start: () => void (hasStarted = true),
+    start() {
+      hasStarted = true;
+    },
     end: sampleAll,
     remarks: () => [
       ...replaced,

@@ -38,11 +38,13 @@ export function observeBacklog(run: Run): Observer | undefined {
   const { world, warmupNs = 0 } = run.scenario;
   const fromNs = world.workload.from + warmupNs;
   const stepNs = (world.workload.until - fromNs) / SAMPLES;
+
   const operations: Level[] = [];
   const work = new Map<string, Level[]>();
   let accepted = 0;
   let open = 0;
   let invoked = 0;
+
   const sample = (timeNs: number): void => {
     operations.push({ accepted, open });
     for (const watch of run.observer(observeWork).sinks) {
@@ -50,6 +52,7 @@ export function observeBacklog(run: Run): Observer | undefined {
       if (balance !== undefined) work.set(balance.name, [...(work.get(balance.name) ?? []), balance]);
     }
   };
+
   const event = ({ kind, time }: TraceEvent): void => {
     while (operations.length < SAMPLES && time > fromNs + operations.length * stepNs) sample(time);
     if (kind === "ok" || kind === "fail" || kind === "info") open -= 1;
@@ -58,11 +61,13 @@ export function observeBacklog(run: Run): Observer | undefined {
     accepted += 1;
     if (time >= fromNs && time < world.workload.until) invoked += 1;
   };
+
   return {
     sinks: [{ takesRoutine: false, event }],
     close() {
-      const all = [["operations", operations] as const, ...work];
-      const [growing, rising] = [isGrowing, isRising].map((test) => all.find(([, levels]) => test(levels))?.[0]);
+      const backlogs = [["operations", operations] as const, ...work];
+      const growing = backlogs.find(([, levels]) => isGrowing(levels))?.[0];
+      const rising = backlogs.find(([, levels]) => isRising(levels))?.[0];
       return { backlog: { growing, ...(rising !== undefined && { rising }), invoked } };
     },
   };

@@ -1,6 +1,6 @@
 /**
- * Finds out how the operations end that are pending when the run is over. A copy of the world goes on, so the trace,
- * the history and every check of state still end at `duration`.
+ * Finds the outcomes of the operations that are pending when the run is over. A copy of the world continues without
+ * new operations or faults, so the trace, the history and every check of state still end at `duration`.
  */
 import { Answers } from "../../metrics/answers.ts";
 import type { LateEnding, LateEndings } from "../../metrics/pending.ts";
@@ -17,9 +17,9 @@ import { observeMetrics } from "../metrics.ts";
 import { observeMonitoring } from "../monitoring/observer.ts";
 import type { Observer } from "../../run/observer.ts";
 
-/** A client's timeout may be hours, so the copy gets as many steps as the run had events, or this many. */
+/** A client's timeout may be hours, so the copy is limited: to as many steps as the run had events, and at least this. */
 const LEAST_STEPS = 20_000;
-/** Repeating a run doubles its cost, so it takes a backlog: this many operations, and this share of all. */
+/** Repeating a run doubles its cost, so that is done only for a backlog: this many operations, and this share of all. */
 const BACKLOG = { count: 10, share: 0.01 };
 
 class Continuation implements TraceSink {
@@ -40,6 +40,7 @@ class Continuation implements TraceSink {
     this.#stepsLeft = Math.max(LEAST_STEPS, original.events);
     this.#original = original;
     this.#answers = new Answers(original.protocol.refusals);
+
     this.#isCatchingUp = isAsyncNode(original.protocol);
     const options = { sinks: [this], watches: false, strict: original.isStrict };
     this.#world = this.#isCatchingUp ? new World(original.config, original.protocol, options) : original.copy(options);
@@ -48,37 +49,44 @@ class Continuation implements TraceSink {
   event(event: TraceEvent): void {
     const { kind, operation, time } = event;
     this.#answers.note(event);
-    if ((kind !== "ok" && kind !== "fail" && kind !== "info") || !this.#pending.delete(operation)) return;
+    const isCompletion = kind === "ok" || kind === "fail" || kind === "info";
+    if (!isCompletion || !this.#pending.delete(operation)) return;
+
     const failure = kind === "info" ? "unanswered" : "failed";
     const outcome = this.#answers.has(event) ? "completed" : failure;
     this.#endings.set(operation, { outcome, timeNs: time });
   }
 
-  /** True while there is more. */
+  /** Returns true while there are more steps to take. */
   advance(maxSteps: number): boolean {
     if (this.#isCatchingUp) {
       if (!this.#world.runUntil(this.#original.now, maxSteps)) return true;
       this.#isCatchingUp = false;
       this.#hasDiverged = this.#world.events !== this.#original.events;
     }
+
     this.#world.supervisor.holdsBack = ({ type }) => type === "arrival" || type === "fault" || type === "lastLook";
     for (let steps = 0; this.#pending.size > 0 && this.#stepsLeft > 0; steps += 1) {
       if (steps >= maxSteps) return true;
-      this.#stepsLeft = this.#world.step() ? this.#stepsLeft - 1 : 0;
+      const hasStepped = this.#world.step();
+      this.#stepsLeft = hasStepped ? this.#stepsLeft - 1 : 0;
     }
-    for (const operation of this.#pending)
+
+    for (const operation of this.#pending) {
       this.#endings.set(operation, { outcome: "unanswered", timeNs: this.#world.now });
+    }
     return false;
   }
 
-  /** Empty if a handler threw. It may keep state that cannot be copied, and then the endings mean nothing. */
+  /** Empty if the rerun diverged or a handler threw. The protocol may keep state that cannot be copied. */
   finish(): LateEndings {
     this.#world.supervisor.finish();
     return this.#hasDiverged || this.#world.watch.violations.length > 0 ? new Map() : this.#endings;
   }
 }
 
-function isFollowed({ scenario: { protocol, luck = [] }, operations }: Run, pending: number): boolean {
+/** A world that can be copied continues for any pending operation. One that must be rerun does so only for a backlog. */
+function shouldContinue({ scenario: { protocol, luck = [] }, operations }: Run, pending: number): boolean {
   if (!isAsyncNode(protocol)) return pending > 0;
   const isRepeatable =
     runningOf(protocol) === protocolRunning && commandOf(protocol) === undefined && luck.length === 0;
@@ -87,20 +95,24 @@ function isFollowed({ scenario: { protocol, luck = [] }, operations }: Run, pend
 
 export function observePending(run: Run): Observer | undefined {
   if (run.skipsRoutine || run.options.host !== undefined || run.scenario.world.schedule !== undefined) return undefined;
+
   let continuation: Continuation | undefined;
   return {
     followUp(maxSteps) {
       const { fold } = run.observer(observeMetrics);
-      if (continuation === undefined && !isFollowed(run, fold.pendingOperations.length)) return false;
-      const own = (continuation ??= withoutMachine(() => new Continuation(run.world, fold.pendingOperations)));
+      if (continuation === undefined && !shouldContinue(run, fold.pendingOperations.length)) return false;
+
+      continuation ??= withoutMachine(() => new Continuation(run.world, fold.pendingOperations));
       try {
-        if (withoutMachine(() => own.advance(maxSteps))) return true;
+        const hasMore = withoutMachine(() => continuation!.advance(maxSteps));
+        if (hasMore) return true;
       } catch (error) {
         // The run itself never reached this handler.
         if (isForbidden(error)) return false;
         throw error;
       }
-      fold.lateEndings = withoutMachine(() => own.finish());
+
+      fold.lateEndings = withoutMachine(() => continuation!.finish());
       run.observer(observeMonitoring)?.useLateEndings(fold.lateEndings);
       return false;
     },

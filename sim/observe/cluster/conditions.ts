@@ -23,13 +23,13 @@ export function observeConditions(run: Run): Observer | undefined {
   let founders: readonly string[] = [];
   let conditions: Conditions = {};
   // This runs for every event. Each watch has its own call, which the engine can then inline.
-  const event = (one: TraceEvent): void => {
-    watches?.[0].event(one);
-    watches?.[1].event(one);
-    watches?.[2].event(one);
+  const onEvent = (event: TraceEvent): void => {
+    watches?.[0].event(event);
+    watches?.[1].event(event);
+    watches?.[2].event(event);
   };
   return {
-    sinks: [{ takesAnnotations: false, event }],
+    sinks: [{ takesAnnotations: false, event: onEvent }],
     start() {
       const { world } = run;
       const { faults } = run.observer(observeMetrics).fold.clients.record;
@@ -60,8 +60,8 @@ export function observeConditions(run: Run): Observer | undefined {
 /** A protocol that guarantees convergence has its own remark on members that disagree. */
 function harmIn(conditions: Conditions, { verdict, expectations }: RunResult, { scenario }: Run): Remark[] {
   if (verdict !== "pass" || expectations.some(({ name, harm }) => harm || name.startsWith("members."))) return [];
-  const changes = unfinishedChanges(conditions).map((one) =>
-    remark("harm.members", one.change, unfinishedChangeClause(one)),
+  const changes = unfinishedChanges(conditions).map((unfinished) =>
+    remark("harm.members", unfinished.change, unfinishedChangeClause(unfinished)),
   );
   const count = conditions.heldDead?.nodes.length ?? 0;
   const isCovered =

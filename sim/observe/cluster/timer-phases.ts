@@ -23,8 +23,9 @@ export class TimerPhases implements TraceSink {
 
   event({ kind, node, name, time }: TraceEvent): void {
     if (this.atFault !== undefined) return;
-    if (kind === "boot" || kind === "timer" || kind === "deliver" || kind === "invoke")
+    if (kind === "boot" || kind === "timer" || kind === "deliver" || kind === "invoke") {
       Object.assign(this.#input, { node, timeNs: time, isBoot: kind === "boot", timer: kind === "timer" ? name : "" });
+    }
     if (kind !== "fault" || time === 0) return;
     const phases = [...this.#running]
       .sort(([a], [b]) => (a < b ? -1 : 1))

@@ -28,16 +28,19 @@ export function observeUtilization(run: Run): Observer | undefined {
   const hasOwnTiming = run.options.host !== undefined || config.schedule !== undefined || config.waitsForSetup === true;
   const limited = run.skipsRoutine || hasOwnTiming ? [] : limitedResources(config);
   if (limited.length === 0) return undefined;
+
   const meters = {
     cpu: new Map<string, BusyTime>(),
     disk: new Map<string, BusyTime>(),
     link: new Map<string, BusyTime>(),
   };
   const meterOf = (resource: Resource, name: string): BusyTime => {
-    const own = meters[resource];
+    const byName = meters[resource];
     const { from, until } = config.workload;
-    return own.get(name) ?? own.set(name, new BusyTime(from + warmupNs, until, SATURATION_STEP_NS)).get(name)!;
+    if (!byName.has(name)) byName.set(name, new BusyTime(from + warmupNs, until, SATURATION_STEP_NS));
+    return byName.get(name)!;
   };
+
   let busiest: Utilization[] = [];
   return {
     worldOptions: { meterOf: (resource, name) => (limited.includes(resource) ? meterOf(resource, name) : undefined) },
@@ -48,17 +51,19 @@ export function observeUtilization(run: Run): Observer | undefined {
           const saturated = meter.periodsAbove(SATURATED_SHARE, run.world.now);
           return share === undefined ? [] : { resource, of, share, ...(saturated.length > 0 && { saturated }) };
         });
+
+      // The busiest meter of each resource.
       busiest = limited.flatMap((resource) => sharesOf(resource).sort(byShare).slice(0, 1)).sort(byShare);
-      for (const { resource, share } of busiest)
+      for (const { resource, share } of busiest) {
         run.observer(observeMetrics).fold.set(`utilization.${resource}`, share);
+      }
+
       // After a failover, the saturated node need not be the busiest on average.
-      for (const { resource, saturated } of busiest.slice())
-        if (saturated === undefined)
-          busiest.push(
-            ...sharesOf(resource)
-              .filter((one) => one.saturated)
-              .slice(0, 1),
-          );
+      for (const { resource, saturated } of busiest.slice()) {
+        if (saturated !== undefined) continue;
+        const other = sharesOf(resource).find((utilization) => utilization.saturated);
+        if (other !== undefined) busiest.push(other);
+      }
     },
     report: () => (busiest.length > 0 ? { utilization: busiest } : {}),
   };

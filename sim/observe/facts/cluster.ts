@@ -10,20 +10,28 @@ export const heldDead: Finder<"heldDead"> = ({ result }) => {
 };
 
 export const unfinishedChange: Finder<"unfinishedChange"> = ({ result }) =>
-  unfinishedChanges(result.conditions).map((one) => ({ count: one.nodes.length, ...one }));
+  unfinishedChanges(result.conditions).map((change) => ({ count: change.nodes.length, ...change }));
 
 export const replaced: Finder<"replaced"> = ({ result }) => {
-  const all = (result.conditions?.members ?? []).flatMap((one) => (one.type === "replaced" ? one : []));
-  return all.length === 0
+  const replacements = (result.conditions?.members ?? []).flatMap((member) =>
+    member.type === "replaced" ? member : [],
+  );
+  return replacements.length === 0
     ? []
-    : [{ count: all.length, nodes: all.map(({ node }) => node), by: all.map(({ by }) => by) }];
+    : [
+        {
+          count: replacements.length,
+          nodes: replacements.map(({ node }) => node),
+          by: replacements.map(({ by }) => by),
+        },
+      ];
 };
 
 export const tooFewInSync: Finder<"tooFewInSync"> = ({ result }) => {
-  const all = result.conditions?.syncShortfalls ?? [];
-  const [longest] = all.toSorted((a, b) => lengthOf(b) - lengthOf(a));
+  const shortfalls = result.conditions?.syncShortfalls ?? [];
+  const [longest] = shortfalls.toSorted((a, b) => lengthOf(b) - lengthOf(a));
   if (longest === undefined) return [];
-  const { size: count } = new Set(all.map((one) => one.partition));
+  const { size: count } = new Set(shortfalls.map((shortfall) => shortfall.partition));
   return [{ count, partition: longest.partition, needed: longest.needed, lengthNs: lengthOf(longest) }];
 };
 

@@ -1,4 +1,8 @@
-/** Finds the facts about harm to data, and those that a protocol declares. */
+/**
+ * Finds the facts about harm to data, and those that a protocol declares. Each export is the finder for one kind of
+ * fact, and returns an empty list if the run has no such fact. A fact's `state` names the conditions under which it
+ * happened, as in "while n1 was down". A row is the position of an operation in the run's `FateLog`.
+ */
 import type { UndoFigures } from "../../explain/copies.ts";
 import type { Share } from "../../explain/facts/data.ts";
 import type { Qualifier } from "../../explain/facts/state.ts";
@@ -16,6 +20,7 @@ import { stateOfRows, type FactSources, type Finder } from "./sources.ts";
 const lostRows = ({ run, log }: FactSources): number[] =>
   run.observer(observeHistory).lostWrites.flatMap((id) => log.rowOf(id) ?? []);
 
+/** The figures of the result's first remark that has one of these kinds. */
 const figuresIn = ({ result }: FactSources, ...kinds: string[]): object | undefined =>
   result.remarks?.find(({ kind }) => kinds.includes(kind))?.figures;
 
@@ -23,11 +28,12 @@ export const lost: Finder<"lost"> = (sources) => {
   const { result, log, conditions } = sources;
   const count = result.metrics["writes.lost"] ?? 0;
   if (count === 0) return [];
-  const [main] = result.fates?.copies?.losses ?? [];
+
+  const [largestGroup] = result.fates?.copies?.losses ?? [];
   const acknowledgements = lostRows(sources).map((row) => ({ fromNs: log.endsNs[row]!, untilNs: log.endsNs[row]! }));
   const bound = result.checksLastWrites && { isLowerBound: true as const };
-  if (main === undefined) return [{ count, ...bound, ...conditions.stateOf(acknowledgements) }];
-  const { ids: _, ...loss } = main;
+  if (largestGroup === undefined) return [{ count, ...bound, ...conditions.stateOf(acknowledgements) }];
+  const { ids: _, ...loss } = largestGroup;
   return [{ count, ...bound, loss: { ...loss, total: Math.max(loss.count, count) } }];
 };
 
@@ -39,31 +45,38 @@ export const undone: Finder<"undone"> = (sources) => {
 export const appliedTwice: Finder<"appliedTwice"> = ({ watch: { overcounts } }) =>
   overcounts?.count ? [{ count: overcounts.count, of: overcounts.updates }] : [];
 
+/** The live members that a failure detector declared dead. */
 export const declaredDead: Finder<"declaredDead"> = ({ watch: { falseDeaths }, conditions }) => {
   const count = new Set(falseDeaths.map(({ member }) => member)).size;
   const instants = falseDeaths.map(({ timeNs }) => ({ fromNs: timeNs, untilNs: timeNs }));
   // "While n4 was paused" would suggest that another node was meant.
-  const isPaused = falseDeaths.every(({ member }, at) => conditions.isAbsent(member, instants[at]!));
+  const isPaused = falseDeaths.every(({ member }, index) => conditions.isAbsent(member, instants[index]!));
   return count === 0 ? [] : [{ count, ...(!isPaused && conditions.stateOf(instants)) }];
 };
 
-/** A replica may lack the last writes, so it counts only if it missed those of a fault, or has had a second since. */
+/**
+ * The replicas that differ at the end. Any replica may lack the last writes, so it counts only if it never caught up
+ * after the last fault, or is still behind after a second.
+ */
 export const differing: Finder<"differing"> = ({ result, run: { world, scenario } }) => {
   const { impact, metrics, atLeast, expectations, conditions, fates } = result;
   if (metrics["convergence.timeNs"] !== null || expectations.some(({ name }) => name === "converged")) return [];
-  const afterFault = (impact?.groups.at(-1)?.catchUp ?? []).filter(
-    ({ afterNs, behind }) => afterNs === null && behind > 0,
-  );
+
+  const catchUps = impact?.groups.at(-1)?.catchUp ?? [];
+  const afterFault = catchUps.filter(({ afterNs, behind }) => afterNs === null && behind > 0);
+
   const isSettled = (atLeast?.["convergence.timeNs"] ?? 0) >= MIN_PARTIAL_NS;
   const isExact = fates?.copies !== undefined && !metrics["writes.lost"] && impact?.lag?.omitted === 0;
   const atEnd = isSettled && isExact ? impact.lag!.replicas.filter(({ behind }) => behind.at(-1)! > 0) : [];
-  // An architecture's copy has a lag too, but it is a whole store and no node.
+
+  // An architecture's copy has a lag too, but it is a store and not a node.
   const nodes = [...new Set([...afterFault, ...atEnd].map(({ replica }) => replica))]
     .filter((replica) => scenario.world.nodes.includes(replica))
     .filter((replica) => world.isUp(world.endpoint(replica)) && isReplica(replica, conditions));
   return nodes.length === 0 ? [] : [{ count: nodes.length, nodes }];
 };
 
+/** What the stale reads `rows` have in common: a lost write, or one server although the `reads` had several. */
 function staleQualifier(
   sources: FactSources,
   rows: readonly number[],
@@ -71,24 +84,26 @@ function staleQualifier(
 ): Qualifier | undefined {
   const { log, run } = sources;
   const lostAcks = new Set(lostRows(sources).map((row) => log.endEvents[row]));
-  if (lostAcks.size > 0 && rows.every((row) => lostAcks.has(log.lags.get(row)!.missedAck ?? NaN)))
-    return { type: "missedLostWrite" };
+  const missedLostWrite = (row: number): boolean => lostAcks.has(log.lags.get(row)!.missedAck ?? NaN);
+  if (lostAcks.size > 0 && rows.every(missedLostWrite)) return { type: "missedLostWrite" };
+
   const server = log.responders[rows[0]!]!;
-  const isOnly = (some: readonly number[]): boolean => some.every((row) => log.responders[row] === server);
-  const isNews = rows.length > 1 && server >= 0 && isOnly(rows) && !isOnly(reads);
-  return isNews ? { type: "servedBy", names: [run.world.nameOf(server)] } : undefined;
+  const areFromServer = (candidates: readonly number[]): boolean =>
+    candidates.every((row) => log.responders[row] === server);
+  const isDistinctive = rows.length > 1 && server >= 0 && areFromServer(rows) && !areFromServer(reads);
+  return isDistinctive ? { type: "servedBy", names: [run.world.nameOf(server)] } : undefined;
 }
 
-const oldestOf = ({ lags }: FateLog): number => [...lags.values()].reduce((most, { ns }) => Math.max(most, ns), 0);
+const greatestAgeOf = ({ lags }: FateLog): number => [...lags.values()].reduce((most, { ns }) => Math.max(most, ns), 0);
 
-/** "While n1 was down" is no state for reads that n1 served: they only waited for its restart. */
+/** "While n1 was down" would mislead for reads that n1 served: they only waited for its restart. */
 function stateOfStaleReads(sources: FactSources, rows: readonly number[]) {
   const { log, run } = sources;
   const found = stateOfRows(sources, rows);
   const down = (found.state?.conditions ?? []).flatMap(({ type, nodes }) => (type === "down" ? nodes : []));
-  const isServedByThem = (row: number): boolean =>
+  const isServedByDownNode = (row: number): boolean =>
     down.some((node) => run.world.endpoint(node) === log.responders[row]);
-  return rows.every(isServedByThem) ? {} : found;
+  return rows.every(isServedByDownNode) ? {} : found;
 }
 
 /** Undefined if no fault took effect, or none of these reads was sent before the first. */
@@ -104,25 +119,29 @@ function staleBeforeFaults({ log, run }: FactSources, reads: readonly number[]):
 export const stale: Finder<"stale"> = (sources) => {
   const { run, result, log, disrupted, healthy } = sources;
   if (!result.metrics["staleness.share"] || log.lags.size === 0) return [];
+
   const reads = log.rowsBetween(0).filter((row) => log.lags.has(row) || log.isFresh(row));
   const rows = reads.filter((row) => log.lags.has(row));
   const usualLog = healthy?.observer(observeMetrics).fold.clients.log;
   const isBound = result.understatesStaleness || result.lowerBounds?.["staleness.share"] !== undefined;
+
   const rises = disrupted.flatMap(({ disruption }) => (disruption.type === "stale" ? disruption : []));
-  const isUsual = rises.length > 0 && rises.every((one) => one.isUsual);
+  const isUsual = rises.length > 0 && rises.every((rise) => rise.isUsual);
   const qualifier = staleQualifier(sources, rows, reads);
+
   const beforeFaults = hasOnlyHistory(run.scenario) ? staleBeforeFaults(sources, reads) : undefined;
   const lacksBaseline = hasOnlyHistory(run.scenario) && beforeFaults === undefined;
   // Next to a fault that did not make reads staler, "while" would be read as "because".
   const hasState = rises.length > 0 && !isUsual && !lacksBaseline && qualifier?.type !== "missedLostWrite";
+
   return [
     {
       count: rows.length,
       of: reads.length,
-      ageNs: oldestOf(log),
+      ageNs: greatestAgeOf(log),
       ...(isBound && { isLowerBound: true }),
       ...(isUsual && { isUsual }),
-      ...(usualLog?.lags.size && { withoutFaults: { count: usualLog.lags.size, ageNs: oldestOf(usualLog) } }),
+      ...(usualLog?.lags.size && { withoutFaults: { count: usualLog.lags.size, ageNs: greatestAgeOf(usualLog) } }),
       ...(beforeFaults && { beforeFaults }),
       ...(hasState && stateOfStaleReads(sources, rows)),
       ...(qualifier && { qualifier }),
@@ -130,6 +149,7 @@ export const stale: Finder<"stale"> = (sources) => {
   ];
 };
 
+/** The counts of the events that the protocol declares as harm. */
 export const declared: Finder<"declared"> = ({ run, result }) =>
   Object.entries(run.scenario.protocol.metrics ?? {}).flatMap(([metric, declaration]) => {
     const count = result.metrics[`${metric}.count`] ?? 0;
@@ -138,12 +158,13 @@ export const declared: Finder<"declared"> = ({ run, result }) =>
   });
 
 /**
- * Across a partition, that is how last write wins loses an update. Otherwise it is an ordinary overwrite, and so it is
- * if the run without faults has as many.
+ * Overwritten updates are reported only across a partition, where that is how last-write-wins loses an update.
+ * Otherwise they are ordinary overwrites, as they are if the run without faults has as many.
  */
 export const overwritten: Finder<"overwritten"> = ({ result: { fates, metrics, faults }, healthy }) => {
-  const isSplit = Boolean(metrics["staleness.share"]) && faults.some(({ fault }) => hasEffect(fault, "partition"));
-  if (!isSplit || !fates?.overwritten) return [];
+  const hasStaleReadsUnderPartition =
+    Boolean(metrics["staleness.share"]) && faults.some(({ fault }) => hasEffect(fault, "partition"));
+  if (!hasStaleReadsUnderPartition || !fates?.overwritten) return [];
 
   const withoutFaults = healthy === undefined ? 0 : overwrittenIn(healthy);
   if (withoutFaults >= fates.overwritten) return [];

@@ -26,10 +26,10 @@ const KINDS_OF_HISTORY: readonly FactKind[] = [
 export function findFacts(sources: FactSources): Fact[] {
   const { verdict, remarks = [] } = sources.result;
   const kinds = hasOnlyHistory(sources.run.scenario) ? KINDS_OF_HISTORY : (Object.keys(FINDERS) as FactKind[]);
-  const all = kinds.flatMap((kind) => FINDERS[kind](sources).map((figures) => ({ kind, ...figures }) as Fact));
-  const others = all.filter(({ kind }) => kind !== "completed");
+  const facts = kinds.flatMap((kind) => FINDERS[kind](sources).map((figures) => ({ kind, ...figures }) as Fact));
+  const others = facts.filter(({ kind }) => kind !== "completed");
   // That no fault took effect qualifies a pass, but harms no operation.
   const hasHarm = remarks.some(({ severity, subject }) => severity === "harm" && subject !== "faults");
-  const isCalm = others.length === 0 && verdict === "pass" && !hasHarm;
-  return isCalm ? all : inOrderOfImportance(others);
+  const isUneventful = others.length === 0 && verdict === "pass" && !hasHarm;
+  return isUneventful ? facts : inOrderOfImportance(others);
 }

@@ -30,10 +30,12 @@ export const periodOf = (log: FateLog, row: number): Span => ({
 
 /** The state that these operations met, without the faults that reruns rule out for all of them. */
 export function stateOfRows({ run, log, disrupted, conditions }: FactSources, rows: readonly number[], start?: Span) {
-  const own = new Set(rows);
-  const needs = disrupted.flatMap((one) => (one.rows.some((row) => own.has(row)) ? [one.disruption.needs ?? []] : []));
+  const wanted = new Set(rows);
+  const needs = disrupted.flatMap((found) =>
+    found.rows.some((row) => wanted.has(row)) ? [found.disruption.needs ?? []] : [],
+  );
   const isKnown = needs.length > 0 && needs.every(({ length }) => length > 0);
-  const needed = isKnown ? needs.flat().map((at) => run.faults.all[at]!.id) : undefined;
+  const needed = isKnown ? needs.flat().map((index) => run.faults.all[index]!.id) : undefined;
   const periods = rows.map((row) => periodOf(log, row));
   return conditions.stateOf(periods, needed, start);
 }

@@ -32,9 +32,9 @@ export class FactWatch implements TraceSink {
     const { kind, name, node, time } = event;
     this.overcounts?.event(event);
     if (kind === "fail") this.errors.set(event.id, event.reason);
-    else if (kind === "ok" && name === "read" && Array.isArray(event.data))
+    else if (kind === "ok" && name === "read" && Array.isArray(event.data)) {
       this.longestRead = Math.max(this.longestRead, event.data.length);
-    else if (kind === "boot") this.#alive.add(this.#endpoints[node]);
+    } else if (kind === "boot") this.#alive.add(this.#endpoints[node]);
     else if (kind === "crash") this.#alive.delete(this.#endpoints[node]);
     else if (kind === "emit" && this.#detections.has(name)) {
       const member = String(Object(event.data)[this.#detections.get(name)!]);

@@ -12,20 +12,20 @@ const ABOUT_FIRING = ["alerts.fired", "alerts.falseAlarms"];
 export function alertEvidence(metric: string, grades: AlertGrades | undefined): Evidence | undefined {
   if (grades === undefined) return undefined;
   const { outages, minOutageNs, canFire = grades.rules.length, blind = [] } = grades;
-  if (ABOUT_FIRING.includes(metric))
+  if (ABOUT_FIRING.includes(metric)) {
     return {
       count: canFire,
       noun: "rule",
       ...(canFire === 0 && blind.length > 0 && { gap: "no rule can fire in this run" }),
     };
+  }
   if (!gradesOutages(metric)) return undefined;
-  const first = outages.find(({ unknown }) => unknown !== undefined);
-  const gap =
-    first?.unknown !== undefined
-      ? `the outage at ${formatInstant(first.fromNs)} could not be graded: ${describeUnknown(first.unknown)}; ${ADVICE[first.unknown.reason]}`
-      : outages.length === 0
-        ? `there was no outage of ${formatDuration(minOutageNs)} or more to grade`
-        : undefined;
+
+  const ungraded = outages.find(({ unknown }) => unknown !== undefined);
+  let gap: string | undefined;
+  if (ungraded?.unknown !== undefined) {
+    gap = `the outage at ${formatInstant(ungraded.fromNs)} could not be graded: ${describeUnknown(ungraded.unknown)}; ${ADVICE[ungraded.unknown.reason]}`;
+  } else if (outages.length === 0) gap = `there was no outage of ${formatDuration(minOutageNs)} or more to grade`;
   return { count: outages.filter(({ unknown }) => unknown === undefined).length, noun: "outage", gap };
 }
 

@@ -1,4 +1,7 @@
-/** A run's monitoring: it scrapes while the run goes on, then evaluates the rules and grades the alerts. */
+/**
+ * Simulates a run's monitoring. It scrapes metrics during the run. At the end it evaluates the alerting rules, grades
+ * the alerts against the outages that clients saw, and measures the SLO.
+ */
 import { describeOutage } from "../../explain/alerts.ts";
 import { formatInstant } from "../../explain/index.ts";
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
@@ -79,8 +82,10 @@ export class Monitor {
   /** Call it once, when the run has ended. `outages` includes those of the warm-up. */
   finish(endNs: number, faults: readonly FaultResult[], outages: readonly Outage[], control: Baseline): Monitored {
     const slo = this.#slo(endNs);
-    if (this.#config.rules === undefined)
+    if (this.#config.rules === undefined) {
       return { result: { ...(slo && { slo }) }, values: slo ? sloValues(slo) : {}, remarks: [] };
+    }
+
     const { from, until } = this.#scenario.world.workload;
     const { grades, errors } = assess({
       config: this.#config,
@@ -92,10 +97,12 @@ export class Monitor {
       recording: this.#recording,
       control,
     });
+
     // An outage in the warm-up needs no alert, but an alert on it is no false alarm.
     const earliestEndNs = this.#warmupEndNs() + this.#config.minOutageNs;
     const isGraded = (outage: GradedOutage): boolean => outage.untilNs >= earliestEndNs;
     const alerts = { ...grades, outages: grades.outages.filter(isGraded) };
+
     const failures = [...errors].map(([{ name }, { timeMs, message }]) =>
       remark("alerts.rule", name, `the rule ${name} failed, first at ${formatInstant(timeMs * MS)}: ${message}`),
     );
@@ -116,11 +123,13 @@ export class Monitor {
   /** The same run without faults shows what is normal, and which alerts fire anyway. */
   baseline(run: Run, repeat: Repeat): Baseline {
     if (!this.#config.rules?.length) return undefined;
+
     const { stop: _, ...scenario } = this.#scenario;
     const recording = this.#newRecording();
     const unchecked = { expect: [], promised: [], sometimes: undefined, invariants: "off" } as const;
     const monitoring = { ...this.#config, rules: [], skipped: [] };
     const faultFree = { ...withoutFaults(scenario), ...unchecked, monitoring, warmupNs: undefined };
+
     const steps = Math.max(MOST_RERUN_STEPS, 4 * run.events);
     const { result } = repeat(faultFree, { sinks: [recording.sink] }, (other) => other.advance(steps, run.world.now));
     return { recording, outages: result.alerts?.outages ?? [] };
@@ -142,6 +151,7 @@ export class Monitor {
 
   #slo(endNs: number): SloResult | undefined {
     if (this.#config.slo === undefined) return undefined;
+
     const { objective, windowNs, latencyNs } = this.#config.slo;
     const { from, until } = this.#scenario.world.workload;
     const { total: operations, bad } = this.#impact;
@@ -154,6 +164,7 @@ export class Monitor {
 export function alertMoment(metric: string, grades: AlertGrades | undefined): MetricMoment | undefined {
   const wantsMissed = metric.startsWith("alerts.missed");
   if (!wantsMissed && metric !== "alerts.outages") return undefined;
+
   const first = grades?.outages.find((outage) => !wantsMissed || isMissed(outage));
   if (first === undefined) return undefined;
   return {
@@ -163,23 +174,20 @@ export function alertMoment(metric: string, grades: AlertGrades | undefined): Me
   };
 }
 
-/** Repairs and operators' commands need no alert. */
+/** The periods of the faults that may need an alert. Repairs and operators' commands need none. */
 function spansOf(faults: readonly FaultResult[], endNs: number): MonitoredRun["faults"] {
-  return faults.flatMap(({ did, fault: kind, command, fromNs, untilNs }, fault) =>
-    !did ||
-    command !== undefined ||
-    kind === "heal" ||
-    kind === "join" ||
-    (kind === "restart" && (untilNs ?? fromNs) === fromNs)
-      ? []
-      : [
-          {
-            fault,
-            fromNs,
-            // An alert on a clock's offset may fire at any time after its jump.
-            untilNs: stays(kind) && (untilNs ?? fromNs) === fromNs ? endNs : (untilNs ?? fromNs),
-            affectsDisk: kind.startsWith("disk") || hasEffect(kind, "diskFailure", "diskDamage"),
-          },
-        ],
-  );
+  return faults.flatMap(({ did, fault: kind, command, fromNs, untilNs }, fault) => {
+    const lastNs = untilNs ?? fromNs;
+    const isInstant = lastNs === fromNs;
+    const isRepair = kind === "heal" || kind === "join" || (kind === "restart" && isInstant);
+    if (!did || command !== undefined || isRepair) return [];
+
+    return {
+      fault,
+      fromNs,
+      // An alert on a clock's offset may fire at any time after its jump.
+      untilNs: stays(kind) && isInstant ? endNs : lastNs,
+      affectsDisk: kind.startsWith("disk") || hasEffect(kind, "diskFailure", "diskDamage"),
+    };
+  });
 }

@@ -28,9 +28,9 @@ function listFaults(run: Run): Pick<Observer, "sinks" | "close"> {
   return {
     sinks: [{ event, takesRoutine: false, takesAnnotations: false }, ...(run.skipsRoutine ? [] : [phases])],
     close: ({ faults }) => ({
-      begunFaults: begun.map(({ index, ...one }, at) => ({
-        ...one,
-        ...(at === 0 && phases.atFault?.length && { timers: phases.atFault }),
+      begunFaults: begun.map(({ index, ...fault }, position) => ({
+        ...fault,
+        ...(position === 0 && phases.atFault?.length && { timers: phases.atFault }),
         fromNs: faults[index]!.fromNs,
         untilNs: faults[index]!.untilNs,
       })),
@@ -48,7 +48,7 @@ export const observeFaults = (run: Run): Observer => ({
     );
     const missed = [
       ...missedFaults(
-        faults.filter((_, at) => !run.faults.all[at]!.prolongs),
+        faults.filter((_, position) => !run.faults.all[position]!.prolongs),
         scenario,
         (fault) => runningOf(scenario.protocol).whyMissed?.(fault, scenario),
       ),

@@ -15,7 +15,7 @@ function limitsOf(result: RunResult, { protocol, world, expect }: Scenario): Rem
     options: world.options,
     faults: result.faults.filter(({ did }) => did),
     metrics: result.metrics,
-    expected: expect.flatMap((one) => (one.type === "metric" ? one.metric : [])),
+    expected: expect.flatMap((check) => (check.type === "metric" ? check.metric : [])),
     endNs: result.virtualTimeNs,
     nodes: world.nodes.slice(0, world.nodes.length - (world.newcomers ?? 0)),
     clients: world.workload.members?.map(({ name }) => name),
@@ -34,10 +34,10 @@ function limitsOf(result: RunResult, { protocol, world, expect }: Scenario): Rem
       return `one of the \`limits\` of ${protocol.name} threw: ${error instanceof Error ? error.message : String(error)}`;
     }
   });
-  const kindOf = (at: number) => {
-    const { isOfChecks, isOnlyAsWritten } = protocol.limits?.[at] ?? {};
+  const kindOf = (index: number) => {
+    const { isOfChecks, isOnlyAsWritten } = protocol.limits?.[index] ?? {};
     if (isOnlyAsWritten === true) return "model.caveat";
     return isOfChecks === true ? "checks.limit" : "model.limit";
   };
-  return texts.flatMap((text, at) => (text ? remark(kindOf(at), `${protocol.name}.limits[${at}]`, text) : []));
+  return texts.flatMap((text, index) => (text ? remark(kindOf(index), `${protocol.name}.limits[${index}]`, text) : []));
 }

@@ -1,4 +1,7 @@
-/** Reports the real system's configuration that a run simulates, and what its readers have found. */
+/**
+ * Reports the real system's configuration that a run simulates. A finding is something noticed while reading its files,
+ * such as a setting that is ignored. Each becomes a remark.
+ */
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import type { Configuration } from "../../result/configuration.ts";
 import { distinct, type SettingsFinding } from "../../configuration/findings.ts";
@@ -7,6 +10,7 @@ import type { Run } from "../../run/run.ts";
 import type { Observer } from "../../run/observer.ts";
 import { isBefore } from "../../scenario/versions/release.ts";
 
+/** `findingRemarks` combines the `unread` and the `fixed` findings, so these get no remark here. */
 function remarkOn(finding: SettingsFinding): Remark | [] {
   if (finding.type === "ignored") return remark("settings.ignored", finding.name, finding);
   if (finding.type === "include") return remark("settings.include", finding.name, finding);
@@ -15,26 +19,29 @@ function remarkOn(finding: SettingsFinding): Remark | [] {
   if (finding.type === "chart") return remark("settings.chart", finding.file);
   if (finding.type === "member") return remark("settings.member", `${finding.node}.${finding.name}`, finding);
   if (finding.type === "unread" || finding.type === "fixed") return [];
+
   const isSurprise = finding.isComplete && !finding.isStated;
   return remark(isSurprise ? "settings.otherSize" : "settings.size", finding.name, finding);
 }
 
 /** Zones that a user may have meant as racks: nothing else in the scenario treats them as data centres. */
 function zoneRemarks({ racks = [], settings }: Configuration, { world }: Scenario): Remark[] {
-  const isPlain = racks.length > 1 && racks.every(({ dataCentre, rack }) => dataCentre === rack);
+  const isEachRackADataCentre = racks.length > 1 && racks.every(({ dataCentre, rack }) => dataCentre === rack);
   const hasFactors = settings.some(({ option }) => option.startsWith("replication."));
-  if (!isPlain || hasFactors || world.network.regions !== undefined) return [];
+  if (!isEachRackADataCentre || hasFactors || world.network.regions !== undefined) return [];
   return [remark("settings.zones", "", { zones: racks.map(({ rack }) => rack) })];
 }
 
-const CORRECTED = ["etcd", "patroni", "mongodb", "cassandra"];
+/** The presets that were corrected in release 0.15. */
+const CORRECTED_PRESETS = ["etcd", "patroni", "mongodb", "cassandra"];
 
-/** A failure over TCP gets a different note. */
+/** For a scenario that may predate the correction. One that uses TCP gets a different remark. */
 function correctionRemarks({ protocolName, writtenBy, world }: Scenario): Remark[] {
   const mayBeOld = world.network.transport === "datagram" && isBefore(writtenBy, 15);
-  return mayBeOld && CORRECTED.includes(protocolName) ? [remark("preset.corrected", protocolName)] : [];
+  return mayBeOld && CORRECTED_PRESETS.includes(protocolName) ? [remark("preset.corrected", protocolName)] : [];
 }
 
+/** The settings whose values are below the real system's minimum. */
 function raisedRemarks({ protocol, world }: Scenario): Remark[] {
   return Object.entries(protocol.preset?.settings.minimums ?? {}).flatMap(([name, least]) => {
     const value = Number(Object(world.options)[name]);
@@ -44,12 +51,13 @@ function raisedRemarks({ protocol, world }: Scenario): Remark[] {
 
 export function findingRemarks(given: readonly SettingsFinding[]): Remark[] {
   const findings = distinct(given);
-  const unread = findings.filter((one) => one.type === "unread");
+  const unread = findings.filter((finding) => finding.type === "unread");
   const ofFiles = [...new Set(unread.map(({ file }) => file))].map((file) => {
-    const names = unread.filter((one) => one.file === file).map(({ name, line }) => ({ name, line }));
+    const names = unread.filter((finding) => finding.file === file).map(({ name, line }) => ({ name, line }));
     return remark("settings.unread", file, { names });
   });
-  const fixed = findings.filter((one) => one.type === "fixed");
+
+  const fixed = findings.filter((finding) => finding.type === "fixed");
   return [
     ...(fixed.length > 0 ? [remark("settings.fixed", "", { settings: fixed })] : []),
     ...ofFiles,

@@ -28,18 +28,26 @@ export function observeTransport(run: Run): Observer | undefined {
     if (scenario.protocol.tcp === undefined || network.transport === undefined) return undefined;
     if (scenario.datagrams !== undefined) return { remarks: () => datagramRemarks(scenario) };
     const stated = remark("network.transport", "network.transport", { name });
-    return { remarks: ({ metrics }) => ((metrics["messages.dropped.loss"] ?? 0) > 0 ? [stated] : []) };
+    return {
+      remarks({ metrics }) {
+        const lostMessages = metrics["messages.dropped.loss"] ?? 0;
+        return lostMessages > 0 ? [stated] : [];
+      },
+    };
   }
+
   return {
-    remarks: ({ verdict }) => [
-      ...(network.transport === "datagram" ? datagramRemarks(scenario) : []),
-      ...(verdict !== "fail" && isBefore(scenario.writtenBy, TCP_CORRECTED_IN)
-        ? [remark("network.corrected", "")]
-        : []),
-      ...(linksOf(scenario.world).some(({ fifo }) => fifo) ? [remark("network.fifo", "")] : []),
-      ...(run.world.post.transport?.hadShortPartition ? [remark("network.shortPartition", key)] : []),
-      ...(run.world.post.transport?.wasUsed ? [remark("network.transport", key, { name })] : []),
-    ],
+    remarks({ verdict }) {
+      const { transport } = run.world.post;
+      const remarks = network.transport === "datagram" ? datagramRemarks(scenario) : [];
+      if (verdict !== "fail" && isBefore(scenario.writtenBy, TCP_CORRECTED_IN)) {
+        remarks.push(remark("network.corrected", ""));
+      }
+      if (linksOf(scenario.world).some(({ fifo }) => fifo)) remarks.push(remark("network.fifo", ""));
+      if (transport?.hadShortPartition) remarks.push(remark("network.shortPartition", key));
+      if (transport?.wasUsed) remarks.push(remark("network.transport", key, { name }));
+      return remarks;
+    },
   };
 }
 
@@ -56,9 +64,10 @@ export function afterBackoff({ world, faults }: Run, withinNs: number, check: (w
   const resumesNs = world.post.transport?.resumesNs ?? 0;
   const backoffNs = resumesNs - faults.lastChangeNs;
   if (verdict.verdict !== "fail" || backoffNs <= 0) return verdict;
+
   const later = check(withinNs + backoffNs);
   const why = `TCP backed off for ${formatDuration(backoffNs)} after the last fault, which extends the limit`;
-  if (later.verdict !== "fail" || resumesNs + withinNs <= world.now)
-    return { ...later, detail: `${later.detail} (${why})` };
+  const hasDeadlinePassed = resumesNs + withinNs <= world.now;
+  if (later.verdict !== "fail" || hasDeadlinePassed) return { ...later, detail: `${later.detail} (${why})` };
   return { ...later, failure: undefined, verdict: "unknown", detail: `${why} beyond the end of the run` };
 }

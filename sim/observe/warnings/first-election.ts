@@ -12,17 +12,19 @@ import type { Scenario } from "../../scenario/scenario.ts";
 export function warmupRemarks(scenario: Scenario, result: RunResult, log: FateLog, electedNs: number): Remark[] {
   const { from } = scenario.world.workload;
   if (result.verdict !== "fail" || electedNs <= from + (scenario.warmupNs ?? 0)) return [];
+
   const warmupNs = seconds(Math.ceil((electedNs - from) / seconds(1)));
   // A warm-up must not hide a fault.
   if (result.faults.some(({ did, fromNs }) => did && fromNs < from + warmupNs)) return [];
+
   const rows = log.rowsBetween(from + warmupNs).filter((row) => log.endings[row] !== "pending");
   const outages = (result.outages ?? []).filter(({ untilNs }) => untilNs > from + warmupNs);
-  return scenario.expect.flatMap((one) => {
-    if (one.type !== "metric" || rows.length === 0) return [];
-    if (!result.expectations.some(({ name, verdict }) => name === one.metric && verdict === "fail")) return [];
-    const value = valueOf(one.metric, log, rows, outages);
-    const holds = value !== undefined && compare(value, one.comparison, one.value);
-    return holds ? remark("warmup.election", one.metric, { electedNs, warmupNs }) : [];
+  return scenario.expect.flatMap((check) => {
+    if (check.type !== "metric" || rows.length === 0) return [];
+    if (!result.expectations.some(({ name, verdict }) => name === check.metric && verdict === "fail")) return [];
+    const value = valueOf(check.metric, log, rows, outages);
+    const holds = value !== undefined && compare(value, check.comparison, check.value);
+    return holds ? remark("warmup.election", check.metric, { electedNs, warmupNs }) : [];
   });
 }
 
@@ -31,7 +33,7 @@ function valueOf(metric: string, log: FateLog, rows: number[], outages: readonly
   if (splitSlice(metric).slice !== undefined) return undefined;
   if (metric === "availability") return rows.filter((row) => log.isCompleted(row)).length / rows.length;
   // The total is an upper bound for every other length of outages.
-  if (kind === "outage" && unit === "duration") return outages.reduce((sum, one) => sum + lengthOf(one), 0);
+  if (kind === "outage" && unit === "duration") return outages.reduce((sum, outage) => sum + lengthOf(outage), 0);
   if (kind !== "latency") return undefined;
   const sorted = log.latenciesOf(rows.filter((row) => log.names[row] === (operation ?? log.names[row])));
   return quantile === undefined ? sorted.reduce((a, b) => a + b, 0) / sorted.length : quantileOf(sorted, quantile);

@@ -14,17 +14,25 @@ export function oppositeBlocks({ faults, world, scenario }: Run): Remark[] {
     const [senders, receivers] = data.groups.map((group) => group.toSorted().join(", "));
     return { from: textOf(from), to: textOf(to), senders, receivers, fromNs, untilNs };
   });
-  for (const one of blocks) {
-    const opposites = blocks.filter(
-      ({ from, to, fromNs, untilNs }) =>
-        from !== to && from === one.to && to === one.from && fromNs < one.untilNs && one.fromNs < untilNs,
-    );
+
+  for (const block of blocks) {
+    const opposites = blocks.filter(({ from, to, fromNs, untilNs }) => {
+      const isReversed = from !== to && from === block.to && to === block.from;
+      return isReversed && fromNs < block.untilNs && block.fromNs < untilNs;
+    });
     const [other] = opposites;
     if (other === undefined) continue;
-    if (opposites.some(({ senders, receivers }) => senders === one.receivers && receivers === one.senders)) continue;
+    const cutsOneLink = opposites.some(
+      ({ senders, receivers }) => senders === block.receivers && receivers === block.senders,
+    );
+    if (cutsOneLink) continue;
+
     const side = (names = ""): string => (names.includes(",") ? `[${names}]` : names);
-    const cut = `flaky: { link: [${side(one.senders)}, ${side(one.receivers)}], loss: 100% }`;
-    const figures = { first: `${one.senders} to ${one.receivers}`, second: `${other.senders} to ${other.receivers}` };
+    const cut = `flaky: { link: [${side(block.senders)}, ${side(block.receivers)}], loss: 100% }`;
+    const figures = {
+      first: `${block.senders} to ${block.receivers}`,
+      second: `${other.senders} to ${other.receivers}`,
+    };
     return [remark("meaning.twoLinks", cut, figures)];
   }
   return [];

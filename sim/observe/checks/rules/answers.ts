@@ -28,15 +28,17 @@ export function judgeAnswers(
 ): ExpectationResult | undefined {
   const count = (name: string): number => values[`operations.${name}`] ?? 0;
   const completed = count("ok") + count("mismatch") + count("refused");
+
   // A scenario that asks only for invariants makes no claim about what clients got.
   const isAboutClients = hasDefaultExpectations || judged.some(([{ type }]) => type !== "invariants");
-  const [never] = neverCompleted(tallies).filter(([, { invoked }]) => isAboutClients && invoked >= MIN_ATTEMPTS);
-  const { verdict } = weigh(false, { count: completed, noun: "operation", gap: never && neverText(never) });
-  if (verdict === "pass" || judged.some((one) => isTelling(one, completed))) return undefined;
+  const [unserved] = neverCompleted(tallies).filter(([, { invoked }]) => isAboutClients && invoked >= MIN_ATTEMPTS);
+  const { verdict } = weigh(false, { count: completed, noun: "operation", gap: unserved && neverText(unserved) });
+  if (verdict === "pass" || judged.some((entry) => expectsNoService(entry, completed))) return undefined;
+
   const what =
-    never === undefined || completed === 0
+    unserved === undefined || completed === 0
       ? whatClientsGot(count("invoked"), count("fail"), [...tallies.values()])
-      : `N${neverText(never).slice(1)}.`;
+      : `N${neverText(unserved).slice(1)}.`;
   return { name: "answers", verdict, detail: `${what} The run does not show that the protocol works.` };
 }
 
@@ -46,9 +48,11 @@ const neverCompleted = (tallies: ReadonlyMap<string, Tally>): [string, Tally][] 
 const neverText = ([f, { invoked }]: [string, Tally]): string =>
   `no \`${f}\` completed, in ${countOf(invoked, "attempt")}`;
 
-function isTelling([expectation, { verdict, harm }]: Judged, completed: number): boolean {
+/** Whether a passing expectation asks for just this lack of service, or expects a failure. */
+function expectsNoService([expectation, { verdict, harm }]: Judged, completed: number): boolean {
   if (verdict !== "pass") return false;
   if (expectation.type !== "metric") return (expectation.type === "progress" && completed === 0) || !expectation.holds;
+
   const { metric, comparison } = expectation;
   const isExactCount = comparison === "==" && /^operations\.(ok|invoked)$/.test(metric);
   // "Both or neither of two operations succeed" is written as `!= 1`.
@@ -58,8 +62,8 @@ function isTelling([expectation, { verdict, harm }]: Judged, completed: number):
 
 function whatClientsGot(invoked: number, failed: number, tallies: readonly Tally[]): string {
   if (invoked === 0) return "No client invoked an operation.";
-  const timedOut = tallies.reduce((sum, one) => sum + one.timedOut, 0);
-  const unknown = tallies.reduce((sum, one) => sum + one.unknown, 0);
+  const timedOut = tallies.reduce((sum, tally) => sum + tally.timedOut, 0);
+  const unknown = tallies.reduce((sum, tally) => sum + tally.unknown, 0);
   const pending = invoked - failed - timedOut - unknown;
   const part = (count: number, text: string): string[] => (count > 0 ? [`${formatCount(count)} ${text}`] : []);
   const parts = [

@@ -1,4 +1,7 @@
-/** Connects the world to the convergence checker: one checker for a protocol, or one for each of its parts. */
+/**
+ * Connects the world to the convergence checker. A protocol with parts gets one checker for each compared part. One in
+ * which a node has only some keys (`holds`) is compared key by key, and any other by each node's whole replicated state.
+ */
 import { KeyAgreement, type Copies } from "../../../check/agreement.ts";
 import { Convergence } from "../../../check/convergence.ts";
 import type { Verdict } from "../../../check/verdict.ts";
@@ -13,21 +16,34 @@ export type ConvergenceCheck = Pick<
 
 interface Wiring {
   readonly convergence: ConvergenceCheck;
+  /** The callbacks through which the world reports the replicas' contents to the checker. */
   readonly told: WorldOptions;
 }
 
 /** Replicas are compared until `untilNs`. */
 export function convergenceOf(protocol: AnyProtocol, nodes: number, untilNs: number): Wiring {
-  const parts = comparedParts(protocol).map(([part, one]) => ({ part, ...convergenceOf(one, nodes, untilNs) }));
-  if (parts.length > 0)
-    return { convergence: ofAll(parts), told: { parts: parts.map(({ part, told }) => ({ ...told, part })) } };
+  const parts = comparedParts(protocol).map(([part, partProtocol]) => ({
+    part,
+    ...convergenceOf(partProtocol, nodes, untilNs),
+  }));
+  if (parts.length > 0) {
+    return { convergence: combinedCheck(parts), told: { parts: parts.map(({ part, told }) => ({ ...told, part })) } };
+  }
+
   const isByKey = [protocol, ...Object.values(protocol.versions ?? {})].some(({ holds }) => holds !== undefined);
   if (isByKey) {
     const convergence = new Convergence<Copies>(nodes, new KeyAgreement(nodes));
-    return { convergence, told: { onCopies: (...shown) => void (shown[0] < untilNs && convergence.show(...shown)) } };
+    const onCopies: WorldOptions["onCopies"] = (timeNs, ...report) => {
+      if (timeNs < untilNs) convergence.show(timeNs, ...report);
+    };
+    return { convergence, told: { onCopies } };
   }
+
   const convergence = new Convergence(nodes);
-  return { convergence, told: { onReplicated: (...shown) => void (shown[0] < untilNs && convergence.show(...shown)) } };
+  const onReplicated: WorldOptions["onReplicated"] = (timeNs, ...report) => {
+    if (timeNs < untilNs) convergence.show(timeNs, ...report);
+  };
+  return { convergence, told: { onReplicated } };
 }
 
 /** With a reason, the time is a lower bound. `endNs`: when the replicas were last compared. */
@@ -37,7 +53,7 @@ export function convergenceTime(check: ConvergenceCheck, settledNs: number, endN
 }
 
 /** The system has converged when its last part has. */
-function ofAll(parts: readonly (Wiring & { readonly part: string })[]): ConvergenceCheck {
+function combinedCheck(parts: readonly (Wiring & { readonly part: string })[]): ConvergenceCheck {
   return {
     get convergedAt() {
       const times = parts.map(({ convergence }) => convergence.convergedAt);
@@ -47,8 +63,11 @@ function ofAll(parts: readonly (Wiring & { readonly part: string })[]): Converge
       return parts.some(({ convergence }) => convergence.isDiverged);
     },
     get uncompared() {
-      const each = parts.flatMap(({ part, convergence }) => convergence.uncompared.map((one) => ({ ...one, part })));
-      return each.filter(({ keys }) => keys === "all").length === parts.length ? [{ keys: "all" as const }] : each;
+      const entries = parts.flatMap(({ part, convergence }) =>
+        convergence.uncompared.map((entry) => ({ ...entry, part })),
+      );
+      const isNothingCompared = entries.filter(({ keys }) => keys === "all").length === parts.length;
+      return isNothingCompared ? [{ keys: "all" as const }] : entries;
     },
     timeToConverge(settledNs) {
       const times = parts.map(({ convergence }) => convergence.timeToConverge(settledNs));
@@ -63,8 +82,10 @@ function ofAll(parts: readonly (Wiring & { readonly part: string })[]): Converge
         const failure = verdict.failure && { ...verdict.failure, symptom: `${verdict.failure.symptom} in ${part}` };
         return { ...verdict, detail: `in the part ${part}, ${verdict.detail}`, failure };
       });
+
       const failed = verdicts.find(({ verdict }) => verdict !== "pass");
-      if (failed !== undefined || verdicts.length === 1) return failed ?? (verdicts[0] as Verdict);
+      if (failed !== undefined) return failed;
+      if (verdicts.length === 1) return verdicts[0] as Verdict;
       return {
         ...(verdicts[0] as Verdict),
         detail: `the replicas of each of the ${parts.length} parts agreed at the end`,

@@ -20,6 +20,8 @@ export function counterexampleInvocations(history: readonly HistoryEvent[], opti
 /** The same for a history that has been checked. */
 export function invocationsOf({ failure }: Verdict, history: readonly HistoryEvent[], model: unknown): number[] {
   const judged = judgedOf(history, typeof model === "string" ? model : undefined);
-  const all = (failure?.operations ?? []).flatMap((position) => judged[position]?.invokeEvent ?? []);
-  return all.length > MOST_OPERATIONS ? [...all.slice(0, 1), ...all.slice(1 - MOST_OPERATIONS)] : all;
+  const invocations = (failure?.operations ?? []).flatMap((position) => judged[position]?.invokeEvent ?? []);
+  return invocations.length > MOST_OPERATIONS
+    ? [...invocations.slice(0, 1), ...invocations.slice(1 - MOST_OPERATIONS)]
+    : invocations;
 }

@@ -25,7 +25,7 @@ export class LevelVerdicts {
     for (const stronger of this.#asked) {
       if (stronger === level || !implies(stronger, level)) continue;
       const { verdict, consistency, model, algorithm, operations } = this.of(stronger);
-      if (verdict === "pass")
+      if (verdict === "pass") {
         return {
           verdict,
           consistency: level,
@@ -35,6 +35,7 @@ export class LevelVerdicts {
           explored: 0,
           detail: `implied by ${consistency}, which holds`,
         };
+      }
     }
     return undefined;
   }

@@ -1,8 +1,9 @@
 /**
- * A run's checks, for a world that has no end: they can be read at any time, and they remember harm.
+ * The checks of the live cluster, whose run has no end. Their verdicts can be read at any time, and `milestones`
+ * remembers lost writes and overdue convergence, even after the replicas no longer show them.
  *
- * They take the place of the observers in the live cluster, and share their checks of invariants and histories. The
- * waits for convergence and lost writes are separate.
+ * They replace a normal run's observers, and share their checks of invariants and histories. They have separate rules
+ * for how long to wait before a missing write or a difference between replicas is a failure.
  */
 import type { HistoryEvent } from "../../../check/history.ts";
 import type { Verdict, VerdictKind } from "../../../check/verdict.ts";
@@ -33,8 +34,9 @@ import { RunWork } from "./work.ts";
 const BUDGET = 50_000;
 /** How long after the last fault a missing write counts as lost. Consensus has to replay its log first. */
 const RECOVERY_NS = { consensus: seconds(2), others: ms(300) };
-/** A sample reads the whole history, so the interval grows by `ns` with every so many of its `events`. */
+/** A sample reads the whole history, so the interval grows by `ns` for every `events` events in it. */
 const SAMPLING = { ns: ms(100), events: 50 };
+/** From this many events on, lost writes are counted less often. */
 const LONG_HISTORY = 400;
 
 /** `converged` follows only a difference that a fault caused, or one that was `overdue`. */
@@ -42,8 +44,10 @@ export type Milestone =
   | { readonly type: "lost"; readonly atNs: number; readonly count: number }
   | { readonly type: "overdue" | "converged"; readonly atNs: number };
 
-export const workVerdict = (balance: WorkBalance): VerdictKind =>
-  endedAs(balance, "lost") > 0 ? "fail" : balance.completed === balance.accepted ? "pass" : "unknown";
+export function workVerdict(balance: WorkBalance): VerdictKind {
+  if (endedAs(balance, "lost") > 0) return "fail";
+  return balance.completed === balance.accepted ? "pass" : "unknown";
+}
 
 export class InterimChecks implements TraceSink {
   readonly takesRoutine = false;
@@ -69,11 +73,17 @@ export class InterimChecks implements TraceSink {
   readonly #work: RunWork;
   #history: readonly HistoryEvent[] = [];
   #isFaultActive = false;
+  /** The latest start or end of a fault, other than clock skew. */
   #faultNs = 0;
+  /** The latest invocation or completion of an update. */
   #updateNs = 0;
+  /** The latest invocation of any operation. */
   #invokeNs = 0;
+  /** The number of missing writes at the last sample. */
   #missing = 0;
+  /** The last result of `missingWrites`. */
   #counted: { readonly atNs: number; readonly missing: number | null } | undefined;
+  /** Whether the replicas have differed under a fault, or for too long, since they last agreed. */
   #difference: "none" | "fault" | "overdue" = "none";
 
   constructor(scenario: Scenario, world: () => World) {
@@ -85,7 +95,10 @@ export class InterimChecks implements TraceSink {
     this.harm = new InterimHarm(scenario);
     this.follows = new ArchitectureChecks(scenario);
     this.sinks = [this.#log, this.#faults, ...this.#work.sinks, this.harm, this.follows, this];
-    const [converged] = guaranteedChecks(scenario).flatMap((one) => (one.type === "converged" && one.holds ? one : []));
+
+    const [converged] = guaranteedChecks(scenario).flatMap((check) =>
+      check.type === "converged" && check.holds ? check : [],
+    );
     const wiring = converged ? convergenceOf(protocol, config.nodes.length, Infinity) : undefined;
     this.convergence = wiring?.convergence;
     this.convergesWithinNs = converged?.within ?? Infinity;
@@ -117,13 +130,15 @@ export class InterimChecks implements TraceSink {
     const settledNs = Math.max(this.#invokeNs, this.#faults.lastEndNs);
     const ending = { lasting: this.#faults.lasting, settledNs, endNs: world.now, isCutShort: false };
     const quietNs = quietTimeOf(protocol, config.options);
+
     if (notAskedAtEnd(protocol, config.options, ending).length > 0) {
       const reason = `it needs ${formatTime(quietNs)} without operations or faults`;
       return judgeInvariants(true, invariantFacts(world, this.follows, reason));
     }
+
     const undecided = withoutMachine(() => this.follows.examine(world, settledNs, quietNs));
     const facts = invariantFacts(world, this.follows, undecided[0]?.reason);
-    const names = this.follows.names.filter((name) => !undecided.some((one) => one.name === name));
+    const names = this.follows.names.filter((name) => !undecided.some((skipped) => skipped.name === name));
     const atEnd = withoutMachine(() => world.watch.previewEnd(names, world.events - 1, settledNs + quietNs));
     return judgeInvariants(true, { ...facts, violations: [...facts.violations, ...atEnd] });
   }
@@ -137,6 +152,7 @@ export class InterimChecks implements TraceSink {
     const world = this.#world();
     const isRecent = this.#counted?.missing === 0 && world.now - this.#counted.atNs < SAMPLING.ns;
     if (isRecent && this.historyLength > LONG_HISTORY) return 0;
+
     const missing = countLostWrites(world, this.#scenario, this.history, { settledNs: world.now });
     this.#counted = { atNs: world.now, missing };
     return missing;
@@ -145,13 +161,19 @@ export class InterimChecks implements TraceSink {
   /** `lost` includes earlier losses that the replicas do not show now. A missing write is unknown until recovery. */
   loss(): { readonly verdict: VerdictKind; readonly lost: number; readonly missing: number | null } {
     const missing = this.missingWrites();
-    const earlier = this.milestones.reduce((sum, one) => sum + (one.type === "lost" ? one.count : 0), 0);
+    const earlier = this.milestones.reduce(
+      (sum, milestone) => sum + (milestone.type === "lost" ? milestone.count : 0),
+      0,
+    );
     const lost = Math.max(earlier, missing && this.hasRecovered ? missing : 0);
-    return { verdict: lost > 0 ? "fail" : missing === 0 ? "pass" : "unknown", lost, missing };
+
+    if (lost > 0) return { verdict: "fail", lost, missing };
+    return { verdict: missing === 0 ? "pass" : "unknown", lost, missing };
   }
 
   get convergenceVerdict(): VerdictKind {
-    return this.convergence?.isDiverged === false ? "pass" : this.isConvergenceOverdue ? "fail" : "unknown";
+    if (this.convergence?.isDiverged === false) return "pass";
+    return this.isConvergenceOverdue ? "fail" : "unknown";
   }
 
   work(): WorkBalance[] {
@@ -161,8 +183,11 @@ export class InterimChecks implements TraceSink {
   /** False while a write that seems lost may be on a crashed node, or about to be recovered. */
   get hasRecovered(): boolean {
     const world = this.#world();
-    const recoveryNs = RECOVERY_NS[world.protocol.promises?.["linearizable"] === true ? "consensus" : "others"];
+    const isConsensus = world.protocol.promises?.["linearizable"] === true;
+    const recoveryNs = isConsensus ? RECOVERY_NS.consensus : RECOVERY_NS.others;
     if (this.#isDisturbed || world.now - this.#faultNs < recoveryNs) return false;
+
+    // A protocol with elections also needs a leader.
     const voters: readonly { role?: unknown }[] = shownBy(world).filter((shown) => "term" in shown && "role" in shown);
     return voters.length === 0 || voters.some(({ role }) => role === "leader" || role === "primary");
   }
@@ -182,13 +207,14 @@ export class InterimChecks implements TraceSink {
     this.#sampleConvergence(atNs);
   }
 
-  /** The next write may overwrite the evidence of a loss. */
+  /** Samples before the user's next action, since a write may overwrite the evidence of a loss. */
   beforeAction(): void {
     if (this.historyLength < LONG_HISTORY) this.#sampleLoss(this.#world().now);
   }
 
   #sampleLoss(atNs: number): void {
     if (this.#updateNs === 0 || !this.hasRecovered) return;
+
     this.#counted = undefined;
     const missing = this.missingWrites() ?? this.#missing;
     if (missing > this.#missing) this.milestones.push({ type: "lost", atNs, count: missing - this.#missing });
@@ -198,6 +224,7 @@ export class InterimChecks implements TraceSink {
   #sampleConvergence(atNs: number): void {
     if (this.convergence === undefined) return;
     const { convergedAt, isDiverged } = this.convergence;
+
     if (this.isConvergenceOverdue && this.#difference !== "overdue") {
       this.#difference = "overdue";
       this.milestones.push({ type: "overdue", atNs });

@@ -11,9 +11,9 @@ export const doubtRemarks = ({ name, doubtfulReads = [] }: InvariantEvidence): R
   );
 
 /** One run may lack a field or a key that another has, so only what neither run found stays missing or doubtful. */
-export function pooledEvidence(one: InvariantEvidence, other: InvariantEvidence | undefined): InvariantEvidence {
-  if (other === undefined) return one;
-  const both = [other, one];
+export function pooledEvidence(latest: InvariantEvidence, other: InvariantEvidence | undefined): InvariantEvidence {
+  if (other === undefined) return latest;
+  const both = [other, latest];
   const fields = [...new Set(both.flatMap((run) => run.fields))];
   const isFound = (field: string): boolean =>
     both.some((run) => run.fields.includes(field) && !run.missingFields.includes(field));
@@ -23,8 +23,8 @@ export function pooledEvidence(one: InvariantEvidence, other: InvariantEvidence 
     .filter(({ kind, path }) => kind === "number" || !soundReads.includes(path));
   const stateFields = [...new Set(both.flatMap((run) => run.stateFields ?? []))];
   return {
-    name: one.name,
-    evaluations: one.evaluations + other.evaluations,
+    name: latest.name,
+    evaluations: latest.evaluations + other.evaluations,
     fields,
     missingFields: fields.filter((field) => !isFound(field)),
     ...(stateFields.length > 0 && { stateFields }),

@@ -78,7 +78,7 @@ function beforeLastWriteNs({ clients, script, rate, bursts, operations, until }:
   if (clients === 0) return 0;
   if (script !== undefined) return script.findLast(({ f }) => !isReadOnly(f))?.at ?? 0;
   if (typeof rate !== "number") return 0;
-  const weightOf = (some: typeof operations): number => some.reduce((sum, { weight }) => sum + weight, 0);
+  const weightOf = (mix: typeof operations): number => mix.reduce((sum, { weight }) => sum + weight, 0);
   const writeShare = weightOf(operations.filter(({ f }) => !isReadOnly(f))) / weightOf(operations);
   const writesPerSecond = Math.min(rate, bursts?.rate ?? rate) * writeShare;
   return writesPerSecond > 0 ? until - (EMPTY_INTERVALS * seconds(1)) / writesPerSecond : 0;

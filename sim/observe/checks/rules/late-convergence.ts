@@ -9,16 +9,18 @@ import { guaranteedChecks, longestTime } from "../../../scenario/protocol/promis
 
 export const LEAST_OVERTIME_NS = seconds(10);
 
-/** Without a deadline, a repair gets so many of the protocol's longest delay. */
+/** Without a deadline, a repair gets this many times the protocol's longest delay. */
 const ROUNDS = 4;
 
-/** A bundled protocol declares it, if it needs more than the least. */
+/** How long the replicas get to converge. A bundled protocol declares that, if it needs more than the minimum. */
 function timeToConverge({ protocol, config, nodes }: World): number {
   const declared = protocol.convergesWithin?.(config.options, nodes.length) ?? 0;
   const origin = baseChecksOf(protocol)?.origin;
-  if (origin && origin.options === protocol.options && origin.promises === protocol.promises) return declared;
-  const [promised] = guaranteedChecks({ protocol, world: config }).flatMap((one) =>
-    one.type === "converged" ? one.within : [],
+  const isAsBundled = origin && origin.options === protocol.options && origin.promises === protocol.promises;
+  if (isAsBundled) return declared;
+
+  const [promised] = guaranteedChecks({ protocol, world: config }).flatMap((check) =>
+    check.type === "converged" ? check.within : [],
   );
   return Math.max(declared, promised ?? ROUNDS * longestTime(protocol, config.options));
 }

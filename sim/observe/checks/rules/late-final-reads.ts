@@ -1,6 +1,8 @@
 /**
- * Final reads for a scenario that has none, or too few. Reads inside the run would change its metrics and its other checks, so the
- * run is repeated without its checks, and continues past its end.
+ * Adds final reads to a scenario that has none, or too few. A final read reads a written key after the workload ends.
+ *
+ * Reads inside the run would change its metrics and its other checks. So the run is repeated without its checks, and
+ * continues past its end to make the reads. Only the history of that longer run is used.
  */
 import type { Operation } from "../../../check/history.ts";
 import type { Verdict } from "../../../check/verdict.ts";
@@ -23,7 +25,7 @@ import type { Run } from "../../../run/run.ts";
 import { runningOf } from "../../judge.ts";
 import type { Repeat } from "../../../run/observer.ts";
 
-/** Beyond ten times the run's own events: an exchange of messages may never end. */
+/** The longer run may take ten times the original's events plus this many. An exchange of messages may never end. */
 const SPARE_STEPS = 1_000_000;
 const KEYS_PER_SECOND = 100;
 
@@ -35,13 +37,13 @@ interface AddedReads {
 
 export class LateFinalReads {
   readonly #run: Run;
-  readonly #own: () => readonly Operation[];
+  readonly #runOperations: () => readonly Operation[];
   /** Set during a review. A run that is itself a rerun adds no reads. */
   repeat: Repeat | undefined;
   #added: AddedReads | undefined;
 
-  constructor(run: Run, own: () => readonly Operation[]) {
-    this.#own = own;
+  constructor(run: Run, runOperations: () => readonly Operation[]) {
+    this.#runOperations = runOperations;
     this.#run = run;
   }
 
@@ -49,15 +51,22 @@ export class LateFinalReads {
   added(): AddedReads | undefined {
     const { scenario, options, isOver, isStopped } = this.#run;
     const f = this.#readOperation;
-    if (this.#added !== undefined || f === undefined || this.repeat === undefined) return this.#added;
-    if (options.host !== undefined || !isOver || isStopped) return undefined;
+    if (this.#added !== undefined) return this.#added;
+    if (f === undefined || this.repeat === undefined) return undefined;
+    const canRepeat = options.host === undefined && isOver && !isStopped;
+    if (!canRepeat) return undefined;
     if (scenario.world.workload.final !== undefined && !this.#lacksKeys) return undefined;
-    const config = extended(scenario, f, keysToRead(this.#run, this.#own()));
+
+    const config = configWithFinalReads(scenario, f, keysToRead(this.#run, this.#runOperations()));
     const operations = historyOf(this.#run, config, this.repeat);
-    return (this.#added = operations && { operations, atNs: config.workload.final!.at });
+    this.#added = operations && { operations, atNs: config.workload.final!.at };
+    return this.#added;
   }
 
-  /** A script, a test or a protocol without a known read may make final reads of its own. */
+  /**
+   * The operation that added reads use. Undefined for an explicit schedule, a test, a protocol without a known read, or
+   * a scenario whose final reads use another operation.
+   */
   get #readOperation(): string | undefined {
     const { protocol, world } = this.#run.scenario;
     const f = readOperationOf(protocol);
@@ -67,7 +76,7 @@ export class LateFinalReads {
 
   /** Whether the run ended before its own final reads had reached every written key. */
   get #lacksKeys(): boolean {
-    return unreadKeys(this.#own()).length > 0;
+    return unreadKeys(this.#runOperations()).length > 0;
   }
 
   /** `check` without an argument checks the run's own history. */
@@ -75,16 +84,22 @@ export class LateFinalReads {
     const { scenario, options, isOver, isStopped, world, faults } = this.#run;
     const { workload } = scenario.world;
     if (this.#readOperation === undefined) return check();
-    const own = workload.final && check();
-    if (own !== undefined && (own.verdict !== "pass" || !this.#lacksKeys)) return own;
-    if (options.host !== undefined || !isOver || isStopped)
-      return own ?? (workload.script === undefined ? withoutFinalReads(check()) : check());
-    const { operations } = this.added() ?? {};
-    if (operations === undefined) return own ?? withoutFinalReads(check());
+
+    // The run's own final reads decide, unless they pass without reaching every written key.
+    const original = workload.final && check();
+    if (original !== undefined && (original.verdict !== "pass" || !this.#lacksKeys)) return original;
+
+    const canRepeat = options.host === undefined && isOver && !isStopped;
+    if (!canRepeat) return original ?? (workload.script === undefined ? withoutFinalReads(check()) : check());
+    const operations = this.added()?.operations;
+    if (operations === undefined) return original ?? withoutFinalReads(check());
+
     const verdict = withUnreadKeys(check(operations), operations);
     if (verdict.failure === undefined) return { ...verdict, witness: undefined };
+
+    // The counterexample refers to the longer run, so the failure is placed at the last event of this one.
     const active = faults.lasting.length === 0 ? "" : `, and a fault was active at its end (${faults.lasting[0]})`;
-    const setting = own === undefined ? "set `workload.final` to choose their time and" : "raise `duration` to";
+    const setting = original === undefined ? "set `workload.final` to choose their time and" : "raise `duration` to";
     const advice = `${setting} see them in the replay`;
     const detail = `${verdict.detail}. The final reads were added after the run (${formatInstant(world.now)})${active}; ${advice}`;
     const failure = { ...verdict.failure, operations: [], event: world.events - 1, time: world.now };
@@ -97,7 +112,9 @@ const writtenKeys = (operations: readonly Operation[]): Set<string> =>
 
 function unreadKeys(operations: readonly Operation[]): string[] {
   const read = new Set(
-    operations.flatMap((one) => (one.client.startsWith(FINAL) && one.outcome === "ok" ? one.key : [])),
+    operations.flatMap((operation) =>
+      operation.client.startsWith(FINAL) && operation.outcome === "ok" ? operation.key : [],
+    ),
   );
   return [...writtenKeys(operations)].filter((key) => !read.has(key));
 }
@@ -113,15 +130,19 @@ function keysToRead({ world }: Run, operations: readonly Operation[]): Pick<Fina
   const written = writtenKeys(operations);
   const keys = [...(written.size > 0 ? written : new Set(operations.map(({ key }) => key)))];
   if (world.protocol.holds === undefined) return { keys };
+
   try {
-    const held = withoutMachine(() =>
+    const heldByNode = withoutMachine(() =>
       world.nodes.map(
         ({ acting }) => acting && keys.filter((key) => acting.protocol.holds?.(acting.state, key) !== false),
       ),
     );
-    const covered = new Set(held.flat());
-    const orphans = keys.filter((key) => !covered.has(key));
-    return { keys, keysByNode: held.map((own) => (own === undefined ? keys : [...own, ...orphans])) };
+    const covered = new Set(heldByNode.flat());
+    const unheld = keys.filter((key) => !covered.has(key));
+    return {
+      keys,
+      keysByNode: heldByNode.map((nodeKeys) => (nodeKeys === undefined ? keys : [...nodeKeys, ...unheld])),
+    };
   } catch {
     return { keys };
   }
@@ -132,18 +153,26 @@ function withoutFinalReads({ consistency, model, algorithm, operations }: Verdic
   return { verdict: "unknown", consistency, model, algorithm, operations, explored: 0, detail };
 }
 
-function extended(scenario: Scenario, f: string, toRead: Pick<FinalConfig, "keys" | "keysByNode">): WorldConfig {
+/** The longer run. Unless the scenario sets their time, its reads wait for the replicas to converge after the last fault. */
+function configWithFinalReads(
+  scenario: Scenario,
+  f: string,
+  toRead: Pick<FinalConfig, "keys" | "keysByNode">,
+): WorldConfig {
   const { world: config, protocol } = scenario;
   const { workload, duration, zones, nodes, options } = config;
   const { file, reader } = readPromises(protocol, options);
-  const deadlines = [...expectationsOf(scenario), ...expectations(file, reader)].map((one) =>
-    one.type === "converged" ? one.within : 0,
+  const deadlines = [...expectationsOf(scenario), ...expectations(file, reader)].map((expectation) =>
+    expectation.type === "converged" ? expectation.within : 0,
   );
   const waitNs = Math.max(finalAfter(protocol, options), ...deadlines);
+
   const faults = config.faults.map((fault) => untilEnd(fault, duration));
   const quietNs = Math.max(workload.until + workload.timeout, ...faults.map(latestEndOf));
   const at = workload.final?.at ?? Math.max(duration, quietNs + waitNs);
+  // New final reads need one more client for each node, in that node's zone.
   const readers = workload.final === undefined ? zones.slice(0, nodes.length) : [];
+
   return {
     ...config,
     faults,
@@ -160,8 +189,11 @@ function untilEnd(fault: FaultConfig, endNs: number): FaultConfig {
 }
 
 function latestEndOf({ start, lasts }: FaultConfig): number {
-  const startNs = start.type === "at" ? start.at[1] : start.between![1] + (start.type === "when" ? start.after[1] : 0);
-  return startNs + (lasts?.[1] ?? 0);
+  const longestNs = lasts?.[1] ?? 0;
+  if (start.type === "at") return start.at[1] + longestNs;
+
+  const delayNs = start.type === "when" ? start.after[1] : 0;
+  return start.between![1] + delayNs + longestNs;
 }
 
 /** Undefined if the longer run does not end. */
@@ -175,11 +207,14 @@ function historyOf(run: Run, config: WorldConfig, repeat: Repeat): Operation[] |
     stop: undefined,
     monitoring: undefined,
   } as const;
-  const { seen: isCutOff } = repeat(
+
+  const { seen: isUnfinished } = repeat(
     { ...scenario, ...unchecked, world: config },
     { sinks: [log], purpose: "search", strict: run.world.isStrict },
     (longer) => advanceToEnd(longer, 10 * run.events + SPARE_STEPS),
   );
-  if (isCutOff) return undefined;
-  return log.operations().map((one) => ({ ...one, notes: { ...one.notes, isFinal: one.client.startsWith(FINAL) } }));
+  if (isUnfinished) return undefined;
+  return log
+    .operations()
+    .map((operation) => ({ ...operation, notes: { ...operation.notes, isFinal: operation.client.startsWith(FINAL) } }));
 }

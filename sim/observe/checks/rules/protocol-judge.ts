@@ -20,14 +20,17 @@ function missingHandlers(notes: readonly TimedNote[]): Remark[] {
   return [...new Set(unserved.map(({ operation }) => operation))].map((operation) => {
     const nodes = unserved.filter((note) => note.operation === operation).map(({ node }) => node);
     const have = byCount(nodes.length, "has", "have");
-    const cure = "Clients choose among all nodes; for programs that differ, use `services`";
-    const text = `${listOf(nodes)} ${have} no handler for \`${operation}\`, so its requests there got no reply. ${cure}`;
+    const advice = "Clients choose among all nodes; for programs that differ, use `services`";
+    const text = `${listOf(nodes)} ${have} no handler for \`${operation}\`, so its requests there got no reply. ${advice}`;
     return remark("operation.unhandled", operation, text);
   });
 }
 
 /** Checks the scenario's expectations and the protocol's guarantees, and that clients were served at all. */
-function judgeProtocol(run: Run, { own, facts, work, ending, end, tallies, stoppedBy }: RunFacts): Judgement {
+function judgeProtocol(
+  run: Run,
+  { own: expectationResults, facts, work, ending, end, tallies, stoppedBy }: RunFacts,
+): Judgement {
   const { scenario, faults, options } = run;
   const { expect, promised, world } = scenario;
   const { clients } = world.workload;
@@ -44,13 +47,19 @@ function judgeProtocol(run: Run, { own, facts, work, ending, end, tallies, stopp
     },
   };
   const { results, notAsked } = judgePromises(promised ?? [], facts, room);
-  const isWhole = world.schedule === undefined && stoppedBy === undefined;
-  const isAsked = isWhole && clients > 0 && ![...own, ...results].some(({ verdict }) => verdict === "fail");
-  const judged = expect.map((one, index) => [one, own[index] as ExpectationResult] as const);
+  const isFullRun = world.schedule === undefined && stoppedBy === undefined;
+  const checksAnswers =
+    isFullRun && clients > 0 && ![...expectationResults, ...results].some(({ verdict }) => verdict === "fail");
+  const judged = expect.map(
+    (expectation, index) => [expectation, expectationResults[index] as ExpectationResult] as const,
+  );
   const hasOnlyDefaults = hasOnlyDefaultChecks(scenario);
-  const unanswered = isAsked && judgeAnswers(facts.metrics, tallies, judged, hasOnlyDefaults);
-  const undone = isWhole && hasOnlyDefaults ? judgeWork(scenario, work, end) : [];
-  return { expectations: [...own, ...results, ...undone, ...(unanswered ? [unanswered] : [])], notAsked };
+  const unanswered = checksAnswers && judgeAnswers(facts.metrics, tallies, judged, hasOnlyDefaults);
+  const undone = isFullRun && hasOnlyDefaults ? judgeWork(scenario, work, end) : [];
+  return {
+    expectations: [...expectationResults, ...results, ...undone, ...(unanswered ? [unanswered] : [])],
+    notAsked,
+  };
 }
 
 export const protocolRunning: Running = {

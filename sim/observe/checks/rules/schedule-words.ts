@@ -54,7 +54,7 @@ function inFlightText(messages: readonly MessageInFlight[], step: ScheduleStep):
     `${name} from ${from} to ${to} ${shorten(formatFields(contents, ["type"]), LONGEST_VALUE)}`.trim(),
   );
   const receivers = new Map<string, Set<string>>();
-  for (const { name, from, to } of messages.filter((one) => !onLink.includes(one))) {
+  for (const { name, from, to } of messages.filter((message) => !onLink.includes(message))) {
     const sent = `${name} from ${from}`;
     receivers.set(sent, (receivers.get(sent) ?? new Set<string>()).add(to));
   }
@@ -66,7 +66,8 @@ export function assertionText({ node, mismatch }: FailedAssertion): string {
   const { path, expected, found, known } = mismatch;
   const wanted = `expected ${formatValue(expected, LONGEST_VALUE)}`;
   if (known !== undefined) return `${node} has no ${path}, ${wanted}. Fields there: ${known.join(", ") || "none"}`;
-  if (Array.isArray(expected) && Array.isArray(found))
+  if (Array.isArray(expected) && Array.isArray(found)) {
     return `${node}'s ${path} has length ${found.length}, expected ${expected.length}: ${formatValue(found, LONGEST_VALUE)}`;
+  }
   return `${node}'s ${path} is ${formatValue(found, LONGEST_VALUE)}, ${wanted}`;
 }

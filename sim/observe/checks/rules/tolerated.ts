@@ -10,18 +10,21 @@ export function hadToleratedFaults({ scenario: { protocol, world }, faults }: Ru
   const { nodes, options } = world;
   const declared = protocol.swarm?.tolerates?.({ nodes, options, rules: protocol.rules });
   if (declared === undefined || world.faults.some(({ params }) => Object(params).lose === "disk")) return false;
+
   const excluded = ["twin", ...(protocol.swarm?.without ?? []), ...(declared.without ?? [])];
   const down = new Set<string>();
   const unreachable = new Set<string>();
+
   for (const { fault, did, command, untilNs, nodes: targets, to = [] } of faults.results()) {
     if (!did) continue;
     if (command !== undefined || excluded.includes(fault)) return false;
     if (hasEffect(fault, "diskDamage") || hasEffect(fault, "membership")) return false;
     if (untilNs !== null || !stays(fault)) continue;
-    const blocksClients = fault === "block" && !targets.some((one) => nodes.includes(one));
+    const blocksClients = fault === "block" && !targets.some((target) => nodes.includes(target));
     if (blocksClients) for (const node of to) unreachable.add(node);
     else if (OUTAGES.includes(fault)) for (const node of targets) down.add(node);
     else return false;
   }
+
   return down.size <= declared.down && unreachable.size <= (declared.unreachable ?? 0);
 }

@@ -1,4 +1,7 @@
-/** A run's work: what became of it, and what is left undone. */
+/**
+ * Reports on a run's work, that is, the items such as jobs that a protocol accepts and should complete. A run that
+ * leaves its work undone does not show that the protocol works, so without `expect` its verdict is unknown.
+ */
 import { completedText, openText } from "../../../explain/work.ts";
 import { labelledInfo, metricsJson, type MetricValues } from "../../../metrics/index.ts";
 import type { RunEnd } from "../../../metrics/kinds/gaps.ts";
@@ -24,7 +27,8 @@ export class RunWork {
   readonly #scenario: Scenario;
 
   constructor(scenario: Scenario) {
-    const { protocol, world } = (this.#scenario = scenario);
+    this.#scenario = scenario;
+    const { protocol, world } = scenario;
     const clients = outsiders(world).slice(0, world.workload.clients);
     this.sinks = Object.entries(protocol.work ?? {}).map(
       ([name, work]) => new WorkWatch(name, work, world.options, clients, floorsFor(world.workload.timeout).partialNs),
@@ -35,26 +39,36 @@ export class RunWork {
   finish({ endNs, isFaultActive }: RunEnd, measured: MetricValues): WorkDone {
     const balances = this.sinks.flatMap((watch) => watch.balance(endNs, isFaultActive) ?? []);
     const values = { ...measured, ...workValues(this.#scenario.protocol.work, balances) };
-    const own = askProtocol(this.#scenario, values);
-    const problem = this.sinks.map((watch) => watch.problem).find((one) => one !== undefined);
+
+    const declared = unfinishedByProtocol(this.#scenario, values);
+    const problem = this.sinks.map((watch) => watch.problem).find((text) => text !== undefined);
     const late = balances.find(({ overdue }) => overdue > 0);
     const idle = balances.find(({ accepted, open }) => open === accepted);
-    const undone = problem ?? (late && openText(late.overdue, "overdue", late)) ?? own ?? (idle && completedText(idle));
+
+    // The first reason that applies is reported.
+    let undone = problem;
+    undone ??= late && openText(late.overdue, "overdue", late);
+    undone ??= declared;
+    undone ??= idle && completedText(idle);
     return { balances, values, undone };
   }
 }
 
 export function workResult({ balances, undone }: WorkDone): Pick<RunResult, "work" | "unfinished"> {
-  const clause = undone ?? fruitless(balances);
+  const clause = undone ?? neverCompletedText(balances);
   return {
     ...(balances.length > 0 && { work: balances }),
     ...(clause !== undefined && { unfinished: asSentence(clause) }),
   };
 }
 
-/** Calls `unfinished`, for which a duration has its name with and without `Ns`. Throws an InputError on a typo. */
-function askProtocol({ protocol, protocolName }: Scenario, values: MetricValues): string | undefined {
+/**
+ * Calls the protocol's `unfinished` with the metrics, and turns its sentence into a clause. A duration can be read with
+ * or without the suffix `Ns`. Reading an unknown metric throws an InputError.
+ */
+function unfinishedByProtocol({ protocol, protocolName }: Scenario, values: MetricValues): string | undefined {
   if (protocol.unfinished === undefined) return undefined;
+
   const checked = new Proxy({ ...values, ...metricsJson(values) } as MetricValues, {
     get(known, name) {
       if (typeof name === "symbol" || name in known || name === "toJSON") return Reflect.get(known, name);
@@ -67,12 +81,11 @@ function askProtocol({ protocol, protocolName }: Scenario, values: MetricValues)
       );
     },
   });
+
   const sentence = protocol.unfinished(checked);
-  return sentence
-    ? String(sentence)
-        .replace(/\.$/, "")
-        .replace(/^\p{Lu}(?=\p{Ll}+ )/u, (first) => first.toLowerCase())
-    : undefined;
+  if (!sentence) return undefined;
+  const withoutPeriod = String(sentence).replace(/\.$/, "");
+  return withoutPeriod.replace(/^\p{Lu}(?=\p{Ll}+ )/u, (first) => first.toLowerCase());
 }
 
 /** The verdict on the work of a run without `expect`. Nothing if the work got done. */
@@ -82,16 +95,19 @@ export function judgeWork(
   { servesClients, isFaultActive }: RunEnd,
 ): ExpectationResult[] {
   if (protocol.unfinished === undefined && protocol.work === undefined) return [];
+
   // With clients, the skipped `progress` already says so.
   const mayHaveStopped = isFaultActive && !servesClients;
-  const what = undone ?? fruitless(balances) ?? (mayHaveStopped ? "a fault was still active at the end" : undefined);
+  const what =
+    undone ?? neverCompletedText(balances) ?? (mayHaveStopped ? "a fault was still active at the end" : undefined);
   if (what === undefined) return [];
+
   const detail = `${asSentence(what)} The run does not show that the protocol works.`;
   return [{ name: "work", verdict: "unknown", detail }];
 }
 
 /** Work of which no item completed, as a clause. */
-function fruitless(balances: readonly WorkBalance[]): string | undefined {
+function neverCompletedText(balances: readonly WorkBalance[]): string | undefined {
   const balance = balances.find(({ completed }) => completed === 0);
   return balance && completedText(balance);
 }

@@ -27,9 +27,9 @@ export class InSyncWatch {
     this.#changedNs = Infinity;
     for (const { partition, inSync, needed } of declaredBy(this.#world, (live, facts) => live.inSync?.(facts))) {
       const open = this.#open.get(partition);
-      if (inSync < Math.min(needed, open?.inSync ?? Infinity))
+      if (inSync < Math.min(needed, open?.inSync ?? Infinity)) {
         this.#open.set(partition, { partition, inSync, needed, fromNs: open?.fromNs ?? nowNs, untilNs: nowNs });
-      else if (inSync >= needed && open !== undefined) {
+      } else if (inSync >= needed && open !== undefined) {
         this.#open.delete(partition);
         this.#ended.push({ ...open, untilNs: nowNs });
       }
@@ -38,7 +38,7 @@ export class InSyncWatch {
 
   finish(): SyncShortfall[] {
     if (this.#changedNs < Infinity) this.#read(this.#changedNs);
-    const open = Array.from(this.#open.values(), (one) => ({ ...one, untilNs: this.#world.now }));
+    const open = Array.from(this.#open.values(), (shortfall) => ({ ...shortfall, untilNs: this.#world.now }));
     return [...this.#ended, ...open].sort((a, b) => a.fromNs - b.fromNs);
   }
 }

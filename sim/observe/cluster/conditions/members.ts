@@ -9,10 +9,10 @@ import { factsOf } from "../../clients/obstacles.ts";
 /** Empty if the hook throws: a variant may inherit it, and have another state. */
 export function declaredBy<Item>(
   world: World,
-  ask: (live: Live, facts: LiveFacts) => readonly Item[] | undefined,
+  hook: (live: Live, facts: LiveFacts) => readonly Item[] | undefined,
 ): Item[] {
   try {
-    return withoutMachine(() => [...(ask(world.protocol.live ?? {}, factsOf(world)) ?? [])]);
+    return withoutMachine(() => [...(hook(world.protocol.live ?? {}, factsOf(world)) ?? [])]);
   } catch {
     return [];
   }
@@ -22,8 +22,8 @@ export const membersOf = (world: World): MemberCondition[] => declaredBy(world, 
 
 export function heldDeadIn(members: readonly MemberCondition[], world: World): Conditions["heldDead"] {
   const running = new Set(world.nodes.flatMap(({ id, isRunning }) => (isRunning ? id : [])));
-  const views = members.flatMap((one) =>
-    one.type === "heldDead" && running.has(one.node) && running.has(one.by) ? one : [],
+  const views = members.flatMap((member) =>
+    member.type === "heldDead" && running.has(member.node) && running.has(member.by) ? member : [],
   );
   const named = (field: "node" | "by"): string[] => {
     const names = new Set(views.map((view) => view[field]));
@@ -44,7 +44,8 @@ export function formerReplicas(
   );
   return founders.flatMap((node) => {
     const { isUp, isThere } = world.node(world.endpoint(node));
-    const absence = !isThere ? "left" : isUp ? "dropped" : "down";
+    const presentState = isUp ? "dropped" : "down";
+    const absence = isThere ? presentState : "left";
     const why = gone.get(node) ?? (withState.has(node) ? undefined : absence);
     return why === undefined ? [] : { node, why };
   });

@@ -6,7 +6,7 @@ import { Electorate } from "../leader-gaps/electorate.ts";
 
 interface Term {
   readonly event: number;
-  /** Those that reached a quorum when they stood. A minority's candidates lose without splitting anything. */
+  /** Those that could reach a quorum when their election started. A minority's candidates lose without a split vote. */
   readonly candidates: Set<number>;
   isWon: boolean;
 }
@@ -26,10 +26,10 @@ export class SplitVoteWatch {
     if (term === undefined) return;
     const part = partOf(name);
     const terms = this.#terms.get(part) ?? new Map<unknown, Term>();
-    const own = terms.get(term) ?? { event: id, candidates: new Set(), isWon: false };
-    this.#terms.set(part, terms.set(term, own));
-    if (withinPart(name) === ELECTED) own.isWon = true;
-    else if (this.#reachesQuorum(node, part)) own.candidates.add(node);
+    const election = terms.get(term) ?? { event: id, candidates: new Set(), isWon: false };
+    this.#terms.set(part, terms.set(term, election));
+    if (withinPart(name) === ELECTED) election.isWon = true;
+    else if (this.#reachesQuorum(node, part)) election.candidates.add(node);
   }
 
   #reachesQuorum(node: number, part: string): boolean {

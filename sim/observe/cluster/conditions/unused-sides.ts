@@ -25,8 +25,9 @@ export class UnusedSideWatch {
     if (kind === "fault" && (name === "partition" || name === "isolate")) {
       this.#reached.set(fault, new Set());
       this.#active = [...this.#active.filter(isActive), this.#faults.all.at(-1)!];
-    } else if (kind === "deliver" && operation >= 0 && this.#world.isClient(peer))
+    } else if (kind === "deliver" && operation >= 0 && this.#world.isClient(peer)) {
       for (const span of this.#active) if (isActive(span)) this.#reached.get(span.id)!.add(this.#world.nameOf(node));
+    }
   }
 
   #unusedIn(span: FaultSpan, replicas: readonly string[]): UnusedSide[] {

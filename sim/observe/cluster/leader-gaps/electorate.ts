@@ -40,9 +40,9 @@ export class Electorate {
   get shortfall(): Shortfall | undefined {
     let best: Shortfall = { type: "noQuorum", largest: 0, needed: 1, voters: 0 };
     for (const node of this.roles.keys()) {
-      const own = this.shortfallOf(node);
-      if (own === undefined) return undefined;
-      if (own.largest >= best.largest) best = own;
+      const shortfall = this.shortfallOf(node);
+      if (shortfall === undefined) return undefined;
+      if (shortfall.largest >= best.largest) best = shortfall;
     }
     return best;
   }

@@ -12,11 +12,14 @@ interface Change extends CallWritten {
 class Copy {
   /** By key, in the source's order. */
   readonly missing = new Map<string, Change[]>();
+  /** By key: the newest change that the copy has applied. */
   readonly #newest = new Map<string, Change>();
   /** By key and cause. */
   readonly #changes = new Map<string, Change>();
+  /** The changes that the copy applied before the source reported them, by key and cause. */
   readonly #early = new Set<string>();
 
+  /** The source made a change. */
   change(change: Change): void {
     const { key, cause } = change;
     if (this.#changes.has(`${cause} ${key}`)) return;
@@ -25,17 +28,27 @@ class Copy {
     if (this.#early.delete(`${cause} ${key}`)) this.apply(change, true);
   }
 
-  /** A value replaces the older ones. Writing an older one afterwards makes the newest missing again. */
+  /**
+   * The copy applied a change, or rejected it if not `isWritten`. A value replaces the older ones. Writing an older one
+   * afterwards makes the newest missing again.
+   */
   apply({ key, cause, value }: CallWritten, isWritten: boolean): void {
     const change = this.#changes.get(`${cause} ${key}`);
-    if (change === undefined) return void this.#early.add(`${cause} ${key}`);
+    if (change === undefined) {
+      this.#early.add(`${cause} ${key}`);
+      return;
+    }
+
     const newest = this.#newest.get(key) ?? change;
-    const isKept = (one: Change): boolean => (value === undefined ? one !== change : one.event > change.event);
-    const rest = (this.missing.get(key) ?? []).filter(isKept);
+    const isKept = (missing: Change): boolean =>
+      value === undefined ? missing !== change : missing.event > change.event;
+    const stillMissing = (this.missing.get(key) ?? []).filter(isKept);
+
     const overwrites = isWritten && value != null && equal(value, change.value) && !equal(value, newest.value);
     if (newest.event <= change.event) this.#newest.set(key, change);
-    else if (overwrites && !rest.includes(newest)) rest.unshift(newest);
-    if (rest.length > 0) this.missing.set(key, rest);
+    else if (overwrites && !stillMissing.includes(newest)) stillMissing.unshift(newest);
+
+    if (stillMissing.length > 0) this.missing.set(key, stillMissing);
     else this.missing.delete(key);
   }
 }
@@ -60,9 +73,9 @@ export class CopyReader implements ReplicaReader {
   event({ id, kind, name, data }: TraceEvent): void {
     const isWritten = withinPart(name) === "call.written";
     if (kind !== "emit" || (!isWritten && withinPart(name) !== "call.rejected")) return;
-    this.#copies.forEach((copy, at) => {
-      if (partOf(name) === this.names[at]) copy.apply(data as CallWritten, isWritten);
-      if (partOf(name) !== this.#sources[at] || !isWritten) return;
+    this.#copies.forEach((copy, index) => {
+      if (partOf(name) === this.names[index]) copy.apply(data as CallWritten, isWritten);
+      if (partOf(name) !== this.#sources[index] || !isWritten) return;
       copy.change({ ...(data as CallWritten), event: id });
       this.#lastChange = id;
     });
@@ -74,7 +87,8 @@ export class CopyReader implements ReplicaReader {
 
   mark(): Mark | undefined {
     const last = this.#lastChange;
-    const mark: Mark = (at) => [...this.#copies[at]!.missing.values()].flat().filter((one) => one.event <= last).length;
+    const mark: Mark = (index) =>
+      [...this.#copies[index]!.missing.values()].flat().filter((change) => change.event <= last).length;
     return this.isMeasured ? mark : undefined;
   }
 }

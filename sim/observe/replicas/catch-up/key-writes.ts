@@ -1,4 +1,8 @@
-/** For each data type: which of a key's acknowledged writes a replica's value reflects. Times are event ids. */
+/**
+ * For each data type: which of a key's acknowledged writes a replica's value reflects. A value reflects a write if it
+ * includes the write's effect, or comes from a write that may have replaced it. The *source* of a value is the write
+ * that produced it. Times are event ids.
+ */
 import { identityOf } from "../../../metrics/staleness/history.ts";
 
 export interface Write {
@@ -26,12 +30,14 @@ export interface KeyWrites {
   read(value: unknown, now: number, oldest: number, version?: number): Reflects | undefined;
 }
 
-/** A write replaces all that it is not known to precede. */
-const replacedBy = (source: Write | undefined, now: number): Reflects => {
-  const applied = source === undefined ? -1 : (source.applied ??= now);
+/** `source` may have replaced any write that was invoked before it was applied. Without a source, none is replaced. */
+function replacedBy(source: Write | undefined, now: number): Reflects {
+  if (source !== undefined) source.applied ??= now;
+  const applied = source?.applied ?? -1;
   return ({ invoked }) => invoked <= applied;
-};
+}
 
+/** A `cas` or a `replace` has the new value as the second element of its argument. */
 export function writtenValue({ name, argument }: Write): unknown {
   if (name === "delete") return null;
   return name !== "write" && Array.isArray(argument) ? argument[1] : argument;
@@ -69,17 +75,21 @@ class Siblings implements KeyWrites {
 
   read(value: unknown, now: number, oldest: number): Reflects | undefined {
     if (value !== null && !Array.isArray(value)) return undefined;
-    const sourcesOf = (list: unknown): Write[] =>
-      Array.isArray(list) ? list.flatMap((one) => this.#sources.get(identityOf(one)) ?? []) : [];
-    const reflected = new Set(sourcesOf(value));
-    for (const { name, argument, invoked } of reflected)
-      if (name === "replace" && invoked > oldest)
-        for (const seen of sourcesOf(Object(argument)[0])) reflected.add(seen);
-    const resets = [...reflected].filter(({ name }) => name === "write").map((one) => replacedBy(one, now));
+    const writesOf = (list: unknown): Write[] =>
+      Array.isArray(list) ? list.flatMap((sibling) => this.#sources.get(identityOf(sibling)) ?? []) : [];
+
+    // Iteration also visits the writes that it adds, so this follows chains of replacements.
+    const reflected = new Set(writesOf(value));
+    for (const { name, argument, invoked } of reflected) {
+      if (name === "replace" && invoked > oldest) for (const seen of writesOf(Object(argument)[0])) reflected.add(seen);
+    }
+
+    const resets = [...reflected].filter(({ name }) => name === "write").map((write) => replacedBy(write, now));
     return (write) => reflected.has(write) || resets.some((replaces) => replaces(write));
   }
 }
 
+/** A set. The source of an element's presence is its latest `add`, and that of its absence is its latest `remove`. */
 class Elements implements KeyWrites {
   readonly #adds = new Map<unknown, Write>();
   readonly #removes = new Map<unknown, Write>();
@@ -93,7 +103,9 @@ class Elements implements KeyWrites {
     const present = new Set(value?.map(identityOf));
     return (write) => {
       const element = identityOf(write.argument);
-      return replacedBy((present.has(element) ? this.#adds : this.#removes).get(element), now)(write);
+      const sources = present.has(element) ? this.#adds : this.#removes;
+      const isReflected = replacedBy(sources.get(element), now);
+      return isReflected(write);
     };
   }
 }
@@ -105,7 +117,8 @@ class Counter implements KeyWrites {
   invoke(): void {}
 
   acknowledge(write: Write): void {
-    write.total = this.#total += typeof write.argument === "number" ? write.argument : 1;
+    this.#total += typeof write.argument === "number" ? write.argument : 1;
+    write.total = this.#total;
   }
 
   read(value: unknown): Reflects | undefined {

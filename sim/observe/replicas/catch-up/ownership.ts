@@ -31,8 +31,9 @@ export class Ownership {
 
   /** The last time after `sinceNs` at which the node was no replica of the key, or else `sinceNs`. */
   since(node: number, key: string, sinceNs: number): number {
-    for (let at = this.#snapshots.length - 1; at >= 0 && this.#snapshots[at]!.atNs > sinceNs; at -= 1)
+    for (let at = this.#snapshots.length - 1; at >= 0 && this.#snapshots[at]!.atNs > sinceNs; at -= 1) {
       if (this.#snapshots[at]!.holds[node]?.(key) !== true) return this.#snapshots[at]!.atNs;
+    }
     return sinceNs;
   }
 }

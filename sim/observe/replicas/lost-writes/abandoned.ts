@@ -7,13 +7,14 @@ export type IsAbandoned = (node: number, log?: string) => boolean;
 /** Call it inside `withoutMachine`. */
 export function abandonedIn({ nodes }: World): IsAbandoned {
   try {
-    const all = nodes.map(({ acting, isByzantine }) =>
+    const epochsByNode = nodes.map(({ acting, isByzantine }) =>
       isByzantine ? {} : (acting?.protocol.epochs?.(acting.state) ?? {}),
     );
     const newest = new Map<string, number>();
-    for (const [log, { epoch, leads }] of all.flatMap((epochs) => Object.entries(epochs)))
+    for (const [log, { epoch, leads }] of epochsByNode.flatMap((epochs) => Object.entries(epochs))) {
       if (leads) newest.set(log, Math.max(epoch, newest.get(log) ?? epoch));
-    return (node, log = "") => (all[node]![log]?.epoch ?? Infinity) < (newest.get(log) ?? -Infinity);
+    }
+    return (node, log = "") => (epochsByNode[node]![log]?.epoch ?? Infinity) < (newest.get(log) ?? -Infinity);
   } catch {
     // A variant may inherit the function, and have another state.
     return () => false;

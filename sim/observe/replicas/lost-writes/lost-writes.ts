@@ -1,4 +1,7 @@
-/** Joins what the record of copies found with the check of final values, and groups it for the result. */
+/**
+ * A run has two sources of lost writes: the check of final values, which uses the clients' history, and the record of
+ * which replicas have each write (its copies). This file merges them, and groups the writes by cause for the result.
+ */
 import type { Operation } from "../../../check/history.ts";
 import { groupBy } from "../../../data/group-by.ts";
 import type { FateLog } from "../../../record/operations.ts";
@@ -7,34 +10,44 @@ import type { CopyFindings } from "../../../record/copies/record.ts";
 import type { Write } from "../../../record/copies/writes.ts";
 
 /**
- * A faulty protocol can misreport its copies, so each key gets the higher of the two counts. `found` has the writes behind
- * `count`, unless those cannot be identified.
+ * A faulty protocol can misreport its copies, so each key gets the higher of the two counts. `count` is from the check of
+ * final values, and `found` has those of its writes that can be identified. `gone` is from the record of copies.
  */
 export function withGoneWrites(count: number | null, found: readonly Operation[], gone: readonly Write[]) {
-  const byKey = groupBy(found, ({ key }) => key);
-  const ids = new Map(Array.from(byKey, ([key, own]) => [key, own.map(({ invokeEvent }) => invokeEvent)]));
-  let more = 0;
-  for (const [key, own] of groupBy(gone, (write) => write.key)) {
-    const surplus = own.length - (byKey.get(key)?.length ?? 0);
-    if (surplus < 0) continue;
-    more += surplus;
-    ids.set(
+  const foundByKey = groupBy(found, ({ key }) => key);
+  const idsByKey = new Map<string, number[]>();
+  for (const [key, operations] of foundByKey) {
+    idsByKey.set(
       key,
-      Array.from(own, ({ id }) => id),
+      operations.map(({ invokeEvent }) => invokeEvent),
     );
   }
-  const known = count ?? 0;
-  const total = found.length >= known ? known + more : Math.max(known, found.length + more);
-  return { count: gone.length === 0 ? count : total, ids: [...ids.values()].flat().sort((a, b) => a - b) };
+
+  let additional = 0;
+  for (const [key, writes] of groupBy(gone, (write) => write.key)) {
+    const surplus = writes.length - (foundByKey.get(key)?.length ?? 0);
+    if (surplus < 0) continue;
+    additional += surplus;
+    idsByKey.set(
+      key,
+      writes.map(({ id }) => id),
+    );
+  }
+
+  // If some counted writes are unidentified, the additional ones may be among them.
+  const counted = count ?? 0;
+  const total = found.length >= counted ? counted + additional : Math.max(counted, found.length + additional);
+  const ids = [...idsByKey.values()].flat().sort((a, b) => a - b);
+  return { count: gone.length === 0 ? count : total, ids };
 }
 
-/** The largest group comes first, and each has the fact of its first write. */
+/** Groups writes whose facts have the same `keyOf`. The largest group comes first, and each has its first write's fact. */
 function grouped<Fact>(facts: readonly (readonly [Write, Fact])[], keyOf: (fact: Fact) => unknown, log: FateLog) {
   const groups = [...groupBy(facts, ([, fact]) => JSON.stringify(keyOf(fact))).values()];
   return groups
-    .map((alike): WriteGroup<Fact> => {
-      const ids = alike.map(([{ id }]) => id);
-      return { ...alike[0]![1], count: ids.length, ids: rangesOf(ids, (id) => log.rowOf(id)) };
+    .map((members): WriteGroup<Fact> => {
+      const ids = members.map(([{ id }]) => id);
+      return { ...members[0]![1], count: ids.length, ids: rangesOf(ids, (id) => log.rowOf(id)) };
     })
     .sort((a, b) => b.count - a.count);
 }
@@ -53,8 +66,11 @@ export function copyNotesOf(
     const { how, nodes = [], atNs } = findings.lossOf(write) ?? {};
     return how === undefined ? [] : [[write, { how, nodes, ...(atNs !== undefined && { atNs }) }]];
   });
+  // One entry for each abandoned write on each replica that is up.
   const holders = losses.flatMap(([, { how, nodes }]) => (how === "abandoned" ? nodes.filter(isUp) : []));
-  const missed = findings.missed && [...findings.missed].filter(([read]) => log.lags.has(log.rowOf(read) ?? -1));
+  const isStale = (read: number): boolean => log.lags.has(log.rowOf(read) ?? -1);
+  const missed = findings.missed && [...findings.missed].filter(([read]) => isStale(read));
+
   return {
     losses: grouped(losses, (loss) => loss, log),
     undone: undoneGroups(findings, log),
