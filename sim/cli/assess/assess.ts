@@ -23,8 +23,10 @@ function expectationOf(text: string): Override {
 export async function assessSubject(args: Args, terminal: Terminal): Promise<number> {
   const options = loadOptionsOf(args);
   const style = { paint: terminal.paint, columns: terminal.columns };
-  const [isJson, isQuiet] = [args.flag("json"), args.flag("quiet")];
+  const isJson = args.flag("json");
+  const isQuiet = args.flag("quiet");
   const guard = args.texts("guard").flatMap((list) => list.split(",").map((word) => word.trim()));
+
   const target = {
     ...options,
     overrides: [...options.overrides, ...args.texts("expect").map(expectationOf)],
@@ -33,14 +35,16 @@ export async function assessSubject(args: Args, terminal: Terminal): Promise<num
     runs: args.whole("runs", 1, 1000),
     guard: guard.length > 0 ? guard : undefined,
     triesRemedies: !args.flag("no-remedies") && (isJson || !isQuiet),
-    onCluster: (one: AssessedCluster) => (isJson || isQuiet ? undefined : terminal.print(formatCluster(one, style))),
+    onCluster: (cluster: AssessedCluster) =>
+      isJson || isQuiet ? undefined : terminal.print(formatCluster(cluster, style)),
     onTable: (table: Assessment) => (isJson || isQuiet ? undefined : terminal.print(formatTable(table, style))),
   };
+
   const assessed = await assess(target, huntSettings(args), runCallerOf(args, terminal));
   const { assessment } = assessed;
   writePage(assessed);
-  terminal.print(
-    isJson ? JSON.stringify(assessment, null, 2) : (isQuiet ? verdictLine : formatRest)(assessment, style),
-  );
+
+  const format = isQuiet ? verdictLine : formatRest;
+  terminal.print(isJson ? JSON.stringify(assessment, null, 2) : format(assessment, style));
   return assessment.interrupted ? exitCodes.interrupted : exitCodeOf(assessment.verdict);
 }

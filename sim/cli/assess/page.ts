@@ -1,4 +1,7 @@
-/** The page of an assessment. Its rows open their replays, in a viewer that is written beside it. */
+/**
+ * The HTML page of an assessment: a table with a row for each fault, and a column for each kind of harm and for each
+ * remedy that helped. A row links to its replay, in a viewer that is written beside the page.
+ */
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { deflateRawSync } from "node:zlib";
@@ -51,20 +54,29 @@ function linkerFor(viewer: string | undefined): Linker {
 
 /** Text between backticks is code. */
 const withCode = (text: string): Content =>
-  text.split("`").map((part, at) => (at % 2 ? markup`<code>${part}</code>` : part));
+  text.split("`").map((part, index) => (index % 2 ? markup`<code>${part}</code>` : part));
 
-/** Orders rows by a failed guard, then by the extent of their loss, and then by their outage. */
+/** A sort key: first a failed guard, then whether the fault is modelled, the extent of the loss, and the outage. */
 function severityOf({ isGuarded, verdict, notModelled, lost, writes, recovery }: AssessedRow): number[] {
   const hasFailed = Number(isGuarded && verdict === "fail");
   const loss = [Number(lost?.isFromStart ?? 0), Number(lost?.sinceSaveNs !== undefined), lost?.count[1] ?? 0];
-  const outage = [writes?.recovery ?? "itself", recovery].map((one) => RECOVERIES.indexOf(one));
+  const outage = [writes?.recovery ?? "itself", recovery].map((kind) => RECOVERIES.indexOf(kind));
   return [hasFailed, Number(!notModelled), ...loss, ...outage, writes?.wholeNs[1] ?? 0];
 }
 
+function mostSevereFirst(a: AssessedRow, b: AssessedRow): number {
+  const severityOfA = severityOf(a);
+  const differences = severityOf(b).map((value, index) => value - severityOfA[index]!);
+  return differences.find(Boolean) ?? 0;
+}
+
+/** What a remedy changed in one row. Each change links to the runs without and with the remedy. */
 function remedyCell({ changes, rows }: AssessedRemedy, before: AssessedRow, link: Linker): Content {
   const after = rows.find(({ name }) => name === before.name);
-  if (after === undefined || after.notModelled)
+  if (after === undefined || after.notModelled) {
     return markup`<td class="absent">${after ? "not modelled" : "not tried"}</td>`;
+  }
+
   const lines = changes
     .filter(({ row }) => row === before.name)
     .map(({ figure, isGain }) => {
@@ -77,39 +89,36 @@ function remedyCell({ changes, rows }: AssessedRemedy, before: AssessedRow, link
 
 function tableOf(assessment: Assessment, link: Linker): Content {
   const remedies = assessment.remedies.filter(words.hasGain);
-  const sorted = assessment.rows.toSorted(
-    (a, b) =>
-      severityOf(b)
-        .map((value, at) => value - severityOf(a)[at]!)
-        .find(Boolean) ?? 0,
-  );
+  const sorted = assessment.rows.toSorted(mostSevereFirst);
   const stacked = (lines: readonly string[]) => lines.map((line) => markup`<div>${line}</div>`);
+
   const rows = sorted.map((row) => {
     const cells = words
       .cellsOf(row, assessment)
       .map(({ tone, lines }) => markup`<td class="${tone}">${stacked(lines)}</td>`);
-    const mark =
-      row.isGuarded && (row.verdict === "pass" ? "•" : markup`<b class="chip is-${row.verdict}">${row.verdict}</b>`);
+    const verdictMark = row.verdict === "pass" ? "•" : markup`<b class="chip is-${row.verdict}">${row.verdict}</b>`;
+    const mark = row.isGuarded && verdictMark;
     const title = markup`<th scope="row">${link(row.title, row)} ${mark}${stacked(words.operatorLines(row))}</th>`;
-    return markup`<tr>${title}${cells}${remedies.map((one) => remedyCell(one, row, link))}</tr>`;
+    return markup`<tr>${title}${cells}${remedies.map((remedy) => remedyCell(remedy, row, link))}</tr>`;
   });
+
   const heads = [
     ...words.headsOf(assessment),
-    ...remedies.map(({ name }, at) => markup`with <a href="#remedy-${at}">${name}</a>`),
+    ...remedies.map(({ name }, index) => markup`with <a href="#remedy-${index}">${name}</a>`),
   ];
-  const head = heads.map((one) => markup`<th scope="col">${one}</th>`);
+  const head = heads.map((title) => markup`<th scope="col">${title}</th>`);
   return markup`<div class="scroll" tabindex="0"><table><thead><tr>${head}</tr></thead><tbody>${rows}</tbody></table></div>`;
 }
 
-function remedyOf(remedy: AssessedRemedy, assessment: Assessment, at: number): Content {
+function remedyOf(remedy: AssessedRemedy, assessment: Assessment, index: number): Content {
   const cost = remedy.cost !== undefined && ` Known cost: ${remedy.cost}.`;
-  return markup`<h3 id="remedy-${at}">${remedy.name}</h3><p>${withCode(words.editText(remedy))}</p>
+  return markup`<h3 id="remedy-${index}">${remedy.name}</h3><p>${withCode(words.editText(remedy))}</p>
 <p class="dim">${words.latencyText(remedy, assessment)}${cost}</p>`;
 }
 
 function factsOf(assessment: Assessment): Content {
-  const items = words.factRows(assessment).map(([name, mark, value], at) => {
-    const chip = markup`<span class="chip${!assessment.facts![at]!.readAt && " is-unknown"}">${mark}</span>`;
+  const items = words.factRows(assessment).map(([name, mark, value], index) => {
+    const chip = markup`<span class="chip${!assessment.facts![index]!.readAt && " is-unknown"}">${mark}</span>`;
     return markup`<dt class="dim">${name}</dt><dd>${chip}</dd><dd>${value}</dd>`;
   });
   return items.length > 0 && markup`<dl class="facts">${items}</dl>`;
@@ -119,36 +128,36 @@ function factsOf(assessment: Assessment): Content {
 export function pageOf(assessment: Assessment, viewer: string | undefined): string {
   const link = linkerFor(viewer);
   const paragraphs = (lines: readonly string[], tone = "") =>
-    lines.map((one) => markup`<p class="${tone}">${withCode(one)}</p>`);
+    lines.map((line) => markup`<p class="${tone}">${withCode(line)}</p>`);
+
   const findings = words.findingsOf(assessment).map(({ row, text }) => markup`<p>${link(row.title, row)}: ${text}</p>`);
   const remedies = [
-    assessment.remedies.filter(words.hasGain).map((one, at) => remedyOf(one, assessment, at)),
+    assessment.remedies.filter(words.hasGain).map((remedy, index) => remedyOf(remedy, assessment, index)),
     paragraphs([words.withoutGainText(assessment) ?? []].flat()),
   ];
   const compares = viewer && " A change in the table opens the worst runs without and with the remedy, side by side.";
+
   const { verdict, clusterScenario } = assessment;
-  const tone =
-    verdict === "pass" && (!words.isClean(assessment) || assessment.rows.some(({ lost }) => lost?.count[1]))
-      ? "unknown"
-      : verdict;
+  const isQualified = !words.isClean(assessment) || assessment.rows.some(({ lost }) => lost?.count[1]);
+  const tone = verdict === "pass" && isQualified ? "unknown" : verdict;
+  const markdown = new Html(words.markdownOf(assessment).replaceAll("&", "&amp;").replaceAll("<", "&lt;"));
+
   const body = markup`<h1>${words.titleOf(assessment)}</h1>${factsOf(assessment)}
 ${paragraphs(words.setupLines(assessment), "dim")}
 <p><b class="chip is-${tone}">${verdict.toUpperCase()}</b> ${words.verdictText(assessment)}</p>
 ${tableOf(assessment, link)}
 <p><button id="copy" type="button">Copy as Markdown</button>${viewer && " Click a fault to replay its worst run."}</p>
-<textarea id="markdown" aria-label="The table as Markdown" rows="8" cols="40" readonly hidden>${new Html(
-    words.markdownOf(assessment).replaceAll("&", "&amp;").replaceAll("<", "&lt;"),
-  )}</textarea>
+<textarea id="markdown" aria-label="The table as Markdown" rows="8" cols="40" readonly hidden>${markdown}</textarea>
 ${paragraphs(words.rowNotes(assessment))}${paragraphs([words.GUARDED, ...words.legendOf(assessment)], "dim")}
 ${section("Violations", findings)}
 ${section("Remedies", remedies, `Each was tried by itself, and an empty cell means no clear change.${compares ?? ""}`)}
-${section("Notes", paragraphs(assessment.remarks.map((one) => words.remarkText(assessment, one))))}
+${section("Notes", paragraphs(assessment.remarks.map((remark) => words.remarkText(assessment, remark))))}
 ${section("This cluster as a scenario", clusterScenario && markup`<pre>${clusterScenario}</pre>`)}
 <script>${new Html(COPY)}</script>`;
   return withPolicy(pageText(words.titleOf(assessment), body, styles()));
 }
 
-/** Undefined if a browser cannot repeat the runs, or the viewer would be too large. */
+/** Returns the viewer's file name. Undefined if a browser cannot repeat the runs, or the viewer would be too large. */
 function writeViewer({ assessment, loaded }: Assessed): string | undefined {
   if (isAsyncNode(loaded.scenario.protocol)) return undefined;
   const file = `${assessment.files.scenarios}.replay.html`;

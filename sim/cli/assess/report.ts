@@ -1,4 +1,7 @@
-/** An assessment in the terminal: the table first, and the remedies and the verdict when they are known. */
+/**
+ * An assessment in the terminal, printed in three parts as they become known: the cluster (`formatCluster`), the table
+ * of faults (`formatTable`), and then the remedies and the verdict (`formatRest`).
+ */
 import type { AssessedCluster, AssessedRemedy, Assessment } from "../../app/assess/result.ts";
 import type { AssessedRow } from "../../campaign/assess/rows.ts";
 import { countOf } from "../../explain/index.ts";
@@ -16,17 +19,20 @@ const markOf = ({ verdict, isGuarded }: AssessedRow): string =>
   isGuarded ? { pass: "•", fail: "✗", unknown: "?" }[verdict] : " ";
 
 function tableLines(assessment: Assessment, { paint }: Style): string[] {
+  // A row takes as many lines as its tallest cell.
   const lines = assessment.rows.flatMap((row) => {
     const title = [`${markOf(row)} ${row.title}`, ...words.operatorLines(row).map((line) => `  ${line}`)];
     const cells = [title, ...words.cellsOf(row, assessment).map((cell) => cell.lines)];
     const height = Math.max(...cells.map(({ length }) => length));
-    return Array.from({ length: height }, (_, at) => ({ row, cells: cells.map((cell) => cell[at] ?? "") }));
+    return Array.from({ length: height }, (_, index) => ({ row, cells: cells.map((cell) => cell[index] ?? "") }));
   });
+
   const [first, ...heads] = words.headsOf(assessment);
   const [head, ...body] = alignRows([[`  ${first}`, ...heads], ...lines.map(({ cells }) => cells)]);
-  const painted = body.map((line, at) => {
-    const { row } = lines[at]!;
-    return row.isGuarded && row.verdict === "fail" ? paint.red(line) : words.isGrave(row) ? paint.yellow(line) : line;
+  const painted = body.map((line, index) => {
+    const { row } = lines[index]!;
+    if (row.isGuarded && row.verdict === "fail") return paint.red(line);
+    return words.isGrave(row) ? paint.yellow(line) : line;
   });
   return [paint.dim(head!), ...painted];
 }
@@ -47,30 +53,34 @@ export function formatCluster(cluster: AssessedCluster, { paint, columns }: Styl
 
 /** Each check once for the guarded rows, and once for the others. The page has every row's. */
 function findingLines(assessment: Assessment, columns: number): string[] {
-  const all = words.findingsOf(assessment);
-  return all.flatMap((one) => {
-    const { row, name, text } = one;
-    const [first, ...others] = all.filter((other) => other.name === name && other.row.isGuarded === row.isGuarded);
+  const findings = words.findingsOf(assessment);
+  return findings.flatMap((finding) => {
+    const { row, name, text } = finding;
+    const [first, ...others] = findings.filter((other) => other.name === name && other.row.isGuarded === row.isGuarded);
+    if (finding !== first) return [];
+
     const more = others.length === 0 ? "" : ` and ${countOf(others.length, "more row")}`;
     const line = `${row.title}${more}${row.isGuarded ? "" : " (not guarded)"}: ${text}`;
-    return one === first ? paragraph(line, columns, `${row.isGuarded ? markOf(row) : "!"} `) : [];
+    return paragraph(line, columns, `${row.isGuarded ? markOf(row) : "!"} `);
   });
 }
 
 export function formatTable(assessment: Assessment, style: Style): string {
   const { paint, columns } = style;
   const findings = findingLines(assessment, columns);
-  const remarks = assessment.remarks.map((one) =>
-    paragraph(words.remarkText(assessment, one), columns, one.severity === "note" ? "note: " : "warning: ", "  "),
+  const remarks = assessment.remarks.map((remark) =>
+    paragraph(words.remarkText(assessment, remark), columns, remark.severity === "note" ? "note: " : "warning: ", "  "),
   );
   const legend = [words.GUARDED, ...words.legendOf(assessment)].join(" ");
+
   const blocks = [
     tableLines(assessment, style),
     [paint.dim(paragraph(legend, columns))],
     [...findings, ...words.rowNotes(assessment).map((text) => paragraph(text, columns, "! "))],
     remarks,
   ];
-  return `${blocks.flatMap((lines) => (lines.length === 0 ? [] : lines.join("\n"))).join("\n\n")}\n`;
+  const paragraphs = blocks.filter((lines) => lines.length > 0).map((lines) => lines.join("\n"));
+  return `${paragraphs.join("\n\n")}\n`;
 }
 
 function remedyLines(remedy: AssessedRemedy, assessment: Assessment, { paint, columns }: Style): string {
@@ -90,14 +100,17 @@ function remedyLines(remedy: AssessedRemedy, assessment: Assessment, { paint, co
 export function verdictLine(assessment: Assessment, { paint, columns }: Style): string {
   const { verdict, interrupted } = assessment;
   const word = interrupted && verdict !== "fail" ? "UNKNOWN" : verdict.toUpperCase();
-  const colour = words.isClean(assessment) ? paint.green : word === "FAIL" ? paint.red : paint.yellow;
+  let colour = paint.yellow;
+  if (words.isClean(assessment)) colour = paint.green;
+  else if (word === "FAIL") colour = paint.red;
   return paragraph(`${word}: ${words.verdictText(assessment)}`, columns).replace(word, colour(paint.bold(word)));
 }
 
 export function formatRest(assessment: Assessment, style: Style): string {
   const { remedies, rows, files } = assessment;
-  const helpful = remedies.filter(words.hasGain).map((one) => remedyLines(one, assessment, style));
+  const helpful = remedies.filter(words.hasGain).map((remedy) => remedyLines(remedy, assessment, style));
   const without = words.withoutGainText(assessment);
+
   const example = rows.find((row) => row.isGuarded && row.verdict === "fail") ?? rows.find(words.isGrave) ?? rows[1]!;
   const limit = words.suggestedLimit(assessment);
   const paths = [
@@ -107,12 +120,13 @@ export function formatRest(assessment: Assessment, style: Style): string {
     ["scenarios", `${files!.scenarios}, one for each row`],
     ["replay", `${programName()} view ${shellQuoted(example.file!)}`],
   ];
+
+  // `formatCluster` has already printed the scenario of a cluster with uncounted servers.
+  const showsScenario = words.isOfOtherCluster(assessment) && !words.hasUncounted(assessment);
   return [
     ...(helpful.length > 0 ? ["What each remedy gains (+) and costs (−), by itself:", ...helpful] : []),
     ...(without === undefined ? [] : [paragraph(without, style.columns)]),
-    ...(words.isOfOtherCluster(assessment) && !words.hasUncounted(assessment) && assessment.clusterScenario
-      ? [assessment.clusterScenario.trim()]
-      : []),
+    ...(showsScenario && assessment.clusterScenario ? [assessment.clusterScenario.trim()] : []),
     verdictLine(assessment, style),
     alignRows(paths)
       .map((line) => `  ${line}`)

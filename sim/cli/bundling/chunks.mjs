@@ -20,8 +20,9 @@ const LARGE_ENTRY = /\/(protocol-entry|metric-list|devcontainer|(ci\/workflow|im
 
 /** @type {(entry: string, importer: string) => string | undefined} */
 function groupOf(entry, importer) {
-  if (WITHOUT_SIMULATOR.test(importer) && !LARGE_ENTRY.test(entry))
+  if (WITHOUT_SIMULATOR.test(importer) && !LARGE_ENTRY.test(entry)) {
     return Object.entries(GROUPS).find(([, files]) => files.includes(entry))?.[0];
+  }
   return importer.startsWith("sim/cli/") || importer.endsWith(".node.ts") ? "command" : "library";
 }
 
@@ -36,10 +37,11 @@ export const groupedEntries = (root) => ({
       const namespace = groupOf(entry, fromRoot(importer));
       return namespace === undefined ? undefined : { path: entry, namespace };
     });
-    for (const [namespace, files] of Object.entries(GROUPS))
+    for (const [namespace, files] of Object.entries(GROUPS)) {
       build.onLoad({ filter: /./, namespace }, ({ path }) => ({
         contents: [...files.map((file) => `import "./${file}";`), `export * from "./${path}";`].join("\n"),
         resolveDir: root,
       }));
+    }
   },
 });

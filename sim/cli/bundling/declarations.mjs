@@ -24,8 +24,9 @@ export function copyDeclarations(entries, from, to) {
       // The declarations of `yaml` omit the extension, which an ES module such as ours must have.
       const specifier =
         source.startsWith(YAML) && written.startsWith(".") && !/\.[jt]s$/.test(written) ? `${written}.js` : written;
-      if (/^\.\.?\/.*\.[jt]s$/.test(specifier))
+      if (/^\.\.?\/.*\.[jt]s$/.test(specifier)) {
         copy(declarationOf(join(dirname(source), specifier)), declarationOf(join(dirname(target), specifier)));
+      }
       if (specifier !== "yaml") return specifier;
       copy(join(YAML, "index.d.ts"), join(to, "yaml/index.d.ts"));
       return relative(dirname(target), join(to, "yaml/index.js")).replaceAll(sep, "/");

@@ -60,9 +60,9 @@ export function noticesOf(files) {
     const [folder] = PACKAGE_FOLDER.exec(file) ?? [];
     if (folder !== undefined && isFile(file)) packages.set(folder, [...(packages.get(folder) ?? []), file]);
   }
-  const entries = [...packages].map(([folder, own]) => {
+  const entries = [...packages].map(([folder, packageFiles]) => {
     const { name, version, license, author } = JSON.parse(textOf(join(folder, "package.json")));
-    const texts = new Set([...packageNotices(folder), ...own.toSorted().flatMap(fileNotices)]);
+    const texts = new Set([...packageNotices(folder), ...packageFiles.toSorted().flatMap(fileNotices)]);
     if (texts.size === 0 && license === undefined) throw new Error(`the bundled package ${name} states no licence`);
     const authorName = author?.name ?? author;
     if (texts.size === 0) texts.add(`The package has no licence file.${authorName ? ` Author: ${authorName}` : ""}`);

@@ -1,4 +1,7 @@
-/** `splitbrain describe`: the reference for anything that has a name. */
+/**
+ * `splitbrain describe`: the reference for anything that has a name. It looks for a protocol module or an entry of the
+ * catalogue, then for a protocol's command, and last for a topic of the manual.
+ */
 import type { Command } from "../command.ts";
 import { options } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
@@ -52,12 +55,14 @@ export const describeCommand: Command = {
     const [name, topic] = nameAndTopic(entries, args.text("name") as string, args.text("topic"));
     const isModule = isModuleName(name) && /\.[cm]?[jt]s$/.test(name);
     const found = isModule ? { matches: [await moduleEntry(name, topic)], others: [] } : findEntries(entries, name);
+
     const withCommand = found.matches.length === 0 && topic === undefined ? protocolsWithCommand(entries, name) : [];
     if (withCommand.length > 0) {
       const json = JSON.stringify({ version: 1, name, matches: withCommand }, null, 2);
       terminal.print(args.flag("json") ? json : await formatCommand(withCommand, terminal));
       return exitCodes.pass;
     }
+
     if (found.matches.length === 0) {
       const advice = kind === undefined ? findTopic(name) : undefined;
       if (advice === undefined) throw unknownName(entries, name, kind);
@@ -65,7 +70,8 @@ export const describeCommand: Command = {
       terminal.print(args.flag("json") ? JSON.stringify(json, null, 2) : formatTopic(advice, terminal));
       return exitCodes.pass;
     }
-    const selected = topic === undefined ? undefined : await topicOf(protocolOf(name, found), topic);
+
+    const selected = topic === undefined ? undefined : await requireTopic(protocolOf(name, found), topic);
     const matches = selected === undefined ? found.matches : [selected];
     const { formatEntry, formatIndex, formatSections, formatSummary } = await import("../describe/print.ts");
     const format = (entry: Entry): string => {
@@ -73,6 +79,7 @@ export const describeCommand: Command = {
       if (entry.kind !== "protocol") return formatIndex([entry], terminal);
       return formatSummary(entry, isModule ? name : entry.name, terminal);
     };
+
     if (args.flag("json")) terminal.print(JSON.stringify({ version: 1, name, matches }, null, 2));
     else if (selected === undefined) terminal.print(await formatFound(name, found, format, terminal));
     else terminal.print(formatSections(selected, terminal) || `${selected.name} has no ${topic}.`);
@@ -80,7 +87,7 @@ export const describeCommand: Command = {
   },
 };
 
-/** `describe packet loss` needs no quotes. */
+/** Joins the two arguments if they form a known phrase, so that `describe packet loss` needs no quotes. */
 function nameAndTopic(
   entries: readonly Entry[],
   name: string,
@@ -88,14 +95,16 @@ function nameAndTopic(
 ): [name: string, topic?: string | undefined] {
   const isProtocol = findEntries(entries, name).matches.some(({ kind }) => kind === "protocol" || kind === "system");
   if (topic === undefined || isProtocol) return [name, topic];
+
   const phrase = `${name} ${topic}`;
-  return findTopic(phrase) !== undefined || findEntries(entries, phrase).matches.length > 0 ? [phrase] : [name, topic];
+  const isKnownPhrase = findTopic(phrase) !== undefined || findEntries(entries, phrase).matches.length > 0;
+  return isKnownPhrase ? [phrase] : [name, topic];
 }
 
 /** A scenario writes a protocol's command as it does a fault. Each entry is reduced to the items of that name. */
 const protocolsWithCommand = (entries: readonly Entry[], name: string): ProtocolEntry[] =>
   ofKind(entries, "protocol")
-    .filter(({ commands }) => commands.some((one) => normalized(one.name) === normalized(name)))
+    .filter(({ commands }) => commands.some((command) => normalized(command.name) === normalized(name)))
     .flatMap((protocol) => selectTopic(protocol, name) ?? []);
 
 async function formatCommand(protocols: readonly ProtocolEntry[], terminal: Terminal): Promise<string> {
@@ -110,25 +119,28 @@ const formatTopic = ({ summary, page }: Topic, { columns }: Terminal): string =>
 
 /** The one protocol that a name refers to, directly or as a real system. */
 function protocolOf(name: string, { matches }: Found): ProtocolEntry {
-  const modelled = ofKind(matches, "system").flatMap(({ protocols }) => protocols.map((protocol) => protocol.name));
+  const modelled = ofKind(matches, "system").flatMap(({ protocols }) => protocols.map((model) => model.name));
   const protocols =
     modelled.length === 0
       ? ofKind(matches, "protocol")
-      : ofKind(readCatalogue().entries, "protocol").filter((protocol) => modelled.includes(protocol.name));
-  const [only, ...others] = protocols;
-  if (only === undefined)
+      : ofKind(readCatalogue().entries, "protocol").filter((entry) => modelled.includes(entry.name));
+
+  const [protocol, ...others] = protocols;
+  if (protocol === undefined) {
     throw new UsageError(
       `'${name}' is not a protocol, so it takes no topic`,
       "Omit the topic, or quote a name that contains spaces.",
     );
-  if (others.length === 0) return only;
-  const names = protocols.map((protocol) => protocol.name).join(", ");
+  }
+  if (others.length === 0) return protocol;
+  const names = protocols.map((entry) => entry.name).join(", ");
   throw new UsageError(`'${name}' matches ${protocols.length} protocols`, `Choose one of ${names}.`);
 }
 
-async function topicOf(protocol: ProtocolEntry, topic: string): Promise<ProtocolEntry> {
+async function requireTopic(protocol: ProtocolEntry, topic: string): Promise<ProtocolEntry> {
   const selected = selectTopic(protocol, topic);
   if (selected !== undefined) return selected;
+
   const { didYouMean } = await import("../../scenario/reading/diagnostics.ts");
   const present = sections.filter((section) => namesIn(protocol, section).length > 0);
   const known = [...present, ...present.flatMap((section) => namesIn(protocol, section))];
@@ -157,16 +169,19 @@ async function formatFound(
 
 /** `lease (option)`, for the first few. */
 function labels(entries: readonly Entry[]): string {
-  const all = [...new Set(entries.map(({ name, kind }) => `${name} (${kind})`))];
-  const rest = all.length - MOST_RELATED;
-  return `${all.slice(0, MOST_RELATED).join(", ")}${rest > 0 ? ` and ${rest} more` : ""}`;
+  const texts = [...new Set(entries.map(({ name, kind }) => `${name} (${kind})`))];
+  const rest = texts.length - MOST_RELATED;
+  return `${texts.slice(0, MOST_RELATED).join(", ")}${rest > 0 ? ` and ${rest} more` : ""}`;
 }
 
 function unknownName(entries: readonly Entry[], name: string, kind: string | undefined): UsageError {
-  const owner = ofKind(entries, "protocol").find(({ commands }) => commands.some((one) => one.name === name));
-  if (owner !== undefined)
+  const owner = ofKind(entries, "protocol").find(({ commands }) => commands.some((command) => command.name === name));
+  if (owner !== undefined) {
     return new UsageError(`'${name}' is a protocol's command`, `Run \`splitbrain describe ${owner.name} ${name}\`.`);
-  const [likely, related] = [likelyName(entries, name), mentioning(entries, name)];
+  }
+
+  const likely = likelyName(entries, name);
+  const related = mentioning(entries, name);
   const what = kind === undefined ? "there is nothing" : `there is no ${kind}`;
   return new UsageError(
     `${what} named '${name}'${likely === undefined ? "" : `, did you mean \`${likely}\`?`}`,
@@ -174,6 +189,7 @@ function unknownName(entries: readonly Entry[], name: string, kind: string | und
   );
 }
 
+/** Loads a user's protocol module, and builds its entry. */
 async function moduleEntry(name: string, topic: string | undefined): Promise<Entry> {
   const { loadProtocolModule } = await import("../../app/load/module.node.ts");
   const { protocolEntry } = await import("../../reference/protocol-entry.ts");

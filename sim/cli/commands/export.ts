@@ -87,11 +87,13 @@ export const exportCommand: Command = {
     if (elsewhere !== undefined) return elsewhere;
     const to = args.text("to") ?? "html";
     refuseForeignOptions(to, args);
+
     const format = formats[to];
     if (format !== undefined) return (await import("../export/data.ts")).exportData(to, format, args, terminal);
     const { exportRun } = await import("../export/export.ts");
     const written = await exportRun(args, terminal);
     if (written === "interrupted") return exitCodes.interrupted;
+
     const { countOf, formatBytes } = await import("../../explain/index.ts");
     const { wrap } = await import("../output/terminal.ts");
     const { file, folder, link, bytes = 0, events, hasTrace = false, excerpts = [] } = written;
@@ -104,11 +106,13 @@ export const exportCommand: Command = {
     const places = new Set(excerpts.map(({ file, firstLine, lastLine }) => `${file}:${firstLine}-${lastLine}`));
     const code = places.size === 0 ? "" : ` Of your code, it includes only these excerpts: ${[...places].join(", ")}.`;
     const what = kind + code.replace(/\p{Cc}/gu, " ");
+
     if (args.flag("json")) terminal.print(JSON.stringify({ version: 1, ...written }, null, 2));
-    else
+    else {
       terminal.print(
         args.flag("quiet") || what === "" ? where : `${terminal.paint.bold(where)}\n${wrap(what, terminal.columns)}`,
       );
+    }
     return exitCodes.pass;
   },
 };
@@ -122,6 +126,7 @@ function refuseForeignOptions(to: string, args: Args): void {
     ["step", to === "openmetrics", "It sets the time between samples for --to openmetrics."],
     ...["range", "width", "bare", "sequence"].map((name) => [name, to === "svg", "It applies to --to svg."] as const),
   ] as const;
-  for (const [option, applies, hint] of rules)
+  for (const [option, applies, hint] of rules) {
     if (!applies && args.isGiven(option)) throw new UsageError(`--${option} cannot be used with --to ${to}`, hint);
+  }
 }

@@ -119,13 +119,15 @@ export const maelstromCommand: Command = {
   async run(args, terminal) {
     const action = args.text("action") as string;
     const actions = Object.keys(optionsByAction);
-    if (!actions.includes(action))
+    if (!actions.includes(action)) {
       throw new UsageError(`maelstrom has no action '${action}'`, `The actions are ${actions.join(", ")}.`);
+    }
     const foreign = Object.keys(this.options).find((name) => args.isGiven(name) && !(name in optionsByAction[action]!));
     if (foreign !== undefined) throw new UsageError(`--${foreign} does not apply to maelstrom ${action}`);
     if (action === "node") return (await import("../maelstrom/node.ts")).serveProtocol(args, terminal);
-    if (action === "hunt")
+    if (action === "hunt") {
       return huntCommand.run((await import("../maelstrom/virtual.ts")).prepareHunt(args), terminal);
+    }
     return (await import("../maelstrom/test.ts")).runTests(args, terminal);
   },
 };

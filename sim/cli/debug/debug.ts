@@ -42,20 +42,25 @@ export async function debug(args: Args, terminal: Terminal): Promise<number> {
   const loaded = await subjectOf(args);
   const names = instancesOf(loaded.scenario, args.text("on"), options.tool === "stacks");
   const session = await openSession(options, terminal);
+
   let rerun: Rerun | undefined;
   const reach = async (): Promise<[Stop, Target[]] | undefined> => {
     rerun?.close();
     const stop = await findStop(loaded, options, args, terminal);
     if (stop === "interrupted") return undefined;
-    const stopped = (rerun = new Rerun(loaded.scenario, programSettingsOf(options, args)));
+
+    const stopped = new Rerun(loaded.scenario, programSettingsOf(options, args));
+    rerun = stopped;
     const awaited = stop.why === "ready" ? names[0] : undefined;
-    // A failure that is found when the run is judged belongs to an event after its end.
-    if (!(await stopped.advanceTo(stop.moment, new Progress(stopped.run, terminal), awaited)) && stop.why === "asked")
-      throw stopped.endedBefore(stop.moment as Moment);
+    const hasReached = await stopped.advanceTo(stop.moment, new Progress(stopped.run, terminal), awaited);
+    // A failure that is found when the run is checked belongs to an event after its end.
+    if (!hasReached && stop.why === "asked") throw stopped.endedBefore(stop.moment as Moment);
+
     const targets = names.map((name) => new Target(stopped, name));
     for (const target of targets) target.catchUp();
     return [stop, targets];
   };
+
   try {
     const reached = await repeatIfDivergedAsync(reach);
     if (reached === undefined) return exitCodes.interrupted;

@@ -1,4 +1,7 @@
-/** The command line of `debug`, checked before anything runs. */
+/**
+ * The command line of `debug`, checked before anything runs. The tool is what gets the stopped instance: a debugger, the
+ * printer of stacks, or by default a command or a shell.
+ */
 import { didYouMean, oneOf } from "../../scenario/reading/diagnostics.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { realInstances } from "../../scenario/services/config.ts";
@@ -10,7 +13,8 @@ import { momentOf } from "../load/moment.ts";
 
 const TOOLS = ["stacks", "gdb", "inspect", "debugpy"] as const;
 
-const usedWith: { readonly [option: string]: readonly Tool[] } = {
+/** The options that apply only to some tools. */
+const TOOLS_BY_OPTION: { readonly [option: string]: readonly Tool[] } = {
   process: ["gdb", "inspect", "debugpy"],
   port: ["inspect", "debugpy"],
   timeout: ["command"],
@@ -28,17 +32,22 @@ function timeoutOf(text = "60s"): number {
 }
 
 export function debugOptionsOf(args: Args): DebugOptions {
-  const [tool = "command", second] = TOOLS.filter((one) => args.flag(one));
+  const [tool = "command", second] = TOOLS.filter((name) => args.flag(name));
   if (second !== undefined) throw new UsageError(`--${tool} and --${second} cannot be used together`);
-  for (const [option, tools] of Object.entries(usedWith)) {
+
+  for (const [option, tools] of Object.entries(TOOLS_BY_OPTION)) {
     if (!args.isGiven(option) || tools.includes(tool)) continue;
-    const names = tools.map((one) => (one === "command" ? "a command or a shell" : `--${one}`));
+    const names = tools.map((name) => (name === "command" ? "a command or a shell" : `--${name}`));
     throw new UsageError(`--${option} applies only to ${oneOf(names)}`);
   }
+
   const words = args.texts("command");
-  if (words.length > 0 && tool !== "command" && tool !== "gdb")
+  const takesCommand = tool === "command" || tool === "gdb";
+  if (words.length > 0 && !takesCommand) {
     throw new UsageError(`--${tool} takes no command, but was given '${words[0]}'`);
+  }
   if (words[0] === "") throw new UsageError("the command's name is empty");
+
   return {
     tool,
     words,
@@ -49,24 +58,31 @@ export function debugOptionsOf(args: Args): DebugOptions {
   };
 }
 
-/** The instances that `--on` selects. Without `maySelectSeveral` it is exactly one. */
+/** The instances that `--on` selects, by a service's name or an instance's. Without `maySelectSeveral` it is exactly one. */
 export function instancesOf({ deployment }: Scenario, on: string | undefined, maySelectSeveral: boolean): string[] {
   const real = realInstances(deployment);
-  if (real.length === 0)
+  if (real.length === 0) {
     throw new UsageError(
       "this scenario has no real program to debug",
       "`debug` needs a service with `command`, `image` or a server. For other runs, use `splitbrain view`.",
     );
+  }
+
   const service = deployment?.services.find(({ name, instances }) => name === on || instances.includes(on ?? ""));
-  if (on !== undefined && service === undefined)
+  if (on !== undefined && service === undefined) {
     throw new UsageError(`there is no instance '${on}'${didYouMean(on, real)}`, `Use ${oneOf(real)}.`);
-  if (service?.kind === "run")
+  }
+  if (service?.kind === "run") {
     throw new UsageError(
       `${on} runs on the simulated Node.js, which has no processes`,
       `Start it with \`command\` to debug it, or use ${oneOf(real)}.`,
     );
-  const selected = on !== undefined && real.includes(on) ? [on] : [...(service?.instances ?? real)];
+  }
+
+  const namesOneInstance = on !== undefined && real.includes(on);
+  const selected = namesOneInstance ? [on] : [...(service?.instances ?? real)];
   if (selected.length === 1 || maySelectSeveral) return selected;
+
   const problem = on === undefined ? "--on is missing" : `${on} has ${selected.length} instances`;
   throw new UsageError(problem, `Pass --on with ${oneOf(selected)}.`);
 }

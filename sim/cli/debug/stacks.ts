@@ -1,4 +1,4 @@
-/** `debug --stacks`: where every thread is. */
+/** `debug --stacks`: prints the stack of every thread, with one block for each process of the selected instances. */
 import { basename } from "node:path";
 import { countOf } from "../../explain/index.ts";
 import type { ThreadStack } from "../../guests/programs/stacks/reader.ts";
@@ -15,13 +15,18 @@ interface Block {
   readonly rank: number;
 }
 
-const RANK = { own: 0, other: 1, launcher: 2 } as const;
+const RANK = { userCode: 0, other: 1, launcher: 2 } as const;
 
 function frameLine({ file, line, name, isOwn, source }: StackFrame, paint: Paint): string {
-  const text = [file === "" ? "" : `${file}${line > 0 ? `:${line}` : ""}`, name].filter(Boolean).join("  ");
+  const place = file !== "" && line > 0 ? `${file}:${line}` : file;
+  const text = [place, name].filter(Boolean).join("  ");
+  if (!isOwn) return `    ${paint.dim(text)}`;
+
   const code = source?.[line - 1]?.trim();
-  return isOwn ? `  > ${paint.bold(text)}${code ? `\n        ${code}` : ""}` : `    ${paint.dim(text)}`;
+  return `  > ${paint.bold(text)}${code ? `\n        ${code}` : ""}`;
 }
+
+const isInUserCode = ({ noLine }: ThreadStack): boolean => noLine === undefined;
 
 /** A program without symbols, or a recursion, repeats one line many times. */
 function stackText(frames: readonly StackFrame[], paint: Paint): string {
@@ -36,38 +41,51 @@ function stackText(frames: readonly StackFrame[], paint: Paint): string {
 
 /** A pool's idle threads have equal stacks, which are shown once. Threads in the user's code come first. */
 function threadBlocks(threads: readonly ThreadStack[], paint: Paint): string[] {
+  const userCodeFirst = threads.toSorted((a, b) => Number(isInUserCode(b)) - Number(isInUserCode(a)));
   const groups = new Map<string, ThreadStack[]>();
-  for (const one of threads.toSorted((a, b) => Number(a.noLine !== undefined) - Number(b.noLine !== undefined))) {
-    const text = stackText(one.frames, paint) || "    its stack cannot be read";
-    groups.set(text, [...(groups.get(text) ?? []), one]);
+  for (const thread of userCodeFirst) {
+    const text = stackText(thread.frames, paint) || "    its stack cannot be read";
+    groups.set(text, [...(groups.get(text) ?? []), thread]);
   }
-  return [...groups].map(([text, all]) => {
-    const { runtime, state } = all[0] as ThreadStack;
-    const noun = `${runtime === "go" ? "goroutine" : "thread"}${all.length > 1 ? "s" : ""}`;
-    return `  ${noun} ${all.map(({ thread }) => thread).join(", ")}${state ? ` (${state})` : ""}\n${text}`;
+
+  return [...groups].map(([text, group]) => {
+    const { runtime, state } = group[0] as ThreadStack;
+    const noun = `${runtime === "go" ? "goroutine" : "thread"}${group.length > 1 ? "s" : ""}`;
+    return `  ${noun} ${group.map(({ thread }) => thread).join(", ")}${state ? ` (${state})` : ""}\n${text}`;
   });
 }
 
 function instanceBlocks(target: Target, paint: Paint): Block[] {
-  if (target.process?.hasStarted !== true)
+  if (target.process?.hasStarted !== true) {
     return [{ text: `${paint.bold(`${target.name} is not running`)}${target.whyDown}`, rank: RANK.other }];
-  const [threads, all] = [target.process.stacks(), target.processes()];
+  }
+
+  const threads = target.process.stacks();
+  const processes = target.processes();
   const isLauncher = ({ id, executable }: ProcessEntry): boolean =>
-    SHELL.test(basename(executable)) && all.some(({ parent }) => parent === id);
-  return all.map((entry) => {
-    const own = threads.filter(({ process }) => process === entry.id);
+    SHELL.test(basename(executable)) && processes.some(({ parent }) => parent === id);
+
+  return processes.map((entry) => {
+    const stacks = threads.filter(({ process }) => process === entry.id);
     const heading = `${target.name}${target.node.isPaused ? " (paused)" : ""}, process ${entry.id}: ${titleOf(entry)}`;
-    const hasOwnCode = own.some(({ noLine }) => noLine === undefined);
-    if (!hasOwnCode && isLauncher(entry)) return { text: paint.dim(`${heading} (a shell)`), rank: RANK.launcher };
-    const text = [`${paint.bold(heading)} (${countOf(own.length, "stack")})`, ...threadBlocks(own, paint)].join("\n");
-    return { text, rank: hasOwnCode ? RANK.own : RANK.other };
+    const hasUserCode = stacks.some(isInUserCode);
+    if (!hasUserCode && isLauncher(entry)) return { text: paint.dim(`${heading} (a shell)`), rank: RANK.launcher };
+
+    const text = [`${paint.bold(heading)} (${countOf(stacks.length, "stack")})`, ...threadBlocks(stacks, paint)].join(
+      "\n",
+    );
+    return { text, rank: hasUserCode ? RANK.userCode : RANK.other };
   });
 }
 
 /** Throws a UsageError if none of the instances is running. */
 export function printStacks(targets: readonly Target[], terminal: Terminal): number {
-  if (!targets.some(({ process }) => process?.hasStarted === true))
-    (targets.find(({ whyDown }) => whyDown !== "") ?? targets[0])?.requireProgram();
+  const isAnyRunning = targets.some(({ process }) => process?.hasStarted === true);
+  if (!isAnyRunning) {
+    const explained = targets.find(({ whyDown }) => whyDown !== "") ?? targets[0];
+    explained?.requireProgram();
+  }
+
   const blocks = targets.flatMap((target) => instanceBlocks(target, terminal.paint)).sort((a, b) => a.rank - b.rank);
   terminal.print(blocks.map(({ text }) => text).join("\n\n"));
   return exitCodes.pass;

@@ -1,4 +1,7 @@
-/** Chooses where `debug` stops a run, and says so. */
+/**
+ * Chooses where `debug` stops a run, and reports that. Without `--at`, the scenario first runs to its end, to find its
+ * failure. A second run then stops there, or earlier for a debugger.
+ */
 import { formatInstant } from "../../explain/index.ts";
 import { exitText } from "../../services/verdict/findings.ts";
 import type { RunResult } from "../../result/result.ts";
@@ -19,6 +22,7 @@ import { runOnce } from "../load/subject.ts";
 export interface Stop {
   /** Undefined for the end of the run. For `ready` it is only the latest moment. */
   readonly moment: Moment | undefined;
+  /** `asked`: at `--at`. `workload`: when the test's setup has passed. `ready`: when the instance has started up. */
   readonly why: "asked" | "failure" | "hang" | "end" | "workload" | "ready";
   /** The complete run, if there was one. */
   readonly first?: { readonly result: RunResult; readonly log: RunLog };
@@ -40,7 +44,7 @@ class RunLog extends Checksums implements TraceSink {
   }
 }
 
-/** The first one. It has no moment if it belongs to the run as a whole. */
+/** The first failed check. It has no moment if it belongs to the run as a whole. */
 const failureIn = ({ expectations }: RunResult) => expectations.find(({ verdict }) => verdict === "fail");
 
 function momentOfFailure(result: RunResult): Moment | undefined {
@@ -51,17 +55,21 @@ function momentOfFailure(result: RunResult): Moment | undefined {
 
 /** A debugger starts early, because a breakpoint that is set at the failure is never reached. */
 function defaultStop(tool: Tool, result: RunResult, { workloadEvent }: RunLog): Stop {
-  const [failure, hangAtNs] = [momentOfFailure(result), result.services?.hangAtNs];
-  if (tool !== "command" && tool !== "stacks") {
+  const failure = momentOfFailure(result);
+  const isDebugger = tool !== "command" && tool !== "stacks";
+  if (isDebugger) {
     const failedAt = failureIn(result)?.event ?? Infinity;
-    if (workloadEvent !== undefined && workloadEvent < failedAt)
+    if (workloadEvent !== undefined && workloadEvent < failedAt) {
       return { why: "workload", moment: { event: workloadEvent } };
+    }
     return { why: "ready", moment: failure };
   }
+
   // `recovers` fails at the first call that failed, which may be during the fault.
   const isUnrecovered = failureIn(result)?.name === RECOVERS;
-  if (hangAtNs !== undefined && (tool === "stacks" || result.verdict !== "fail" || isUnrecovered))
-    return { why: "hang", moment: { timeNs: hangAtNs } };
+  const hangAtNs = result.services?.hangAtNs;
+  const prefersHang = tool === "stacks" || result.verdict !== "fail" || isUnrecovered;
+  if (hangAtNs !== undefined && prefersHang) return { why: "hang", moment: { timeNs: hangAtNs } };
   if (isUnrecovered) return { why: "end", moment: undefined };
   return { why: result.verdict === "fail" ? "failure" : "end", moment: failure };
 }
@@ -69,12 +77,14 @@ function defaultStop(tool: Tool, result: RunResult, { workloadEvent }: RunLog): 
 /** A run in which a program never started has no failure, but must not look like one that went well. */
 function requireStartedPrograms({ verdict, expectations, services, virtualTimeNs }: RunResult): void {
   if (verdict === "fail") return;
+
   const missing = services?.exits.find(
     ({ ending, isCrash }) => isCrash && ending.type === "exit" && NOT_STARTED_CODES.includes(ending.code),
   );
-  const startup = expectations.find((one) => one.name === "startup" && one.verdict === "unknown");
+  const startup = expectations.find((check) => check.name === "startup" && check.verdict === "unknown");
   const problem = missing === undefined ? startup?.detail.replace(/\.$/, "") : `${missing.node} ${exitText(missing)}`;
   if (problem === undefined) return;
+
   const lastWholeMs = Math.floor(virtualTimeNs / 1e6);
   const at = lastWholeMs % 1000 === 0 ? `${lastWholeMs / 1000}s` : `${lastWholeMs}ms`;
   throw new UsageError(problem, `To look at the files anyway, open a shell with --at ${at}.`);
@@ -92,12 +102,14 @@ export async function findStop(
 ): Promise<Stop | "interrupted"> {
   const { moment, tool } = options;
   if (!needsCompleteRun(options, args)) return { moment, why: "asked" };
+
   const log = new RunLog();
   const programs = programSettingsOf(options, args);
   const { result } = await runOnce(loaded, args, terminal, { programs, sinks: [log], purpose: "control" });
   requireWithinBudget(result);
   if (result.interrupted === true) return "interrupted";
   mustBeRunOf(args.text("what") as string, result.digest);
+
   if (moment !== undefined) return { moment, why: "asked", first: { result, log } };
   requireStartedPrograms(result);
   return { ...defaultStop(tool, result, log), first: { result, log } };
@@ -119,36 +131,44 @@ function verdictNotes({ why, first }: Stop): string[] {
   return [`note: this run does not fail${why === "end" ? ", so it was stopped at its end" : ""}`];
 }
 
-/** What lies ahead of a debugger that starts early. */
+/** Notes on the failure, hang or restart that is still to come, for a debugger that starts early. */
 function outlook(rerun: Rerun, { why, first }: Stop, name: string): string[] {
   if (first === undefined || (why !== "workload" && why !== "ready")) return [];
+
   const { result, log } = first;
   const { world } = rerun;
   const { event, atNs = Infinity } = failureIn(result) ?? {};
   const node = world.endpoint(name);
-  const restart = log.boots.findLast((one) => one.node === node && one.time > world.now && one.time < atNs);
+  const restart = log.boots.findLast((boot) => boot.node === node && boot.time > world.now && boot.time < atNs);
+
   const lines: string[] = [];
-  if (event !== undefined && event >= world.events)
+  if (event !== undefined && event >= world.events) {
     lines.push(`The failure is at ${formatInstant(atNs)}. To stop there, pass --at ${event}.`);
-  if (result.services?.hangAtNs !== undefined)
+  }
+  if (result.services?.hangAtNs !== undefined) {
     lines.push(`The run hangs at ${formatInstant(result.services.hangAtNs)}, which --stacks shows.`);
-  if (restart !== undefined)
+  }
+  if (restart !== undefined) {
     lines.push(
       `This process will end, and the session with it. To debug the one that starts at ${formatInstant(restart.time)}, ` +
         "pass a later time to --at.",
     );
+  }
   return lines;
 }
 
 /** `name` is the instance that a debugger attaches to. */
 export function announce(rerun: Rerun, stop: Stop, name: string, isQuiet: boolean, terminal: Terminal): void {
-  const [last, checksums] = [rerun.world.events - 1, stop.first?.log.all];
+  const last = rerun.world.events - 1;
+  const checksums = stop.first?.log.all;
   if (checksums !== undefined && checksums[last] !== rerun.checksums.all[last]) {
     const first = rerun.checksums.all.findIndex((sum, event) => sum !== checksums[event]);
     terminal.say(`warning: this run differs from the first one since event ${first}, so it may not show the failure`);
   }
+
   for (const note of verdictNotes(stop)) terminal.say(note);
   if (isQuiet) return;
+
   const faults = rerun.faults.map(({ kind, nodes }) => [kind, nodes.join(", ")].join(" ").trimEnd());
   const isCutShort = stop.why === "ready" && !rerun.isReady(name);
   const place = `${isCutShort ? "" : PLACES[stop.why]}at ${formatInstant(rerun.world.now)}, after event ${last}`;

@@ -18,7 +18,7 @@ const GROUPS: { readonly [heading: string]: string } = {
 const groupOf = (kind: string): string =>
   Object.keys(GROUPS).find((heading) => GROUPS[heading]!.split(" ").includes(kind)) ?? OTHERS;
 
-/** A line or two each, with the forms; `isLong`: everything that is known of each. */
+/** Prints each fault's summary and syntax, or with `isLong`, its whole reference. */
 export function printFaults(reference: FaultReference, terminal: Terminal, isLong: boolean): void {
   const { faults } = reference;
   const groups = Object.keys(GROUPS).map((heading) => {
@@ -32,9 +32,9 @@ export function printFaults(reference: FaultReference, terminal: Terminal, isLon
 function shortEntry(
   { name, summary, forms }: ListedFault,
   { columns, paint }: Terminal,
-  all: readonly Listed[],
+  faults: readonly Listed[],
 ): string {
-  const widest = Math.max(...all.map((one) => one.name.length));
+  const widest = Math.max(...faults.map((fault) => fault.name.length));
   const margin = " ".repeat(widest + 2);
   const text = (line: string): string => wrap(line, columns - margin.length, margin);
   const lines = [text(summary), ...forms.map((form) => paint.dim(text(form)))];
@@ -52,19 +52,21 @@ function longEntry(fault: ListedFault, terminal: Terminal): string {
   ].join("\n");
 }
 
-/** Wide choices would leave no room for their meaning: it stands below them. */
+/** A wider list of choices would leave no room for the description, which then goes on the next line. */
 const WIDEST = 28;
 
 function parameterRows(parameters: readonly Parameter[], { columns }: Terminal): string[] {
   const names = Math.max(...parameters.map(({ name }) => name.length));
-  const types = Math.max(...parameters.map((one) => (one.takes.length > WIDEST ? 0 : one.takes.length)));
+  const types = Math.max(
+    ...parameters.map((parameter) => (parameter.takes.length > WIDEST ? 0 : parameter.takes.length)),
+  );
   const margin = " ".repeat(4 + names + 2 + types + 2);
   return parameters.map(({ name, takes: of, summary, default: usual }) => {
     const text = [summary, ...(usual === undefined ? [] : [`Default: ${String(usual)}.`])]
       .filter((part) => part !== "")
       .join(" ");
-    const said = wrap(text, columns - margin.length, margin);
-    return `    ${name.padEnd(names)}  ${of.length > WIDEST ? `${of}\n${margin}` : `${of.padEnd(types)}  `}${said}`.trimEnd();
+    const meaning = wrap(text, columns - margin.length, margin);
+    return `    ${name.padEnd(names)}  ${of.length > WIDEST ? `${of}\n${margin}` : `${of.padEnd(types)}  `}${meaning}`.trimEnd();
   });
 }
 
@@ -75,7 +77,7 @@ function footer({ common, legend }: FaultReference, terminal: Terminal, isLong: 
     `  ${word}`,
     wrap(meaning, columns - widest - 4, " ".repeat(widest + 4)),
   ]);
-  const company = isLong
+  const commonKeys = isLong
     ? ["", paint.bold("Keys for every fault"), ...parameterRows(common, terminal)]
     : [
         "",
@@ -84,5 +86,5 @@ function footer({ common, legend }: FaultReference, terminal: Terminal, isLong: 
           columns,
         ),
       ];
-  return [paint.bold("Placeholders"), ...alignRows(rows), ...company].join("\n");
+  return [paint.bold("Placeholders"), ...alignRows(rows), ...commonKeys].join("\n");
 }

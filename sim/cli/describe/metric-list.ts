@@ -10,6 +10,7 @@ import { UsageError } from "../exit.ts";
 
 const registry: Registry = protocols;
 
+/* oxlint-disable id-denylist -- The `list` command reads the fields `all` and `own`. */
 interface MetricList {
   readonly all: readonly Listed[];
   readonly usual: readonly Listed[];
@@ -17,23 +18,29 @@ interface MetricList {
   readonly own: readonly string[];
 }
 
-const usualOf = (all: readonly Listed[]): Listed[] => all.filter(({ name }) => COMMON_METRICS.includes(name));
+function listOf(metrics: readonly Listed[], declared: readonly string[]): MetricList {
+  return { all: metrics, usual: metrics.filter(({ name }) => COMMON_METRICS.includes(name)), own: declared };
+}
+/* oxlint-enable id-denylist */
 
 export function metricList(catalogue: readonly Listed[], given: string | undefined): MetricList {
-  if (given === undefined) return { all: catalogue, usual: usualOf(catalogue), own: [] };
+  if (given === undefined) return listOf(catalogue, []);
+
   const names = Object.keys(registry);
   const full = fullProtocolName(given, names);
-  if (!names.includes(full))
+  if (!names.includes(full)) {
     throw new UsageError(
       `there is no bundled protocol '${given}'${didYouMean(given, names)}`,
       "Run `splitbrain list protocols` to see them.",
     );
+  }
+
   const protocol = registry[full]!;
   const infos = metricsFor(protocol);
-  const all = suggestedMetrics(protocol).map((name) => ({ name, summary: infos[name]!.summary }));
-  const own = Object.keys(protocol.metrics ?? {}).flatMap(
+  const metrics = suggestedMetrics(protocol).map((name) => ({ name, summary: infos[name]!.summary }));
+  const declared = Object.keys(protocol.metrics ?? {}).flatMap(
     (family) =>
       ["sum", "max", "count"].map((statistic) => `${family}.${statistic}`).find((name) => name in infos) ?? [],
   );
-  return { all, usual: usualOf(all), own };
+  return listOf(metrics, declared);
 }

@@ -1,4 +1,7 @@
-/** Prints entries of the reference in a terminal. */
+/**
+ * Prints entries of the reference in a terminal. An entry is a heading followed by blocks: tables of labelled facts, and
+ * titled sections. An empty block is "", and is left out.
+ */
 import { flowText } from "../../scenario/reading/written.ts";
 import { faultFacts } from "../../reference/fault-reference.ts";
 import { fitRows, paragraph, type Terminal } from "../output/terminal.ts";
@@ -25,46 +28,50 @@ const SCREEN_LINES = 40;
 const LABEL_COLUMNS = 16;
 const COUNT_COLUMNS = 28;
 
-const joined = (blocks: readonly string[]): string => blocks.filter((block) => block !== "").join("\n\n");
+const joinBlocks = (blocks: readonly string[]): string => blocks.filter((block) => block !== "").join("\n\n");
 
 export function formatEntry(entry: Entry, style: Style): string {
-  return joined([headingOf(entry, style), ...bodyOf(entry, style)]);
+  return joinBlocks([headingOf(entry, style), ...bodyOf(entry, style)]);
 }
 
 /** About one screen. `name` is the protocol's name on the command line, which for a module is its path. */
 export function formatSummary(entry: ProtocolEntry, name: string, style: Style): string {
   const full = formatEntry(entry, style);
   if (full.split("\n").length <= SCREEN_LINES) return full;
+
+  // Each section gets about two lines.
   const room = 2 * (style.columns - LABEL_COLUMNS) - COUNT_COLUMNS;
   const rows = sections.flatMap((title) => {
     const aliases = (isAccepted: boolean): string => firstNames(Object.keys(aliasesIn(entry, isAccepted)), room);
-    if (title === "aliases")
+    if (title === "aliases") {
       return [
         [title, aliases(true)],
         ["counterparts", aliases(false)],
       ];
-    const names = title === "guarantees" ? pairs(entry.guarantees) : namesIn(entry, title);
-    return [[title, title === "guarantees" ? names : firstNames(names, room)]];
+    }
+    if (title === "guarantees") return [[title, pairs(entry.guarantees).join(", ")]];
+    return [[title, firstNames(namesIn(entry, title), room)]];
   });
+
   const [option] = entry.options;
-  const more = [
+  const firstSection = sections.find((title) => title !== "roles" && namesIn(entry, title).length > 0) ?? "roles";
+  const furtherCommands = [
     ...(option === undefined ? [] : [{ name: option.name, summary: "one item" }]),
-    {
-      name: sections.find((title) => title !== "roles" && namesIn(entry, title).length > 0) ?? "roles",
-      summary: "one section",
-    },
+    { name: firstSection, summary: "one section" },
     { name: "--long", summary: "everything" },
   ].map((row) => ({ ...row, name: `splitbrain describe ${name} ${row.name}` }));
-  return joined([
+
+  return joinBlocks([
     headingOf(entry, style),
     protocolFacts(entry, style),
-    `${style.paint.bold("Sections")}\n${facts(Object.fromEntries(rows), style)}`,
-    section("Details", more, style),
+    `${style.paint.bold("Sections")}\n${factTable(Object.fromEntries(rows), style)}`,
+    section("Details", furtherCommands, style),
   ]);
 }
 
 /** The sections alone, for an entry that `selectTopic` has reduced. */
-export const formatSections = (entry: ProtocolEntry, style: Style): string => joined(protocolSections(entry, style));
+export const formatSections = (entry: ProtocolEntry, style: Style): string =>
+  joinBlocks(protocolSections(entry, style));
 
 /** As many names as fit, and the number of the others. */
 function firstNames(names: readonly string[], room: number): string {
@@ -72,8 +79,10 @@ function firstNames(names: readonly string[], room: number): string {
   return count === -1 ? names.join(", ") : `${names.slice(0, count).join(", ")} and ${names.length - count} more`;
 }
 
+const KIND_LABELS: { readonly [kind: string]: string } = { system: "real system", key: "scenario key" };
+
 function headingOf(entry: Entry, { columns, paint }: Style): string {
-  const kind = entry.kind === "system" ? "real system" : entry.kind === "key" ? "scenario key" : entry.kind;
+  const kind = KIND_LABELS[entry.kind] ?? entry.kind;
   const summary = entry.kind === "scenario" ? entry.title : sentence(entry.summary);
   return `${paint.bold(entry.name)} ${paint.dim(`(${kind})`)}\n${paragraph(summary, columns, "  ")}`;
 }
@@ -103,39 +112,43 @@ function bodyOf(entry: Entry, style: Style): string[] {
         section("Protocols", entry.protocols, style),
         aliasSection(entry.aliases, style),
         section("Scenarios", entry.scenarios, style),
-        facts({ Details: `splitbrain describe ${entry.protocols[0]?.name}` }, style),
+        factTable({ Details: `splitbrain describe ${entry.protocols[0]?.name}` }, style),
       ];
     case "option":
-      return [facts({ ...settingFacts(entry), Protocols: entry.protocols, "In real systems": entry.aliases }, style)];
+      return [
+        factTable({ ...settingFacts(entry), Protocols: entry.protocols, "In real systems": entry.aliases }, style),
+      ];
     case "key":
-      return [facts(settingFacts(entry), style), settingSection("Keys", entry.keys, style)];
+      return [factTable(settingFacts(entry), style), settingSection("Keys", entry.keys, style)];
     case "metric":
-      return [facts({ Unit: entry.unit, Protocols: entry.protocols.length === 0 ? "all" : entry.protocols }, style)];
+      return [
+        factTable({ Unit: entry.unit, Protocols: entry.protocols.length === 0 ? "all" : entry.protocols }, style),
+      ];
     case "level": {
       const { implies, impliedBy, models, protocols, name } = entry;
       const usage = `expect: { ${name}: true }`;
       return [
-        facts(
+        factTable(
           { Implies: implies, "Implied by": impliedBy, Models: models, "Guaranteed by": protocols, Usage: usage },
           style,
         ),
       ];
     }
     case "model":
-      return [facts({ Levels: entry.levels, Protocols: entry.protocols }, style)];
+      return [factTable({ Levels: entry.levels, Protocols: entry.protocols }, style)];
     case "invariant":
-      return [facts({ Protocols: entry.protocols }, style)];
+      return [factTable({ Protocols: entry.protocols }, style)];
     case "mutant": {
       const { protocol, options, operations, requires, name } = entry;
       const usage = `splitbrain hunt SCENARIO --mutant ${name.slice(protocol.length + 1)}`;
       const needs = { "Needs options": pairs(options), "Needs operations": operations, Requires: requires };
-      return [facts({ Protocol: protocol, ...needs, Usage: usage }, style)];
+      return [factTable({ Protocol: protocol, ...needs, Usage: usage }, style)];
     }
   }
 }
 
 function protocolFacts({ resembles, operations, model, page }: ProtocolEntry, style: Style): string {
-  return facts({ Resembles: resembles, Operations: operations, Model: model, Manual: page }, style);
+  return factTable({ Resembles: resembles, Operations: operations, Model: model, Manual: page }, style);
 }
 
 function protocolSections(entry: ProtocolEntry, style: Style): string[] {
@@ -165,6 +178,7 @@ function protocolSections(entry: ProtocolEntry, style: Style): string[] {
   ];
 }
 
+/** Without a declared `type`, the fields were observed in a short run. */
 function stateSections({ type, fields, records }: StateType, style: Style): string[] {
   const fieldSection = (title: string, members: readonly StateField[]): string =>
     settingSection(
@@ -172,8 +186,9 @@ function stateSections({ type, fields, records }: StateType, style: Style): stri
       members.map((field) => ({ ...field, name: `${field.name}${field.optional ? "?" : ""}` })),
       style,
     );
-  if (type === undefined)
+  if (type === undefined) {
     return [fieldSection("State that an invariant can read, as a 3-second run showed it", fields)];
+  }
 
   const usage = [
     `  import { defineInvariant, type ${type} } from "splitbrain";`,
@@ -218,7 +233,7 @@ function scenarioBody(
   const commands = { Run: `splitbrain run ${name}`, Sweep: isExperiment ? `splitbrain sweep ${name}` : undefined };
   return [
     paragraph(summary, style.columns, "  "),
-    facts({ Question: question, Protocol: protocol, Faults: faults, ...commands }, style),
+    factTable({ Question: question, Protocol: protocol, Faults: faults, ...commands }, style),
     titled(
       "File",
       text
@@ -231,14 +246,14 @@ function scenarioBody(
 }
 
 const pairs = (record: object): string[] => Object.entries(record).map(([key, value]) => `${key}: ${flowText(value)}`);
-const plain = (type: string): string => type.replaceAll("`", "");
+const withoutBackticks = (type: string): string => type.replaceAll("`", "");
 
 function settingFacts({ type, default: value }: Setting): { readonly [label: string]: string | undefined } {
-  return { Type: plain(type), Default: value === undefined ? undefined : flowText(value) };
+  return { Type: withoutBackticks(type), Default: value === undefined ? undefined : flowText(value) };
 }
 
 /** Labelled values; those that are empty are left out. */
-function facts(
+function factTable(
   values: { readonly [label: string]: string | readonly string[] | undefined },
   { columns, paint }: Style,
 ): string {
@@ -246,10 +261,8 @@ function facts(
     `  ${paint.dim(label)}`,
     [value ?? []].flat().join(", "),
   ]);
-  return fitRows(
-    rows.filter(([, text]) => text !== ""),
-    columns,
-  ).join("\n");
+  const filled = rows.filter(([, text]) => text !== "");
+  return fitRows(filled, columns).join("\n");
 }
 
 function titled(title: string, lines: readonly string[], { paint }: Style): string {
@@ -257,21 +270,15 @@ function titled(title: string, lines: readonly string[], { paint }: Style): stri
 }
 
 function section(title: string, rows: readonly Listed[], style: Style): string {
-  return titled(
-    title,
-    fitRows(
-      rows.map(({ name, summary }) => [`  ${name}`, summary]),
-      style.columns,
-    ),
-    style,
-  );
+  const cells = rows.map(({ name, summary }) => [`  ${name}`, summary]);
+  return titled(title, fitRows(cells, style.columns), style);
 }
 
 function settingSection(title: string, settings: readonly Setting[], style: Style): string {
   const { columns, paint } = style;
   const lines = settings.flatMap(({ name, type, default: value, required, summary }) => {
     const notes = [
-      plain(type),
+      withoutBackticks(type),
       ...(value === undefined ? [] : [`default ${flowText(value)}`]),
       ...(required ? ["required"] : []),
     ];
@@ -281,6 +288,7 @@ function settingSection(title: string, settings: readonly Setting[], style: Styl
   return titled(title, lines, style);
 }
 
+/** The real systems' names for options: those that a scenario may write, or those that it may not. */
 const aliasesIn = ({ aliases, accepted = [] }: ProtocolEntry, isAccepted: boolean): ProtocolEntry["aliases"] =>
   Object.fromEntries(Object.entries(aliases).filter(([name]) => accepted.includes(name) === isAccepted));
 

@@ -51,7 +51,7 @@ function commandsBlock(): string {
 
 type Row = readonly [option: string, meaning: string];
 
-const isSameRow = (one: Row, other: Row): boolean => one[0] === other[0] && one[1] === other[1];
+const isSameRow = (row: Row, other: Row): boolean => row[0] === other[0] && row[1] === other[1];
 
 function optionRows({ options }: Command): Row[] {
   return Object.entries(options).flatMap(([name, definition]) =>
@@ -61,12 +61,12 @@ function optionRows({ options }: Command): Row[] {
 
 /** Each option's most common description, if several commands use it. */
 function sharedOptionRows(): Row[] {
-  const all = commands.flatMap(optionRows);
-  const uses = (row: Row): number => all.filter((other) => isSameRow(row, other)).length;
-  return [...new Set(all.map(([option]) => option))].sort().flatMap((option) =>
-    all
+  const rows = commands.flatMap(optionRows);
+  const uses = (row: Row): number => rows.filter((other) => isSameRow(row, other)).length;
+  return [...new Set(rows.map(([option]) => option))].sort().flatMap((option) =>
+    rows
       .filter((row) => row[0] === option && uses(row) > 1)
-      .sort((one, other) => uses(other) - uses(one))
+      .sort((row, other) => uses(other) - uses(row))
       .slice(0, 1),
   );
 }

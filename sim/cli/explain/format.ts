@@ -1,4 +1,7 @@
-/** A post-mortem as text for the terminal, as Markdown and as a page. */
+/**
+ * Renders a post-mortem. It is first turned into a `Page` of sections, each a table with an optional note. That is then
+ * rendered as text for the terminal, as Markdown or as HTML.
+ */
 import { experimentOf, fixOf, headlineOf } from "../../explain/data/headline.ts";
 import { withSeen } from "../../explain/data/words.ts";
 import { actionOf, gutterOf, legendOf } from "../../explain/data/report.ts";
@@ -41,25 +44,27 @@ interface Section {
 
 /** `debug` are the commands that enter its real programs, and `set` the values of `--set`. */
 export function formatPostMortem(
-  told: PostMortem,
+  postMortem: PostMortem,
   format: Format,
   style: Style,
   debug: readonly string[] = [],
   set: readonly string[] = [],
 ): string {
-  const sections = [remarkSection(told), ...sectionsOf(told)].filter(
+  const sections = [remarkSection(postMortem), ...sectionsOf(postMortem)].filter(
     ({ rows, note }) => rows.length > 0 || note !== undefined,
   );
-  const replay = `${style.program} view ${shellQuoted(told.trace)}${told.trouble?.event === undefined ? "" : ` --at ${told.trouble.event}`}`;
+
+  const event = postMortem.trouble?.event;
+  const replay = `${style.program} view ${shellQuoted(postMortem.trace)}${event === undefined ? "" : ` --at ${event}`}`;
   const commands = [
     { heading: "Replay", lines: [replay] },
     { heading: "Debug", lines: debug },
   ].filter(({ lines }) => lines.length > 0);
-  const facts = set.length === 0 ? factsOf(told) : `${factsOf(told)} · ${overrideText(set)}`;
-  return { text: asText, markdown: asMarkdown, html: asPage }[format](
-    { title: `Post-mortem: ${told.scenario}`, facts, summary: summaryOf(told), sections, commands },
-    style,
-  );
+  const facts = set.length === 0 ? factsOf(postMortem) : `${factsOf(postMortem)} · ${overrideText(set)}`;
+
+  const render = { text: asText, markdown: asMarkdown, html: asPage }[format];
+  const title = `Post-mortem: ${postMortem.scenario}`;
+  return render({ title, facts, summary: summaryOf(postMortem), sections, commands }, style);
 }
 
 /** Rows that start with their time, rounded unless two would look equal. */
@@ -72,19 +77,14 @@ function timed<Item>(
   return items.map((item, index) => [times[index] as string, ...cells(item)]);
 }
 
-/** A lost change follows the failure that it may have caused. */
-const summaryOf = ({ summary, lostChanges = [], story, longerRun }: PostMortem): string =>
-  summary
-    .toSpliced(
-      1,
-      0,
-      ...lostChanges.map((lost) => `${lostChangeText(lost)}.`),
-      ...(story && (story.pattern ?? story.job ?? story.lastingError ?? story.differences)
-        ? [headlineOf(story), experimentOf(story) ?? []].flat()
-        : []),
-      ...(longerRun ? [longerRunText(longerRun)] : []),
-    )
-    .join(" ");
+/** Further explanations follow the summary's first sentence, which states the failure. */
+function summaryOf({ summary, lostChanges = [], story, longerRun }: PostMortem): string {
+  const explanations = lostChanges.map((lost) => `${lostChangeText(lost)}.`);
+  const hasHeadline = story && (story.pattern ?? story.job ?? story.lastingError ?? story.differences);
+  if (hasHeadline) explanations.push(...[headlineOf(story), experimentOf(story) ?? []].flat());
+  if (longerRun) explanations.push(longerRunText(longerRun));
+  return summary.toSpliced(1, 0, ...explanations).join(" ");
+}
 
 const factsOf = ({ protocol, mutant, seed, digest }: PostMortem): string =>
   [`${protocol}${mutant === null ? "" : ` with the mutant ${mutant}`}`, `seed ${seed}`, `digest ${digest}`].join(" · ");
@@ -94,12 +94,15 @@ const placeOf = ({ file, line }: PathStep): string | undefined => file && `${fil
 /** In a table, the sources are one more column. */
 function withSourceColumn({ sources = [], ...section }: Section): Section {
   if (sources.every((source) => source === "")) return section;
-  const rows = section.rows.map((row, at) => [...row, sources[at] ?? ""]);
+  const rows = section.rows.map((row, index) => [...row, sources[index] ?? ""]);
   return { ...section, columns: [...section.columns, "Handler"], rows };
 }
 
-function remarkSection(told: PostMortem): Section {
-  const rows = shortened(linesBesides(told.remarks, [summaryOf(told)])).map(({ label, text }) => [label, text]);
+function remarkSection(postMortem: PostMortem): Section {
+  const rows = shortened(linesBesides(postMortem.remarks, [summaryOf(postMortem)])).map(({ label, text }) => [
+    label,
+    text,
+  ]);
   return { heading: "Remarks", columns: ["Severity", "Description"], rows };
 }
 
@@ -136,33 +139,36 @@ function statementSection({ rows, total }: PostMortem["statements"] = { rows: []
   };
 }
 
-/** Without recorded calls, the events that link the steps come between them, and have no number. */
-function stepSection(told: Pick<PostMortem, "steps" | "path" | "suspect" | "omitted" | "timeline">): Section {
-  const links = [...told.path];
-  const linked = told.steps.map((step, at) => {
+/** The numbered steps. Between them, without numbers, are the other events of the causal path and the incident's phases. */
+function stepSection(postMortem: Pick<PostMortem, "steps" | "path" | "suspect" | "omitted" | "timeline">): Section {
+  // A step takes its own event out of the path, and gets that event's place in the source if it has none.
+  const links = [...postMortem.path];
+  const linked = postMortem.steps.map((step, index) => {
     const position = links.findIndex(({ event }) => event === step.event);
     const [link] = position < 0 ? [] : links.splice(position, 1);
-    return { ...step, place: step.place ?? (link && placeOf(link)), number: `${at + 1}.` };
+    return { ...step, place: step.place ?? (link && placeOf(link)), number: `${index + 1}.` };
   });
   const numbered = withoutVerdict(linked);
-  links.push(...missingPhases(told.timeline, [...numbered, ...links]));
+
+  links.push(...missingPhases(postMortem.timeline, [...numbered, ...links]));
   const others = links.map((link) => ({ ...link, kind: "event" as const, place: placeOf(link), number: "" }));
-  const all =
+  const merged =
     others.length === 0 ? numbered : [...numbered, ...others].sort((a, b) => a.timeNs - b.timeNs || a.event - b.event);
-  const times = formatStepTimes(all.map(({ timeNs }) => timeNs));
-  const rows = all.flatMap((step, at) => stepRows(step, step.number, times[at]!));
+
+  const times = formatStepTimes(merged.map(({ timeNs }) => timeNs));
+  const rows = merged.flatMap((step, index) => stepRows(step, step.number, times[index]!));
   return {
     heading: "What happened",
     columns: ["Step", "Time", "Description"],
     rows,
-    note: notesOf(told).join(" ") || undefined,
+    note: notesOf(postMortem).join(" ") || undefined,
   };
 }
 
-/** A column for each request. It takes the place of the steps. Only the path has what a crash undid on disk. */
+/** Replaces the steps, with a column that shows each request. Only the causal path shows what a crash undid on disk. */
 function storySection(story: DataStory, { path, timeline }: Pick<PostMortem, "path" | "timeline">): Section {
   const links = story.pattern === "unsynced-write" ? path.filter(({ file }) => file !== undefined) : [];
-  const all = [
+  const entries = [
     ...story.steps.map((step) => ({
       timeNs: step.timeNs,
       cells: [gutterOf(step, story), withSeen(actionOf(step, story).join(" ").trim(), step, story.steps)],
@@ -171,8 +177,9 @@ function storySection(story: DataStory, { path, timeline }: Pick<PostMortem, "pa
     ...links.map((link) => ({ timeNs: link.timeNs, cells: ["", link.text], source: placeOf(link)! })),
     ...missingPhases(timeline, story.steps).map(({ timeNs, text }) => ({ timeNs, cells: ["", text], source: "" })),
   ].sort((a, b) => a.timeNs - b.timeNs);
+
   const rows = timed(
-    all,
+    entries,
     ({ timeNs }) => timeNs,
     ({ cells }) => cells,
   );
@@ -181,41 +188,26 @@ function storySection(story: DataStory, { path, timeline }: Pick<PostMortem, "pa
     heading: "What happened",
     columns: ["Time", "Request", "Description"],
     rows,
-    sources: all.map(({ source }) => source),
+    sources: entries.map(({ source }) => source),
     note: `${legendOf(story).join("; ")}.${fix === undefined ? "" : ` Usual fix: ${fix}`}`,
   };
 }
 
+/** The short explanation that opens the post-mortem. */
 function answerSection(answer: Pick<PostMortem, "rows" | "sides" | "suspect" | "repeatedEffect">): Section {
   const { rows = [] } = answer;
   const times = formatStepTimes(rows.map(({ timeNs }) => timeNs));
-  const cells = rows.flatMap((row, at) => [
-    [times[at]!, rowText(row)],
+  const cells = rows.flatMap((row, index) => [
+    [times[index]!, rowText(row)],
     ...row.lines.map((line) => ["", `${lineLabel(row, line)}${line.text}${line.place ? ` [${line.place}]` : ""}`]),
   ]);
   const linesIn = (columns: number): string[] => answerLines(answer, columns, "  ", rowColumns(columns));
   return { heading: "In short", columns: ["When", "Description"], rows: [...cells, ...answerRows(answer)], linesIn };
 }
 
-function sectionsOf({
-  story,
-  steps,
-  rows,
-  sides,
-  repeatedEffect,
-  suspect,
-  omitted,
-  impact,
-  timeline,
-  alerts,
-  statements,
-  path,
-  remedies,
-  note,
-  chances,
-  decided,
-  trouble,
-}: PostMortem): Section[] {
+function sectionsOf(postMortem: PostMortem): Section[] {
+  const { story, steps, rows, sides, repeatedEffect, suspect, omitted, timeline, path } = postMortem;
+  const { impact, alerts, statements, remedies, note, chances, decided, trouble } = postMortem;
   return [
     answerSection({ rows, sides, suspect, repeatedEffect }),
     story === undefined
@@ -255,9 +247,9 @@ interface Page {
 function asText({ title, facts, summary, sections, commands }: Page, { paint, columns }: Style): string {
   const parts = sections.map(({ heading, rows, sources = [], linesIn, note }) => {
     const lines = fitRows(
-      rows.flatMap(([first, ...rest], at) => [
+      rows.flatMap(([first, ...rest], index) => [
         [`  ${first}`, ...rest],
-        ...(sources[at] ? [[...rest.map(() => ""), `↳ ${sources[at]}`]] : []),
+        ...(sources[index] ? [[...rest.map(() => ""), `↳ ${sources[index]}`]] : []),
       ]),
       columns,
     );
@@ -267,6 +259,7 @@ function asText({ title, facts, summary, sections, commands }: Page, { paint, co
       ...(note === undefined ? [] : [paint.dim(paragraph(note, columns, "  "))]),
     ].join("\n");
   });
+
   return [
     `${paint.bold(wrap(title, columns))}\n${paint.dim(wrap(facts, columns))}`,
     wrap(summary, columns),
@@ -284,6 +277,7 @@ function asMarkdown({ title, facts, summary, sections, commands }: Page): string
       .replace(/\s+/g, " ")
       .trim();
   const row = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
+
   const parts = sections.map(withSourceColumn).map(({ heading, columns, rows, note }) => {
     const table =
       rows.length === 0
@@ -303,6 +297,7 @@ function asPage({ title, facts, summary, sections, commands }: Page): string {
   const text = (value: string): string => escapeHtml(value, /[&<>"]/g);
   const cells = (tag: string, row: readonly string[]): string =>
     `<tr>${row.map((value) => `<${tag}>${text(value.trim())}</${tag}>`).join("")}</tr>`;
+
   const parts = sections.map(withSourceColumn).map(({ heading, columns, rows, note }) => {
     const table =
       rows.length === 0

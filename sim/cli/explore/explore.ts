@@ -27,11 +27,12 @@ export async function exploreByFlags(args: Args, terminal: Terminal): Promise<nu
     states: args.whole("states", 1, 1_000_000_000),
     stuck: args.flag("stuck"),
   };
-  if (!settings.stuck && (args.text("down") ?? args.text("down-among")) !== undefined)
+  if (!settings.stuck && (args.text("down") ?? args.text("down-among")) !== undefined) {
     throw new UsageError(
       "--down and --down-among need --stuck",
       "A search for violations already covers nodes that never take another step.",
     );
+  }
   const folder = args.text("out") ?? DEFAULT_FOLDER;
   const report = await explore(await load(args), { ...settings, ...limits, folder }, runCallerOf(args, terminal));
   const style = { paint: terminal.paint, columns: terminal.columns, program: programName() };
@@ -48,7 +49,7 @@ async function load(args: Args): Promise<LoadedScenario> {
     ...boundNames.map((bound) => [bound, args.whole(bound, 0, MAX_BOUND)]),
     ["clocks", args.text("clocks")],
     ["down", args.whole("down", 0, MAX_BOUND)],
-    ["downAmong", JSON.stringify(among?.split(",").map((one) => one.trim()))],
+    ["downAmong", JSON.stringify(among?.split(",").map((node) => node.trim()))],
   ];
   const overrides = [
     ...options.overrides,

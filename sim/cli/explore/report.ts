@@ -1,4 +1,7 @@
-/** An exploration's report: the verdict, the counterexample, and exactly what was searched. */
+/**
+ * The report of an exploration, which searches every schedule within some bounds: the verdict, the counterexample, and
+ * exactly what was searched. Each section is a function, which returns "" if it does not apply.
+ */
 import type { ExploreReport } from "../../app/explore/explore.node.ts";
 import { countOf, formatDuration, formatValue, listOf } from "../../explain/index.ts";
 import { boundNames } from "../../explore/bounds.ts";
@@ -13,9 +16,15 @@ import { shortExplanationLines } from "../../explain/steps/text.ts";
 type Style = Pick<ReportStyle, "paint" | "columns" | "program">;
 
 export function formatExploration(report: ExploreReport, style: Style): string {
-  const sections = [header, conclusion, counterexample, stuckState, variety, searched, scope].map((one) =>
-    one(report, style),
-  );
+  const sections = [
+    headerSection,
+    conclusionSection,
+    counterexampleSection,
+    stuckState,
+    varietySection,
+    boundsSection,
+    scopeSection,
+  ].map((format) => format(report, style));
   return [...sections.filter((text) => text !== ""), summaryLine(report)].join("\n\n");
 }
 
@@ -29,7 +38,10 @@ export function summaryLine({ verdict, states, transitions, searches, counterexa
 const stepsOf = (found: Counterexample | undefined): Counterexample["steps"] =>
   found?.steps.filter((step) => !("finish" in step)) ?? [];
 
-function header({ scenario, protocol, mutant, nodes, clients }: ExploreReport, { paint, columns }: Style): string {
+function headerSection(
+  { scenario, protocol, mutant, nodes, clients }: ExploreReport,
+  { paint, columns }: Style,
+): string {
   const facts = [
     `${protocol}${mutant === undefined ? "" : ` with the mutant ${mutant}`}`,
     countOf(nodes, "node"),
@@ -38,12 +50,13 @@ function header({ scenario, protocol, mutant, nodes, clients }: ExploreReport, {
   return `${paint.bold(paragraph(scenario, columns))}\n${paint.dim(paragraph(facts.join(" · "), columns))}`;
 }
 
-function conclusion(report: ExploreReport, { paint, columns }: Style): string {
+function conclusionSection(report: ExploreReport, { paint, columns }: Style): string {
   const { verdict, reason, searches, warnings = [] } = report;
   const { depth } = searches.at(-1) as RoundSummary;
   const failures = report.stuck?.state === undefined ? (report.counterexample?.failures ?? []) : [];
   const length = countOf(stepsOf(report.counterexample).length, "step");
   const violation = report.stuck === undefined ? "has a violation" : "ends in a stuck state";
+
   const sentence = {
     pass: paint.green(paragraph(`PASS: no schedule within the bounds ${violation}`, columns)),
     fail: paint.red(
@@ -51,21 +64,22 @@ function conclusion(report: ExploreReport, { paint, columns }: Style): string {
     ),
     unknown: paint.yellow(paragraph(`UNKNOWN: ${reason}`, columns)),
   }[verdict];
+  const showsDepth = report.variety !== undefined && report.counterexample === undefined;
+
   return [
     paint.bold(sentence),
     ...fitRows(
       failures.map(({ name, detail }) => [`  ${paint.red("✗")} ${name}`, detail]),
       columns,
     ),
-    ...(report.variety === undefined || report.counterexample !== undefined
-      ? []
-      : [paragraph(`No schedule of up to ${countOf(depth, "step")} ${violation}.`, columns)]),
+    ...(showsDepth ? [paragraph(`No schedule of up to ${countOf(depth, "step")} ${violation}.`, columns)] : []),
     ...[...neverSucceeded(report), ...neverReached(report), ...warnings].map((warning) =>
       paragraph(warning, columns, `${paint.yellow("warning:")} `, "  "),
     ),
   ].join("\n");
 }
 
+/** A pass says little about an operation that never succeeded, so that gets a warning. */
 function neverSucceeded({ verdict, operations, searches }: ExploreReport): string[] {
   if (verdict !== "pass" || searches.every(({ bounds }) => bounds.operations === 0)) return [];
   const succeeded = searches.flatMap(({ reached, continued }) => [
@@ -82,46 +96,37 @@ function neverReached({ neverReached: names = [] }: ExploreReport): string[] {
   return [`no state within these bounds reached the \`sometimes\` ${listOf(names.map((name) => `“${name}”`))}`];
 }
 
-function counterexample(
+function counterexampleSection(
   { counterexample: found, files, verdict, stuck, story }: ExploreReport,
   { paint, columns, program }: Style,
 ): string {
   if (found === undefined) return "";
+
   const digits = String(found.steps.length).length;
-  const steps = stepsOf(found).map((step, at) => [`  ${String(at + 1).padStart(digits)}`, stepText(step)]);
-  const commands = ["run", "view", "explain"].map(
-    (command) => `  ${paint.cyan(`${program} ${command} ${shellQuoted(files.scenario ?? "")}`)}`,
-  );
-  const rows =
-    steps.length === 0
-      ? [stuck?.state === undefined ? "  The violation occurs when the nodes boot." : "  The nodes boot."]
-      : fitRows(steps, columns);
-  return [
-    paint.bold(verdict === "fail" || stuck === undefined ? "Shortest counterexample" : "The schedule that leads there"),
-    ...rows,
-    ...(story === undefined
+  const steps = stepsOf(found).map((step, index) => [`  ${String(index + 1).padStart(digits)}`, stepText(step)]);
+  const bootText = stuck?.state === undefined ? "  The violation occurs when the nodes boot." : "  The nodes boot.";
+  const rows = steps.length === 0 ? [bootText] : fitRows(steps, columns);
+
+  const commandLine = (command: string): string => `${program} ${command} ${shellQuoted(files.scenario ?? "")}`;
+  const explanation =
+    story === undefined
       ? []
-      : [
-          "",
-          ...shortExplanationLines(
-            story,
-            `${program} explain ${shellQuoted(files.scenario ?? "")}`,
-            columns,
-            "",
-            rowColumns(columns),
-          ),
-        ]),
-    "",
-    ...commands,
-  ].join("\n");
+      : ["", ...shortExplanationLines(story, commandLine("explain"), columns, "", rowColumns(columns))];
+  const commands = ["run", "view", "explain"].map((command) => `  ${paint.cyan(commandLine(command))}`);
+
+  const heading =
+    verdict === "fail" || stuck === undefined ? "Shortest counterexample" : "The schedule that leads there";
+  return [paint.bold(heading), ...rows, ...explanation, "", ...commands].join("\n");
 }
 
+/** A step's first key is its kind, as in `{ deliver: "Vote", from: "n1", to: "n2" }`. */
 function stepText(step: Counterexample["steps"][number]): string {
   const text = (key: string): string => String(step[key]);
   const has = (key: string): boolean => step[key] !== undefined;
   const optional = (key: string, wording: string): string => (has(key) ? wording : "");
   const link = `${text("from")} → ${text("to")}`;
   const nth = optional("nth", ` (number ${text("nth")} of those in flight)`);
+
   const wordings: { readonly [kind: string]: string } = {
     invoke: `${text("client")} invokes ${text("invoke")}${optional("key", ` ${text("key")}`)}${optional("value", ` ${formatValue(step["value"])}`)}${optional("to", ` on ${text("to")}`)}`,
     retry: `${text("retry")} retries on ${text("to")}`,
@@ -137,27 +142,34 @@ function stepText(step: Counterexample["steps"][number]): string {
   return `${wordings[Object.keys(step)[0] as string]}${optional("picks", `, with the picks ${text("picks")}`)}`;
 }
 
-function variety({ variety: parts = [], stuck }: ExploreReport, { paint, columns }: Style): string {
+/** The parts of the state with the most distinct values, which make the search large. */
+function varietySection({ variety: parts = [], stuck }: ExploreReport, { paint, columns }: Style): string {
   if (parts.length === 0) return "";
   const advice = `${stuck?.state === undefined ? "Lower a bound to finish. " : ""}A field that only records the past can be left out of the protocol's \`explore.stateKey\`.`;
   const rows = parts.map(({ what, values }) => [`  ${what}`, countOf(values, "value")]);
   return [paint.bold("What varies most"), ...fitRows(rows, columns), paragraph(advice, columns, "  ")].join("\n");
 }
 
-function searched({ searches, automaticBounds, tooLarge, verdict }: ExploreReport, { paint, columns }: Style): string {
+function boundsSection(
+  { searches, automaticBounds, tooLarge, verdict }: ExploreReport,
+  { paint, columns }: Style,
+): string {
   const lines = searches.flatMap(({ bounds, isComplete, states, transitions, depth }) => {
-    const mark = isComplete ? paint.green("✓") : verdict === "fail" ? paint.red("✗") : paint.yellow("?");
+    const incompleteMark = verdict === "fail" ? paint.red("✗") : paint.yellow("?");
+    const mark = isComplete ? paint.green("✓") : incompleteMark;
     const counts = `${countOf(states, "state")}, ${countOf(transitions, "transition")}`;
     return [
       paragraph(boundNames.map((name) => `${name} ${bounds[name]}`).join(", "), columns, `  ${mark} `),
       paragraph(`${counts}, ${isComplete ? "complete at" : "checked to"} depth ${depth}`, columns, "    "),
     ];
   });
-  const flags = (bounds: Bounds): string =>
+
+  const flagsOf = (bounds: Bounds): string =>
     boundNames
       .flatMap((name) => (bounds[name] > 0 || name === "operations" ? [`--${name} ${bounds[name]}`] : []))
       .join(" ");
-  const skipped = verdict === "pass" ? tooLarge.map((bounds) => paragraph(flags(bounds), columns, "    ")) : [];
+  const skipped = verdict === "pass" ? tooLarge.map((bounds) => paragraph(flagsOf(bounds), columns, "    ")) : [];
+
   return [
     paint.bold(automaticBounds ? "Bounds (chosen automatically)" : "Bounds"),
     ...lines,
@@ -167,7 +179,7 @@ function searched({ searches, automaticBounds, tooLarge, verdict }: ExploreRepor
   ].join("\n");
 }
 
-function scope(report: ExploreReport, { paint, columns }: Style): string {
+function scopeSection(report: ExploreReport, { paint, columns }: Style): string {
   const { searches, operations, keys, invariants, levels, unchecked, reductions } = report;
   const checked = [
     ...(invariants.length === 0 ? [] : [`${countOf(invariants.length, "invariant")} at every step`]),
@@ -177,13 +189,15 @@ function scope(report: ExploreReport, { paint, columns }: Style): string {
   const succeeded = Math.max(...searches.map(({ reached }) => reached.operations));
   const reached = [
     ...(hasOperations ? [countOf(succeeded, "successful operation")] : []),
-    ...new Set(searches.flatMap((one) => one.reached.events)),
+    ...new Set(searches.flatMap((search) => search.reached.events)),
   ];
   const used = [
     ...(reductions.permutations > 1 ? [`symmetry (${reductions.permutations} permutations)`] : []),
     ...(reductions.partialOrder ? ["partial order"] : []),
   ];
   const probability = Math.max(report.collisionProbability, 1e-18).toExponential(1);
+
+  // A row whose text is `false` is left out.
   const rows: [string, string | false][] = [
     ...(stuckScope(report) ?? [["checked", checked.length === 0 ? "only that no handler throws" : listOf(checked)]]),
     ["not checked", unchecked.length > 0 && listOf(unchecked)],
@@ -203,6 +217,7 @@ function scope(report: ExploreReport, { paint, columns }: Style): string {
     ["collisions", `the probability that a hash collision hid a state is about ${probability} at most`],
     ["wall time", formatDuration(report.wallTimeMs * 1e6)],
   ];
+
   const shown = rows.flatMap(([name, text]) => (text === false ? [] : [[`  ${name}`, text]]));
   return [paint.bold("Scope"), ...fitRows(shown, columns)].join("\n");
 }

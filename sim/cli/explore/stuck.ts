@@ -30,7 +30,7 @@ export function stuckState({ stuck }: ExploreResult, style: Pick<ReportStyle, "p
 
 export function stuckScope({ stuck, searches, nodes }: ExploreResult): [string, string][] | undefined {
   if (stuck === undefined) return undefined;
-  const continued = searches.reduce((sum, one) => sum + (one.continued?.states ?? 0), 0);
+  const continued = searches.reduce((sum, search) => sum + (search.continued?.states ?? 0), 0);
   const target =
     stuck.target === "goal" ? "reaches the goal" : "completes the open operations, with success or with an error";
   const among =

@@ -19,8 +19,9 @@ const OTHER_FOLDER = "Choose another folder with --out.";
 export async function exportData(to: string, format: Format, args: Args, terminal: Terminal): Promise<number> {
   const startMs = startOf(args);
   const intervalNs = durationOption(args, "step");
-  if (intervalNs !== undefined && intervalNs < 1e6)
+  if (intervalNs !== undefined && intervalNs < 1e6) {
     throw new UsageError("--step must be at least 1ms", "Prometheus keeps one sample per series and millisecond.");
+  }
   const figure = figureOptions(args);
   const { folder, file: namedFile } = exportTarget(to, args);
   const removeEmptyFolder = prepareFolder(folder, { isShared: !args.flag("show-secrets") });

@@ -1,4 +1,7 @@
-/** Exports a run so that others can open it. The scenario is run first, so that a broken one is not exported. */
+/**
+ * Exports a run as a page, a site or a link, so that others can open it. The export contains the scenario, which the
+ * viewer simulates again, or else the recorded trace. The scenario is run first, so that a broken one is not exported.
+ */
 import { join } from "node:path";
 import type { CarriedRun } from "../../../viz/model/navigation/carried.ts";
 import { isAsyncNode } from "../../guests/common/guest.ts";
@@ -48,7 +51,7 @@ export interface Exported {
   readonly events: number;
 }
 
-interface Checked {
+interface ExportedRun {
   readonly run: CarriedRun;
   /** Set if the page runs a bundled protocol. */
   readonly protocol?: string | undefined;
@@ -62,33 +65,36 @@ export async function exportRun(args: Args, terminal: Terminal): Promise<Exporte
   const base = baseOf(args.text("base"));
   const moment = momentOf(args.text("at"));
   const what = args.text("what") as string;
+
   if (to === "link") {
     const loaded = await subjectOf(args);
-    if (loaded.scenario.deployment !== undefined)
+    if (loaded.scenario.deployment !== undefined) {
       throw new UsageError("a link cannot run services", "Use --to html or --to site, which include the trace.");
-    const checked = await check(loaded, moment, args, terminal);
+    }
+    const checked = await verifyByRunning(loaded, moment, args, terminal);
     if (checked === undefined) throw notReproduced(what, headerOf(what));
-    return checked === "interrupted"
-      ? checked
-      : { to, link: `${base}${linkTo(loaded, checked.run)}`, digest: checked.digest, events: checked.events };
+    if (checked === "interrupted") return checked;
+    return { to, link: `${base}${linkTo(loaded, checked.run)}`, digest: checked.digest, events: checked.events };
   }
+
   const { folder, file } = exportTarget(to, args);
   const pathOf = (name: string): string => file ?? join(folder, `${name}${to === "site" ? "-site" : ".html"}`);
   const removeEmptyFolder = prepareFolder(folder, { isShared: !args.flag("show-secrets") });
   try {
     const loaded = await runnableSubject(what, args, terminal);
     if (loaded !== undefined && !isAsyncNode(loaded.scenario.protocol)) {
-      const checked = await check(loaded, moment, args, terminal);
+      const checked = await verifyByRunning(loaded, moment, args, terminal);
       if (checked === "interrupted") return checked;
       if (checked !== undefined) return write(to, pathOf(fileName(loaded)), checked);
       terminal.say(recordedNote(CODE_CHANGED));
     }
+
     // A browser cannot run real processes, async nodes or services, so it gets the trace instead of the scenario.
-    const use = async (one: Recording) => ({
-      ...write(to, pathOf(one.name), recorded(one, moment, args), one.path),
-      ...excerptsIn(one),
+    const writeRecording = async (recording: Recording) => ({
+      ...write(to, pathOf(recording.name), recorded(recording, moment, args), recording.path),
+      ...excerptsIn(recording),
     });
-    return await withSharedRecording(args, terminal, use, loaded);
+    return await withSharedRecording(args, terminal, writeRecording, loaded);
   } finally {
     removeEmptyFolder();
   }
@@ -101,35 +107,43 @@ async function runnableSubject(what: string, args: Args, terminal: Terminal): Pr
   if (!isTraceFile(what)) return subjectOf(args, true);
   refuseChanges(args);
   if (isRecordedOnly(what)) return undefined;
-  return subjectOf(args, true).catch((error: unknown) => void terminal.say(recordedNote(cannotRerun(error))));
+
+  try {
+    return await subjectOf(args, true);
+  } catch (error) {
+    terminal.say(recordedNote(cannotRerun(error)));
+    return undefined;
+  }
 }
 
 function write(
   to: "html" | "site",
   path: string,
-  { run, protocol, digest, events }: Checked,
+  { run, protocol, digest, events }: ExportedRun,
   trace?: string,
 ): Exported {
   if (to === "site") return { to, folder: writeSite(path, run, trace), digest, events };
+
   const page = trace === undefined ? pageOf(run, protocol) : pageWithTrace(run, trace);
   writeWhole(path, page, "the page", "Choose another folder with --out.");
   const written = { to, file: path, bytes: Buffer.byteLength(page), digest, events };
   return trace === undefined ? written : { ...written, hasTrace: true };
 }
 
-/** Runs it, and finds the moment at which it is to open. Undefined if that does not repeat the trace. */
-async function check(
+/** Runs the scenario, and finds the moment at which the replay opens. Undefined if the run differs from the given trace. */
+async function verifyByRunning(
   loaded: LoadedScenario,
   moment: Moment | undefined,
   args: Args,
   terminal: Terminal,
-): Promise<Checked | "interrupted" | undefined> {
+): Promise<ExportedRun | "interrupted" | undefined> {
   const what = args.text("what") as string;
   const { result } = await runOnce(loaded, args, terminal);
   const { digest, events, interrupted, virtualTimeNs } = result;
   if (interrupted === true) return "interrupted";
   requireWithinBudget(result);
   if (!isRunOf(what, result)) return undefined;
+
   const address =
     moment === undefined ? "" : addressIn(moment, { name: what, events, durationNs: virtualTimeNs }).slice(1);
   const protocol = loaded.module === undefined ? loaded.scenario.protocolName : undefined;
@@ -144,7 +158,8 @@ function excerptsIn({ trace }: Recording): Pick<Exported, "excerpts"> {
   return excerpts.length === 0 ? {} : { excerpts };
 }
 
-function recorded({ trace }: Recording, moment: Moment | undefined, args: Args): Checked {
+/** The same for a run that is exported as its trace. */
+function recorded({ trace }: Recording, moment: Moment | undefined, args: Args): ExportedRun {
   const { scenario, seed, durationNs } = trace.header;
   const { digest, events } = trace.footer;
   const name = args.text("what") as string;

@@ -14,8 +14,9 @@ const PIXELS: Readonly<Record<string, number>> = { px: 1, in: 96, cm: 96 / 2.54,
 export function figureOptions(args: Args): FigureOptions {
   const isSequence = args.flag("sequence");
   const range = rangeOf(args.text("range"));
-  if (isSequence && range !== undefined)
+  if (isSequence && range !== undefined) {
     throw new UsageError("--range cannot be used with --sequence", "The diagram shows all steps of the failure.");
+  }
   return { isSequence, range, width: widthOf(args.text("width")), hasProse: !args.flag("bare") };
 }
 

@@ -1,4 +1,7 @@
-/** `export --to svg`: the figure that the replay shows, without a browser. */
+/**
+ * `export --to svg`: renders the figure that the replay shows, without a browser. It is either the figure of the run,
+ * or with `--sequence`, the sequence diagram of its failure.
+ */
 import { counterexampleIn } from "../../../viz/workerHistory.ts";
 import { figureOf } from "../../../viz/worker/figure.ts";
 import { summaryOf } from "../../diagnose/failure/summary.ts";
@@ -24,47 +27,57 @@ import { UsageError } from "../exit.ts";
 import type { FigureOptions } from "./figure-options.ts";
 import { isAsyncNode } from "../../guests/common/guest.ts";
 
-/** The write that explains a violated `converged`, or else a run's only write. */
+/** How one write spread among the replicas: the write that explains a violated `converged`, or else a run's only write. */
 function mainSpread(trace: Trace, scenario: Scenario, result: RunResult, figure: RunFigure): Mechanism | undefined {
-  const [only, other] = figure.unsampled.filter(({ name }) => name !== "read");
-  const query =
-    divergenceQuery(result.expectations) ?? (only && !other && ({ type: "write", event: only.endEvent } as const));
+  const writes = figure.unsampled.filter(({ name }) => name !== "read");
+  const onlyWrite = writes.length === 1 ? ({ type: "write", event: writes[0]!.endEvent } as const) : undefined;
+  const query = divergenceQuery(result.expectations) ?? onlyWrite;
   if (!query || trace.header.host === "real") return undefined;
+
   const events = new EventLookup(trace);
   const history = historyOfTrace(scenario, trace.footer.events, (id) => events.at(id));
   const spread = history && spreadOf(history, query);
   return spread && spreadMechanism({ event: spread.write.id, operations: [] }, spread, spread.fromNs);
 }
 
+/** Yields the SVG, and returns the counts of what it shows. */
 export function* figureChunks(trace: Trace, scenario: Scenario | undefined, options: FigureOptions): Chunks {
   const protocol = scenario?.protocol;
   const protocolOptions = scenario?.world.options;
   const result = (upgradedResult(trace.footer.result) ?? undefined) as RunResult | undefined;
   const counterexample = (level: string): number[] => counterexampleIn(trace, level);
+
+  // A sequence diagram needs the failure's story. If the trace lacks it, a rerun finds it.
   const stored = trace.footer.story as FailureStory | undefined;
-  const needsRerun =
-    options.isSequence && result?.services === undefined && (stored === undefined || stored.isDeferred);
-  const explanation =
-    needsRerun && scenario && result && !isAsyncNode(scenario.protocol) ? deferredStory(scenario, result) : undefined;
+  const lacksStory = stored === undefined || stored.isDeferred;
+  const needsRerun = options.isSequence && result?.services === undefined && lacksStory;
+  const canRerun = scenario !== undefined && result !== undefined && !isAsyncNode(scenario.protocol);
+  const explanation = needsRerun && canRerun ? deferredStory(scenario, result) : undefined;
+
   const finders = scenario && result && findersFor(scenario, trace, result);
   const summary =
     result && trace.footer.complete
       ? summaryOf(trace, result, { protocol, protocolOptions, counterexample, explanation, ...finders })
       : undefined;
   const figure = figureOf(trace, result, summary, protocol, protocolOptions);
+
   if (options.isSequence) {
     const diagram = summary && diagramOf(trace, summary, protocol?.words ?? {});
-    if (diagram === undefined)
+    if (diagram === undefined) {
       throw new UsageError(
         "this run has no sequence diagram",
         "Only a violation or a failed test has one. Omit --sequence.",
       );
+    }
     yield sequenceSvg(figure, diagram, options);
     return { step: figure.steps.length };
   }
+
   const range = options.range && { ...options.range, untilNs: Math.min(options.range.untilNs, figure.endNs) };
-  if (range !== undefined && range.fromNs >= range.untilNs)
+  if (range !== undefined && range.fromNs >= range.untilNs) {
     throw new UsageError(`--range must start before the run ends, at ${formatInstant(figure.endNs)}`);
+  }
+
   const spread = scenario && result && range === undefined ? mainSpread(trace, scenario, result, figure) : undefined;
   yield figureSvg(figure, { ...options, range }, spread && ((canvas) => appendSpread(canvas, figure, spread, options)));
   return { operation: Object.values(figure.counts).reduce((sum, count) => sum + count), step: figure.steps.length };

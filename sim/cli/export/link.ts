@@ -1,4 +1,4 @@
-/** A run as the part of an address behind the viewer's own: the server that has the viewer never sees it. */
+/** Encodes a run in a URL's fragment, which the server that hosts the viewer never sees. */
 import { deflateRawSync } from "node:zlib";
 import type { CarriedRun } from "../../../viz/model/navigation/carried.ts";
 import { addressOf } from "../../../viz/model/navigation/origin.ts";
@@ -8,26 +8,28 @@ import { UsageError } from "../exit.ts";
 import type { LoadedScenario } from "../../app/load/loaded.ts";
 import { withNameLine } from "../../text/name-line.ts";
 
-/** Where the viewer is; empty: nobody has said. Throws a UsageError where it is no address of a page. */
+/** The viewer's URL, or "" if none was given. Throws a UsageError unless it is the URL of a page. */
 export function baseOf(text: string | undefined): string {
   if (text === undefined) return "";
   const url = URL.canParse(text) ? new URL(text) : undefined;
-  if (url !== undefined && /^https?:$/.test(url.protocol) && url.search === "" && url.hash === "")
+  if (url !== undefined && /^https?:$/.test(url.protocol) && url.search === "" && url.hash === "") {
     return /(\/|\.html)$/.test(url.pathname) ? url.href : `${url.href}/`;
+  }
   throw new UsageError(
     `--base takes the http or https URL of a viewer, not '${text}'`,
     "For example: --base https://example.org/replay/",
   );
 }
 
-/** Throws a UsageError where the run needs a module: a link must not bring a program along. */
+/** Throws a UsageError if the run needs a module, because a link must not run custom code. */
 export function linkTo({ scenario }: LoadedScenario, { scenario: name, modules, seed, moment }: CarriedRun): string {
   const [module] = modules;
-  if (module !== undefined)
+  if (module !== undefined) {
     throw new UsageError(
       `a link cannot include ${module.name}, because opening a link must not run custom code`,
       "Use --to html or --to site, which include the module.",
     );
+  }
   const text = withSettings(
     scenario.random?.undrawn ?? scenario.written ?? scenario.source,
     explicitTransport(scenario),

@@ -9,7 +9,7 @@ import type { Args } from "../command.ts";
 import { subjectOf } from "../load/subject.ts";
 import type { Recording } from "./recording.ts";
 
-/** A text says why there are none. Undefined for a run that has no handlers. */
+/** Returns a string with the reason if the calls are not available. Undefined for a run that has no handlers. */
 export async function loggedCalls(
   { trace, scenario: given }: Recording,
   args: Args,
@@ -30,11 +30,13 @@ export function withCalls(reader: LogReader, { calls, steps }: CallLog, output: 
     event(event) {
       const print = ({ text, details }: LoggedCall, where: Pick<LogLine, "timeNs" | "node" | "context">): void =>
         output({ ...where, level: "debug", message: text, details, name: "call", fields: {}, event: event.id });
-      for (; next < steps.length && steps[next]!.timeNs <= event.time; next += 1)
+      for (; next < steps.length && steps[next]!.timeNs <= event.time; next += 1) {
         print(steps[next]!, { timeNs: steps[next]!.timeNs, node: SIMULATOR, context: undefined });
+      }
       reader.event(event);
-      for (const call of calls.get(event.id) ?? [])
+      for (const call of calls.get(event.id) ?? []) {
         print(call, { timeNs: event.time, node: call.node, context: reader.context });
+      }
     },
   };
 }

@@ -1,4 +1,4 @@
-/** The viewer as one file that runs by itself: with its style, its code, its worker's code and a run to make. */
+/** The viewer as one self-contained file, with its style, its code, its worker's code and the run to simulate. */
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { deflateRawSync } from "node:zlib";
@@ -11,7 +11,7 @@ import type { LoadedScenario } from "../../app/load/loaded.ts";
 import { carried } from "../view/modules.ts";
 import { pageViewer, type PageViewer } from "./viewer-files.ts";
 
-/** What a mail takes along, and a chat shows. */
+/** Small enough for an email attachment or a chat message. */
 const MOST_BYTES = 2_500_000;
 /** A trace of this size compresses to about what a mail still accepts. */
 const MOST_TRACE_BYTES = 50_000_000;
@@ -35,11 +35,11 @@ export function pageOf(run: CarriedRun, protocol?: string): string {
   const folder = viewerFolder();
   if (!packed.has(protocol)) packed.set(protocol, pageViewer(folder, protocol));
   const { elements, codeHash, styleHash } = packed.get(protocol)!;
-  const whole = withRun(readFileSync(join(folder, "index.html"), "utf8"), run)
+  const html = withRun(readFileSync(join(folder, "index.html"), "utf8"), run)
     .replace(STYLE, "")
     .replace(SCRIPT, "")
     .replace("</body>", () => `${elements}</body>`);
-  const page = withPolicy(whole, {
+  const page = withPolicy(html, {
     "script-src": [codeHash],
     "style-src": [styleHash],
     "worker-src": ["blob:"],
@@ -56,11 +56,12 @@ export function pageOf(run: CarriedRun, protocol?: string): string {
 /** The same page with a recorded run's trace, given by its path or bytes. Throws a UsageError if it is too large. */
 export function pageWithTrace(run: CarriedRun, trace: string | Uint8Array): string {
   const size = typeof trace === "string" ? statSync(trace).size : trace.length;
-  if (size > MOST_TRACE_BYTES)
+  if (size > MOST_TRACE_BYTES) {
     throw new UsageError(
       `the trace has ${formatBytes(size)}, and a page can hold at most ${formatBytes(MOST_TRACE_BYTES)}`,
       "--to site has no limit.",
     );
+  }
   const page = pageOf(run);
   const end = page.lastIndexOf("</body>");
   const bytes = typeof trace === "string" ? readFileSync(trace) : trace;
@@ -74,7 +75,7 @@ export function withRun(page: string, run: CarriedRun): string {
 
 const runIn = (run: CarriedRun): string => carry(carriedIds.run, JSON.stringify(run));
 
-/** In letters that mean nothing to a page. */
+/** Embeds data as compressed base64url, which has no characters that HTML would interpret. */
 function carry(id: string, text: string | Uint8Array): string {
   return `<script id="${id}" type="text/plain">${deflateRawSync(text, { level: 9 }).toString("base64url")}</script>\n`;
 }

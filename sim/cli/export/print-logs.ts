@@ -1,4 +1,4 @@
-/** Prints the lines of a run's log that pass the filters. */
+/** Prints a run's log as text or JSON lines, filtered by time, level, node and operation. */
 import { once } from "node:events";
 import { listOf } from "../../explain/index.ts";
 import { jsonLine, LogReader, SIMULATOR, type LogLine } from "../../export/logs/lines.ts";
@@ -21,6 +21,7 @@ export async function printLogs(args: Args, terminal: Terminal): Promise<number>
   const untilNs = durationOption(args, "until") ?? Infinity;
   if (sinceNs > untilNs) throw new UsageError(`--since ${args.text("since")} is after --until ${args.text("until")}`);
   const level = (args.text("level") ?? (args.isGiven("operation") ? "debug" : "info")) as Level;
+
   const count = await withRecording(args, terminal, async (recording) => {
     const { trace } = recording;
     const ids = new Ids(trace.footer.digest);
@@ -28,43 +29,58 @@ export async function printLogs(args: Args, terminal: Terminal): Promise<number>
     const format = args.flag("json")
       ? (line: LogLine) => jsonLine(line, ids, startMs)
       : textFormat(trace, args.isGiven("start") ? startMs : undefined, terminal.paint);
+
     const lines = new Lines();
     const output = (line: LogLine): void => {
-      if (line.timeNs >= sinceNs && line.timeNs <= untilNs && isWanted(line)) lines.add(format(line));
+      const isInPeriod = line.timeNs >= sinceNs && line.timeNs <= untilNs;
+      if (isInPeriod && isWanted(line)) lines.add(format(line));
     };
     const reader = new LogReader(trace.header, level, output);
-    const calls = level === "debug" && !args.flag("json") ? await import("./logged-calls.ts") : undefined;
-    const log = await calls?.loggedCalls(recording, args, sinceNs, untilNs);
-    const sink = typeof log === "object" ? calls!.withCalls(reader, log, output) : reader;
-    if ((await print(streamLines(trace, sink, lines))) === "interrupted") return "interrupted";
-    if (typeof log === "string") terminal.say(`note: the handlers' calls are not shown: ${log}`);
-    else if (log?.truncatedAtNs !== undefined)
-      terminal.say(`note: the handlers' calls end early; --since ${log.truncatedAtNs / 1e9}s shows the next ones`);
+
+    // A debug log in text also shows the handlers' calls. If they are not available, `callLog` is the reason.
+    const showsCalls = level === "debug" && !args.flag("json");
+    const calls = showsCalls ? await import("./logged-calls.ts") : undefined;
+    const callLog = await calls?.loggedCalls(recording, args, sinceNs, untilNs);
+    const sink = typeof callLog === "object" ? calls!.withCalls(reader, callLog, output) : reader;
+
+    const outcome = await print(streamLines(trace, sink, lines));
+    if (outcome === "interrupted") return "interrupted";
+    if (typeof callLog === "string") terminal.say(`note: the handlers' calls are not shown: ${callLog}`);
+    else if (callLog?.truncatedAtNs !== undefined) {
+      terminal.say(`note: the handlers' calls end early; --since ${callLog.truncatedAtNs / 1e9}s shows the next ones`);
+    }
     return lines.count;
   });
+
   if (count === "interrupted") return exitCodes.interrupted;
   if (count === 0) terminal.say(`No log lines match${level === "debug" ? "" : "; --level debug includes more"}.`);
   return exitCodes.pass;
 }
 
+/** The filter of `--node` and `--operation`. An operation is given by its number, its name or its trace id. */
 function filterOf(args: Args, { header }: Trace, ids: Ids): (line: LogLine) => boolean {
   const known = [...header.nodes, ...header.clients];
   const named = listOption(args, "node");
   const nodes = named.map((node) => (node === "simulator" && !known.includes(node) ? SIMULATOR : node));
   const unknown = nodes.find((node) => node !== SIMULATOR && !known.includes(node));
-  if (unknown !== undefined)
+  if (unknown !== undefined) {
     throw new UsageError(`this run has no node or client '${unknown}'`, `It has ${listOf(known)}.`);
+  }
+
   const operations = new Set(listOption(args, "operation"));
   const isOfOperation = ({ context }: LogLine): boolean => {
     if (context === undefined) return false;
     const { operation, root } = context.trace;
     return operations.has(String(operation)) || operations.has(root.name) || operations.has(ids.trace(root.id));
   };
-  return (line) => (nodes.length === 0 || nodes.includes(line.node)) && (operations.size === 0 || isOfOperation(line));
+  return (line) => {
+    if (nodes.length > 0 && !nodes.includes(line.node)) return false;
+    return operations.size === 0 || isOfOperation(line);
+  };
 }
 
-/** Other lines have their fields in the message already. */
-const hasOwnFields = ({ name }: LogLine): boolean =>
+/** The lines listed here have their fields in the message already. */
+const showsFields = ({ name }: LogLine): boolean =>
   !["invoke", "ok", "fail", "info", "fault", "faultEnd", "crash", "drop", "end"].includes(name);
 
 function textFormat({ header }: Trace, startMs: number | undefined, paint: Paint): (line: LogLine) => string {
@@ -73,27 +89,32 @@ function textFormat({ header }: Trace, startMs: number | undefined, paint: Paint
   const colours = { debug: paint.dim, info: paint.cyan, warn: paint.yellow, error: paint.red };
   const valueText = (value: unknown): string =>
     typeof value === "string" && /^[^\s"=]+$/.test(value) ? value : JSON.stringify(value);
+
   return (line) => {
     const { timeNs, level, node, message, fields, context } = line;
     const time =
       startMs === undefined
         ? `${(timeNs / 1e9).toFixed(6).padStart(timeWidth)}s`
         : new Date(startMs + Math.floor(timeNs / 1e6)).toISOString();
-    const entries = hasOwnFields(line) ? Object.entries(fields) : [];
+
+    const entries = showsFields(line) ? Object.entries(fields) : [];
     if (context !== undefined && context.trace.operation >= 0) entries.push(["op", context.trace.operation]);
-    const details = oneLine(entries.map(([name, value]) => ` ${name}=${valueText(value)}`).join(""));
-    const who = oneLine(node === SIMULATOR ? "-" : node).padEnd(width);
+    const fieldText = oneLine(entries.map(([name, value]) => ` ${name}=${valueText(value)}`).join(""));
+
+    const source = oneLine(node === SIMULATOR ? "-" : node).padEnd(width);
     const label = colours[level](level.toUpperCase().padEnd(5));
-    const below = (line.details ?? [])
+    const detailLines = (line.details ?? [])
       .map((text) => `\n${" ".repeat(time.length + width + 8)}· ${oneLine(text)}`)
       .join("");
-    return `${paint.dim(time)} ${label} ${who} ${oneLine(message)}${paint.dim(details)}${below}`;
+    return `${paint.dim(time)} ${label} ${source} ${oneLine(message)}${paint.dim(fieldText)}${detailLines}`;
   };
 }
 
 /** Waits for a slow reader, and stops when the reader has gone, as `head` does. */
 async function print(chunks: Generator<string>): Promise<unknown> {
-  const stop = (): void => void chunks.return(undefined);
+  const stop = (): void => {
+    chunks.return(undefined);
+  };
   process.stdout.on("error", stop);
   const write = async (chunk: string): Promise<void> => {
     if (chunk !== "" && !writeOutput(chunk)) await once(process.stdout, "drain").catch(stop);

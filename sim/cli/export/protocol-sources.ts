@@ -18,8 +18,8 @@ function folderOf(path: string): string | undefined {
 export function sourcesAfter(workerPath: string, protocol: string): string {
   const folder = PRESET_MODELS.has(protocol) ? protocol : protocolFolder(protocol);
   if (folder === undefined) return "";
-  const all: SourceIndex = JSON.parse(readFileSync(workerPath.replace(/\.js$/, BUNDLED_SOURCES), "utf8"));
-  const index = JSON.stringify(restrictedTo(withImports(folder, all), all));
+  const bundled: SourceIndex = JSON.parse(readFileSync(workerPath.replace(/\.js$/, BUNDLED_SOURCES), "utf8"));
+  const index = JSON.stringify(restrictedTo(withImports(folder, bundled), bundled));
   const lines = workerCode(workerPath).toString("latin1").split("\n").length;
   return `\n;self.${CARRIED_SOURCES} = { end: new Error(), lines: ${lines}, index: ${JSON.stringify(index)} };`;
 }
@@ -29,8 +29,9 @@ function withImports(folder: string, { files }: SourceIndex): ReadonlySet<string
   const folders = new Set([folder]);
   for (const known of folders) {
     for (const { name, text } of files.filter((file) => folderOf(file.name) === known)) {
-      for (const [, path] of text.matchAll(RELATIVE_IMPORT))
+      for (const [, path] of text.matchAll(RELATIVE_IMPORT)) {
         folders.add(folderOf(posix.join(name, "..", path!)) ?? known);
+      }
     }
   }
   return folders;

@@ -23,16 +23,17 @@ export function countsText({ kind, status, held, failed, runsHeld, runsFailed }:
 
 function lineOf(total: AssertionTotal, { paint, columns }: ReportStyle): string {
   const { kind, name, status, place } = total;
-  const mark = status === "held" ? paint.green("✓") : status === "violated" ? paint.red("✗") : paint.yellow("?");
+  const problemMark = status === "violated" ? paint.red("✗") : paint.yellow("?");
+  const mark = status === "held" ? paint.green("✓") : problemMark;
   const where = status === "held" || place === undefined ? "" : ` (${place})`;
   const text = plainText(`${kind} “${name}”${where}: ${countsText(total)}`);
   return paragraph(`${mark} ${text}`, columns, "  ", "    ");
 }
 
-export function assertionLines(all: readonly AssertionTotal[], style: ReportStyle, isVerbose: boolean): string[] {
-  const groups = ORDER.map((wanted) => all.filter(({ status }) => status === wanted));
+export function assertionLines(totals: readonly AssertionTotal[], style: ReportStyle, isVerbose: boolean): string[] {
+  const groups = ORDER.map((wanted) => totals.filter(({ status }) => status === wanted));
   const listed = groups.flatMap((group) => (isVerbose ? group : group.slice(0, MAX_LISTED)));
-  const more = all.length - listed.length;
+  const more = totals.length - listed.length;
   const lines = listed.map((total) => lineOf(total, style));
   return more === 0 ? lines : [...lines, `  … and ${formatCount(more)} more; add --verbose to list all`];
 }

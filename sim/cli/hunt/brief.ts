@@ -1,4 +1,7 @@
-/** The report of a hunt without a failure, in ten lines: what was checked, and what was not tested. */
+/**
+ * The report of a hunt without a failure, in about ten lines: what was checked, and what was not tested.
+ * Text that is too long is shortened by naming fewer items, as in "faults (crash, pause and 3 more)".
+ */
 import { neverChecked } from "../../campaign/tally/gaps.ts";
 import type { Operations } from "../../campaign/jobs/job.ts";
 import type { Untested } from "../../campaign/swarm/untested.ts";
@@ -21,7 +24,7 @@ type Gap = (maxNamed: number) => string;
 /** `conclusion` and `summary` are the first and last lines, as the full report has them. */
 export function briefReport(result: HuntResult, conclusion: string, summary: string, style: ReportStyle): string {
   const { paint, columns } = style;
-  const lines = [workload(result), ...checks(result)].map((text) => paragraph(text, columns, "", "  "));
+  const lines = [workloadText(result), ...checkLines(result)].map((text) => paragraph(text, columns, "", "  "));
   const top = [conclusion, ...lines, ...partlyChecked(result, columns)].join("\n");
   const room = Math.max(MIN_UNTESTED_LINES, MAX_LINES - lineCount(top) - 1);
   return [top, notTested(result, room, style), paint.dim(summary)].join("\n");
@@ -30,6 +33,7 @@ export function briefReport(result: HuntResult, conclusion: string, summary: str
 /** Checks that some runs dropped or relaxed: as many as fit, and a count of the rest. */
 function partlyChecked({ untested = [] }: HuntResult, columns: number): string[] {
   const gaps = untested.flatMap(({ dimension, items }) => (dimension === "checks" ? items : []));
+  // The candidates omit 0, 1, 2… items from the end.
   const texts = gaps.map((_, omitted) => {
     const shown = [
       ...gaps.slice(0, gaps.length - omitted),
@@ -43,18 +47,20 @@ function partlyChecked({ untested = [] }: HuntResult, columns: number): string[]
 
 const lineCount = (text: string): number => text.split("\n").length;
 
-function workload(result: HuntResult): string {
+function workloadText(result: HuntResult): string {
   const { protocol, operations, faults, wallTimeMs, cpuTimeMs, savedBootRuns, longestFaultNs } = result;
   const injected = Object.entries(faults).reduce((sum, [kind, { times }]) => sum + (kind === "heal" ? 0 : times), 0);
   const { invoked = 0, answered = 0 } = operations ?? {};
   const share = `${formatRatio(answered / Math.max(1, invoked))} ${protocol === SERVICES ? "succeeded" : "got a response"}`;
   const invocations = invoked === 0 ? "no operations" : `${countOf(invoked, "operation")} (${share})`;
   const simulated = `Simulated ${invocations} and ${countOf(injected, "fault")} in ${(wallTimeMs / 1000).toFixed(1)} s${cpuText(cpuTimeMs)}.`;
+
   const saved = savedBootRuns ? [`${countOf(savedBootRuns, "run")} restarted services from saved boots.`] : [];
   const longest = longestFaultNs ? [`The longest outage lasted ${formatDuration(longestFaultNs)}.`] : [];
   return [simulated, ...testEvidence(operations, additionalRunsIn(result)), ...longest, ...saved].join(" ");
 }
 
+/** The runs of all searches other than walks. */
 export const additionalRunsIn = ({ searches = {} }: Pick<HuntResult, "searches">): number =>
   Object.entries(searches).reduce((sum, [name, count]) => sum + (name === "walks" ? 0 : count), 0);
 
@@ -66,47 +72,52 @@ export function testEvidence(operations: Partial<Operations> = {}, additionalRun
     ...(additionalRuns === 0 ? [] : [countOf(additionalRuns, "additional run")]),
   ];
   const hasCalls = invoked > 0 && faultsDuringCalls !== undefined;
-  return [
-    ...(bareUpdates === undefined
-      ? []
-      : [`Checked ${countOf(bareUpdates, "update")} and ${countOf(bareMerges, "merge")} without a network.`]),
-    ...(hasCalls ? [`${countOf(faultsDuringCalls, "fault")} coincided with a call.`] : []),
-    ...(assertions === 0 ? [] : [`${countOf(assertions, "assertion")} held.`]),
-    ...(taken.length === 0 ? [] : [`Took ${taken.join(" and ")}.`]),
-  ];
+
+  const sentences: string[] = [];
+  if (bareUpdates !== undefined) {
+    sentences.push(`Checked ${countOf(bareUpdates, "update")} and ${countOf(bareMerges, "merge")} without a network.`);
+  }
+  if (hasCalls) sentences.push(`${countOf(faultsDuringCalls, "fault")} coincided with a call.`);
+  if (assertions !== 0) sentences.push(`${countOf(assertions, "assertion")} held.`);
+  if (taken.length > 0) sentences.push(`Took ${taken.join(" and ")}.`);
+  return sentences;
 }
 
 /** The expectations, each with its number of runs unless all runs checked it. */
 export function checkedText({ expected = [], checked, runs, remarks = [], checkGaps }: HuntResult): string {
   if (remarks.some(({ kind }) => kind === "hunt.onlyExceptions")) return "only that no handler throws";
+
   const withRuns = (name: string, count = runs): string => {
     if (count === runs) return name;
     if (name !== RECOVERS) return `${name} (skipped in ${countOf(runs - count, "run")})`;
     return `${name} (in ${formatCount(count)} of ${countOf(runs, "run")}; the rest had no fault, or could not show a recovery)`;
   };
+
   const vacuous = neverChecked({ checkGaps }).filter(({ isInvariant, hook }) => !isInvariant && hook === undefined);
   const names = expected.filter((name) => !vacuous.some((gap) => gap.name === name));
   return names.map((name) => withRuns(name, checked?.[name])).join(", ");
 }
 
-function checks(result: HuntResult): string[] {
+function checkLines(result: HuntResult): string[] {
   const { mutant, acted, outages, runs } = result;
   const checked = checkedText(result);
   const exemptions = result.untested?.filter(({ dimension }) => dimension === "exemptions") ?? [];
   const graded = outages && `; ${countOf(outages.caught + outages.missed, "outage")} graded`;
-  return [
-    ...(checked === "" ? [] : [`Checked: ${checked}${graded ?? ""}.`]),
-    ...(exemptions.length === 0 ? [] : [`Exempt: ${exemptions.map(({ detail }) => detail).join("; ")}.`]),
-    ...(acted === undefined
-      ? []
-      : [`The mutant ${mutant} ${acted.times === 0 ? "never triggered" : actedText(acted, runs)}.`]),
-  ];
+
+  const lines: string[] = [];
+  if (checked !== "") lines.push(`Checked: ${checked}${graded ?? ""}.`);
+  if (exemptions.length > 0) lines.push(`Exempt: ${exemptions.map(({ detail }) => detail).join("; ")}.`);
+  if (acted !== undefined) {
+    lines.push(`The mutant ${mutant} ${acted.times === 0 ? "never triggered" : actedText(acted, runs)}.`);
+  }
+  return lines;
 }
 
 /** Names as many items of each list as fit into `room` lines. */
 function notTested(result: HuntResult, room: number, { paint, columns }: ReportStyle): string {
   const gaps = gapsOf(result);
   if (gaps.length === 0) return "Add --verbose for the coverage.";
+
   const textWith = (maxNamed: number): string => {
     const list = gaps.map((gap) => gap(maxNamed)).join("; ");
     return paragraph(`${paint.yellow("Not tested:")} ${list}. Add --verbose for details.`, columns, "", "  ");
@@ -114,7 +125,8 @@ function notTested(result: HuntResult, room: number, { paint, columns }: ReportS
   return [Infinity, 8, 6, 5, 4, 3, 2, 1].map(textWith).find((text) => lineCount(text) <= room) ?? textWith(0);
 }
 
-function listed(noun: string, items: readonly string[]): Gap[] {
+/** A gap that names its first items. Empty if there are none. */
+function listedGap(noun: string, items: readonly string[]): Gap[] {
   const gap: Gap = (maxNamed) => {
     if (maxNamed === 0) return countOf(items.length, noun);
     const more = items.length > maxNamed ? ` and ${formatCount(items.length - maxNamed)} more` : "";
@@ -123,30 +135,36 @@ function listed(noun: string, items: readonly string[]): Gap[] {
   return items.length === 0 ? [] : [gap];
 }
 
-/** For names that only the protocol's author knows. */
-const counted = (noun: string, count: number, qualifier: string): Gap[] =>
+/** A gap that only counts its items, for names that only the protocol's author knows. */
+const countedGap = (noun: string, count: number, qualifier: string): Gap[] =>
   count === 0 ? [] : [() => `${countOf(count, noun)} ${qualifier}`];
 
 /** Generated runs check only what the protocol declares. */
-function undeclared({ protocol, checked, operations }: HuntResult, skipped: readonly string[]): string[] {
+function undeclaredGuarantees({ protocol, checked, operations }: HuntResult, skipped: readonly string[]): string[] {
   if (operations?.bareUpdates !== undefined) return [];
   if (checked === undefined || protocol === SERVICES || (operations?.invoked ?? 0) === 0) return [];
+
   const known = [...Object.keys(checked), ...skipped];
   const hasSafety = known.some((name) => !["invariants", "progress", "converged"].includes(name));
   return [...(hasSafety ? [] : ["consistency"]), ...(known.includes("progress") ? [] : ["progress"])];
 }
 
 /** The names of a module's own conditions mean something to its author. Those of a bundled protocol do not. */
-function unreached({ protocol, neverReached, sometimesNeverReached = [] }: HuntResult): Gap[] {
-  const named = /[./]/.test(protocol) ? neverReached : sometimesNeverReached;
+function unreachedGaps({ protocol, neverReached, sometimesNeverReached = [] }: HuntResult): Gap[] {
+  const isUserModule = /[./]/.test(protocol);
+  const named = isUserModule ? neverReached : sometimesNeverReached;
   const others = neverReached.filter((name) => !named.includes(name)).length;
-  return [...listed("unreached condition", named), ...counted("rare condition", others, "that no run reached")];
+  return [...listedGap("unreached condition", named), ...countedGap("rare condition", others, "that no run reached")];
 }
 
-function uninterrupted({ statements = [] }: HuntResult): string[] {
+/** The statements that no fault interrupted before their effect, or none after it. */
+function uninterruptedStatements({ statements = [] }: HuntResult): string[] {
   return statements.flatMap(({ service, statement, before, after }) => {
     if (before > 0 && after > 0) return [];
-    return [`${service}: \`${statement}\`${before > 0 ? " after its effect" : after > 0 ? " before its effect" : ""}`];
+
+    const text = `${service}: \`${statement}\``;
+    if (before > 0) return `${text} after its effect`;
+    return after > 0 ? `${text} before its effect` : text;
   });
 }
 
@@ -155,24 +173,37 @@ function gapsOf(result: HuntResult): Gap[] {
   const itemsOf = (wanted: Untested["dimension"]): readonly string[] =>
     untested.find(({ dimension }) => dimension === wanted)?.items ?? [];
   const skipped = [...new Set([...notAsked.map(({ name }) => name), ...leftOut, ...itemsOf("guarantees")])];
+
   // Checks and timers are named even if there is no room.
   const leastNamed = Math.min(skipped.length, 3);
+  const skippedGaps = listedGap("skipped check", skipped).map(
+    (gap): Gap =>
+      (maxNamed) =>
+        gap(Math.max(maxNamed, leastNamed)),
+  );
   const namedTimers = result.protocol === SERVICES ? 2 : Infinity;
+  const timerGaps = listedGap("timer", itemsOf("timers")).map(
+    (gap): Gap =>
+      () =>
+        `faults that outlast the ${gap(namedTimers)}`,
+  );
+  const fixedTexts = [...itemsOf("sizes"), ...itemsOf("liveness"), ...itemsOf("searches")];
+
   return [
-    ...listed("skipped check", skipped).map((gap) => (maxNamed: number) => gap(Math.max(maxNamed, leastNamed))),
-    ...listed("timer", itemsOf("timers")).map((gap) => () => `faults that outlast the ${gap(namedTimers)}`),
-    ...[...itemsOf("sizes"), ...itemsOf("liveness"), ...itemsOf("searches")].map((text) => () => text),
-    ...listed("undeclared guarantee", undeclared(result, skipped)),
-    ...unreached(result),
-    ...listed("uninterrupted statement", uninterrupted(result)),
-    ...listed("action", itemsOf("actions")),
-    ...listed("fault", itemsOf("faults")),
-    ...listed("ineffective fault", itemsOf("ineffective faults")),
-    ...listed("opt-in fault", itemsOf("opt-in faults")),
-    ...listed("operation", itemsOf("operations")),
-    ...listed("fixed option", itemsOf("options")),
-    ...listed("workload", itemsOf("workload")),
+    ...skippedGaps,
+    ...timerGaps,
+    ...fixedTexts.map((text) => () => text),
+    ...listedGap("undeclared guarantee", undeclaredGuarantees(result, skipped)),
+    ...unreachedGaps(result),
+    ...listedGap("uninterrupted statement", uninterruptedStatements(result)),
+    ...listedGap("action", itemsOf("actions")),
+    ...listedGap("fault", itemsOf("faults")),
+    ...listedGap("ineffective fault", itemsOf("ineffective faults")),
+    ...listedGap("opt-in fault", itemsOf("opt-in faults")),
+    ...listedGap("operation", itemsOf("operations")),
+    ...listedGap("fixed option", itemsOf("options")),
+    ...listedGap("workload", itemsOf("workload")),
     ...(itemsOf("cluster").length === 0 ? [] : [() => "other cluster sizes"]),
-    ...counted("code path", rulesNeverReached.length, "that never ran"),
+    ...countedGap("code path", rulesNeverReached.length, "that never ran"),
   ];
 }

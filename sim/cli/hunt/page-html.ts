@@ -1,4 +1,4 @@
-/** HTML in which every value is text unless it was made by `html`. */
+/** HTML in which every value is escaped, unless it was made by `markup`. */
 import { escapeHtml } from "../../explain/html.ts";
 import { plainText } from "../../scenario/services/describe.ts";
 
@@ -26,7 +26,7 @@ export const markup = (parts: TemplateStringsArray, ...values: readonly Content[
 
 /** Nothing if it has no rows. */
 export function table(heads: readonly string[], rows: readonly (readonly Content[])[]): Content {
-  const head = heads.map((one) => markup`<th scope="col">${one}</th>`);
+  const head = heads.map((title) => markup`<th scope="col">${title}</th>`);
   const body = rows.map((row) => markup`<tr>${row.map((cell) => markup`<td>${cell}</td>`)}</tr>`);
   return rows.length > 0 && markup`<div class="scroll" tabindex="0"><table><tr>${head}</tr>${body}</table></div>`;
 }

@@ -11,8 +11,9 @@ const CHART = { left: 50, right: 620, top: 14, bottom: 130 };
 
 export function progressSentence({ runs, discoveries = [] }: HuntResult): string {
   const last = discoveries.at(-1)?.run ?? 0;
-  if (runs < MIN_RUNS)
+  if (runs < MIN_RUNS) {
     return `With only ${countOf(runs, "run")}, it is too early to tell whether more would find anything.`;
+  }
   const text = `The last new behaviour was in run ${formatCount(last)} of ${formatCount(runs)}`;
   return last > (1 - END_SHARE) * runs
     ? `${text}, so a longer hunt may find more.`

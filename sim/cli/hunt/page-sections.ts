@@ -1,4 +1,7 @@
-/** The page of a hunt of services. */
+/**
+ * The HTML page of a hunt of services: the verdict, each failure with its commands, and then the coverage, which shows
+ * the assertions, faults and statements that the runs reached. A section without content is left out.
+ */
 import { countOf, formatCount, formatDuration, formatRatio } from "../../explain/index.ts";
 import { reservationOf } from "../../explain/remarks/words.ts";
 import { shellQuoted } from "../../platform/program.ts";
@@ -13,10 +16,10 @@ import { progressChart, progressSentence } from "./page-progress.ts";
 import { repeatCommands } from "../../app/hunt/undecided.ts";
 
 const STATUS_CLASSES = { held: "pass", violated: "fail", unreached: "unknown", neverTrue: "unknown" };
-const gap = (text: string): Content => markup`<span class="unknown">${text}</span>`;
-const countOrNever = (count: number | undefined): Content => (count ? formatCount(count) : gap("never"));
+const highlighted = (text: string): Content => markup`<span class="unknown">${text}</span>`;
+const countOrNever = (count: number | undefined): Content => (count ? formatCount(count) : highlighted("never"));
 
-function head(result: HuntResult): Content {
+function pageHeader(result: HuntResult): Content {
   const { scenario, verdict, remarks, firstSeed, operations, virtualTimeNs, missing = [] } = result;
   const { invoked = 0, answered = 0, assertions = 0 } = operations ?? {};
   const facts = [
@@ -25,12 +28,15 @@ function head(result: HuntResult): Content {
     `${countOf(invoked, "call")}${invoked === 0 ? "" : `, ${formatRatio(answered / invoked)} succeeded`}`,
     `${countOf(assertions, "assertion")} of the test evaluated`,
   ];
+
   const notes = [...(verdict === "fail" ? [] : whyUntested(result)), ...missing.map(missingSentence)];
   const lines = huntRemarkLines(result).map(
-    ({ label, text }) => markup`<p>${gap(label === "note" ? "Note:" : "Warning:")} ${text}</p>`,
+    ({ label, text }) => markup`<p>${highlighted(label === "note" ? "Note:" : "Warning:")} ${text}</p>`,
   );
+
+  const tone = verdict === "pass" && reservationOf(remarks) ? "unknown" : verdict;
   return markup`<h1>${scenario}</h1><p class="dim">${facts.join(" · ")}</p>
-<p class="verdict ${verdict === "pass" && reservationOf(remarks) ? "unknown" : verdict}">${verdictSentence(result)}</p>
+<p class="verdict ${tone}">${verdictSentence(result)}</p>
 ${notes.map((note) => markup`<p>${note}</p>`)}${lines}`;
 }
 
@@ -46,11 +52,12 @@ function failureOf(failure: HuntFailure, replay: string | undefined): Content {
     ...(shrinkingStopped === undefined ? [] : [`shrink ${file}`]),
     `keep ${file}`,
   ];
+
   return markup`<article><h3>${name} <span class="dim">in ${countOf(runs, "run")}, first with hunt seed ${seed}</span></h3>
 ${failureNotes(failure).map((note) => markup`<p>${note}</p>`)}
 ${listing(details)}
 ${replay !== undefined && markup`<p><a href="./${encodeURIComponent(replay)}">Open the replay</a></p>`}
-${recordedOnly !== true && listing(commands.map((one) => `splitbrain ${one}`))}</article>`;
+${recordedOnly !== true && listing(commands.map((command) => `splitbrain ${command}`))}</article>`;
 }
 
 function expectationOf(decided: number, failed: number, runs: number): Content {
@@ -63,25 +70,26 @@ function expectationOf(decided: number, failed: number, runs: number): Content {
 }
 
 function assertionsOf({ assertions = [], checked = {}, violated = {}, runs }: HuntResult): Content {
-  const named = assertions.map((one) => [
-    one.name,
-    one.kind,
-    markup`<span class="${STATUS_CLASSES[one.status]}">${countsText(one)}</span>`,
+  const named = assertions.map((total) => [
+    total.name,
+    total.kind,
+    markup`<span class="${STATUS_CLASSES[total.status]}">${countsText(total)}</span>`,
   ]);
-  const own = Object.entries(checked).map(([name, count]) => [
+  const expectations = Object.entries(checked).map(([name, count]) => [
     name,
     "expectation",
     expectationOf(count, violated[name] ?? 0, runs),
   ]);
-  return table(["Name", "Kind", "Result"], [...named, ...own]);
+  return table(["Name", "Kind", "Result"], [...named, ...expectations]);
 }
 
+/** A row for each kind of fault, and a column for each service. */
 function faultsOf({ targets = [], services = [], faults }: HuntResult): Content {
   const names = [...new Set([...services, ...targets.map(({ service }) => service)])];
   const kinds = Object.entries(faults).filter(([kind]) => kind !== "heal");
   const rows = kinds.map(([kind, { runs }]) => {
-    const own = targets.filter(({ fault }) => fault === kind);
-    const cells = names.map((name) => own.find(({ service }) => service === name)?.runs ?? "–");
+    const targetsOfKind = targets.filter(({ fault }) => fault === kind);
+    const cells = names.map((name) => targetsOfKind.find(({ service }) => service === name)?.runs ?? "–");
     return [kind, formatCount(runs), ...cells];
   });
   return table(["Fault", "All", ...names], rows);
@@ -106,16 +114,16 @@ function neverReachedOf({
   statements = [],
 }: HuntResult): Content {
   const unmet = assertions.filter(({ status }) => status === "unreached" || status === "neverTrue");
-  const isNeverTrue = (name: string): boolean => unmet.some((one) => one.name === name && one.status === "neverTrue");
-  const spared = statements.filter(({ before, after }) => before + after === 0).length;
+  const isNeverTrue = (name: string): boolean =>
+    unmet.some((assertion) => assertion.name === name && assertion.status === "neverTrue");
+  const conditions = new Set([...unmet.map(({ name }) => name), ...neverReached]);
+  const untargeted = services.filter((name) => !targets.some(({ service }) => service === name));
+  const uninterrupted = statements.filter(({ before, after }) => before + after === 0).length;
+
   const items = [
-    ...[...new Set([...unmet.map(({ name }) => name), ...neverReached])].map((name) =>
-      isNeverTrue(name) ? `“${name}” was never true.` : `No run reached “${name}”.`,
-    ),
-    ...services
-      .filter((name) => !targets.some(({ service }) => service === name))
-      .map((name) => `No fault named ${name}.`),
-    ...(spared === 0 ? [] : [`Statements that no fault interrupted: ${spared} of ${statements.length}.`]),
+    ...[...conditions].map((name) => (isNeverTrue(name) ? `“${name}” was never true.` : `No run reached “${name}”.`)),
+    ...untargeted.map((name) => `No fault named ${name}.`),
+    ...(uninterrupted === 0 ? [] : [`Statements that no fault interrupted: ${uninterrupted} of ${statements.length}.`]),
   ];
   return items.length > 0 && markup`<ul>${items.map((item) => markup`<li>${item}</li>`)}</ul>`;
 }
@@ -133,19 +141,21 @@ function scopeOf({ runs, failures, ended }: HuntResult): string {
 
 /** `replays` has the name of each failure's exported replay, which is beside the page. */
 export function huntPage(result: HuntResult, replays: readonly (string | undefined)[]): string {
-  const undecided = result.withoutVerdict.map((one) => [
-    formatCount(one.runs),
-    one.seed,
-    one.message || one.kind,
-    repeatCommands(one).join(),
+  const undecided = result.withoutVerdict.map((group) => [
+    formatCount(group.runs),
+    group.seed,
+    group.message || group.kind,
+    repeatCommands(group).join(),
   ]);
   const progress = result.discoveries && [markup`<p>${progressSentence(result)}</p>`, progressChart(result)];
-  const newMeans = "A statement, its first interruption, a condition, an event or a warning that no earlier run had.";
+  const definitionOfNew =
+    "A statement, its first interruption, a condition, an event or a warning that no earlier run had.";
+
   return pageText(`${result.verdict.toUpperCase()}: ${result.scenario}`, [
-    head(result),
+    pageHeader(result),
     section(
       result.failures.length === 0 ? "Failures that only qualify the pass" : "Failures",
-      shownFailures(result).map((failure, at) => failureOf(failure, replays[at])),
+      shownFailures(result).map((failure, index) => failureOf(failure, replays[index])),
     ),
     section("Runs without a verdict", table(["Runs", "First seed", "Reason", "Rerun"], undecided)),
     markup`<h2 class="part">Coverage</h2><p class="dim">${scopeOf(result)}</p>`,
@@ -161,6 +171,6 @@ export function huntPage(result: HuntResult, replays: readonly (string | undefin
       statementsOf(result),
       "The runs that sent each statement, and in which a fault interrupted it.",
     ),
-    section("New behaviour", progress, newMeans),
+    section("New behaviour", progress, definitionOfNew),
   ]);
 }

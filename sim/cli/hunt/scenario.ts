@@ -21,8 +21,9 @@ import { programName } from "../../platform/program.ts";
 
 /** The hunt's options from the command line, apart from the scenario's name. */
 export function targetOf(args: Args, { budget, mostEvents, quiet, runs }: HuntSettings): HuntTarget {
-  if (args.flag("long-faults") && args.flag("no-long-faults"))
+  if (args.flag("long-faults") && args.flag("no-long-faults")) {
     throw new UsageError("--long-faults and --no-long-faults cannot be used together");
+  }
   return {
     ...loadOptionsOf(args),
     budget,

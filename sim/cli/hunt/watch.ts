@@ -15,8 +15,9 @@ const CONFLICTS = {
 export function watchCampaign(args: Args, terminal: Terminal, once: () => Promise<number>): Promise<number> {
   // No edit can fix a wrong command line, so its errors end the command.
   const settings = huntSettings(args);
-  for (const flag of ["resume", "shard"] as const)
+  for (const flag of ["resume", "shard"] as const) {
     if (settings[flag]) throw new UsageError(`--watch and --${flag} cannot be used together`, CONFLICTS[flag]);
+  }
   const name = args.text("scenario");
   if (name === undefined || !namesProtocol(name)) return sharingWorkers(() => watch(name, args, terminal, once));
   protocolSource(name);

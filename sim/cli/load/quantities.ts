@@ -20,8 +20,9 @@ const LEAST_MIB = 32;
 export function memory(args: Args, name = "run-memory"): number | undefined {
   const bytes = quantity(args, name, parseSize);
   if (bytes === undefined) return undefined;
-  if (bytes < LEAST_MIB * BYTES_PER_MIB)
+  if (bytes < LEAST_MIB * BYTES_PER_MIB) {
     throw new UsageError(`--${name} must be at least ${LEAST_MIB}MiB, not '${args.text(name)}'`);
+  }
   return Math.floor(bytes / BYTES_PER_MIB);
 }
 

@@ -23,11 +23,12 @@ export function refuseChanges(args: Args): void {
   const isLocation = (text: string): boolean => /^(protocol|invariants|model)=/.test(text) && isModuleName(text);
   const isChange = (option: string): boolean => option !== "set" || !args.texts(option).every(isLocation);
   const given = ["seed", "mutant", "set"].find((option) => args.isGiven(option) && isChange(option));
-  if (given !== undefined)
+  if (given !== undefined) {
     throw new UsageError(
       `--${given} cannot be used with a trace`,
       "A trace records a finished run. Pass a scenario to run it with other options.",
     );
+  }
 }
 
 /** Writes no files. */

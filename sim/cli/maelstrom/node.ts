@@ -19,12 +19,14 @@ async function load(args: Args): Promise<Scenario> {
   const hint = "Use raft, crdt-pn-counter, crdt-g-counter, crdt-g-set, or another key-value store, counter or set.";
   const [name, surplus] = args.texts("arguments");
   if (name === undefined || surplus !== undefined) throw new UsageError("maelstrom node needs one protocol", hint);
-  if (!isModuleName(name) && !Object.hasOwn(protocols, name))
+  if (!isModuleName(name) && !Object.hasOwn(protocols, name)) {
     throw new UsageError(`there is no protocol '${name}'${didYouMean(name, usable)}`, hint);
+  }
   const options = loadOptionsOf(args);
   const other = options.overrides.find(({ path }) => !path.startsWith("options."));
-  if (other !== undefined)
+  if (other !== undefined) {
     throw new UsageError(`maelstrom node cannot set ${other.path}`, "Only options apply: --set options.NAME=value");
+  }
   const text = `version: 1\nprotocol: ${JSON.stringify(name)}\n`;
   const { scenario } = await loadSource({ text, file: "maelstrom node", folder: ".", slug: undefined }, options);
   if (!fits(scenario.protocol)) throw new UsageError(`${name} fits none of Maelstrom's workloads`, hint);

@@ -23,7 +23,8 @@ function isExecutable(path: string): boolean {
 }
 
 function headOf(path: string): Buffer {
-  const [file, head] = [openSync(path, "r"), Buffer.alloc(256)];
+  const file = openSync(path, "r");
+  const head = Buffer.alloc(256);
   try {
     return head.subarray(0, readSync(file, head));
   } finally {
@@ -46,13 +47,15 @@ function requireInterpreter(bin: string): void {
 }
 
 export function programOf(args: Args): Program {
-  if (process.platform === "win32")
+  if (process.platform === "win32") {
     throw new UsageError("executables need POSIX signals, which Windows lacks", "Use WSL.");
+  }
   const bin = binOf(args);
   const rest = {
     args: args.texts("arguments"),
     floodLimit: args.whole("flood-limit", 1, 1_000_000_000) ?? USUAL_FLOOD_LIMIT,
   };
+
   const stat = statSync(bin, { throwIfNoEntry: false });
   if (stat?.isFile() !== true) {
     const folders = bin.includes("/") ? [] : (process.env["PATH"] ?? "").split(delimiter);
@@ -64,10 +67,15 @@ export function programOf(args: Args): Program {
       hint,
     );
   }
-  if (/\.[cm]?js$/i.test(bin) && !(isExecutable(bin) && /^#!(?!.*\bnode\r?\n)/.test(headOf(bin).toString())))
+
+  // A JavaScript file runs on this Node.js, unless it is executable and has a #! line that does not end in `node`.
+  const hasCustomInterpreter = (): boolean => isExecutable(bin) && /^#!(?!.*\bnode\r?\n)/.test(headOf(bin).toString());
+  if (/\.[cm]?js$/i.test(bin) && !hasCustomInterpreter()) {
     return { ...rest, file: process.execPath, args: [resolve(bin), ...rest.args] };
-  if (!isExecutable(bin))
+  }
+  if (!isExecutable(bin)) {
     throw new UsageError(`cannot run ${bin}: it is not executable`, `Run: chmod +x ${shellQuoted(bin)}`);
+  }
   requireInterpreter(bin);
   return { ...rest, file: resolve(bin) };
 }

@@ -21,14 +21,18 @@ export interface TestResult extends RunResult {
 
 export type TestRun = ScenarioRun & { readonly result: TestResult };
 
-function messageRows({ messages: { all, servers }, stableLatency: stable }: Figures): string[][] {
+function messageRows({ messages, stableLatency: stable }: Figures): string[][] {
   const text = ({ count, perOperation }: MessageCount): string =>
     `${perOperation === null ? "" : `${perOperation.toFixed(2)} messages per operation, `}${formatCount(count)} in total`;
   const spread = stable && [
     "  stable latency",
     `p50 ${formatDuration(stable.medianNs)}, p99 ${formatDuration(stable.p99Ns)}, max ${formatDuration(stable.maxNs)} until every read returned an element`,
   ];
-  return [["  between servers", text(servers)], ["  with clients", text(all)], ...(spread ? [spread] : [])];
+  return [
+    ["  between servers", text(messages.servers)],
+    ["  with clients", text(messages.all)],
+    ...(spread ? [spread] : []),
+  ];
 }
 
 /** Nodes that run the same program tend to fail alike, so one is shown. */

@@ -1,4 +1,7 @@
-/** A Maelstrom test as a scenario. It never names an executable. */
+/**
+ * Writes a Maelstrom test as a scenario's YAML. It never names an executable. A nemesis is Maelstrom's name for a source
+ * of faults: `partition`, `kill` or `pause`.
+ */
 import { stringify } from "yaml";
 import { Stream } from "../../kernel/stream.ts";
 import type { Nemesis, Settings } from "./settings.ts";
@@ -9,15 +12,17 @@ const TIMEOUT_MS = 5_000;
 const LIN_KV_TIMEOUT_MS = 1_000;
 const MAX_FAULTS = 500;
 
-const time = (ms: number): string => (ms % 1000 === 0 ? `${ms / 1000}s` : `${Number(ms.toFixed(6))}ms`);
+const durationText = (ms: number): string => (ms % 1000 === 0 ? `${ms / 1000}s` : `${Number(ms.toFixed(6))}ms`);
 
 function latencyOf({ latencyMs = 0, latencyDistribution }: Settings): string {
-  if (latencyMs === 0 || latencyDistribution === "constant") return time(latencyMs);
-  return latencyDistribution === "uniform" ? `0s..${time(2 * latencyMs)}` : `exponential(${time(latencyMs)})`;
+  if (latencyMs === 0 || latencyDistribution === "constant") return durationText(latencyMs);
+  return latencyDistribution === "uniform"
+    ? `0s..${durationText(2 * latencyMs)}`
+    : `exponential(${durationText(latencyMs)})`;
 }
 
-/** The faults of one nemesis, as a scenario writes them. */
-function shapesOf(nemesis: Nemesis, nodes: number): readonly object[] {
+/** The faults that one nemesis chooses from, as a scenario writes them, without their times. */
+function faultShapesOf(nemesis: Nemesis, nodes: number): readonly object[] {
   const targets = nodes > 2 ? ["random(1)", "minority"] : ["random(1)"];
   if (nemesis !== "partition") return targets.map((target) => ({ [nemesis === "kill" ? "crash" : "pause"]: target }));
   return [
@@ -31,19 +36,21 @@ function shapesOf(nemesis: Nemesis, nodes: number): readonly object[] {
 export function nemesisFaults({ nemeses, nodes, nemesisIntervalMs, timeLimitMs }: Settings, seed: number): object[] {
   return nemeses.flatMap((nemesis) => {
     const stream = new Stream(`${seed}/nemesis/${nemesis}`);
-    const around = (ms: number): number => stream.between(Math.ceil(ms / 2), Math.ceil(ms * 1.5));
-    const shapes = shapesOf(nemesis, nodes.length);
+    const jittered = (ms: number): number => stream.between(Math.ceil(ms / 2), Math.ceil(ms * 1.5));
+    const shapes = faultShapesOf(nemesis, nodes.length);
+
     const faults: object[] = [];
     const intervalMs = Math.max(nemesisIntervalMs, timeLimitMs / (2 * MAX_FAULTS));
-    for (let at = around(Math.min(intervalMs, timeLimitMs / 4)); at < timeLimitMs;) {
-      const lasts = Math.min(around(intervalMs), timeLimitMs - at);
-      faults.push({ at: time(at), for: time(lasts), ...shapes[stream.below(shapes.length)] });
-      at += lasts + around(intervalMs);
+    for (let startMs = jittered(Math.min(intervalMs, timeLimitMs / 4)); startMs < timeLimitMs;) {
+      const lengthMs = Math.min(jittered(intervalMs), timeLimitMs - startMs);
+      faults.push({ at: durationText(startMs), for: durationText(lengthMs), ...shapes[stream.below(shapes.length)] });
+      startMs += lengthMs + jittered(intervalMs);
     }
     return faults;
   });
 }
 
+/** The kinds of random faults that stand for a nemesis in a hunt. */
 function kindsOf(nemesis: Nemesis, nodes: number): string[] {
   if (nemesis !== "partition") return [nemesis === "kill" ? "crash" : "pause"];
   return [...(nodes > 1 ? ["partition", "isolate"] : []), ...(nodes > 2 ? ["ring", "bridge"] : [])];
@@ -51,26 +58,28 @@ function kindsOf(nemesis: Nemesis, nodes: number): string[] {
 
 /** For a hunt, each seed generates its own schedule. It has partitions by default, or pauses if there is one node. */
 export function randomFaults({ nemeses, nodes, timeLimitMs }: Settings): object[] {
-  const kinds = (nemeses.length === 0 ? (["partition"] as const) : nemeses).flatMap((one) =>
-    kindsOf(one, nodes.length),
-  );
-  return [{ at: "0s", for: time(timeLimitMs), random: { kinds: kinds.length > 0 ? kinds : ["pause"] } }];
+  const chosen = nemeses.length === 0 ? (["partition"] as const) : nemeses;
+  const kinds = chosen.flatMap((nemesis) => kindsOf(nemesis, nodes.length));
+  return [{ at: "0s", for: durationText(timeLimitMs), random: { kinds: kinds.length > 0 ? kinds : ["pause"] } }];
 }
 
 /** A closed loop, because a Maelstrom client has one request open at a time. */
 function workloadOf(settings: Settings, timeoutMs: number): object {
   const { workload, clients, rate, keys, timeLimitMs, recoveryMs, maxTxnLength } = settings;
   if (clients === 0) return { clients };
+
+  // A pause of up to this length gives each client a mean of `rate / clients` requests per second.
+  const maxThinkMs = Math.min((2000 * clients) / rate, 1e9);
   return {
     clients,
-    think: `0s..${time(Math.min((2000 * clients) / rate, 1e9))}`,
+    think: `0s..${durationText(maxThinkMs)}`,
     operations: workload.operations,
     keys: { count: keys },
     ...("txn" in workload.operations && { txn: { length: `1..${maxTxnLength}` } }),
-    until: time(timeLimitMs),
-    timeout: time(timeoutMs),
+    until: durationText(timeLimitMs),
+    timeout: durationText(timeoutMs),
     network: { latency: "0s" },
-    ...(workload.hasFinalReads === true && { final: { after: time(recoveryMs) } }),
+    ...(workload.hasFinalReads === true && { final: { after: durationText(recoveryMs) } }),
   };
 }
 
@@ -92,6 +101,7 @@ export function scenarioText(settings: Settings, parts: ScenarioParts): string {
     ...Object.fromEntries(settings.levels.map((level) => [level, true])),
     ...(availability !== undefined && { availability: `>= ${Number((availability * 100).toFixed(6))}%` }),
   };
+
   const scenario = {
     version: 1,
     name: `Maelstrom ${name} on ${subject}`,
@@ -100,7 +110,7 @@ export function scenarioText(settings: Settings, parts: ScenarioParts): string {
     ...("txn" in workload.operations && { options: { maxWritesPerKey } }),
     nodes,
     seed,
-    duration: time(Math.max(minDurationMs, settings.timeLimitMs + (clients === 0 ? 0 : afterwardsMs))),
+    duration: durationText(Math.max(minDurationMs, settings.timeLimitMs + (clients === 0 ? 0 : afterwardsMs))),
     network: { latency: latencyOf(settings) },
     workload: workloadOf(settings, timeoutMs),
     ...(faults.length > 0 && { faults }),

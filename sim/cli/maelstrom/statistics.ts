@@ -36,8 +36,10 @@ export class Statistics implements TraceSink {
   readonly #sent = { clients: 0, servers: 0 };
   /** The start of each pending operation. */
   readonly #pending = new Map<number, number>();
+  /** By name of operation: the number of invocations, and whether any completed. */
   readonly #attempted = new Map<string, number>();
   readonly #completed = new Set<string>();
+  /** By element of a set: when its `add` was acknowledged. */
   readonly #acknowledged = new Map<string, number>();
   readonly #reads: Read[] = [];
 
@@ -51,13 +53,19 @@ export class Statistics implements TraceSink {
   }
 
   event({ kind, node, peer, time, operation, name, data, reason }: TraceEvent): void {
-    if (kind === "send") this.#sent[this.#isClient[node] || this.#isClient[peer] ? "clients" : "servers"] += 1;
+    if (kind === "send") {
+      const involvesClient = this.#isClient[node] || this.#isClient[peer];
+      this.#sent[involvesClient ? "clients" : "servers"] += 1;
+    }
     if (kind !== "invoke" && kind !== "ok" && kind !== "fail" && kind !== "info") return;
+
     this.lastActivityNs = time;
     if (kind === "invoke") {
       this.#attempted.set(name, (this.#attempted.get(name) ?? 0) + 1);
-      return void this.#pending.set(operation, time);
+      this.#pending.set(operation, time);
+      return;
     }
+
     if (kind === "ok" || reason === "mismatch") this.#completed.add(name);
     if (kind === "ok" && this.#isSet) {
       if (name === "add") this.#acknowledged.set(canonicalJson(data as Value), time);
@@ -68,8 +76,8 @@ export class Statistics implements TraceSink {
 
   /** Adds the figures, and a warning for each kind of operation that never completed: a checker has no objection to that. */
   addTo(run: ScenarioRun, details: Omit<TestResult["maelstrom"], keyof Figures>): TestRun {
-    const isTelling = this.#completed.size > 0 && run.result.verdict === "pass";
-    const untested = [...this.#attempted].filter(([f]) => isTelling && !this.#completed.has(f));
+    const mayMislead = this.#completed.size > 0 && run.result.verdict === "pass";
+    const untested = [...this.#attempted].filter(([f]) => mayMislead && !this.#completed.has(f));
     const remarks = untested.map(([f, attempts]) => remark("operation.untested", f, { attempts }));
     const maelstrom = { ...details, ...this.figures() };
     return { ...run, result: { ...withRemarks(run.result, remarks), maelstrom } };
@@ -77,28 +85,45 @@ export class Statistics implements TraceSink {
 
   figures(): Figures {
     const operations = [...this.#attempted.values()].reduce((sum, count) => sum + count, 0);
-    const of = (count: number): MessageCount => ({ count, perOperation: operations === 0 ? null : count / operations });
+    const messageCount = (count: number): MessageCount => ({
+      count,
+      perOperation: operations === 0 ? null : count / operations,
+    });
     const { clients, servers } = this.#sent;
-    const messages = { all: of(clients + servers), clients: of(clients), servers: of(servers) };
+    const messages = {
+      // oxlint-disable-next-line id-denylist -- The JSON result has this key.
+      all: messageCount(clients + servers),
+      clients: messageCount(clients),
+      servers: messageCount(servers),
+    };
+
     const latencies = this.#stableLatencies().sort((a, b) => a - b);
     if (latencies.length === 0) return { messages };
-    const at = (share: number): number =>
+    const quantile = (share: number): number =>
       latencies[Math.min(latencies.length - 1, Math.floor(latencies.length * share))]!;
-    return { messages, stableLatency: { medianNs: at(0.5), p99Ns: at(0.99), maxNs: at(1) } };
+    return { messages, stableLatency: { medianNs: quantile(0.5), p99Ns: quantile(0.99), maxNs: quantile(1) } };
   }
 
-  /** An element that the last read lacks is lost, not stable, and has no latency. */
+  /**
+   * Walks the reads from the latest to the earliest. An element's latency ends at the first of them that lacks it, and
+   * is 0 if every read after its acknowledgement has it. An element that the last read lacks is lost, and has no latency.
+   */
   #stableLatencies(): number[] {
+    if (this.#reads.length === 0) return [];
+
     const latencies: number[] = [];
-    const open = new Map(this.#acknowledged);
-    for (const [nth, { invokedNs, elements }] of this.#reads.toSorted((a, b) => b.invokedNs - a.invokedNs).entries()) {
-      const present = new Set(elements.map((one) => (typeof one === "number" ? String(one) : canonicalJson(one))));
-      for (const [element, acknowledgedNs] of open) {
+    const undecided = new Map(this.#acknowledged);
+    const latestFirst = this.#reads.toSorted((a, b) => b.invokedNs - a.invokedNs);
+    for (const [index, { invokedNs, elements }] of latestFirst.entries()) {
+      const present = new Set(
+        elements.map((element) => (typeof element === "number" ? String(element) : canonicalJson(element))),
+      );
+      for (const [element, acknowledgedNs] of undecided) {
         if (present.has(element) && invokedNs > acknowledgedNs) continue;
-        open.delete(element);
-        if (nth > 0) latencies.push(Math.max(0, invokedNs - acknowledgedNs));
+        undecided.delete(element);
+        if (index > 0) latencies.push(Math.max(0, invokedNs - acknowledgedNs));
       }
     }
-    return this.#reads.length === 0 ? [] : [...latencies, ...[...open].map(() => 0)];
+    return [...latencies, ...[...undecided].map(() => 0)];
   }
 }

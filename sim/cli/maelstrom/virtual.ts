@@ -35,7 +35,8 @@ const pathFrom = (folder: string, path: string): string => `./${relative(folder,
 
 /** The simulated Node.js is faster than the real one, and works on every platform. */
 function scriptModule(workload: string, args: Args, folder: string): string[] {
-  const [script, words] = [binOf(args), args.texts("arguments")];
+  const script = binOf(args);
+  const words = args.texts("arguments");
   if (!existsSync(script)) throw new UsageError(`cannot run ${script}: there is no such file`);
   return [
     `import { defineNode } from "splitbrain";`,
@@ -47,9 +48,13 @@ function scriptModule(workload: string, args: Args, folder: string): string[] {
 
 function programModule(workload: string, args: Args, folder: string): string[] {
   const { file, args: words } = programOf(args);
-  const isOwn = !relative(".", file).startsWith("..");
-  const program = isOwn ? pathFrom(".", file) : existsSync(binOf(args)) ? file : binOf(args);
-  const [command, project] = [[program, ...words], pathFrom(folder, ".")].map((one) => JSON.stringify(one));
+  const isInProject = !relative(".", file).startsWith("..");
+  let program = binOf(args);
+  if (isInProject) program = pathFrom(".", file);
+  else if (existsSync(program)) program = file;
+
+  const command = JSON.stringify([program, ...words]);
+  const project = JSON.stringify(pathFrom(folder, "."));
   return [`export default { maelstrom: "${workload}", command: ${command}, folder: ${project} };`];
 }
 
@@ -58,7 +63,8 @@ const moduleLines = (workload: string, args: Args, folder: string): string[] =>
 
 /** Returns the scenario's path. */
 function writeScenario(given: Settings, args: Args, seed: number, faults: readonly object[]): string {
-  const [script, folder] = [binOf(args), args.text("out") ?? DEFAULT_FOLDER];
+  const script = binOf(args);
+  const folder = args.text("out") ?? DEFAULT_FOLDER;
   // Without latency, virtual time would stand still while nodes exchange messages, and no messages would race.
   const settings =
     given.latencyMs === undefined ? { ...given, latencyMs: 1, latencyDistribution: "exponential" } : given;
@@ -108,7 +114,8 @@ export async function testVirtually(
   checkFlags(args);
   const path = writeScenario(settings, args, seed, nemesisFaults(settings, seed));
   const loaded = await loadScenario(path, { seed, mutant: undefined, overrides: [] });
-  const [statistics, tails] = [new Statistics(loaded.scenario), new StderrTails()];
+  const statistics = new Statistics(loaded.scenario);
+  const tails = new StderrTails();
   const watchers = [statistics, tails, ...messagePrinters(loaded.scenario, args, terminal)];
   const execute: Execute = ({ write, sinks = [] }) =>
     runOnce(loaded, args, terminal, { purpose: "report", write, sinks: [...sinks, ...watchers] });

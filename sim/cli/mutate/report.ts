@@ -93,20 +93,23 @@ function scoreLines(
   { score, caught, mutants, interval, generated, minScore = 0, ended }: MutateResult,
   { paint, columns }: Style,
 ): string {
+  // oxlint-disable-next-line id-denylist -- The keys are the values of `ended` in the JSON result.
   const stopped = { all: "", time: " before the time limit", interrupted: " before the interruption" }[ended];
   if (score === null) return paint.bold(paint.yellow(`UNKNOWN: no mutant was hunted${stopped}`));
   const lines = [
     paint.bold(`Caught ${formatCount(caught)} of ${countOf(mutants.length, "mutant")} (${percent(score)})${stopped}`),
   ];
-  if (interval !== undefined)
+  if (interval !== undefined) {
     lines.push(
       paragraph(
         `This is a random sample. The score for all ${formatCount(generated)} is ${percent(interval[0])} to ${Math.ceil(interval[1] * 100)}%, at 95% confidence.`,
         columns,
       ),
     );
-  if (score < minScore)
+  }
+  if (score < minScore) {
     lines.push(paint.bold(paint.red(`FAIL: the score is below ${Number((minScore * 100).toFixed(4))}%`)));
+  }
   return lines.join("\n");
 }
 

@@ -16,10 +16,10 @@ function installedEsbuild(): string | undefined {
 export function foreignPackagesError(manifest = installedEsbuild()): UsageError | undefined {
   const scope = join(manifest ?? "", "..", "..", "@esbuild");
   const installed = manifest !== undefined && existsSync(scope) ? readdirSync(scope) : [];
-  const own = `${process.platform}-${process.arch}`;
-  if (installed.length === 0 || installed.includes(own)) return undefined;
+  const platform = `${process.platform}-${process.arch}`;
+  if (installed.length === 0 || installed.includes(platform)) return undefined;
   return new UsageError(
-    `the packages in node_modules were installed for ${installed.join(" and ")}, but this machine is ${own}`,
+    `the packages in node_modules were installed for ${installed.join(" and ")}, but this machine is ${platform}`,
     "Run `npm install` here, in a node_modules of its own. `splitbrain new devcontainer` sets a container up that way.",
   );
 }

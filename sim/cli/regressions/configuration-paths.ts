@@ -18,7 +18,7 @@ export function withConfigurationPaths(text: string, from: string, folder: strin
     Scalar(role, node, parents) {
       const keys = parents.filter(isPair).map(({ key }) => String(key));
       if (role === "key" || !FILES_KEY.test(keys.join("."))) return;
-      const path = [from, "."].map((one) => resolve(one, String(node.value))).find(existsSync);
+      const path = [from, "."].map((base) => resolve(base, String(node.value))).find(existsSync);
       if (path === undefined) return;
       node.value = relative(folder, path).split(sep).join("/");
       hasFiles = true;

@@ -32,7 +32,7 @@ const COPIED_SETTINGS =
 function homeOf({ text, file, folder }: ScenarioSource): string {
   const hunted = huntedFileOf(text);
   const home = [folder, DEFAULT_FOLDER, join(projectRoot(), DEFAULT_FOLDER)].find(
-    (one) => hunted === undefined || existsSync(join(one, hunted)),
+    (candidate) => hunted === undefined || existsSync(join(candidate, hunted)),
   );
   // Inside the project, the scenario may only have been renamed.
   if (home !== undefined || !relative(".", folder).startsWith("..")) return home ?? folder;
@@ -53,14 +53,19 @@ function withSettings(text: string, file: string, args: Args): string {
 
 export async function keep(args: Args, terminal: Terminal): Promise<number> {
   const failure = args.text("failure") as string;
-  if (!/\.ya?ml$/.test(failure) || !existsSync(failure))
+  if (!/\.ya?ml$/.test(failure) || !existsSync(failure)) {
     throw new UsageError(`${failure} is not a scenario file`, "Give the file in a hunt's `rerun` line.");
+  }
+
   const source = await findScenario(failure);
-  if (protocolOf(source.text) === undefined)
+  if (protocolOf(source.text) === undefined) {
     throw new UsageError(`${failure} is not a scenario`, "It has no `protocol`, `services` or `compose`.");
+  }
   const name = (args.text("name") ?? basename(failure)).replace(/(\.failure)?\.ya?ml$/, "");
-  if (!/^[\p{L}\d][\p{L}\d._-]*$/u.test(name))
+  if (!/^[\p{L}\d][\p{L}\d._-]*$/u.test(name)) {
     throw new UsageError(`'${name}' is not a valid name`, "Use letters, digits and hyphens. --out chooses the folder.");
+  }
+
   const folder = args.text("out") ?? KEPT_FOLDER;
   const path = join(folder, `${name}.yaml`);
   // That comment lets a later hunt overwrite the file, and its path starts at the old folder.
@@ -71,12 +76,14 @@ export async function keep(args: Args, terminal: Terminal): Promise<number> {
   );
   const withFiles = withConfigurationPaths(moved, homeOf(source), folder);
   const text = withFiles ?? moved;
+
   const removeFolder = prepareFolder(folder, { isShared: true });
   const options = { seed: undefined, mutant: undefined, overrides: [] };
   const { scenario } = await loadSource({ ...source, text, folder }, options).catch((error: unknown) => {
     removeFolder();
     throw error;
   });
+
   const kept = maskedFailureFile(withOverrides(text, explicitTransport(scenario)), scenario);
   try {
     if (!existsSync(path) || ![text, kept].includes(readFileSync(path, "utf8"))) createFiles([{ path, text: kept }]);
@@ -85,6 +92,7 @@ export async function keep(args: Args, terminal: Terminal): Promise<number> {
     const hint = existsSync(path) ? "Give another name: splitbrain keep FAILURE NAME" : undefined;
     throw new UsageError(`cannot write ${path}: ${systemReason(error)}`, hint);
   }
+
   const command = `${programName()} regressions${folder === KEPT_FOLDER ? "" : ` ${shellQuoted(folder)}`}`;
   const steps = `Wrote ${path}. Commit it. This runs all kept failures, and fails until the bug is fixed:\n\n  ${command}`;
   terminal.print(args.flag("json") ? JSON.stringify({ version: 1, file: path }, null, 2) : steps);

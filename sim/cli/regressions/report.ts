@@ -90,12 +90,14 @@ export function keptLines(kept: Kept, { paint, columns }: Terminal): string[] {
   ];
 }
 
-export function summaryLine(all: readonly Kept[]): string {
-  const [failed, unknown] = ["fail", "unknown"].map((kind) => all.filter(({ verdict }) => verdict === kind).length);
-  const total = countOf(all.length, "kept failure");
+export function summaryLine(failures: readonly Kept[]): string {
+  const [failed, unknown] = ["fail", "unknown"].map(
+    (kind) => failures.filter(({ verdict }) => verdict === kind).length,
+  );
+  const total = countOf(failures.length, "kept failure");
   if (failed !== 0) return `FAIL: ${failed} of ${total} occurred again`;
   if (unknown !== 0) return `UNKNOWN: ${unknown} of ${total} had no verdict`;
-  const qualified = all.filter((kept) => remarksIn(kept).some(isInVerdictLine)).length;
-  const runs = countOf(all.flatMap(({ attempts }) => attempts).length, "run");
+  const qualified = failures.filter((kept) => remarksIn(kept).some(isInVerdictLine)).length;
+  const runs = countOf(failures.flatMap(({ attempts }) => attempts).length, "run");
   return `PASS${qualified === 0 ? "" : `, but ${qualified} qualified`}: no failure in ${runs} of ${total}`;
 }

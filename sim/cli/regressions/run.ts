@@ -1,4 +1,7 @@
-/** Runs each kept failure as it is, and then its variations until one fails. */
+/**
+ * `splitbrain regressions`: runs each kept failure as it is, and then its variations until one fails. A variation has
+ * another seed, and its faults may be moved in time. `nearby` is the number of variations.
+ */
 import { readdirSync, statSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { huntingOf } from "../../campaign/subject.ts";
@@ -26,7 +29,7 @@ import { budgetOf, loadOptionsOf } from "../load/options.ts";
 const DEFAULT_NEARBY = 6;
 const MAX_NEARBY = 1_000;
 
-/** No kept failure is no pass. */
+/** The scenario files at these paths. A folder without any is an error, so that it cannot pass. */
 function filesOf(paths: readonly string[]): string[] {
   const hint = "Save a hunt's failure with `splitbrain keep FAILURE`.";
   return paths.flatMap((path) => {
@@ -42,33 +45,40 @@ function filesOf(paths: readonly string[]): string[] {
 function attemptOf(result: RunResult, { scenario }: LoadedScenario): Attempt {
   const { seed, verdict, expectations, givenUp } = result;
   const remarks = attemptRemarks(huntingOf(scenario.protocol).remarksOf?.(result, scenario) ?? result.remarks);
-  const findings = expectations.flatMap((one) => (one.verdict === verdict ? `${one.name}: ${one.detail}` : []));
+  const findings = expectations.flatMap((check) => (check.verdict === verdict ? `${check.name}: ${check.detail}` : []));
   const detail = verdict === "pass" ? undefined : (givenUp ?? findings[0]);
   return { seed, shiftNs: 0, verdict, ...(detail !== undefined && { detail }), ...remarks };
 }
 
-/** Undefined if it was interrupted. `terminal` takes the progress. */
+/** Undefined if it was interrupted. */
 async function runKept(file: string, nearby: number, args: Args, terminal: Terminal): Promise<Kept | undefined> {
-  const [source, options, budget] = [await findScenario(file), loadOptionsOf(args), budgetOf(args)];
+  const source = await findScenario(file);
+  const options = loadOptionsOf(args);
+  const budget = budgetOf(args);
   const settings = { ...huntSettings(args), mostEvents: budget.mostEvents };
+
   const loaded = await loadSource(source, options);
   const { result } = await simulate(loaded, { purpose: "report" }, budget, callerOf(terminal, false));
   if (result.interrupted === true) return undefined;
+
   const isDone = result.verdict === "fail" || nearby === 0;
   const others = isDone ? [] : await runVariations(loaded, nearby, settings, (text) => terminal.progress(text));
   if (others === undefined) return undefined;
+
   const asKept = attemptOf(await probeInvariants(result, loaded), loaded);
   const attempts = [asKept, ...others.map(({ number: _, ...attempt }) => attempt)];
   const failed = others.find(({ verdict }) => verdict === "fail");
   // A variation may have too little time for a verdict, which says nothing about the bug.
   if (failed === undefined) return { file, verdict: result.verdict, attempts, rerun: file };
+
   const { seed, overrides } = variationOf(loaded.scenario, failed.number);
   const changes = { images: undefined, seed, overrides };
   const varied = await loadSource({ ...source, text: loaded.scenario.source }, { ...options, ...changes });
-  return { file, verdict: "fail", attempts, rerun: saved(varied, file, args) };
+  return { file, verdict: "fail", attempts, rerun: saveVariation(varied, file, args) };
 }
 
-function saved({ scenario, folder: from }: LoadedScenario, file: string, args: Args): string {
+/** Writes the variation that failed as a scenario, and returns its path. */
+function saveVariation({ scenario, folder: from }: LoadedScenario, file: string, args: Args): string {
   const folder = args.text("out") ?? DEFAULT_FOLDER;
   const path = join(folder, `${basename(file).replace(/\.ya?ml$/, "")}-nearby.failure.yaml`);
   prepareFolder(folder);
@@ -79,21 +89,23 @@ function saved({ scenario, folder: from }: LoadedScenario, file: string, args: A
 export async function runRegressions(args: Args, terminal: Terminal): Promise<number> {
   const nearby = args.whole("nearby", 0, MAX_NEARBY) ?? DEFAULT_NEARBY;
   const paths = args.texts("paths");
-  const all: Kept[] = [];
+  const results: Kept[] = [];
   const files = filesOf(paths.length > 0 ? paths : [KEPT_FOLDER]);
-  for (const [at, file] of files.entries()) {
-    const progress = (text: string): void =>
-      terminal.progress(
-        text === "" || args.flag("quiet") ? "" : `  ${file} (${at + 1} of ${files.length}): ${text.trim()}`,
-      );
+
+  for (const [index, file] of files.entries()) {
+    const progress = (text: string): void => {
+      const isHidden = text === "" || args.flag("quiet");
+      terminal.progress(isHidden ? "" : `  ${file} (${index + 1} of ${files.length}): ${text.trim()}`);
+    };
     const kept = await runKept(file, nearby, args, { ...terminal, progress }).finally(() => progress(""));
     if (kept === undefined) return exitCodes.interrupted;
-    all.push(kept);
+    results.push(kept);
     if (!args.flag("json")) terminal.print(keptLines(kept, terminal).join("\n"));
   }
-  const { verdict } = new RunTally(all.map((kept) => ({ seed: kept.attempts[0]!.seed, kind: kept.verdict })));
+
+  const { verdict } = new RunTally(results.map((kept) => ({ seed: kept.attempts[0]!.seed, kind: kept.verdict })));
   terminal.print(
-    args.flag("json") ? JSON.stringify({ version: 1, verdict, kept: all }, null, 2) : `\n${summaryLine(all)}`,
+    args.flag("json") ? JSON.stringify({ version: 1, verdict, kept: results }, null, 2) : `\n${summaryLine(results)}`,
   );
   return exitCodeOf(verdict);
 }

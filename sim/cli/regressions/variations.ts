@@ -21,7 +21,7 @@ function attemptOf({ seed, kind, failures: [failure], message, remarks }: Outcom
 
 /** In their order, up to the first that fails. Undefined if it was interrupted. */
 export async function runVariations(
-  { scenario, ...own }: LoadedScenario,
+  { scenario, ...userModules }: LoadedScenario,
   count: number,
   settings: HuntSettings,
   show: (text: string) => void,
@@ -29,7 +29,7 @@ export async function runVariations(
   const { mostEvents, workers } = settings;
   // The faults that `random` stood for are written out in the source.
   const plan = { text: scenario.source, file: scenario.file, overrides: [], mostEvents };
-  const modules = plannedModules(own);
+  const modules = plannedModules(userModules);
   const executor = settings.host.workers({ ...plan, ...modules }, { ...settings, workers: Math.min(workers, count) });
   const release = onInterrupt(() => void executor.close());
   const variations = Array.from({ length: count }, (_, at) => variationOf(scenario, at + 1));
@@ -43,8 +43,9 @@ export async function runVariations(
       const outcome = await outcomes[number - 1];
       if (outcome === undefined) return undefined;
       // A moved fault may no longer fit into the run.
-      if (outcome.diagnostics === undefined)
+      if (outcome.diagnostics === undefined) {
         attempts.push({ ...attemptOf(outcome, variations[number - 1]?.shiftNs ?? 0), number });
+      }
     }
     return attempts;
   } finally {

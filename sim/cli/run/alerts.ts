@@ -12,8 +12,8 @@ const MOST_BLIND_ROWS = 30;
 export function alertLines(result: RunResult, { paint, columns }: ReportStyle): string[] {
   const { alerts } = result;
   if (alerts === undefined) return [];
-  const all = alertRows(result);
-  const rows = mostImportant(all);
+  const allRows = alertRows(result);
+  const rows = mostImportant(allRows);
   const times = formatTimeColumn(rows.map(({ timeNs }) => timeNs));
   const colours: { readonly [kind: string]: (text: string) => string } = {
     missed: paint.red,
@@ -25,7 +25,8 @@ export function alertLines(result: RunResult, { paint, columns }: ReportStyle): 
     colours[kind]?.(kind) ?? kind,
     text,
   ]);
-  const more = all.length > rows.length ? ` ${formatCount(all.length - rows.length)} more rows are in --json.` : "";
+  const more =
+    allRows.length > rows.length ? ` ${formatCount(allRows.length - rows.length)} more rows are in --json.` : "";
   const count = (alerts.canFire ?? alerts.rules.length) + (alerts.blind?.length ?? 0);
   const before = alerts.before === undefined ? "" : ` ${BEFORE[alerts.before]}`;
   const settings = `${countOf(count, "alerting rule")}, scraped every ${formatDuration(alerts.scrapeIntervalNs)}.${before}`;

@@ -26,7 +26,8 @@ export async function withCallTrace<Result>(
     terminal.say(lineOf(call));
   };
   const result = await run({ traceCalls: (name) => (name === instance ? print : undefined) });
-  if (!hasCalled)
+  if (!hasCalled) {
     terminal.say(`note: ${instance} made no system calls: it is not a real program, never started, or is a cached job`);
+  }
   return result;
 }

@@ -32,10 +32,10 @@ function comparison(result: RunResult, cured: RunResult, incident: Incident, col
   const expected = [...result.expectations, ...cured.expectations].map(({ name }) => name);
   const names = [...new Set([...Object.keys(reported), ...expected])].filter((name) => metricInfo(name) !== undefined);
   if (names.length === 0) return [];
-  const own = (name: string): string => `${figuresOf(result).text(name)}${name in fitted ? " (fitted)" : ""}`;
+  const thisRun = (name: string): string => `${figuresOf(result).text(name)}${name in fitted ? " (fitted)" : ""}`;
   const table: (readonly [heading: string, cell: (name: string) => string])[] = [
     ["reported", (name) => text(name, reported[name])],
-    ["this run", own],
+    ["this run", thisRun],
     ["with the fix", (name) => figuresOf(cured).text(name)],
   ];
   if (Object.keys(reported).length === 0) table.shift();

@@ -23,12 +23,13 @@ export const slicesTitle = ({ slices = [] }: RunResult): string =>
 
 export function sliceLines(result: RunResult, { paint, columns }: ReportStyle): string[] {
   const { number, text } = figuresOf(result);
-  const { slices: all = [] } = result;
-  const hasRegions = all.some(
+  const { slices: allSlices = [] } = result;
+  const hasRegions = allSlices.some(
     ({ name, region }) => name === region && number(`operations.invoked@${name}`) < number("operations.invoked"),
   );
-  const slices = all.filter(({ region }) => region === undefined || hasRegions);
+  const slices = allSlices.filter(({ region }) => region === undefined || hasRegions);
   if (slices.length === 0) return [];
+
   const isStale = slices.some(({ name }) => number(`staleness.share@${name}`) > 0);
   const shown = COLUMNS.filter(([, metric]) => isStale || !metric.startsWith("staleness."));
   const rows = slices.slice(0, MOST_ROWS).map((slice) => {
@@ -36,6 +37,7 @@ export function sliceLines(result: RunResult, { paint, columns }: ReportStyle): 
     return [`  ${labelOf(slice, result)}`, ...cells.with(0, cells[0] === NOTHING ? "0" : cells[0]!)];
   });
   const more = slices.length > MOST_ROWS ? [paint.dim(`  … and ${slices.length - MOST_ROWS} more (see --json)`)] : [];
+
   const [head = "", ...table] = alignRows([["", ...shown.map(([title]) => title)], ...rows]);
   if ([head, ...table].every((line) => width(line) <= columns)) return [paint.dim(head), ...table, ...more];
   const sentences = rows.map(([label = "", ...cells]) => {

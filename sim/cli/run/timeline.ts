@@ -9,19 +9,22 @@ import { keepingFigures } from "./wrapping.ts";
 const MOST_OPERATIONS = 30;
 
 export function timelineLines(
-  { moments: all, leftOut: uncollected, result }: ScenarioRun,
+  { moments: allMoments, leftOut: uncollected, result }: ScenarioRun,
   { paint, columns }: { readonly paint: Paint; readonly columns: number },
   isVerbose: boolean,
 ): string[] {
-  const hidden = new Set(isVerbose ? [] : all.filter(({ effect }) => effect === "operation").slice(MOST_OPERATIONS));
-  const shown = all.filter((one) => !hidden.has(one) || one.severity);
+  const hidden = new Set(
+    isVerbose ? [] : allMoments.filter(({ effect }) => effect === "operation").slice(MOST_OPERATIONS),
+  );
+  const shown = allMoments.filter((moment) => !hidden.has(moment) || moment.severity);
   const { moments, leftOut } = withinLimit(shown, MOST_MOMENTS, uncollected);
   const times = formatTimeColumn(moments.map(({ timeNs }) => timeNs));
   const rows = moments.map(({ kind, text, severity }, index) => {
-    const colour = severity || kind === "violation" ? paint.red : kind === "fault" ? paint.yellow : undefined;
+    const faultColour = kind === "fault" ? paint.yellow : undefined;
+    const colour = severity || kind === "violation" ? paint.red : faultColour;
     return [`  ${paint.dim(times[index]!)}`, colour?.(text) ?? text];
   });
-  const more = all.length - shown.length;
+  const more = allMoments.length - shown.length;
   const rest = [
     describeLeftOut(leftOut),
     more > 0 ? `--verbose shows ${countOf(more, "more step")} of the script` : "",

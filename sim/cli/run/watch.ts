@@ -55,10 +55,12 @@ export async function repeatOnChange(
 }
 
 function requireWatchable(name: string | undefined): asserts name is string {
-  if (name === undefined || name === "-" || statSync(name, { throwIfNoEntry: false })?.isFIFO() || isTraceFile(name))
+  if (name === undefined || name === "-" || statSync(name, { throwIfNoEntry: false })?.isFIFO() || isTraceFile(name)) {
     throw new UsageError("--watch needs a scenario file, or the name of a bundled scenario");
-  if (protocolsOf(readScenario(name).text).includes(SERVICES))
+  }
+  if (protocolsOf(readScenario(name).text).includes(SERVICES)) {
     throw new UsageError("--watch does not support `services`", "It cannot tell which files their programs read.");
+  }
 }
 
 async function attempt(name: string, args: Args, terminal: Terminal, once: () => Promise<number>) {

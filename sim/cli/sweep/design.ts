@@ -36,7 +36,8 @@ export function rankingSection(plan: DesignSweep, ranking: Ranking, { paint, col
     if (row.standing === "missed" || row.standing === "unknown") return row.standing === "missed" ? "✗" : "?";
     return row.standing === "tied" ? "1" : formatCount(ranking.rows.indexOf(row) + 1);
   };
-  const all: [isShown: boolean, title: string, text: (row: RankedCell) => string][] = [
+
+  const tableColumns: [isShown: boolean, title: string, text: (row: RankedCell) => string][] = [
     [true, "  #", (row) => `  ${rankOf(row)}`],
     [isNarrow, "design", ({ label }) => label],
     [true, objective.metric, (row) => estimateText(objective, row.objective)],
@@ -44,12 +45,14 @@ export function rankingSection(plan: DesignSweep, ranking: Ranking, { paint, col
     [shown.some((row) => row.against), against.metric, (row) => estimateText(against, row.against)],
     [true, "seeds", ({ runs }) => formatCount(runs.length)],
   ];
-  const used = all.filter(([isShown]) => isShown);
+
+  const used = tableColumns.filter(([isShown]) => isShown);
   const titles = [...used.map(([, title]) => title), isNarrow ? "result" : "design and result"];
   const rows = shown.map((row) => [
     ...used.map(([, , text]) => text(row)),
     `${isNarrow ? "" : `${row.label}: `}${reasonOf(plan, ranking, row)}`,
   ]);
+
   const [heading = "", ...lines] = fitRows([titles, ...rows], columns);
   const hidden = ranking.rows.length - shown.length;
   const rest = hidden > 0 ? [`The page and the JSON result rank ${countOf(hidden, "more design")}.`] : [];

@@ -1,4 +1,8 @@
-/** A sweep's report from its journal alone: nothing is run, so the journal of any release opens. */
+/**
+ * Rebuilds a sweep's report from its journal alone. Nothing is run, so the journal of any release opens.
+ * A cell is one combination of the swept values. Run number `round * cells.length + cell` is that cell's run with the
+ * round's seed.
+ */
 import { join } from "node:path";
 import { Tally } from "../../campaign/hunt/tally.ts";
 import { MATRIX, type Journal, type JournalHeader } from "../../campaign/journal/journal.ts";
@@ -26,20 +30,25 @@ type Settings = Pick<HuntSettings, "reporter" | "quiet" | "folder">;
 /** Prints the report and returns the exit code. */
 export function reportStoredSweep({ name, journal }: FoundShard, settings: Settings, terminal: Terminal): number {
   const { reporter, quiet, folder } = settings;
-  if (reporter !== "text" && reporter !== "json")
+  if (reporter !== "text" && reporter !== "json") {
     throw new UsageError(`a sweep has no ${reporter} report`, "Use --reporter text or --reporter json.");
+  }
+
   const planned = sweepSubject(journal);
   const isInterrupted = !journal.isEnded || journal.damaged.length > 0;
   const campaign = { report: reportOf(journal, planned.sweep), isInterrupted, elapsedMs: journal.elapsedMs };
+
   // The sweep's own files also have its comparison with a reference, so they are not overwritten.
   const base = join(folder, `${stemOf(name)}-seed${journal.header.firstSeed}.recorded`);
   prepareFolder(folder, { isShared: planned.protocol !== SERVICES });
   const files = { table: `${base}.csv`, result: `${base}.json`, ...writeFigure(planned, campaign.report, base) };
+
   const complete = jsonOf(planned, campaign, [], [], files);
   const json = isInterrupted && complete.verdict === "pass" ? { ...complete, verdict: "unknown" as const } : complete;
   const text = JSON.stringify(json, null, 2);
   writeWhole(files.table, tableOf(campaign.report.cells, planned.sweep.measure), "the table");
   writeWhole(files.result, `${text}\n`, "the result");
+
   if (!quiet) terminal.say(`note: these are the results that Splitbrain ${journal.header.program} recorded`);
   const style = { paint: terminal.paint, columns: terminal.columns, isQuiet: quiet };
   const input = { planned, campaign, comparisons: [], besides: [], json };
@@ -47,25 +56,33 @@ export function reportStoredSweep({ name, journal }: FoundShard, settings: Setti
   return sweepExitCode({ ...json, interrupted: false });
 }
 
+/** Reconstructs the plan of the sweep from the journal's header, and from the number of runs in it. */
 function sweepSubject({ header, outcomes }: Journal): SweepSubject {
   const stored = JSON.parse(header.steering?.slice(MATRIX.length) ?? "") as
     | SweepCell[]
     | Pick<SweepPlan, "cells" | "design">;
   const { cells, design } = Array.isArray(stored) ? { cells: stored, design: undefined } : stored;
+
   let runs = 0;
   for (const index of outcomes.keys()) runs = Math.max(runs, index + 1);
+
   const measure = (header.plan.measure ?? []).map(metricOf);
-  const optional = design || USUAL_METRICS.every((metric) => measure.includes(metric)) ? measure : [];
+  const isEveryMetricOptional = design || USUAL_METRICS.every((metric) => measure.includes(metric));
+  const optional = isEveryMetricOptional ? measure : [];
+
   const seeds = Math.ceil(runs / cells.length / (design?.variants ?? 1));
-  // A search may have been resumed with more seeds. The last of them are the fresh ones.
-  const selecting = design?.chooses && cells.length > 1 ? Math.min(seeds - LEAST_FRESH_SEEDS, seeds >> 1) : seeds;
+  // A search may have been resumed with more seeds. The first ones select a design, and the last ones are fresh.
+  const selectsDesign = design?.chooses && cells.length > 1;
+  const selecting = selectsDesign ? Math.min(seeds - LEAST_FRESH_SEEDS, seeds >> 1) : seeds;
   const repeat = Math.max(header.repeat ?? 0, selecting);
+
   const added = header.plan.alsoMeasure?.map(metricOf);
   const sweep = { cells, repeat, firstSeed: header.firstSeed, measure, optional, added, design };
   const protocol = protocolsOf(cells, header);
   return { scenario: subjectOf(header), sweep, protocol, reference: undefined, published: undefined, guarantees: [] };
 }
 
+/** The names of the protocols that the sweep varied, or else the scenario's. */
 function protocolsOf(cells: readonly SweepCell[], header: JournalHeader): string {
   const varied = cells.flatMap(({ overrides }) => overrides.filter(({ path }) => path === "protocol"));
   return [...new Set(varied.map(({ value }) => value.replaceAll('"', "")))].join(", ") || subjectOf(header).protocol;
@@ -73,9 +90,11 @@ function protocolsOf(cells: readonly SweepCell[], header: JournalHeader): string
 
 function reportOf({ outcomes }: Journal, plan: SweepPlan): SweepReport {
   if (isDesignSweep(plan)) return raceReport(plan, recordedRace(plan, outcomes));
+
   const { cells, repeat } = plan;
   const samples = cells.map(() => new CellSamples(measuredIn(plan).map(resultName)));
   const tally = new Tally();
+
   for (let round = 0; round < repeat; round += 1) {
     const runs = cells.flatMap((_, cell) => outcomes.get(round * cells.length + cell) ?? []);
     for (const outcome of runs) tally.add(outcome, { index: outcome.index, seed: outcome.seed });

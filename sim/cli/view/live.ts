@@ -1,4 +1,7 @@
-/** `view --live`: from the command's argument to the address of a live session, and the user's modules. */
+/**
+ * Prepares `view --live`, in which a cluster runs in the browser. The command's argument names protocols, modules or a
+ * scenario. Their setups go into the page's URL fragment, and the user's modules are served to the page.
+ */
 import { existsSync, statSync } from "node:fs";
 import { protocols } from "../../../protocols/index.ts";
 import { fragmentOf } from "../../../viz/live/address.ts";
@@ -36,9 +39,11 @@ export async function liveOf(args: Args, inputs = new Inputs()): Promise<Live> {
 export async function reloadOnSave(live: Live, args: Args, terminal: Terminal, stop: AbortSignal): Promise<void> {
   while ((await nextChange(live.inputs, stop)) !== undefined) {
     const inputs = new Inputs();
-    for (const path of live.inputs.paths)
+    for (const path of live.inputs.paths) {
       if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) inputs.add(path);
+    }
     live.inputs = inputs;
+
     try {
       const { served, fragment } = await liveOf(args, inputs);
       live.served = served;
@@ -54,30 +59,43 @@ export async function reloadOnSave(live: Live, args: Args, terminal: Terminal, s
 }
 
 async function loadAll(args: Args) {
-  const unfit = ["at", "screenshot"].find((option) => args.isGiven(option));
-  if (unfit !== undefined) throw new UsageError(`--${unfit} cannot be used with --live`, "It needs a finished run.");
+  const incompatible = ["at", "screenshot"].find((option) => args.isGiven(option));
+  if (incompatible !== undefined) {
+    throw new UsageError(`--${incompatible} cannot be used with --live`, "It needs a finished run.");
+  }
+
   const what = args.text("what") ?? "raft";
   const names = existsSync(what) ? [what] : what.split(",").map((name) => name.trim());
-  if (names.length > MOST_SIDES)
+  if (names.length > MOST_SIDES) {
     throw new UsageError(`--live shows at most ${MOST_SIDES} protocols, not ${names.length}`);
-  const unused = loadOptionsOf(args).overrides.find(
-    ({ path }) => Object.keys(setupIn({ [path.split(".")[0]!]: 0 })).length === 0,
-  );
-  if (unused !== undefined)
+  }
+
+  // `setupIn` drops the keys that a live cluster does not use.
+  const isIgnored = (path: string): boolean => Object.keys(setupIn({ [path.split(".")[0]!]: 0 })).length === 0;
+  const unused = loadOptionsOf(args).overrides.find(({ path }) => isIgnored(path));
+  if (unused !== undefined) {
     throw new UsageError(
       `--set ${unused.path} has no effect with --live`,
       "You start the operations and the faults yourself.",
     );
+  }
+
   const loaded: LoadedScenario[] = [];
   for (const name of names) loaded.push(await load(name, args));
-  const fragment = await fragmentOf({ setups: loaded.map((one) => setupOf(one, loaded.length === 1)), actions: [] });
+  const fragment = await fragmentOf({
+    setups: loaded.map((scenario) => setupOf(scenario, loaded.length === 1)),
+    actions: [],
+  });
+
   const modules = loaded.flatMap(modulesOf);
-  const twin = modules.find(({ name, text }) => modules.some((other) => other.name === name && other.text !== text));
-  if (twin !== undefined)
-    throw new UsageError(`two different modules are both called ${twin.name}`, "Pass the modules' own paths.");
+  const clash = modules.find(({ name, text }) => modules.some((other) => other.name === name && other.text !== text));
+  if (clash !== undefined) {
+    throw new UsageError(`two different modules are both called ${clash.name}`, "Pass the modules' own paths.");
+  }
   return { fragment, modules };
 }
 
+/** Loads a scenario file, or a minimal scenario for a protocol's name or module. */
 function load(name: string, args: Args): Promise<LoadedScenario> {
   const options = { ...loadOptionsOf(args), images: undefined };
   const isModule = isModuleName(name) && !/\.(ya?ml|json|trace)$/.test(name);
@@ -85,6 +103,7 @@ function load(name: string, args: Args): Promise<LoadedScenario> {
     const text = `version: 1\nprotocol: ${JSON.stringify(name)}\n`;
     return loadSource({ text, file: "the command line", folder: process.cwd(), slug: undefined }, options);
   }
+
   if (isTraceFile(name)) throw new UsageError("--live cannot be used with a trace", "Pass a protocol or a scenario.");
   if (/[./\\]/.test(name) || existsSync(name)) return loadScenario(name, options);
   throw new UsageError(
@@ -93,21 +112,23 @@ function load(name: string, args: Args): Promise<LoadedScenario> {
   );
 }
 
+/** `isAlone`: it is the only cluster on the page, so the protocol's `live.nodes` is its default size. */
 function setupOf({ scenario, registry }: LoadedScenario, isAlone: boolean): Setup {
-  if (scenario.deployment !== undefined || isAsyncNode(scenario.protocol))
+  if (scenario.deployment !== undefined || isAsyncNode(scenario.protocol)) {
     throw new UsageError(
       "--live cannot run services or async nodes, because it runs in the browser",
       "Omit --live to see a replay.",
     );
+  }
+
   const nodes = isAlone ? scenario.protocol.live?.nodes : undefined;
   // As written, because a live cluster has its own default network.
   const setup = setupIn({ ...(nodes !== undefined && { nodes }), ...readData(scenario.written ?? scenario.source) });
   try {
     prepare(setup, registry);
   } catch (error) {
-    throw error instanceof LiveError
-      ? new UsageError(error.message, "Use a smaller one, as with --set nodes=5.")
-      : error;
+    if (error instanceof LiveError) throw new UsageError(error.message, "Use a smaller one, as with --set nodes=5.");
+    throw error;
   }
   return setup;
 }

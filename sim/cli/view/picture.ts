@@ -23,18 +23,20 @@ export function pictureOf(args: Args): Picture | undefined {
   const useless = (file === undefined ? ["size", "theme"] : ["port", "open", "no-open"]).find((option) =>
     args.isGiven(option),
   );
-  if (useless !== undefined)
+  if (useless !== undefined) {
     throw new UsageError(`--${useless} cannot be used ${file === undefined ? "without" : "with"} --screenshot`);
+  }
   if (file === undefined) return undefined;
   const ending = /\.(png|jpe?g)$/i.exec(file)?.[1]?.toLowerCase();
   if (ending === undefined) throw new UsageError(`--screenshot takes the name of a .png or .jpg file, not '${file}'`);
   requireWritable(file, "the screenshot", ANOTHER_FILE);
   const browser = findChromium();
-  if (browser === undefined)
+  if (browser === undefined) {
     throw new UsageError(
       "--screenshot needs Chromium or Chrome, and neither was found",
       "Install one, or set CHROME_PATH to its executable.",
     );
+  }
   return {
     file,
     type: ending === "png" ? "png" : "jpeg",
