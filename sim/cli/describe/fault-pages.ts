@@ -56,17 +56,19 @@ function longEntry(fault: ListedFault, terminal: Terminal): string {
 const WIDEST = 28;
 
 function parameterRows(parameters: readonly Parameter[], { columns }: Terminal): string[] {
-  const names = Math.max(...parameters.map(({ name }) => name.length));
-  const types = Math.max(
+  const nameWidth = Math.max(...parameters.map(({ name }) => name.length));
+  const typeWidth = Math.max(
     ...parameters.map((parameter) => (parameter.takes.length > WIDEST ? 0 : parameter.takes.length)),
   );
-  const margin = " ".repeat(4 + names + 2 + types + 2);
-  return parameters.map(({ name, takes: of, summary, default: usual }) => {
+  const margin = " ".repeat(4 + nameWidth + 2 + typeWidth + 2);
+
+  return parameters.map(({ name, takes, summary, default: usual }) => {
     const text = [summary, ...(usual === undefined ? [] : [`Default: ${String(usual)}.`])]
       .filter((part) => part !== "")
       .join(" ");
     const meaning = wrap(text, columns - margin.length, margin);
-    return `    ${name.padEnd(names)}  ${of.length > WIDEST ? `${of}\n${margin}` : `${of.padEnd(types)}  `}${meaning}`.trimEnd();
+    const type = takes.length > WIDEST ? `${takes}\n${margin}` : `${takes.padEnd(typeWidth)}  `;
+    return `    ${name.padEnd(nameWidth)}  ${type}${meaning}`.trimEnd();
   });
 }
 

@@ -49,8 +49,8 @@ export function* figureChunks(trace: Trace, scenario: Scenario | undefined, opti
 
   // A sequence diagram needs the failure's story. If the trace lacks it, a rerun finds it.
   const stored = trace.footer.story as FailureStory | undefined;
-  const lacksStory = stored === undefined || stored.isDeferred;
-  const needsRerun = options.isSequence && result?.services === undefined && lacksStory;
+  const showsFailureStory = options.isSequence && result?.services === undefined;
+  const needsRerun = showsFailureStory && (stored === undefined || stored.isDeferred);
   const canRerun = scenario !== undefined && result !== undefined && !isAsyncNode(scenario.protocol);
   const explanation = needsRerun && canRerun ? deferredStory(scenario, result) : undefined;
 

@@ -30,25 +30,30 @@ export function blindRules(rules: readonly Rule[], lacking: Lacking): Map<Rule, 
     }
     return known.get(rule)!;
   };
+
   const alerting = rules.filter(({ type }) => type === "alert");
   const blind = alerting.filter((rule) => ofRule(rule).result !== "varies" && ofRule(rule).lacks.length > 0);
   return new Map(blind.map((rule) => [rule, ofRule(rule).lacks]));
 }
 
+/** One empty operand makes the result empty, except for `or`, the right side of `unless`, and `absent`. */
 function reachOf(expr: Expr, ofSelector: (selector: Selector) => Reach): Reach {
   if (expr.kind === "selector") return ofSelector(expr);
+
   const operands = operandsOf(expr).map((operand) => reachOf(operand, ofSelector));
   const [left, right] = operands;
   if (expr.kind === "binary" && expr.operator === "or") return union(operands);
   if (expr.kind === "binary" && expr.operator === "unless" && right!.result === "empty") {
     return { result: left!.result, lacks: union(operands).lacks };
   }
+
   const empty = operands.filter(({ result }) => result === "empty");
   if (empty.length === 0) return operands.length === 0 ? { result: "fixed", lacks: [] } : union(operands);
   const isAbsent = expr.kind === "call" && expr.name.startsWith("absent");
   return { result: isAbsent ? "fixed" : "empty", lacks: union(empty).lacks };
 }
 
+/** The reach of a result that has the samples of each of these. */
 function union(reaches: readonly Reach[]): Reach {
   const strongestFirst = ["varies", "fixed"] as const;
   return {

@@ -24,18 +24,27 @@ function eventLabels({ declared, exporter }: SeriesSource): Map<string, readonly
 const textOf = (matchers: readonly Matcher[]): string =>
   `{${matchers.map(({ label, operator, value }) => `${label}${operator}${JSON.stringify(value)}`).join(", ")}}`;
 
+/** Returns a function that gives the text of what a selector lacks, or undefined if it can match a series. */
 export function lackingIn(source: SeriesSource, recordings: readonly Recording[]): Lacking {
-  const late = eventLabels(source);
+  const labelsFromEvents = eventLabels(source);
   const seriesOf = (name: string | undefined): Labels[] =>
     recordings
       .flatMap(({ scraped }) => (name === undefined ? [...scraped.values()] : (scraped.get(name) ?? [])))
       .flatMap((byKey) => [...byKey.values()]);
+
   return ({ name, matchers: written }) => {
     if (name === "ALERTS") return undefined;
+
     const series = seriesOf(name);
-    if (name !== undefined && series.length === 0) return late.has(name) ? undefined : name;
-    const matchers = written.filter(({ label }) => late.get(name ?? "")?.includes(label) !== true);
+    const wasNeverScraped = name !== undefined && series.length === 0;
+    if (wasNeverScraped) return labelsFromEvents.has(name) ? undefined : name;
+
+    // A label whose values come from events could still get any value, so its matchers are ignored.
+    const openLabels = labelsFromEvents.get(name ?? "") ?? [];
+    const matchers = written.filter(({ label }) => !openLabels.includes(label));
     if (series.some((labels) => selects({ matchers }, labels))) return undefined;
+
+    // Name the matchers that fail by themselves. If only their combination fails, name them all.
     const failing = matchers.filter((matcher) => !series.some((labels) => selects({ matchers: [matcher] }, labels)));
     const shown = failing.length > 0 ? failing : matchers.filter(({ label }) => label !== NAME || name === undefined);
     return `${name ?? ""}${textOf(shown)}`;

@@ -18,6 +18,7 @@ import type { Observer } from "../../run/observer.ts";
 const isKnownUntested = ({ knownUntested }: AnyProtocol, name: string): boolean =>
   Array.isArray(knownUntested) && knownUntested.includes(name);
 
+/** A remark for the protocol, and for each of its parts, that lacks invariants of its base. */
 function replacedInvariants(protocol: AnyProtocol): Remark[] {
   const ofParts = Object.values(declaredParts(protocol)).flatMap(replacedInvariants);
   const base = baseChecksOf(protocol);
@@ -40,12 +41,12 @@ function partsWithCustomReplicated({ scenario: { protocol, expect }, options }: 
   const isChecked = protocol.promises?.["converged"] || expect.some(({ type }) => type === "converged");
   if (!isChecked || options.host !== undefined || isKnownUntested(protocol, "converged")) return [];
 
-  return [["", protocol] as const, ...comparedParts(protocol)]
-    .filter(
-      ([, definition]) =>
-        definition.replicated !== undefined && definition.replicated !== baseChecksOf(definition)?.replicated,
-    )
-    .flatMap(([part, definition]) => (isKnownUntested(definition, "converged") ? [] : part));
+  const candidates = [["", protocol] as const, ...comparedParts(protocol)];
+  return candidates.flatMap(([part, definition]) => {
+    const { replicated } = definition;
+    const isCustom = replicated !== undefined && replicated !== baseChecksOf(definition)?.replicated;
+    return isCustom && !isKnownUntested(definition, "converged") ? part : [];
+  });
 }
 
 export function observeUntestedChecks(run: Run): Observer | undefined {
@@ -56,12 +57,15 @@ export function observeUntestedChecks(run: Run): Observer | undefined {
   if (constant.size === 0) return replaced.length === 0 ? undefined : { remarks: () => replaced };
 
   let hasStarted = false;
+
+  /** Removes from `constant` each part for which this node returns a different value. */
   const sample = (node: number): void => {
     const acting: (Keeper & { part?(part: string): Keeper | undefined }) | undefined =
       run.world.processOf(node)?.acting;
     for (const [part, first] of constant) {
       try {
-        const value = (part === "" ? acting : acting?.part?.(part))?.replicated();
+        const keeper = part === "" ? acting : acting?.part?.(part);
+        const value = keeper?.replicated();
         if (value === undefined) continue;
         if (first === undefined) constant.set(part, copyState({ value }).value);
         else if (!equal(first, value)) constant.delete(part);
@@ -78,7 +82,8 @@ export function observeUntestedChecks(run: Run): Observer | undefined {
     sinks: [
       {
         event({ kind, node }) {
-          if (constant.size > 0 && hasStarted && isInput(kind) && node < config.nodes.length) sample(node);
+          if (constant.size === 0 || !hasStarted) return;
+          if (isInput(kind) && node < config.nodes.length) sample(node);
         },
       },
     ],

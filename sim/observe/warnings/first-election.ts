@@ -9,6 +9,7 @@ import { compare } from "../../scenario/outcome/expectations.ts";
 import type { RunResult } from "../../result/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 
+/** Suggests a warm-up for each failed limit that would hold without the operations before the first election. */
 export function warmupRemarks(scenario: Scenario, result: RunResult, log: FateLog, electedNs: number): Remark[] {
   const { from } = scenario.world.workload;
   if (result.verdict !== "fail" || electedNs <= from + (scenario.warmupNs ?? 0)) return [];
@@ -21,20 +22,31 @@ export function warmupRemarks(scenario: Scenario, result: RunResult, log: FateLo
   const outages = (result.outages ?? []).filter(({ untilNs }) => untilNs > from + warmupNs);
   return scenario.expect.flatMap((check) => {
     if (check.type !== "metric" || rows.length === 0) return [];
-    if (!result.expectations.some(({ name, verdict }) => name === check.metric && verdict === "fail")) return [];
-    const value = valueOf(check.metric, log, rows, outages);
+    const hasFailed = result.expectations.some(({ name, verdict }) => name === check.metric && verdict === "fail");
+    if (!hasFailed) return [];
+
+    const value = valueAfterWarmup(check.metric, log, rows, outages);
     const holds = value !== undefined && compare(value, check.comparison, check.value);
     return holds ? remark("warmup.election", check.metric, { electedNs, warmupNs }) : [];
   });
 }
 
-function valueOf(metric: string, log: FateLog, rows: number[], outages: readonly Outage[]): number | undefined {
+/** The metric over these operations and outages. Undefined for a metric that this cannot compute. */
+function valueAfterWarmup(
+  metric: string,
+  log: FateLog,
+  rows: number[],
+  outages: readonly Outage[],
+): number | undefined {
   const { kind, quantile, operation, unit } = metricInfo(metric) ?? {};
   if (splitSlice(metric).slice !== undefined) return undefined;
   if (metric === "availability") return rows.filter((row) => log.isCompleted(row)).length / rows.length;
   // The total is an upper bound for every other length of outages.
   if (kind === "outage" && unit === "duration") return outages.reduce((sum, outage) => sum + lengthOf(outage), 0);
   if (kind !== "latency") return undefined;
-  const sorted = log.latenciesOf(rows.filter((row) => log.names[row] === (operation ?? log.names[row])));
-  return quantile === undefined ? sorted.reduce((a, b) => a + b, 0) / sorted.length : quantileOf(sorted, quantile);
+
+  const measured = operation === undefined ? rows : rows.filter((row) => log.names[row] === operation);
+  const sorted = log.latenciesOf(measured);
+  if (quantile !== undefined) return quantileOf(sorted, quantile);
+  return sorted.reduce((sum, latencyNs) => sum + latencyNs, 0) / sorted.length;
 }

@@ -35,7 +35,8 @@ function judgeProtocol(
   const { expect, promised, world } = scenario;
   const { clients } = world.workload;
   const quietNs = Math.max(end.workloadEndNs, faults.lastEndNs);
-  const room = {
+
+  const circumstances = {
     ...ending,
     quietNs,
     clients,
@@ -46,10 +47,11 @@ function judgeProtocol(
       hasAcknowledgedUpdate: [...tallies].some(([f, { completed }]) => completed > 0 && isUpdate({ f })),
     },
   };
-  const { results, notAsked } = judgePromises(promised ?? [], facts, room);
+  const { results, notAsked } = judgePromises(promised ?? [], facts, circumstances);
+
   const isFullRun = world.schedule === undefined && stoppedBy === undefined;
-  const checksAnswers =
-    isFullRun && clients > 0 && ![...expectationResults, ...results].some(({ verdict }) => verdict === "fail");
+  const hasFailure = [...expectationResults, ...results].some(({ verdict }) => verdict === "fail");
+  const checksAnswers = isFullRun && clients > 0 && !hasFailure;
   const judged = expect.map(
     (expectation, index) => [expectation, expectationResults[index] as ExpectationResult] as const,
   );

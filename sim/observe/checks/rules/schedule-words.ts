@@ -28,7 +28,8 @@ export function obstacleText(obstacle: StepObstacle, step: ScheduleStep): string
       const timers = obstacle.timers.map(({ name, key }) => (key === "" ? name : `${name} (key ${key})`));
       const needsKey =
         step.type === "timer" && step.key === "" && obstacle.timers.some(({ name }) => name === step.name);
-      return `${needsKey ? "several timers have that name, so the step needs a `key`" : "that timer is not set"}. Timers set on ${obstacle.node}: ${firstOf(timers) || "none"}`;
+      const problem = needsKey ? "several timers have that name, so the step needs a `key`" : "that timer is not set";
+      return `${problem}. Timers set on ${obstacle.node}: ${firstOf(timers) || "none"}`;
     }
     default: {
       const { type, inFlight, syncing } = obstacle;
@@ -42,10 +43,12 @@ export function obstacleText(obstacle: StepObstacle, step: ScheduleStep): string
   }
 }
 
-const firstOf = (items: readonly string[]): string =>
-  [...items.slice(0, MOST_LISTED), ...(items.length > MOST_LISTED ? [`${items.length - MOST_LISTED} more`] : [])].join(
-    "; ",
-  );
+/** The first few items, and the number of the others. */
+function firstOf(items: readonly string[]): string {
+  const shown = items.slice(0, MOST_LISTED);
+  if (items.length > MOST_LISTED) shown.push(`${items.length - MOST_LISTED} more`);
+  return shown.join("; ");
+}
 
 /** Those on the step's link come first, with their fields. */
 function inFlightText(messages: readonly MessageInFlight[], step: ScheduleStep): string {

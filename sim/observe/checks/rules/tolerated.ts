@@ -19,6 +19,8 @@ export function hadToleratedFaults({ scenario: { protocol, world }, faults }: Ru
     if (!did) continue;
     if (command !== undefined || excluded.includes(fault)) return false;
     if (hasEffect(fault, "diskDamage") || hasEffect(fault, "membership")) return false;
+
+    // Only the faults that never ended count against the declared limits.
     if (untilNs !== null || !stays(fault)) continue;
     const blocksClients = fault === "block" && !targets.some((target) => nodes.includes(target));
     if (blocksClients) for (const node of to) unreachable.add(node);
