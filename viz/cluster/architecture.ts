@@ -9,8 +9,9 @@ import type { Backlogs } from "../drawing/backlogs.ts";
 import { groupsUnder, type Point } from "../model/layout/cluster.ts";
 import type { StateHeader } from "../view.ts";
 
-/** `cut`: whether faults cut all links between the two boxes' nodes, or some. */
+/** `cut`: whether faults cut all links between the two boxes' nodes, or some. It becomes part of a CSS class. */
 type Arrow = Backlogs["arrows"][number] & { readonly cut: keyof typeof CUTS };
+// oxlint-disable-next-line id-denylist -- These keys end the CSS classes `cut-some` and `cut-all`.
 const CUTS = { none: "", some: "partly partitioned", all: "partitioned" };
 
 interface BoxFigure {
@@ -32,17 +33,19 @@ export class ArchitectureMap {
   readonly #arrows = s("svg", { class: "boxes-arrows", role: "group", "aria-label": "Calls and backlogs" });
   readonly #figures: readonly BoxFigure[];
   readonly #names: readonly string[];
-  #drawn: readonly Arrow[] = [];
+  #drawnArrows: readonly Arrow[] = [];
 
   constructor(header: StateHeader, onNode: (node: number, button: HTMLElement) => void) {
     const layout = header.architecture!;
     this.#names = header.nodes;
     this.#figures = layout.boxes.map((box) => this.#figureOf(box, header, layout.sources[box.name], onNode));
+
     const column = (isServices: boolean): HTMLElement[] =>
       this.#figures.filter(({ box }) => (box.kind === "service") === isServices).map(({ element }) => element);
     const columns = [column(true), column(false)].filter(({ length }) => length > 0);
     this.#sheet.append(this.#arrows, ...columns.map((boxes) => h("div", { class: "boxes-column" }, ...boxes)));
-    this.element.append(this.#switch(), this.#sheet);
+    this.element.append(this.#viewSwitch(), this.#sheet);
+
     const observer = new ResizeObserver(() => this.#drawArrows());
     for (const element of [this.#sheet, ...columns.flat()]) observer.observe(element);
   }
@@ -54,7 +57,8 @@ export class ArchitectureMap {
     parent.append(this.element);
   }
 
-  #switch(): HTMLElement {
+  /** The buttons that switch between the boxes and the drawing of the nodes. */
+  #viewSwitch(): HTMLElement {
     const buttons = ["Boxes", "Nodes"].map((name, at) => {
       const click = (): void => {
         this.element.classList.toggle("shows-nodes", at === 1);
@@ -79,6 +83,7 @@ export class ArchitectureMap {
         const button: HTMLElement = h("button", { type: "button", click: () => onNode(node, button) });
         return [node, button] as const;
       });
+
     const counts = h("span", { class: "box-counts" });
     const value = h("code", { class: "box-value" });
     const about = [box.model ?? "service", countOf(nodes.length, "node"), ...(source ? [`follows ${source}`] : [])];
@@ -94,35 +99,41 @@ export class ArchitectureMap {
     cuts: readonly (readonly [from: number, to: number])[],
   ): void {
     const { length } = this.#names;
-    const ofNodes = cuts.filter(([from, to]) => from < length && to < length);
-    const links = new Set(ofNodes.flatMap(([from, to]) => [from * length + to, to * length + from]));
-    const largest = groupsUnder(links, length, length).reduce((a, b) => (b.length > a.length ? b : a));
+    const nodeCuts = cuts.filter(([from, to]) => from < length && to < length);
+    // An undirected link is stored in both directions, as `from * length + to`.
+    const cutLinks = new Set(nodeCuts.flatMap(([from, to]) => [from * length + to, to * length + from]));
+    const largestGroup = groupsUnder(cutLinks, length, length).reduce((a, b) => (b.length > a.length ? b : a));
     this.#drawBoxes(backlogs, (node) =>
-      statusOf(node) === "up" && !largest.includes(node) ? "partitioned" : statusOf(node),
+      statusOf(node) === "up" && !largestGroup.includes(node) ? "partitioned" : statusOf(node),
     );
+
     const arrows = backlogs?.arrows.map((arrow): Arrow => {
       const others = this.#figure(arrow.to).nodes;
-      const areCut = this.#figure(arrow.from).nodes.flatMap(([a]) => others.map(([b]) => links.has(a * length + b)));
-      return { ...arrow, cut: !areCut.includes(true) ? "none" : areCut.includes(false) ? "some" : "all" };
+      const areCut = this.#figure(arrow.from).nodes.flatMap(([a]) => others.map(([b]) => cutLinks.has(a * length + b)));
+      if (!areCut.includes(true)) return { ...arrow, cut: "none" };
+      return { ...arrow, cut: areCut.includes(false) ? "some" : "all" };
     });
-    if (arrows === undefined || JSON.stringify(arrows) === JSON.stringify(this.#drawn)) return;
-    this.#drawn = arrows;
+
+    if (arrows === undefined || JSON.stringify(arrows) === JSON.stringify(this.#drawnArrows)) return;
+    this.#drawnArrows = arrows;
     this.#drawArrows();
   }
 
+  /** Updates each box's value, its counts, and the status on its nodes' buttons. */
   #drawBoxes(backlogs: Backlogs | undefined, statusOf: (node: number) => string): void {
     for (const [at, { element, counts, value, nodes }] of this.#figures.entries()) {
       setText(value, backlogs?.values[at] ?? "");
       const statuses = nodes.map(([node]) => statusOf(node));
       const faulty = ["down", "paused", "partitioned"].map(
-        (one) => [one, statuses.filter((other) => other === one).length] as const,
+        (status) => [status, statuses.filter((other) => other === status).length] as const,
       );
-      const all = [...faulty, ...Object.entries(backlogs?.boxes[at] ?? {})].filter(([, count]) => count > 0);
-      setText(counts, all.map(([label, count]) => `${formatCount(count)} ${label}`).join(", "));
+      const shownCounts = [...faulty, ...Object.entries(backlogs?.boxes[at] ?? {})].filter(([, count]) => count > 0);
+      setText(counts, shownCounts.map(([label, count]) => `${formatCount(count)} ${label}`).join(", "));
       element.classList.toggle(
         "has-fault",
         faulty.some(([, count]) => count > 0),
       );
+
       for (const [position, [node, button]] of nodes.entries()) {
         const status = statuses[position]!;
         setText(button, `${this.#names[node]}${status === "up" ? "" : ` (${status})`}`);
@@ -139,21 +150,24 @@ export class ArchitectureMap {
     return this.#figure(name).box.kind === "service";
   }
 
-  /** The arrows between the columns share a box's side, in the order of their other ends. */
+  /** Where an arrow between the columns meets a box. Such arrows share a side, in the order of their other ends. */
   #anchor(arrow: Arrow, name: string): Point {
     const { offsetLeft, offsetTop, offsetWidth, offsetHeight } = this.#figure(name).element;
     const otherEnd = ({ from, to }: Arrow): number => this.#figure(from === name ? to : from).element.offsetTop;
-    const sharing = this.#drawn
-      .filter(({ from, to }) => (from === name || to === name) && this.#isService(from) !== this.#isService(to))
+    const sharing = this.#drawnArrows
+      .filter(({ from, to }) => from === name || to === name)
+      .filter(({ from, to }) => this.#isService(from) !== this.#isService(to))
       .sort((a, b) => otherEnd(a) - otherEnd(b));
     const y = offsetTop + (offsetHeight * (sharing.indexOf(arrow) + 1)) / (sharing.length + 1);
     return { x: offsetLeft + (this.#isService(name) ? offsetWidth : 0), y };
   }
 
-  /** Its start, the control point of its curve, and its end. */
-  #courseOf(arrow: Arrow): [Point, Point, Point] {
-    if (this.#isService(arrow.from) !== this.#isService(arrow.to))
+  /** An arrow's start, the control point of its curve, and its end. */
+  #curveOf(arrow: Arrow): [Point, Point, Point] {
+    if (this.#isService(arrow.from) !== this.#isService(arrow.to)) {
       return straight(this.#anchor(arrow, arrow.from), this.#anchor(arrow, arrow.to));
+    }
+
     const from = this.#figure(arrow.from).element;
     const to = this.#figure(arrow.to).element;
     const x = from.offsetLeft;
@@ -161,17 +175,19 @@ export class ArchitectureMap {
       const middle = x + from.offsetWidth / 2;
       return straight({ x: middle, y: from.offsetTop + from.offsetHeight }, { x: middle, y: to.offsetTop });
     }
+
     const start = { x, y: from.offsetTop + from.offsetHeight * 0.7 };
     const end = { x, y: to.offsetTop + to.offsetHeight * 0.3 };
     return [start, { x: x - BEND, y: (start.y + end.y) / 2 }, end];
   }
 
   #drawArrows(): void {
-    const figures = this.#drawn.map((arrow) => {
-      const [start, bend, end] = this.#courseOf(arrow);
+    const figures = this.#drawnArrows.map((arrow) => {
+      const [start, bend, end] = this.#curveOf(arrow);
       const angle = Math.atan2(end.y - bend.y, end.x - bend.x);
       const wing = (turn: number): string =>
         `${end.x - 8 * Math.cos(angle + turn)} ${end.y - 8 * Math.sin(angle + turn)}`;
+
       const text = countOf(arrow.count, NOUNS[this.#figure(arrow.from).box.kind]);
       const middle = { x: (start.x + 2 * bend.x + end.x) / 4, y: (start.y + 2 * bend.y + end.y) / 4 };
       const label = `${arrow.from} to ${arrow.to}: ${text}${arrow.cut === "none" ? "" : `, ${CUTS[arrow.cut]}`}`;

@@ -1,4 +1,8 @@
-/** The shapes and words of the faults in progress, in the replay and in the live cluster. */
+/**
+ * Draws the faults in progress, in the replay and in the live cluster. `placedFaults` finds the endpoints (nodes and
+ * clients, by number) and the links that each fault affects. A fault then appears as a shape on its links, as a badge
+ * on its endpoints, and as a short label (its `words`).
+ */
 import { BADGES, faultLook, type FaultLook, type LinkShape } from "../../sim/explain/figure/fault-look.ts";
 import {
   along,
@@ -15,7 +19,7 @@ import { s } from "../dom.ts";
 import type { Scene } from "./ground.ts";
 import { labelNear } from "./labels.ts";
 
-/** More cannot be told apart, so their nodes get a badge. */
+/** More links than this cannot be distinguished, so their nodes get a badge instead. */
 const MOST_LINKS = 15;
 /** In a larger cluster, only the first node of a fault has its words. */
 const MOST_LABELLED = 10;
@@ -35,25 +39,36 @@ export interface PlacedFault extends FaultLook {
   readonly links: readonly (readonly [number, number])[];
 }
 
+/** Finds the endpoints and links that each active fault affects. */
 export function placedFaults({ faults, header: { nodes, clients }, points, isCut }: Scene): PlacedFault[] {
   const endpoints = [...nodes, ...clients];
-  const numbered = (names: readonly string[] = []): number[] =>
+  const endpointNumbers = (names: readonly string[] = []): number[] =>
     names.map((name) => endpoints.indexOf(name)).filter((at) => points[at] !== undefined);
+
   return faults.flatMap(({ kind, data = {}, isNamed }): PlacedFault[] => {
     const look = faultLook(kind, data, nodes);
-    const [near = [], far = []] = (data.groups ?? [data.nodes, nodes]).map(numbered);
+    const [near = [], far = []] = (data.groups ?? [data.nodes, nodes]).map(endpointNumbers);
+    // If both sides have nodes, the links to clients are left out.
     const hasNodes = [near, far].every((side) => side.some((at) => at < nodes.length));
-    const pairs = (look.link || kind === "block" ? near : []).flatMap((a) => far.map((b) => [a, b] as const));
-    const all = pairs.filter(
-      ([a, b]) =>
-        a !== b && !(hasNodes && Math.max(a, b) >= nodes.length) && !(a > b && near.includes(b) && far.includes(a)),
-    );
-    const links = all.length > MOST_LINKS ? [] : all;
-    const placed = { ...look, ...(isNamed && { words: "" }), kind, links, targets: numbered(look.at) };
-    const [[from, to] = [0, 0]] = links;
-    if (kind === "block" && links.length === 1 && isCut?.(to, from))
-      return from < to ? [{ ...placed, words: "link cut" }] : [];
-    return [look.link && links.length === 0 ? { ...placed, badge: "other" } : placed];
+    const affectsLinks = look.link || kind === "block";
+    const pairs = affectsLinks ? near.flatMap((a) => far.map((b) => [a, b] as const)) : [];
+    const distinctLinks = pairs.filter(([a, b]) => {
+      if (a === b) return false;
+      const involvesClient = Math.max(a, b) >= nodes.length;
+      if (hasNodes && involvesClient) return false;
+      const isListedInReverse = a > b && near.includes(b) && far.includes(a);
+      return !isListedInReverse;
+    });
+    const links = distinctLinks.length > MOST_LINKS ? [] : distinctLinks;
+    const placed = { ...look, ...(isNamed && { words: "" }), kind, links, targets: endpointNumbers(look.at) };
+
+    // A link that is blocked in both directions gets one label, from the lower endpoint's fault.
+    const [from, to] = links[0] ?? [0, 0];
+    const isCutBothWays = kind === "block" && links.length === 1 && isCut?.(to, from);
+    if (isCutBothWays) return from < to ? [{ ...placed, words: "link cut" }] : [];
+
+    const needsBadge = look.link && links.length === 0;
+    return [needsBadge ? { ...placed, badge: "other" } : placed];
   });
 }
 
@@ -70,18 +85,16 @@ const SHAPES: Record<LinkShape, { half: number; path(at: (ahead: number, aside?:
   corrupt: { half: 11, path: (at) => `M${xy(at(0))}m0-10l10 10l-10 10l-10-10zm0 10${BADGES.other}` },
 };
 
+/** A line for each link of the fault, interrupted by the fault's shape where `space` has room for it. */
 export function faultyLinks({ link, links }: PlacedFault, { points, radius }: Scene, space: LabelSpace): SVGElement[] {
   return (link === undefined ? [] : links).map(([a, b]) => {
     const from = along(points[a]!, points[b]!, 0, radius + 3);
     const to = along(points[a]!, points[b]!, 1, -radius - 3);
     const { half, path } = SHAPES[link!];
-    const middle =
-      space.take(
-        [0.5, 0.35, 0.65, 0.25].map((share) => along(from, to, share)),
-        20,
-        20,
-      ) ?? along(from, to, 0.5);
+    const candidates = [0.5, 0.35, 0.65, 0.25].map((share) => along(from, to, share));
+    const middle = space.take(candidates, 20, 20) ?? along(from, to, 0.5);
     const at = (ahead: number, aside = 0): Spot => along(middle, to, 0, ahead, aside);
+
     space.lines.push([from, to]);
     return s("path", {
       class: `link has-fault is-${link}`,
@@ -119,6 +132,7 @@ export function faultBadges(
         const side = x < space.bounds.right / 2 - 1 ? -1 : 1;
         const angle = [-0.5, 0.5, Math.PI - 0.5, Math.PI + 0.5][nth % 4]!;
         const at = { x: x + side * (radius + 5) * Math.cos(angle), y: y + (radius + 5) * Math.sin(angle) };
+
         counts.set(node, nth + 1);
         space.taken.push(rectangleAt(at, 2 * BADGE_RADIUS * scale));
         return badgeOf(fault, at, scale);
@@ -126,17 +140,20 @@ export function faultBadges(
     );
 }
 
+/** The fault's label: on its link if it has exactly one, and otherwise beside its targets. */
 export function faultWords(
   { words, targets, links, badge, kind }: PlacedFault,
   { points, header }: Scene,
   space: LabelSpace,
 ): SVGElement[] {
   if (words === "") return [];
-  if (links.length === 1)
+  if (links.length === 1) {
     return labelNear(words, along(points[links[0]![0]]!, points[links[0]![1]]!, 0.5), space, "is-fault");
+  }
+
   const isOnEach = header.nodes.length <= MOST_LABELLED && (badge !== undefined || kind === "isolate");
-  const others = points.filter((_, at) => !targets.includes(at));
+  const otherPoints = points.filter((_, at) => !targets.includes(at));
   return targets
     .slice(0, isOnEach ? undefined : 1)
-    .flatMap((node) => labelNear(words, points[node]!, space, "is-fault", others));
+    .flatMap((node) => labelNear(words, points[node]!, space, "is-fault", otherPoints));
 }

@@ -13,6 +13,7 @@ const BANDS = [
 ];
 const ANGLES = [0, 8, 1, 7, 15, 9, 12, 4, 2, 6, 14, 10, 3, 5, 13, 11].map((step) => (step * Math.PI) / 8);
 
+/** Splits the text at the space nearest to its middle. */
 function inTwoLines(text: string): string[] {
   const [middle] = [...text.matchAll(/ /g)]
     .map(({ index }) => index)
@@ -31,6 +32,8 @@ export function labelNear(
 ): SVGElement[] {
   const outward = subject.x < space.bounds.right / 2 - 1 ? -1 : 1;
   for (const band of bands)
+  // Attempts 2 and 3 repeat the first two, but let lines cross the label.
+  {
     for (const [attempt, lines] of [[text], inTwoLines(text), [text], inTwoLines(text)].entries()) {
       const width = Math.max(...lines.map((line) => textWidth(line.trim(), SIZE, 600))) + 4;
       const height = LINE * lines.length;
@@ -39,19 +42,22 @@ export function labelNear(
         y: Math.max(at.y - height / 2, Math.min(at.y + height / 2, y)),
       });
       const distance = (at: Spot, to: Spot): number => Math.hypot(edgeOf(at, to).x - to.x, edgeOf(at, to).y - to.y);
-      const centres = band.flatMap((far) =>
+
+      const centres = band.flatMap((gap) =>
         ANGLES.map((angle) => ({
           x: Math.max(
             width / 2 + 3,
-            Math.min(space.bounds.right - width / 2 - 1, subject.x + outward * (far + width / 2) * Math.cos(angle)),
+            Math.min(space.bounds.right - width / 2 - 1, subject.x + outward * (gap + width / 2) * Math.cos(angle)),
           ),
-          y: subject.y + (far + height / 2) * Math.sin(angle),
+          y: subject.y + (gap + height / 2) * Math.sin(angle),
         })),
       );
+
       const isClear = (at: Spot): boolean =>
         band !== BANDS[0] || others.every((other) => distance(at, other) > distance(at, subject) + 6);
       const at = space.take(centres.filter(isClear), width, height, attempt > 1);
       if (at === undefined) continue;
+
       const rows = lines.map((line, row) => s("tspan", { x: at.x, y: at.y - height / 2 + LINE * row + 11.5 }, line));
       const label = s("text", { class: `cluster-label ${kind}` }, ...rows);
       const edge = edgeOf(at, subject);
@@ -65,6 +71,7 @@ export function labelNear(
             label,
           ];
     }
+  }
   return [];
 }
 

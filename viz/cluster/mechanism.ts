@@ -1,4 +1,7 @@
-/** A selection's messages in the cluster: the latest on each link, as far as it has come. */
+/**
+ * Draws the messages that explain a selected event (its "mechanism") in the cluster. Each link shows its latest
+ * message as an arrow, whose length is the message's progress. A vote also gets a tick: a mark for granted or denied.
+ */
 import type { CausalMessage, Mechanism } from "../../sim/explain/figure/mechanism/model.ts";
 import {
   along,
@@ -20,6 +23,7 @@ import { labelOn } from "./labels.ts";
 const ARROWS_UP_TO = 12;
 const MOST_NAMES = 4;
 
+/** The arrows, ticks and labels at the current event. Messages on the causal path get their labels first. */
 export function mechanismMarks(
   { messages }: Mechanism,
   { run, session }: View,
@@ -27,9 +31,11 @@ export function mechanismMarks(
   space: LabelSpace,
 ): SVGElement[] {
   const sent = messages.filter(({ events }) => events[0] <= session.event);
-  const latest = new Map(sent.map((one) => [[one.from, one.to].sort().join(" "), one]));
+  const latestByLink = new Map(sent.map((message) => [[message.from, message.to].sort().join(" "), message]));
+  // One label for each message name. The empty key is for a missing message that was dropped.
   const names = new Map<string, readonly [text: string, from: Spot, to: Spot, kind: string]>();
-  const marks = [...latest.values()]
+
+  const marks = [...latestByLink.values()]
     .sort((a, b) => Number(b.role === "path") - Number(a.role === "path"))
     .flatMap((message) => {
       const { role, name, fate, grants, events, fromNs, untilNs } = message;
@@ -37,21 +43,24 @@ export function mechanismMarks(
       const hasEnded = fate !== "inFlight" && events[1] <= session.event;
       const isDropped = hasEnded && fate === "dropped";
       const hasArrow = role !== "round" || run.nodes.length <= ARROWS_UP_TO;
-      const progress = hasEnded
-        ? 1
-        : untilNs > fromNs
-          ? 0.3 + (0.6 * (session.timeNs - fromNs)) / (untilNs - fromNs)
-          : 0.5;
+
+      let progress = 0.5;
+      if (hasEnded) progress = 1;
+      else if (untilNs > fromNs) progress = 0.3 + (0.6 * (session.timeNs - fromNs)) / (untilNs - fromNs);
       const tip = along(from, to, progress, isDropped ? -4 : 0);
+
       const tickAt = along(from, hasArrow ? to : places.centre, 0, 7);
       const tick = grants === undefined || isDropped ? [] : [tickOf(tickAt, grants, hasEnded)];
-      if (tick.length > 0 || (isDropped && hasArrow)) space.taken.push(rectangleAt(isDropped ? tip : tickAt, 16));
+      const hasMark = tick.length > 0 || (isDropped && hasArrow);
+      if (hasMark) space.taken.push(rectangleAt(isDropped ? tip : tickAt, 16));
       if (!hasArrow) return tick;
+
       if (isDropped && role === "missing") names.set("", [`${name} dropped`, from, tip, "is-dropped"]);
       else if (!isDropped && !names.has(name)) names.set(name, [name, from, tip, "is-message"]);
       space.lines.push([from, to]);
       return [arrowOf(message, from, tip, isDropped), ...tick];
     });
+
   return [
     ...marks,
     ...[...names.values()]
@@ -80,7 +89,7 @@ function arrowOf({ role, name, from, to, replyTo, events }: CausalMessage, start
   );
 }
 
-/** From rim to rim. */
+/** The ends of a message's arrow, just outside the rims of its sender and its receiver. */
 function endsOf(
   { from, to }: CausalMessage,
   { endpoints, nodes }: View["run"],

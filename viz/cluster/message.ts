@@ -30,9 +30,11 @@ export class MessageMark {
         [8, 0],
         [2, 4],
       ].map(([ahead, aside]) => along(ORIGIN, heading, 0, radius + ahead!, aside));
-    const kind = isMarked
-      ? `grant-mark${grants ? "" : " is-denied"}`
-      : `message-dot${isLost ? " is-lost" : isReply ? " is-reply" : ""}`;
+    let kind = "message-dot";
+    if (isMarked) kind = `grant-mark${grants ? "" : " is-denied"}`;
+    else if (isLost) kind += " is-lost";
+    else if (isReply) kind += " is-reply";
+
     setAttribute(this.group, "style", `--color: var(${color})`);
     setAttribute(this.#head, "d", corners ? polyline(...corners) : "");
     setAttribute(this.#dot, "class", kind);

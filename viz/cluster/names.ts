@@ -1,45 +1,50 @@
-/** Short names of nodes, the same in every panel. */
+/**
+ * Short names of nodes, the same in every panel. There are two sizes: a label drops a prefix that similar names share
+ * (`ledger-replica-eu-1` becomes `eu-1`), and a node's disc shows initials (`frankfurt-database-1` becomes `fd1`).
+ */
 import { roleName, type Names } from "../../sim/explain/names.ts";
 
 /** A name of this length fits a table's column and a lane's label. */
 const FITS_LABEL = 12;
 const FITS_DISC = 4;
 
+/** Each word keeps the separator that follows it. */
 const wordsOf = (name: string): string[] => name.match(/[^\s\-_.:/]+[\s\-_.:/]*/g) ?? [name];
 
 /** Drops the words that a long name shares with every name that starts like it. A number keeps the word before it. */
-function withoutPrefix(name: string, all: readonly string[]): string {
+function withoutPrefix(name: string, names: readonly string[]): string {
   const words = wordsOf(name);
-  const family = all.filter((other) => other.startsWith(words[0]!) && other !== name);
+  const family = names.filter((other) => other.startsWith(words[0]!) && other !== name);
   if (family.length === 0 || [name, ...family].every(({ length }) => length <= FITS_LABEL)) return name;
-  const others = family.map(wordsOf);
+
+  const familyWords = [words, ...family.map(wordsOf)];
   let shared = 0;
-  while ([words, ...others].every((other) => shared < other.length - 1 && other[shared] === words[shared])) shared += 1;
-  while (shared > 0 && [words, ...others].some((other) => /^\d/.test(other[shared]!))) shared -= 1;
+  while (familyWords.every((other) => shared < other.length - 1 && other[shared] === words[shared])) shared += 1;
+  while (shared > 0 && familyWords.some((other) => /^\d/.test(other[shared]!))) shared -= 1;
   return words.slice(shared).join("");
 }
 
-const known = new WeakMap<readonly string[], readonly string[]>();
+const shortNamesCache = new WeakMap<readonly string[], readonly string[]>();
 
 /** `ledger-replica-eu-1` and `ledger-replica-us-1` as `eu-1` and `us-1`. Names that would collide stay whole. */
 export function shortNames(names: readonly string[]): readonly string[] {
   if (names.every(({ length }) => length <= FITS_LABEL)) return names;
-  if (!known.has(names)) {
+  if (!shortNamesCache.has(names)) {
     const short = names.map((name) => withoutPrefix(name, names));
     const isUnique = (name: string): boolean => short.indexOf(name) === short.lastIndexOf(name);
-    known.set(
+    shortNamesCache.set(
       names,
       short.map((name, at) => (isUnique(name) ? name : names[at]!)),
     );
   }
-  return known.get(names)!;
+  return shortNamesCache.get(names)!;
 }
 
 /** What each node's disc says. A node that is named after its role gets the protocol's word for that role. */
 export function discNames(nodes: readonly string[], clients: readonly string[], drawn?: Names["drawn"]): string[] {
   const short = shortNames(nodes).map((name) => name.replace(/^\w+(?=-\d+$)/, (role) => roleName(role, { drawn })));
-  const all = [...short, ...clients];
-  return short.map((name) => (name.length <= FITS_DISC ? name : initialsOf(name, all)));
+  const endpoints = [...short, ...clients];
+  return short.map((name) => (name.length <= FITS_DISC ? name : initialsOf(name, endpoints)));
 }
 
 /**
@@ -47,18 +52,23 @@ export function discNames(nodes: readonly string[], clients: readonly string[], 
  * always a client.
  */
 export function initialsOf(name: string, others: readonly string[] = []): string {
-  const letters = (text: string): string => text.replace(/\d/g, "");
-  const rivals = [...new Set(["c", ...others].map(letters))].filter((other) => other !== letters(name));
+  const withoutDigits = (text: string): string => text.replace(/\d/g, "");
+  const rivals = [...new Set(["c", ...others].map(withoutDigits))].filter((other) => other !== withoutDigits(name));
   const isClear = (length: number): boolean =>
-    rivals.every((other) => abbreviated(other, length) !== letters(abbreviated(name, length)));
+    rivals.every((other) => abbreviated(other, length) !== withoutDigits(abbreviated(name, length)));
   return abbreviated(name, [1, 2].find(isClear) ?? 3);
 }
 
-/** The first letters of `controller` are those of `consumer` and `coordinator`. Names differ most at their ends. */
-function abbreviated(name: string, letters: number): string {
+/**
+ * The first letters of each word, and each number in full. `controller` becomes `ctl`, because it starts like
+ * `consumer` and `coordinator`. A long result loses its middle, because names differ most at their ends.
+ */
+function abbreviated(name: string, lettersPerWord: number): string {
   const parts = name.match(/\d+|[A-Za-z][a-z]*|[^\s\-_.:/]+/g) ?? [name];
-  const whole = parts
-    .map((part) => (/^\d/.test(part) ? part : part === "controller" && letters > 1 ? "ctl" : part.slice(0, letters)))
-    .join("");
-  return whole.length <= 5 ? whole : whole.slice(0, 3) + whole.slice(-2);
+  const shortParts = parts.map((part) => {
+    if (/^\d/.test(part)) return part;
+    return part === "controller" && lettersPerWord > 1 ? "ctl" : part.slice(0, lettersPerWord);
+  });
+  const joined = shortParts.join("");
+  return joined.length <= 5 ? joined : joined.slice(0, 3) + joined.slice(-2);
 }

@@ -1,4 +1,7 @@
-/** One node, in the replay and in the live cluster: its disc, its labels, and what it holds. */
+/**
+ * Draws one node, in the replay and in the live cluster: its disc, up to three labels (name, role, progress), a small
+ * figure of its data, and a badge that counts the messages in its inbox.
+ */
 import { s, setAttribute, setText } from "../dom.ts";
 import type { Line, Shape } from "../drawing/figure.ts";
 import type { Point } from "../model/layout/cluster.ts";
@@ -18,13 +21,14 @@ export interface NodeLook {
   readonly radius: number;
   /** Its labels are above its disc. */
   readonly isAbove?: boolean;
+  /** How far its labels move sideways, in pixels. */
   readonly shift?: number;
   /** The share of its timer that is left. */
   readonly timerLeft?: number;
   /** Default: its term's. */
   readonly hue?: string | undefined;
   readonly span: Span | undefined;
-  /** In its disc; 0: there is no room for it. */
+  /** The font size of the name in its disc, or 0 if there is no room for the name. */
   readonly nameSize: number;
   readonly name: string;
   readonly role: string;
@@ -42,6 +46,7 @@ export interface NodeLook {
   readonly isViolated?: boolean;
 }
 
+/** The height of a node's labels and figure. */
 const heightOf = ({ name, role, progress, figure }: NodeLook): number =>
   figure.reduce((sum, line) => sum + line.height, LINE * [name, role, progress].filter(Boolean).length);
 
@@ -50,34 +55,38 @@ export class NodeMark {
   readonly #name: string;
   readonly #short: string;
   readonly #disc: NodeDisc;
-  readonly #below = {
+  readonly #labelTexts = {
     name: s("text", { class: "node-name-below" }),
     role: s("text", { class: "node-role" }),
     progress: s("text", { class: "node-progress" }),
   };
   readonly #figure = s("g", { class: "node-figure" });
-  #drawn: readonly Line[] = [];
-  #drawnAt = 0;
+  #drawnLines: readonly Line[] = [];
+  #drawnTop = 0;
   readonly #labels = s("g");
   #look!: NodeLook;
   readonly #inboxGround = s("path", { class: "node-inbox-ground" });
   readonly #inbox = s("text", { class: "node-inbox", "text-anchor": "middle" });
 
-  /** `short`: what stands in the disc. Without `select`, it is no button. */
+  /** `short` is the text in the disc. The node is a button only if `select` is given. */
   constructor(name: string, short: string, select?: () => void) {
-    [this.#name, this.#short] = [name, short];
+    this.#name = name;
+    this.#short = short;
+
     const onKey = (event: KeyboardEvent): void => {
       if (event.key !== "Enter" && event.key !== " ") return;
       event.preventDefault();
       event.stopPropagation();
       select?.();
     };
-    const { name: long, role, progress } = this.#below;
+
+    const { name: long, role, progress } = this.#labelTexts;
     this.#disc = new NodeDisc(
       short,
       select ? { tabindex: 0, role: "button", "data-node": name, click: select, keydown: onKey } : {},
     );
     this.group = this.#disc.group;
+
     // The spaces separate the words for a screen reader.
     this.#labels.append(" ", long, " ", role, " ", progress, " ", this.#figure);
     this.group.append(this.#labels, this.#inboxGround, this.#inbox);
@@ -108,17 +117,21 @@ export class NodeMark {
       hue: look.hue ?? termToken(span?.term ?? -1),
       marks: { selected: isSelected, current: isCurrent, violated: isViolated },
     });
+
     this.#look = look;
     setAttribute(this.#labels, "transform", `translate(${shift.toFixed(1)} 0)`);
     let y = look.isAbove ? -radius - 9 - heightOf(look) : radius + (timerLeft === undefined ? 3 : 5);
     for (const part of ["name", "role", "progress"] as const) {
-      setText(this.#below[part], look[part]);
-      if (look[part] !== "") setAttribute(this.#below[part], "y", String((y += LINE)));
+      setText(this.#labelTexts[part], look[part]);
+      if (look[part] === "") continue;
+      y += LINE;
+      setAttribute(this.#labelTexts[part], "y", String(y));
     }
     this.#drawFigure(look.figure, y + 5);
     this.#drawInbox(waiting, radius);
+
     if (!this.group.hasAttribute("role")) return;
-    setAttribute(this.group, "aria-label", this.#inWords(look));
+    setAttribute(this.group, "aria-label", this.#accessibleName(look));
     setAttribute(this.group, "aria-pressed", String(isSelected));
   }
 
@@ -130,37 +143,40 @@ export class NodeMark {
       ...[role, progress].map((text) => textWidth(text, ROLE_SIZE, 600)),
       ...figure.map((line) => line.width),
     );
-    return [
-      rectangleAt(place, 2 * radius + (width === 0 ? 0 : 6)),
-      ...(width === 0
-        ? []
-        : [labelBox({ ...place, x: place.x + shift }, radius, { width, height: heightOf(this.#look) + 3 }, isAbove)]),
-    ];
+    if (width === 0) return [rectangleAt(place, 2 * radius)];
+
+    const size = { width, height: heightOf(this.#look) + 3 };
+    return [rectangleAt(place, 2 * radius + 6), labelBox({ ...place, x: place.x + shift }, radius, size, isAbove)];
   }
 
-  /** First what is seen, as whoever speaks to the page says it; then what only the shapes tell. */
-  #inWords({ span, nameSize, name, role, progress, figure, waiting = 0, faults = "" }: NodeLook): string {
-    const held = figure.flatMap(({ shapes }) => shapes.map(({ text = "" }) => text));
-    const seen = [
+  /** The accessible name. It starts with the visible text, for voice control, and adds what only shapes show. */
+  #accessibleName({ span, nameSize, name, role, progress, figure, waiting = 0, faults = "" }: NodeLook): string {
+    const figureTexts = figure.flatMap(({ shapes }) => shapes.map(({ text = "" }) => text));
+    const visibleText = [
       nameSize === 0 ? "" : this.#short,
       name,
       role,
       progress,
-      ...held,
+      ...figureTexts,
       waiting === 0 ? "" : String(waiting),
     ]
       .filter((text) => text !== "")
       .join(" ");
-    const rest = [this.#name, statusWords(span), roleWords(span?.roleName ?? span?.role ?? ""), faults].filter(
-      (text) => !seen.includes(text),
+    const notVisible = [this.#name, statusWords(span), roleWords(span?.roleName ?? span?.role ?? ""), faults].filter(
+      (text) => !visibleText.includes(text),
     );
-    return [seen, ...rest].join(", ");
+    return [visibleText, ...notVisible].join(", ");
   }
 
+  /** Redraws the figure below the labels, if its lines or its position have changed. */
   #drawFigure(lines: readonly Line[], top: number): void {
-    if (top === this.#drawnAt && (lines === this.#drawn || JSON.stringify(lines) === JSON.stringify(this.#drawn)))
-      return;
-    [this.#drawn, this.#drawnAt] = [lines, top];
+    const isUnchanged =
+      top === this.#drawnTop &&
+      (lines === this.#drawnLines || JSON.stringify(lines) === JSON.stringify(this.#drawnLines));
+    if (isUnchanged) return;
+    this.#drawnLines = lines;
+    this.#drawnTop = top;
+
     let y = top;
     this.#figure.replaceChildren(
       ...lines.flatMap(({ shapes, height }) => {
@@ -175,7 +191,8 @@ export class NodeMark {
   #drawInbox(waiting: number, radius: number): void {
     const text = waiting === 0 ? "" : String(waiting);
     setText(this.#inbox, text);
-    const [x, y] = [radius * 0.85, radius * 0.7];
+    const x = radius * 0.85;
+    const y = radius * 0.7;
     const half = 4 + text.length * 3.4;
     setAttribute(this.#inbox, "x", x.toFixed(1));
     setAttribute(this.#inbox, "y", (y + 3.6).toFixed(1));
@@ -189,7 +206,7 @@ export class NodeMark {
   }
 }
 
-/** A shape of a line whose upper edge is there. */
+/** The SVG element for one shape of a figure's line. `top` is the upper edge of that line. */
 export function elementOf(
   { type, is, x, y, width = 0, height = 0, text = "", d = "" }: Shape,
   top: number,

@@ -43,24 +43,28 @@ export function arrangeRing(order: readonly number[], room: Area, offers: readon
   const isAbove = angles.map((angle) => Math.sin(angle) < -0.01);
   const lowest = Math.max(...angles.map(Math.sin));
   const highest = Math.min(...angles.map(Math.sin));
-  for (const [said, offer] of offers.entries())
+
+  for (const [offerIndex, offer] of offers.entries()) {
     for (let radius = MOST_RADIUS; radius >= Math.max(offer.leastRadius, offer.height > 0 ? 17 : 0); radius -= 1) {
       const half = Math.max(radius + HALO, offer.width / 2 + 2);
       const reach = radius + HALO + offer.height;
-      const wide = (room.width / 2 - half) / Math.max(0.5, ...angles.map(Math.cos));
-      const high = (room.height - 2 * reach) / Math.max(1, lowest - highest);
-      const rx = Math.min(wide, FLATTEST * high);
-      const ry = Math.min(high, wide);
+      const maxRadiusX = (room.width / 2 - half) / Math.max(0.5, ...angles.map(Math.cos));
+      const maxRadiusY = (room.height - 2 * reach) / Math.max(1, lowest - highest);
+      const rx = Math.min(maxRadiusX, FLATTEST * maxRadiusY);
+      const ry = Math.min(maxRadiusY, maxRadiusX);
+
       const places = angles.map((angle) => ({
         x: room.left + room.width / 2 + rx * Math.cos(angle),
         y: room.top + room.height / 2 + ry * (Math.sin(angle) - (lowest + highest) / 2),
       }));
+
       const labels = places.map((at, node) => labelBox(at, radius, offer, isAbove[node]!));
       const spacing = order.length > LINKED_UP_TO ? 2 * radius + 1 : MIN_LINK * radius;
       const collide = (a: number, b: number): boolean =>
         Math.hypot(places[a]!.x - places[b]!.x, places[a]!.y - places[b]!.y) < spacing ||
         (offer.height > 0 &&
           [labels[b]!, rectangleAt(places[b]!, 2 * (radius + HALO))].some((box) => intersects(labels[a]!, box)));
+
       const shifts = places.map(({ x }) => {
         const fromMiddle = x - room.left - room.width / 2;
         return (
@@ -68,17 +72,20 @@ export function arrangeRing(order: readonly number[], room: Area, offers: readon
           Math.max(0, Math.min(room.width / 2 - Math.abs(fromMiddle) - half, half - radius - HALO))
         );
       });
-      if (ry > 0 && !order.some((a) => order.some((b) => a !== b && collide(a, b))))
+
+      if (ry > 0 && !order.some((a) => order.some((b) => a !== b && collide(a, b)))) {
         return {
           places,
           radius,
-          said,
+          said: offerIndex,
           isAbove,
           shifts: shifts.map((shift, node) => (Math.abs(Math.sin(angles[node]!)) < 0.7 ? shift : 0)),
           half,
           above: radius + HALO,
           below: reach,
         };
+      }
     }
+  }
   return undefined;
 }

@@ -1,4 +1,8 @@
-/** Each replica's value, beside the counts, tags or timestamps by which it merges. */
+/**
+ * The tables of the CRDT protocols: each replica's value, beside the counts, tags or timestamps by which it merges.
+ * A tag (or dot) identifies one update by its replica and a counter. Each CRDT lists its columns, and a column turns
+ * one replica's payload for one key into the lines of a cell.
+ */
 import { listText, plainText } from "../model/layout/plainText.ts";
 import {
   entriesOf,
@@ -28,23 +32,28 @@ const MOST_ELEMENTS = 40;
 function tagsIn({ nodes }: Snapshot): Tag {
   const ids = [...new Set(nodes.flatMap(({ state }) => keysOf(state["seen"])))];
   const nodeOf = (id: string): string => id.replace(/\.\d+$/, "");
-  const short = (id: string): string => (ids.some((one) => one !== id && nodeOf(one) === nodeOf(id)) ? id : nodeOf(id));
+  const short = (id: string): string =>
+    ids.some((other) => other !== id && nodeOf(other) === nodeOf(id)) ? id : nodeOf(id);
   return (text) => text.replace(/[^:>]+\.\d+/g, short).replace(":", "#");
 }
 
+/** One table for each of a few keys, the selected key first. If long sets differ, a table of differences leads. */
 function tablesOf(columns: Columns, snapshot: Snapshot): Table[] {
   const { nodes, key: selected } = snapshot;
   const tag = tagsIn(snapshot);
   const keys = keysOf(Object.assign({}, ...nodes.map(({ state }) => state["values"])));
   const chosen = keys.toSorted((a, b) => Number(b === selected) - Number(a === selected)).slice(0, MOST_KEYS);
   if (chosen.length === 0) return [{ title: "Replicas", columns: [], rows: [], empty: "No updates yet." }];
+
   const recorded = nodes.some(({ state }) => state["objects"]) ? columns : {};
   const tables = chosen.map((key) => {
     const rows = nodes.map((node) => {
       const { values, objects } = node.state;
       const cell = (column: Column): string => {
         if (values !== undefined && !objects) return "not recorded";
-        return (objects?.[key] && listText(column(objects[key], tag), "\n", MOST_LINES)) || "–";
+        const payload = objects?.[key];
+        if (!payload) return "–";
+        return listText(column(payload, tag), "\n", MOST_LINES) || "–";
       };
       const value = values?.[key] === undefined ? "no update yet" : plainText(values[key]);
       return [nameOf(node), value, ...Object.values(recorded).map(cell)];
@@ -52,15 +61,15 @@ function tablesOf(columns: Columns, snapshot: Snapshot): Table[] {
     const title = keys.length > MOST_KEYS ? `${key} (one of ${keys.length} keys)` : key;
     return { title, columns: ["replica", "value", ...Object.keys(recorded)], rows };
   });
+
   const differences = setDifferences(
     nodes.map(({ state }) => state["values"]?.[chosen[0]!]),
     MOST_ELEMENTS,
   );
   const rows = nodes.flatMap((node, at) => (differences[at] ? [[nameOf(node), differences[at]]] : []));
   const isLong = nodes.some(({ state }) => state["values"]?.[chosen[0]!]?.length > FEW_ELEMENTS);
-  return rows.length > 0 && isLong
-    ? [{ title: `Differences in ${chosen[0]}`, columns: ["replica", "elements"], rows }, ...tables]
-    : tables;
+  if (rows.length === 0 || !isLong) return tables;
+  return [{ title: `Differences in ${chosen[0]}`, columns: ["replica", "elements"], rows }, ...tables];
 }
 
 const crdt = (note: NonNullable<Display["notes"]>[string], columns: Columns): Display => ({
@@ -84,10 +93,13 @@ const TAGS = "The tag n1#2 names n1’s second update.";
 /** Replicas that exchange operations have one count, `all`. */
 const counterNote =
   (value: string) =>
-  ({ nodes }: Snapshot): string =>
-    nodes.some(({ state }) => entriesOf(state["objects"]).some(([, one]) => "all" in (one.up ?? one)))
-      ? "These replicas exchange operations, and add each one to a single total."
-      : `Each replica counts its own updates. A merge keeps the larger count for each replica. ${value}`;
+  ({ nodes }: Snapshot): string => {
+    const hasSingleTotal = nodes.some(({ state }) =>
+      entriesOf(state["objects"]).some(([, counter]) => "all" in (counter.up ?? counter)),
+    );
+    if (hasSingleTotal) return "These replicas exchange operations, and add each one to a single total.";
+    return `Each replica counts its own updates. A merge keeps the larger count for each replica. ${value}`;
+  };
 
 const lastWriter: Columns = {
   timestamp: ({ time }) => [formatInstant(time)],
@@ -99,7 +111,8 @@ const flag = (winner: string): Display =>
     "current updates (tag)": byTag((isOn) => (isOn ? "enable" : "disable")),
   });
 
-function text(placeText: (place: any, valueAt: (dot: string) => string) => string): Display {
+/** A sequence CRDT. `placeText` describes how an element is attached to its neighbour. */
+function sequenceDisplay(placeText: (place: any, valueAt: (dot: string) => string) => string): Display {
   const inserted: Column = ({ written, removed }, tag) =>
     entriesOf(written).map(([dot, { value, place }]) => {
       const where = placeText(place, (other) => (written[other] ? plainText(written[other].value) : tag(other)));
@@ -109,12 +122,14 @@ function text(placeText: (place: any, valueAt: (dot: string) => string) => strin
   return crdt(`${note} ${TAGS}`, { "elements (tag)": inserted });
 }
 
+/** A bounded counter's rights, keyed `from>to`. A replica's increments are rights that it grants to itself. */
 const rights =
-  (areOwn: boolean): Column =>
+  (areSelfGranted: boolean): Column =>
   (escrow, tag) =>
     entriesOf(escrow.rights).flatMap(([pair, count]) => {
       const [from, to] = tag(pair).split(">");
-      return (from === to) === areOwn ? [`${areOwn ? from : `${from} → ${to}`}: ${count}`] : [];
+      if ((from === to) !== areSelfGranted) return [];
+      return [areSelfGranted ? `${from}: ${count}` : `${from} → ${to}: ${count}`];
     });
 
 export const crdts = {
@@ -160,8 +175,8 @@ export const crdts = {
   "crdt-map": crdt(`A remove drops the increments that it has seen. Concurrent ones survive. ${TAGS}`, {
     "increments (tag)": byTag((by) => `+${by}`),
   }),
-  "crdt-rga": text((after, valueAt) => (after === null ? "at the start" : `after ${valueAt(after)}`)),
-  "crdt-fugue": text(({ parent, side }, valueAt) =>
+  "crdt-rga": sequenceDisplay((after, valueAt) => (after === null ? "at the start" : `after ${valueAt(after)}`)),
+  "crdt-fugue": sequenceDisplay(({ parent, side }, valueAt) =>
     parent === null ? "at the root" : `${side} of ${valueAt(parent)}`,
   ),
   "crdt-tree": crdt(

@@ -23,6 +23,7 @@ function batchText({ records, marker, entry }: Data): string {
   return listText(records.map(recordText), ", ", 2);
 }
 
+/** The last few records of a log of batches, one on each line with its offset. */
 function lastRecords(log: Data | undefined): string {
   if (log === undefined) return "–";
   const lines = log["slice"](Math.max(0, log["length"] - LAST_RECORDS)).flatMap((batch: Data) => {
@@ -48,11 +49,12 @@ function tablesOf({ nodes, clients }: Snapshot): Table[] {
     {
       title: "Consumers",
       columns: ["consumer", "position (next offset to read)"],
-      rows: consumers.map((one) => [nameOf(one), plainText(one.state["positions"])]),
+      rows: consumers.map((consumer) => [nameOf(consumer), plainText(consumer.state["positions"])]),
     },
   ];
 }
 
+/** Summarizes an update in the controllers' metadata log. */
 function metadataText({ brokers, partitions }: Data): string {
   const changes = [
     ...entriesOf(brokers).map(([name, { fenced }]) => `${name} ${fenced ? "fenced" : "active"}`),
@@ -70,13 +72,15 @@ export const kafka: Display = {
   },
   caption({ name, state }, nodes) {
     const claimed = keysOf(state["partitions"]).filter(
-      (one) => state["partitions"][one].leader === name && !isInternal(one),
+      (partition) => state["partitions"][partition].leader === name && !isInternal(partition),
     );
+    // A leader is replaced if some node knows a later epoch with another leader.
     const isReplaced = (partition: string): boolean =>
       nodes.some((other) => {
         const view = (other.state["partitions"] ?? other.state["image"]?.partitions)?.[partition];
         return view?.leaderEpoch > state["partitions"][partition].leaderEpoch && view.leader !== name;
       });
+
     if (claimed.length > 0) return leaderCaption(claimed, isReplaced);
     return "partitions" in state ? { role: "broker", isLeading: false } : {};
   },

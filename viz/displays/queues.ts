@@ -1,4 +1,7 @@
-/** Work queues, outboxes, sagas and workflows. */
+/**
+ * The tables and captions of the work queue, outbox, saga and workflow protocols. Roles follow from the order of the
+ * nodes: the queue, database or orchestrator is first, and the result store or consumer is last.
+ */
 import { formatInstant } from "../../sim/text/times.ts";
 import { countOf } from "../../sim/text/units.ts";
 import { inWords } from "../drawing/fields.ts";
@@ -16,8 +19,9 @@ import {
 } from "./display.ts";
 
 function jobStatus(name: string, { jobs, leases, settled, deadLettering }: Data): Cell {
-  if (jobs[name] === undefined)
+  if (jobs[name] === undefined) {
     return settled[name].isDead ? { text: "dead-lettered", tone: "bad" } : { text: "done", tone: "good" };
+  }
   if (deadLettering.includes(name)) return { text: "moving to the dead-letter queue", tone: "bad" };
   const lease = leases[name];
   if (lease === undefined) return "waiting";
@@ -25,9 +29,10 @@ function jobStatus(name: string, { jobs, leases, settled, deadLettering }: Data)
   return { text: `leased to ${lease.by} until ${formatInstant(lease.until)}, token ${lease.token}`, tone: "active" };
 }
 
-function effectOf(effect: Data | undefined): Cell {
+function timesStored(effect: Data | undefined): Cell {
   const times: number = effect?.["tokens"].length ?? 0;
-  return times > 1 ? { text: `${times} times`, tone: "bad" } : times === 1 ? "once" : "no";
+  if (times > 1) return { text: `${times} times`, tone: "bad" };
+  return times === 1 ? "once" : "no";
 }
 
 function jobTables({ nodes }: Snapshot): Table[] {
@@ -39,7 +44,7 @@ function jobTables({ nodes }: Snapshot): Table[] {
     name,
     jobStatus(name, queue.state),
     String(deliveries[name]?.length ?? 0),
-    effectOf(store.state["effects"]?.[name]),
+    timesStored(store.state["effects"]?.[name]),
   ]);
   const columns = ["job", "status", "confirmed deliveries", `result stored on ${nameOf(store)}`];
   return [{ title: `The queue on ${nameOf(queue)}`, columns, rows, empty: "No jobs yet." }];
@@ -55,7 +60,8 @@ export const workQueue: Display = {
   caption({ state }) {
     const open = keysOf(state["jobs"]).length;
     const results = keysOf(state["effects"]).length;
-    return open + results === 0 ? {} : { note: open > 0 ? countOf(open, "open job") : countOf(results, "result") };
+    if (open > 0) return { note: countOf(open, "open job") };
+    return results > 0 ? { note: countOf(results, "result") } : {};
   },
 };
 
@@ -100,19 +106,22 @@ const PHASES: { readonly [phase: string]: Cell } = {
   refused: { text: "refused", tone: "bad" },
 };
 
+/** A row for each order: its phase at the orchestrator, and the status of its step at each service. */
 function sagaTables({ nodes: [orchestrator, ...services] }: Snapshot): Table[] {
   const rows = Object.entries<Data>(orchestrator!.state["sagas"]).map(([order, { phase, at }]) => [
     `saga ${order}`,
     PHASES[phase] ?? phase,
     ...services.map(({ state: { steps, late } }, index): Cell => {
       if (late?.[order] && steps[order] === "done") return { text: "ran after its undo", tone: "bad" };
-      if (index !== at || (phase !== "doing" && phase !== "undoing")) return PHASES[steps?.[order]] ?? "–";
+      const isAwaited = index === at && (phase === "doing" || phase === "undoing");
+      if (!isAwaited) return PHASES[steps?.[order]] ?? "–";
       return {
         text: `${steps?.[order] ?? "not run"}; ${phase === "doing" ? "reply" : "undo"} awaited`,
         tone: "active",
       };
     }),
   ]);
+
   const steps = services.map((service, index) => `step ${index + 1}\n${nameOf(service)}`);
   const columns = ["id", `orchestrator\n${nameOf(orchestrator!)}`, ...steps];
   return [

@@ -1,4 +1,7 @@
-/** Two-phase commit, on single nodes and on replicated shards. */
+/**
+ * The tables of two-phase commit: `twoPhaseCommit` for single nodes, and `shards` for Raft groups. A replica of a shard
+ * prefixes its state fields with the shard's name, as in `<shard>/log`.
+ */
 import { countOf } from "../../sim/text/units.ts";
 import { listText, plainText } from "../model/layout/plainText.ts";
 import {
@@ -17,10 +20,13 @@ import {
 const COMMITTED: Cell = { text: "committed", tone: "good" };
 const ABORTED: Cell = { text: "aborted", tone: "warn" };
 
+/** A participant's status in one transaction, with its votes and locks while the transaction is undecided. */
 function participantCell({ state: { transactions, locks, voting } }: Member, id: string): Cell {
   const status = transactions?.[id];
   if (status === undefined) return "–";
-  if (status === "committed" || status === "aborted") return status === "committed" ? COMMITTED : ABORTED;
+  if (status === "committed") return COMMITTED;
+  if (status === "aborted") return ABORTED;
+
   const locked = keysOf(locks).filter((key) => String(locks[key]) === id);
   const details = [
     voting[id]?.yes.length > 0 && `yes from ${plainText(voting[id].yes)}`,
@@ -43,32 +49,39 @@ export const twoPhaseCommit: Display = {
   caption: ({ state: { locks } }) => (keysOf(locks).length > 0 ? { note: `locks ${listText(keysOf(locks))}` } : {}),
 };
 
-/** One shard, as the replica that has applied the most has it. */
+/** One shard. `field` reads the state of the replica that has applied the most entries. */
 interface Shard {
   readonly name: string;
   readonly leader: Cell;
   field(name: string): any;
 }
 
+/** Finds the shards by the names of their logs. */
 function shardsOf(nodes: readonly Member[]): Shard[] {
-  const logs = keysOf(Object.assign({}, ...nodes.map(({ state }) => state))).filter((one) => one.endsWith("/log"));
+  const logs = keysOf(Object.assign({}, ...nodes.map(({ state }) => state))).filter((field) => field.endsWith("/log"));
   return logs.map((log) => {
     const name = log.split("/")[0]!;
-    const of = ({ state }: Member, field: string) => state[`${name}/${field}`];
+    const fieldOf = ({ state }: Member, field: string) => state[`${name}/${field}`];
+
     const replicas = nodes.filter(({ state }) => log in state);
-    const newest = replicas.reduce((best, one) => (of(one, "lastApplied") > of(best, "lastApplied") ? one : best));
-    const leaders = replicas.filter((one) => !one.isDown && of(one, "role") === "leader");
-    const text = leaders.map((one) => `${one.name}\nterm ${of(one, "term")}`).join("\n");
-    return { name, leader: text || { text: "none", tone: "bad" }, field: (field) => of(newest, field) };
+    const newest = replicas.reduce((best, replica) =>
+      fieldOf(replica, "lastApplied") > fieldOf(best, "lastApplied") ? replica : best,
+    );
+    const leaders = replicas.filter((replica) => !replica.isDown && fieldOf(replica, "role") === "leader");
+    const text = leaders.map((replica) => `${replica.name}\nterm ${fieldOf(replica, "term")}`).join("\n");
+
+    return { name, leader: text || { text: "none", tone: "bad" }, field: (field) => fieldOf(newest, field) };
   });
 }
 
 /** How far back a shard's log is read. */
 const RECENT_ENTRIES = 30;
 
+/** The requests in the last entries of a shard's log. An entry has one command, or a batch of them. */
 function recentRequests({ field }: Shard): Data[] {
   const entries: Data[] = field("log").slice(Math.max(0, field("log").length - RECENT_ENTRIES));
-  return entries.flatMap(({ command }) => command?.commands ?? [command]).flatMap((command) => command?.value ?? []);
+  const commands = entries.flatMap(({ command }) => command?.commands ?? [command]);
+  return commands.flatMap((command) => command?.value ?? []);
 }
 
 const signed = (amount: number): string => `${amount < 0 ? "−" : "+"}${Math.abs(amount)}`;
@@ -82,20 +95,30 @@ function stepsText(steps: readonly any[]): string {
   return listText(texts);
 }
 
-function transactionTable(all: readonly Shard[], requests: readonly Data[][]): Table {
+/** One row for each recent transaction, and one column for each shard. `requests` is indexed like the shards. */
+function transactionTable(allShards: readonly Shard[], requests: readonly Data[][]): Table {
   const ids = new Set(requests.flat().flatMap(({ id, steps }) => (steps ? [id as string] : [])));
   const rows = [...ids].toReversed().map((id) => [
     id,
-    ...all.map(({ field }, at): Cell => {
-      const steps = requests[at]!.find((one) => one["id"] === id && one["steps"])?.["steps"];
-      const what = steps === undefined ? "" : stepsText(steps);
-      if (field("prepared")[id]) return { text: `${what}\nprepared`.trim(), tone: "active" };
+    ...allShards.map(({ field }, at): Cell => {
+      const steps = requests[at]!.find((request) => request["id"] === id && request["steps"])?.["steps"];
+      const description = steps === undefined ? "" : stepsText(steps);
+      if (field("prepared")[id]) return { text: `${description}\nprepared`.trim(), tone: "active" };
+
       const isCommitted = field("decisions")[id]?.isCommitted;
-      if (isCommitted === undefined) return what || "–";
-      return { text: `${what}\n${isCommitted ? "committed" : "aborted"}`.trim(), tone: isCommitted ? "good" : "warn" };
+      if (isCommitted === undefined) return description || "–";
+      return {
+        text: `${description}\n${isCommitted ? "committed" : "aborted"}`.trim(),
+        tone: isCommitted ? "good" : "warn",
+      };
     }),
   ]);
-  return { title: "Recent transactions", columns: ["id", ...all.map(({ name }) => name)], rows, empty: "None yet." };
+  return {
+    title: "Recent transactions",
+    columns: ["id", ...allShards.map(({ name }) => name)],
+    rows,
+    empty: "None yet.",
+  };
 }
 
 function locksOf({ field }: Shard): Cell {
@@ -107,11 +130,13 @@ function locksOf({ field }: Shard): Cell {
 }
 
 function shardTables({ nodes }: Snapshot): Table[] {
-  const all = shardsOf(nodes);
-  const requests = all.map(recentRequests);
+  const allShards = shardsOf(nodes);
+  const requests = allShards.map(recentRequests);
+
   // Only a transfer adds, and an account stores its change since the opening balance.
   const isBank = requests.flat().some(({ steps }) => steps?.some(([f]: string[]) => f === "add"));
   const opening = nodes.find(({ state }) => "openingBalance" in state)?.state["openingBalance"];
+
   const valuesOf = ({ field }: Shard): string => {
     if (field("data") === undefined) return "not recorded";
     const values = entriesOf(field("data")).map(([key, [{ value }]]) =>
@@ -119,9 +144,10 @@ function shardTables({ nodes }: Snapshot): Table[] {
     );
     return listText(values, "\n", 4) || "none";
   };
+
   const columns = ["shard", "leader", isBank ? "changed balances" : "stored values", "locks"];
-  const rows = all.map((shard) => [shard.name, shard.leader, valuesOf(shard), locksOf(shard)]);
-  return [{ title: "Shards", columns, rows }, transactionTable(all, requests)];
+  const rows = allShards.map((shard) => [shard.name, shard.leader, valuesOf(shard), locksOf(shard)]);
+  return [{ title: "Shards", columns, rows }, transactionTable(allShards, requests)];
 }
 
 export const shards: Display = {

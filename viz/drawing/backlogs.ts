@@ -1,4 +1,7 @@
-/** What waits in the boxes of an architecture, and on its arrows. */
+/**
+ * Counts the pending work in an architecture, from its nodes' state. A box (a service, store, cache, topic or queue)
+ * has counts such as `queued`. An arrow has one count: the open calls, or what its consumer has yet to process.
+ */
 import type { ArchitectureArrow, ArchitectureBox, ArchitectureLayout } from "../../sim/trace/architecture.ts";
 import { isLog } from "../model/indexing/logTrack.ts";
 import { inner, isRecord, sizeOf, type Fields } from "./fields.ts";
@@ -18,10 +21,10 @@ type Nodes = readonly Fields[];
 
 const valuesOf = (nodes: Nodes, field: string): unknown[] => nodes.map((fields) => fields.get(field));
 const keysOf = (records: readonly unknown[]): string[] => [...new Set(records.filter(isRecord).flatMap(Object.keys))];
-const sizes = (values: readonly unknown[], key?: string): number[] => values.map((one) => sizeOf(inner(one, key)));
+const sizes = (values: readonly unknown[], key?: string): number[] => values.map((value) => sizeOf(inner(value, key)));
 const highest = (values: readonly unknown[], key?: string): number => Math.max(0, ...sizes(values, key));
 
-/** A consumer's position is ahead of its group's committed offset. */
+/** A topic's consumer lag, summed over its partitions. It counts from the higher of position and committed offset. */
 function recordsBehind({ from, to }: ArchitectureArrow, brokers: Nodes, consumers: Nodes): number {
   const ends = valuesOf(brokers, `${from}/highWatermarks`);
   const positions = [
@@ -32,15 +35,17 @@ function recordsBehind({ from, to }: ArchitectureArrow, brokers: Nodes, consumer
   return sum(partitions.map((partition) => Math.max(0, highest(ends, partition) - highest(positions, partition))));
 }
 
-/** Raft counts its changes. A primary's log also has entries that are not writes, and initial rows with negative ids. */
+/**
+ * How many changes of a store its readers have yet to read. Raft counts its changes. A primary's log must be filtered,
+ * because it also has entries that are not writes, and initial rows with negative ids.
+ */
 function changesBehind(store: string, nodes: Nodes, readers: Nodes): number {
   const cursor = highest(valuesOf(readers, `${store} cursor`));
   const inLogs = nodes.map((fields) => {
     const log = fields.get(`${store}/log`);
     const committed = sizeOf(fields.get(`${store}/safe`));
-    return isLog(log) && committed > cursor
-      ? log.slice(cursor, committed).filter((one) => sizeOf(inner(one, "id")) > 0).length
-      : 0;
+    if (!isLog(log) || committed <= cursor) return 0;
+    return log.slice(cursor, committed).filter((entry) => sizeOf(inner(entry, "id")) > 0).length;
   });
   return Math.max(0, highest(valuesOf(nodes, `${store}/changes`)) - cursor, ...inLogs);
 }
@@ -52,7 +57,7 @@ function countsOf({ name, kind }: ArchitectureBox, nodes: Nodes): Backlogs["boxe
   return kind === "cache" ? { cached: total(`${name}/entries`) } : {};
 }
 
-/** `crashed` nodes have lost what was in their memory. */
+/** `crashed` nodes have lost what was in their memory. `followed` is the key whose value each box shows. */
 export function backlogsOf(
   { boxes, arrows }: ArchitectureLayout,
   roles: readonly string[],
@@ -62,24 +67,28 @@ export function backlogsOf(
 ): Backlogs {
   const boxOf = (name: string): ArchitectureBox => boxes.find((box) => box.name === name)!;
   const nodesOf = (name: string): Nodes => nodes.filter((_, node) => boxOf(name).roles.includes(roles[node]!));
-  const upIn = (name: string): Nodes => nodesOf(name).filter((one) => !crashed.includes(nodes.indexOf(one)));
+  const runningNodesOf = (name: string): Nodes =>
+    nodesOf(name).filter((fields) => !crashed.includes(nodes.indexOf(fields)));
+
   function countOn(arrow: ArchitectureArrow): number {
     const { from, to } = arrow;
-    if (arrow.kind === "call") return sum(sizes(valuesOf(upIn(from), "calls"), to));
+    if (arrow.kind === "call") return sum(sizes(valuesOf(runningNodesOf(from), "calls"), to));
     if (boxOf(from).kind === "queue") return sum(sizes(valuesOf(nodesOf(from), `${from}/jobs`)));
-    if (boxOf(from).kind === "topic") return recordsBehind(arrow, nodesOf(from), upIn(to));
+    if (boxOf(from).kind === "topic") return recordsBehind(arrow, nodesOf(from), runningNodesOf(to));
     return changesBehind(from, nodesOf(from), nodesOf(to));
   }
+
   // The layout lacks the calls that only a helper function makes.
   const undeclared = boxes.flatMap(({ name: from }) =>
     keysOf(valuesOf(nodesOf(from), "calls"))
-      .filter((to) => !arrows.some((one) => one.kind === "call" && one.from === from && one.to === to))
+      .filter((to) => !arrows.some((arrow) => arrow.kind === "call" && arrow.from === from && arrow.to === to))
       .map((to): ArchitectureArrow => ({ from, to, kind: "call" })),
   );
+
   const key = followed || boxes.map((box) => someKey(box, nodesOf(box.name))).find(Boolean);
   return {
-    values: boxes.map((box) => (key ? storedText(box, upIn(box.name), key) : "")),
-    boxes: boxes.map((box) => countsOf(box, box.kind === "queue" ? nodesOf(box.name) : upIn(box.name))),
+    values: boxes.map((box) => (key ? storedText(box, runningNodesOf(box.name), key) : "")),
+    boxes: boxes.map((box) => countsOf(box, box.kind === "queue" ? nodesOf(box.name) : runningNodesOf(box.name))),
     arrows: [...arrows, ...undeclared].map((arrow) => ({ ...arrow, count: countOn(arrow) })),
   };
 }

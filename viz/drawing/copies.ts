@@ -1,4 +1,9 @@
-/** Compares the nodes' copies of a key, to show which are stale. */
+/**
+ * Compares the nodes' copies of a key, to show which are stale. If the protocol declares versions, a copy is `newest`
+ * or `older`. Otherwise it is `same` as the most common value, or `other`. A replica without the key is `none`, and a
+ * node that is not a replica of the key is `foreign`. Copies are compared by a fingerprint: the JSON of their version,
+ * or else of their value.
+ */
 import type { AnyProtocol, DrawnReplicas } from "../../sim/protocol.ts";
 import type { Copy } from "./data.ts";
 import { inner, isRecord, type Fields, type Known } from "./fields.ts";
@@ -8,7 +13,7 @@ import { setDifferences } from "./sets.ts";
 /** The maximum number of keys in the menu. The user can name any other. */
 const KEYS_LISTED = 200;
 /** How many copies are examined in the search for a key that differs between nodes. */
-const LOOKS = 100_000;
+const MAX_COPIES_SEARCHED = 100_000;
 const VALUE_LETTERS = 14;
 const ELEMENTS_NAMED = 10;
 const LONGEST_DIFFERENCE = 20;
@@ -28,28 +33,23 @@ export function copiesOf(
   replicasOf?: Known["replicasOf"],
 ): Copies {
   const keys = keysOf(drawn, nodes);
-  const key =
-    wanted ??
-    keys.slice(0, Math.ceil(LOOKS / nodes.length)).find(
-      (one) =>
-        new Set(
-          copiesFor(drawn, nodes, one, replicasOf?.(one))
-            .map(({ state }) => state)
-            .filter((state) => state !== "none" && state !== "foreign"),
-        ).size > 1,
-    ) ??
-    keys[0];
+  const copiesDiffer = (candidate: string): boolean => {
+    const states = copiesFor(drawn, nodes, candidate, replicasOf?.(candidate)).map(({ state }) => state);
+    return new Set(states.filter((state) => state !== "none" && state !== "foreign")).size > 1;
+  };
+  const key = wanted ?? keys.slice(0, Math.ceil(MAX_COPIES_SEARCHED / nodes.length)).find(copiesDiffer) ?? keys[0];
   return { key, keys, of: key === undefined ? nodes.map(() => NONE) : copiesFor(drawn, nodes, key, replicasOf?.(key)) };
 }
 
 const NONE: Copy = { values: [], state: "none" };
 
+/** The keys that the nodes store, in natural order. The search stops once it has enough for the menu. */
 function keysOf({ field }: DrawnReplicas, nodes: readonly Fields[]): string[] {
   const keys = new Set<string>();
   for (const fields of nodes) {
     for (const name of [field].flat()) {
-      const held = fields.get(name);
-      if (isRecord(held)) for (const key in held) keys.add(key);
+      const entries = fields.get(name);
+      if (isRecord(entries)) for (const key in entries) keys.add(key);
       if (keys.size > KEYS_LISTED) return inOrder(keys).slice(0, KEYS_LISTED);
     }
   }
@@ -59,23 +59,28 @@ function keysOf({ field }: DrawnReplicas, nodes: readonly Fields[]): string[] {
 const inOrder = (keys: Iterable<string>): string[] =>
   [...keys].sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
 
+/** Each node's copy of one key. `isReplica` says which nodes should store it, if that is known. */
 export function copiesFor(
   drawn: DrawnReplicas,
   nodes: readonly Fields[],
   key: string,
   isReplica?: readonly boolean[],
 ): Copy[] {
-  const held = nodes.map((fields) => entryOf(drawn, fields, key));
-  const sets = drawn.siblings || drawn.version !== undefined ? [] : held.map((entry) => inner(entry, drawn.value));
+  const entries = nodes.map((fields) => entryOf(drawn, fields, key));
+
+  // Only plain values, without versions or siblings, are compared as sets.
+  const isVersioned = drawn.siblings || drawn.version !== undefined;
+  const sets = isVersioned ? [] : entries.map((entry) => inner(entry, drawn.value));
   const differences = setDifferences(sets, ELEMENTS_NAMED);
   const counts = differences.some(Boolean) ? setDifferences(sets, 0) : [];
   // A long label would turn the ring of nodes into a column.
   const brief = differences.map((text = "", node) => (text.length > LONGEST_DIFFERENCE ? counts[node] : text));
-  return statesOf(drawn, held, isReplica).map((state, node) => ({
+
+  return statesOf(drawn, entries, isReplica).map((state, node) => ({
     ...(differences[node] !== undefined && { difference: differences[node], briefDifference: brief[node]! }),
-    values: held[node] === undefined ? [] : textsOf(inner(held[node], drawn.value), drawn.siblings === true),
+    values: entries[node] === undefined ? [] : textsOf(inner(entries[node], drawn.value), drawn.siblings === true),
     state,
-    ...(state === "foreign" && held[node] === undefined && hintedCopy(drawn, nodes[node]!, key)),
+    ...(state === "foreign" && entries[node] === undefined && hintedCopy(drawn, nodes[node]!, key)),
   }));
 }
 
@@ -85,9 +90,10 @@ export function hintedCopy(
   fields: Fields,
   key: string,
 ): Pick<Copy, "values" | "keptFor"> | undefined {
-  const all = drawn.hints === undefined ? undefined : fields.get(drawn.hints);
-  const hints = (isRecord(all) ? Object.values(all) : []).filter((hint) => inner(hint, "key") === key);
+  const storedHints = drawn.hints === undefined ? undefined : fields.get(drawn.hints);
+  const hints = (isRecord(storedHints) ? Object.values(storedHints) : []).filter((hint) => inner(hint, "key") === key);
   if (hints.length === 0) return undefined;
+
   const items = hints.map((hint) => inner(hint, "item"));
   const states = statesOf(drawn, items);
   const values = items
@@ -99,27 +105,26 @@ export function hintedCopy(
 /** Compares each node's entry for one key with those of the key's other replicas. */
 export function statesOf(
   drawn: DrawnReplicas,
-  held: readonly unknown[],
+  entries: readonly unknown[],
   isReplica?: readonly boolean[],
 ): Copy["state"][] {
-  const marks = held.map((entry, node) =>
-    entry === undefined || isReplica?.[node] === false
-      ? undefined
-      : (JSON.stringify(
-          drawn.version === undefined
-            ? inner(entry, drawn.value)
-            : inner(entry, drawn.version === true ? undefined : drawn.version),
-        ) ?? ""),
-  );
-  const states = drawn.version === undefined ? commonest(marks) : newest(marks);
-  return marks.map((mark, node) =>
-    isReplica?.[node] === false ? "foreign" : mark === undefined ? "none" : states.get(mark)!,
-  );
+  const fingerprints = entries.map((entry, node) => {
+    if (entry === undefined || isReplica?.[node] === false) return undefined;
+    // `version: true` means that the entry itself is its version.
+    const comparedField = drawn.version === true ? undefined : (drawn.version ?? drawn.value);
+    return JSON.stringify(inner(entry, comparedField)) ?? "";
+  });
+
+  const states = drawn.version === undefined ? statesByValue(fingerprints) : statesByVersion(fingerprints);
+  return fingerprints.map((fingerprint, node) => {
+    if (isReplica?.[node] === false) return "foreign";
+    return fingerprint === undefined ? "none" : states.get(fingerprint)!;
+  });
 }
 
 /**
- * Asks the protocol's `holds`, with the fields that each node shows as its state. If `holds` needs a field that the trace
- * lacks, the replicas are the nodes that have the key.
+ * Finds a key's replicas by calling the protocol's `holds` on a proxy for each node's recorded fields. If `holds` needs
+ * a field that the trace lacks, the replicas are the nodes that have the key.
  */
 export function replicasBy(
   holds: NonNullable<AnyProtocol["holds"]>,
@@ -127,7 +132,8 @@ export function replicasBy(
   names: readonly string[],
   nodes: readonly Fields[],
 ): Known["replicasOf"] {
-  const having = (key: string): boolean[] => nodes.map((fields) => entryOf(drawn, fields, key) !== undefined);
+  const nodesWithKey = (key: string): boolean[] => nodes.map((fields) => entryOf(drawn, fields, key) !== undefined);
+
   let isComplete = true;
   const states = nodes.map((fields, node) => {
     const get = (_: object, name: string): unknown => {
@@ -137,6 +143,7 @@ export function replicasBy(
     // A node that has not joined yet shows nothing.
     return fields.size === 0 ? undefined : new Proxy({}, { get });
   });
+
   return (key) => {
     try {
       const found = states.map((state) => isComplete && state !== undefined && holds(state, key));
@@ -144,39 +151,41 @@ export function replicasBy(
     } catch {
       isComplete = false;
     }
-    return having(key);
+    return nodesWithKey(key);
   };
 }
 
 function entryOf({ field }: DrawnReplicas, fields: Fields, key: string): unknown {
   for (const name of [field].flat()) {
-    const held = fields.get(name);
-    if (isRecord(held) && Object.hasOwn(held, key)) return held[key];
+    const entries = fields.get(name);
+    if (isRecord(entries) && Object.hasOwn(entries, key)) return entries[key];
   }
   return undefined;
 }
 
 function textsOf(value: unknown, areSiblings: boolean): string[] {
   const values: readonly unknown[] = areSiblings && Array.isArray(value) ? value : [value];
-  return values.map((one) => briefText(one, VALUE_LETTERS));
+  return values.map((item) => briefText(item, VALUE_LETTERS));
 }
 
 /** Without versions, the most common value is taken as the reference. */
-function commonest(marks: readonly (string | undefined)[]): Map<string, Copy["state"]> {
+function statesByValue(fingerprints: readonly (string | undefined)[]): Map<string, Copy["state"]> {
   const counts = new Map<string, number>();
-  for (const mark of marks) if (mark !== undefined) counts.set(mark, (counts.get(mark) ?? 0) + 1);
+  for (const fingerprint of fingerprints) {
+    if (fingerprint !== undefined) counts.set(fingerprint, (counts.get(fingerprint) ?? 0) + 1);
+  }
   const most = Math.max(...counts.values());
   const first = [...counts].find(([, count]) => count === most)?.[0];
-  return new Map([...counts.keys()].map((mark) => [mark, mark === first ? "same" : "other"]));
+  return new Map([...counts.keys()].map((fingerprint) => [fingerprint, fingerprint === first ? "same" : "other"]));
 }
 
 /** The newest versions are those that no other version supersedes. */
-function newest(marks: readonly (string | undefined)[]): Map<string, Copy["state"]> {
-  const distinct = [...new Set(marks.filter((mark) => mark !== undefined))];
-  const versions = distinct.map((mark): unknown => JSON.parse(mark === "" ? "null" : mark));
+function statesByVersion(fingerprints: readonly (string | undefined)[]): Map<string, Copy["state"]> {
+  const distinct = [...new Set(fingerprints.filter((fingerprint) => fingerprint !== undefined))];
+  const versions = distinct.map((fingerprint): unknown => JSON.parse(fingerprint === "" ? "null" : fingerprint));
   return new Map(
-    distinct.map((mark, at) => [
-      mark,
+    distinct.map((fingerprint, at) => [
+      fingerprint,
       versions.some((other, index) => index !== at && isBehind(versions[at], other)) ? "older" : "newest",
     ]),
   );
@@ -193,10 +202,12 @@ export function isBehind(version: unknown, other: unknown): boolean {
       writers.some((writer) => count(version, writer) < count(other, writer))
     );
   }
-  const [own, its] = [[version].flat(), [other].flat()];
-  for (let at = 0; at < Math.max(own.length, its.length); at += 1) {
-    if (own[at] === its[at]) continue;
-    return own[at] === undefined || (own[at] as number) < (its[at] as number);
+
+  const parts = [version].flat();
+  const otherParts = [other].flat();
+  for (let at = 0; at < Math.max(parts.length, otherParts.length); at += 1) {
+    if (parts[at] === otherParts[at]) continue;
+    return parts[at] === undefined || (parts[at] as number) < (otherParts[at] as number);
   }
   return false;
 }

@@ -8,9 +8,9 @@ export interface Room {
   readonly height: number;
 }
 
-/** Rooms grow by steps of so many pixels. */
+/** The reserved width grows in steps of this many pixels. */
 const STEP = 8;
-/** Entries before the first that somebody lacks, and how many are drawn at least. */
+/** How many entries are drawn before the first that some node lacks, and the minimum number drawn. */
 const BEFORE = 2;
 const ENTRIES = 12;
 
@@ -27,24 +27,24 @@ export class Figures implements Around {
   #drawing: Drawing | undefined;
   #windows = new Map<string, readonly [number, number]>();
   /** Caches each node's full and short figure. */
-  #made: { full?: Line[]; short?: Line[] }[] = [];
+  #cache: { full?: Line[]; short?: Line[] }[] = [];
 
   constructor(run: Run) {
     this.#run = run;
   }
 
-  /** Takes what the nodes hold now. */
+  /** Takes the nodes' current data. */
   update(drawing: Drawing | undefined, timeNs: number): void {
     const isSame = drawing === undefined || drawing === this.#drawing;
-    // Leases run out while nothing happens.
-    if (
-      !isSame ||
-      (timeNs !== this.timeNs &&
-        this.#drawing?.nodes.some(({ queue }) => queue !== undefined && queue.leased > 0) === true)
-    )
-      this.#made = [];
+    if (!isSame) this.#cache = [];
+    else if (timeNs !== this.timeNs) {
+      // A lease's remaining time changes even between events.
+      const hasLeases = this.#drawing?.nodes.some(({ queue }) => queue !== undefined && queue.leased > 0);
+      if (hasLeases) this.#cache = [];
+    }
     this.timeNs = timeNs;
     if (isSame) return;
+
     this.#drawing = drawing;
     this.#windows = windowsOf(drawing.nodes);
     if (drawing.nodes.length > FIGURES_UP_TO) return;
@@ -54,7 +54,7 @@ export class Figures implements Around {
   linesOf(node: number, isShort: boolean): Line[] {
     const drawn = this.#drawing?.nodes[node];
     if (drawn === undefined) return [];
-    const made = (this.#made[node] ??= {});
+    const made = (this.#cache[node] ??= {});
     return (made[isShort ? "short" : "full"] ??= linesOf(drawn, this, isShort));
   }
 
@@ -67,7 +67,7 @@ export class Figures implements Around {
   }
 
   #grown(room: Room, isShort: boolean): Room {
-    let [width, height] = [room.width, room.height];
+    let { width, height } = room;
     for (let node = 0; node < (this.#drawing?.nodes.length ?? 0); node += 1) {
       const lines = this.linesOf(node, isShort);
       width = Math.max(width, ...lines.map((line) => Math.min(WIDEST, Math.ceil(line.width / STEP) * STEP)));
@@ -87,7 +87,8 @@ function windowsOf(nodes: readonly NodeDrawn[]): Map<string, readonly [number, n
     const [from, to] = windows.get(`${field} ${name}`) ?? [Infinity, 0];
     windows.set(`${field} ${name}`, [Math.min(from, end, safe, ...readers.map(({ at }) => at)), Math.max(to, end)]);
   }
-  for (const [log, [from, to]] of windows)
+  for (const [log, [from, to]] of windows) {
     windows.set(log, [Math.max(0, Math.min(from - BEFORE, to - ENTRIES)), Math.max(to, ENTRIES)]);
+  }
   return windows;
 }

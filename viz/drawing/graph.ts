@@ -1,4 +1,11 @@
-/** Reads a graph, such as a block tree or a dependency graph, from what nodes show, and places it on a grid. */
+/**
+ * Reads a graph, such as a block tree or a dependency graph, from the nodes' state, and places it on a grid:
+ *
+ * 1. `merge` combines the nodes' copies of each recent vertex.
+ * 2. `componentsOf` groups the vertices into strongly connected components.
+ * 3. `forestOf` puts each component one column after its furthest-right target, which becomes its parent.
+ * 4. `place` gives each branch of that forest a row.
+ */
 import type { DrawnGraph } from "../../sim/protocol/drawn.ts";
 import { isRecord, numberIn } from "./fields.ts";
 
@@ -48,7 +55,7 @@ export function graphOf(drawn: DrawnGraph, shown: readonly (readonly [node: stri
   return { ...place([...ids].map((id) => merge(id, ids, records, drawn))), omitted: total - ids.size };
 }
 
-/** Oldest first. */
+/** The ids of each node's newest vertices, oldest first. */
 function newestIds(records: Records, order: string | undefined): Set<string> {
   const newest = records.flatMap(([, vertices]) =>
     Object.entries(vertices)
@@ -60,6 +67,7 @@ function newestIds(records: Records, order: string | undefined): Set<string> {
   return new Set([...ids].slice(-MAX_VERTICES));
 }
 
+/** Takes the copy of a vertex that has reached the latest stage. Edges to vertices outside `ids` are dropped. */
 function merge(id: string, ids: ReadonlySet<string>, records: Records, drawn: DrawnGraph): Vertex {
   const copies = records
     .filter(([, vertices]) => Object.hasOwn(vertices, id))
@@ -67,6 +75,7 @@ function merge(id: string, ids: ReadonlySet<string>, records: Records, drawn: Dr
       const status = textOf(fieldOf(vertices[id], drawn.status)) ?? "";
       return { node, vertex: vertices[id], status, stage: [drawn.stages].flat().indexOf(status) };
     });
+
   const { vertex, status, stage } = copies.reduce((best, copy) => (copy.stage > best.stage ? copy : best));
   const targets = [fieldOf(vertex, drawn.edges)].flat().flatMap((target) => textOf(target) ?? []);
   return {
@@ -84,13 +93,16 @@ function componentsOf(vertices: readonly Vertex[]): Vertex[][] {
   const edges = new Map(vertices.map((vertex) => [vertex.id, vertex.edges]));
   const closures = vertices.map((vertex) => {
     const reached = new Set([vertex.id]);
+    // Iterating over a set also visits what is added meanwhile.
     for (const id of reached) for (const target of edges.get(id)!) reached.add(target);
     return { vertex, reached };
   });
+
   return closures
     .toSorted((a, b) => a.reached.size - b.reached.size)
     .flatMap(({ vertex, reached }) => {
       const members = closures.filter((other) => reached.has(other.vertex.id) && other.reached.has(vertex.id));
+      // Only a component's first member emits it.
       return members[0]!.vertex === vertex ? [members.map((member) => member.vertex)] : [];
     });
 }
@@ -102,6 +114,7 @@ interface Subtree {
   readonly children: Subtree[];
 }
 
+/** Returns the roots: the components that have no edges to others. */
 function forestOf(vertices: readonly Vertex[]): Subtree[] {
   const roots: Subtree[] = [];
   const byVertex = new Map<string, Subtree>();
@@ -125,6 +138,7 @@ function place(vertices: readonly Vertex[]): Omit<Graph, "omitted"> {
   const placed: PlacedVertex[] = [];
   const cycles: Graph["cycles"][number][] = [];
   const firstFreeRow: number[] = [];
+
   const placeBranch = (tree: Subtree): void => {
     const branch = longestBranch(tree);
     const row = Math.max(0, ...firstFreeRow.slice(tree.column, tree.column + branch.length + 1));
@@ -133,9 +147,11 @@ function place(vertices: readonly Vertex[]): Omit<Graph, "omitted"> {
       firstFreeRow[column] = row + members.length;
       if (members.length > 1) cycles.push({ column, row, rows: members.length });
     }
-    for (const { children } of branch.toReversed())
+    for (const { children } of branch.toReversed()) {
       for (const child of children) if (!branch.includes(child)) placeBranch(child);
+    }
   };
+
   for (const root of forestOf(vertices)) placeBranch(root);
   return { vertices: placed, cycles };
 }

@@ -1,4 +1,7 @@
-/** The selector for the key whose copies are drawn: the current event's key, or one that the user chose. */
+/**
+ * The selector for the key whose copies are drawn. By default it follows the key that the current event is about.
+ * The user can choose a fixed key instead (`view.chosenKey`).
+ */
 import { h, setAttribute } from "../dom.ts";
 import { evidenceAt, keysNamed } from "../model/narrative/evidence.ts";
 import type { View } from "../view.ts";
@@ -26,12 +29,15 @@ export class KeyChoice {
   update(): void {
     const drawing = this.#view.shown?.drawing;
     if (drawing === undefined || drawing.key === undefined) return;
+
     const chosen = drawing.keys.find((key) => key === this.#view.chosenKey);
     if (chosen === undefined) this.#followEvent(drawing.key, drawing.keys);
     setAttribute(this.element, "hidden", undefined);
+
     const nameOf = (key: string): string => (drawing.isAboutNode ? `views of ${key}` : `key ${key}`);
     const label = chosen === undefined ? nameOf(drawing.key) : "follow the event";
     if (this.#follow.textContent !== label) this.#follow.textContent = label;
+
     const listed = drawing.keys.join("\n");
     if (listed !== this.#listed) {
       this.#listed = listed;
@@ -45,29 +51,28 @@ export class KeyChoice {
   #followEvent(drawn: string, keys: readonly string[]): void {
     const { session, details, run } = this.#view;
     this.#view.key ??= drawn;
-    if (
-      session.playing ||
-      details === undefined ||
-      details.event.id !== session.event ||
-      this.#followed === session.event
-    )
-      return;
+    if (session.playing) return;
+    const hasDetails = details !== undefined && details.event.id === session.event;
+    if (!hasDetails || this.#followed === session.event) return;
     this.#followed = session.event;
-    const asked = details.operation === undefined ? "" : run.keyOf(details.operation.begin.event);
-    // Some protocols key their state by the operation's number.
+
+    const operationKey = details.operation === undefined ? "" : run.keyOf(details.operation.begin.event);
     const changed = details.changes.flatMap(({ before, after }) => changedKeys(before, after));
-    // Such as the member that a failure detector declares dead.
+    // An emitted event's data may name a key, such as the member that a failure detector declares dead.
     const subjects = details.event.kind === "emit" ? Object.values(Object(details.event.data)).map(String) : [];
-    const touched = [details.event.key, ...subjects, asked, String(details.event.operation), ...changed];
+    // Some protocols key their state by the operation's number.
+    const touched = [details.event.key, ...subjects, operationKey, String(details.event.operation), ...changed];
+
     // If the keys are nodes, a sentence also names the observer, which is not the key that it is about.
     const named = keysNamed(evidenceAt(run, session.event), keys).filter(
-      (one) => touched.includes(one) || !run.nodes.includes(one),
+      (candidate) => touched.includes(candidate) || !run.nodes.includes(candidate),
     );
-    const explained = keys.find(
-      (one) => one === (session.mechanism?.spread?.write ?? session.mechanism?.operations[0])?.key,
-    );
-    const key =
-      explained ?? named.find((one) => touched.includes(one)) ?? named[0] ?? touched.find((one) => keys.includes(one));
+    const mechanismKey = (session.mechanism?.spread?.write ?? session.mechanism?.operations[0])?.key;
+
+    // In order of preference: the selected mechanism's key, a key that the evidence names, and any key of the event.
+    let key = keys.find((candidate) => candidate === mechanismKey);
+    key ??= named.find((candidate) => touched.includes(candidate)) ?? named[0];
+    key ??= touched.find((candidate) => keys.includes(candidate));
     if (key === undefined || key === this.#view.key) return;
     this.#view.key = key;
     session.onChange();

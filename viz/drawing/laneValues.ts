@@ -1,4 +1,7 @@
-/** Each replica's value of one key over a run, as spans for its lane. */
+/**
+ * Each replica's value of one key over a run, as spans for its lane in the timeline. It replays the trace's state
+ * changes, keeps only this key and its hints for each node, and compares all copies whenever one of them changes.
+ */
 import type { RoleSpan } from "../../sim/explain/figure/model.ts";
 import type { Trace } from "../../sim/trace/decode.ts";
 import type { FieldChange } from "../../sim/trace/event.ts";
@@ -15,14 +18,14 @@ const MOST_COMPARISONS = 200_000;
 
 export interface ValueSpan extends Pick<RoleSpan, "type" | "label"> {
   readonly node: number;
-  /** Events. */
+  /** The event numbers at which the span begins and ends. */
   readonly from: number;
   until: number;
 }
 
 type Look = Pick<ValueSpan, "type" | "label">;
 
-/** A node's opinion about the member `key`. No entry is no opinion. */
+/** What a node believes about the member `key`. A node without an entry for it gets an empty label. */
 function opinionOf(key: string, { values: [status] }: Copy): Look | undefined {
   const liveness = livenessOf(status);
   if (liveness === "other") return undefined;
@@ -30,11 +33,13 @@ function opinionOf(key: string, { values: [status] }: Copy): Look | undefined {
   return { type, label: status === undefined ? "" : `${key} ${status}` };
 }
 
-function withHint(key: string, own: Look, hint: ReturnType<typeof hintedCopy>): Look {
-  if (hint === undefined) return own;
+/** Adds the hint that a node keeps for another replica (hinted handoff) to the look of its own copy. */
+function withHint(key: string, storedLook: Look, hint: ReturnType<typeof hintedCopy>): Look {
+  if (hint === undefined) return storedLook;
   const text = `hint for ${hint.keptFor!.join(", ")}`;
-  const label = own.label === "" ? `${text}: ${key} = ${hint.values.join(" | ")}` : `${own.label}; ${text}`;
-  return { type: own.type === "stale" ? "stale" : "hint", label };
+  const label =
+    storedLook.label === "" ? `${text}: ${key} = ${hint.values.join(" | ")}` : `${storedLook.label}; ${text}`;
+  return { type: storedLook.type === "stale" ? "stale" : "hint", label };
 }
 
 function lookOf(key: string, { values, state, difference }: Copy): Look {
@@ -42,9 +47,8 @@ function lookOf(key: string, { values, state, difference }: Copy): Look {
   if (difference !== undefined) return { type: "differs", label: `${key} ${difference}` };
   if (state === "none") return { type: "differs", label: `no ${key}` };
   const label = `${key} = ${values.join(" | ") || "empty"}`;
-  return state === "older"
-    ? { type: "stale", label: `${label}, stale` }
-    : { type: state === "other" ? "differs" : "holds", label };
+  if (state === "older") return { type: "stale", label: `${label}, stale` };
+  return { type: state === "other" ? "differs" : "holds", label };
 }
 
 /** Keeps a node's hints for one key. True if they may have changed. */
@@ -79,37 +83,50 @@ function entriesSetBy(change: EntriesChange): [string, unknown][] {
 export function laneValuesOf(trace: Trace, key: string, isSharded: boolean): ValueSpan[] {
   const drawn = drawnIn(trace.header)?.replicas;
   if (drawn === undefined || trace.footer.events > MOST_EVENTS) return [];
+
   const nodes = trace.header.nodes.map(() => new Map<string, object>());
   const spans = nodes.map((): ValueSpan[] => []);
   const isAboutNode = trace.header.nodes.includes(key);
+
   let comparisons = 0;
   const compare = (event: number): void => {
-    if ((comparisons += nodes.length) > MOST_COMPARISONS) return;
+    comparisons += nodes.length;
+    if (comparisons > MOST_COMPARISONS) return;
+
     for (const [node, copy] of copiesFor(drawn, nodes, key).entries()) {
-      const own =
-        (isAboutNode ? opinionOf(key, copy) : undefined) ??
-        lookOf(key, isSharded && copy.state === "none" ? { ...copy, state: "foreign" } : copy);
-      const look = withHint(key, own, hintedCopy(drawn, nodes[node]!, key));
+      const shownCopy: Copy = isSharded && copy.state === "none" ? { ...copy, state: "foreign" } : copy;
+      const opinion = isAboutNode ? opinionOf(key, copy) : undefined;
+      const storedLook = opinion ?? lookOf(key, shownCopy);
+      const look = withHint(key, storedLook, hintedCopy(drawn, nodes[node]!, key));
+
       const last = spans[node]!.at(-1);
       if (last?.label === look.label && last.type === look.type) continue;
       if (last !== undefined) last.until = event;
       spans[node]!.push({ node, ...look, from: event, until: NEVER });
     }
   };
-  for (const block of trace.blocks.keys())
-    trace.annotations(block, (one) => {
-      if (one.type !== "change" || one.node >= nodes.length) return;
-      if (drawn.hints !== undefined && followHints(nodes[one.node]!, drawn.hints, one.change[drawn.hints], key))
-        compare(one.event);
+
+  for (const block of trace.blocks.keys()) {
+    trace.annotations(block, (annotation) => {
+      if (annotation.type !== "change" || annotation.node >= nodes.length) return;
+      const fields = nodes[annotation.node]!;
+      const hintsChanged =
+        drawn.hints !== undefined && followHints(fields, drawn.hints, annotation.change[drawn.hints], key);
+      if (hintsChanged) compare(annotation.event);
+
       for (const field of [drawn.field].flat()) {
-        const change = one.change[field];
+        const change = annotation.change[field];
         if (change === undefined || change.type === "log" || change.type === "array") continue;
         const record = change.type === "set" ? change.value : change.set;
         const isGone = change.type === "set" || change.gone.includes(key);
-        if (isRecord(record) && Object.hasOwn(record, key)) nodes[one.node]!.set(field, { [key]: record[key] });
-        else if (!isGone || !nodes[one.node]!.delete(field)) continue;
-        compare(one.event);
+        if (isRecord(record) && Object.hasOwn(record, key)) {
+          fields.set(field, { [key]: record[key] });
+          compare(annotation.event);
+        } else if (isGone && fields.delete(field)) {
+          compare(annotation.event);
+        }
       }
     });
+  }
   return comparisons > MOST_COMPARISONS ? [] : spans.flat().filter(({ label }) => label !== "");
 }

@@ -14,7 +14,7 @@ export function logsOf({ field, safe, readers }: DrawnLog, fields: Fields): LogE
   const log = fields.get(field);
   if (log === undefined) return [];
   const [ofSafe, ofReaders] = [safe, readers].map((name) => (name === undefined ? undefined : fields.get(name)));
-  if (!isRecord(log))
+  if (!isRecord(log)) {
     return [
       {
         field,
@@ -25,6 +25,7 @@ export function logsOf({ field, safe, readers }: DrawnLog, fields: Fields): LogE
         ...termsOf(log),
       },
     ];
+  }
   return Object.keys(log)
     .slice(0, PARTITIONS)
     .map((name) => ({

@@ -1,4 +1,8 @@
-/** Reads the overview of a partitioned log from what the nodes show: replicas, offsets and consumer groups. */
+/**
+ * Reads the overview of a partitioned log from the nodes' state: replicas, offsets and consumer groups. A "view" is one
+ * node's record of a partition: its leader, leader epoch, in-sync replicas (ISR) and eligible leader replicas (ELR).
+ * Views may disagree, so the overview uses the newest.
+ */
 import type { DrawnPartitions } from "../../sim/protocol.ts";
 import { isRecord, numberIn, type Fields } from "./fields.ts";
 
@@ -53,9 +57,9 @@ function newestView(views: readonly Table[], names: readonly string[]): Table {
   return views[ranks.indexOf(Math.max(...ranks))] ?? {};
 }
 
-function statusOf(node: string, own: Table, newest: Table): ReplicaCell["status"] {
+function statusOf(node: string, nodeView: Table, newest: Table): ReplicaCell["status"] {
   if (newest["leader"] === node) return "leader";
-  if (own["leader"] === node) return "deposed";
+  if (nodeView["leader"] === node) return "deposed";
   if (namesIn(newest["isr"]).includes(node)) return "in ISR";
   return namesIn(newest["elr"]).includes(node) ? "in ELR" : "out of sync";
 }
@@ -87,18 +91,22 @@ export function overviewOf(
     return newestView([...viewsOf(partition), ...decided], names);
   };
   const leaderOf = (partition: string): number => names.indexOf(String(newestOf(partition)["leader"]));
+
   const coordinator = leaderOf(drawn.coordinator ?? "");
-  const [groups, offsets] = [groupsIn(read(coordinator, drawn.groups)), read(coordinator, drawn.offsets)];
-  const all = [...new Set(nodes.flatMap((_, node) => Object.keys(read(node, drawn.field))))].sort(byName);
-  const partitions = all.map((name): PartitionRow => {
-    const [views, leader] = [viewsOf(name), leaderOf(name)];
+  const groups = groupsIn(read(coordinator, drawn.groups));
+  const offsets = read(coordinator, drawn.offsets);
+
+  const partitionNames = [...new Set(nodes.flatMap((_, node) => Object.keys(read(node, drawn.field))))].sort(byName);
+  const partitions = partitionNames.map((name): PartitionRow => {
+    const views = viewsOf(name);
+    const leader = leaderOf(name);
     const newest = newestOf(name);
     return {
       name,
       epoch: numberIn(newest["leaderEpoch"]) ?? 0,
-      replicas: views.map((own, node) => {
+      replicas: views.map((nodeView, node) => {
         const end = numberIn(read(node, drawn.ends)[name]);
-        const status = statusOf(names[node] ?? "", own, newest);
+        const status = statusOf(names[node] ?? "", nodeView, newest);
         return end === undefined && status === "out of sync" ? undefined : { status, end };
       }),
       highWatermark: numberIn(read(leader, drawn.safe)[name]),

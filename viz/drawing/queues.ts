@@ -12,20 +12,23 @@ export function queueOf(
   fields: Fields,
   aheadNs: number,
 ): QueueDrawn | undefined {
-  const [depth, died] = [sizeOf(fields.get(field)), dead === undefined ? 0 : sizeOf(fields.get(dead))];
+  const depth = sizeOf(fields.get(field));
+  const deadCount = dead === undefined ? 0 : sizeOf(fields.get(dead));
   const given = leases === undefined ? undefined : fields.get(leases);
   const open = Object.entries(isRecord(given) ? given : {}).flatMap(([name, lease]): LeaseDrawn[] => {
     if (ended !== undefined && Boolean(inner(lease, ended))) return [];
-    const [who, end] = [inner(lease, holder), numberIn(inner(lease, until))];
+    const owner = inner(lease, holder);
+    const end = numberIn(inner(lease, until));
     return [
       {
         name,
-        holder: typeof who === "number" ? who : typeof who === "string" ? who : "",
+        holder: typeof owner === "number" || typeof owner === "string" ? owner : "",
         untilNs: end === undefined ? undefined : end - aheadNs,
       },
     ];
   });
-  if (depth === 0 && died === 0 && open.length === 0) return undefined;
+  if (depth === 0 && deadCount === 0 && open.length === 0) return undefined;
+
   open.sort((a, b) => (a.untilNs ?? 0) - (b.untilNs ?? 0));
-  return { depth, leases: open.slice(0, LEASES), leased: open.length, dead: died };
+  return { depth, leases: open.slice(0, LEASES), leased: open.length, dead: deadCount };
 }

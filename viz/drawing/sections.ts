@@ -12,11 +12,11 @@ export interface Sections {
 /** With more groups than this, all isolated nodes share one area. */
 const GROUPS_UP_TO = 5;
 
-function withLonely(groups: readonly (readonly number[])[]): (readonly number[])[] {
-  const lonely = groups.filter(({ length }) => length === 1);
-  return groups.length <= GROUPS_UP_TO || lonely.length < 2
+function mergeIsolated(groups: readonly (readonly number[])[]): (readonly number[])[] {
+  const isolated = groups.filter(({ length }) => length === 1);
+  return groups.length <= GROUPS_UP_TO || isolated.length < 2
     ? [...groups]
-    : [...groups.filter(({ length }) => length > 1), lonely.flat()];
+    : [...groups.filter(({ length }) => length > 1), isolated.flat()];
 }
 
 /** `groups` are the sides of a partition. `row` is the order of the nodes, if the protocol has one. */
@@ -25,28 +25,31 @@ export function sectionsOf(
   groups: readonly (readonly number[])[],
   row: readonly number[],
 ): Sections {
-  const apart = withLonely(groups);
-  const ofLonely = apart.length < groups.length ? "isolated nodes" : "";
+  const sides = mergeIsolated(groups);
+  const isolatedName = sides.length < groups.length ? "isolated nodes" : "";
   const isTiered = zones === undefined && roles !== undefined;
   const kinds = zones ?? roles?.map((role) => roleName(role, { drawn }));
-  const inRow = (all: readonly number[]): number[] => [
-    ...row.filter((node) => all.includes(node)),
-    ...all.filter((node) => !row.includes(node)),
+  const inRow = (members: readonly number[]): number[] => [
+    ...row.filter((node) => members.includes(node)),
+    ...members.filter((node) => !row.includes(node)),
   ];
-  if (kinds === undefined)
+
+  if (kinds === undefined) {
     return {
-      sections: apart.map((of, group) => ({
-        nodes: inRow(of),
+      sections: sides.map((side, group) => ({
+        nodes: inRow(side),
         group,
-        name: group === apart.length - 1 ? ofLonely : "",
+        name: group === sides.length - 1 ? isolatedName : "",
       })),
       isTiered: row.length > 0,
     };
+  }
+
   const names = [...new Set(nodes.map((_, node) => kinds[node] ?? ""))];
-  const sections = apart.flatMap((of, group) =>
+  const sections = sides.flatMap((side, group) =>
     names.flatMap((name) => {
-      const own = of.filter((node) => (kinds[node] ?? "") === name);
-      return own.length === 0 ? [] : [{ nodes: inRow(own), group, name }];
+      const members = side.filter((node) => (kinds[node] ?? "") === name);
+      return members.length === 0 ? [] : [{ nodes: inRow(members), group, name }];
     }),
   );
   return { sections, isTiered };

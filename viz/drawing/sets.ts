@@ -7,10 +7,14 @@ import { plainText } from "../model/layout/plainText.ts";
  * difference, or no set. Each list names `most` elements, or with 0 they are only counted: `differs in 3`.
  */
 export function setDifferences(values: readonly unknown[], most: number): (string | undefined)[] {
-  const sets = values.map((value) => (Array.isArray(value) ? new Set(value.map((one) => plainText(one))) : undefined));
+  const sets = values.map((value) =>
+    Array.isArray(value) ? new Set(value.map((element) => plainText(element))) : undefined,
+  );
   const present = sets.filter((set) => set !== undefined);
-  const all = [...new Set(present.flatMap((set) => [...set]))];
-  const common = new Set(all.filter((one) => 2 * present.filter((set) => set.has(one)).length >= present.length));
+  const union = [...new Set(present.flatMap((set) => [...set]))];
+  const common = new Set(
+    union.filter((element) => 2 * present.filter((set) => set.has(element)).length >= present.length),
+  );
   const listed = (preposition: string, elements: readonly string[]): string[] =>
     elements.length === 0
       ? []
@@ -19,8 +23,8 @@ export function setDifferences(values: readonly unknown[], most: number): (strin
         ];
   return sets.map((set) => {
     if (set === undefined) return undefined;
-    const lacking = [...common].filter((one) => !set.has(one));
-    const additional = [...set].filter((one) => !common.has(one));
+    const lacking = [...common].filter((element) => !set.has(element));
+    const additional = [...set].filter((element) => !common.has(element));
     if (most === 0) {
       const count = lacking.length + additional.length;
       return count === 0 ? undefined : `differs in ${count}`;

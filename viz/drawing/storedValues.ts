@@ -25,9 +25,10 @@ function rowsOf({ name, model = "" }: ArchitectureBox, nodes: readonly Fields[])
 
 /** For a run that follows no key. */
 export function someKey(box: ArchitectureBox, nodes: readonly Fields[]): string | undefined {
-  const keys = rowsOf(box, nodes).flatMap((rows) =>
-    isLog(rows) ? rows.slice(0, 2).map((entry) => inner(entry, "key")) : isRecord(rows) ? Object.keys(rows)[0] : [],
-  );
+  const keys = rowsOf(box, nodes).flatMap((rows) => {
+    if (isLog(rows)) return rows.slice(0, 2).map((entry) => inner(entry, "key"));
+    return isRecord(rows) ? Object.keys(rows)[0] : [];
+  });
   return keys.find((key) => typeof key === "string");
 }
 
@@ -38,8 +39,8 @@ export function storedText(box: ArchitectureBox, nodes: readonly Fields[], key: 
     return isRecord(row) ? (row["value"] ?? null) : null;
   });
   // Only one of a cache's nodes has the key.
-  const held =
-    box.kind === "cache" && values.some((one) => one !== null) ? values.filter((one) => one !== null) : values;
+  const present = values.filter((value) => value !== null);
+  const held = box.kind === "cache" && present.length > 0 ? present : values;
   const texts = new Set(held.map((value) => (value === null ? "no value" : formatValue(value, LONGEST_VALUE))));
   return texts.size === 0 ? "" : `${key}: ${[...texts].join(" or ")}`;
 }

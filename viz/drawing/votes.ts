@@ -11,20 +11,23 @@ export interface Votes {
 const NONE: Votes = { granted: [], text: "" };
 
 function votesIn(prefix: string, node: number, names: readonly string[], nodes: readonly Fields[]): Votes {
-  const of = (at: number, field: string): unknown => nodes[at]?.get(prefix + field);
+  const fieldOf = (at: number, field: string): unknown => nodes[at]?.get(prefix + field);
   const votesOf = (at: number): unknown[] => {
-    const votes = of(at, "votes");
-    const isCandidate = typeof of(at, "role") === "string" && !isLeading(String(of(at, "role")));
-    return isCandidate && of(at, "role") !== "follower" && Array.isArray(votes) ? votes : [];
+    const votes = fieldOf(at, "votes");
+    const role = fieldOf(at, "role");
+    const isCandidate = typeof role === "string" && !isLeading(role) && role !== "follower";
+    return isCandidate && Array.isArray(votes) ? votes : [];
   };
-  const electors = names.filter((_, at) => of(at, "role") !== undefined);
+
+  const electors = names.filter((_, at) => fieldOf(at, "role") !== undefined);
   const voters = electors.filter((name) => votesOf(node).includes(name));
   if (voters.length > 0) {
-    const kind = of(node, "role") === "preCandidate" ? "pre-votes" : "votes";
+    const kind = fieldOf(node, "role") === "preCandidate" ? "pre-votes" : "votes";
     return { granted: electors.map((name) => voters.includes(name)), text: `${kind}: ${voters.join(", ")}` };
   }
-  const chosen = names.indexOf(String(of(node, "votedFor")));
-  const isOpen = votesOf(chosen).length > 0 && of(chosen, "term") === of(node, "term");
+
+  const chosen = names.indexOf(String(fieldOf(node, "votedFor")));
+  const isOpen = votesOf(chosen).length > 0 && fieldOf(chosen, "term") === fieldOf(node, "term");
   return isOpen ? { granted: [], text: `voted for ${names[chosen]}` } : NONE;
 }
 
@@ -36,10 +39,10 @@ export function votesAt(node: number, names: readonly string[], nodes: readonly 
 
 /** An SVG path with a dot for each vote that is, or is not, granted, on an arc to the left of a node. */
 export function voteDots(granted: readonly boolean[], isGranted: boolean, radius: number): string {
-  const dots = granted.map((one, at) => {
+  const dots = granted.map((vote, at) => {
     const angle = (at - (granted.length - 1) / 2) * Math.min(10 / radius, (2 * Math.PI) / granted.length);
     const start = `M${(-radius * Math.cos(angle) - 3.5).toFixed(1)} ${(radius * Math.sin(angle)).toFixed(1)}`;
-    return one === isGranted ? `${start}a3.5 3.5 0 1 0 7 0a3.5 3.5 0 1 0 -7 0` : "";
+    return vote === isGranted ? `${start}a3.5 3.5 0 1 0 7 0a3.5 3.5 0 1 0 -7 0` : "";
   });
   return dots.join("");
 }
