@@ -18,20 +18,24 @@ export async function fragmentOf(recording: Recording): Promise<string> {
 /** Throws an error for the user. The worker checks the recording's contents. */
 export async function recordingIn(hash: string, sourceOf?: (id: string) => string | undefined): Promise<Recording> {
   const parts = new URLSearchParams(hash.slice(1));
-  const [id, packed] = [parts.get("challenge"), parts.get("session")];
+  const id = parts.get("challenge");
+  const packed = parts.get("session");
   if (id !== null) {
     const challenge = challengeOf(id);
     if (challenge === undefined) throw new Error(`There is no challenge called ${id}.`);
     return { setups: [challenge.setup], actions: [], challenge: id };
   }
+
   const bundled = parts.get("continue");
   if (bundled !== null) {
     const source = sourceOf?.(bundled);
     if (source === undefined) throw new Error(`No bundled scenario is called ${bundled}.`);
     return { setups: [setupOfScenario(source)], actions: [] };
   }
-  if (packed === null)
+
+  if (packed === null) {
     return { setups: (parts.get("live") || "raft").split(",").map((protocol) => ({ protocol })), actions: [] };
+  }
   try {
     return JSON.parse((await unpack(packed)) ?? "");
   } catch {

@@ -16,7 +16,7 @@ export interface Field {
 const AMOUNT: Field = { name: "amount", min: 1, placeholder: "1" };
 
 export function fieldsOf({ type, name = "value", choices }: Argument): Field[] {
-  const texts = choices?.map((one) => (typeof one === "string" ? one : formatValue(one, 40))) ?? [];
+  const texts = choices?.map((choice) => (typeof choice === "string" ? choice : formatValue(choice, 40))) ?? [];
   switch (type) {
     case "value":
       return [choices ? { name, choices: texts, initial: "0" } : { name, placeholder: "auto" }];
@@ -54,7 +54,11 @@ export function argumentFrom(
   const typed = calls.flatMap(({ value }) => value).filter((value) => typeof value === "number");
   // The client's own next number may be one that the user has typed.
   const unused = Math.max(calls.length, ...typed) + 1;
-  const given = (text: string) => (text !== "" ? { value: valueOf(text) } : typed.length > 0 ? { value: unused } : {});
+  const given = (text: string) => {
+    if (text !== "") return { value: valueOf(text) };
+    return typed.length > 0 ? { value: unused } : {};
+  };
+
   switch (type) {
     case "value":
       return choices ? { value: choices[Number(first)] } : given(first);

@@ -17,7 +17,8 @@ export interface Challenge {
 }
 
 const raft = { name: "Raft", setup: { protocol: "raft" } };
-const uses = (actions: readonly Action[], type: Action["type"]): boolean => actions.some((one) => one.type === type);
+const uses = (actions: readonly Action[], type: Action["type"]): boolean =>
+  actions.some((action) => action.type === type);
 const losesWrite = ({ checks }: SideView): boolean =>
   checks.some(({ name, verdict }) => name === "writes.lost" && verdict === "fail");
 
@@ -85,4 +86,5 @@ export const challenges: readonly Challenge[] = [
   },
 ];
 
-export const challengeOf = (id: string | undefined): Challenge | undefined => challenges.find((one) => one.id === id);
+export const challengeOf = (id: string | undefined): Challenge | undefined =>
+  challenges.find((challenge) => challenge.id === id);

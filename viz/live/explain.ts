@@ -15,8 +15,9 @@ function details(player: Player, side: number, subject: { message: number } | { 
     const { step, contents } = explanation ?? {};
     if ("message" in subject) element.append(h("h3", {}, "On arrival, unless you intervene"));
     if (step !== undefined) element.append(...stepParts(step, contents));
-    else
+    else {
       element.append(h("p", { class: "hint" }, "It is not handled in the near future."), ...fieldsOf(contents, true));
+    }
   });
   return element;
 }
@@ -45,8 +46,9 @@ export class StepLog {
     const rows = lines.length === 0 ? [HINT] : lines.toReversed();
     const build = (row: StepLine | string) =>
       typeof row === "string" ? h("p", { class: "hint" }, row) : this.#row(row);
-    if (renderList<StepLine | string>(this.element, rows, build).length > 0 && this.#isScrolled)
+    if (renderList<StepLine | string>(this.element, rows, build).length > 0 && this.#isScrolled) {
       this.element.scrollTop = 0;
+    }
   }
 
   #row({ event, timeNs, sentence }: StepLine): HTMLElement {

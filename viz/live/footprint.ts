@@ -38,8 +38,9 @@ export class MeasuredFootprint {
   }
 
   fitCaption(box: Rectangle | undefined): void {
-    if (box && this.#grow("caption", { width: box.right - box.left, height: box.bottom - box.top }))
+    if (box && this.#grow("caption", { width: box.right - box.left, height: box.bottom - box.top })) {
       queueMicrotask(this.#onGrowth);
+    }
   }
 
   close(): void {
@@ -48,7 +49,8 @@ export class MeasuredFootprint {
 
   #grow(label: Label, { width, height }: Size): boolean {
     const known = this.#sizes.get(label);
-    if (width === 0 || (known !== undefined && width <= known.width && height <= known.height)) return false;
+    const fits = known !== undefined && width <= known.width && height <= known.height;
+    if (width === 0 || fits) return false;
     const least = known ?? USUAL[label];
     this.#sizes.set(label, { width: Math.max(least.width, width), height: Math.max(least.height, height) });
     this.boxes = [DISC, ...[...this.#sizes].map(([name, size]) => padded(name, size))];

@@ -9,12 +9,12 @@ import type { Frame, Setup } from "./wire.ts";
 
 const FOLDER = "intro/";
 
-/** The protocol's own, or else the first of its family. */
+/** The protocol's introductory scenario, or else the first one of its family. */
 export function introOf(protocol: string): BundledScenario | undefined {
   const family = familyOf(protocol);
   const isOfFamily = ({ id }: BundledScenario) => id.startsWith(FOLDER) && familyOf(id.slice(FOLDER.length)) === family;
-  const own = scenarioOf(FOLDER + protocol) ?? scenarioOf(`presets/${protocol}`);
-  return own ?? (family === undefined ? undefined : scenarios.find(isOfFamily));
+  const dedicated = scenarioOf(FOLDER + protocol) ?? scenarioOf(`presets/${protocol}`);
+  return dedicated ?? (family === undefined ? undefined : scenarios.find(isOfFamily));
 }
 
 /** With other options or another seed, the description may be false. */
@@ -44,8 +44,9 @@ export class Intro {
     const { protocol } = setup;
     const intro = introOf(protocol);
     if (intro === undefined) return [this.#summary(protocol)];
-    if (isFresh && isUnchanged(setup, intro))
+    if (isFresh && isUnchanged(setup, intro)) {
       return [h("h2", {}, intro.title), h("p", {}, ...withCode(intro.description))];
+    }
     const click = (): void => void this.#player.playScenario(setupOfScenario(intro.source));
     const label = intro.protocol === protocol ? "Show me" : `Show me ${intro.protocol}`;
     const button = h("button", { type: "button", class: "live-button", click }, icon("play"), label);

@@ -40,21 +40,29 @@ export function listenForKeys(player: Player, signal: AbortSignal): HTMLElement 
   const onKey = (event: KeyboardEvent): void => {
     const target = event.target as HTMLElement;
     const isUndo = event.key.toLowerCase() === "z";
-    const key = isUndo ? (event.shiftKey ? "Z" : "z") : event.key;
-    if (event.altKey || ((event.ctrlKey || event.metaKey) && !isUndo) || target.closest("input:not([type=range])"))
-      return;
+    let { key } = event;
+    if (isUndo) key = event.shiftKey ? "Z" : "z";
+    const isBrowserShortcut = event.altKey || ((event.ctrlKey || event.metaKey) && !isUndo);
+    if (isBrowserShortcut || target.closest("input:not([type=range])")) return;
+
     if (key === "?") {
       event.stopPropagation();
       return help.open ? help.close() : help.showModal();
     }
     if (target.closest("dialog")) return;
     if (key === "Tab" || key === "Enter") usesPointer = false;
-    const shortcut = SHORTCUTS.find((one) => one.key === key);
-    const owners =
-      key === " " ? "select, button, summary" : key.startsWith("Arrow") ? "select, input, .splitter" : "select";
-    if (shortcut === undefined || (target.closest(owners) && !(key === " " && usesPointer))) return;
+    const shortcut = SHORTCUTS.find((candidate) => candidate.key === key);
+    if (shortcut === undefined) return;
+
+    // These controls handle the key themselves.
+    let owners = "select";
+    if (key === " ") owners = "select, button, summary";
+    else if (key.startsWith("Arrow")) owners = "select, input, .splitter";
+    const overridesControl = key === " " && usesPointer;
+    if (target.closest(owners) && !overridesControl) return;
+
     event.preventDefault();
-    if (key === " " && usesPointer) target.blur();
+    if (overridesControl) target.blur();
     shortcut.run(player);
   };
   document.addEventListener("pointerdown", () => (usesPointer = true), { signal, capture: true });

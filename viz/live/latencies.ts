@@ -28,7 +28,7 @@ export function placeLatencies(
     .map(([from, to, ns]) => ({ a: nodes[from]!, b: nodes[to]!, text: formatDuration(ns) }))
     // The label of a link that runs through another node would seem to belong to a shorter one.
     .filter(({ a, b }) => !nodes.some((node) => node !== a && node !== b && isOnLink(node, a, b, zoom)))
-    .toSorted((one, other) => distance(one.a, one.b) - distance(other.a, other.b));
+    .toSorted((link, other) => distance(link.a, link.b) - distance(other.a, other.b));
   for (const { a, b, text } of links) {
     const width = text.length * LETTER.width * zoom;
     const along = SHARES.map((share) => between(a, b, share));

@@ -19,7 +19,7 @@ export interface Layout {
   readonly zoom: number;
 }
 
-/** Below `legible`, the nodes stand in rows. */
+/** Below `legible`, the nodes are arranged in rows. */
 const ZOOM = { most: 1.15, legible: 0.8, least: 0.02, step: 0.97 };
 /** Beside the islands, so that a node can be dragged out: a share of the stage's width, if the labels leave that. */
 const MARGIN = { share: 0.12, least: 14 };
@@ -38,9 +38,11 @@ export const between = (a: Point, b: Point, share: number): Point => ({
 export const isOn = ({ left, top, right, bottom }: Island, { x, y }: Point): boolean =>
   x >= left && x <= right && y >= top && y <= bottom;
 
+/** The arrangements to try, in order of preference. */
 function* attempts(width: number): Generator<{ zoom: number; margin: number; shape: "ellipse" | "rows" }> {
-  for (let zoom = ZOOM.most; zoom >= ZOOM.legible; zoom *= ZOOM.step)
+  for (let zoom = ZOOM.most; zoom >= ZOOM.legible; zoom *= ZOOM.step) {
     yield { zoom, margin: MARGIN.share * width, shape: "ellipse" };
+  }
   for (let zoom = 1; zoom >= ZOOM.least; zoom *= ZOOM.step) {
     if (zoom >= ZOOM.legible) yield { zoom, margin: MARGIN.least, shape: "ellipse" };
     yield { zoom, margin: MARGIN.least, shape: "rows" };
@@ -64,11 +66,13 @@ export function layOut(
     for (const { zoom, margin, shape } of attempts(width)) {
       const scaled = (length: number): number => (length + PADDING) * zoom;
       const cell = { half: scaled(Math.max(left, right)), above: scaled(up), below: scaled(down) };
-      const high = shape === "ellipse" ? Math.min(height, TALLEST * width) : height;
-      const top = (height - high) / 2 + 2 + rim;
-      const room = { left: margin + rim, top, width: width - 2 * (margin + rim), height: high - 4 - 2 * rim };
+      const usedHeight = shape === "ellipse" ? Math.min(height, TALLEST * width) : height;
+      const top = (height - usedHeight) / 2 + 2 + rim;
+      const room = { left: margin + rim, top, width: width - 2 * (margin + rim), height: usedHeight - 4 - 2 * rim };
       const nodes = placeCells(parts, room, cell, shape)?.places;
-      if (nodes !== undefined) return { nodes, zoom, islands: sections.map((one) => islandOf(one, nodes, cell)) };
+      if (nodes !== undefined) {
+        return { nodes, zoom, islands: sections.map((section) => islandOf(section, nodes, cell)) };
+      }
     }
     return undefined;
   };
@@ -95,5 +99,5 @@ function islandOf({ group, nodes }: Section, places: readonly Point[], { half, a
 export function regrouped(groups: readonly number[], slot: number, group: number): number[] {
   const moved = groups.with(slot, group);
   const order = [...new Set(moved)].toSorted((a, b) => a - b);
-  return moved.map((one) => order.indexOf(one));
+  return moved.map((oldGroup) => order.indexOf(oldGroup));
 }

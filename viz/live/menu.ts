@@ -51,7 +51,9 @@ export class Menu {
     this.#player.hold(this, true);
     element.show();
     if (isNarrow()) return;
-    const [{ left, right, top }, { offsetWidth, offsetHeight }] = [anchor.getBoundingClientRect(), element];
+
+    const { left, right, top } = anchor.getBoundingClientRect();
+    const { offsetWidth, offsetHeight } = element;
     const x = right + offsetWidth + 24 <= innerWidth ? right + 14 : left - offsetWidth - 14;
     element.style.cssText = `left:${Math.max(8, x)}px;top:${Math.max(8, Math.min(top - 24, innerHeight - offsetHeight - 8))}px`;
   }
@@ -64,7 +66,7 @@ export class Menu {
           "div",
           { class: `live-choices ${label === "Client" ? "is-calls" : ""}`, role: "group", "aria-label": label },
           h("span", {}, label),
-          h("div", {}, ...offers.map((one) => this.#form(one))),
+          h("div", {}, ...offers.map((offer) => this.#form(offer))),
         ),
       );
   }
@@ -75,7 +77,10 @@ export class Menu {
     const submit = (event: Event): void => {
       event.preventDefault();
       const chosen = action(controls.map(({ value }) => value));
-      if (typeof chosen === "string") return void setText(note, chosen);
+      if (typeof chosen === "string") {
+        setText(note, chosen);
+        return;
+      }
       void this.#player.send({ do: "act", action: chosen });
       this.element.close();
     };

@@ -33,30 +33,39 @@ export class Messages {
     if (terrain !== this.#terrain) this.#routes.clear();
     this.#terrain = terrain;
     const inFlight = new Set(messages.map(({ id }) => id));
-    for (const [id, { button }] of this.#buttons) if (!inFlight.has(id) && this.#buttons.delete(id)) button.remove();
-    for (const one of messages) {
-      const [from, to] = [places.get(one.from), places.get(one.to)];
+    for (const [id, { button }] of this.#buttons) {
+      if (inFlight.has(id)) continue;
+      this.#buttons.delete(id);
+      button.remove();
+    }
+
+    for (const sent of messages) {
+      const from = places.get(sent.from);
+      const to = places.get(sent.to);
       if (from === undefined || to === undefined) continue;
-      const { button, dot } = this.#buttons.get(one.id) ?? this.#add(one.id);
-      const hue =
-        one.message === "reply" || clients.some(({ name }) => name === one.from || name === one.to)
-          ? "client"
-          : this.#hueOf(one);
-      const isReply = one.message === "reply" || !familyOf(one.message).endsWith(one.message.split("/").at(-1)!);
-      const mark = one.grants === undefined ? undefined : one.grants ? "granted" : "denied";
+
+      const { button, dot } = this.#buttons.get(sent.id) ?? this.#add(sent.id);
+      const involvesClient =
+        sent.message === "reply" || clients.some(({ name }) => name === sent.from || name === sent.to);
+      const hue = involvesClient ? "client" : this.#hueOf(sent);
+      const isReply = sent.message === "reply" || !familyOf(sent.message).endsWith(sent.message.split("/").at(-1)!);
+      const vote = sent.grants ? "granted" : "denied";
+      const mark = sent.grants === undefined ? undefined : vote;
       if (mark !== undefined) this.#marks.add(mark);
-      setAttribute(button, "aria-label", `${one.message} from ${one.from} to ${one.to}${mark ? `, ${mark}` : ""}`);
-      const link = `${one.from} ${one.to}`;
+      setAttribute(button, "aria-label", `${sent.message} from ${sent.from} to ${sent.to}${mark ? `, ${mark}` : ""}`);
+
+      const link = `${sent.from} ${sent.to}`;
       const route = this.#routes.get(link) ?? routeOf(from, to, terrain);
       this.#routes.set(link, route);
       dot.draw({
         color: `--message-${hue}`,
         isReply,
-        grants: one.grants,
+        grants: sent.grants,
         heading: { x: to.x - from.x, y: to.y - from.y },
       });
-      setAttribute(button, "style", placedAt(pointOn(route, one.progress)));
+      setAttribute(button, "style", placedAt(pointOn(route, sent.progress)));
     }
+
     const timers = [...new Set(nodes.flatMap((node) => node.timers[0]?.name ?? []))].toSorted().slice(0, 2);
     renderIfChanged(this.legend, [this.#families, timers, this.#marks.size], () => [
       timers.length > 0 && h("span", { class: "is-timer" }, `${timers.join(" or ")} timer`),

@@ -31,7 +31,7 @@ export function makeModal(dialog: HTMLDialogElement, signal: AbortSignal): HTMLE
 }
 
 function tabStops(dialog: HTMLElement): HTMLElement[] {
-  return [...dialog.querySelectorAll<HTMLElement>(FOCUSABLE)].filter((one) => one.checkVisibility());
+  return [...dialog.querySelectorAll<HTMLElement>(FOCUSABLE)].filter((control) => control.checkVisibility());
 }
 
 function wrapFocus(dialog: HTMLElement, event: KeyboardEvent): void {

@@ -1,4 +1,7 @@
-/** One node on the stage: a button with its timer around it, its client above, and its role and value below. */
+/**
+ * One node on the live stage: a button with a ring for its timer, its client's label above, and its role and value
+ * below. The disc and the labels below it are the replay's `NodeMark`.
+ */
 import { h, s, setAttribute, setText } from "../dom.ts";
 import { isLeading } from "../model/layout/roles.ts";
 import { MeasuredFootprint } from "./footprint.ts";
@@ -41,7 +44,9 @@ export class ClientLabel {
 
   show(client: ClientView | undefined): void {
     const { name = "", status = "up", latest } = client ?? {};
-    const outcome = status === "up" ? latest?.text : status === "down" ? "crashed" : status;
+    let outcome = latest?.text;
+    if (status !== "up") outcome = status === "down" ? "crashed" : status;
+
     this.#name = name;
     this.element.hidden = client === undefined;
     // A node's menu has all that its plain client can do, and a message behind the label must stay clickable.
@@ -61,6 +66,7 @@ function roleText({ status, role, term }: NodeView, index: number, { story, span
   return (status === "up" ? captions[index]!.role : undefined) ?? usual.filter(Boolean).join(" · ");
 }
 
+/** Wraps each text into at most two lines. The role's first line is the node's label, and the rest are its figure. */
 function labelsOf([role, note, value]: readonly [string, string, string], isStale: boolean) {
   const wrapped = (text: string): string[] => {
     const [first = "", ...rest] = linesOf(text, LABEL_WIDTH);
@@ -84,6 +90,7 @@ export class NodeFigure {
     const index = nodes.indexOf(name);
     const short = shortNames(nodes)[index]!;
     const inDisc = discNames(nodes, clients, drawn)[index]!;
+
     this.#mark = new NodeMark(name, inDisc);
     this.#name = inDisc === short ? "" : shortened(short, LABEL_WIDTH, NAME_SIZE, 650);
     this.#client = new ClientLabel(onClient);
@@ -106,7 +113,9 @@ export class NodeFigure {
     const votes = status === "down" ? undefined : state.shown.votes?.[index];
     const label = roleText(node, index, state);
     const isFilled = caption.isLeading ?? isLeading(role);
+
     const texts = [
+      // The role is omitted if the node's name already starts with it.
       `${name}-`.startsWith(`${label}-`) ? "" : label,
       votes?.text || (caption.note ?? ""),
       node.isStale ? `${value} · stale` : value,
@@ -114,6 +123,9 @@ export class NodeFigure {
     const key = texts.join("\n");
     const isNew = key !== this.#labels?.key;
     if (isNew) this.#labels = { key, ...labelsOf(texts, node.isStale) };
+    // The caption decides whether the disc is filled like a leader's, and may overrule the role.
+    let discRole = isLeading(role) ? "" : role;
+    if (isFilled) discRole = "leader";
     this.#mark.draw({
       ...this.#labels!,
       name: this.#name,
@@ -121,11 +133,12 @@ export class NodeFigure {
       place: { x: 0, y: 0 },
       radius: DISC_RADIUS,
       nameSize: 13,
-      span: { ...state.spans[index]!, status, term, role: isFilled ? "leader" : isLeading(role) ? "" : role },
+      span: { ...state.spans[index]!, status, term, role: discRole },
       hue: term < 0 || state.spans[index]!.part !== undefined ? "--accent" : undefined,
       votes: votes?.granted ?? [],
       timerLeft: timer === undefined ? 0 : Math.min(1, timer.leftNs / Math.max(1, timer.lengthNs)),
     });
+
     setAttribute(this.element, "style", placedAt(at));
     setAttribute(this.button, "aria-label", [name, label].filter(Boolean).join(", "));
     setAttribute(this.button, "title", timer && `The ring shows its ${timer.name} timer`);

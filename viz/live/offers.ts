@@ -1,4 +1,7 @@
-/** The actions that the menu of a node, a client or a message offers. */
+/**
+ * The entries ("offers") in the menu of a node, a client or a message. An offer has a label and optional form fields,
+ * and turns their contents into an action. A side is one of the compared clusters, and a slot is a node's position.
+ */
 import { formatDuration } from "../../sim/text/units.ts";
 import { argumentFrom, fieldsOf, type Field } from "./arguments.ts";
 import { regrouped } from "./layout.ts";
@@ -25,7 +28,8 @@ export function nodeOffers(frame: Frame, side: number, slot: number): OfferGroup
   const { operations, timers, status } = frame.sides[side]!.nodes[slot]!;
   const { isPresent, canTwin } = frame.controls[side]!.nodes[slot]!;
   if (!isPresent) return {};
-  const fires = (status === "up" ? timers : []).map(({ name: timer, key }) =>
+
+  const timerOffers = (status === "up" ? timers : []).map(({ name: timer, key }) =>
     offer(`Fire ${timer} ${key && `(${key}) `}timer`, { type: "fire", side, slot, timer, key }),
   );
   return {
@@ -36,7 +40,7 @@ export function nodeOffers(frame: Frame, side: number, slot: number): OfferGroup
       ...(canTwin ? [offer("Add a twin", { type: "twin", slot })] : []),
     ],
     Network: networkOffers(frame, side, slot),
-    Time: [...fires, offer(`Clock +${formatDuration(SKEW_NS)}`, { type: "skew", slot })],
+    Time: [...timerOffers, offer(`Clock +${formatDuration(SKEW_NS)}`, { type: "skew", slot })],
   };
 }
 
@@ -56,43 +60,49 @@ export function messageOffers(side: number, { from, to, message, nth, canDrop }:
   return { Message: canDrop ? [offer("Drop", { type: "drop", ...target }), delay] : [delay] };
 }
 
+/** One offer for each operation, `write` first. `caller` is a node's slot, and optionally one client. */
 function callOffers(
   frame: Frame,
   side: number,
   operations: readonly string[],
-  by: { slot: number; client?: string },
+  caller: { slot: number; client?: string },
 ): Offer[] {
   const { key, actions, now } = frame;
   const { nodes, clients } = frame.controls[side]!;
   const callers = frame.sides[side]!.clients.filter(
-    ({ name, slot = by.slot }) => slot === by.slot && name === (by.client ?? name),
+    ({ name, slot = caller.slot }) => slot === caller.slot && name === (caller.client ?? name),
   );
+
   return operations
     .toSorted((a, b) => Number(b === "write") - Number(a === "write"))
     .map((f) => {
-      const argument = nodes[by.slot]!.arguments[f];
+      const argument = nodes[caller.slot]!.arguments[f];
       const isTransfer = argument?.type === "transfer";
-      const isAudit = f === "read" && nodes[by.slot]!.arguments["transfer"]?.type === "transfer";
+      const isAudit = f === "read" && nodes[caller.slot]!.arguments["transfer"]?.type === "transfer";
       const isUp = callers.some(({ name, status }) => status !== "down" && clients[name]?.includes(f));
-      const lack = isTransfer ? "Read the accounts first." : `This node has no ${argument?.name ?? "value"} to choose.`;
+
+      const noChoiceText = isTransfer
+        ? "Read the accounts first."
+        : `This node has no ${argument?.name ?? "value"} to choose.`;
+      let obstacle: string | undefined;
+      if (!isUp) obstacle = "The client is down.";
+      else if (argument?.choices?.length === 0) obstacle = noChoiceText;
+
+      const subject = isAudit ? "all accounts" : key;
       return {
-        label: isTransfer ? verbText(f) : `${verbText(f)} ${isAudit ? "all accounts" : key}`,
+        label: isTransfer ? verbText(f) : `${verbText(f)} ${subject}`,
         fields: argument === undefined ? [] : fieldsOf(argument),
-        obstacle: !isUp ? "The client is down." : argument?.choices?.length === 0 ? lack : undefined,
+        obstacle,
         action(contents) {
-          const given =
-            argument &&
-            argumentFrom(
-              argument,
-              contents,
-              actions.filter(({ at }) => at <= now),
-            );
-          return typeof given === "string" ? given : { type: "call", ...by, f, key, ...given };
+          const applied = actions.filter(({ at }) => at <= now);
+          const given = argument && argumentFrom(argument, contents, applied);
+          return typeof given === "string" ? given : { type: "call", ...caller, f, key, ...given };
         },
       };
     });
 }
 
+/** Isolating the node, moving it to another side of the partition, and cutting or restoring single links. */
 function networkOffers({ sides, groups, controls }: Frame, side: number, slot: number): Offer[] {
   const { nodes } = controls[side]!;
   const { cutPeers } = nodes[slot]!;
@@ -100,16 +110,18 @@ function networkOffers({ sides, groups, controls }: Frame, side: number, slot: n
   const peers = [...nodes.keys()].filter((at) => at !== slot && nodes[at]!.isPresent);
   const inGroup = (group: number): number[] => peers.filter((at) => groups[at] === group);
   const moveTo = (group: number): Action => ({ type: "partition", groups: regrouped(groups, slot, group) });
-  const others = [...new Set(peers.map((at) => groups[at]!))].filter((group) => group !== groups[slot]);
+
+  const otherGroups = [...new Set(peers.map((at) => groups[at]!))].filter((group) => group !== groups[slot]);
   const linked = inGroup(groups[slot]!).filter((peer) => !cutPeers.includes(peer));
   const cut: Offer = {
     label: "Cut the link",
     fields: [{ name: "to", choices: linked.map(nameOf), initial: "0" }],
     action: ([chosen]) => ({ type: "cut", slot, peer: linked[Number(chosen)]! }),
   };
+
   return [
     ...(inGroup(groups[slot]!).length > 0 ? [offer("Isolate", moveTo(groups.length))] : []),
-    ...others.map((group) => offer(`Join ${inGroup(group).map(nameOf).join(", ")}`, moveTo(group))),
+    ...otherGroups.map((group) => offer(`Join ${inGroup(group).map(nameOf).join(", ")}`, moveTo(group))),
     ...(linked.length > 0 ? [cut] : []),
     ...cutPeers.map((peer) => offer(`Restore the link to ${nameOf(peer)}`, { type: "reconnect", slot, peer })),
   ];

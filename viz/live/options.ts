@@ -9,7 +9,8 @@ type Values = { [name: string]: unknown };
 export function showOptions(player: Player, menu: Menu, side: number, anchor: Element): void {
   const setup = { ...player.setups[side]! };
   const options: Values = { ...Object(setup["options"]) };
-  const { size, own } = player.options[side]!;
+  const sideOptions = player.options[side]!;
+  const { size } = sideOptions;
   const general = [
     ...(size === undefined ? [] : [{ name: "nodes", summary: "The number of nodes.", usual: String(size) }]),
     { name: "seed", summary: "The seed for all randomness.", usual: "1" },
@@ -19,7 +20,10 @@ export function showOptions(player: Player, menu: Menu, side: number, anchor: El
     menu.element.close();
     void player.setSide(side, { ...setup, options });
   };
-  const fields = [...general.map((one) => field(one, setup)), ...own.map((one) => field(one, options))];
+  const fields = [
+    ...general.map((option) => field(option, setup)),
+    ...sideOptions.own.map((option) => field(option, options)),
+  ];
   const apply = h("button", { class: "live-button is-strong" }, "Apply, and repeat my actions");
   menu.show(`Options of ${setup.protocol}`, anchor, [
     h("form", { class: "live-options", submit }, h("div", {}, ...fields), apply),
@@ -28,7 +32,9 @@ export function showOptions(player: Player, menu: Menu, side: number, anchor: El
 
 function field({ name, summary, usual, choices }: OptionView, values: Values): HTMLElement {
   const value = typeof values[name] === "string" ? values[name] : (JSON.stringify(values[name]) ?? "");
-  const listed = choices?.filter((one) => one !== usual).map((one) => h("option", { selected: one === value }, one));
+  const listed = choices
+    ?.filter((choice) => choice !== usual)
+    .map((choice) => h("option", { selected: choice === value }, choice));
   const control =
     listed === undefined
       ? h("input", { value, placeholder: usual })

@@ -1,4 +1,7 @@
-/** The live page: one to three clusters, the story, and the time bar. */
+/**
+ * The live page: one to three clusters ("sides"), the story of the session, and the time bar. The `Player` has all the
+ * state, and calls `#show` after every change. The URL is kept up to date with the session's recording.
+ */
 import { h, setAttribute, setText } from "../dom.ts";
 import { brand, themeButton, type PageActions } from "../panels/header.ts";
 import { Splitter } from "../panes/splitter.ts";
@@ -60,12 +63,18 @@ export class LivePage {
   #panels: readonly SidePanel[] = [];
 
   constructor(actions: PageActions, closed: AbortSignal) {
-    const player = (this.#player = new Player(actions.workshop.startWorker(), actions.workshop.modulesOf));
+    const player = new Player(actions.workshop.startWorker(), actions.workshop.modulesOf);
+    this.#player = player;
     this.#menu = new Menu(player, closed);
     this.#story = new StoryPanel(player);
     this.#transport = transport(player);
     this.#story.element.querySelector(".live-steps")?.after(this.#later, this.#endFaults);
-    const sharing: HTMLElement = button("Share", () => share(player, this.#menu, sharing, actions), "is-strong");
+    const shareButton: HTMLElement = button(
+      "Share",
+      () => share(player, this.#menu, shareButton, actions),
+      "is-strong",
+    );
+
     this.element = h(
       "div",
       { class: "live is-loading" },
@@ -76,7 +85,7 @@ export class LivePage {
         h("h1", {}, "Live cluster"),
         this.#compare,
         this.#key,
-        sharing,
+        shareButton,
         themeButton(closed),
       ),
       this.#problem,
@@ -89,6 +98,7 @@ export class LivePage {
       this.#menu.backdrop,
       reloadNotice(player, closed),
     );
+
     this.#key.addEventListener("change", () => void player.send({ do: "select", key: this.#key.value }));
     player.onChange = () => this.#show();
     closed.addEventListener("abort", () => {
@@ -102,10 +112,13 @@ export class LivePage {
   /** A shared session opens paused, at the moment that it was shared. */
   async #start(closed: AbortSignal): Promise<void> {
     const recording = await recordingIn(location.hash, (id) => scenarioOf(id)?.source);
-    if ((await this.#player.open(recording)).frame === undefined) return;
+    const { frame } = await this.#player.open(recording);
+    if (frame === undefined) return;
+
     const isContinued = recording.now !== undefined && this.#player.frame?.takeover !== undefined;
-    if (recording.actions.length === 0 && !isContinued && !matchMedia("(prefers-reduced-motion)").matches)
-      this.#player.playToTakeover();
+    const isFresh = recording.actions.length === 0 && !isContinued;
+    if (isFresh && !matchMedia("(prefers-reduced-motion)").matches) this.#player.playToTakeover();
+
     const writeAddress = async (): Promise<void> => {
       const fragment = await fragmentOf(this.#player.recording);
       if (!closed.aborted && isLive(location.hash)) history.replaceState(null, "", `#${fragment}`);
@@ -128,23 +141,24 @@ export class LivePage {
           ],
     );
     if (frame === undefined) return;
+
     setAttribute(this.element, "class", frame.sides.length > 1 ? "live is-comparing" : "live");
     const focused = this.#panels.findIndex(({ element }) => element.contains(document.activeElement));
-    if (
-      renderIfChanged(this.#sides, [setups, frame.sides.map(({ nodes }) => nodes.length)], () =>
-        this.#buildSides(frame),
-      )
-    ) {
+    const sizes = frame.sides.map(({ nodes }) => nodes.length);
+    const wasRebuilt = renderIfChanged(this.#sides, [setups, sizes], () => this.#buildSides(frame));
+    if (wasRebuilt) {
       this.#select(this.#panels[focused] === undefined ? setups.length - 1 : focused);
       this.#panels[focused]?.element.querySelector("select")?.focus();
       this.#addSplitters();
     }
     for (const [side, panel] of this.#panels.entries()) panel.show(frame.sides[side]!);
+
     this.#heal.hidden = new Set(frame.groups).size < 2 && !frame.sides.some(({ cuts }) => cuts?.length);
     renderIfChanged(this.#key, frame.keys, () => frame.keys.map((key) => h("option", { value: key }, `Key ${key}`)));
     this.#key.hidden = frame.sides.every(({ clients }) => clients.length === 0);
     if (document.activeElement !== this.#key) this.#key.value = frame.key;
     this.#endFaults.hidden = !frame.controls.some(({ hasOtherFault }) => hasOtherFault);
+
     setText(this.#notice, this.#player.notice ?? "");
     showLater(this.#later, this.#player, frame);
     this.#transport.show(frame);
@@ -164,6 +178,7 @@ export class LivePage {
     return this.#panels.map(({ element }) => element);
   }
 
+  /** Gives a splitter to each pane that has none yet. */
   #addSplitters(): void {
     for (const split of Object.values(SPLITS)) {
       for (const pane of this.element.querySelectorAll(`${split.pane}:not(:has(.of-${split.name}))`)) {

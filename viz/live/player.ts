@@ -1,4 +1,9 @@
-/** The page's end of a live session: it sends commands to the worker, and advances time while playing. */
+/**
+ * The page's end of a live session: it sends commands to the worker, and advances time while playing. The worker
+ * replies to commands in order, usually with a `Frame`: everything that the page shows at one time. Undo and redo
+ * reopen an earlier `Recording` (the setups and the user's actions). The "takeover" is the time at which a scenario
+ * stops and the user takes control.
+ */
 import type { CarriedModule } from "../model/navigation/carried.ts";
 import { playOf } from "./scenario.ts";
 import type { Command, Frame, LiveAnswer, Recording, Setup, SideOptions } from "./wire.ts";
@@ -7,10 +12,10 @@ import { useLabelsOf } from "../labels.ts";
 
 /** By default a message is in flight for about half a second. */
 export const SPEEDS = [1 / 100, 1 / 25, 1 / 5, 1, 10] as const;
-/** A hidden tab gets no frames, and must not catch up when it returns. */
 const USUAL_SPEED = SPEEDS[1];
 /** A failover of 30 s would take 12 minutes at the usual speed. */
 const PRESET_SPEED = 1;
+/** A hidden tab gets no frames, and must not catch up when it returns. */
 const LONGEST_FRAME_MS = 100;
 /** A scenario plays at the lowest speed at which it takes no longer than this. */
 const LONGEST_PLAY_NS = 40e9;
@@ -35,19 +40,21 @@ export class Player {
   onRecorded: () => void = () => {};
   readonly #worker: Worker;
   readonly #modulesOf: (source: string) => readonly CarriedModule[];
+  /** The resolvers of the commands that await a reply, oldest first. */
   readonly #waiting: ((answer: LiveAnswer) => void)[] = [];
-  /** Open menus and drags, during which time stands still. */
+  /** Open menus and drags. Time does not advance while there is one. */
   readonly #holds = new Set<object>();
   /** The session before each change, and before each undo. */
-  readonly #past: Recording[] = [];
-  readonly #undone: Recording[] = [];
+  readonly #undoStack: Recording[] = [];
+  readonly #redoStack: Recording[] = [];
   /** Undos wait for each other, because each starts from the result of the last. */
   #restoring: Promise<unknown> = Promise.resolve();
   /** The user's speed, while a scenario plays at another. */
-  #ownSpeed: number | undefined;
+  #userSpeed: number | undefined;
   readonly #looks: Look[] = [];
   #hasPreset = false;
   #isTicking = false;
+  /** The latest time passed to `seek`, while a seek is in progress. */
   #seeking: number | undefined;
 
   constructor(worker: Worker, modulesOf: (source: string) => readonly CarriedModule[]) {
@@ -66,10 +73,10 @@ export class Player {
 
   /** Can be undone, unless it changes neither the clusters nor the actions. */
   open(recording: Recording): Promise<LiveAnswer> {
-    return this.send(this.#opening(recording));
+    return this.send(this.#openCommand(recording));
   }
 
-  #opening(recording: Recording): Command {
+  #openCommand(recording: Recording): Command {
     return { do: "open", recording, modules: this.#modulesOf(JSON.stringify(recording)) };
   }
 
@@ -83,34 +90,35 @@ export class Player {
   playToTakeover(): void {
     const { now, takeover = now } = this.frame!;
     if (takeover > now) {
-      this.#ownSpeed ??= this.speed;
+      this.#userSpeed ??= this.speed;
       this.speed = SPEEDS.slice(1).find((speed) => (takeover - now) / speed <= LONGEST_PLAY_NS) ?? SPEEDS.at(-1)!;
     }
     this.play(true);
   }
 
   get canUndo(): boolean {
-    return this.#past.length + this.recording.actions.length > 0;
+    return this.#undoStack.length + this.recording.actions.length > 0;
   }
 
   get canRedo(): boolean {
-    return this.#undone.length > 0;
+    return this.#redoStack.length > 0;
   }
 
   /** The actions that came with a link are undone one by one. */
   undo(): Promise<unknown> {
-    return this.#restore(() => this.#past.pop() ?? withoutLastAction(this.recording), this.#undone);
+    return this.#restore(() => this.#undoStack.pop() ?? withoutLastAction(this.recording), this.#redoStack);
   }
 
   redo(): Promise<unknown> {
-    return this.#restore(() => this.#undone.pop(), this.#past);
+    return this.#restore(() => this.#redoStack.pop(), this.#undoStack);
   }
 
-  #restore(take: () => Recording | undefined, keep: Recording[]): Promise<unknown> {
-    return (this.#restoring = this.#restoring.then(() => {
-      const recording = take();
-      return recording && this.send(this.#opening(recording), keep);
-    }));
+  #restore(nextRecording: () => Recording | undefined, stack: Recording[]): Promise<unknown> {
+    this.#restoring = this.#restoring.then(() => {
+      const recording = nextRecording();
+      return recording && this.send(this.#openCommand(recording), stack);
+    });
+    return this.#restoring;
   }
 
   /** Replaces, adds or removes one side, and repeats the actions. Those on its messages and timers must still fit. */
@@ -118,42 +126,56 @@ export class Player {
     const { recording } = this;
     // Clusters that are compared play the same scenario.
     const other = this.setups.find((_, at) => at !== side);
-    const setup = given && other && given.takeover === undefined ? { ...playOf(other), ...given } : given;
+    const inheritsPlay = given && other && given.takeover === undefined;
+    const setup = inheritsPlay ? { ...playOf(other), ...given } : given;
     const setups = setup === undefined ? this.setups.toSpliced(side, 1) : this.setups.toSpliced(side, 1, setup);
-    const [before, after] = [this.setups[side], setup].map((one) => JSON.stringify([one?.protocol, one?.["nodes"]]));
+
+    // Actions on this side's messages and timers are dropped if its protocol or size changes.
+    const clusterOf = (candidate: Setup | undefined) => JSON.stringify([candidate?.protocol, candidate?.["nodes"]]);
+    const isSameCluster = clusterOf(this.setups[side]) === clusterOf(setup);
     const actions = recording.actions
-      .filter((action) => !("side" in action) || action.side !== side || before === after)
-      .map((action) =>
-        "side" in action && action.side > side && !setup ? { ...action, side: action.side - 1 } : action,
-      );
+      .filter((action) => !("side" in action) || action.side !== side || isSameCluster)
+      .map((action) => {
+        const followsRemovedSide = !setup && "side" in action && action.side > side;
+        return followsRemovedSide ? { ...action, side: action.side - 1 } : action;
+      });
+
     const now = actions.length === 0 && setups[0]?.takeover === undefined ? undefined : recording.now;
     return this.open({ setups, actions, now, challenge: side === 0 ? undefined : this.challenge });
   }
 
-  /** `keep` receives the session as it was. */
-  async send(command: Command, keep?: Recording[]): Promise<LiveAnswer> {
+  /** Sends a command and applies its reply. If `stack` is given, the previous recording is pushed on it. */
+  async send(command: Command, stack?: Recording[]): Promise<LiveAnswer> {
     this.#worker.postMessage({ type: "live", ...command, looks: this.#looks });
     const answer = await new Promise<LiveAnswer>((resolve) => this.#waiting.push(resolve));
     if (answer.problem !== undefined) this.fail(answer.problem);
     if (answer.frame === undefined) return answer;
-    if (keep === undefined) this.#remember(command);
-    else keep.push(this.recording);
-    if (command.do === "open") ({ setups: this.setups, challenge: this.challenge } = command.recording);
+
+    if (stack === undefined) this.#remember(command);
+    else stack.push(this.recording);
+    if (command.do === "open") {
+      this.setups = command.recording.setups;
+      this.challenge = command.recording.challenge;
+    }
+
     if (command.do !== "advance") this.problem = undefined;
     this.protocols = answer.protocols ?? this.protocols;
     this.sizes = answer.sizes ?? this.sizes;
     this.summaries = answer.summaries ?? this.summaries;
     this.options = answer.options ?? this.options;
     this.#fitSpeed(answer);
+
     this.frame = answer.frame;
     this.states = answer.states ?? this.states;
     if (command.do === "open") useLabelsOf(this.states.map(({ story }) => story.header));
     if (command.do !== "advance") this.revision += 1;
-    if (!this.isPlaying || command.do !== "advance") this.notice = answer.notice;
+    const isPlaybackTick = this.isPlaying && command.do === "advance";
+    if (!isPlaybackTick) this.notice = answer.notice;
     if (this.frame.now >= (this.frame.takeover ?? 0)) {
-      this.speed = this.#ownSpeed ?? this.speed;
-      this.#ownSpeed = undefined;
+      this.speed = this.#userSpeed ?? this.speed;
+      this.#userSpeed = undefined;
     }
+
     this.onChange();
     if (!this.isPlaying || command.do !== "advance") this.onRecorded();
     return answer;
@@ -164,14 +186,16 @@ export class Player {
     if (hasPreset === this.#hasPreset) return;
     this.#hasPreset = hasPreset;
     this.speed = hasPreset ? PRESET_SPEED : USUAL_SPEED;
-    this.#ownSpeed = undefined;
+    this.#userSpeed = undefined;
   }
 
+  /** Saves the recording for undo, if the command is an action or opens a different session. */
   #remember(command: Command): void {
-    const isReplaced = command.do === "open" && workOf(command.recording) !== workOf(this.recording);
-    if (this.frame === undefined || (command.do !== "act" && !isReplaced)) return;
-    this.#past.push(this.recording);
-    this.#undone.length = 0;
+    const isReplaced = command.do === "open" && contentsOf(command.recording) !== contentsOf(this.recording);
+    const isUndoable = command.do === "act" || isReplaced;
+    if (this.frame === undefined || !isUndoable) return;
+    this.#undoStack.push(this.recording);
+    this.#redoStack.length = 0;
   }
 
   /** Selects the part of a side's state that comes with each frame. */
@@ -190,7 +214,12 @@ export class Player {
     this.#seeking = to;
     this.play(false);
     if (isBusy) return;
-    for (let sent; sent !== this.#seeking;) await this.send({ do: "seek", to: (sent = this.#seeking) });
+
+    let sent: number | undefined;
+    while (sent !== this.#seeking) {
+      sent = this.#seeking;
+      await this.send({ do: "seek", to: sent });
+    }
     this.#seeking = undefined;
     this.onChange();
   }
@@ -206,7 +235,10 @@ export class Player {
 
   play(isPlaying: boolean): void {
     this.isPlaying = isPlaying;
-    if (isPlaying) this.problem = this.notice = undefined;
+    if (isPlaying) {
+      this.notice = undefined;
+      this.problem = undefined;
+    }
     this.onChange();
     if (!isPlaying) this.onRecorded();
     void this.#tick();
@@ -223,11 +255,13 @@ export class Player {
     this.#worker.terminate();
   }
 
+  /** The playback loop: one `advance` for each animation frame. At most one loop runs at a time. */
   async #tick(): Promise<void> {
     if (this.#isTicking) return;
     this.#isTicking = true;
     const isRunning = (): boolean => this.isPlaying && this.#holds.size === 0;
-    for (let last: number | undefined; isRunning();) {
+    let last: number | undefined;
+    while (isRunning()) {
       const now = await new Promise(requestAnimationFrame);
       const elapsedMs = Math.min(LONGEST_FRAME_MS, now - (last ?? now));
       last = now;
@@ -236,15 +270,16 @@ export class Player {
     this.#isTicking = false;
   }
 
+  /** Pauses at the takeover, unless the user has already acted. */
   async #advance(by: number): Promise<void> {
     const { now = 0, takeover = 0, actions = [] } = this.frame ?? {};
-    const stops = actions.length === 0 && now < takeover && Math.round(now + by) >= takeover;
-    await this.send({ do: "advance", by: stops ? takeover - now : by });
-    if (stops) this.play(false);
+    const reachesTakeover = actions.length === 0 && now < takeover && Math.round(now + by) >= takeover;
+    await this.send({ do: "advance", by: reachesTakeover ? takeover - now : by });
+    if (reachesTakeover) this.play(false);
   }
 }
 
-const workOf = ({ setups, actions }: Recording): string => JSON.stringify([setups, actions]);
+const contentsOf = ({ setups, actions }: Recording): string => JSON.stringify([setups, actions]);
 
 function withoutLastAction(recording: Recording): Recording | undefined {
   const { actions, now = Infinity } = recording;

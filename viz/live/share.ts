@@ -41,8 +41,9 @@ export async function share(player: Player, menu: Menu, anchor: Element, actions
 }
 
 function scenarioParts(scenario: Exported, actions: PageActions): HTMLElement[] {
-  if (scenario.digest === undefined)
+  if (scenario.digest === undefined) {
     return [h("p", {}, "No scenario file repeats this continued run exactly. Use the link.")];
+  }
   const digest = h("code", { class: "live-digest" }, scenario.digest);
   return [
     h("p", {}, h("code", {}, "splitbrain run"), " repeats it with the digest ", digest, "."),

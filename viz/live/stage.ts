@@ -1,4 +1,8 @@
-/** One cluster, whose nodes can be clicked, and dragged apart or together. */
+/**
+ * One live cluster, whose nodes can be clicked, and dragged apart or together. A group is one side of a partition, and
+ * an island is the area drawn around it. A free client is one that belongs to no node. Nodes are indexed by slot here;
+ * `nodeOrder` maps a slot to the node's index in the trace header.
+ */
 import { h, s, setAttribute, setText } from "../dom.ts";
 import { distance, isOn, regrouped, type Layout, type Point } from "./layout.ts";
 import type { Menu } from "./menu.ts";
@@ -14,7 +18,7 @@ import type { LiveState } from "./stateWire.ts";
 import { LabelSpace, rectangleAt } from "../../sim/explain/figure/shapes.ts";
 import type { Terrain } from "./route.ts";
 
-/** A pointer that moves less has clicked. */
+/** A smaller movement of the pointer counts as a click. */
 const DRAG_PIXELS = 8;
 
 export class Stage {
@@ -31,7 +35,7 @@ export class Stage {
   readonly #figures: readonly NodeFigure[];
   readonly #boxes: ArchitectureMap | undefined;
   readonly #observer: ResizeObserver;
-  /** The plan's, with the marks of the faults. */
+  /** The plan's terrain, plus the space that the fault marks take. */
   #terrain!: Terrain;
   #size = { width: 0, height: 0 };
   #planned: { readonly contents: string; readonly plan: Plan } | undefined;
@@ -39,14 +43,19 @@ export class Stage {
 
   constructor(player: Player, menu: Menu, side: number, inspect: (node: number) => void) {
     this.#inspect = inspect;
-    [this.#player, this.#menu, this.#side] = [player, menu, side];
+    this.#player = player;
+    this.#menu = menu;
+    this.#side = side;
+
     this.#figures = this.#view.nodes.map((_, slot) => this.#figureOf(slot));
     const nodes = this.#figures.map(({ element }) => element);
     this.element.append(this.#ground, this.#clients, ...nodes, this.#faults, this.messages.element, this.#prompt);
+
     const { header } = this.#state.story;
     this.#boxes = header.architecture && new ArchitectureMap(header, (node, button) => this.#openMenu(node, button));
     if (side === 0) document.body.classList.remove("on-boxes");
     this.#boxes?.cover(this.element);
+
     this.#observer = new ResizeObserver(([entry]) => {
       this.#size = entry!.contentRect;
       player.onChange();
@@ -90,31 +99,38 @@ export class Stage {
   show(): void {
     const { width, height } = this.#size;
     if (width === 0 || height <= CLIENT_ROW) return;
-    const [view, plan, drag] = [this.#view, this.#plan, this.#drag];
+
+    const view = this.#view;
+    const plan = this.#plan;
+    const drag = this.#drag;
     const { layout, points } = plan;
     const places = new Map<string, Point>();
     setAttribute(this.element, "style", `--zoom:${layout.zoom.toFixed(3)}`);
     for (const [slot, node] of view.nodes.entries()) {
-      const [at, client] = [points[slot]!, view.clients.find((one) => one.slot === slot)];
+      const at = points[slot]!;
+      const client = view.clients.find((candidate) => candidate.slot === slot);
       this.#figures[slot]!.show(node, client, at, this.#state);
       places.set(node.name, at);
       if (client !== undefined) places.set(client.name, { x: at.x, y: at.y - CLIENT_OFFSET * layout.zoom });
     }
-    const free = view.clients.filter(({ slot }) => slot === undefined);
-    free.forEach(({ name }, at) => places.set(name, plan.freeClients[at]!));
-    renderIfChanged(this.#clients, [free, width, height], () =>
-      free.map((client, at) => {
+
+    const freeClients = view.clients.filter(({ slot }) => slot === undefined);
+    freeClients.forEach(({ name }, at) => places.set(name, plan.freeClients[at]!));
+    renderIfChanged(this.#clients, [freeClients, width, height], () =>
+      freeClients.map((client, at) => {
         const label = new ClientLabel((name, anchor) => this.#menu.forClient(this.#side, name, anchor));
         label.show(client);
         label.element.style.maxWidth = `${plan.freeClients[at]!.width - 4}px`;
         return h("div", { class: "live-free", style: placedAt(places.get(client.name)!) }, label.element);
       }),
     );
+
     const { links, row } = this.#state.shown.drawing ?? {};
     const ground = [layout, plan.terrain, drag, plan.latencies, view.cuts, view.faults, links, row];
     renderIfChanged(this.#ground, ground, () => this.#drawGround(plan));
     this.messages.show(view, places, this.#terrain);
     setText(this.#prompt, this.#promptText());
+
     const { shown, nodeOrder } = this.#state;
     this.#boxes?.update(shown.backlogs, (node) => view.nodes[nodeOrder.indexOf(node)]!.status, this.#cuts());
   }
@@ -128,8 +144,9 @@ export class Stage {
     return [...apart, ...(this.#view.cuts ?? [])].map(([a, b]) => [nodeOrder[a]!, nodeOrder[b]!]);
   }
 
+  /** Returns what lies under the nodes. It also draws the fault marks above them, and updates `#terrain`. */
   #drawGround({ layout: { islands, zoom }, points, latencies, terrain }: Plan): SVGElement[] {
-    const groups = (this.#dropped() ?? this.#player.frame!.groups).slice(0, points.length);
+    const groups = (this.#groupsIfDropped() ?? this.#player.frame!.groups).slice(0, points.length);
     const { shown, nodeOrder, story } = this.#state;
     const { cuts = [], faults = [] } = this.#view;
     const bounds = { left: 0, top: 0, right: terrain.stage.width, bottom: terrain.stage.height };
@@ -137,6 +154,7 @@ export class Stage {
       bounds,
       terrain.taken.map((box) => rectangleAt(box, box.width, box.height)),
     );
+
     const { under, over } = groundOf(
       {
         faults,
@@ -152,6 +170,7 @@ export class Stage {
       space,
     );
     this.#faults.replaceChildren(...over);
+
     const taken = space.taken.map(({ left, right, top, bottom }) => ({
       x: (left + right) / 2,
       y: (top + bottom) / 2,
@@ -163,26 +182,36 @@ export class Stage {
   }
 
   /** The groups if the dragged node were released here; undefined if they would not change. */
-  #dropped(): number[] | undefined {
+  #groupsIfDropped(): number[] | undefined {
     if (this.#drag === undefined) return undefined;
-    const [{ slot, at }, { groups }] = [this.#drag, this.#player.frame!];
-    const island = this.#layout.islands.find((one) => isOn(one, at));
+    const { slot, at } = this.#drag;
+    const { groups } = this.#player.frame!;
+    const island = this.#layout.islands.find((candidate) => isOn(candidate, at));
     const isAlone = groups.filter((group) => group === groups[slot]).length === 1;
-    if (island === undefined ? isAlone : island.group === groups[slot]) return undefined;
-    return regrouped(groups, slot, island?.group ?? (at.x < this.#size.width / 2 ? -1 : groups.length));
+    if (island !== undefined) return island.group === groups[slot] ? undefined : regrouped(groups, slot, island.group);
+    if (isAlone) return undefined;
+
+    // The node gets a new group: the first or the last, depending on the half of the stage where it is.
+    return regrouped(groups, slot, at.x < this.#size.width / 2 ? -1 : groups.length);
   }
 
+  /** The hint that appears while a node is dragged. */
   #promptText(): string {
     if (this.#drag === undefined) return "";
-    const [{ slot }, groups, { nodes }] = [this.#drag, this.#dropped(), this.#view];
-    if (groups === undefined)
+    const { slot } = this.#drag;
+    const groups = this.#groupsIfDropped();
+    const { nodes } = this.#view;
+    if (groups === undefined) {
       return this.#layout.islands.length > 1
         ? "Drag into another area to reconnect"
         : "Drag out of the shaded area to partition";
+    }
+
     const others = nodes.filter((_, at) => at !== slot && groups[at] === groups[slot]).map(({ name }) => name);
     return others.length === 0 ? `Release to isolate ${nodes[slot]!.name}` : `Release to join ${others.join(", ")}`;
   }
 
+  /** Creates a node's figure, with the handlers for clicking and dragging it. */
   #figureOf(slot: number): NodeFigure {
     const figure = new NodeFigure(
       this.#view.nodes[slot]!.name,
@@ -194,21 +223,25 @@ export class Stage {
     let pressed: Point | undefined;
     let wasDragged = false;
     const release = async ({ type }: PointerEvent): Promise<void> => {
-      const groups = type === "pointerup" ? this.#dropped() : undefined;
+      const groups = type === "pointerup" ? this.#groupsIfDropped() : undefined;
       pressed = undefined;
       if (groups !== undefined) await this.#player.send({ do: "act", action: { type: "partition", groups } });
       this.#drag = undefined;
       this.#player.hold(this, false);
       this.show();
     };
+
     button.addEventListener("pointerdown", (event) => {
       if (event.button !== 0) return;
-      [pressed, wasDragged] = [event, false];
+      pressed = event;
+      wasDragged = false;
       button.setPointerCapture(event.pointerId);
       this.#player.hold(this, true);
     });
     button.addEventListener("pointermove", (event) => {
-      if (pressed === undefined || !(wasDragged ||= distance(pressed, event) > DRAG_PIXELS)) return;
+      if (pressed === undefined) return;
+      wasDragged ||= distance(pressed, event) > DRAG_PIXELS;
+      if (!wasDragged) return;
       const { left, top, width, height } = this.element.getBoundingClientRect();
       const at = { x: Math.max(0, Math.min(width, event.x - left)), y: Math.max(0, Math.min(height, event.y - top)) };
       this.#drag = { slot, at };
@@ -243,11 +276,12 @@ export class Stage {
       const pressed = new AbortController();
       this.#player.hold(pressed, true);
       pressed.signal.addEventListener("abort", () => this.#player.hold(pressed, false));
-      for (const type of ["pointerup", "pointercancel"])
+      for (const type of ["pointerup", "pointercancel"]) {
         addEventListener(type, () => pressed.abort(), { signal: pressed.signal });
+      }
     };
     const click = (): void => {
-      const message = this.#view.messages.find((one) => one.id === id);
+      const message = this.#view.messages.find((candidate) => candidate.id === id);
       if (message !== undefined) this.#menu.forMessage(this.#side, message, button);
     };
     const button = h("button", { type: "button", "aria-haspopup": "dialog", pointerdown, click });

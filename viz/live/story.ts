@@ -1,4 +1,7 @@
-/** The panel beside the clusters: the challenge, each action with what the clients got, and the comparison. */
+/**
+ * The panel beside the live clusters. It shows the challenge, if there is one; the "story", which lists each action
+ * and event with what the clients got; and, for several clusters, a summary that compares them.
+ */
 import { h, icon, setAttribute } from "../dom.ts";
 import { challengeOf, challenges, type Challenge } from "./challenges.ts";
 import { Intro } from "./intro.ts";
@@ -48,7 +51,7 @@ export class StoryPanel {
     this.#steps,
     this.#summary,
   );
-  /** A later action may break a challenge's rules, and it stays solved. */
+  /** When the challenge was solved. It stays solved even if a later action breaks its rules. */
   #solvedAt = Infinity;
 
   constructor(player: Player) {
@@ -64,14 +67,17 @@ export class StoryPanel {
     this.#offer.hidden = this.#player.challenge !== undefined;
     const isSolvedNow = this.#showChallenge(frame);
     this.#intro.show(frame);
+
     const isCompared = sides.length > 1 && sides.some(({ tally }) => tally.ended > 0);
-    const [tallies, verdict] = isCompared ? [sides.map(tallyText), tradeOff(sides)] : [[], undefined];
+    const tallies = isCompared ? sides.map(tallyText) : [];
+    const verdict = isCompared ? tradeOff(sides) : undefined;
     const caveats = [...(isCompared ? caveatsOf(sides, this.#player.setups) : []), ...transportNotes(sides)].join(" ");
     const isResized = renderIfChanged(this.#summary, [names, tallies, verdict, caveats], () => [
       ...tallies.map((text, side) => h("p", {}, h("strong", {}, names[side]), `: ${text}`)),
       verdict !== undefined && h("p", { class: "live-verdict" }, verdict),
       caveats !== "" && h("p", { class: "hint" }, caveats),
     ]);
+
     const hasNews = this.#showSteps(steps, names) || isResized || isSolvedNow;
     // Until the first action, the first tip matters more than the last.
     if (hasNews && (this.#tips.hidden || actions.length > 0)) this.#steps.scrollTop = this.#steps.scrollHeight;
@@ -80,7 +86,7 @@ export class StoryPanel {
     markSolved(this.#player.challenge!);
   }
 
-  /** True if there is news. */
+  /** Returns whether a new step should be scrolled into view. Events do not count while the pointer is on the list. */
   #showSteps(steps: readonly Step[], names: readonly string[]): boolean {
     const items = steps.map((step) => ({ step, names }));
     const added = renderList(this.#list, items, ({ step }) => this.#item(step, names));
@@ -100,31 +106,37 @@ export class StoryPanel {
       { class: `is-${kind}` },
       title,
       time,
-      ...outcomes.map((one, index) => outcomeLine(one, names[index])),
+      ...outcomes.map((outcome, index) => outcomeLine(outcome, names[index])),
     );
   }
 
-  /** True if it has just been solved. */
+  /** Returns whether the challenge has just been solved. */
   #showChallenge({ sides, actions, now }: Frame): boolean {
     const challenge = challengeOf(this.#player.challenge);
     const applied = actions.filter(({ at }) => at <= now);
-    if (now < this.#solvedAt || applied.length === 0)
+    if (now < this.#solvedAt || applied.length === 0) {
       this.#solvedAt = challenge?.isSolved(sides[0]!, applied) ? now : Infinity;
+    }
     const isSolved = now >= this.#solvedAt;
+
     setAttribute(this.#challenge, "class", isSolved ? "live-challenge is-solved" : "live-challenge");
     const remaining = challenge?.remaining?.(sides[0]!);
-    const build = () =>
-      challenge === undefined ? [] : isSolved ? this.#solved(challenge) : taskOf(challenge, remaining);
+    const build = () => {
+      if (challenge === undefined) return [];
+      return isSolved ? this.#solved(challenge) : taskOf(challenge, remaining);
+    };
     return renderIfChanged(this.#challenge, [challenge?.id, isSolved, sides.length, remaining], build) && isSolved;
   }
 
   #solved(challenge: Challenge): HTMLElement[] {
-    const [{ title, lesson, contrast }, player] = [challenge, this.#player];
+    const { title, lesson, contrast } = challenge;
+    const player = this.#player;
     const next = challenges[challenges.indexOf(challenge) + 1];
     const click = async (): Promise<void> => {
       await player.setSide(1, contrast!.setup);
       await player.send({ do: "advance", by: SKIP_NS });
     };
+
     const compare =
       contrast &&
       player.setups.length === 1 &&

@@ -9,8 +9,10 @@ import type { Frame } from "./wire.ts";
 
 const MOST_MARKS = 60;
 
-const speedText = (speed: number): string =>
-  speed === 1 ? "Real time" : speed < 1 ? `${1 / speed}× slower` : `${speed}× faster`;
+function speedText(speed: number): string {
+  if (speed === 1) return "Real time";
+  return speed < 1 ? `${1 / speed}× slower` : `${speed}× faster`;
+}
 
 export const button = (label: string, click: () => unknown, kind = ""): HTMLButtonElement =>
   h("button", { type: "button", class: `live-button ${kind}`, click }, label);
@@ -18,16 +20,19 @@ export const button = (label: string, click: () => unknown, kind = ""): HTMLButt
 export function transport(player: Player): { element: HTMLElement; show(frame: Frame): void } {
   const toggle = (): void => player.play(!player.isPlaying);
   const play = h("button", { type: "button", class: "live-play", click: toggle });
-  const [time, marks] = [h("span", { class: "live-now" }), h("div", { class: "live-marks" })];
+  const time = h("span", { class: "live-now" });
+  const marks = h("div", { class: "live-marks" });
   const slider = h("input", { type: "range", min: 0, step: "any", "aria-label": "Time", title: "Drag to rewind" });
   slider.addEventListener("input", () => void player.seek(slider.valueAsNumber));
-  const options = SPEEDS.map((one) => h("option", { selected: one === player.speed }, speedText(one)));
+
+  const options = SPEEDS.map((choice) => h("option", { selected: choice === player.speed }, speedText(choice)));
   const speed = h("select", { class: "live-select", "aria-label": "Speed" }, ...options);
   speed.addEventListener("change", () => (player.speed = SPEEDS[speed.selectedIndex]!));
   const undo = button("Undo", () => player.undo());
   const redo = button("Redo", () => player.redo());
   const next = button("Next step", () => pauseAnd(player, "skip"));
   next.title = "Skip to the next step of the story (n)";
+
   const element = h(
     "footer",
     { class: "live-transport" },
@@ -42,6 +47,7 @@ export function transport(player: Player): { element: HTMLElement; show(frame: F
     redo,
     button("Start over", () => player.open({ ...player.recording, actions: [], now: undefined })),
   );
+
   const show = ({ now, end, actions }: Frame): void => {
     renderIfChanged(play, player.isPlaying, () => [icon(player.isPlaying ? "pause" : "play")]);
     setAttribute(play, "aria-label", player.isPlaying ? "Pause" : "Play");
@@ -51,7 +57,7 @@ export function transport(player: Player): { element: HTMLElement; show(frame: F
     if (!player.isSeeking) slider.valueAsNumber = now;
     redo.disabled = !player.canRedo;
     undo.disabled = !player.canUndo;
-    if (document.activeElement !== speed) speed.selectedIndex = SPEEDS.findIndex((one) => one === player.speed);
+    if (document.activeElement !== speed) speed.selectedIndex = SPEEDS.findIndex((choice) => choice === player.speed);
     const places = actions.slice(-MOST_MARKS).map(({ at }) => ((100 * at) / end).toFixed(1));
     placeMarks(marks, places);
   };
@@ -61,6 +67,7 @@ export function transport(player: Player): { element: HTMLElement; show(frame: F
 /** Every mark moves as the session grows, so the elements are reused. */
 function placeMarks(marks: HTMLElement, percentages: readonly string[]): void {
   while (marks.children.length > percentages.length) marks.lastElementChild!.remove();
-  for (const [at, left] of percentages.entries())
+  for (const [at, left] of percentages.entries()) {
     setAttribute(marks.children[at] ?? marks.appendChild(h("i")), "style", `left:${left}%`);
+  }
 }

@@ -261,6 +261,8 @@ export interface OptionView {
 export interface SideOptions {
   /** The default number of nodes; undefined if the protocol has roles. */
   readonly size: number | undefined;
+  /** The options that the protocol itself declares. */
+  // oxlint-disable-next-line id-denylist -- The type is exported.
   readonly own: readonly OptionView[];
 }
 

@@ -1,9 +1,12 @@
-/** The wording of verdicts and comparisons. */
+/**
+ * The wording of a live session's verdicts, and of the comparison between its sides (the clusters that get the same
+ * actions). A side's tally counts the operations that ended, completed or returned stale data.
+ */
 import { countOf, formatDuration } from "../../sim/text/units.ts";
 import { listOf } from "../../sim/explain/value.ts";
 import { ENVIRONMENT, type CheckView, type Guarantee, type Setup, type SideView } from "./wire.ts";
 
-/** A smaller ratio of two latencies may be chance. */
+/** A smaller ratio between two latencies may be random variation. */
 const CLEARLY_SLOWER = 1.25;
 
 export const verbText = (verb: string): string =>
@@ -35,13 +38,17 @@ export const isAllowed = ({ verdict, guarantee }: CheckView): boolean => verdict
 /** `causalConvergence` as `causal convergence`. */
 export const levelText = (level: string): string => level.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
 
+/** The short label on a check's chip. */
 export function checkText({ name, verdict, label, guarantee, isMissing }: CheckView): string {
   if (label !== undefined) return label;
   if (name === "invariants") return verdict === "fail" ? "invariant violated" : "invariants";
-  if (name === "writes.lost")
+  if (name === "writes.lost") {
     return { pass: "no lost write", fail: "write lost", unknown: isMissing ? "write missing" : "durable?" }[verdict];
-  if (name === "converged")
+  }
+  if (name === "converged") {
     return { pass: "replicas agree", fail: "did not converge", unknown: "replicas differ" }[verdict];
+  }
+
   const level = levelText(name);
   if (verdict === "unknown") return `${level}?`;
   if (guarantee === "none") return verdict === "pass" ? `${level} so far` : `not ${level} (allowed)`;
@@ -75,6 +82,7 @@ export function tallyText(side: SideView): string {
   return [`${ok} of ${ended + pending} completed`, ...notes].filter(Boolean).join(", ");
 }
 
+/** The side's failed checks, as a phrase that follows its name. */
 function harmOf(side: SideView): string {
   const harms = failuresOf(side).map(({ name }) => {
     if (name === "invariants") return "violated an invariant";
@@ -85,38 +93,55 @@ function harmOf(side: SideView): string {
   return listOf(harms);
 }
 
-/** Undefined while an operation is pending, or if the sides did not get the same operations or checks. */
+/**
+ * One sentence that compares the sides' failed checks with their availability and latency. Undefined while an
+ * operation is pending, or if the sides did not get the same operations or checks.
+ */
 export function tradeOff(sides: readonly SideView[]): string | undefined {
   const { ended } = sides[0]!.tally;
-  if (ended === 0 || sides.some(({ tally }) => tally.pending > 0 || tally.ended !== ended)) return undefined;
+  const areComparable = sides.every(({ tally }) => tally.pending === 0 && tally.ended === ended);
+  if (ended === 0 || !areComparable) return undefined;
+
   const names = sideNames(sides);
-  const named = (some: readonly SideView[]): string => listOf(some.map((side) => names[sides.indexOf(side)]!));
-  const most = (some: readonly SideView[]): number => Math.max(...some.map(({ tally }) => tally.ok));
-  const best = sides.filter(({ tally }) => tally.ok === most(sides));
+  const named = (subset: readonly SideView[]): string => listOf(subset.map((side) => names[sides.indexOf(side)]!));
+  const mostCompleted = (subset: readonly SideView[]): number => Math.max(...subset.map(({ tally }) => tally.ok));
+  const best = sides.filter(({ tally }) => tally.ok === mostCompleted(sides));
   const broken = sides.filter((side) => failuresOf(side).length > 0);
   const intact = sides.filter((side) => !broken.includes(side));
   const unchecked = sides.flatMap((side) => side.unchecked);
-  const except = unchecked.length === 0 ? "" : ` Not checked: ${nounsOf(unchecked)}.`;
-  if (intact.length === 0)
-    return sides.flatMap(failuresOf).every(isAllowed)
-      ? `No side broke a guarantee: each protocol allows these results.${except}`
-      : `${listOf(sides.map((one) => `${named([one])} ${harmOf(one)}`))}.`;
+  const uncheckedNote = unchecked.length === 0 ? "" : ` Not checked: ${nounsOf(unchecked)}.`;
+  const harmsOf = (subset: readonly SideView[]): string =>
+    listOf(subset.map((side) => `${named([side])} ${harmOf(side)}`));
+
+  if (intact.length === 0) {
+    const areAllowed = sides.flatMap(failuresOf).every(isAllowed);
+    return areAllowed
+      ? `No side broke a guarantee: each protocol allows these results.${uncheckedNote}`
+      : `${harmsOf(sides)}.`;
+  }
+
   const atRisk = sides.filter(({ checks }) => checks.some(({ isMissing }) => isMissing));
   if (atRisk.length > 0) return `In ${named(atRisk)}, an acknowledged write is on no running node.`;
-  if (broken.length === 0)
+  if (broken.length === 0) {
     return best.length < sides.length
-      ? `No check has failed so far, and ${named(best)} completed the most.${except}`
-      : `No check has failed so far.${except}`;
+      ? `No check has failed so far, and ${named(best)} completed the most.${uncheckedNote}`
+      : `No check has failed so far.${uncheckedNote}`;
+  }
+  // Some sides failed and some did not. That is a fair comparison only if the intact ones had the same checks.
   const failed = broken.flatMap(failuresOf).filter(({ name }) => name !== "invariants");
-  if (!intact.every(({ checks }) => failed.every(({ name }) => checks.some((one) => one.name === name))))
-    return undefined;
-  const harm = (some: readonly SideView[]): string => listOf(some.map((one) => `${named([one])} ${harmOf(one)}`));
-  const isFaster = ({ tally }: SideView) => intact.every((one) => one.tally.meanNs > CLEARLY_SLOWER * tally.meanNs);
-  const times = (some: readonly SideView[]): string => listOf(some.map(({ tally }) => formatDuration(tally.meanNs)));
-  if (best.length === sides.length && broken.every(isFaster))
-    return `The trade-off: ${harm(broken)}, but responded in ${times(broken)} on average; ${named(intact)} took ${times(intact)}.`;
-  if (most(intact) === most(sides)) return `${harm(broken)}, without completing more operations.`;
-  return `The trade-off: ${named(best)} completed more operations, but ${best.length === 1 ? harmOf(best[0]!) : harm(best)}; ${named(intact)} gave up availability instead.`;
+  const hasFailedChecks = ({ checks }: SideView): boolean =>
+    failed.every(({ name }) => checks.some((check) => check.name === name));
+  if (!intact.every(hasFailedChecks)) return undefined;
+
+  const isFaster = ({ tally }: SideView) => intact.every((other) => other.tally.meanNs > CLEARLY_SLOWER * tally.meanNs);
+  const times = (subset: readonly SideView[]): string =>
+    listOf(subset.map(({ tally }) => formatDuration(tally.meanNs)));
+  if (best.length === sides.length && broken.every(isFaster)) {
+    return `The trade-off: ${harmsOf(broken)}, but responded in ${times(broken)} on average; ${named(intact)} took ${times(intact)}.`;
+  }
+  if (mostCompleted(intact) === mostCompleted(sides)) return `${harmsOf(broken)}, without completing more operations.`;
+  const cost = best.length === 1 ? harmOf(best[0]!) : harmsOf(best);
+  return `The trade-off: ${named(best)} completed more operations, but ${cost}; ${named(intact)} gave up availability instead.`;
 }
 
 export function transportNotes(sides: readonly SideView[]): string[] {
@@ -128,20 +153,22 @@ export function transportNotes(sides: readonly SideView[]): string[] {
 
 /** What differs beside the protocols, and may account for a difference in the results. */
 export function caveatsOf(sides: readonly SideView[], setups: readonly Setup[]): string[] {
-  const differ = (values: readonly unknown[]): boolean => new Set(values.map((one) => JSON.stringify(one))).size > 1;
+  const differ = (values: readonly unknown[]): boolean =>
+    new Set(values.map((value) => JSON.stringify(value))).size > 1;
   const sizes = sides.map(({ nodes }) => nodes.length);
   const keys = ENVIRONMENT.filter((key) => differ(key === "nodes" ? sizes : setups.map((setup) => setup[key])));
-  const programs = sideNames(sides).filter((_, side) => sides[side]!.hasClientProgram);
+  const withClientProgram = sideNames(sides).filter((_, side) => sides[side]!.hasClientProgram);
   const checks = sides.map((side) =>
     side.checks.flatMap(({ name }) => (name === "invariants" || name === "converged" ? [] : name)),
   );
   const untuned = sideNames(sides).filter((_, side) => sides[side]!.latencies.length > 0 && !sides[side]!.settings);
+
   return [
     untuned.length > 0 && `The default options of ${listOf(untuned)} may not suit these latencies.`,
     keys.length > 0 && `The clusters also differ in ${listOf(keys)}.`,
-    programs.length > 0 &&
-      programs.length < sides.length &&
-      `Only the clients of ${listOf(programs)} choose their own nodes, retries and timeout.`,
+    withClientProgram.length > 0 &&
+      withClientProgram.length < sides.length &&
+      `Only the clients of ${listOf(withClientProgram)} choose their own nodes, retries and timeout.`,
     differ(checks) && "Not every check applies to every protocol.",
-  ].filter((one) => one !== false);
+  ].filter((caveat) => caveat !== false);
 }

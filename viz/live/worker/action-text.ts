@@ -32,7 +32,8 @@ export function actionText(action: Action, nameOf: (slot: number) => string): st
     case "twin":
       return `Start a twin of ${nameOf(action.slot)}, with the same identity and an empty disk`;
     case "partition": {
-      const members = (group: number) => action.groups.flatMap((one, slot) => (one === group ? [nameOf(slot)] : []));
+      const members = (group: number) =>
+        action.groups.flatMap((slotGroup, slot) => (slotGroup === group ? [nameOf(slot)] : []));
       const groups = [...new Set(action.groups)].map((group) => members(group).join(", "));
       return groups.length < 2 ? "Heal the network" : `Partition: ${groups.join(" | ")}`;
     }

@@ -1,4 +1,7 @@
-/** The arguments that the user gives an operation. */
+/**
+ * The arguments of the operations that the user starts: which ones the menu asks for (`argumentsAt`), how a script
+ * writes them (`argumentOf`), and whether a cluster accepts them (`misfitOf`).
+ */
 import { models, type Operation } from "../../../sim/check/index.ts";
 import type { Value } from "../../../sim/protocol.ts";
 import type { Argument, ClientSide } from "../../../sim/protocol/client-side.ts";
@@ -11,23 +14,25 @@ type Arguments = { readonly [operation: string]: Argument };
 const OF_REGISTER: Arguments = { write: { type: "value" }, cas: { type: "exchange" } };
 const ELEMENT: Argument = { type: "value", name: "element" };
 const MOST_CHOICES = 100;
+/** The operations for which the workload generates a new value. */
 const WITH_NEW_VALUE = ["write", "cas", "add", "send", "enqueue"];
 
 type Given = { readonly f: string; readonly value?: unknown };
 
+/** By operation. The protocol's own declarations override those of its data model. */
 export function argumentsAt(cluster: LiveCluster, node: number, key: string): Arguments {
   const { world, prepared } = cluster;
   if (prepared.writeStep !== undefined) return {};
   const client = world.protocol.client as ClientSide | undefined;
   const shown = () => (world.isUp(node) ? world.simulated(node).show() : undefined) ?? {};
-  const all = { ...ofModel(cluster, key), ...client?.arguments?.(key, shown(), world.config.options) };
-  const bounded = (one: Argument): Argument =>
-    one.choices ? { ...one, choices: one.choices.slice(0, MOST_CHOICES) } : one;
-  return Object.fromEntries(Object.entries(all).map(([f, one]) => [f, bounded(one)]));
+  const declared = { ...modelArguments(cluster, key), ...client?.arguments?.(key, shown(), world.config.options) };
+  const bounded = (argument: Argument): Argument =>
+    argument.choices ? { ...argument, choices: argument.choices.slice(0, MOST_CHOICES) } : argument;
+  return Object.fromEntries(Object.entries(declared).map(([f, argument]) => [f, bounded(argument)]));
 }
 
 /** The values of a queue or a log identify its items for the checks, so they stay generated. */
-function ofModel({ prepared, scripted, calls }: LiveCluster, key: string): Arguments {
+function modelArguments({ prepared, scripted, calls }: LiveCluster, key: string): Arguments {
   const completed = (f: string) =>
     [...scripted, ...calls.values()].filter(({ completion }) => completion?.kind === "ok" && completion.name === f);
   switch (prepared.scenario.model) {
@@ -52,15 +57,16 @@ function ofModel({ prepared, scripted, calls }: LiveCluster, key: string): Argum
   }
 }
 
-/** As a script has it. A `replace`, or a `cas` with only its new value, expects what its client saw last. */
+/** The argument as a script has it. A `replace`, or a `cas` with only a new value, expects what its client saw last. */
 export function argumentOf(
   { world, prepared }: LiveCluster,
   action: CallAction,
   client: number,
 ): Pick<CallAction, "value" | "index"> {
   const { f, key, value, index } = action;
-  const isPartial = f === "cas" ? !Array.isArray(value) : f === "replace" && prepared.scenario.model === "mv-register";
-  if (value !== undefined && isPartial) return { value: [world.clients[client]!.lastSeen(key), value] };
+  const lacksExpectedValue =
+    f === "cas" ? !Array.isArray(value) : f === "replace" && prepared.scenario.model === "mv-register";
+  if (value !== undefined && lacksExpectedValue) return { value: [world.clients[client]!.lastSeen(key), value] };
   return { ...(value !== undefined && { value }), ...(index !== undefined && { index }) };
 }
 
@@ -69,16 +75,20 @@ const numbersIn = (operations: readonly Given[]): number[] =>
     .flatMap(({ f, value }): unknown[] => (WITH_NEW_VALUE.includes(f) ? [value].flat() : []))
     .filter((value): value is number => Number.isSafeInteger(value));
 
-/** The workload counts from 1, and would repeat a chosen number. Undefined if none was chosen. */
+/**
+ * The lowest number that no operation has used. The workload counts from 1, so it could repeat a number that the user
+ * or the script chose. Undefined if none was chosen.
+ */
 export function unusedValue(
   { world, scripted, calls }: LiveCluster,
   f: string,
   chosen: readonly Given[],
 ): number | undefined {
-  if (!WITH_NEW_VALUE.includes(f) || numbersIn([...(world.config.workload.script ?? []), ...chosen]).length === 0)
-    return undefined;
+  if (!WITH_NEW_VALUE.includes(f)) return undefined;
+  if (numbersIn([...(world.config.workload.script ?? []), ...chosen]).length === 0) return undefined;
   // The random workload of a continued scenario has used numbers that are not listed here.
   if (world.config.workload.script === undefined) return undefined;
+
   const invoked = [...scripted, ...calls.values()].map(({ invocation }) => ({
     f: invocation.name,
     value: invocation.data,
@@ -89,13 +99,15 @@ export function unusedValue(
   return value;
 }
 
-/** Why this cluster cannot take the action's argument. */
+/** Why this cluster cannot take the action's argument, or undefined if it can. */
 export function misfitOf(cluster: LiveCluster, action: CallAction): string | undefined {
   const { scenario, operations } = cluster.prepared;
   const { f, key, value, index } = action;
-  if ((value === undefined && index === undefined) || !operations.includes(f)) return undefined;
+  const hasArgument = value !== undefined || index !== undefined;
+  if (!hasArgument || !operations.includes(f)) return undefined;
   // Beside a counter that takes an amount, another may ignore it.
   if (argumentsAt(cluster, 0, key)[f] === undefined) return `${f} takes no value`;
+
   const model = typeof scenario.model === "string" ? models[scenario.model] : undefined;
   if (model?.functions.includes(f) !== true) return undefined;
   if (index !== undefined) return `${f} takes no position`;

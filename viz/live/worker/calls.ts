@@ -1,4 +1,7 @@
-/** Follows the operations that the user starts, and words what each client got. */
+/**
+ * Follows the operations that the user starts ("calls"), and describes what each client got. An "obstacle" is a
+ * sentence about a fault that keeps an operation from completing, such as a partition.
+ */
 import { roleName } from "../../../sim/explain/names.ts";
 import { formatDuration } from "../../../sim/text/units.ts";
 import { isSameValue } from "../../../sim/explain/value.ts";
@@ -19,7 +22,7 @@ export interface Call {
   readonly contacted: number[];
   /** The role of the last of them at that time. */
   role?: string;
-  /** What stood in its way when it was last sent, and when it ended without success. */
+  /** The obstacle when it was last sent, and when it ended without success. */
   whenSent?: string | undefined;
   whenEnded?: string | undefined;
   isDropped?: boolean;
@@ -42,10 +45,12 @@ export class Calls implements TraceSink {
 
   event(event: TraceEvent): void {
     const { kind, operation } = event;
-    if (kind === "invoke" && this.isInvoking)
+    if (kind === "invoke" && this.isInvoking) {
       this.byOperation.set(operation, { invocation: { ...event }, contacted: [] });
+    }
     const call = this.byOperation.get(operation);
     if (call === undefined || call.completion !== undefined) return;
+
     const client = call.invocation.node;
     if (kind === "invoke") {
       if (this.#world().topology.hasPrograms) call.whenSent = obstacleNow(call, this.#world());
@@ -54,7 +59,8 @@ export class Calls implements TraceSink {
       call.role = String(this.#world().node(event.peer).standing().role ?? "");
       call.whenSent = obstacleNow(call, this.#world());
       call.isRetried = !call.hasReply;
-      call.isDropped = call.hasReply = false;
+      call.hasReply = false;
+      call.isDropped = false;
     } else if (kind === "deliver" && event.node === client) {
       call.hasReply = true;
       call.redirectedTo = Object(event.data).to ?? undefined;
@@ -71,6 +77,7 @@ function obstacleNow({ invocation: { name: f, key, node }, contacted }: Call, wo
   return obstacleOf({ f, key, client: world.nameOf(node), at: world.nameOf(contacted.at(-1) ?? node) }, world);
 }
 
+/** Why the call is slow or did not succeed, if that is known. */
 function reasonOf(call: Call, world: World): string | undefined {
   const { completion, whenSent, whenEnded, isDropped } = call;
   if (isDropped) return "The request or its reply was dropped.";
@@ -81,7 +88,7 @@ function reasonOf(call: Call, world: World): string | undefined {
   return latest ?? (whenSent && `When it was sent: ${whenSent}`);
 }
 
-const sentences = (...all: readonly (string | false | undefined)[]): string => all.filter(Boolean).join(" ");
+const sentences = (...parts: readonly (string | false | undefined)[]): string => parts.filter(Boolean).join(" ");
 
 /** Why a redirect ended the operation. */
 function declineText({ redirectedTo, role }: Call, node: string, world: World): string {
@@ -90,28 +97,36 @@ function declineText({ redirectedTo, role }: Call, node: string, world: World): 
   return `${decliner} redirected the request to ${redirectedTo}, but the client had no attempts left.`;
 }
 
+/** What the client got, or is still waiting for, with the reason. */
 export function outcomeOf(call: Call, world: World): Outcome {
   const { invocation, completion, contacted, role = "" } = call;
-  const [first, last] = [contacted[0], contacted.at(-1)].map((node) => world.nameOf(node ?? invocation.node));
+  const first = world.nameOf(contacted[0] ?? invocation.node);
+  const last = world.nameOf(contacted.at(-1) ?? invocation.node);
   const title = isLeading(role) ? `, the ${roleName(role, world.protocol)}` : "";
   const route = first !== last && `The client ${call.isRetried ? "retried at" : "was redirected to"} ${last}${title}.`;
+
   if (completion?.kind === "ok") {
     const took = `It took ${formatDuration(completion.time - invocation.time)}.`;
     const delay = world.topology.hasPrograms && reasonOf(call, world);
     return { state: "ok", text: resultText(invocation, completion), why: sentences(route, took, delay) };
   }
+
   const obstacle = reasonOf(call, world);
   const why = sentences(route, obstacle);
-  if (completion === undefined)
+  if (completion === undefined) {
     return { state: "pending", text: "waiting…", why: world.now - invocation.time > OVERDUE_NS ? why : "" };
+  }
+
   const { kind, reason } = completion;
   if (reason === "mismatch") return { state: "ok", text: "compare-and-set failed" };
   const { refusals = {} } = world.protocol;
   const refusal = Object.hasOwn(refusals, reason) && refusals[reason];
-  if (kind === "fail")
+  if (kind === "fail") {
     return { state: "failed", text: `failed: ${reason}`, why: sentences(route, obstacle ?? refusal) };
-  if (reason === "redirected")
-    return { state: "unknown", text: "not served", why: sentences(why, declineText(call, last!, world)) };
+  }
+  if (reason === "redirected") {
+    return { state: "unknown", text: "not served", why: sentences(why, declineText(call, last, world)) };
+  }
   return {
     state: "unknown",
     text: reason === "timeout" ? "timed out" : `unknown: ${reason}`,
@@ -126,9 +141,8 @@ function resultText({ name, data: input }: TraceEvent, { data: output }: TraceEv
   if (name === "read") return `read ${valueText(output)}`;
   if (name === "dequeue") return output === null ? "received nothing" : `received ${valueText(output)}`;
   if (name === "send" && typeof output === "number") return `sent ${valueText(input)}`;
-  const call =
-    input === null || name === "txn" || (typeof input === "object" && !Array.isArray(input))
-      ? name
-      : `${name} ${valueText(input)}`;
+
+  const omitsInput = input === null || name === "txn" || (typeof input === "object" && !Array.isArray(input));
+  const call = omitsInput ? name : `${name} ${valueText(input)}`;
   return output === null || isSameValue(input, output) ? `${call} ok` : `${call} → ${valueText(output)}`;
 }

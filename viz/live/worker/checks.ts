@@ -1,4 +1,7 @@
-/** Words the results of `InterimChecks` as chips and as steps of the story. */
+/**
+ * Describes the results of `InterimChecks` (the checks of a run that has not ended) for the live page: as one chip for
+ * each check, and as steps of the story. A check that does not apply to the protocol gets no chip.
+ */
 import { byCount, countOf, formatDuration } from "../../../sim/text/units.ts";
 import { balanceText, completedText } from "../../../sim/explain/work.ts";
 import { endedAs, workMetric } from "../../../sim/metrics/work/balance.ts";
@@ -23,10 +26,13 @@ export function checkViews(checks: InterimChecks, scenario: Scenario, levels: re
 function invariantsView(checks: InterimChecks, { protocol: { invariants = [] } }: Scenario): CheckView | undefined {
   const { name, verdict, detail } = checks.invariants();
   if (invariants.length === 0 && verdict === "pass") return undefined;
-  const items = invariants.map((one) => `${one.name}${one.onEnd ? " (complete only at the end of a run)" : ""}`);
+  const items = invariants.map(
+    (invariant) => `${invariant.name}${invariant.onEnd ? " (complete only at the end of a run)" : ""}`,
+  );
   return { name, verdict, detail, meaning: "The protocol's own rules, which are checked after every event:", items };
 }
 
+/** The chip for lost writes. Without a verdict, it appears only for a missing write or a replicated store. */
 function lossView(checks: InterimChecks, { protocol, model }: Scenario): CheckView | undefined {
   const name = "writes.lost";
   const { verdict, lost, missing } = checks.loss();
@@ -35,11 +41,13 @@ function lossView(checks: InterimChecks, { protocol, model }: Scenario): CheckVi
     return { name, verdict, detail: `${lostText(lost)}.${since}`, isPast: !missing };
   }
   if (verdict === "pass") return { name, verdict, detail: "No acknowledged write is lost." };
+
   if (missing !== null) {
     const detail =
       "An acknowledged write is on no running node. It counts as lost once all faults have ended and the cluster has recovered.";
     return { name, verdict, detail, isMissing: true };
   }
+
   if (protocol.replicated === undefined || !STORES.includes(model)) return undefined;
   const detail = "No write has been acknowledged yet, or the replicas' values do not show whether one is lost.";
   return { name, verdict, detail };
@@ -47,15 +55,20 @@ function lossView(checks: InterimChecks, { protocol, model }: Scenario): CheckVi
 
 function convergenceView(checks: InterimChecks, { world }: Scenario): CheckView | undefined {
   const { convergence, convergesWithinNs, convergenceVerdict: verdict } = checks;
-  if (convergence === undefined || (convergence.convergedAt === null && !convergence.isDiverged)) return undefined;
+  if (convergence === undefined) return undefined;
+  if (convergence.convergedAt === null && !convergence.isDiverged) return undefined;
+
   const meaning = `The replicas must agree within ${formatDuration(convergesWithinNs)} of the last update or fault.`;
   // Without clients there is no data, so "replicas" would mislead.
-  const plain = world.workload.clients === 0 && { label: convergence.isDiverged ? "not converged" : "converged" };
-  const about = { name: "converged", verdict, meaning, ...plain };
-  const running = checks.hasStoppedNode && { label: "running replicas agree" };
-  if (verdict === "pass") return { ...running, ...about, detail: "The running replicas agree now." };
-  if (verdict === "fail") return { ...about, detail: "The replicas still differ after that time." };
-  return { ...about, detail: "The replicas differ now, which is allowed until then." };
+  const labelWithoutData = world.workload.clients === 0 && {
+    label: convergence.isDiverged ? "not converged" : "converged",
+  };
+  const common = { name: "converged", verdict, meaning, ...labelWithoutData };
+  const labelWithStoppedNode = checks.hasStoppedNode && { label: "running replicas agree" };
+
+  if (verdict === "pass") return { ...labelWithStoppedNode, ...common, detail: "The running replicas agree now." };
+  if (verdict === "fail") return { ...common, detail: "The replicas still differ after that time." };
+  return { ...common, detail: "The replicas differ now, which is allowed until then." };
 }
 
 function workViews(checks: InterimChecks): CheckView[] {

@@ -8,9 +8,9 @@ const MOST_FREE = 6;
 /** By their position in the workload. Clients of each kind are among them. */
 export function shownClients({ world, prepared }: LiveCluster): number[] {
   const { clients, members } = world.config.workload;
-  const all = Array.from({ length: clients }, (_, client) => client);
-  if (prepared.hasLocalClients) return all;
-  const present = all.filter((client) => world.processOf(world.nodes.length + client)?.isThere !== false);
+  const indexes = Array.from({ length: clients }, (_, client) => client);
+  if (prepared.hasLocalClients) return indexes;
+  const present = indexes.filter((client) => world.processOf(world.nodes.length + client)?.isThere !== false);
   const driven = present.filter((client) => members?.[client]?.operations.length !== 0);
   const others = present.filter((client) => !driven.includes(client));
   return [...driven.slice(0, Math.max(MOST_FREE / 2, MOST_FREE - others.length)), ...others].slice(0, MOST_FREE);
@@ -18,7 +18,7 @@ export function shownClients({ world, prepared }: LiveCluster): number[] {
 
 export function operationsOfClient({ world, prepared }: LiveCluster, client: number): readonly string[] {
   const member = world.config.workload.members?.[client];
-  return prepared.operations.filter((f) => member?.operations.some((one) => one.f === f) !== false);
+  return prepared.operations.filter((f) => member?.operations.some((operation) => operation.f === f) !== false);
 }
 
 export function clientFor(cluster: LiveCluster, { slot, f, client: name }: CallAction): number | undefined {
@@ -39,6 +39,8 @@ export function shownViews(cluster: LiveCluster, views: readonly ClientView[]): 
     .filter(({ name }) => names.includes(name))
     .map((view) => {
       const program = world.processOf(world.endpoint(view.name));
-      return { ...view, status: program && (program.isRunning ? "up" : program.isUp ? "paused" : "down") };
+      if (!program) return { ...view, status: undefined };
+      const stopped = program.isUp ? "paused" : "down";
+      return { ...view, status: program.isRunning ? "up" : stopped };
     });
 }

@@ -1,4 +1,7 @@
-/** Which consistency levels a session shows, and which operations violate them. */
+/**
+ * Which consistency levels a live session checks, and which operations violate them. A "rejection" is one violation of
+ * a level, and its "culprit" is the operation whose completion revealed it, if the checker names one.
+ */
 import { guaranteedLevels } from "../../../sim/campaign/sweep/held.ts";
 import { operationsOf, type HistoryEvent, type Operation } from "../../../sim/check/history.ts";
 import { knownLevel } from "../../../sim/check/known-levels.ts";
@@ -28,16 +31,18 @@ const SHORT_HISTORY = 200;
 export function levelsOf(sides: readonly Prepared[]): string[][] {
   const wanted = sides.flatMap(({ scenario, writeStep }) => {
     const { model } = scenario;
-    const own = promisedLevels(scenario);
-    const usual = STORES.includes(model) ? ["linearizable"] : writeStep === undefined ? [] : ["serializable"];
-    return [...usual, ...own.filter((level) => !AT_END.includes(level))];
+    const guaranteed = promisedLevels(scenario);
+    let usual = writeStep === undefined ? [] : ["serializable"];
+    if (STORES.includes(model)) usual = ["linearizable"];
+    return [...usual, ...guaranteed.filter((level) => !AT_END.includes(level))];
   });
   return sides.map((side) => [...new Set(wanted)].filter((level) => accepts(side, level)));
 }
 
 const promisedLevels = (scenario: Scenario): string[] =>
-  guaranteedChecks(scenario).flatMap((one) => (one.type === "consistency" && one.holds ? one.level : []));
+  guaranteedChecks(scenario).flatMap((check) => (check.type === "consistency" && check.holds ? check.level : []));
 
+/** Whether a scenario for this side may expect the level. */
 function accepts({ parseWith }: Prepared, level: string): boolean {
   try {
     parseWith({ expect: { [level]: true } });
@@ -52,7 +57,8 @@ function guaranteeOf(level: string, scenario: Scenario): Guarantee {
   const { protocol, mutant } = scenario;
   if ((protocol.promises ?? protocol.promisesWith) === undefined) return "undeclared";
   if (!promisedLevels(scenario).some((name) => implies(name, level))) return "none";
-  return mutant !== undefined || guaranteedLevels(scenario).some((name) => implies(name, level)) ? "given" : "weakened";
+  const holdsWithOptions = mutant !== undefined || guaranteedLevels(scenario).some((name) => implies(name, level));
+  return holdsWithOptions ? "given" : "weakened";
 }
 
 export interface Rejection {
@@ -101,24 +107,33 @@ export class Consistency {
     return views;
   }
 
-  /** A checker reports one violation. A read has no effect, so leaving out a rejected one uncovers the next. */
+  /**
+   * Adds the level's violations to `rejections`. A checker reports only one. A read has no effect, so leaving out a
+   * rejected read uncovers the next violation. The search stops at a culprit that is not a read.
+   */
   #search(level: string, checks: InterimChecks, calls: readonly Call[]): Omit<CheckView, "name"> | undefined {
     const ended = calls.filter(({ completion }) => completion !== undefined).length;
     if (this.#searched.get(level) === ended) return undefined;
+
     const { history } = checks;
-    for (let checked = 0; checked < MOST_RECHECKED;) {
-      const culprits = this.rejections.filter((one) => one.level === level).map(({ culprit }) => culprit);
-      if (culprits.some((one) => one?.f !== "read")) break;
-      const omitted = new Set(culprits.flatMap((one) => [one?.invokeEvent, one?.returnEvent]));
+    let checked = 0;
+    while (checked < MOST_RECHECKED) {
+      const culprits = this.rejections.filter((rejection) => rejection.level === level).map(({ culprit }) => culprit);
+      if (culprits.some((culprit) => culprit?.f !== "read")) break;
+      const omitted = new Set(culprits.flatMap((culprit) => [culprit?.invokeEvent, culprit?.returnEvent]));
       const relevant = culprits.length === 0 ? history : withoutGeneratedReads(history, calls);
       const rest = relevant.filter(({ event }) => !omitted.has(event));
       checked += rest.length;
       if (culprits.length > 0) this.#searched.set(level, ended);
-      if (!rest.some(({ type, f, error }) => (type === "ok" && f !== "write") || error === "mismatch"))
-        return { verdict: "unknown", needsRead: true, detail: NO_READ };
+
+      const hasResultToCheck = rest.some(
+        ({ type, f, error }) => (type === "ok" && f !== "write") || error === "mismatch",
+      );
+      if (!hasResultToCheck) return { verdict: "unknown", needsRead: true, detail: NO_READ };
       const found = checks.level(level, rest);
       const { verdict, detail } = judgeVerdict(level, true, found);
       if (verdict !== "fail") return { verdict, detail };
+
       const guarantee = this.levels.get(level)!;
       const blamed = this.#blame(found, operationsOf(rest), checks);
       const at = (level === "linearizable" ? blamed.culprit?.returnedAt : undefined) ?? history.at(-1)!.time!;
@@ -128,13 +143,16 @@ export class Consistency {
     return undefined;
   }
 
+  /** Finds a violation's culprit, and classifies it: a stale read, a read of merged updates, or neither. */
   #blame({ failure }: Verdict, operations: readonly Operation[], checks: InterimChecks) {
     const model = this.#model;
     const culprit = operations.find(({ returnEvent }) => returnEvent >= 0 && returnEvent === failure?.event);
     const isPlausible = culprit?.f === "read" && STORES.includes(model) && !isInvented(culprit, operations, model);
     const isMerged = isPlausible && MERGING.includes(model) && checks.invokedInAgreement.has(culprit.invokeEvent);
     const isStale = isPlausible && !isMerged;
-    const involved = isStale ? (failure?.operations ?? []).map((position) => operations[position]!) : [];
+
+    const positions = isStale ? (failure?.operations ?? []) : [];
+    const involved = positions.map((position) => operations[position]!);
     const missed = involved.find(
       ({ f, input, returned }) => f === "write" && input !== culprit!.output && returned < culprit!.invoked,
     );
@@ -151,19 +169,22 @@ function withoutGeneratedReads(history: readonly HistoryEvent[], calls: readonly
 
 /** Whether a read returned something that no client has written, which is worse than stale. */
 function isInvented({ key, output, returned }: Operation, operations: readonly Operation[], model: unknown): boolean {
-  const updates = operations.filter((one) => one.key === key && one.f !== "read" && one.invoked < returned);
-  if (model === "counter")
+  const updates = operations.filter((update) => update.key === key && update.f !== "read" && update.invoked < returned);
+  if (model === "counter") {
     return Math.abs(Number(output)) > updates.reduce((sum, { input }) => sum + Math.abs(Number(input ?? 1)), 0);
+  }
   const written = new Set(updates.flatMap(({ input }) => input));
   return [output ?? []].flat().some((value) => !written.has(value));
 }
 
 /** Whether a read of a counter or a set would be stale if it returned this value now. */
 export function isBehind(checks: InterimChecks, { model }: Scenario, key: string, value: unknown): boolean {
-  if (!MERGING.includes(model) || !checks.convergence?.isDiverged || checks.historyLength > SHORT_HISTORY) return false;
-  const updates = checks.history.filter((one) => one.key === key && one.f !== "read");
+  if (!MERGING.includes(model) || !checks.convergence?.isDiverged) return false;
+  if (checks.historyLength > SHORT_HISTORY) return false;
+  const updates = checks.history.filter((event) => event.key === key && event.f !== "read");
   if (updates.length === 0) return false;
-  const process = Math.max(...updates.map((one) => Number(one.process))) + 1;
+  // Appends an imaginary read by a new process, and checks that history.
+  const process = Math.max(...updates.map((event) => Number(event.process))) + 1;
   const read = { process, f: "read", key, time: updates.at(-1)!.time! + 1 };
   const events = [
     { ...read, type: "invoke", value: null },

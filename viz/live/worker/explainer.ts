@@ -1,4 +1,7 @@
-/** Explains a live cluster's latest steps, and what a message in flight will do when it arrives. */
+/**
+ * Explains a live cluster's latest steps, and what a message in flight will do when it arrives. A step is an event with
+ * the protocol's handler calls that it caused. Handler calls are recorded only during `follow` and `forecast`.
+ */
 import { describeEvent } from "../../../sim/explain/event.ts";
 import { listOf } from "../../../sim/explain/value.ts";
 import type { AnyProtocol } from "../../../sim/protocol.ts";
@@ -20,7 +23,7 @@ interface Entry {
 const MOST_ENTRIES = 30;
 /** A message to a paused node is never handled, so a forecast has to end. */
 const FORECAST_STEPS = 3000;
-/** The step that caused these describes them. */
+/** These kinds of events get no entry, because the step that caused them describes them. */
 const EFFECT_KINDS = ["send", "persist", "write", "emit", "fault", "faultEnd"];
 
 const MOST_IDLE_STEPS = 100;
@@ -31,18 +34,20 @@ const isIdleTimer = ({ event, calls }: Entry): boolean =>
 export class Explainer {
   readonly recorder: HandlerRecorder;
   readonly #header: TraceHeader;
-  /** Whether the last `follow` had a step to show, or only timers that did nothing. */
+  /** Whether the last `follow` had a step to show. */
   wasActive = false;
+  /** Whether the last `follow` had only timers that did nothing. */
   wasIdle = false;
   #entries: readonly Entry[] = [];
   /** The world's count of events when `#entries` was last complete. */
-  #upTo = 0;
+  #eventCount = 0;
 
   constructor(protocol: AnyProtocol, header: TraceHeader) {
     this.recorder = new HandlerRecorder(protocol);
     this.#header = header;
   }
 
+  /** Runs `act`, and keeps the steps that happen during it. */
   follow(world: World, act: () => void): void {
     const earlier = this.#current(world);
     const entries = this.#entriesOf(this.recorder.record(world, act));
@@ -50,7 +55,7 @@ export class Explainer {
     this.wasActive = active.length > 0;
     this.wasIdle = entries.length > 0 && !this.wasActive;
     this.#entries = [...earlier, ...active].slice(-MOST_ENTRIES);
-    this.#upTo = world.events;
+    this.#eventCount = world.events;
   }
 
   /** Oldest first. None after events that were not followed, as in a skip. */
@@ -69,6 +74,7 @@ export class Explainer {
       if (other === message && (kind === "deliver" || kind === "drop")) end = id;
     };
     const world = original.copy({ sinks: [this.recorder, { event }], invariants: false });
+
     let steps = 0;
     const run = () => withoutMachine(() => world.runWhile(() => end === undefined && steps++ < FORECAST_STEPS));
     const { events, calls } = this.recorder.record(world, run, { wants: (id) => id === end });
@@ -77,7 +83,7 @@ export class Explainer {
   }
 
   #current(world: World): readonly Entry[] {
-    return world.events === this.#upTo ? this.#entries : [];
+    return world.events === this.#eventCount ? this.#entries : [];
   }
 
   #explained(entry: Entry | undefined): ExplainedStep | undefined {
@@ -86,14 +92,17 @@ export class Explainer {
     );
   }
 
-  #entriesOf({ events, calls: all }: Recorded): Entry[] {
+  /** An entry for each of the latest steps. If there are only effects, those get the entries. */
+  #entriesOf({ events, calls: allCalls }: Recorded): Entry[] {
     const { protocol } = this.recorder;
-    const handled = new Set(all.map(({ event }) => event));
-    const steps = events.filter(
-      ({ kind, cause }) => !EFFECT_KINDS.includes(kind) && !(kind === "crash" && handled.has(cause)),
-    );
+    const handled = new Set(allCalls.map(({ event }) => event));
+    const steps = events.filter(({ kind, cause }) => {
+      const isCausedByHandler = kind === "crash" && handled.has(cause);
+      return !EFFECT_KINDS.includes(kind) && !isCausedByHandler;
+    });
+
     return (steps.length > 0 ? steps : events).slice(-MOST_ENTRIES).map((event) => {
-      const calls = all.filter((call) => call.event === event.id);
+      const calls = allCalls.filter((call) => call.event === event.id);
       if (calls.length > 0) return { event, calls, sentence: sentenceOfCalls(calls, protocol) };
       if (event.kind === "synced") return { event, calls, sentence: this.#syncText(event, events) };
       return { event, calls, sentence: `${describeEvent(event, this.#header, protocol.words)}.` };
@@ -101,11 +110,11 @@ export class Explainer {
   }
 
   #syncText({ id, node, time }: TraceEvent, events: readonly TraceEvent[]): string {
-    const held = events.filter(
-      (one) => one.kind === "send" && one.node === node && one.time === time && one.id > id && one.cause < id,
-    );
-    const names = listOf([...new Set(held.map(({ name }) => name))]);
-    const release = held.length === 0 ? "" : `, and releases the ${names} that waited for it`;
+    // The messages that waited for the sync leave right after it, but their cause is earlier.
+    const sendsNow = events.filter((event) => event.kind === "send" && event.node === node && event.time === time);
+    const released = sendsNow.filter((send) => send.id > id && send.cause < id);
+    const names = listOf([...new Set(released.map(({ name }) => name))]);
+    const release = released.length === 0 ? "" : `, and releases the ${names} that waited for it`;
     return `${this.#header.nodes[node]} completes a disk sync${release}.`;
   }
 }

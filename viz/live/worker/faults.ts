@@ -1,4 +1,4 @@
-/** The faults that an action stands for, each as a scenario writes it and as the world takes it. */
+/** Translates an action into faults, each in two forms: as a scenario writes it, and as the world takes it. */
 import { kindsWhere } from "../../../sim/faults/kinds.ts";
 import { formatDuration } from "../../../sim/scenario/values/quantities.ts";
 import type { FaultConfig, Selector } from "../../../sim/world/config.ts";
@@ -10,7 +10,7 @@ export interface LiveFault extends Pick<FaultConfig, "kind" | "name" | "params">
   readonly item: { readonly [key: string]: unknown };
 }
 
-const one = (node: string): Selector => ({ type: "node", node });
+const selectorOf = (node: string): Selector => ({ type: "node", node });
 
 function fault(kind: string, written: unknown, value: unknown, name?: string, beside?: object): LiveFault {
   return { kind, name, params: { value, ...beside }, item: { [kind]: written, ...beside, ...(name && { name }) } };
@@ -18,8 +18,8 @@ function fault(kind: string, written: unknown, value: unknown, name?: string, be
 
 const heal = (name: string): LiveFault => fault("heal", name, name);
 
-const pause = (node: string): LiveFault => fault("pause", node, one(node), `${node} paused`);
-const list = (names: readonly string[]): Selector => ({ type: "list", of: names.map(one) });
+const pause = (node: string): LiveFault => fault("pause", node, selectorOf(node), `${node} paused`);
+const list = (names: readonly string[]): Selector => ({ type: "list", of: names.map(selectorOf) });
 const linkName = (a: string, b: string): string => `link ${[a, b].toSorted().join(" ")} cut`;
 
 const PARTITIONS = kindsWhere(({ effect }) => effect === "partition");
@@ -63,7 +63,7 @@ export class LiveFaults {
 
   onMessage({ type, from, to, message, nth }: Extract<Action, { nth: number }>): LiveFault[] {
     const written = { from, to, message, nth };
-    const value = { ...written, from: one(from), to: one(to) };
+    const value = { ...written, from: selectorOf(from), to: selectorOf(to) };
     if (type === "drop") return [fault("dropMessage", written, value)];
     return [fault("delayMessage", { ...written, by: formatDuration(DELAY_NS) }, { ...value, by: DELAY_NS })];
   }
@@ -71,12 +71,12 @@ export class LiveFaults {
   /** `node` may also be a client that runs a program. */
   onNode(action: NodeAction, node: string): LiveFault[] {
     const down = `${node} down`;
-    const restart = fault("restart", node, one(node));
+    const restart = fault("restart", node, selectorOf(node));
     switch (action.type) {
       case "crash":
-        return [fault("crash", node, one(node), down, { lose: "unsynced" }), ...this.#resume(node)];
+        return [fault("crash", node, selectorOf(node), down, { lose: "unsynced" }), ...this.#resume(node)];
       case "wipe":
-        return [fault("crash", node, one(node), down, { lose: "disk" }), ...this.#resume(node), heal(down)];
+        return [fault("crash", node, selectorOf(node), down, { lose: "disk" }), ...this.#resume(node), heal(down)];
       case "restart":
         return [this.#isActive(down) ? heal(down) : restart, ...this.#resume(node)];
       case "pause":
@@ -84,12 +84,12 @@ export class LiveFaults {
       case "resume":
         return this.#resume(node);
       case "twin":
-        return this.#world.config.twins?.includes(node) ? [fault("twin", node, one(node))] : [];
+        return this.#world.config.twins?.includes(node) ? [fault("twin", node, selectorOf(node))] : [];
       case "skew":
-        return [fault("skew", { nodes: node, by: formatDuration(SKEW_NS) }, { nodes: one(node), by: SKEW_NS })];
+        return [fault("skew", { nodes: node, by: formatDuration(SKEW_NS) }, { nodes: selectorOf(node), by: SKEW_NS })];
       case "fire": {
         const timer = { timer: action.timer, ...(action.key !== "" && { key: action.key }) };
-        return [fault("fireTimer", { nodes: node, ...timer }, { nodes: one(node), ...timer })];
+        return [fault("fireTimer", { nodes: node, ...timer }, { nodes: selectorOf(node), ...timer })];
       }
     }
   }

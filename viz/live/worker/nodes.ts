@@ -1,4 +1,7 @@
-/** What the page draws of each node, read from what its protocol shows and declares in `drawn`. */
+/**
+ * What the live page draws of each node: its status, role, term, timers and value of the selected key. These are read
+ * from the state that the protocol's `show` returns, guided by its `drawn` declaration.
+ */
 import { Log } from "../../../sim/data/log.ts";
 import { SortedMap } from "../../../sim/data/sorted-map.ts";
 import type { SimulatedNode } from "../../../sim/world/node/simulated-node.ts";
@@ -30,22 +33,26 @@ export function nodeViews(cluster: LiveCluster, key: string): NodeView[] {
     const shown: Shown = attempt(() => node.show()) ?? {};
     return { node, shown, ...standingOf(shown, index, world) };
   });
-  const [pending, overwritten] = [world.pendingEvents(), overwrittenValues(cluster, key)];
+  const pending = world.pendingEvents();
+  const overwritten = overwrittenValues(cluster, key);
+
   return nodes.map(({ node, shown, role, term }, slot): NodeView => {
     const replica = holds(node, key) ? attempt(() => replicaOf(node, shown, key, cluster)) : undefined;
+    const stopped = node.isUp ? "paused" : "down";
+
+    let value = "";
+    if (replica) value = replicaText(key, replica.value);
+    else if (!holds(node, key) && node.isUp && prepared.operations.length > 0) value = "not a replica";
+
     return {
       name: node.id,
-      status: node.isRunning ? "up" : node.isUp ? "paused" : "down",
+      status: node.isRunning ? "up" : stopped,
       role,
       term,
       skewNs: node.clockNow - world.now,
       timers: timersOf(node, pending, world.now),
       operations: slot < prepared.servers ? prepared.operations : [],
-      value: replica
-        ? replicaText(key, replica.value)
-        : holds(node, key) || !node.isUp || prepared.operations.length === 0
-          ? ""
-          : "not a replica",
+      value,
       isStale:
         replica !== undefined &&
         (overwritten.has(replica.value ?? null) || isBehind(cluster.checks, prepared.scenario, key, replica.value)),
@@ -53,14 +60,22 @@ export function nodeViews(cluster: LiveCluster, key: string): NodeView[] {
   });
 }
 
+/** A node's role and term, and the part that they come from. A node that shows no role gets its declared one. */
 export function standingOf(shown: Shown, node: number, { protocol, config }: World) {
   const declared = config.roles?.[node];
   // A controller takes its role from the part that it runs.
   const parts = protocol.roles?.[declared ?? ""]?.parts ?? [];
-  const part = parts.find((one) => shown[`${one}/role`] === "leader") ?? parts.find((one) => `${one}/role` in shown);
-  const [role, term] = ["role", "term"].map((field) => shown[part === undefined ? field : `${part}/${field}`]);
+  const part =
+    parts.find((name) => shown[`${name}/role`] === "leader") ?? parts.find((name) => `${name}/role` in shown);
+  const prefix = part === undefined ? "" : `${part}/`;
+  const role = shown[`${prefix}role`];
+  const term = shown[`${prefix}term`];
+
   const { first, others, last } = protocol.drawn?.roles ?? {};
-  const placed = (node === 0 ? first : node === config.nodes.length - 1 ? last : undefined) ?? others;
+  let placed = node === config.nodes.length - 1 ? last : undefined;
+  if (node === 0) placed = first;
+  placed ??= others;
+
   return {
     part,
     role: typeof role === "string" ? role : (declared ?? placed ?? ""),
@@ -68,6 +83,7 @@ export function standingOf(shown: Shown, node: number, { protocol, config }: Wor
   };
 }
 
+/** A few of the node's timers: election timers first, and then the shortest. */
 function timersOf(node: SimulatedNode, pending: ReturnType<World["pendingEvents"]>, now: number): TimerView[] {
   const due = new Map(pending.map(({ handle, time }) => [handle, time]));
   return node.timers
@@ -76,24 +92,28 @@ function timersOf(node: SimulatedNode, pending: ReturnType<World["pendingEvents"
     .slice(0, MOST_TIMERS);
 }
 
-const entryIn = (held: any, key: string): any => (held instanceof SortedMap ? held.get(key) : held?.[key]);
+const entryIn = (store: any, key: string): any => (store instanceof SortedMap ? store.get(key) : store?.[key]);
 
+/** Whether the node is a replica of the key. It is, unless the protocol says otherwise. */
 export const holds = ({ acting }: SimulatedNode, key: string): boolean =>
   attempt(() => acting?.protocol.holds?.(acting.state, key)) !== false;
 
 const replicaText = (key: string, value: unknown): string =>
   `${key} ${(value ?? null) === null ? "" : "= "}${valueText(value)}`;
 
+/** The node's value of the key, or undefined if the protocol has no keyed store to read it from. */
 function replicaOf({ acting }: SimulatedNode, shown: Shown, key: string, { prepared }: LiveCluster) {
   if (acting === undefined || prepared.operations.length === 0) return undefined;
   const { protocol } = acting;
   const { field, value = "value" } = protocol.drawn?.replicas ?? {};
   if (field === undefined && prepared.scenario.model !== "kv") return undefined;
+
   const stores = field === undefined ? [acting.replicated()] : [field].flat().map((name) => shown[name]);
   const isKeyed = (store: unknown) => store === Object(store) && !(store instanceof Log) && !Array.isArray(store);
-  if (!stores.some(isKeyed) || (protocol.replicated !== undefined && acting.replicated() === undefined))
-    return undefined;
-  const entry = stores.map((store) => entryIn(store, key)).find((one) => one !== undefined);
+  if (!stores.some(isKeyed)) return undefined;
+  if (protocol.replicated !== undefined && acting.replicated() === undefined) return undefined;
+
+  const entry = stores.map((store) => entryIn(store, key)).find((candidate) => candidate !== undefined);
   // Without a model, the protocol may store its data under keys of its own.
   if (entry === undefined && prepared.scenario.model === undefined) return undefined;
   return { value: value in Object(entry) ? entry[value] : entry };
@@ -105,12 +125,15 @@ function overwrittenValues({ scripted, calls }: LiveCluster, key: string): Set<u
   const writes = ofKey.filter(({ invocation, completion }) => invocation.name === "write" && completion?.kind === "ok");
   const latest = writes.at(-1)?.invocation;
   if (latest === undefined) return new Set();
+
   const older = writes.filter(({ completion }) => completion!.id < latest.id).map(({ invocation }) => invocation.data);
   const stale = new Set(ofKey.some(({ invocation }) => invocation.name === "delete") ? older : [null, ...older]);
+
   // An old value may have been written again.
   for (const { invocation, completion } of ofKey) {
     const { name, data } = invocation;
-    if (completion?.kind === "fail" || (completion?.kind === "ok" && completion.id < latest.id)) continue;
+    const isSuperseded = completion?.kind === "ok" && completion.id < latest.id;
+    if (completion?.kind === "fail" || isSuperseded) continue;
     if (name === "write") stale.delete(data);
     else if (name === "cas" && Array.isArray(data)) stale.delete(data[1]);
   }

@@ -5,14 +5,18 @@ import { formatDuration, formatDurationRange, formatRatio } from "../../../sim/s
 import type { OptionView } from "../wire.ts";
 
 export function optionViews({ options = {}, mutants = {} }: AnyProtocol): OptionView[] {
-  const own = Object.entries(options as { readonly [name: string]: Shape }).flatMap(([name, whole]) => {
-    const shape = whole.type === "either" ? whole.scalar : whole;
+  const views = Object.entries(options as { readonly [name: string]: Shape }).flatMap(([name, declared]) => {
+    const shape = declared.type === "either" ? declared.scalar : declared;
     if (["fields", "list", "map"].includes(shape.type)) return [];
-    const choices = shape.type === "choice" ? shape.of : shape.type === "boolean" ? ["true", "false"] : undefined;
-    return [{ name, summary: whole.summary ?? "", usual: defaultText(shape), choices }];
+    let choices: OptionView["choices"];
+    if (shape.type === "choice") choices = shape.of;
+    else if (shape.type === "boolean") choices = ["true", "false"];
+    return [{ name, summary: declared.summary ?? "", usual: defaultText(shape), choices }];
   });
   const choices = Object.keys(mutants);
-  return choices.length === 0 ? own : [{ name: "mutant", summary: "A bug to inject.", usual: "none", choices }, ...own];
+  return choices.length === 0
+    ? views
+    : [{ name: "mutant", summary: "A bug to inject.", usual: "none", choices }, ...views];
 }
 
 function defaultText(shape: Shape): string {

@@ -1,4 +1,7 @@
-/** Plays a scenario's workload and faults in a live world, until the user takes over. */
+/**
+ * Plays a scenario's workload and faults in a live world, until the user takes over. From then on the world holds back
+ * the scenario's planned events. A scenario's `luck` lists the times at which its random streams are reseeded.
+ */
 import { faultsOf, without, type Fields, type ScenarioData } from "../../../sim/campaign/shrink/data.ts";
 import { withoutMachine } from "../../../sim/platform/guard.ts";
 import { headerOf } from "../../../sim/run/header.ts";
@@ -16,6 +19,7 @@ import { LiveError, type Prepared } from "./setup.ts";
 /** Rewinding repeats the run, so its length is bounded. */
 const MOST_EVENTS = 1_000_000;
 
+/** The events that the scenario plans: operations, faults, and the final reads (`lastLook`). */
 const isPlanned = ({ type }: WorldEvent): boolean => type === "arrival" || type === "fault" || type === "lastLook";
 
 export class Playback {
@@ -30,12 +34,14 @@ export class Playback {
     this.takeoverNs = takeoverNs;
   }
 
+  /** Runs the world up to this time, stopping on the way for each reseeding and for the takeover. */
   advanceTo(time: number): void {
     while ((this.#reseeds[0]?.fromNs ?? Infinity) <= Math.min(time, this.takeoverNs)) {
       const { fromNs, seed } = this.#reseeds.shift()!;
       this.#runUntil(fromNs);
       this.#world.streams.renew(seed);
     }
+
     if (time >= this.takeoverNs && this.#world.supervisor.holdsBack === undefined) {
       this.#runUntil(this.takeoverNs);
       this.#world.supervisor.holdsBack = isPlanned;
@@ -44,33 +50,38 @@ export class Playback {
   }
 
   #runUntil(time: number): void {
-    if (!withoutMachine(() => this.#world.runUntil(time, MOST_EVENTS - this.#world.events)))
+    const hasReached = withoutMachine(() => this.#world.runUntil(time, MOST_EVENTS - this.#world.events));
+    if (!hasReached) {
       throw new LiveError("the session has reached its limit of a million events; rewind, or start over");
+    }
   }
 }
 
-/** They describe the whole of the original run. */
+/** The scenario keys that describe the whole original run, and so do not apply to a part of it. */
 const OF_WHOLE_RUN = ["stop", "slices", "sometimes", "alerts", "slo"];
+/** The workload keys that generate operations, which a script replaces. */
 const OF_GENERATOR = ["rate", "think", "bursts", "arrivals", "keys", "operations", "txn", "inTurn", "crossShard"];
 
 /** The part of the scenario that has run: the faults that have started, and these operations as a script. */
 export function playedData({ data }: Prepared, world: World, invocations: readonly TraceEvent[]): ScenarioData {
   const unstarted = new Set(world.schedules.unstarted.map(({ index }) => index));
   const served = operationsOf(world.protocol);
-  const written = new Map(
+  const stepByOperation = new Map(
     world.clients.flatMap(({ scripted }) => [...scripted].map(([step, id]) => [id, step] as const)),
   );
+
   const script = invocations
     .filter(({ name }) => served.includes(name))
     .map(({ time, node, name, key, data: input, operation }): Fields => {
       const isChosen = name === "transfer" || world.protocol.takes?.[name] !== undefined;
-      const step = written.get(operation);
+      const step = stepByOperation.get(operation);
       const { to, index } = step ?? {};
       const value = step === undefined && isChosen ? input : step?.value;
-      const about = name === "txn" && Array.isArray(input) ? input.map(([f, of]) => `${f} ${of}`) : key;
+      const argument = name === "txn" && Array.isArray(input) ? input.map(([f, stepKey]) => `${f} ${stepKey}`) : key;
       const target = to === undefined ? undefined : world.nameOf(to);
-      return { at: formatDuration(time), client: world.nameOf(node), [name]: about, to: target, value, index };
+      return { at: formatDuration(time), client: world.nameOf(node), [name]: argument, to: target, value, index };
     });
+
   const workload = without(data.workload ?? {}, ...OF_GENERATOR, "from", "until", "warmup", "final");
   return {
     ...without(data, ...OF_WHOLE_RUN),
@@ -79,7 +90,7 @@ export function playedData({ data }: Prepared, world: World, invocations: readon
   };
 }
 
-/** The digest that `run` gives these data; undefined if they are no valid scenario. */
+/** The digest that `run` would give this scenario, or undefined if the scenario is invalid. */
 export function digestOf(data: ScenarioData, prepared: Prepared): string | undefined {
   try {
     const cleared = Object.fromEntries(Object.keys(prepared.data).map((key) => [key, undefined]));

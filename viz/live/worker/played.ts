@@ -9,13 +9,16 @@ export function playedSteps(sides: readonly Side[]): Step[] {
   const playing = sides.filter(({ cluster }) => cluster.prepared.takeoverNs !== undefined);
   if (playing.length === 0) return [];
   const faults = sides.map((side) => (playing.includes(side) ? faultSteps(side) : []));
-  const isShared = ({ at, text }: Step) => faults.every((all) => all.some((one) => one.at === at && one.text === text));
-  const own = faults.flatMap((all, side) => all.filter((step) => !isShared(step)).map((step) => ({ ...step, side })));
+  const isShared = ({ at, text }: Step) =>
+    faults.every((steps) => steps.some((step) => step.at === at && step.text === text));
+  const perSide = faults.flatMap((steps, side) =>
+    steps.filter((step) => !isShared(step)).map((step) => ({ ...step, side })),
+  );
   const { playback, world } = playing[0]!.cluster;
   const end: Step = { at: playback.takeoverNs, kind: "action", text: "You take over: click a node" };
   return [
     ...faults[0]!.filter(isShared),
-    ...own,
+    ...perSide,
     ...callSteps(playing[0]!, sides),
     ...(world.now < end.at ? [] : [end]),
   ];

@@ -1,4 +1,7 @@
-/** Checks a recording, which comes from a link. */
+/**
+ * Validates a recording, which comes from a link and so may contain anything. Each action may have only the fields
+ * of its type, and must come more than `ACTION_NS` after the previous one.
+ */
 import { MOST_NODES, MOST_SIDES, type Action, type Recording } from "../wire.ts";
 import { LiveError, LONGEST_NS } from "./setup.ts";
 
@@ -6,19 +9,21 @@ import { LiveError, LONGEST_NS } from "./setup.ts";
 export const ACTION_NS = 1000;
 export const MOST_ACTIONS = 5000;
 
-const isBelow = (limit: number) => (value: unknown) =>
+const isIndexBelow = (limit: number) => (value: unknown) =>
   Number.isInteger(value) && Number(value) >= 0 && Number(value) < limit;
 const isText = (value: unknown): boolean => typeof value === "string";
-const isTime = isBelow(Number.MAX_SAFE_INTEGER);
+const isTime = isIndexBelow(Number.MAX_SAFE_INTEGER);
 const isKey = (value: unknown): boolean => isText(value) && value !== "";
 const optional = (isValid: (value: unknown) => boolean) => (value: unknown) => value === undefined || isValid(value);
 
-function fieldsOf(sides: number): { readonly [Type in Action["type"]]: { [field: string]: (value: any) => boolean } } {
-  const [slot, side] = [isBelow(MOST_NODES), isBelow(sides)];
-  const [node, message] = [
-    { slot },
-    { side, from: isText, to: isText, message: isText, nth: (nth: number) => isTime(nth) && nth > 0 },
-  ];
+/** For each type of action, a test for each of its fields. */
+function validatorsOf(sides: number): {
+  readonly [Type in Action["type"]]: { [field: string]: (value: any) => boolean };
+} {
+  const slot = isIndexBelow(MOST_NODES);
+  const side = isIndexBelow(sides);
+  const node = { slot };
+  const message = { side, from: isText, to: isText, message: isText, nth: (nth: number) => isTime(nth) && nth > 0 };
   return {
     crash: node,
     restart: node,
@@ -42,21 +47,27 @@ function fieldsOf(sides: number): { readonly [Type in Action["type"]]: { [field:
 export function checkRecording(recording: Recording): void {
   const { setups, actions, now = 0, key } = Object(recording);
   const damaged = new LiveError("the session in this link is damaged, or comes from a newer version");
-  if (!Array.isArray(setups) || !Array.isArray(actions) || actions.length > MOST_ACTIONS || !isTime(now)) throw damaged;
-  if (setups.length === 0 || setups.length > MOST_SIDES)
+  if (!Array.isArray(setups) || !Array.isArray(actions)) throw damaged;
+  if (actions.length > MOST_ACTIONS || !isTime(now)) throw damaged;
+  if (setups.length === 0 || setups.length > MOST_SIDES) {
     throw new LiveError(`a live session has 1 to ${MOST_SIDES} protocols, not ${setups.length}`);
-  if (!setups.every((setup) => isText(setup?.protocol) && optional(isBelow(Infinity))(setup.takeover))) throw damaged;
-  if (!optional(isKey)(key)) throw damaged;
-  if (setups.every(({ takeover }) => takeover === undefined) && Math.max(now, actions.at(-1)?.at ?? 0) > LONGEST_NS)
+  }
+
+  if (!setups.every((setup) => isText(setup?.protocol) && optional(isIndexBelow(Infinity))(setup.takeover))) {
     throw damaged;
-  const known = new Map(Object.entries(fieldsOf(setups.length)));
+  }
+  if (!optional(isKey)(key)) throw damaged;
+  const continuesScenario = setups.some(({ takeover }) => takeover !== undefined);
+  if (!continuesScenario && Math.max(now, actions.at(-1)?.at ?? 0) > LONGEST_NS) throw damaged;
+
+  const validatorsByType = new Map(Object.entries(validatorsOf(setups.length)));
   let earliest = ACTION_NS;
   for (const action of actions) {
     const { type, at, ...rest } = Object(action);
-    const fields = known.get(type);
-    if (fields === undefined || !isTime(at) || at <= earliest) throw damaged;
-    if (!Object.keys({ ...fields, ...rest }).every((name) => Object.hasOwn(fields, name) && fields[name]!(rest[name])))
-      throw damaged;
+    const validators = validatorsByType.get(type);
+    if (validators === undefined || !isTime(at) || at <= earliest) throw damaged;
+    const isValidField = (name: string): boolean => Object.hasOwn(validators, name) && validators[name]!(rest[name]);
+    if (!Object.keys({ ...validators, ...rest }).every(isValidField)) throw damaged;
     earliest = at + ACTION_NS;
   }
 }

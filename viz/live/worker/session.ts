@@ -1,4 +1,8 @@
-/** Up to three clusters on one clock, which all receive the user's actions. */
+/**
+ * A live session: up to three clusters ("sides") on one clock, which all receive the user's actions. The state at any
+ * time follows from the setups and the actions, so a rewind restarts the clusters and applies the actions again.
+ * The "story" is the list of actions and notable events that the page shows.
+ */
 import type { Registry } from "../../../sim/campaign/jobs/run-job.ts";
 import {
   KEYS,
@@ -58,12 +62,16 @@ export class LiveSession {
       return levelsOf(prepared).map((levels, at) => new Side(prepared[at]!, levels));
     };
     this.#sides = this.#build([]);
+
     const played = this.clusters.map(({ prepared }) => prepared).filter(({ takeoverNs }) => takeoverNs !== undefined);
     this.#actions = recording.actions;
     this.#end = (recording.actions.at(-1)?.at ?? 0) + ACTION_NS;
-    const called = recording.actions.flatMap((action) => (action.type === "call" ? [action.key] : []));
-    this.#keys = [...new Set([...[...new Set(played.flatMap(keysOf))].slice(0, MOST_KEYS), ...KEYS, ...called])];
-    this.key = this.#keys.find((key) => key === recording.key) ?? called.at(-1) ?? this.#keys[0]!;
+
+    const calledKeys = recording.actions.flatMap((action) => (action.type === "call" ? [action.key] : []));
+    const playedKeys = [...new Set(played.flatMap(keysOf))].slice(0, MOST_KEYS);
+    this.#keys = [...new Set([...playedKeys, ...KEYS, ...calledKeys])];
+    this.key = this.#keys.find((key) => key === recording.key) ?? calledKeys.at(-1) ?? this.#keys[0]!;
+
     this.seek(recording.now ?? (played.length === 0 ? START.stepNs : Math.min(...played.map(openingOf))));
     if (played.length > 0) return;
     const isStarting = () => this.#sides.some(({ cluster }) => lacksLeader(nodeViews(cluster, this.key)));
@@ -82,24 +90,31 @@ export class LiveSession {
     this.seek(this.#now + by);
   }
 
-  /** To the next event of any side. */
+  /** Advances to the next event of any side, or to the next action, but by no more than a second. */
   step(): void {
     const count = (): number => this.clusters.reduce((sum, { world }) => sum + world.events, this.#applied);
     const before = count();
-    for (const limit = this.#now + START.stepNs; count() === before && this.#now < limit;) {
+    const limit = this.#now + START.stepNs;
+    while (count() === before && this.#now < limit) {
       const times = this.clusters.map(({ world }) => world.nextEventAt);
       this.seek(Math.min(...times, this.#actions[this.#applied]?.at ?? Infinity, limit));
     }
   }
 
-  /** To the story's next step, or the next result of a call. If there is none, it stays, and returns how far it looked. */
+  /**
+   * Advances to the story's next step, or the next result of a call. If there is none within the horizon, the session
+   * stays where it is, and this returns how far it looked.
+   */
   skip(): number | undefined {
     const from = this.#now;
     const end = this.#end;
     const limit = Math.min(this.#limitNs, from + HORIZON.ns);
     const events = (): number => Math.max(...this.clusters.map(({ world }) => world.events));
+    const eventLimit = events() + HORIZON.events;
+
+    // Run ahead in growing strides until something has happened.
     let next = Infinity;
-    for (const most = events() + HORIZON.events; next === Infinity && this.#now < limit && events() < most;) {
+    while (next === Infinity && this.#now < limit && events() < eventLimit) {
       this.seek(Math.min(limit, this.#now + Math.max(5 * ROUND_NS, (this.#now - from) / 4)));
       const calls = this.clusters.flatMap((cluster) => [...cluster.scripted, ...cluster.calls.values()]);
       const times = [
@@ -108,6 +123,7 @@ export class LiveSession {
       ];
       next = Math.min(...times.filter((time) => time > from));
     }
+    // Go back to just before it, so that only that instant is explained.
     const searchedNs = this.#now - from;
     this.seek(next === Infinity ? from : next - 1);
     if (next !== Infinity) explained(this.clusters, () => this.seek(Math.max(next, this.#now)));
@@ -117,7 +133,8 @@ export class LiveSession {
 
   /** Later actions are kept, and happen again as time passes. If it throws, the session stays where it was. */
   seek(time: number): void {
-    const [from, to] = [this.#now, Math.max(ACTION_NS, Math.round(time))];
+    const from = this.#now;
+    const to = Math.max(ACTION_NS, Math.round(time));
     if (to > this.#limitNs) throw new LiveError("the session has reached its limit of one simulated hour");
     if (to < from) this.#restart(to);
     try {
@@ -129,15 +146,17 @@ export class LiveSession {
     }
   }
 
-  /** Discards the actions that came after this time before a rewind. */
+  /** Applies a new action. After a rewind, this discards the actions that came later. */
   act(action: Action): void {
-    if (this.#applied >= MOST_ACTIONS)
+    if (this.#applied >= MOST_ACTIONS) {
       throw new LiveError(`the session has reached its limit of ${MOST_ACTIONS} actions`);
+    }
     if (action.type === "call") {
-      const able = this.clusters.filter(({ prepared }) => prepared.operations.includes(action.f));
-      const misfits = able.map((cluster) => misfitOf(cluster, action));
+      const supporting = this.clusters.filter(({ prepared }) => prepared.operations.includes(action.f));
+      const misfits = supporting.map((cluster) => misfitOf(cluster, action));
       if (misfits.length > 0 && !misfits.includes(undefined)) throw new LiveError(misfits[0]);
     }
+
     const grid = "side" in action ? ACTION_NS : ROUND_NS;
     const at = (Math.floor(this.#now / grid) + 1) * grid;
     const before = this.#actions;
@@ -164,11 +183,24 @@ export class LiveSession {
       cuts: cutsOf(clusters[at]!, groups),
     }));
     if (now >= this.#furthest.now) this.#furthest = { now, steps };
+
     const planned = clusters.flatMap(({ prepared }) => prepared.takeoverNs ?? []);
     const takeover = planned.length === 0 ? undefined : Math.min(...planned, (actions[0]?.at ?? Infinity) - 1);
     const end = Math.max(this.#end, takeover ?? 0);
     const controls = clusters.map((cluster) => controlsOf(cluster, key));
-    return { now, end, key, keys: this.#keys, controls, groups, sides, steps, later: this.#later(), takeover, actions };
+    return {
+      now,
+      end,
+      key,
+      keys: this.#keys,
+      controls,
+      groups,
+      sides,
+      steps,
+      later: this.#laterSteps(),
+      takeover,
+      actions,
+    };
   }
 
   /** The steps need the checks, which the views bring up to date. */
@@ -177,8 +209,8 @@ export class LiveSession {
     return { views, steps: stepsOf(this.#actions.slice(0, this.#applied), this.#sides) };
   }
 
-  /** A session that was opened in the middle knows only its later actions. */
-  #later(): Step[] {
+  /** The steps after now. Those that were never shown, as in a session opened in the middle, are only its actions. */
+  #laterSteps(): Step[] {
     const seen = this.#furthest.steps.filter(({ at }) => at > this.#now);
     const nameOf = (slot: number) => this.clusters.map((cluster) => cluster.nodeAt(slot)).find(Boolean) ?? "a twin";
     const unseen = this.#actions
@@ -194,9 +226,14 @@ export class LiveSession {
 
   #restart(until: number): void {
     for (const side of this.#sides) side.restart(until);
-    [this.#applied, this.#now] = [0, 0];
+    this.#applied = 0;
+    this.#now = 0;
   }
 
+  /**
+   * Applies the actions up to this time. A world must know its twins from the start, so a new twin rebuilds the
+   * sides.
+   */
   #runTo(time: number): void {
     const twins = this.#actions.flatMap((action) => (action.type === "twin" && action.at <= time ? [action.slot] : []));
     if (twins.join() !== this.#twins.join()) {
@@ -205,26 +242,36 @@ export class LiveSession {
       this.#applied = 0;
     }
     let to = time;
-    for (let next; (next = this.#actions[this.#applied]) !== undefined && next.at <= to; this.#applied += 1) {
+
+    for (; this.#applied < this.#actions.length; this.#applied += 1) {
+      const next = this.#actions[this.#applied]!;
+      if (next.at > to) break;
       for (const { playback } of this.clusters) playback.takeoverNs = Math.min(playback.takeoverNs, next.at - 1);
-      for (const [side, { cluster }] of this.#sides.entries())
+      for (const [side, { cluster }] of this.#sides.entries()) {
         if (!("side" in next) || next.side === side) cluster.apply(next);
+      }
       to = Math.max(to, next.at + ACTION_NS);
     }
+
     for (const { cluster } of this.#sides) cluster.advanceTo(to);
     this.#now = to;
     this.#end = Math.max(this.#end, to);
   }
 }
 
+/** The keys that a scenario's workload uses. */
 function keysOf({ scenario }: Prepared): string[] {
   const { script, keys } = scenario.world.workload;
   const scripted = script?.flatMap(({ key, steps }) => steps?.map((step) => step[1]) ?? key);
   return scripted ?? Array.from({ length: Math.min(keys.count, MOST_KEYS) }, (_, at) => `k${at + 1}`);
 }
 
+/** The time at which a scenario opens: just before its first fault or scripted operation. */
 function openingOf({ scenario: { world }, takeoverNs }: Prepared): number {
-  const faults = world.faults.map(({ start }) => (start.type === "at" ? start.at[0] : (start.between?.[0] ?? 0)));
+  const faults = world.faults.map(({ start }) => {
+    if (start.type === "at") return start.at[0];
+    return start.between?.[0] ?? 0;
+  });
   const first = Math.min(...faults, world.workload.script?.[0]?.at ?? Infinity);
   return Math.min(takeoverNs!, first === Infinity ? START.stepNs : first - LEAD_NS);
 }

@@ -1,4 +1,7 @@
-/** The story of a session: the user's actions, and what the clusters did in between. */
+/**
+ * The story of a session: the user's actions, and what the clusters did in between, in order of time. Long sequences
+ * of plain events are abridged, but violations and harm are always listed.
+ */
 import { addTo } from "../../../sim/check/lists.ts";
 import type { Step, TimedAction } from "../wire.ts";
 import { actionText, keyText } from "./action-text.ts";
@@ -6,11 +9,11 @@ import { playedSteps } from "./played.ts";
 import type { Side } from "./side.ts";
 
 const MOST_ACTIONS = 60;
-/** For each side, between two actions. A rotating leader would otherwise bury them. */
+/** The limit for each side between two actions. A rotating leader would otherwise bury the actions. */
 const MOST_EVENTS = 10;
 
 export function stepsOf(actions: readonly TimedAction[], sides: readonly Side[]): Step[] {
-  const own = actions.slice(-MOST_ACTIONS).map((action): Step => {
+  const actionSteps = actions.slice(-MOST_ACTIONS).map((action): Step => {
     const { at } = action;
     const named = "side" in action ? [sides[action.side]!] : sides;
     const nameOf = (slot: number) => named.map(({ cluster }) => cluster.nodeAt(slot)).find(Boolean) ?? "no node";
@@ -25,18 +28,21 @@ export function stepsOf(actions: readonly TimedAction[], sides: readonly Side[])
       ...(outcomes && { outcomes }),
     };
   });
-  const taken = [...own, ...playedSteps(sides)].toSorted((a, b) => a.at - b.at);
-  const starts = [...(actions.length > MOST_ACTIONS ? [] : [0]), ...taken.map(({ at }) => at)];
-  const others = sides.flatMap((one, side) => {
-    const steps = one.steps();
+
+  const actionsTaken = [...actionSteps, ...playedSteps(sides)].toSorted((a, b) => a.at - b.at);
+  const periodStarts = [...(actions.length > MOST_ACTIONS ? [] : [0]), ...actionsTaken.map(({ at }) => at)];
+  const clusterSteps = sides.flatMap((clusterSide, side) => {
+    const steps = clusterSide.steps();
     const between = (from: number, until = Infinity) =>
       abridged(steps.filter(({ kind, at }) => kind === "event" && at >= from && at < until));
-    const events = starts.flatMap((from, index) => between(from, starts[index + 1]));
+    const events = periodStarts.flatMap((from, index) => between(from, periodStarts[index + 1]));
     return [...events, ...steps.filter(({ kind }) => kind !== "event")].map((step) => ({ ...step, side }));
   });
-  return [...taken, ...merged(others, sides.length)].toSorted((a, b) => a.at - b.at);
+
+  return [...actionsTaken, ...merged(clusterSteps, sides.length)].toSorted((a, b) => a.at - b.at);
 }
 
+/** Replaces a call's key with what it means on each side, such as `k1 or all accounts`. */
 function withKeyText(action: TimedAction, sides: readonly Side[]): TimedAction {
   if (action.type !== "call") return action;
   const texts = sides.map(({ cluster }) => keyText(action.f, action.key, cluster.prepared.scenario.model));
@@ -61,10 +67,10 @@ function abridged(events: readonly Step[]): readonly Step[] {
 
 /** An event that every side has at the same time is listed once, without a side. */
 function merged(steps: readonly Step[], sides: number): Step[] {
-  const equals = new Map<string, Step[]>();
-  for (const step of steps) addTo(equals, `${step.at} ${step.text}`, step);
-  return [...equals.values()].flatMap((all) => {
-    const { side: _, ...shared } = all[0]!;
-    return new Set(all.map(({ side }) => side)).size === sides ? [shared] : all;
+  const byTimeAndText = new Map<string, Step[]>();
+  for (const step of steps) addTo(byTimeAndText, `${step.at} ${step.text}`, step);
+  return [...byTimeAndText.values()].flatMap((group) => {
+    const { side: _, ...shared } = group[0]!;
+    return new Set(group.map(({ side }) => side)).size === sides ? [shared] : group;
   });
 }

@@ -1,4 +1,7 @@
-/** What the checks say about one side: its chips, its operations' outcomes, and the harm in its story. */
+/**
+ * Applies the checks' results to one side of a live session: to its operations' outcomes, its tally and its story.
+ * A rejection is one violation of a consistency level.
+ */
 import { formatInstant } from "../../../sim/text/times.ts";
 import { formatValue } from "../../../sim/explain/value.ts";
 import type { Outcome, SideView, Step } from "../wire.ts";
@@ -8,9 +11,10 @@ import { milestoneSteps } from "./checks.ts";
 import type { LiveCluster } from "./cluster.ts";
 import type { Rejection } from "./consistency.ts";
 
+/** Marks an outcome as stale or wrong if a checker rejected its call. A level that is guaranteed takes precedence. */
 export function withRejection(outcome: Outcome, call: Call, rejections: readonly Rejection[]): Outcome {
-  const own = rejections.filter(({ culprit }) => culprit?.invokeEvent === call.invocation.id);
-  const worst = own.find(({ guarantee }) => guarantee !== "none") ?? own[0];
+  const ofCall = rejections.filter(({ culprit }) => culprit?.invokeEvent === call.invocation.id);
+  const worst = ofCall.find(({ guarantee }) => guarantee !== "none") ?? ofCall[0];
   if (worst === undefined) return outcome;
   const { isStale, level, guarantee } = worst;
   return {
@@ -26,33 +30,36 @@ function causeOf({ missed, detail, isMerged, guarantee }: Rejection): string {
   return isMerged && guarantee === "none" ? merged : detail;
 }
 
+/** Counts the calls by outcome. A failed compare-and-set counts as `ok`, because it got its response. */
 export function tallyOf(calls: readonly Call[], rejections: readonly Rejection[]): SideView["tally"] {
   const ended = calls.filter(({ completion }) => completion !== undefined);
-  const times = ended
+  const latencies = ended
     .filter(({ completion }) => completion!.kind === "ok" || completion!.reason === "mismatch")
     .map(({ invocation, completion }) => completion!.time - invocation.time);
   const stale = new Set(rejections.flatMap(({ isStale, culprit }) => (isStale ? [culprit?.invokeEvent] : [])));
   return {
     ended: ended.length,
     pending: calls.length - ended.length,
-    ok: times.length,
+    ok: latencies.length,
     stale: ended.filter(({ invocation }) => stale.has(invocation.id)).length,
-    meanNs: times.reduce((sum, time) => sum + time, 0) / Math.max(1, times.length),
+    meanNs: latencies.reduce((sum, time) => sum + time, 0) / Math.max(1, latencies.length),
   };
 }
 
 /** Elections, the protocol's own sentences, harm, and the first violation of each invariant and guarantee. */
 export function clusterSteps(cluster: LiveCluster, rejections: readonly Rejection[]): Step[] {
   const { list, world, checks } = cluster;
-  const moments = list
+  const notableSteps = list
     .soFar()
     .filter(({ kind, effect }) => kind === "leader" || (kind === "node" && effect !== "restart"));
-  const invariants = new Map(world.watch.violations.toReversed().map((one) => [one.invariant, one]));
+  // The lists are reversed so that each map keeps the first violation.
+  const invariants = new Map(world.watch.violations.toReversed().map((violated) => [violated.invariant, violated]));
   const broken = rejections.filter(({ guarantee }) => guarantee === "given");
   const levels = new Map(broken.toReversed().map(({ level, at, culprit }) => [level, culprit?.returnedAt ?? at]));
   const violation = (at: number, text: string): Step => ({ at, kind: "violation", text });
+
   return [
-    ...moments.map(({ timeNs: at, text, severity }): Step => ({ at, kind: severity ? "harm" : "event", text })),
+    ...notableSteps.map(({ timeNs: at, text, severity }): Step => ({ at, kind: severity ? "harm" : "event", text })),
     ...milestoneSteps(checks),
     ...[...invariants].map(([name, { time, message }]) => violation(time, `“${name}” is violated: ${message}`)),
     ...[...levels].map(([level, at]) => violation(at, `the guarantee “${levelText(level)}” is broken`)),
