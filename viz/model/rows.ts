@@ -42,14 +42,16 @@ export function rowsOf(page: number, trace: Pick<Trace, "blockOf" | "blocks" | "
     trace.skim(block, columns);
     const from = first + done - columns.first;
     const to = Math.min(columns.count, from + count - done);
-    for (const column of ["kind", "node", "peer", "cause"] as const)
+    for (const column of ["kind", "node", "peer", "cause"] as const) {
       rows[column].set(columns[column].subarray(from, to), done);
+    }
     const codes = columns.texts.map((text) => words.code(text));
-    for (const column of ["name", "key", "reason"] as const)
+    for (const column of ["name", "key", "reason"] as const) {
       rows[column].set(
         columns[column].subarray(from, to).map((text) => codes[text] as number),
         done,
       );
+    }
     done += to - from;
   }
   return rows;
@@ -95,13 +97,13 @@ export class Pages {
 
   /** Whether all events in this range are loaded. Missing pages are requested. */
   have(first: number, last: number): boolean {
-    let all = true;
+    let areLoaded = true;
     for (let page = Math.floor(first / PAGE); page <= Math.floor(last / PAGE); page += 1) {
       if (this.#there.has(page)) continue;
       this.#ask(page);
-      all = false;
+      areLoaded = false;
     }
-    return all;
+    return areLoaded;
   }
 
   #ask(page: number): void {

@@ -36,14 +36,14 @@ export function outageLines({ outages }: AlertGrades): OutageLine[] {
 export function ruleLines({ rules, fired, blind = [], outages }: AlertGrades): RuleLine[] {
   const isAnyMissed = outages.some((outage) => gradeOf(outage) === "missed");
   const lines = [...new Set(rules)].map((name): RuleLine => {
-    const own = fired.filter((alert) => alert.name === name);
-    const falseAlarms = own.filter(({ isFalseAlarm }) => isFalseAlarm).length;
-    const lacking = blind.find((rule) => rule.name === name);
-    if (own.length > 0) {
+    const firings = fired.filter((alert) => alert.name === name);
+    const falseAlarms = firings.filter(({ isFalseAlarm }) => isFalseAlarm).length;
+    const blindRule = blind.find((rule) => rule.name === name);
+    if (firings.length > 0) {
       const note = falseAlarms === 0 ? "" : `, ${countOf(falseAlarms, "false alarm")}`;
-      return { name, status: `fired ${timesOf(own.length)}${note}`, isSuspect: falseAlarms > 0 };
+      return { name, status: `fired ${timesOf(firings.length)}${note}`, isSuspect: falseAlarms > 0 };
     }
-    if (lacking !== undefined) return { name, status: `cannot fire: ${describeBlind(lacking)}`, isSuspect: false };
+    if (blindRule !== undefined) return { name, status: `cannot fire: ${describeBlind(blindRule)}`, isSuspect: false };
     const wasPending = outages.some(({ pending }) => pending === name);
     return { name, status: wasPending ? "pending, but never fired" : "never fired", isSuspect: isAnyMissed };
   });

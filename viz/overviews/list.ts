@@ -2,7 +2,7 @@
 import type { ListRow } from "./data.ts";
 
 export interface FoldedRow extends ListRow {
-  /** How many equal rows it stands for. */
+  /** How many equal rows it represents. */
   readonly count: number;
 }
 
@@ -28,21 +28,22 @@ const isRepeat = (a: ListRow, b: ListRow): boolean =>
 /** Up to `count` rows, starting at `from` and going by `step`; in order of time. */
 export function folded(rows: readonly ListRow[], from: number, step: 1 | -1, count: number): FoldedRow[] {
   const kept: FoldedRow[] = [];
-  let cycle = 0;
+  let firstAfterFault = 0;
   for (let at = from; at >= 0 && at < rows.length && kept.length < count; at += step) {
     const row = rows[at]!;
-    const place = kept.findLastIndex((one, index) => index >= cycle && isRepeat(one, row));
-    if (place >= 0 && kept.length - place <= FOLD_DISTANCE && isPoll(rows, at, step))
+    const place = kept.findLastIndex((earlier, index) => index >= firstAfterFault && isRepeat(earlier, row));
+    if (place >= 0 && kept.length - place <= FOLD_DISTANCE && isPoll(rows, at, step)) {
       kept[place] = { ...kept[place]!, count: kept[place]!.count + 1 };
-    else kept.push({ ...row, count: 1 });
-    if (row.kind === "fault") cycle = kept.length;
+    } else kept.push({ ...row, count: 1 });
+    if (row.kind === "fault") firstAfterFault = kept.length;
   }
   return step === 1 ? kept : kept.reverse();
 }
 
 /** Whether the same sender's previous row is the same. A BEGIN repeats too, but with other statements between. */
 function isPoll(rows: readonly ListRow[], at: number, step: 1 | -1): boolean {
-  for (let other = at - step; other >= 0 && other < rows.length; other -= step)
+  for (let other = at - step; other >= 0 && other < rows.length; other -= step) {
     if (senderOf(rows[other]!) === senderOf(rows[at]!)) return isRepeat(rows[other]!, rows[at]!);
+  }
   return false;
 }

@@ -1,4 +1,8 @@
-/** Lists what a service did: client operations, HTTP requests, statements, file changes and log lines. */
+/**
+ * Lists what a service did: client operations, HTTP requests, statements, file changes and log lines. It sees the
+ * trace's events in order, and makes one row for each. The row of an HTTP request is completed in `rows`, once its
+ * response is known.
+ */
 import { ClusterRecorder } from "../../sim/explain/cluster/recorder.ts";
 import { describeCall, faultPhrase } from "../../sim/explain/event.ts";
 import { crashPhrase } from "../../sim/explain/fault.ts";
@@ -18,18 +22,21 @@ import { joined } from "./statements.ts";
 type Row = { -readonly [Field in keyof ListRow]: ListRow[Field] };
 
 const MAX_LOG_LINE = 200;
-/** Journal entries that no call of the service stands for. */
+/** Journal entries that correspond to no call by the service. */
 const INTERNAL = ["base", "mount"];
 
-/** A crash, or a boot after one. Undefined for any other event. */
+/** The row for a fault, a crash or a restart. Undefined for any other event. */
 export function faultRow(event: TraceEvent, names: Names): ListRow | undefined {
   const { kind, name, incarnation, id } = event;
-  // The crash that such a fault causes has a row.
+  // A `crash` or `kill` fault needs no row, because the crash that it causes has one.
   const isFault = (kind === "fault" || kind === "faultEnd") && name !== "crash" && name !== "kill";
-  if (!isFault && kind !== "crash" && !(kind === "boot" && incarnation > 1)) return undefined;
+  const isRestart = kind === "boot" && incarnation > 1;
+  if (!isFault && kind !== "crash" && !isRestart) return undefined;
+
   const who = isFault ? "fault" : endpointName(event.node, names);
-  const ending = (): string => crashPhrase(event.reason, name, names.protocol);
-  const text = kind === "boot" ? "restarts" : isFault ? faultPhrase(event, names) : ending();
+  let text = "restarts";
+  if (isFault) text = faultPhrase(event, names);
+  else if (kind === "crash") text = crashPhrase(event.reason, name, names.protocol);
   return { event: id, kind: "fault", who, text, result: "", isFailed: false };
 }
 
@@ -45,8 +52,10 @@ export class Requests implements TraceSink {
   readonly #paths = new FilePaths();
   /** The rows of HTTP requests. A later segment may still add to a request or its response. */
   readonly #calls = new Map<Operation, { readonly row: Row; hasArrived?: true; hasReturned?: true }>();
+  /** The nodes that have restarted and not logged since. Their next line is listed as `startup`. */
   readonly #restarted = new Set<number>();
-  readonly #arguments = new Map<number, string>();
+  /** The text of each open operation's call. */
+  readonly #callTexts = new Map<number, string>();
 
   constructor(names: Names) {
     this.#names = names;
@@ -60,23 +69,27 @@ export class Requests implements TraceSink {
     this.#background.event(event);
     this.#cluster?.event(event);
     this.#paths.event(event);
+
     const { kind } = event;
     if (kind === "boot" && event.incarnation > 1) this.#restarted.add(event.node);
     const fault = faultRow(event, this.#names);
     if (fault !== undefined) this.#rows.push(fault);
     else if (kind === "send" && isSegment(event.data)) this.#onSegment(event, event.data);
     else if (kind === "write") this.#onFile(event);
-    else if (kind === "invoke") this.#arguments.set(event.operation, describeCall(event.name, event.key, event.data));
+    else if (kind === "invoke") this.#callTexts.set(event.operation, describeCall(event.name, event.key, event.data));
     else if (kind === "ok" || kind === "fail" || kind === "info") this.#onCompletion(event);
+
     for (const { started, answered } of this.#statements.traffic.readable) {
-      for (const one of started) Object.assign(this.#calls.get(one) ?? {}, { hasArrived: true });
-      for (const one of answered) Object.assign(this.#calls.get(one) ?? {}, { hasReturned: true });
+      for (const request of started) Object.assign(this.#calls.get(request) ?? {}, { hasArrived: true });
+      for (const request of answered) Object.assign(this.#calls.get(request) ?? {}, { hasReturned: true });
     }
   }
 
   annotation(line: Annotation): void {
     if (line.type !== "log" || line.level === SOMETIMES || line.level === VERSION) return;
-    const [who, text] = [endpointName(line.node, this.#names), abridge(line.text, MAX_LOG_LINE)];
+
+    const who = endpointName(line.node, this.#names);
+    const text = abridge(line.text, MAX_LOG_LINE);
     const kind = this.#restarted.delete(line.node) ? "startup" : "log";
     this.#rows.push({ event: line.event, kind, who, text, result: "", isFailed: line.level === "error" });
   }
@@ -89,13 +102,14 @@ export class Requests implements TraceSink {
       const isFailed = !hasReturned || (reply?.type === "status" && reply.status >= 400);
       Object.assign(row, { text: abridge(text, MAX_LOG_LINE), result, isFailed });
     }
+
     return [...this.#rows, ...joined(this.#statements.all())]
       .filter(({ kind, event }) => kind !== "request" || !this.#background.has(event))
       .sort((a, b) => a.event - b.event);
   }
 
   #add({ id, node, peer }: TraceEvent, kind: Row["kind"], text: string, result = "", isFailed = false): Row {
-    const who = [node, ...(peer < 0 ? [] : [peer])].map((one) => endpointName(one, this.#names)).join("→");
+    const who = [node, ...(peer < 0 ? [] : [peer])].map((endpoint) => endpointName(endpoint, this.#names)).join("→");
     const row = { event: id, kind, who, text, result, isFailed };
     this.#rows.push(row);
     return row;
@@ -110,24 +124,38 @@ export class Requests implements TraceSink {
 
   #onCompletion(event: TraceEvent): void {
     const { kind, name, key, data, reason, operation } = event;
-    const call = this.#arguments.get(operation) ?? name;
-    this.#arguments.delete(operation);
-    // A test's call that succeeds says nothing that its requests do not.
+    const call = this.#callTexts.get(operation) ?? name;
+    this.#callTexts.delete(operation);
+    // A test's successful `call` adds nothing to the rows of its requests.
     if (kind === "ok" && call === "call") return;
+
     const isEcho = name !== "read" && describeCall(name, key, data) === call;
     const success = isEcho ? "ok" : `${name === "send" ? "offset " : ""}${formatValue(data)}`;
-    const result = kind === "ok" ? success : `${kind === "fail" ? "failed" : "outcome unknown"}: ${reason}`;
+    const failure = kind === "fail" ? "failed" : "outcome unknown";
+    const result = kind === "ok" ? success : `${failure}: ${reason}`;
     const row = this.#add(event, "operation", call, result, kind !== "ok");
+
     const [instance, other] = this.#cluster?.calls.get(operation)?.peers ?? [];
-    if (name !== "call" && instance !== undefined && other === undefined) row.who += `→${instance}`;
+    const hasOneInstance = instance !== undefined && other === undefined;
+    if (name !== "call" && hasOneInstance) row.who += `→${instance}`;
   }
 
+  /**
+   * Adds a row for a sent segment, unless it is a repeat or is listed as a statement. HTTP has one for each request.
+   */
   #onSegment(event: TraceEvent, segment: Segment): void {
     this.isService = true;
-    if (event.name === "UDP") return void this.#add(event, "request", describeData(segment));
+    if (event.name === "UDP") {
+      this.#add(event, "request", describeData(segment));
+      return;
+    }
+
     const { transmission, isRepeated } = this.#statements.traffic.sent ?? {};
     if (transmission === undefined || isRepeated === true || isListed(transmission)) return;
-    if (transmission.conversation.protocol !== "http") return void this.#add(event, "request", describeData(segment));
-    for (const one of transmission.started) this.#calls.set(one, { row: this.#add(event, "request", "") });
+    if (transmission.conversation.protocol !== "http") {
+      this.#add(event, "request", describeData(segment));
+      return;
+    }
+    for (const request of transmission.started) this.#calls.set(request, { row: this.#add(event, "request", "") });
   }
 }

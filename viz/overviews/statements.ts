@@ -24,9 +24,9 @@ export function joined(rows: readonly StatementRow[]): ListRow[] {
     else {
       const isAfterBegin = previous?.request.reply === "BEGIN" && previous.request.trouble === undefined;
       if (isAfterBegin) kept.delete(previous);
-      const one = { request: row, begin: isAfterBegin ? previous.request : undefined };
-      kept.add(one);
-      last.set(session, one);
+      const statement = { request: row, begin: isAfterBegin ? previous.request : undefined };
+      kept.add(statement);
+      last.set(session, statement);
     }
   }
   return [...kept].map(rowOf);
@@ -35,7 +35,7 @@ export function joined(rows: readonly StatementRow[]): ListRow[] {
 function rowOf({ request, begin, wait, lateReply }: Joined): ListRow {
   const { event, between: who, client, server, text, outcome } = request;
   const { trouble } = lateReply ?? request;
-  const lock = `${wait?.lock} behind ${wait?.holders.map((one) => `${one.client} (${one.process})`).join(", ")}`;
+  const lock = `${wait?.lock} behind ${wait?.holders.map((holder) => `${holder.client} (${holder.process})`).join(", ")}`;
   const waited = lateReply === undefined ? `waits for ${lock}` : `waited for ${lock}, then ${lateReply.outcome}`;
   return {
     event,

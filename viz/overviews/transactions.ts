@@ -1,4 +1,8 @@
-/** Lists a run's transactions, and reads those of an anomaly from the checker's verdict. */
+/**
+ * Lists a run's transactions, and builds the table of an anomaly from the checker's verdict. A transaction is a list of
+ * steps such as `["r", "k1", 3]`. The table has a row for each transaction of the counterexample, and a column for each
+ * key that they share.
+ */
 import type { Operation, Verdict } from "../../sim/check/index.ts";
 import { describeCall } from "../../sim/explain/event.ts";
 import { endpointName, type Names } from "../../sim/explain/names.ts";
@@ -10,7 +14,7 @@ import type { TraceEvent, TraceSink } from "../../sim/trace/event.ts";
 import type { Anomaly, AnomalyTransaction, ListRow } from "./data.ts";
 import { faultRow } from "./requests.ts";
 
-type Step = readonly [f: string, key: unknown, value: unknown];
+type MicroOperation = readonly [f: string, key: unknown, value: unknown];
 
 /** How many of a list's last elements are shown. They are enough to identify the version that was read. */
 const LAST_ELEMENTS = 3;
@@ -32,6 +36,7 @@ export class Transactions implements TraceSink {
     if (fault !== undefined) this.rows.push(fault);
     if (kind === "invoke") this.#invokedNs.set(operation, time);
     if (kind !== "ok" && kind !== "fail" && kind !== "info") return;
+
     const took = formatDuration(time - (this.#invokedNs.get(operation) ?? time));
     this.#invokedNs.delete(operation);
     const results = { ok: `committed in ${took}`, fail: `aborted: ${reason}`, info: `outcome unknown: ${reason}` };
@@ -46,17 +51,25 @@ export class Transactions implements TraceSink {
   }
 }
 
-function stepsOf({ outcome, input, output }: Operation): readonly Step[] {
+function stepsOf({ outcome, input, output }: Operation): readonly MicroOperation[] {
   const steps: unknown = (outcome === "ok" ? output : input) ?? input;
-  return Array.isArray(steps) && steps.every(Array.isArray) ? (steps as unknown as Step[]) : [];
+  return Array.isArray(steps) && steps.every(Array.isArray) ? (steps as unknown as MicroOperation[]) : [];
 }
 
-function stepText([f, , found]: Step, isDone: boolean, isList: boolean): string {
+function stepText([f, , found]: MicroOperation, isDone: boolean, isList: boolean): string {
   const value = isList ? (found ?? []) : found;
-  if (f !== "r") return `${f === "append" ? "appended" : f === "w" ? "wrote" : f} ${formatValue(value, 24)}`;
+  if (f !== "r") {
+    const writeVerb = f === "w" ? "wrote" : f;
+    return `${f === "append" ? "appended" : writeVerb} ${formatValue(value, 24)}`;
+  }
   if (!isDone) return "read";
   const isLong = Array.isArray(value) && value.length > LAST_ELEMENTS;
   return `read ${isLong ? formatValue(value.slice(-LAST_ELEMENTS), 32).replace("[", "[… ") : formatValue(value, 32)}`;
+}
+
+function statusOf({ f, outcome }: Operation): AnomalyTransaction["status"] {
+  if (f === "aborted txn") return "aborted";
+  return outcome === "ok" ? "committed" : "outcome unknown";
 }
 
 /** `nodeOf`: the node that completed an operation, by its last event. Undefined if the verdict names no transactions. */
@@ -67,25 +80,27 @@ export function anomalyOf(
 ): Anomaly | undefined {
   const cycle = failure?.cycle ?? [];
   const named = new Set([...(failure?.operations ?? []), ...cycle.map(({ from }) => from)]);
-  const involved = operations.filter((one) => named.has(one.index) && stepsOf(one).length > 0);
+  const involved = operations.filter((operation) => named.has(operation.index) && stepsOf(operation).length > 0);
   if (involved.length === 0) return undefined;
-  const all = [...new Set(involved.flatMap((one) => stepsOf(one).map(([, key]) => key)))];
+
+  const usedKeys = [...new Set(involved.flatMap((operation) => stepsOf(operation).map(([, key]) => key)))];
   const shared: ReadonlySet<unknown> = keysBetween(involved);
-  const keys = shared.size > 0 ? all.filter((key) => shared.has(key)) : all;
+  const keys = shared.size > 0 ? usedKeys.filter((key) => shared.has(key)) : usedKeys;
   keys.sort((a, b) => String(a).localeCompare(String(b), "en", { numeric: true }));
-  const isList = involved.some((one) => stepsOf(one).some(([f]) => f === "append"));
-  const transactions = inTime(involved, true).map((one): AnomalyTransaction => ({
-    name: `T${one.index}`,
-    client: one.client,
-    node: one.returnEvent < 0 ? "" : nodeOf(one.returnEvent),
-    status: one.f === "aborted txn" ? "aborted" : one.outcome === "ok" ? "committed" : "outcome unknown",
-    fromNs: one.invokedAt,
-    untilNs: Number.isFinite(one.returnedAt) ? one.returnedAt : null,
-    event: one.returnEvent < 0 ? one.invokeEvent : one.returnEvent,
+
+  const isList = involved.some((operation) => stepsOf(operation).some(([f]) => f === "append"));
+  const transactions = inTime(involved, true).map((operation): AnomalyTransaction => ({
+    name: `T${operation.index}`,
+    client: operation.client,
+    node: operation.returnEvent < 0 ? "" : nodeOf(operation.returnEvent),
+    status: statusOf(operation),
+    fromNs: operation.invokedAt,
+    untilNs: Number.isFinite(operation.returnedAt) ? operation.returnedAt : null,
+    event: operation.returnEvent < 0 ? operation.invokeEvent : operation.returnEvent,
     steps: keys.map((key) =>
-      stepsOf(one)
+      stepsOf(operation)
         .filter((step) => step[1] === key)
-        .map((step) => ({ isWrite: step[0] !== "r", text: stepText(step, one.outcome === "ok", isList) })),
+        .map((step) => ({ isWrite: step[0] !== "r", text: stepText(step, operation.outcome === "ok", isList) })),
     ),
   }));
   return {

@@ -1,4 +1,8 @@
-/** Follows the clients that are part of a run's subject: programs that show their state, and those that a fault stops. */
+/**
+ * Builds the timeline's lanes for individual clients, while a trace is indexed. A client gets a lane if it is a program
+ * that shows its state, or if a fault stops any client. A lane has the client's status and label over time, and the
+ * rebalances of its consumer group.
+ */
 import { LEAVES, type TraceEvent, type TraceHeader } from "../../../sim/trace/event.ts";
 import type { SkimmedChange } from "../../../sim/trace/skim-changes.ts";
 import type { NodeStatus } from "../narrative/story.ts";
@@ -25,6 +29,7 @@ export interface ClientLane {
   readonly rebalances: readonly Rebalance[];
 }
 
+/** What has been seen of one client so far. */
 interface Track {
   readonly changes: Omit<ClientSpan, "until">[];
   group?: string;
@@ -51,8 +56,10 @@ export class ClientLanes {
   }
 
   event({ kind, node, fault, reason }: TraceEvent, event: number): void {
-    const [track, status] = [this.#tracks[node - this.#header.nodes.length], statuses[kind]];
+    const track = this.#tracks[node - this.#header.nodes.length];
+    const status = statuses[kind];
     if (track === undefined || status === undefined) return;
+    // A client that a fault boots, and that never stopped, was not there before.
     const isNewcomer = kind === "boot" && fault >= 0 && track.wasStopped !== true;
     if (isNewcomer) track.changes.splice(0, Infinity, { from: 0, status: "not joined", label: "" });
     track.wasStopped ||= status !== "up";
@@ -79,15 +86,20 @@ export class ClientLanes {
   lanes(count: number, eventAt: (event: number) => TraceEvent | undefined): ClientLane[] {
     const { nodes, clients } = this.#header;
     const rebalances = this.#rebalances(count, eventAt);
+
     // If a fault stops some of a workload's clients, the others are their peers, such as the worker that takes over.
     const isAnyStopped = this.#tracks.some(({ wasStopped }) => wasStopped);
-    const rank = ({ wasStopped, group }: Track): number => (wasStopped === true ? 0 : group === undefined ? 2 : 1);
+    const rank = ({ wasStopped, group }: Track): number => {
+      if (wasStopped === true) return 0;
+      return group === undefined ? 2 : 1;
+    };
     const chosen = [...this.#tracks.entries()]
       .filter(([client]) => isOfWorkload(clients[client]!))
       .filter(([, { hasState }]) => hasState === true || isAnyStopped)
       .sort(([, a], [, b]) => rank(a) - rank(b))
       .slice(0, MOST_LANES)
       .sort(([a], [b]) => a - b);
+
     return chosen.map(([client, { changes, group }]) => ({
       endpoint: nodes.length + client,
       spans: changes
@@ -97,22 +109,25 @@ export class ClientLanes {
     }));
   }
 
-  /** By group. One that its coordinator never completed lasts until the next one does. */
+  /** By group. A rebalance that its coordinator never completed lasts until the next one completes. */
   #rebalances(count: number, eventAt: (event: number) => TraceEvent | undefined): Map<string, Rebalance[]> {
     const byGroup = new Map<string, Rebalance[]>();
     for (const event of this.#rebalanceEvents) {
       const { name, data } = eventAt(event) ?? {};
       const { group = "", reason = "" } = Object(data) as { readonly group?: string; readonly reason?: string };
-      const all = byGroup.get(group) ?? [];
-      byGroup.set(group, all);
-      const isOpen = all.at(-1)?.until === count;
-      if (name === "rebalance.started" && !isOpen) all.push({ from: event, until: count, reason: String(reason) });
-      if (name === "rebalance.completed" && isOpen) all.push({ ...all.pop()!, until: event });
+      const rebalances = byGroup.get(group) ?? [];
+      byGroup.set(group, rebalances);
+      const isOpen = rebalances.at(-1)?.until === count;
+      if (name === "rebalance.started" && !isOpen) {
+        rebalances.push({ from: event, until: count, reason: String(reason) });
+      }
+      if (name === "rebalance.completed" && isOpen) rebalances.push({ ...rebalances.pop()!, until: event });
     }
     return byGroup;
   }
 }
 
+/** Begins a new span, if the status or the label changes. */
 function change({ changes }: Track, from: number, to: Partial<ClientSpan>): void {
   const last = changes.at(-1)!;
   const next = { ...last, ...to, from };

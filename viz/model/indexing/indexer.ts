@@ -1,11 +1,12 @@
 /**
- * Reads a run through once, block by block, and keeps what cannot be read again for a moment alone: when everything happened,
- * which messages and operations were under way, where the nodes' fields changed, and how much went on. What an event says in full
- * stays in the trace, and so does what the nodes showed.
+ * Reads a trace once, block by block, and keeps what cannot be looked up for a single moment: the time of each
+ * event, the messages and operations in flight, where the nodes' fields changed, and how busy each period was. The
+ * events' details and the nodes' state stay in the trace. A block's "gist" is the summary that this reads instead of
+ * its events.
  *
- * In the replay, `viz/worker.ts` reads the trace or runs the scenario, indexes it once (`model/indexing/`) and answers
- * the page's queries. `viz/viewer.ts` redraws the `panels/` once per frame in which something changed. Both workers
- * read one moment's state with `shownIn`, and both pages render it with `StatePanel` and `nodeParts`.
+ * In the replay, `viz/worker.ts` reads the trace or runs the scenario, indexes it once (`model/indexing/`) and
+ * answers the page's queries. `viz/viewer.ts` redraws the `panels/` once per frame in which something changed. Both
+ * workers read one moment's state with `shownIn`, and both pages render it with `StatePanel` and `nodeParts`.
  */
 import type { Trace } from "../../../sim/trace/decode.ts";
 import { eventKinds, TraceEvent, type Violation } from "../../../sim/trace/event.ts";
@@ -28,7 +29,7 @@ import type { Rows } from "../rows.ts";
 import { StoryTeller } from "../narrative/teller.ts";
 import { outcomes, type Ending, type Outcome, type Story } from "../narrative/story.ts";
 
-/** What the page gets, once. The rest it asks for page by page. */
+/** What the page receives once. It requests the events themselves a page of rows at a time. */
 export interface RunData {
   readonly story: Story;
   /** Whether any client program shows its state. */
@@ -42,19 +43,19 @@ export interface RunData {
   readonly flights: FlightColumns;
   readonly operations: OperationColumns;
   readonly activity: ActivityData;
-  /** The rows of a short run; of a longer one none. */
+  /** All rows of a short run. Empty for a longer one. */
   readonly rows: readonly Rows[];
 }
 
 /** Messages in the order in which they left. */
 export interface FlightColumns {
-  /** The events at which each began and ended its way, and came to wait at a busy node; 0 if it never waited. */
+  /** The events at which each was sent, was queued at a busy node (0 if it never was), and was delivered or lost. */
   readonly start: Int32Array;
   readonly arrived: Int32Array;
   readonly end: Int32Array;
   readonly from: Int16Array;
   readonly to: Int16Array;
-  /** The message's type, as a place in `names`. */
+  /** The message's type, as an index into `names`. */
   readonly name: Uint16Array;
   readonly names: readonly string[];
   readonly isLost: Uint8Array;
@@ -83,11 +84,11 @@ export class Indexer implements ChangeVisitor {
   readonly #meanings: Meanings;
   readonly #activity: Activity;
   readonly #time: Float64Array;
-  /** The block that is read, and how many of its notes have been taken. */
+  /** The current block, and how many of its gist's notes have been processed. */
   #block = 0;
   #noted = 0;
   #hasClientState = false;
-  /** Its changes in full, if they were needed. */
+  /** The current block's changes in full, once they have been needed. */
   #changes: readonly NodeChange[] | undefined;
   readonly #gist = new Gist();
   /** Names of messages over the run, how often each was sent, and whether between nodes. */
@@ -118,7 +119,10 @@ export class Indexer implements ChangeVisitor {
 
   /** To be called for every block, in order. `from`: an outline that covers it, if there is one. */
   read(block: number, from: Surveyable = this.#trace): void {
-    [this.#block, this.#noted, this.#changes] = [block, 0, undefined];
+    this.#block = block;
+    this.#noted = 0;
+    this.#changes = undefined;
+
     from.gist(block, this.#gist);
     this.#noteTimes();
     this.causes.add(this.#gist);
@@ -140,13 +144,19 @@ export class Indexer implements ChangeVisitor {
     if (isTurnOfPart(field)) this.#turnOfPart(event, node, field, change);
   }
 
-  /** An outline merges these where a block has many. Then the block is read, which takes a storm of elections. */
+  /**
+   * Records a part's role or term. An outline merges such changes if a block has many; then the block itself is
+   * read.
+   */
   #turnOfPart(event: number, node: number, field: string, change: SkimmedChange): void {
     const { parts } = this.#teller;
     if (exactly(change) !== undefined) return parts.change(event, node, field, change);
     this.#changes ??= changesOf(this.#trace, this.#block);
-    for (const one of this.#changes)
-      if (one.node === node) parts.change(one.event, node, field, one.change[field] as SkimmedChange | undefined);
+    for (const nodeChange of this.#changes) {
+      if (nodeChange.node === node) {
+        parts.change(nodeChange.event, node, field, nodeChange.change[field] as SkimmedChange | undefined);
+      }
+    }
   }
 
   /** What one of the protocol's events means, if it says. */
@@ -158,22 +168,24 @@ export class Indexer implements ChangeVisitor {
     this.#teller.violation(violation);
   }
 
-  /** All that the page needs; arrays that are nobody else's, so that they can be transferred. */
+  /** Everything that the page needs. Its arrays are not shared, so that they can be transferred. */
   finish(ending: Ending): Omit<RunData, "rows"> {
-    const [flights, operations] = [this.flights.columns(), this.operations.columns()];
+    const flights = this.flights.columns();
+    const operations = this.operations.columns();
     const messageTypes = this.#sent
       .map((count, code) => ({ name: this.#names.list[code] as string, count }))
       .filter(({ count }) => count > 0)
       .sort((a, b) => b.count - a.count);
     const story = this.#teller.story(ending, this.#time, flights, messageTypes);
     const betweenNodes = this.#names.list.filter((_, code) => this.#isBetweenNodes[code]);
-    const ofClients = {
+    const operationColumns = {
       start: operations.start,
       end: operations.end,
       outcome: operations.mark,
       client: operations.from,
     };
     const events = new EventLookup(this.#trace);
+
     return {
       story,
       ...(this.#hasClientState && { hasClientState: true }),
@@ -191,7 +203,7 @@ export class Indexer implements ChangeVisitor {
         isLost: flights.mark,
         betweenNodes,
       },
-      operations: ofClients,
+      operations: operationColumns,
       activity: this.#activity.data(),
     };
   }
@@ -199,7 +211,11 @@ export class Indexer implements ChangeVisitor {
   #noteTimes(): void {
     const { count, first, gap } = this.#gist;
     const time = this.#time;
-    for (let at = 0, timeNs = 0; at < count; at += 1) time[first + at] = timeNs += gap[at] as number;
+    let timeNs = 0;
+    for (let at = 0; at < count; at += 1) {
+      timeNs += gap[at] as number;
+      time[first + at] = timeNs;
+    }
   }
 
   #noteDepartures(): void {
@@ -210,18 +226,18 @@ export class Indexer implements ChangeVisitor {
       texts,
     } = this.#gist;
     const nodes = this.#trace.header.nodes.length;
-    // By the block's texts; a code is 0 until it is known.
-    const [codes, sent, betweenNodes] = [
-      new Uint16Array(texts.length),
-      new Int32Array(texts.length),
-      new Uint8Array(texts.length),
-    ];
+
+    // These are indexed like the block's texts. A code is 0 until it is known.
+    const codes = new Uint16Array(texts.length);
+    const sent = new Int32Array(texts.length);
+    const betweenNodes = new Uint8Array(texts.length);
     for (let row = 0; row < count; row += 1) {
       const event = first + (at[row] as number);
       const from = (node[at[row] as number] as number) - 1;
       const to = (peer[row] as number) - 1;
       const name = text[row] as number;
-      const code = (codes[name] ||= this.#names.code(texts[name] as string));
+      codes[name] ||= this.#names.code(texts[name] as string);
+      const code = codes[name]!;
       this.flights.begin(
         id[row] as number,
         event,
@@ -233,13 +249,14 @@ export class Indexer implements ChangeVisitor {
       sent[name]! += 1;
       if (from < nodes && to < nodes) betweenNodes[name] = 1;
     }
+
     codes.forEach((code, name) => {
       this.#sent[code] = (this.#sent[code] ?? 0) + (sent[name] as number);
       this.#isBetweenNodes[code] ||= betweenNodes[name] === 1;
     });
   }
 
-  /** Takes the notes on the block's events before this place. */
+  /** Processes the notes on the block's events before this position. */
   #noteUpTo(position: number): void {
     const { at, count } = this.#gist.notes;
     while (this.#noted < count && (at[this.#noted] as number) < position) this.#note(this.#noted++);
@@ -257,38 +274,42 @@ export class Indexer implements ChangeVisitor {
       case "invoke":
         return this.operations.begin(id, event, (node[at] as number) - 1, -1, 0);
       case "ok":
-        return this.#answer(id, event, "ok");
+        return this.#complete(id, event, "ok");
       case "info":
-        return this.#answer(id, event, "info");
+        return this.#complete(id, event, "info");
       case "fail":
-        return this.#answer(id, event, text === "mismatch" ? "mismatch" : "fail");
+        return this.#complete(id, event, text === "mismatch" ? "mismatch" : "fail");
       case "emit":
         return this.#clients.emit(text, event);
       case "duplicate":
-        return void (this.#sent[this.#names.code(text)]! -= 1); // It departs, but nobody sent it.
+        // A duplicate counts as a departure, but no node sent it.
+        this.#sent[this.#names.code(text)]! -= 1;
+        return;
       case "arrive":
         return this.flights.arrive(id, event);
       case "drop":
         this.#activity.lose(event, (node[at] as number) - 1);
         return this.flights.finish(id, event, 1);
       default:
-        this.#tell(told.shift() ?? new TraceEvent(), event);
+        this.#forwardEvent(told.shift() ?? new TraceEvent(), event);
     }
   }
 
-  #tell(full: TraceEvent, event: number): void {
+  #forwardEvent(full: TraceEvent, event: number): void {
     this.#teller.event(full, event);
     this.#clients.event(full, event);
     if (full.kind === "crash") this.#leaders.crash(event, full.node);
   }
 
-  #answer(operation: number, event: number, outcome: Outcome): void {
+  #complete(operation: number, event: number, outcome: Outcome): void {
     this.operations.finish(operation, event, outcomes.indexOf(outcome));
   }
 }
 
 function changesOf(trace: Trace, block: number): NodeChange[] {
   const changes: NodeChange[] = [];
-  trace.annotations(block, (annotation) => void (annotation.type === "change" && changes.push(annotation)));
+  trace.annotations(block, (annotation) => {
+    if (annotation.type === "change") changes.push(annotation);
+  });
   return changes;
 }

@@ -40,7 +40,9 @@ export class PartitionLeaders {
 
   spans(count: number): LeaderSpan[] {
     return this.#changes
-      .flatMap((changes, node) => changes.map((one, at) => ({ ...one, node, until: changes[at + 1]?.from ?? count })))
+      .flatMap((changes, node) =>
+        changes.map((change, at) => ({ ...change, node, until: changes[at + 1]?.from ?? count })),
+      )
       .filter(({ label }) => label !== "");
   }
 

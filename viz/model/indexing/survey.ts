@@ -20,9 +20,9 @@ export function piecesOf({ blocks, outlines }: Trace): Piece[] {
     const { bytes, offset } = blocks[block] as TraceBlock;
     const last = pieces.at(-1);
     if (outline !== undefined) pieces.push({ ...outline, outline });
-    else if (last === undefined || last.outline !== undefined || last.bytes >= PORTION)
+    else if (last === undefined || last.outline !== undefined || last.bytes >= PORTION) {
       pieces.push({ offset, bytes, block, blocks: 1, outline });
-    else pieces[pieces.length - 1] = { ...last, bytes: offset + bytes - last.offset, blocks: last.blocks + 1 };
+    } else pieces[pieces.length - 1] = { ...last, bytes: offset + bytes - last.offset, blocks: last.blocks + 1 };
     block += Math.max(1, outline?.blocks ?? 1);
   }
   return pieces;

@@ -37,13 +37,13 @@ export function areasFor(groups: readonly Group[], bounds: Area, gap: number, { 
   const areas = new Array<Area>(groups.length);
 
   /** Sorts the groups along one axis, splits them into two halves of similar weight, and divides each half again. */
-  function divide(some: readonly WeightedGroup[], area: Area): void {
-    if (some.length === 1) {
-      areas[some[0]!.index] = area;
+  function divide(members: readonly WeightedGroup[], area: Area): void {
+    if (members.length === 1) {
+      areas[members[0]!.index] = area;
       return;
     }
     const axis = area.width * maxAspect > area.height ? "x" : "y";
-    const sorted = some.toSorted((a, b) => a[axis] - b[axis] || a.index - b.index);
+    const sorted = members.toSorted((a, b) => a[axis] - b[axis] || a.index - b.index);
     const count = firstHalfLength(sorted);
     const firstHalf = sorted.slice(0, count);
     const [firstArea, secondArea] = split(area, axis, weightOf(firstHalf) / weightOf(sorted), gap);

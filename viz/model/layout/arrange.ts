@@ -49,6 +49,7 @@ const HALO = 6;
 /** The gap between the sides of a partition, and between the sections of one side. */
 const GAP = 26;
 const SECTION_GAP = 8;
+/** How many rotations of an ellipse are tried for each of its nodes. */
 const TURNS = 4;
 /** If an area would be smaller than this, the groups are not drawn apart. */
 const LEAST_AREA = 8;
@@ -77,27 +78,31 @@ const ELLIPSE_UP_TO = 16;
  */
 export function arrange(
   sections: readonly Section[],
-  whole: Area,
+  bounds: Area,
   offers: readonly Said[],
   isTiered = false,
 ): Arrangement {
   const count = sections.reduce((sum, { nodes }) => sum + nodes.length, 0);
-  const shapes: Shape[] = isTiered ? ["tiers"] : count > ELLIPSE_UP_TO ? ["rows"] : ["ellipse", "rows"];
+  let shapes: Shape[] = count > ELLIPSE_UP_TO ? ["rows"] : ["ellipse", "rows"];
+  if (isTiered) shapes = ["tiers"];
+
   for (const shape of shapes) {
-    for (const [index, said] of offers.entries()) {
-      if (shape === "ellipse" && index > 0 && index === offers.length - 1) continue;
-      for (let radius = MOST_RADIUS; radius >= said.leastRadius; radius -= 1) {
-        const cell = cellOf(radius, said);
-        const placed = placeCells(sections, whole, cell, shape);
+    for (const [index, labels] of offers.entries()) {
+      const isLastResort = index > 0 && index === offers.length - 1;
+      if (shape === "ellipse" && isLastResort) continue;
+      for (let radius = MOST_RADIUS; radius >= labels.leastRadius; radius -= 1) {
+        const cell = cellOf(radius, labels);
+        const placed = placeCells(sections, bounds, cell, shape);
         if (placed !== undefined) return { ...cell, ...placed, radius, said: index };
       }
     }
   }
-  const areas = areasOf(sections, whole, CUTS[1] as (typeof CUTS)[number]) as Area[];
+  // Nothing fits, so the nodes become small marks without labels.
+  const areas = areasOf(sections, bounds, CUTS[1] as (typeof CUTS)[number]) as Area[];
   const isTooNarrow = areas.some(({ width, height }) => width < LEAST_AREA || height < LEAST_AREA);
   return isTooNarrow
-    ? inRows([{ nodes: sections.flatMap(({ nodes }) => nodes), group: 0, name: "" }], [whole])
-    : { ...inRows(sections, areas), sides: sidesOf(sections, whole, UPRIGHT) };
+    ? inRows([{ nodes: sections.flatMap(({ nodes }) => nodes), group: 0, name: "" }], [bounds])
+    : { ...inRows(sections, areas), sides: sidesOf(sections, bounds, UPRIGHT) };
 }
 
 type Shape = "ellipse" | "rows" | "tiers";
@@ -105,14 +110,14 @@ type Shape = "ellipse" | "rows" | "tiers";
 /** Places for cells of one size, in the replay and in the live cluster. Undefined if they do not fit. */
 export function placeCells(
   sections: readonly Section[],
-  whole: Area,
+  bounds: Area,
   cell: Cell,
   shape: Shape,
 ): { readonly places: Point[]; readonly sides: Area[] } | undefined {
   for (const cut of sections.length === 1 ? CUTS.slice(0, 1) : CUTS) {
-    const areas = areasOf(sections, whole, cut, shape === "tiers" ? cell : undefined);
+    const areas = areasOf(sections, bounds, cut, shape === "tiers" ? cell : undefined);
     const places = placesIn(sections, areas, cell, shape === "ellipse" ? onEllipse : onGrid);
-    if (places !== undefined) return { places, sides: sidesOf(sections, whole, cut[0]) };
+    if (places !== undefined) return { places, sides: sidesOf(sections, bounds, cut[0]) };
   }
   return undefined;
 }
@@ -120,17 +125,17 @@ export function placeCells(
 /** The zones of each group around an ellipse. Undefined if there is no room for that. */
 export function arrangeZones(
   sections: readonly Section[],
-  whole: Area,
+  bounds: Area,
   offers: readonly Said[],
 ): Arrangement | undefined {
   const groups = groupsOf(sections);
-  const sides = sidesOf(sections, whole, UPRIGHT);
-  for (const [index, said] of offers.entries()) {
-    for (let radius = MOST_RADIUS; radius >= said.leastRadius; radius -= 1) {
-      const cell = cellOf(radius, said);
-      const rings = groups.flatMap((of, group) => ringFor(of, sides[group]!, cell) ?? []);
+  const sides = sidesOf(sections, bounds, UPRIGHT);
+  for (const [index, labels] of offers.entries()) {
+    for (let radius = MOST_RADIUS; radius >= labels.leastRadius; radius -= 1) {
+      const cell = cellOf(radius, labels);
+      const rings = groups.flatMap((groupSections, group) => ringFor(groupSections, sides[group]!, cell) ?? []);
       if (rings.length < sections.length) continue;
-      const areas = groups.flat().map(({ name }, at) => within(rings[at]!, name));
+      const areas = groups.flat().map(({ name }, at) => insideOf(rings[at]!, name));
       const places = placesIn(groups.flat(), areas, cell, onGrid);
       if (places !== undefined) return { ...cell, places, radius, said: index, sides };
     }
@@ -139,16 +144,18 @@ export function arrangeZones(
 }
 
 const groupsOf = (sections: readonly Section[]): Section[][] =>
-  [...new Set(sections.map(({ group }) => group))].map((group) => sections.filter((one) => one.group === group));
+  [...new Set(sections.map(({ group }) => group))].map((group) =>
+    sections.filter((section) => section.group === group),
+  );
 
 /** An area for each group. */
-function sidesOf(sections: readonly Section[], whole: Area, cut: Cut): Area[] {
+function sidesOf(sections: readonly Section[], bounds: Area, cut: Cut): Area[] {
   const groups = groupsOf(sections);
-  if (groups.length < 2) return [whole];
-  const members = groups.map((of) => of.flatMap(({ nodes }) => nodes));
-  const claims = members.map((nodes) => claimOf(nodes, members.flat().length));
-  return areasFor(claims, whole, GAP, cut).map((area, group) =>
-    within({ ...area, height: area.height - (groups[group]![0]!.footer ?? 0) }, ""),
+  if (groups.length < 2) return [bounds];
+  const members = groups.map((groupSections) => groupSections.flatMap(({ nodes }) => nodes));
+  const claims = members.map((nodes) => weightAndDirection(nodes, members.flat().length));
+  return areasFor(claims, bounds, GAP, cut).map((area, group) =>
+    insideOf({ ...area, height: area.height - (groups[group]![0]!.footer ?? 0) }, ""),
   );
 }
 
@@ -159,42 +166,42 @@ function cellOf(radius: number, { width, height }: Said): Cell {
 /** An area for each section. With `tier`, they are stacked as rows of such cells, or undefined if that is too high. */
 function areasOf(
   sections: readonly Section[],
-  whole: Area,
+  bounds: Area,
   [ofGroups, ofSections]: (typeof CUTS)[number],
   tier?: Cell,
 ): Area[] | undefined {
   const count = sections.reduce((sum, { nodes }) => sum + nodes.length, 0);
   const groups = groupsOf(sections);
-  const outer = sidesOf(sections, whole, ofGroups);
+  const outer = sidesOf(sections, bounds, ofGroups);
   const areas = new Map<Section, Area>();
-  for (const [index, of] of groups.entries()) {
+
+  for (const [index, groupSections] of groups.entries()) {
     const area = outer[index] as Area;
-    const shares =
-      of.length < 2
-        ? [area]
-        : tier === undefined
-          ? areasFor(
-              of.map(({ nodes }) => claimOf(nodes, count)),
-              area,
-              SECTION_GAP,
-              ofSections,
-            )
-          : bandsFor(of, area, tier, SECTION_GAP);
+    let shares: readonly Area[] | undefined;
+    if (groupSections.length < 2) {
+      shares = [area];
+    } else if (tier === undefined) {
+      const claims = groupSections.map(({ nodes }) => weightAndDirection(nodes, count));
+      shares = areasFor(claims, area, SECTION_GAP, ofSections);
+    } else {
+      shares = bandsFor(groupSections, area, tier, SECTION_GAP);
+    }
     if (shares === undefined) return undefined;
-    of.forEach((section, at) =>
-      areas.set(section, section.name === "" ? (shares[at] as Area) : within(shares[at] as Area, section.name)),
+    groupSections.forEach((section, at) =>
+      areas.set(section, section.name === "" ? (shares[at] as Area) : insideOf(shares[at] as Area, section.name)),
     );
   }
   return sections.map((section) => areas.get(section) as Area);
 }
 
 /** The inside of an area, without its padding and title. */
-function within({ left, top, width, height }: Area, name: string): Area {
+function insideOf({ left, top, width, height }: Area, name: string): Area {
   const title = name === "" ? 0 : TITLE;
   return { left: left + RIM, top: top + RIM + title, width: width - 2 * RIM, height: height - 2 * RIM - title };
 }
 
-function claimOf(
+/** The number of these nodes, and their mean direction from the centre of an unpartitioned cluster. */
+function weightAndDirection(
   nodes: readonly number[],
   count: number,
 ): { readonly size: number; readonly x: number; readonly y: number } {
@@ -204,7 +211,13 @@ function claimOf(
 
 const mean = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length;
 
-type Place = (nodes: readonly number[], area: Area, cell: Cell, isWhole: boolean, count: number) => Point[] | undefined;
+type Place = (
+  nodes: readonly number[],
+  area: Area,
+  cell: Cell,
+  isOnlySection: boolean,
+  count: number,
+) => Point[] | undefined;
 
 /** Undefined where two cells overlap, or one does not fit into its area. */
 function placesIn(
@@ -224,34 +237,39 @@ function placesIn(
   return places;
 }
 
+/** Places the nodes on an ellipse: a rounder one if that fits, and otherwise one that fills the area. */
 function onEllipse(
   group: readonly number[],
   area: Area,
   cell: Cell,
-  isWhole: boolean,
+  isOnlySection: boolean,
   count: number,
 ): Point[] | undefined {
   const radius = { x: area.width / 2 - cell.half, y: (area.height - cell.above - cell.below) / 2 };
   if (radius.x < 0 || radius.y < 0) return undefined;
   const middle = { x: area.left + area.width / 2, y: area.top + cell.above + radius.y };
   if (group.length === 1) return [middle];
+
   const narrow = { x: Math.min(radius.x, radius.y * WIDE), y: radius.y };
-  return turned(group, middle, narrow, cell, isWhole, count) ?? turned(group, middle, radius, cell, isWhole, count);
+  return (
+    bestRotation(group, middle, narrow, cell, isOnlySection, count) ??
+    bestRotation(group, middle, radius, cell, isOnlySection, count)
+  );
 }
 
 /** Rotates the ellipse so that it fits, and the nodes stay nearest to their positions in an unpartitioned cluster. */
-function turned(
+function bestRotation(
   group: readonly number[],
   middle: Point,
   radius: Point,
   cell: Cell,
-  isWhole: boolean,
+  isOnlySection: boolean,
   count: number,
 ): Point[] | undefined {
-  let best: { places: Point[]; far: number } | undefined;
+  let best: { places: Point[]; displacement: number } | undefined;
   // Two nodes are placed side by side, the first on the left.
-  const isPair = isWhole && group.length === 2;
-  for (let turn = 0; turn < (isWhole ? 1 : group.length * TURNS); turn += 1) {
+  const isPair = isOnlySection && group.length === 2;
+  for (let turn = 0; turn < (isOnlySection ? 1 : group.length * TURNS); turn += 1) {
     const angles = group.map(
       (_, at) => homeAngle(at, group.length) + (isPair ? -Math.PI / 2 : (2 * Math.PI * turn) / (group.length * TURNS)),
     );
@@ -259,8 +277,9 @@ function turned(
       x: middle.x + radius.x * Math.cos(angle),
       y: middle.y + radius.y * Math.sin(angle),
     }));
-    const far = mean(angles.map((angle, at) => 1 - Math.cos(angle - homeAngle(group[at] as number, count))));
-    if ((best === undefined || far < best.far - 1e-9) && !doOverlap(places, cell)) best = { places, far };
+    const displacement = mean(angles.map((angle, at) => 1 - Math.cos(angle - homeAngle(group[at] as number, count))));
+    const isBetter = best === undefined || displacement < best.displacement - 1e-9;
+    if (isBetter && !doOverlap(places, cell)) best = { places, displacement };
   }
   return best?.places;
 }

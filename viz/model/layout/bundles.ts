@@ -38,15 +38,15 @@ function bundled(ways: readonly Way[], regionOf: (endpoint: number) => number, p
     if (!found.has(pair)) found.set(pair, []);
     found.get(pair)!.push(way);
   }
-  const bundles = [...found.values()].map((of): Bundle => {
-    const first = of[0] as Way;
-    const most = commonest(of);
+  const bundles = [...found.values()].map((members): Bundle => {
+    const first = members[0] as Way;
+    const most = commonest(members);
     return {
       from: middles.get(regionOf(first.from)) as Point,
       to: middles.get(regionOf(first.to)) as Point,
-      count: of.length,
+      count: members.length,
       most,
-      lost: of.filter(({ lost }) => lost).length > of.length / 2,
+      lost: members.filter(({ lost }) => lost).length > members.length / 2,
     };
   });
   return bundles.sort((a, b) => b.count - a.count);
@@ -71,13 +71,13 @@ function middlesOf(regionOf: (endpoint: number) => number, places: readonly Poin
 
 /** Maps each node to a cell of an `across` by `across` grid. The clients form a separate region. */
 function regionsOf(places: readonly Point[], nodes: number, across: number): (endpoint: number) => number {
-  const own = places.slice(0, nodes);
+  const nodePlaces = places.slice(0, nodes);
   const span = (values: readonly number[]): readonly [number, number] => {
     const least = values.reduce((a, b) => Math.min(a, b), Infinity);
     return [least, Math.max(1, values.reduce((a, b) => Math.max(a, b), -Infinity) - least)];
   };
-  const [left, width] = span(own.map(({ x }) => x));
-  const [top, height] = span(own.map(({ y }) => y));
+  const [left, width] = span(nodePlaces.map(({ x }) => x));
+  const [top, height] = span(nodePlaces.map(({ y }) => y));
   const part = (at: number, from: number, length: number): number =>
     Math.min(across - 1, Math.floor(((at - from) / length) * across));
   const regions = places.map(({ x, y }, endpoint) =>

@@ -1,4 +1,8 @@
-/** Which log entries conflict with the newest leader's log. The majority does not decide that: see Raft's Figure 8. */
+/**
+ * Finds the log entries to mark as conflicting: those that differ from the committed entry at their position, or from
+ * the newest leader's. The majority does not decide that: see Raft's Figure 8. `variants` numbers the distinct entries
+ * at one position, so two nodes agree if they have the same variant.
+ */
 import type { Span } from "../narrative/story.ts";
 import type { Run } from "../run.ts";
 import type { OpenField } from "../wire.ts";
@@ -30,9 +34,11 @@ export function newestLeader({ story, partitionLeaders }: Run, field: string, ev
 }
 
 export interface LogRows {
+  /** Each node's log. */
   readonly of: readonly OpenField[];
   /** The position of the first entry in each of them. */
   readonly top: number;
+  /** The position at which the logs diverge, if they do. */
   readonly parting: number | undefined;
 }
 
@@ -55,14 +61,22 @@ export function conflictsWithCommitted(
 
 /** By node. Without a leader's entry to compare with, no entry is preferred, and all that disagree are marked. */
 export function conflictsAt(position: number, { of, top, parting }: LogRows, leader: Leader | undefined): boolean[] {
-  const entries = of.map((log) => (log.type === "log" ? (log.entries[position - top] ?? undefined) : undefined));
+  const entries = of.map((log) => {
+    if (log.type !== "log") return undefined;
+    return log.entries[position - top] ?? undefined;
+  });
   const variant = variants(entries);
   const log = leader && of[leader.node];
+
   return entries.map((entry, node) => {
     if (entry === undefined) return false;
     if (leader !== undefined && entries[leader.node] !== undefined) return variant[node] !== variant[leader.node];
-    if (leader === undefined || log?.type !== "log" || position < log.length) return variant.some((one) => one > 0);
+    if (leader === undefined || log?.type !== "log" || position < log.length) {
+      return variant.some((number) => number > 0);
+    }
+
     // Past the end of the leader's log, it will overwrite the entries of earlier terms.
-    return termOf(entry) >= 0 && leader.term >= 0 ? termOf(entry) < leader.term : position >= (parting ?? Infinity);
+    const hasTerms = termOf(entry) >= 0 && leader.term >= 0;
+    return hasTerms ? termOf(entry) < leader.term : position >= (parting ?? Infinity);
   });
 }

@@ -8,8 +8,9 @@ const FEW = 9;
 const orders = new WeakMap<Run, readonly number[]>();
 
 export function nodeOrder(run: Run): readonly number[] {
-  if (!orders.has(run))
+  if (!orders.has(run)) {
     orders.set(run, [...new Set([...(run.nodes.length > FEW ? storyNodes(run) : []), ...run.nodes.keys()])]);
+  }
   return orders.get(run)!;
 }
 

@@ -17,22 +17,27 @@ const SLACK = 0.5;
 export function ringFor(sections: readonly Section[], whole: Area, cell: Cell): Area[] | undefined {
   const turn = sections.length === 2 && whole.width > 3 * whole.height ? Math.PI / 2 : 0;
   const angles = sections.map((_, at) => homeAngle(at, sections.length) - turn);
-  const [xs, ys] = [stretched(angles.map(Math.cos)), stretched(angles.map(Math.sin))];
+  const xs = stretched(angles.map(Math.cos));
+  const ys = stretched(angles.map(Math.sin));
   const areas = sections.map(({ nodes, name }, at): Area => {
     const columns = nodes.length <= 3 ? nodes.length : Math.ceil(Math.sqrt(nodes.length));
     const width = Math.max(columns * 2 * cell.half, name.length * LETTER) + 2 * RIM + SLACK;
     const height = Math.ceil(nodes.length / columns) * (cell.above + cell.below) + 2 * RIM + TITLE + SLACK;
-    const [left, top] = [whole.left + xs[at]! * (whole.width - width), whole.top + ys[at]! * (whole.height - height)];
+    const left = whole.left + xs[at]! * (whole.width - width);
+    const top = whole.top + ys[at]! * (whole.height - height);
     return { left, top, width, height };
   });
   const fits = (area: Area, at: number): boolean =>
-    area.width <= whole.width && area.height <= whole.height && areas.slice(0, at).every((one) => areApart(one, area));
+    area.width <= whole.width &&
+    area.height <= whole.height &&
+    areas.slice(0, at).every((earlier) => areApart(earlier, area));
   return areas.every(fits) ? areas : undefined;
 }
 
 /** Scaled to reach from 0 to 1. */
 function stretched(values: readonly number[]): number[] {
-  const [least, most] = [Math.min(...values), Math.max(...values)];
+  const least = Math.min(...values);
+  const most = Math.max(...values);
   return values.map((value) => (most - least < 1e-9 ? 0.5 : (value - least) / (most - least)));
 }
 

@@ -20,9 +20,11 @@ export class Roles {
     const { nodes, roles } = header;
     this.#partSpans = partSpans;
     this.#partStarts = partSpans.map((spans) => spans.map(({ from }) => from));
-    this.#declared = nodes.map(
-      (_, node) => roles?.[node] ?? (node === 0 ? first : node === nodes.length - 1 ? last : undefined) ?? others ?? "",
-    );
+    this.#declared = nodes.map((_, node) => {
+      let byPosition = node === nodes.length - 1 ? last : undefined;
+      if (node === 0) byPosition = first;
+      return roles?.[node] ?? byPosition ?? others ?? "";
+    });
     this.#isDedicated = roles !== undefined && partSpans.some(({ length }) => length === 0);
   }
 

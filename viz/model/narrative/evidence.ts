@@ -6,11 +6,11 @@ import { entryText } from "../layout/entries.ts";
 import type { Run } from "../run.ts";
 import type { Story } from "./story.ts";
 
-/** Each look further back takes another block of the trace. */
+/** How many of a log's last entries are searched. Going further back would read more blocks of the trace. */
 const ENTRIES_SEARCHED = 300;
 
 export function evidenceAt(run: Run, event: number): Mentions | undefined {
-  const step = run.story.summary?.steps.findLast((one) => one.event === event);
+  const step = run.story.summary?.steps.findLast((candidate) => candidate.event === event);
   return step?.mentions ?? run.troublesAt(event)[0]?.mentions ?? (step && { names: [], values: [] });
 }
 
@@ -28,8 +28,9 @@ export function rowsNamed(
   const writes = new Set(names.flatMap((key) => values.map((value) => `${key} = ${value}`)));
   const rows = new Set<number>();
   for (const log of writes.size === 0 ? [] : logs) {
-    for (let row = Math.max(log.base ?? 0, log.length - ENTRIES_SEARCHED); row < log.length; row += 1)
+    for (let row = Math.max(log.base ?? 0, log.length - ENTRIES_SEARCHED); row < log.length; row += 1) {
       if (writes.has(entryText(log.at(row)))) rows.add(row);
+    }
   }
   return [...rows].sort((a, b) => a - b);
 }

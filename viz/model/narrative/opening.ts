@@ -1,44 +1,59 @@
-/** Where a replay opens: on what a reader came to see. */
+/**
+ * Chooses the event and the time window at which a replay opens. A "trouble" is a violated invariant or a failed check,
+ * and the summary's `focus` is the step that the run is about.
+ */
 import type { Summary } from "../../../sim/explain/steps/index.ts";
 import { NEVER } from "../indexing/intervals.ts";
 import type { Run } from "../run.ts";
 import type { FaultSpan, Trouble } from "./story.ts";
 
-/** The position of a failure's suspect, or else of the step that the run is about. A missed write comes first. */
-export const openingStep = (summary: Summary | undefined): number =>
-  (summary?.missedWrite === undefined ? summary?.suspect?.step : undefined) ?? summary?.focus ?? -1;
+/** The index of the step to open on: a failure's suspect, or else the focus. With a missed write it is the focus. */
+export function openingStep(summary: Summary | undefined): number {
+  if (summary === undefined) return -1;
+  const suspect = summary.missedWrite === undefined ? summary.suspect?.step : undefined;
+  return suspect ?? summary.focus ?? -1;
+}
 
 /**
- * The opening step. Without steps: what was broken, else where logs part under a fault, else the first fault that meets a working cluster. A run in which nothing
- * goes wrong opens on its first leader; without leaders, where clients are first served by
- * nodes that are all up.
+ * The event to open on: the first of these that exists.
+ *
+ * 1. The opening step, unless there is an unexpected violation and the summary is about something else.
+ * 2. The most important trouble.
+ * 3. In a run with faults, the point where the logs diverge.
+ * 4. The first fault after the cluster began to work: that is, after its first election or first success.
+ * 5. The point where it began to work, or else the first fault, or else the last boot.
  */
 export function openingOf(run: Run): number {
   const { divergence, elections, faults, summary, troubles } = run.story;
-  const acting = faults.filter((fault) => fault.did);
-  const trouble = troubleToShow(troubles, acting);
+  const effectiveFaults = faults.filter((fault) => fault.did);
+  const trouble = troubleToShow(troubles, effectiveFaults);
   const focus = summary?.steps[openingStep(summary)];
   const isOverlooked = trouble?.type === "violation" && !trouble.expected && summary?.kind !== "violation";
   if (focus !== undefined && !isOverlooked) return focus.event;
   if (trouble !== undefined) return trouble.event;
-  if (acting.length > 0 && divergence !== undefined) return divergence;
+  if (effectiveFaults.length > 0 && divergence !== undefined) return divergence;
 
-  const working = elections[0] ?? firstServed(run);
-  const fault = acting.find(({ begin }) => working !== undefined && begin >= working);
-  return fault?.begin ?? working ?? acting[0]?.begin ?? firstAllUp(run);
+  const firstWorking = elections[0] ?? firstServed(run);
+  const fault = effectiveFaults.find(({ begin }) => firstWorking !== undefined && begin >= firstWorking);
+  return fault?.begin ?? firstWorking ?? effectiveFaults[0]?.begin ?? firstAllUp(run);
 }
 
-/** Violations come first, and what the scenario asked to see last. Of equals the first, unless it came before all faults and another did not. */
+/**
+ * Unexpected troubles come before expected ones, and then violations before the rest. Among equals it takes the first,
+ * unless that precedes all faults and a later one happens during a fault.
+ */
 function troubleToShow(troubles: readonly Trouble[], faults: readonly FaultSpan[]): Trouble | undefined {
   const rank = ({ expected, type }: Trouble): number => (expected ? 2 : 0) + (type === "violation" ? 0 : 1);
   const least = Math.min(...troubles.map(rank));
-  const equals = troubles.filter((trouble) => rank(trouble) === least);
-  const first = equals[0];
+  const mostImportant = troubles.filter((trouble) => rank(trouble) === least);
+  const first = mostImportant[0];
   if (first === undefined || faults.some(({ begin }) => begin <= first.event)) return first;
-  return equals.find(({ event }) => faults.some(({ begin, end }) => begin <= event && event < end)) ?? first;
+
+  const isDuringFault = ({ event }: Trouble): boolean => faults.some(({ begin, end }) => begin <= event && event < end);
+  return mostImportant.find(isDuringFault) ?? first;
 }
 
-/** The first answer that a client got while every node was up. */
+/** The first operation that succeeded while every node was up. */
 function firstServed(run: Run): number | undefined {
   const { count, end } = run.operations;
   let first = NEVER;
@@ -49,6 +64,7 @@ function firstServed(run: Run): number | undefined {
   return first === NEVER ? undefined : first;
 }
 
+/** The event at which the last node first boots, or 0 if one never does. */
 function firstAllUp(run: Run): number {
   const boots = run.story.spans.map((spans) => spans.find(({ status }) => status === "up")?.from ?? NEVER);
   const last = Math.max(0, ...boots);
@@ -69,14 +85,19 @@ export function openingSpanOf(run: Run): readonly [first: number, last: number] 
   const { summary } = run.story;
   const events = summary?.steps.map(({ event }) => event).filter((event) => event < run.count - 1) ?? [];
   const focus = summary?.steps[summary.focus]?.event;
+
   if (summary?.kind === "metric" || run.story.result?.alerts !== undefined) return [0, run.count - 1];
   // The end of a run may come long after its last message.
   if (run.flights.count <= FEW_MESSAGES) return [0, Math.max(...events, run.flights.start.at(-1) ?? run.count - 1)];
+
   if (focus === undefined) return undefined;
-  if (summary?.kind === "none")
+  if (summary?.kind === "none") {
     return run.story.faults.length > 0 ? [Math.min(...events), Math.max(...events)] : undefined;
-  const near = events.filter((event) => event < focus && run.flights.countBegunIn(event, focus) < MESSAGES_WITH_STEPS);
-  return near.length === 0 ? undefined : [Math.min(...near), focus];
+  }
+  const earlierSteps = events.filter(
+    (event) => event < focus && run.flights.countBegunIn(event, focus) < MESSAGES_WITH_STEPS,
+  );
+  return earlierSteps.length === 0 ? undefined : [Math.min(...earlierSteps), focus];
 }
 
 /** The text of a step. The step that a metric's run opens on always names that metric. */
@@ -93,5 +114,5 @@ export function statesFailureAt({ story: { summary, troubles } }: Pick<Run, "sto
   const { kind, verdict } = summary;
   if (kind !== "check") return kind === "violation" || kind === "level";
   // A failed check's story can open on an invariant's violation, whose message it lacks.
-  return verdict === "fail" && !troubles.some((one) => one.event === event && one.type === "violation");
+  return verdict === "fail" && !troubles.some((trouble) => trouble.event === event && trouble.type === "violation");
 }

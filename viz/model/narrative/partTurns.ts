@@ -1,4 +1,8 @@
-/** Tracks the leaders of a protocol's parts, from fields such as `config/role` and `config/term`. */
+/**
+ * Tracks the leaders of a protocol's parts, from fields such as `config/role` and `config/term`. A part is a protocol
+ * embedded in another, such as the Raft group of the controllers. Each change ("turn") is recorded as it is seen, and
+ * at the end the turns become spans of constant status, role and term.
+ */
 import { isTurn, type SkimmedChange } from "../../../sim/trace/skim-changes.ts";
 import type { Span } from "./story.ts";
 
@@ -22,17 +26,16 @@ export class PartTurns {
     const { value } = change;
     const byNode = this.#turns.get(part) ?? [];
     this.#turns.set(part, byNode);
-    (byNode[node] ??= []).push(
-      name === "role"
-        ? { from, role: typeof value === "string" ? value : "" }
-        : { from, term: typeof value === "number" ? value : -1 },
-    );
+
+    byNode[node] ??= [];
+    if (name === "role") byNode[node].push({ from, role: typeof value === "string" ? value : "" });
+    else byNode[node].push({ from, term: typeof value === "number" ? value : -1 });
   }
 
-  /** A list for each part of each node. `own`: the nodes' own spans, which say when they were up. */
-  spans(own: readonly (readonly Span[])[], events: number): Span[][] {
+  /** A list for each part of each node. `nodeSpans` say when the nodes were up. */
+  spans(nodeSpans: readonly (readonly Span[])[], events: number): Span[][] {
     return [...this.#turns].flatMap(([part, byNode]) =>
-      own.map((spans, node) => {
+      nodeSpans.map((spans, node) => {
         const turns: Turn[] = [...spans.map(({ from, status }) => ({ from, status })), ...(byNode[node] ?? [])];
         return spansOf(
           { node, part, from: 0, until: events, status: "down", role: "", term: -1 },
@@ -44,16 +47,16 @@ export class PartTurns {
 }
 
 /** Splits the run into spans at each turn that changes something. */
-function spansOf(whole: Span, turns: readonly Turn[]): Span[] {
+function spansOf(initial: Span, turns: readonly Turn[]): Span[] {
   const spans: Span[] = [];
-  let now = whole;
+  let current = initial;
   for (const turn of turns) {
-    const next = { ...now, ...turn };
-    if (next.status === now.status && next.role === now.role && next.term === now.term) continue;
-    if (next.from > now.from) spans.push({ ...now, until: next.from });
-    now = next;
+    const next = { ...current, ...turn };
+    if (next.status === current.status && next.role === current.role && next.term === current.term) continue;
+    if (next.from > current.from) spans.push({ ...current, until: next.from });
+    current = next;
   }
-  return [...spans, now];
+  return [...spans, current];
 }
 
 /**
@@ -61,9 +64,11 @@ function spansOf(whole: Span, turns: readonly Turn[]): Span[] {
  */
 export function mergeParts(parts: readonly (readonly Span[])[]): readonly Span[] {
   if (parts.length <= 1) return parts[0] ?? [];
+
   const merged: Span[] = [];
   const positions = parts.map(() => 0);
   let last: readonly Span[] = [];
+  // Visits every event at which a span of some part begins. `positions` has each part's current span.
   for (const from of [...new Set(parts.flat().map((span) => span.from))].sort((a, b) => a - b)) {
     const current = parts.map((spans, part) => {
       while ((spans[positions[part]! + 1]?.from ?? Infinity) <= from) positions[part]! += 1;
@@ -71,7 +76,9 @@ export function mergeParts(parts: readonly (readonly Span[])[]): readonly Span[]
     });
     const led = current.filter(({ role }) => role === "leader");
     const chosen = led.length > 0 ? led : [current[0]!];
-    if (chosen.length === last.length && chosen.every((span, at) => span === last[at])) continue;
+    const isUnchanged = chosen.length === last.length && chosen.every((span, at) => span === last[at]);
+    if (isUnchanged) continue;
+
     if (last.length > 0) merged.push({ ...merged.pop()!, until: from });
     merged.push({ ...chosen[0]!, from, ...(led.length > 1 && { part: led.map(({ part }) => part).join(", ") }) });
     last = chosen;

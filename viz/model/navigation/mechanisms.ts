@@ -1,4 +1,7 @@
-/** The mechanisms of a run's steps and operations, which the worker finds on demand. */
+/**
+ * Chooses which mechanism explains a step or an operation, and caches the results. A mechanism is the set of messages
+ * that caused an event, drawn as a diagram. The page describes what it wants in a query, and the worker finds it.
+ */
 import { FoldedAxis } from "../../../sim/explain/figure/mechanism/folds.ts";
 import type { Mechanism, MechanismQuery } from "../../../sim/explain/figure/mechanism/model.ts";
 import type { FigureOperation, Period } from "../../../sim/explain/figure/model.ts";
@@ -14,17 +17,19 @@ export interface FoldedMechanism extends Mechanism {
 
 export type FindMechanism = (query: MechanismQuery) => Promise<Mechanism | undefined>;
 
-const withMissed = (one: FigureOperation): MechanismQuery["operations"] =>
-  one.stale && one.related ? [one, one.related] : [one];
+/** An operation and, for a stale read, the write that it missed. */
+const withMissed = (operation: FigureOperation): MechanismQuery["operations"] =>
+  operation.stale && operation.related ? [operation, operation.related] : [operation];
 
 export function queryOfOperation(run: Run, id: number): MechanismQuery | undefined {
-  const operation = id < run.count ? operationsBetween(run, id, id).find((one) => one.id === id) : undefined;
+  const operation =
+    id < run.count ? operationsBetween(run, id, id).find((candidate) => candidate.id === id) : undefined;
   if (operation === undefined) return undefined;
   const event = Math.max(id, operation.endEvent);
   return { event, operations: withMissed(operation), follows: ofStaleRead(operation) };
 }
 
-/** The first stale read of a period may be as stale without the fault. */
+/** The stalest read of a period. Its first stale read is a poor example: it may be as stale without the fault. */
 function stalestIn(run: Run, { fromNs, untilNs, ageNs }: Period & { ageNs: number }): FigureOperation | undefined {
   return figureIn(run).unsampled.find(
     ({ stale, endNs }) => stale?.ageNs === ageNs && fromNs <= endNs && endNs <= untilNs,
@@ -45,33 +50,45 @@ function causesOfStep(run: Run, at: number): MechanismQuery | undefined {
   const { summary, troubles, result } = run.story;
   const step = summary?.steps[at];
   if (step === undefined || step.kind === "fault") return undefined;
+
   const { event, timeNs, kind, handler } = step;
   const near = operationsBetween(run, run.eventAt(timeNs - 1), event);
-  const isViolation = handler !== undefined || troubles.some((one) => one.event === event);
-  const periods = (isViolation ? [] : (result?.disruptions ?? [])).filter(
-    (one) => one.fromNs === timeNs || (one.type === "unserved" && one.outages[0]?.fromNs === timeNs),
-  );
-  const [example] = periods.flatMap(
-    (one) => (one.type === "unserved" && (one.cause?.event ?? slowestIn(run, one))) || [],
-  );
-  if (kind === "harm" && example !== undefined)
+  const isViolation = handler !== undefined || troubles.some((trouble) => trouble.event === event);
+  const disruptions = isViolation ? [] : (result?.disruptions ?? []);
+  // The periods that begin at this step, or whose first outage does.
+  const periods = disruptions.filter((period) => {
+    if (period.fromNs === timeNs) return true;
+    return period.type === "unserved" && period.outages[0]?.fromNs === timeNs;
+  });
+
+  const [example] = periods.flatMap((period) => {
+    if (period.type !== "unserved") return [];
+    return (period.cause?.event ?? slowestIn(run, period)) || [];
+  });
+  if (kind === "harm" && example !== undefined) {
     return { event, example, operations: queryOfOperation(run, example)?.operations ?? [] };
-  const staleness = periods.find((period) => period.type === "stale");
-  const stalest = kind === "harm" && staleness && staleness.stale > 1 ? stalestIn(run, staleness) : undefined;
-  if (stalest !== undefined) return { ...queryOfOperation(run, stalest.id)!, event, example: stalest.endEvent };
-  // Its event is only the last one of that instant.
-  if (kind !== "harm" && periods.some(({ type }) => type === "served") && run.kindOf(event) !== "emit")
-    return undefined;
-  if (kind !== "harm" || isViolation) {
-    const own = near.find(({ id, endEvent }) => id === event || endEvent === event);
-    return { event, operations: own === undefined ? [] : withMissed(own) };
   }
+
+  const staleness = periods.find((period) => period.type === "stale");
+  const hasStaleReads = kind === "harm" && staleness !== undefined && staleness.stale > 1;
+  const stalest = hasStaleReads ? stalestIn(run, staleness) : undefined;
+  if (stalest !== undefined) return { ...queryOfOperation(run, stalest.id)!, event, example: stalest.endEvent };
+
+  // The step that starts a served period has the last event of its instant, which may be unrelated.
+  const startsServedPeriod = kind !== "harm" && periods.some(({ type }) => type === "served");
+  if (startsServedPeriod && run.kindOf(event) !== "emit") return undefined;
+
+  if (kind !== "harm" || isViolation) {
+    const operation = near.find(({ id, endEvent }) => id === event || endEvent === event);
+    return { event, operations: operation === undefined ? [] : withMissed(operation) };
+  }
+
   const startsOutage = figureIn(run).outages.some(({ fromNs }) => fromNs === timeNs);
-  const own = near.filter(({ sentNs, endNs }) => sentNs === timeNs || endNs === timeNs);
+  const atThisInstant = near.filter(({ sentNs, endNs }) => sentNs === timeNs || endNs === timeNs);
   // The messages of a write that is lost later, or of a record that is processed late, look healthy.
-  const harmed = own.find(({ stale, fate }) => stale !== undefined || fate !== "served" || startsOutage);
+  const harmed = atThisInstant.find(({ stale, fate }) => stale !== undefined || fate !== "served" || startsOutage);
   if (harmed !== undefined) return { event, operations: withMissed(harmed) };
-  return own.length === 0 && run.kindOf(event) === "emit" ? { event, operations: [] } : undefined;
+  return atThisInstant.length === 0 && run.kindOf(event) === "emit" ? { event, operations: [] } : undefined;
 }
 
 /**
@@ -81,12 +98,15 @@ function causesOfStep(run: Run, at: number): MechanismQuery | undefined {
 export function opensOnMechanism({ story }: Run, opening: MechanismQuery | undefined): boolean {
   const { figure, result, summary } = story;
   if (opening?.follows?.type === "divergence") return true;
-  if (figure === undefined || figure.unsampled.length === 0 || result?.alerts !== undefined) return false;
-  return figure.unsampled.length <= FEW_OPERATIONS || summary?.kind === "none" || opening?.follows !== undefined;
+  if (figure === undefined || figure.unsampled.length === 0) return false;
+  if (result?.alerts !== undefined) return false;
+
+  const hasFewOperations = figure.unsampled.length <= FEW_OPERATIONS;
+  return hasFewOperations || summary?.kind === "none" || opening?.follows !== undefined;
 }
 
 export class Mechanisms {
-  /** How many the worker has yet to find, or to word. */
+  /** The number of requests that the worker has not answered yet. */
   pending = 0;
   readonly #find: FindMechanism;
   readonly #onFound: () => void;

@@ -1,30 +1,36 @@
-/** Which steps follow a write to its replicas: a write, a stale read, a catch-up and a violated `converged`. */
+/**
+ * Decides which steps also show a "spread": how a write reached, or did not reach, its replicas. That applies to a
+ * write, a stale read, a replica's catch-up, and a violation of `converged`.
+ */
 import type { CausalOperation, MechanismQuery } from "../../../sim/explain/figure/mechanism/model.ts";
 import { catchUpsOf } from "../../../sim/explain/list/catch-ups.ts";
 import { divergenceQuery, type SpreadQuery } from "../../../sim/explain/spread/model.ts";
 import type { Step } from "../../../sim/explain/steps/index.ts";
 import type { Run } from "../run.ts";
 
-/** `causes` is what the step draws otherwise. */
+/** Adds a spread to `causes`, the query that the step has otherwise. `at` is the step's index. */
 export function withSpread(run: Run, at: number, causes: MechanismQuery | undefined): MechanismQuery | undefined {
   const step = run.story.summary?.steps[at];
-  // A catch-up's event is only the last one of its instant, so that event's causes may be unrelated.
-  const catchUp = step && ofCatchUp(run, step);
-  if (catchUp !== undefined) return { event: step!.event, operations: [], isOnlySpread: true, follows: catchUp };
+  if (step === undefined) return causes;
 
-  const follows = step && (ofDivergence(run, at) ?? ofRepair(run, step) ?? ofOperation(run, step, causes));
+  // A catch-up's event is only the last one of its instant, so that event's causes may be unrelated.
+  const catchUp = catchUpSpread(run, step);
+  if (catchUp !== undefined) return { event: step.event, operations: [], isOnlySpread: true, follows: catchUp };
+
+  const follows = divergenceSpread(run, at) ?? repairSpread(run, step) ?? operationSpread(run, step, causes);
   if (follows === undefined) return causes;
-  return { event: step!.event, operations: [], isOnlySpread: causes === undefined, ...causes, follows };
+  return { event: step.event, operations: [], isOnlySpread: causes === undefined, ...causes, follows };
 }
 
-function ofDivergence({ story: { result, summary } }: Run, at: number): SpreadQuery | undefined {
+function divergenceSpread({ story: { result, summary } }: Run, at: number): SpreadQuery | undefined {
   return summary?.missedWrite !== undefined && at === summary.focus ? divergenceQuery(result!.expectations) : undefined;
 }
 
 const catchUpsIn = ({ story: { result, summary } }: Run) =>
   summary?.catchUps ?? (result === undefined ? [] : catchUpsOf(result));
 
-function ofCatchUp(run: Run, { kind, timeNs }: Step): SpreadQuery | undefined {
+/** For the step at which lagging replicas have caught up. */
+function catchUpSpread(run: Run, { kind, timeNs }: Step): SpreadQuery | undefined {
   const finished = kind === "recovery" ? catchUpsIn(run).find(({ untilNs }) => untilNs === timeNs) : undefined;
   if (finished === undefined || timeNs === finished.sinceNs) return undefined;
 
@@ -33,19 +39,28 @@ function ofCatchUp(run: Run, { kind, timeNs }: Step): SpreadQuery | undefined {
 }
 
 /** A step during a catch-up, such as a read repair, is about what its message brought. */
-function ofRepair(run: Run, { kind, timeNs, event }: Step): SpreadQuery | undefined {
+function repairSpread(run: Run, { kind, timeNs, event }: Step): SpreadQuery | undefined {
   if (kind !== "recovery") return undefined;
 
   const receiver = run.kindOf(event) === "deliver" ? run.nodes[run.nodeOf(event)] : undefined;
   const isBehind = catchUpsIn(run).some(({ lagging, sinceNs }) => {
     const lag = lagging.find(({ replica }) => replica === receiver);
-    return lag !== undefined && sinceNs < timeNs && timeNs <= sinceNs + (lag.afterNs ?? Infinity);
+    if (lag === undefined) return false;
+    const caughtUpNs = sinceNs + (lag.afterNs ?? Infinity);
+    return sinceNs < timeNs && timeNs <= caughtUpNs;
   });
   return isBehind ? { type: "catchUp", replicas: [receiver!], sinceNs: timeNs - 1, untilNs: timeNs } : undefined;
 }
 
-/** The example of a period is about its own messages. So is a write that waited or failed, unless it has a conflict. */
-function ofOperation(run: Run, { kind, handler }: Step, causes: MechanismQuery | undefined): SpreadQuery | undefined {
+/**
+ * For a step about a write or a stale read. The example of a period shows only its own messages. So does a write that
+ * waited or failed, unless it has a conflict.
+ */
+function operationSpread(
+  run: Run,
+  { kind, handler }: Step,
+  causes: MechanismQuery | undefined,
+): SpreadQuery | undefined {
   if (causes === undefined || causes.example !== undefined || handler !== undefined) return undefined;
   const { event, operations } = causes;
   const [operation] = operations;

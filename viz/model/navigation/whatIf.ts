@@ -36,7 +36,8 @@ export function troublesOfNode(run: Run, { event, selectedNode, timeNs }: Sessio
   if (node === undefined) return [];
   const lastsNs = tickStep(0, run.story.header.durationNs, 10);
   const times = `at: ${faultTime(run, after(timeNs))}, for: ${formatTime(lastsNs)}`;
-  const [now, lasts] = [formatDuration(timeNs), formatDuration(lastsNs)];
+  const now = formatDuration(timeNs);
+  const lasts = formatDuration(lastsNs);
   return [
     {
       title: `Crash ${node} now`,
@@ -60,7 +61,8 @@ export function lossOfMessage(run: Run, { event }: Session): Choice | undefined 
   const { from, to, type, lost } = run.wayOf(flight);
   const end = run.endOfWay(flight);
   if (lost || end === NEVER || from === to) return undefined;
-  const [sender, receiver] = [run.endpoints[from], run.endpoints[to]];
+  const sender = run.endpoints[from];
+  const receiver = run.endpoints[to];
   // Block the link for the one nanosecond in which the message arrives.
   const fault = `{ at: ${faultTime(run, run.timeOf(end))}, for: 1ns, block: { from: ${sender}, to: ${receiver} } }`;
   return {
@@ -76,22 +78,23 @@ const HEALED_ALONE = 3;
 /** Offers to heal all active faults, and each one separately if there are a few. */
 export function healings(run: Run, { event, timeNs }: Session): Choice[] {
   const faults = run.faultsAt(event).filter(({ did }) => did);
-  const [at, now] = [faultTime(run, after(timeNs)), formatDuration(timeNs)];
+  const at = faultTime(run, after(timeNs));
+  const now = formatDuration(timeNs);
   const [first] = faults;
   if (first === undefined) return [];
-  const all: Choice = {
+  const healAll: Choice = {
     title: "Heal now",
     below: faults.length === 1 ? `End the active fault, “${first.name}”` : `End all ${faults.length} active faults`,
     change: { type: "fault", name: `healed at ${now}`, fault: `{ at: ${at}, heal: all }` },
   };
   const names = new Set(faults.map(({ name }) => name));
-  if (names.size === 1 || names.size > HEALED_ALONE) return [all];
-  const alone = [...names].map((name): Choice => ({
+  if (names.size === 1 || names.size > HEALED_ALONE) return [healAll];
+  const healEach = [...names].map((name): Choice => ({
     title: `End only “${name}”`,
     below: "The other faults continue",
     change: { type: "fault", name: `${name} ends at ${now}`, fault: `{ at: ${at}, heal: ${JSON.stringify(name)} }` },
   }));
-  return [all, ...alone];
+  return [healAll, ...healEach];
 }
 
 /** Offers a rerun without the injected bug. */
