@@ -1,4 +1,7 @@
-/** What the inspector shows of an event's payload, and of a record that the event changed. */
+/**
+ * What the inspector shows of an event's payload, and of a record that the event changed. The inspector also has a
+ * sentence about the event, so whatever that sentence already says is left out.
+ */
 import { withReadableTimes } from "../../sim/explain/time-fields.ts";
 import { isSegment, payloadText } from "../../sim/wire/segments.ts";
 import { describeServerTraffic } from "../../sim/wire/describe.ts";
@@ -23,20 +26,25 @@ export function contentsOf({ kind, name }: TraceEvent, contents: unknown, senten
       text?.replaceAll("\r\n", "\n").trim() ?? `${countOf(atob(contents.base64 ?? "").length, "byte")} of binary data`
     );
   }
+
   if (OPERATION_KINDS.includes(kind) && !sentence.includes("…")) return undefined;
   if (!isRecord(contents)) return withReadableTimes(contents);
-  if (kind === "write" && name === "fs" && "op" in contents) return payloadText(contents) || undefined;
+
+  const isFileChange = kind === "write" && name === "fs" && "op" in contents;
+  if (isFileChange) return payloadText(contents) || undefined;
+
   const isFault = kind === "fault" || kind === "faultEnd";
-  const isShown = ([field, value]: [string, unknown]): boolean =>
-    isFault
-      ? !IN_FAULT_SENTENCE.includes(field) && !isRecord(value)
-      : field !== "type" || !name.endsWith(String(value));
+  const isShown = ([field, value]: [string, unknown]): boolean => {
+    if (isFault) return !IN_FAULT_SENTENCE.includes(field) && !isRecord(value);
+    const repeatsName = field === "type" && name.endsWith(String(value));
+    return !repeatsName;
+  };
   const fields = Object.entries(withReadableTimes(contents, "", isFault) as object).filter(isShown);
-  return fields.length === 0 ? undefined : Object.fromEntries(fields.map(readable));
+  return fields.length === 0 ? undefined : Object.fromEntries(fields.map(withReadableBoolean));
 }
 
 /** Rewrites a boolean field for reading: `isGranted: true` becomes `granted: yes`. */
-function readable([field, value]: [string, unknown]): [string, unknown] {
+function withReadableBoolean([field, value]: [string, unknown]): [string, unknown] {
   if (typeof value !== "boolean") return [field, value];
   return [inWords(field).replace(/^is /, ""), value ? "yes" : "no"];
 }
@@ -44,8 +52,10 @@ function readable([field, value]: [string, unknown]): [string, unknown] {
 /** Splits a changed record into its changed keys, because the start of a large one looks the same before and after. */
 export function byKey(difference: FieldDifference, depth = 0): FieldDifference[] {
   const { before = {}, after, field } = difference;
-  if (!isRecord(before) || !isRecord(after) || (depth > 0 && (difference.before === undefined || isShort(after))))
-    return [difference];
+  if (!isRecord(before) || !isRecord(after)) return [difference];
+  // A nested record stays in one piece if it is new or short.
+  if (depth > 0 && (difference.before === undefined || isShort(after))) return [difference];
+
   const changed = changedKeys(before, after);
   if (changed.length === 0 || changed.length > MOST_KEYS) return [difference];
   const [was, is] = [before, after].map((record) => withReadableTimes(record, field) as typeof after);

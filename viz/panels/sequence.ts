@@ -22,6 +22,7 @@ const spanning = (a: number, b: number): string => `grid-column: ${Math.min(a, b
 export function sequencePanel(view: View, panes: Panes): Panel | undefined {
   const { sequence: rows, lifelines, summary } = view.run.story;
   if (rows === undefined || lifelines === undefined) return undefined;
+
   const close = h(
     "button",
     { type: "button", class: "link", click: () => panes.toggleSequence() },
@@ -33,10 +34,12 @@ export function sequencePanel(view: View, panes: Panes): Panel | undefined {
   const caption = isOfServices(view) ? "What touched the data" : "In order of arrival";
   const parts = [h("h2", {}, "Sequence"), h("p", { class: "panel-caption" }, caption), save, close];
   const head = h("div", { class: "panel-head" }, ...parts);
+
+  // A row shows its time only if that differs from the previous row's.
   const times = formatStepTimes(rows.map(({ timeNs }) => timeNs)).map((time, at) => (isFold(rows[at]!) ? "" : time));
   const buttons = rows.map((row, at) => rowButton(view, row, at, times[at] === times[at - 1] ? "" : times[at]!));
   const violated = summary?.kind === "violation" ? summary.violated?.node : undefined;
-  const names = h("div", { class: "flow-names" }, ...lifelines.map((one, at) => heading(one, at, violated)));
+  const names = h("div", { class: "flow-names" }, ...lifelines.map((lifeline, at) => heading(lifeline, at, violated)));
   const lines = lifelines.map((_, at) => h("span", { style: `grid-column: ${lineOf(at)}` }));
   const grid = h(
     "div",
@@ -46,24 +49,27 @@ export function sequencePanel(view: View, panes: Panes): Panel | undefined {
     ...buttons,
   );
   const box = h("div", { class: "sequence-box", role: "group", "aria-label": "Diagram" }, grid);
-  let shown = -1;
-  const reveal = (): void => {
-    const button = buttons[shown];
+
+  let currentIndex = -1;
+  const scrollToCurrent = (): void => {
+    const button = buttons[currentIndex];
     if (button === undefined) return;
-    const [highest, lowest] = [button.offsetTop - names.offsetHeight, button.offsetTop + button.offsetHeight];
+    const highest = button.offsetTop - names.offsetHeight;
+    const lowest = button.offsetTop + button.offsetHeight;
     box.scrollTop = Math.min(highest, Math.max(box.scrollTop, lowest - box.clientHeight));
   };
   // A long caption below the diagram takes some of its height.
-  new ResizeObserver(reveal).observe(box);
+  new ResizeObserver(scrollToCurrent).observe(box);
+
   return {
     element: h("section", { class: "panel sequence has-lanes", "aria-label": "Sequence" }, head, box),
-    resize: reveal,
+    resize: scrollToCurrent,
     update() {
       const current = currentRow(view.session);
-      if (current === shown) return;
-      shown = current;
+      if (current === currentIndex) return;
+      currentIndex = current;
       buttons.forEach((button, at) => setAttribute(button, "aria-current", at === current ? "step" : undefined));
-      reveal();
+      scrollToCurrent();
     },
   };
 }
@@ -89,12 +95,14 @@ function rowButton(view: View, row: SequenceRow, at: number, time: string): HTML
   const badge = kind !== undefined && h("span", { class: `step-number step-badge is-${kind}` }, String(step + 1));
   const sender = run.story.lifelines?.[from]?.name;
   const title = [sender && `${sender}:`, label, change, place].filter(Boolean).join(" ");
+
   const text = h("span", { class: "flow-label" }, label);
   const below = h("span", { class: "flow-remarks" }, change, place && h("span", { class: "flow-place" }, place));
   const suspect = run.story.summary?.suspect;
   const isSuspect = suspect?.step === step;
   if (isSuspect) below.append(h("strong", { class: "suspect-tag" }, "suspect"));
-  const parts = from === to ? [note(view, row, text, below)] : arrow(view, row, text, below);
+
+  const parts = from === to ? [noteElement(view, row, text, below)] : arrowElements(view, row, text, below);
   return h(
     "button",
     {
@@ -117,21 +125,25 @@ function tracksAround({ run }: View, { from, to }: SequenceRow, reach: number): 
 /** A shorter note stays in its column, where it is centred even on an outer lifeline. */
 const LONG_NOTE = 24;
 
-function note(view: View, row: SequenceRow, ...texts: HTMLElement[]): HTMLElement {
+/** A row that stays on one lifeline, or that has none and spans them all. */
+function noteElement(view: View, row: SequenceRow, ...texts: HTMLElement[]): HTMLElement {
   const isWide = !isOfServices(view) && row.label.length + row.change.length > LONG_NOTE;
   const style = row.from < 0 ? "grid-column: 2 / -1" : tracksAround(view, row, isWide ? 2 : 1);
   // A wide note covers other lifelines, too.
   const owner = isWide && row.type !== "fault" ? view.run.story.lifelines?.[row.from]?.name : undefined;
-  if (owner !== undefined && !row.label.startsWith(owner))
+  if (owner !== undefined && !row.label.startsWith(owner)) {
     texts[0]!.prepend(h("strong", {}, owner), row.type === "note" ? " " : " to itself: ");
+  }
   return h("span", { class: "flow-note", style }, ...texts);
 }
 
-function arrow(view: View, row: SequenceRow, label: HTMLElement, remarks: HTMLElement): HTMLElement[] {
+/** A message between two lifelines: its label, its arrow, and the remarks below it. */
+function arrowElements(view: View, row: SequenceRow, label: HTMLElement, remarks: HTMLElement): HTMLElement[] {
   const { from, to } = row;
   const beside = spanning(lineOf(from), lineOf(from + Math.sign(to - from)));
-  for (const text of [label, remarks])
+  for (const text of [label, remarks]) {
     setAttribute(text, "style", isOfServices(view) ? beside : tracksAround(view, row, 1));
+  }
   const style = spanning(lineOf(from), lineOf(to));
   return [label, h("span", { class: `flow-arrow ${to < from ? "to-left" : "to-right"}`, style }), remarks];
 }

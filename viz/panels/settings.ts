@@ -10,8 +10,8 @@ export function settingsTable({ run }: View): HTMLElement | undefined {
   if (configuration === undefined) return undefined;
   const { system, cluster, settings } = configuration;
   const given = settings.filter(({ isDefault }) => !isDefault);
-  const rows = [...given, ...settings.filter(({ isDefault }) => isDefault)].map((one) =>
-    h("tr", {}, h("th", {}, one.name), h("td", {}, String(one.value)), h("td", {}, originOf(one))),
+  const rows = [...given, ...settings.filter(({ isDefault }) => isDefault)].map((setting) =>
+    h("tr", {}, h("th", {}, setting.name), h("td", {}, String(setting.value)), h("td", {}, originOf(setting))),
   );
   const nodes = cluster
     .map(({ role, count }) => countOf(count, role === "node" ? role : `${roleName(role, run.story.header)} node`))

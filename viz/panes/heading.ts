@@ -1,4 +1,8 @@
-/** The selection's heading: the step, operation or event, and what led to it. */
+/**
+ * The heading above the selection: a title for the selected step, operation or event, and a detail that says what led
+ * to it. The detail comes from the selection's mechanism (the messages that caused it) or from its spread (how a write
+ * reached the replicas).
+ */
 import type { Mechanism } from "../../sim/explain/figure/mechanism/model.ts";
 import { mechanismText, operationText } from "../../sim/explain/figure/mechanism/words.ts";
 import { mayBeStaler } from "../../sim/explain/figure/why.ts";
@@ -25,19 +29,22 @@ export function firstClause(text: string): [clause: string, rest: string] {
   return [text, ""];
 }
 
-/** A name at the beginning stays as it is. */
-export const capital = (text: string, names: readonly string[]): string =>
-  /^[a-z]+[^a-z ]/.test(text) || names.includes(text.split(" ")[0]!)
-    ? text
-    : text.charAt(0).toUpperCase() + text.slice(1);
+/** Capitalizes a text, unless it begins with one of `names` or with an identifier such as `n1`. */
+export function capital(text: string, names: readonly string[]): string {
+  const startsWithName = /^[a-z]+[^a-z ]/.test(text) || names.includes(text.split(" ")[0]!);
+  return startsWithName ? text : text.charAt(0).toUpperCase() + text.slice(1);
+}
 
 const sentencesOf = (text: string): string[] => text.split(/(?<=\.) /).filter(Boolean);
 
-/** A step that is one operation says how it ended, unless an error has more to say. */
-const isOutcomeInStep = ({ operations: [one], event, example }: Mechanism): boolean =>
-  example === undefined && (one?.error === "timeout" ? one.endEvent === event : one?.fate === "served" && !one.error);
+/** Whether the step's text already says how its operation ended. Any error but a timeout has more to add. */
+function isOutcomeInStep({ operations: [operation], event, example }: Mechanism): boolean {
+  if (example !== undefined || operation === undefined) return false;
+  if (operation.error === "timeout") return operation.endEvent === event;
+  return operation.fate === "served" && !operation.error;
+}
 
-/** A sentence is empty until a rerun has reached its handler. */
+/** Returns a cached lookup of each handler's sentence. A sentence is empty until a rerun has reached its handler. */
 function handlerSentences(view: View): HandlerSentence {
   const sentences = new Map<number, string>();
   return (handler) => {
@@ -79,13 +86,16 @@ function spreadHeading(mechanism: Mechanism, words: string | undefined, run: Vie
   return [stepTitle, `${isStalest ? "The stalest" : "For example"}: ${read}. ${detail}`];
 }
 
-/** `hasOutcome`: it begins with how the operation ended. */
+/** What led to the selection. With `hasOutcome`, it begins with how the operation ended. */
 function causesText(mechanism: Mechanism, hasOutcome: boolean, handlerSentence: HandlerSentence): string {
   const { cause, operations, handler, isLostElection, example, event } = mechanism;
   const text = mechanismText(mechanism, hasOutcome);
   if (handler === undefined) return text;
-  if (isLostElection && handler > (example ?? event)) return `${text} ${handlerSentence(handler)}`.trim();
-  return cause !== undefined || operations.length > 0 ? text : `${handlerSentence(handler)} ${text}`.trim();
+
+  const isHandlerLater = isLostElection && handler > (example ?? event);
+  if (isHandlerLater) return `${text} ${handlerSentence(handler)}`.trim();
+  if (cause !== undefined || operations.length > 0) return text;
+  return `${handlerSentence(handler)} ${text}`.trim();
 }
 
 /** Whether the selected step is the start of an outage. */
@@ -102,26 +112,28 @@ function headingOf(view: View, words: string, handlerSentence: HandlerSentence):
   const isCurrent = mechanism !== undefined && (playing || mechanism.event === event || mechanism.example === event);
   if (isCurrent && mechanism.spread) {
     const isOperation = caption === undefined || session.operation !== undefined;
-    return spreadHeading(mechanism, isOperation && mechanism.spread.query.type === "read" ? undefined : words, run);
+    const isReadAlone = isOperation && mechanism.spread.query.type === "read";
+    return spreadHeading(mechanism, isReadAlone ? undefined : words, run);
   }
+
   const [clause, rest] = caption === undefined ? [words, ""] : firstClause(words);
   const title = capital(clause, nodes);
-  const own = rest && `${capital(rest.slice(2), nodes)}.`;
-  if (!isCurrent) return [title, own];
+  const restOfStep = rest && `${capital(rest.slice(2), nodes)}.`;
+  if (!isCurrent) return [title, restOfStep];
 
   // The headline and the list of steps have an outage's length, so its title is the operation that the diagram shows.
   const example = mechanism.example === undefined ? undefined : operationText(mechanism);
   if (caption !== undefined && example !== undefined && isOutageStep(view)) {
-    return [`During the outage, ${example}`, `${own} ${causesText(mechanism, false, handlerSentence)}`.trim()];
+    return [`During the outage, ${example}`, `${restOfStep} ${causesText(mechanism, false, handlerSentence)}`.trim()];
   }
 
   // An operation's outcome says more than its last event.
   const outcome = caption === undefined ? operationText(mechanism) : undefined;
   const causes = causesText(mechanism, outcome === undefined && !isOutcomeInStep(mechanism), handlerSentence);
   // A step that sums up a period may quote its example already.
-  const added = sentencesOf(causes).filter((one) => !own.toLowerCase().includes(one.toLowerCase()));
+  const added = sentencesOf(causes).filter((sentence) => !restOfStep.toLowerCase().includes(sentence.toLowerCase()));
   const lead = mechanism.example !== undefined && added.length > 0 ? "Shown below:" : "";
-  return [outcome ?? title, [own, lead, ...added].filter(Boolean).join(" ")];
+  return [outcome ?? title, [restOfStep, lead, ...added].filter(Boolean).join(" ")];
 }
 
 export function headingPanel(view: View): Panel {
@@ -134,7 +146,8 @@ export function headingPanel(view: View): Panel {
       const { session, details } = view;
       const { caption, playing, event } = session;
       // While time runs, the sentences of single events would only flicker.
-      const words = caption ?? (!playing && details?.event.id === event ? details.sentence : undefined);
+      const hasSentence = !playing && details?.event.id === event;
+      const words = caption ?? (hasSentence ? details.sentence : undefined);
       if (words === undefined) return;
       const [first, rest] = headingOf(view, words, handlerSentence);
       setText(title, first);

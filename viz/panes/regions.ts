@@ -36,10 +36,12 @@ export function fillRegions(view: View, panes: Panes, actions: PageActions, scen
   const transport = transportPanel(view, actions, overview.element, drawing.controls);
   const selection = selectionRegion(view, panes, [clients.verdict, card.categoryButtons(), card.element]);
   const side = sideRegion(view, panes, actions);
-  panes.fill(...[side, sequence, source, cluster, selection, timeline, transport].map((one) => one?.element));
-  // The timeline first: a canvas that sets a font makes the browser settle the styles that are changed so far.
+  panes.fill(...[side, sequence, source, cluster, selection, timeline, transport].map((panel) => panel?.element));
+  // The timeline goes first, because setting a canvas's font makes the browser recalculate all pending styles.
   const onWindow = [timeline, overview, clients];
-  const panels = [...onWindow, cluster, transport, sequence, source, ...side.panels].filter((one) => one !== undefined);
+  const panels = [...onWindow, cluster, transport, sequence, source, ...side.panels].filter(
+    (panel) => panel !== undefined,
+  );
   return { header, onWindow, panels, texts: [...selection.panels, side.transcript, card] };
 }
 
@@ -70,7 +72,7 @@ function sideRegion(view: View, panes: Panes, actions: PageActions) {
   const probability = new ProbabilityPanel(view, actions.workshop);
   const stepper = eventStepper(view);
   const transcript = panes.whileOpen("events", transcriptPanel(view));
-  if (summary !== undefined)
+  if (summary !== undefined) {
     tabs.add(
       "steps",
       "What happened",
@@ -78,6 +80,7 @@ function sideRegion(view: View, panes: Panes, actions: PageActions) {
       mutantOffer(view, actions.branch),
       summary.element,
     );
+  }
   summary?.element.lastElementChild!.append(probability.element);
   tabs.add("events", "Events", transcript.element, stepper.element);
   const element = h("aside", { class: "side", "aria-label": "Steps and events" }, tabs.bar, tabs.pages, debug?.element);

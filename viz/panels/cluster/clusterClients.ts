@@ -1,4 +1,7 @@
-/** The clients in the cluster's picture: chips on their side of a partition, or else in a row below the nodes. */
+/**
+ * The clients in the cluster's picture. Each is a small labelled box (a "chip") on its side of a partition, or else in
+ * a row below the nodes. If a row has too many clients, its last chip represents the rest, as `+5`.
+ */
 import { s, setAttribute } from "../../dom.ts";
 import { clientSpanAt, isOfWorkload } from "../../model/indexing/clientLanes.ts";
 import { firstAbove } from "../../model/indexing/columns.ts";
@@ -10,14 +13,15 @@ import { shortened } from "./clusterWords.ts";
 import type { Box } from "../../cluster/ground.ts";
 import { rectangleAt, type Rectangle } from "../../../sim/explain/figure/shapes.ts";
 
-/** More clients than these share one chip, and so do those for whom there is no room. */
+/** The most chips in one row. */
 const CLIENTS_UP_TO = 12;
+/** The distance between the centres of two chips, unless their names need more. */
 const MOST_STEP = 64;
 /** Between two chips. */
 const GAP = 6;
-const HIGH = 32;
-const ZONES_HIGH = 12;
-const ZONE_ROOM = 58;
+const ROW_HEIGHT = 32;
+const ZONE_LABEL_HEIGHT = 12;
+const ZONE_LABEL_WIDTH = 58;
 /** How many operations back a client's last result is searched for. */
 const OPERATIONS_SEARCHED = 500;
 
@@ -35,6 +39,7 @@ interface Chip {
   readonly mark: SVGGElement;
   readonly clients: readonly number[];
   readonly group: number | undefined;
+  /** Half of its width. */
   readonly half: number;
   readonly isCutOff: boolean;
 }
@@ -44,14 +49,16 @@ export class ClusterClients {
   /** The endpoints of the workload's clients, or of a test's own machine. */
   readonly endpoints: readonly number[];
   readonly #view: View;
-  readonly #below: number;
+  /** The extra height below each chip, for its zone. */
+  readonly #zoneHeight: number;
   #chips: readonly Chip[] = [];
 
   constructor(view: View) {
     this.#view = view;
     const { nodes, clients, zones } = view.run.story.header;
     const hasWorkload = clients.some(isOfWorkload);
-    this.#below = zones === undefined ? 0 : ZONES_HIGH;
+    this.#zoneHeight = zones === undefined ? 0 : ZONE_LABEL_HEIGHT;
+
     const { operations, clientLanes } = view.run;
     const active = new Set(clientLanes.map(({ endpoint }) => endpoint));
     operations.start.forEach((_, at) => active.add(view.run.clientOf(at)));
@@ -62,7 +69,7 @@ export class ClusterClients {
 
   /** The height of one row. */
   get height(): number {
-    return HIGH + this.#below;
+    return ROW_HEIGHT + this.#zoneHeight;
   }
 
   /** Makes the chips, and returns each client's place. A client without a chip, such as the operator, is at `rest`. */
@@ -70,18 +77,21 @@ export class ClusterClients {
     const { endpoints, nodes, story } = this.#view.run;
     const places = endpoints.map(() => rest);
     this.#chips = rows.flatMap(({ clients, group, left, top, width }) => {
-      const halves = clients.slice(0, CLIENTS_UP_TO).map((client) => halfOf(endpoints[client]!));
-      const widest = 2 * Math.max(0, ...halves) + GAP;
-      const count = Math.min(halves.length, Math.max(1, Math.floor(width / widest)));
+      const halfWidths = clients.slice(0, CLIENTS_UP_TO).map((client) => halfWidthOf(endpoints[client]!));
+      const widest = 2 * Math.max(0, ...halfWidths) + GAP;
+      const count = Math.min(halfWidths.length, Math.max(1, Math.floor(width / widest)));
       const step = Math.min(Math.max(MOST_STEP, widest), width / count);
+
       return Array.from({ length: count }, (_, at): Chip => {
-        const own = clients.slice(at, at === count - 1 ? undefined : at + 1);
-        for (const client of own) places[client] = { x: left + width / 2 + step * (at - (count - 1) / 2), y: top + 18 };
-        const name = own.length > 1 ? `+${own.length}` : endpoints[own[0]!]!;
-        const zone = own.length > 1 ? "" : (story.header.zones?.[own[0]!] ?? "");
-        const mark = clientMark(name, shortened(zone, Math.min(ZONE_ROOM, step - 2), 11));
-        const half = Math.max(halfOf(name), zone === "" ? 0 : Math.min(ZONE_ROOM, step) / 2);
-        return { mark, clients: own, group, half, isCutOff: own.every((client) => cutOff.includes(client)) };
+        const members = clients.slice(at, at === count - 1 ? undefined : at + 1);
+        for (const client of members) {
+          places[client] = { x: left + width / 2 + step * (at - (count - 1) / 2), y: top + 18 };
+        }
+        const name = members.length > 1 ? `+${members.length}` : endpoints[members[0]!]!;
+        const zone = members.length > 1 ? "" : (story.header.zones?.[members[0]!] ?? "");
+        const mark = clientMark(name, shortened(zone, Math.min(ZONE_LABEL_WIDTH, step - 2), 11));
+        const half = Math.max(halfWidthOf(name), zone === "" ? 0 : Math.min(ZONE_LABEL_WIDTH, step) / 2);
+        return { mark, clients: members, group, half, isCutOff: members.every((client) => cutOff.includes(client)) };
       });
     });
     this.element.replaceChildren(...this.#chips.map(({ mark }) => mark));
@@ -94,12 +104,13 @@ export class ClusterClients {
     if (last === undefined) return;
     const { x, y } = of[last.clients[0]!]!;
     const left = x + last.half + GAP;
-    if (left + textWidth(text, 11) <= width)
+    if (left + textWidth(text, 11) <= width) {
       this.element.append(s("text", { class: "clients-note", x: left, y, dy: "0.35em" }, text));
+    }
   }
 
   footprints({ of }: Places): Rectangle[] {
-    return this.#chips.map(({ clients, half }) => rectangleAt(of[clients[0]!]!, 2 * half, 22 + 2 * this.#below));
+    return this.#chips.map(({ clients, half }) => rectangleAt(of[clients[0]!]!, 2 * half, 22 + 2 * this.#zoneHeight));
   }
 
   /** The chips on one side of a partition. */
@@ -108,7 +119,7 @@ export class ClusterClients {
       .filter((chip) => chip.group === group)
       .map(({ clients, half }) => {
         const { x, y } = of[clients[0]!]!;
-        return { left: x - half - GAP, right: x + half + GAP, top: y, bottom: y + 16 + this.#below, name: "" };
+        return { left: x - half - GAP, right: x + half + GAP, top: y, bottom: y + 16 + this.#zoneHeight, name: "" };
       });
   }
 
@@ -116,9 +127,11 @@ export class ClusterClients {
     const { run, session } = this.#view;
     const busy = new Set(run.operations.openAt(session.event).map((operation) => run.clientOf(operation)));
     for (const { mark, clients, isCutOff } of this.#chips) {
-      const [endpoint, isOne] = [clients[0]!, clients.length === 1];
+      const endpoint = clients[0]!;
+      const isOne = clients.length === 1;
       const { x, y } = places.of[endpoint]!;
-      const lane = run.clientLanes.find((one) => one.endpoint === endpoint);
+      const lane = run.clientLanes.find((candidate) => candidate.endpoint === endpoint);
+
       const classes = [
         "client",
         isOne && lane !== undefined && clientSpanAt(lane, session.event)?.status !== "up" && "is-down",
@@ -135,20 +148,23 @@ export class ClusterClients {
   /** Whether the client's last completed operation was a stale read. */
   #hasReadStale(client: number): boolean {
     const { run, session } = this.#view;
-    const [{ staleReads }, { start, end }] = [run.story, run.operations];
+    const { staleReads } = run.story;
+    const { start, end } = run.operations;
     if (staleReads === undefined) return false;
+
     const begun = firstAbove(start, session.event);
-    for (let at = begun - 1; at >= Math.max(0, begun - OPERATIONS_SEARCHED); at -= 1)
+    for (let at = begun - 1; at >= Math.max(0, begun - OPERATIONS_SEARCHED); at -= 1) {
       if (run.clientOf(at) === client && end[at]! <= session.event) return staleReads.has(end[at]!);
+    }
     return false;
   }
 }
 
-const halfOf = (name: string): number => Math.max(15, 4 * name.length);
+const halfWidthOf = (name: string): number => Math.max(15, 4 * name.length);
 
-/** With its zone below it, if it stands in one: unlike a node's, its name does not say. */
+/** A chip, with the client's zone below it if it has one. Unlike a node's name, a client's does not show the zone. */
 function clientMark(name: string, zone: string): SVGGElement {
-  const half = halfOf(name);
+  const half = halfWidthOf(name);
   const mark = s(
     "g",
     { class: "client" },

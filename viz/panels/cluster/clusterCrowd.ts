@@ -24,18 +24,18 @@ export class Crowd {
   });
   readonly #paths = new Map<string, SVGPathElement>();
   readonly #marked = s("path", { class: "crowd-marked" });
-  #of: readonly Point[] = [];
+  #places: readonly Point[] = [];
   #kinds: readonly string[] = [];
   #selected: number | undefined;
 
   constructor(select: (node: number) => void) {
     this.element.append(this.#marked);
     this.element.addEventListener("keydown", (event: KeyboardEvent) => {
-      const by = event.key === "ArrowDown" ? 1 : event.key === "ArrowUp" ? -1 : 0;
-      if (by === 0) return;
+      if (event.key !== "ArrowDown" && event.key !== "ArrowUp") return;
+      const by = event.key === "ArrowDown" ? 1 : -1;
       event.preventDefault();
       event.stopPropagation();
-      const count = this.#of.length;
+      const count = this.#places.length;
       select(this.#selected === undefined ? 0 : (this.#selected + by + count) % count);
     });
   }
@@ -48,16 +48,20 @@ export class Crowd {
     current: number,
   ): void {
     this.#selected = selected;
-    const marked = [selected, current].flatMap((node) =>
-      node === undefined || of[node] === undefined || node >= looks.length ? [] : [circle(of[node], radius + 3)],
-    );
+    const marked = [selected, current].flatMap((node) => {
+      if (node === undefined || node >= looks.length) return [];
+      return of[node] === undefined ? [] : [circle(of[node], radius + 3)];
+    });
     setAttribute(this.#marked, "d", marked.join(""));
+
     const kinds = looks.map(
       ({ status, role, term, copy, isStruck }) =>
         `is-${status}${isStruck ? " is-struck" : ""} role-${role.replace(/\s/g, "-")} copy-${copy ?? ""} ${termToken(term)}`,
     );
-    if (of === this.#of && kinds.every((kind, node) => kind === this.#kinds[node])) return;
-    [this.#of, this.#kinds] = [of, kinds];
+    if (of === this.#places && kinds.every((kind, node) => kind === this.#kinds[node])) return;
+    this.#places = of;
+    this.#kinds = kinds;
+
     const shapes = new Map<string, string[]>();
     kinds.forEach((kind, node) => {
       if (!shapes.has(kind)) shapes.set(kind, []);

@@ -32,9 +32,10 @@ export class ClusterNodes {
   readonly #view: View;
   readonly #crowd = new Crowd((node) => this.#select(node));
   #marks: readonly NodeMark[] = [];
-  #pointed: number | undefined;
+  #hovered: number | undefined;
   #places: Places | undefined;
-  #said = -1;
+  /** The index of the set of labels in use, or -1 while the nodes are small marks (the "crowd"). */
+  #labelSet = -1;
 
   constructor(view: View) {
     this.#view = view;
@@ -50,26 +51,31 @@ export class ClusterNodes {
 
   /** `said` is the index of the set of labels that fits, or -1 if not even the names do. */
   draw(places: Places, said: number): void {
-    [this.#places, this.#said] = [places, said];
+    this.#places = places;
+    this.#labelSet = said;
+
     const { run, session } = this.#view;
     if (said < 0) this.#drawCrowd(places);
     else {
       const waiting = run.waitingAt(session.event);
-      if (this.#marks.length === 0)
+      if (this.#marks.length === 0) {
         this.#marks = run.nodes.map(
           (name, node) => new NodeMark(name, this.words.inDiscs[node]!, () => this.#select(node)),
         );
-      if (this.element.firstChild !== this.#marks[0]?.group)
+      }
+      if (this.element.firstChild !== this.#marks[0]?.group) {
         this.element.replaceChildren(...this.#marks.map(({ group }) => group));
+      }
       this.#marks.forEach((_, node) => this.#drawNode(node, places, waiting[node] ?? 0));
     }
-    setText(this.counts, this.words.hidesRoles(said) ? this.#counted() : "");
+
+    setText(this.counts, this.words.hidesRoles(said) ? this.#countsText() : "");
     this.#drawCallout();
   }
 
   footprints({ of, nodeRadius }: Places): Rectangle[][] {
     return this.#view.run.nodes.map((_, node) =>
-      this.#said < 0 ? [rectangleAt(of[node]!, 2 * nodeRadius)] : this.#marks[node]!.footprint,
+      this.#labelSet < 0 ? [rectangleAt(of[node]!, 2 * nodeRadius)] : this.#marks[node]!.footprint,
     );
   }
 
@@ -80,17 +86,21 @@ export class ClusterNodes {
     let least = nodeRadius + REACH;
     for (let node = 0; at !== undefined && node < this.#view.run.nodes.length; node += 1) {
       const { x, y } = of[node] as Point;
-      const far = Math.hypot(x - at.x, y - at.y);
-      if (far < least) [nearest, least] = [node, far];
+      const distance = Math.hypot(x - at.x, y - at.y);
+      if (distance < least) {
+        nearest = node;
+        least = distance;
+      }
     }
-    if (nearest === this.#pointed) return;
-    this.#pointed = nearest;
+
+    if (nearest === this.#hovered) return;
+    this.#hovered = nearest;
     this.#drawCallout();
   }
 
   /** Selects the mark under the pointer. Marks have no click handlers of their own. */
   click(): void {
-    if (this.#said < 0 && this.#pointed !== undefined) this.#select(this.#pointed);
+    if (this.#labelSet < 0 && this.#hovered !== undefined) this.#select(this.#hovered);
   }
 
   spanOf(node: number): Span | undefined {
@@ -100,7 +110,9 @@ export class ClusterNodes {
 
   inWords(): string {
     const { nodes } = this.#view.run;
-    return this.#said < 0 ? this.#counted() : nodes.map((name, node) => inWords(name, this.spanOf(node))).join(", ");
+    return this.#labelSet < 0
+      ? this.#countsText()
+      : nodes.map((name, node) => inWords(name, this.spanOf(node))).join(", ");
   }
 
   #select(node: number): void {
@@ -119,7 +131,7 @@ export class ClusterNodes {
       .join(", ");
   }
 
-  /** Its disc has the colour of the leader's, whose label names the term. */
+  /** Whether it follows a leader of its own term. Its disc then has that leader's colour, so it needs no role label. */
   #followsLeader(span: Span | undefined): boolean {
     if (span?.status !== "up" || span.role !== "follower" || span.version !== undefined) return false;
     return this.#view.run.nodes.some((_, node) => {
@@ -132,7 +144,7 @@ export class ClusterNodes {
     const { run, session, shown } = this.#view;
     const span = this.spanOf(node);
     const name = shortNames(run.nodes)[node] ?? "";
-    const { figure, ...words } = this.words.linesOf(this.#said, name, span, shown?.nodes[node]);
+    const { figure, ...words } = this.words.linesOf(this.#labelSet, name, span, shown?.nodes[node]);
     this.#marks[node]?.draw({
       ...words,
       ...(this.#followsLeader(span) && { role: "" }),
@@ -169,35 +181,39 @@ export class ClusterNodes {
   }
 
   /** Counts the roles, as in `1 leader · 98 follower`, and the versions of the drawn key. */
-  #counted(): string {
+  #countsText(): string {
     const { run, shown } = this.#view;
     const roles = run.nodes.map((_, node) => {
       const span = this.spanOf(node);
-      return span?.status !== "up" ? statusWords(span) : roleWords(span.roleName ?? span.role) || "up";
+      if (span?.status !== "up") return statusWords(span);
+      return roleWords(span.roleName ?? span.role) || "up";
     });
-    const copies = (shown?.drawing?.nodes ?? []).flatMap(({ copy }) =>
-      copy === undefined || copy.state === "foreign" ? [] : [copy.state === "none" ? "missing" : copyWords[copy.state]],
-    );
-    const ofCopies = copies.length === 0 ? [] : [`${shown?.drawing?.key ?? ""}: ${countsOf(copies)}`];
+    const copies = (shown?.drawing?.nodes ?? []).flatMap(({ copy }) => {
+      if (copy === undefined || copy.state === "foreign") return [];
+      return [copy.state === "none" ? "missing" : copyWords[copy.state]];
+    });
+    const copyCounts = copies.length === 0 ? [] : [`${shown?.drawing?.key ?? ""}: ${countsOf(copies)}`];
+
     // Omit "all up" if there are copies to count.
-    return [
-      ...(ofCopies.length > 0 && roles.every((role) => role === "up") ? [] : [countsOf(roles)]),
-      ...ofCopies,
-    ].join("  –  ");
+    const omitsRoles = copyCounts.length > 0 && roles.every((role) => role === "up");
+    return (omitsRoles ? copyCounts : [countsOf(roles), ...copyCounts]).join("  –  ");
   }
 
+  /** The tooltip of the hovered node, or of the selected one while names are hidden. */
   #drawCallout(): void {
     const { run, session, shown } = this.#view;
-    const isTold = this.words.isAllSaid(this.#said);
-    const node = this.#pointed ?? (this.words.hidesNames(this.#said) ? session.selectedNode : undefined);
-    if (node === undefined || isTold || this.#places === undefined) return this.callout.hide();
+    const isFullyLabelled = this.words.isAllSaid(this.#labelSet);
+    const node = this.#hovered ?? (this.words.hidesNames(this.#labelSet) ? session.selectedNode : undefined);
+    if (node === undefined || isFullyLabelled || this.#places === undefined) return this.callout.hide();
+
     const span = this.spanOf(node);
     const status = span?.status ?? "down";
     const role = roleTexts(span)[0] ?? "";
-    const held = shown?.drawing === undefined || status === "down" ? [] : this.figures.linesOf(node, false);
+    const figureLines = shown?.drawing === undefined || status === "down" ? [] : this.figures.linesOf(node, false);
     // A selected node's tooltip stays open, so it is kept small. The inspector shows the rest.
-    const rest =
-      this.#pointed === undefined && this.#said >= 0 ? [] : [...(role === "" ? [] : [textLine(role)]), ...held];
+    const isBrief = this.#hovered === undefined && this.#labelSet >= 0;
+    const roleLines = isBrief || role === "" ? [] : [textLine(role)];
+    const rest = isBrief ? [] : [...roleLines, ...figureLines];
     this.callout.show(
       [textLine(run.nodes[node] ?? "", "callout-name"), ...rest],
       this.#places.of[node] as Point,
@@ -207,6 +223,7 @@ export class ClusterNodes {
   }
 }
 
+/** Counts each distinct word, the rarest first. */
 function countsOf(words: readonly string[]): string {
   const counts = new Map<string, number>();
   for (const word of words) counts.set(word, (counts.get(word) ?? 0) + 1);

@@ -1,4 +1,8 @@
-/** A node's labels in the cluster's picture: its name, its role and term, and the length of its log. */
+/**
+ * A node's labels in the cluster's picture: its name, its role and term, and the length of its log. How many fit
+ * depends on the space, so `NodeWords` offers the layout several sets of labels, from the richest to none. The
+ * layout returns the index of the first that fits (`said`), or -1 if none does.
+ */
 import type { Figures } from "../../drawing/figures.ts";
 import type { Said } from "../../model/layout/arrange.ts";
 import { discNames, shortNames } from "../../cluster/names.ts";
@@ -11,10 +15,10 @@ import { roleType } from "../../../sim/explain/figure/roles.ts";
 export const NAME_SIZE = 12;
 export const ROLE_SIZE = 11.5;
 const LINE = 14;
-/** A name in a disc is no smaller. */
+/** The smallest font size for a name in a disc. */
 const LEAST_SIZE = 11;
 const LONGEST_NAME = 128;
-/** A role of more letters does without its term where there is little room. */
+/** A role with more letters than this loses its term where space is short. */
 const LONG_ROLE = 9;
 
 /** `preCandidate` as `pre-candidate`. */
@@ -22,7 +26,7 @@ export function roleWords(role: string): string {
   return role.replace(/([a-z])([A-Z])/g, "$1-$2").toLowerCase();
 }
 
-/** The role in as many words as there may be room for, the longest first. */
+/** The role's label in several lengths, the longest first: `leader · term 3`, `leader t3`, `leader`. */
 export function roleTexts(span: Span | undefined): string[] {
   if (span?.status !== "up") return [statusWords(span)];
   const role = roleWords(span.roleName ?? span.role);
@@ -32,7 +36,8 @@ export function roleTexts(span: Span | undefined): string[] {
   const withTerm = [`${role} · ${termName} ${term}`, `${role} ${termName.charAt(0)}${term}`, role];
   const usual = term < 0 || role === "" ? [role] : withTerm;
   const texts = instance === undefined ? usual : [`leader of ${instance}`, instance, role];
-  return span.version === undefined ? texts : texts.map((text) => `${text}${text === "" ? "" : " · "}v${span.version}`);
+  if (span.version === undefined) return texts;
+  return texts.map((text) => (text === "" ? `v${span.version}` : `${text} · v${span.version}`));
 }
 
 /** `n1 is down`, `n2 has left`. */
@@ -41,7 +46,7 @@ export function statusSentence(name: string, span: Span | undefined): string {
   return `${name} ${status === span?.away ? "has" : "is"} ${status}`;
 }
 
-/** Beside a node's name on its lane, where there is room for some eight letters. */
+/** The role beside a node's name on its lane, where there is room for about eight letters. */
 export function laneWords(span: Span | undefined, name = ""): string {
   if (span?.away === "not joined") return "not joined";
   const words = roleTexts(span)[2] ?? roleTexts(span)[0] ?? "";
@@ -51,7 +56,7 @@ export function laneWords(span: Span | undefined, name = ""): string {
 /** `broker` says nothing beside `broker-1`. */
 const repeatsName = (role: string, name: string): boolean => name.replace(/[-_]?\d+$/, "") === role;
 
-/** `12 / 14`: committed, and in the log; where a node shows both. */
+/** `12 / 14`: the commit index and the log's length. Only the length if the node shows no commit index. */
 export function progressText(fields: readonly FieldShown[] | undefined): string {
   const commit = fields?.find((field) => field.name === "commitIndex")?.value;
   const log = fields?.find((field) => field.summary?.type === "log")?.summary;
@@ -59,7 +64,7 @@ export function progressText(fields: readonly FieldShown[] | undefined): string 
   return typeof commit === "number" ? `${commit} / ${log.length}` : `${log.length}`;
 }
 
-/** A text that keeps its beginning and its end, where names tell themselves apart. */
+/** Shortens a text in the middle to fit `room` pixels, because names differ most at their ends. */
 export function shortened(text: string, room: number, size: number, weight = 400): string {
   if (textWidth(text, size, weight) <= room) return text;
   for (let keep = text.length - 2; keep > 2; keep -= 1) {
@@ -70,32 +75,33 @@ export function shortened(text: string, room: number, size: number, weight = 400
   return text.slice(0, 1);
 }
 
-interface Words extends Omit<Said, "height"> {
-  /** Which of the texts for a role is the longest that is used; -1: none is. */
+interface LabelSet extends Omit<Said, "height"> {
+  /** The index of the longest of the `roleTexts` that may be used, or -1 for no role. */
   readonly roleFrom: number;
   readonly hasProgress: boolean;
-  /** Long names are left to the discs, in short. */
+  /** Whether the name is below the disc. Otherwise only the short name in the disc is shown. */
   readonly hasName: boolean;
   readonly figure: "full" | "short" | "none";
 }
 
 type Rooms = Figures["rooms"];
 
-/** What each of the cells may hold, the richest first; in this order the arrangement is asked for room. */
+/** The sets of labels that a run's nodes can have, and the texts for the chosen set. */
 export class NodeWords {
-  /** Names that are too long for the discs stand below them. */
+  /** Names that are too long for the discs are shown below them. */
   readonly areNamesBelow: boolean;
   readonly inDiscs: readonly string[];
   readonly #name: { readonly width: number; readonly height: number };
-  /** Discs that are smaller have no room for a name. */
+  /** Smaller discs have no room for a name. */
   readonly #leastRadius: number;
   readonly #widths: {
     readonly full: number;
     readonly short: number;
-    /** The width of a short role, whatever the names. */ readonly role: number;
+    /** The width of a short role, regardless of the names. */
+    readonly role: number;
   };
   readonly #has: { readonly role: boolean; readonly log: boolean; readonly figure: boolean };
-  #rooms: readonly Words[] = [];
+  #labelSets: readonly LabelSet[] = [];
 
   constructor(run: Run) {
     const widest = (names: readonly string[], size: number): number =>
@@ -108,19 +114,23 @@ export class NodeWords {
       ? { width: Math.min(longest, LONGEST_NAME), height: LINE }
       : { width: 0, height: 0 };
     this.#leastRadius = Math.max(11, widest(this.inDiscs, LEAST_SIZE) / 2 + 1);
-    const spans = lasting(run).map(({ node, from, until }) => run.roleAt(node, Math.floor((from + until) / 2)));
-    const room = (text: (span: Span) => string, least = this.#name.width): number =>
+
+    const spans = longSpans(run).map(({ node, from, until }) => run.roleAt(node, Math.floor((from + until) / 2)));
+    const widthFor = (text: (span: Span) => string, least = this.#name.width): number =>
       Math.max(
         least,
         ...[...new Set(spans.map((span) => text(span as Span)))].map((words) => textWidth(words, ROLE_SIZE, 600)),
       );
-    const inShort = (span: Span): string =>
-      roleTexts(span)[span.role.length > LONG_ROLE ? 2 : 1] ?? roleTexts(span)[0] ?? "";
-    this.#widths = {
-      full: room((span) => (roleType(span.role) === "candidate" ? inShort(span) : (roleTexts(span)[0] ?? ""))),
-      short: room(inShort),
-      role: room(inShort, 0),
+    const inShort = (span: Span): string => {
+      const texts = roleTexts(span);
+      return texts[span.role.length > LONG_ROLE ? 2 : 1] ?? texts[0] ?? "";
     };
+    this.#widths = {
+      full: widthFor((span) => (roleType(span.role) === "candidate" ? inShort(span) : (roleTexts(span)[0] ?? ""))),
+      short: widthFor(inShort),
+      role: widthFor(inShort, 0),
+    };
+
     const { drawn } = run.story.header;
     this.#has = {
       role: spans.some((span) => span?.role !== "" || span.away !== undefined || span.version !== undefined),
@@ -129,95 +139,93 @@ export class NodeWords {
     };
   }
 
-  /** For figures that take so much room. */
+  /** The size of each set of labels, the richest first. `figures` is the space that the nodes' figures need. */
   offersFor(figures: Rooms): Said[] {
     const { role, log, figure } = this.#has;
     const { full, short } = this.#widths;
     const { width } = this.#name;
-    const words = (at: Omit<Words, "hasProgress" | "hasName" | "figure"> & Partial<Words>): Words => ({
+    const labelSet = (at: Omit<LabelSet, "hasProgress" | "hasName" | "figure"> & Partial<LabelSet>): LabelSet => ({
       hasProgress: false,
       hasName: this.areNamesBelow,
       figure: "none",
       ...at,
     });
-    const [withRole, briefly] = role
-      ? [
-          { width: full, roleFrom: 0 },
-          { width: short, roleFrom: 1 },
-        ]
-      : [
-          { width, roleFrom: -1 },
-          { width, roleFrom: -1 },
-        ];
-    this.#rooms = [
-      ...(log ? [words({ ...withRole, hasProgress: true, leastRadius: 22 })] : []),
-      ...(figure
-        ? [
-            words({ ...withRole, figure: "full", leastRadius: 18 }),
-            words({ ...withRole, figure: "short", leastRadius: 16 }),
-            words({ ...briefly, figure: "short", leastRadius: 12 }),
-          ]
-        : []),
-      ...(role ? [words({ ...withRole, leastRadius: 19 }), words({ ...briefly, leastRadius: 12 })] : []),
-      ...(this.areNamesBelow && role
-        ? [words({ width: this.#widths.role, roleFrom: 1, hasName: false, leastRadius: 12 })]
-        : []),
-      ...(this.areNamesBelow ? [words({ width, roleFrom: -1, leastRadius: 11 })] : []),
-    ];
-    const said = this.#rooms.map((room): Said => {
-      const lines =
-        (room.hasName ? this.#name.height : 0) + (room.roleFrom >= 0 ? LINE : 0) + (room.hasProgress ? LINE : 0);
-      const { width: wide, height } = room.figure === "none" ? { width: 0, height: 0 } : figures[room.figure];
+    const withRole = role ? { width: full, roleFrom: 0 } : { width, roleFrom: -1 };
+    const briefly = role ? { width: short, roleFrom: 1 } : withRole;
+
+    const sets: LabelSet[] = [];
+    if (log) sets.push(labelSet({ ...withRole, hasProgress: true, leastRadius: 22 }));
+    if (figure) {
+      sets.push(
+        labelSet({ ...withRole, figure: "full", leastRadius: 18 }),
+        labelSet({ ...withRole, figure: "short", leastRadius: 16 }),
+        labelSet({ ...briefly, figure: "short", leastRadius: 12 }),
+      );
+    }
+    if (role) sets.push(labelSet({ ...withRole, leastRadius: 19 }), labelSet({ ...briefly, leastRadius: 12 }));
+    if (this.areNamesBelow) {
+      if (role) sets.push(labelSet({ width: this.#widths.role, roleFrom: 1, hasName: false, leastRadius: 12 }));
+      sets.push(labelSet({ width, roleFrom: -1, leastRadius: 11 }));
+    }
+    this.#labelSets = sets;
+
+    const said = this.#labelSets.map((set): Said => {
+      let lines = set.hasName ? this.#name.height : 0;
+      if (set.roleFrom >= 0) lines += LINE;
+      if (set.hasProgress) lines += LINE;
+      const { width: figureWidth, height } = set.figure === "none" ? { width: 0, height: 0 } : figures[set.figure];
       return {
-        width: Math.max(room.width, wide),
+        width: Math.max(set.width, figureWidth),
         height: lines + (height > 0 ? height + 3 : 0),
-        leastRadius: room.leastRadius,
+        leastRadius: set.leastRadius,
       };
     });
     return [...said, { width: 0, height: 0, leastRadius: this.#leastRadius }];
   }
 
-  /** Whether roles, or names, are left out for want of room, so that they are to be counted. */
+  /** Whether roles are left out for lack of space, so that the picture should count them instead. */
   hidesRoles(said: number): boolean {
-    return said < 0 || (this.#has.role && (this.#rooms[said]?.roleFrom ?? -1) < 0);
+    if (said < 0) return true;
+    const roleFrom = this.#labelSets[said]?.roleFrom ?? -1;
+    return this.#has.role && roleFrom < 0;
   }
 
   /** Whether names are left out, or shortened to initials. */
   hidesNames(said: number): boolean {
-    return said < 0 || (this.areNamesBelow && this.#rooms[said]?.hasName !== true);
+    return said < 0 || (this.areNamesBelow && this.#labelSets[said]?.hasName !== true);
   }
 
-  /** Whether it leaves out what the nodes hold. */
+  /** Whether the figures of the nodes' data are left out. */
   hidesFigures(said: number): boolean {
-    return this.#has.figure && (this.#rooms[said]?.figure ?? "none") === "none";
+    return this.#has.figure && (this.#labelSets[said]?.figure ?? "none") === "none";
   }
 
-  /** Whether the picture says all there is to say about a node. */
+  /** Whether the richest set of labels is in use. */
   isAllSaid(said: number): boolean {
     return said === 0;
   }
 
-  /** The lines below a node, for what the arrangement found room for. */
+  /** The lines below a node, for the chosen set of labels. */
   linesOf(
     said: number,
     name: string,
     span: Span | undefined,
     fields: readonly FieldShown[] | undefined,
-  ): { name: string; role: string; progress: string; figure: Words["figure"] } {
-    const room = this.#rooms[said];
-    if (room === undefined) return { name: "", role: "", progress: "", figure: "none" };
+  ): { name: string; role: string; progress: string; figure: LabelSet["figure"] } {
+    const set = this.#labelSets[said];
+    if (set === undefined) return { name: "", role: "", progress: "", figure: "none" };
+
     const texts = roleTexts(span);
     const fitting = texts
-      .slice(Math.min(room.roleFrom, texts.length - 1))
-      .find((text) => textWidth(text, ROLE_SIZE, 600) <= room.width + 3);
+      .slice(Math.min(set.roleFrom, texts.length - 1))
+      .find((text) => textWidth(text, ROLE_SIZE, 600) <= set.width + 3);
+    const showsName = set.hasName || !this.areNamesBelow;
+    const hidesRole = set.roleFrom < 0 || (showsName && repeatsName(fitting ?? "", name));
     return {
-      name: room.hasName ? shortened(name, room.width, NAME_SIZE, 650) : "",
-      role:
-        room.roleFrom < 0 || ((room.hasName || !this.areNamesBelow) && repeatsName(fitting ?? "", name))
-          ? ""
-          : (fitting ?? ""),
-      progress: room.hasProgress && span?.status !== "down" ? progressText(fields) : "",
-      figure: span?.status === "down" ? "none" : room.figure,
+      name: set.hasName ? shortened(name, set.width, NAME_SIZE, 650) : "",
+      role: hidesRole ? "" : (fitting ?? ""),
+      progress: set.hasProgress && span?.status !== "down" ? progressText(fields) : "",
+      figure: span?.status === "down" ? "none" : set.figure,
     };
   }
 
@@ -228,9 +236,9 @@ export class NodeWords {
   }
 }
 
-/** Spans that are seen long enough to be given room; a candidate's mostly are not. */
-function lasting(run: Run): Span[] {
-  const all = [...run.story.spans, ...run.story.partSpans].flat();
-  const long = all.filter(({ from, until }) => until - from > run.count / 50);
-  return long.length > 0 ? long : all;
+/** The spans that last long enough to reserve space for their labels. A candidate's usually do not. */
+function longSpans(run: Run): Span[] {
+  const spans = [...run.story.spans, ...run.story.partSpans].flat();
+  const long = spans.filter(({ from, until }) => until - from > run.count / 50);
+  return long.length > 0 ? long : spans;
 }

@@ -1,4 +1,7 @@
-/** Explains the selected operation or item of work, and lists the others with the same fate. */
+/**
+ * The card that explains the selected operation or item of work. Below that, it lists the other operations in the same
+ * category, that is, with the same outcome ("fate").
+ */
 import { fateLabel, markLabels, type FigureOperation } from "../../../sim/explain/figure/model.ts";
 import { categoriesOf, LOOKS, type Category } from "../../../sim/explain/figure/rows.ts";
 import { explainOperation, mayBeStaler, operationTitle } from "../../../sim/explain/figure/why.ts";
@@ -8,7 +11,7 @@ import type { Session } from "../../model/navigation/session.ts";
 import { figureIn, operationsBetween } from "./outline.ts";
 
 const PAGE = 100;
-/** The headline counts these, by its own definitions. */
+/** Their buttons show no count, because the headline counts them by its own definitions. */
 const UNCOUNTED: readonly Category["mark"][] = ["served", "stale", "discarded"];
 
 /** A stale read is of interest for its staleness, and any other operation for its latency. */
@@ -22,11 +25,12 @@ export class OperationCard {
 
   constructor(session: Session) {
     this.#session = session;
-    this.#categories = categoriesOf(figureIn(session.run)).map((one) =>
-      one.mark === "served" || one.mark === "delayed" || one.mark === "stale"
-        ? { ...one, operations: one.operations.toSorted((a, b) => amountOf(b) - amountOf(a)) }
-        : one,
-    );
+    this.#categories = categoriesOf(figureIn(session.run)).map((category) => {
+      const { mark, operations } = category;
+      if (mark !== "served" && mark !== "delayed" && mark !== "stale") return category;
+      return { ...category, operations: operations.toSorted((a, b) => amountOf(b) - amountOf(a)) };
+    });
+
     this.element.addEventListener("keydown", (event) => {
       const row = this.element.querySelector("[aria-current=true]");
       const next = { ArrowDown: row?.nextSibling, ArrowUp: row?.previousSibling }[event.key];
@@ -56,6 +60,7 @@ export class OperationCard {
     return h("div", { class: "fates" }, ...buttons);
   }
 
+  /** Opens a category at its first operation that ended after the first fault began. */
   #list(category: number): void {
     const { operations } = this.#categories[category]!;
     const faultNs = figureIn(this.#session.run).faults[0]?.fromNs ?? 0;
@@ -71,23 +76,35 @@ export class OperationCard {
     const { run, operation: id } = this.#session;
     if (id === this.#shown) return;
     this.#shown = id;
-    const near = id === undefined ? [] : id < run.count ? operationsBetween(run, id, id) : figureIn(run).work?.items;
-    const operation = near?.find((one) => one.id === id);
+
+    // An operation's id is an event number. Higher ids belong to items of work.
+    let operation: FigureOperation | undefined;
+    if (id !== undefined) {
+      const candidates = id < run.count ? operationsBetween(run, id, id) : figureIn(run).work?.items;
+      operation = candidates?.find((candidate) => candidate.id === id);
+    }
     this.element.hidden = operation === undefined;
     if (operation === undefined) return;
+
     const { label, operations = [operation] } =
-      this.#categories.find((one) => one.operations.some((other) => other.id === id)) ?? {};
-    const from = Math.max(0, operations.findIndex((one) => one.id === id) - PAGE / 2);
+      this.#categories.find((category) => category.operations.some((other) => other.id === id)) ?? {};
+    const from = Math.max(0, operations.findIndex((candidate) => candidate.id === id) - PAGE / 2);
     const staleBy = mayBeStaler(figureIn(run)) ? "stale by ≥" : "stale by ";
-    const rows = operations.slice(from, from + PAGE).map((one) => {
-      const attributes = { type: "button", "aria-current": String(one.id === id), click: () => this.#select(one) };
-      const amount = `${one.stale ? staleBy : ""}${formatDuration(amountOf(one))}`;
-      return h("button", attributes, h("span", {}, operationTitle(one)), amount);
+    const rows = operations.slice(from, from + PAGE).map((candidate) => {
+      const attributes = {
+        type: "button",
+        "aria-current": String(candidate.id === id),
+        click: () => this.#select(candidate),
+      };
+      const amount = `${candidate.stale ? staleBy : ""}${formatDuration(amountOf(candidate))}`;
+      return h("button", attributes, h("span", {}, operationTitle(candidate)), amount);
     });
+
     const list = h("div", { class: "operation-list" }, ...rows);
     const heading = h("p", {}, label, operations.length > PAGE && ". Select the last row to list more.");
     const close = iconButton("cross", "Close the list of operations", "esc", () => this.#select(undefined));
     this.element.replaceChildren(close, this.#explanationOf(operation), heading, list);
+
     const row = list.querySelector<HTMLElement>("[aria-current=true]")!;
     list.scrollTop = row.offsetTop - list.clientHeight / 2;
     // Its tab opens in the next frame.

@@ -10,9 +10,9 @@ const noteList = (notes: ImpactText["notes"]): HTMLElement =>
 
 export function impactTables({ run, session }: View): HTMLElement | undefined {
   const { result } = run.story;
-  const all = result?.impact?.groups ?? [];
-  if (result === undefined || all.length === 0) return undefined;
-  const shown = worstFirst(all)
+  const groups = result?.impact?.groups ?? [];
+  if (result === undefined || groups.length === 0) return undefined;
+  const shown = worstFirst(groups)
     .slice(0, MOST_TABLES)
     .sort((a, b) => a.fromNs - b.fromNs);
   const blocks = shown.flatMap((group) => {
@@ -20,7 +20,7 @@ export function impactTables({ run, session }: View): HTMLElement | undefined {
     const click = (): void => session.showEvent(run.eventAt(group.fromNs));
     return [h("button", { type: "button", class: "link", click }, title), tableOf(table), noteList(notes)];
   });
-  const title = `Fault impact${shown.length < all.length ? `, the worst ${shown.length} of ${all.length}` : ""}`;
+  const title = `Fault impact${shown.length < groups.length ? `, the worst ${shown.length} of ${groups.length}` : ""}`;
   return h(
     "details",
     { class: "impact" },

@@ -1,4 +1,7 @@
-/** What the index adds to a run's figure. The worker does not read a very long trace through, which has only this. */
+/**
+ * A run's figure (its plot of operations, roles and faults), and what the index adds to it. The worker builds no figure
+ * for a very long trace. Such a run gets an "outline" instead: a figure that is made from the index alone.
+ */
 import { buildFigure } from "../../../sim/explain/figure/build.ts";
 import {
   markOf,
@@ -17,13 +20,13 @@ import { faultLook } from "../../../sim/explain/figure/fault-look.ts";
 import { hasNoEnd } from "../../../sim/record/faults.ts";
 
 const FATES = { ok: "served", mismatch: "served", fail: "failed", info: "timedOut", pending: "inFlight" } as const;
-/** With more operations in view, the figure's sample stands for them. */
+/** With more operations in view, the figure's sample is used instead. */
 const MOST_EXACT = 1_500;
 /** Names need the events themselves, which the page requests from its worker. */
 const MOST_NAMED = 100;
 
 const outlines = new WeakMap<Run, RunFigure>();
-const notes = new WeakMap<Run, ReturnType<typeof writeNotesOf>>();
+const writeNotes = new WeakMap<Run, ReturnType<typeof writeNotesOf>>();
 
 export function figureIn(run: Run): RunFigure {
   if (!outlines.has(run)) outlines.set(run, run.story.figure ?? outlineOf(run));
@@ -37,15 +40,15 @@ function outlineOf(run: Run): RunFigure {
   return buildFigure(header, { ...facts, steps: summary?.steps ?? [], isOutline: true }, result, summary);
 }
 
-/** With followers, the leaders of parts, what consumers own, and faults that had no effect. */
+/** The figure with every lane: followers, the leaders of parts, what consumers own, and faults that had no effect. */
 export function withAllLanes(run: Run, values: readonly ValueSpan[] = []): RunFigure {
-  const ofValues = values.map(({ node, from, until, type, label }) => ({
+  const valueSpans = values.map(({ node, from, until, type, label }) => ({
     node: run.nodes[node]!,
     type,
     label,
     ...periodOf(run, from, until),
   }));
-  return { ...figureIn(run), spans: [...spansOf(run), ...ofValues], faults: faultsOf(run) };
+  return { ...figureIn(run), spans: [...spansOf(run), ...valueSpans], faults: faultsOf(run) };
 }
 
 function periodOf(run: Run, from: number, until: number): Period {
@@ -53,8 +56,9 @@ function periodOf(run: Run, from: number, until: number): Period {
   return { fromNs: run.timeOf(from), untilNs: run.timeOf(last), events: [from, last] };
 }
 
+/** Every fault of the run. What the worker's figure recorded about a fault overrides the index's text and period. */
 function faultsOf(run: Run): RunFigure["faults"] {
-  const recorded = new Map(run.story.figure?.faults.map((one) => [one.event, one]));
+  const recorded = new Map(run.story.figure?.faults.map((fault) => [fault.event, fault]));
   return run.story.faults.map(({ name, kind, data = {}, begin, end, did, nodes: targets }) => {
     const nodes = targets.map((node) => run.endpoints[node]!);
     const text = did ? `${name} ${nodes.join(", ")}` : `${name}: no effect`;
@@ -69,46 +73,57 @@ function faultsOf(run: Run): RunFigure["faults"] {
   });
 }
 
+/** The spans of every lane: the nodes' roles, the partitions' leaders, and the clients' status. */
 function spansOf(run: Run): RoleSpan[] {
   const { header, spans, partSpans } = run.story;
-  const all: RoleSpan[] = [];
+  const roleSpans: RoleSpan[] = [];
   const add = (
     node: number,
     { from, until }: { from: number; until: number },
     type: RoleSpan["type"],
     label: string,
     term?: number,
-  ) => from < until && all.push({ node: run.endpoints[node]!, ...periodOf(run, from, until), type, label, term });
-  for (const span of [
-    ...partSpans.flat().filter(({ role, status }) => role === "leader" && status === "up"),
-    ...spans.flat(),
-  ]) {
+  ): void => {
+    if (from < until) roleSpans.push({ node: run.endpoints[node]!, ...periodOf(run, from, until), type, label, term });
+  };
+
+  const partLeaders = partSpans.flat().filter(({ role, status }) => role === "leader" && status === "up");
+  for (const span of [...partLeaders, ...spans.flat()]) {
     const { node, status, role, part, away } = span;
     const term = span.term < 0 ? undefined : span.term;
     if (status !== "up") add(node, span, status, away ?? status);
     else if (roleType(role) === "follows") add(node, span, "follows", "", span.term);
     else add(node, span, roleType(role), leaderLabel(part ? `leader of ${part}` : role, term, header), term);
   }
+
   for (const span of run.partitionLeaders) add(span.node, span, "leads", `leader, ${span.label}`);
-  for (const { endpoint, spans, rebalances } of run.clientLanes)
+  for (const { endpoint, spans, rebalances } of run.clientLanes) {
     for (const span of spans) {
       const { status, label } = span;
-      if (status !== "up") add(endpoint, span, status === "paused" ? status : "down", status);
-      else add(endpoint, span, label === "" ? "follows" : "owns", label, label === "" ? 0 : undefined);
-      for (const { from, until, reason } of status === "up" ? rebalances : []) {
+      if (status !== "up") {
+        add(endpoint, span, status === "paused" ? status : "down", status);
+        continue;
+      }
+
+      if (label === "") add(endpoint, span, "follows", label, 0);
+      else add(endpoint, span, "owns", label);
+      for (const { from, until, reason } of rebalances) {
         const overlap = { from: Math.max(from, span.from), until: Math.min(until, span.until) };
         add(endpoint, overlap, "rebalances", reason === "" ? "rebalance" : `rebalance: ${reason}`);
       }
     }
+  }
+
   // Nodes are down until they boot, at time zero.
-  return all.filter(({ untilNs }) => untilNs > 0);
+  return roleSpans.filter(({ untilNs }) => untilNs > 0);
 }
 
+/** An operation as far as the index knows it. */
 function operationAt(run: Run, at: number, isNamed: boolean): FigureOperation {
   const id = run.operations.start[at]!;
   const end = run.operations.end[at]!;
-  if (!notes.has(run)) notes.set(run, writeNotesOf(run.story.result?.fates));
-  const one = {
+  if (!writeNotes.has(run)) writeNotes.set(run, writeNotesOf(run.story.result?.fates));
+  const operation = {
     id,
     endEvent: end === NEVER ? -1 : end,
     name: "operation",
@@ -119,9 +134,9 @@ function operationAt(run: Run, at: number, isNamed: boolean): FigureOperation {
     endNs: run.timeOf(Math.min(end, run.count - 1)),
     fate: FATES[run.outcomeOf(at)],
     attempts: [],
-    ...notes.get(run)!(id),
+    ...writeNotes.get(run)!(id),
   };
-  return Object.assign(one, { mark: markOf(one), row: run.story.figure ? -1 : 0 });
+  return Object.assign(operation, { mark: markOf(operation), row: run.story.figure ? -1 : 0 });
 }
 
 /** A short range also has the operations that are not part of the workload, such as polls and final reads. */
@@ -129,10 +144,11 @@ export function operationsBetween(run: Run, firstEvent: number, lastEvent: numbe
   const { operations, unsampled } = figureIn(run);
   const count = run.operations.countBegunIn(firstEvent, lastEvent);
   if (count > MOST_EXACT) return operations;
+
   const found: FigureOperation[] = [];
   run.operations.visitTouching(firstEvent, lastEvent, (at) => {
     const id = run.operations.start[at]!;
-    const known = unsampled[firstWhere(unsampled, (one) => one.id >= id)];
+    const known = unsampled[firstWhere(unsampled, (operation) => operation.id >= id)];
     found.push(known?.id === id ? known : operationAt(run, at, count <= MOST_NAMED));
   });
   return found;

@@ -18,8 +18,8 @@ export class AnomalyTable implements StateTable {
       h(
         "tbody",
         {},
-        ...transactions.map((one) =>
-          rowOf(view, one, times, cycle.length > 0 && !cycle.some(({ from }) => from === one.name)),
+        ...transactions.map((transaction) =>
+          rowOf(view, transaction, times, cycle.length > 0 && !cycle.some(({ from }) => from === transaction.name)),
         ),
       ),
     );

@@ -1,4 +1,7 @@
-/** The graph that a protocol declares, with its oldest vertices on the left. */
+/**
+ * Shows the graph that a protocol declares, with its oldest vertices on the left. Vertices are HTML boxes on a grid,
+ * and one SVG element has the edges and the frames around cycles.
+ */
 import { h, s, setText } from "../../dom.ts";
 import { drawnIn } from "../../drawing/drawing.ts";
 import type { Graph, PlacedVertex } from "../../drawing/graph.ts";
@@ -32,6 +35,7 @@ export class GraphTable implements StateTable {
     this.element.append(this.#scroll, h("div", { class: "log-foot" }, this.#note));
   }
 
+  /** Scrolls to the newest vertices. */
   resize(): void {
     this.#scroll.scrollLeft = this.#scroll.scrollWidth - this.#scroll.clientWidth - GAP - MARGIN;
   }
@@ -41,6 +45,7 @@ export class GraphTable implements StateTable {
     const graph = shown?.graph;
     if (graph === undefined) return;
     setText(this.#note, noteOf(graph, run.nodes[session.selectedNode ?? -1]));
+
     const contents = JSON.stringify(graph);
     if (contents === this.#rendered) return;
     this.#rendered = contents;
@@ -63,7 +68,11 @@ function noteOf({ vertices, cycles, omitted }: Graph, node: string | undefined):
 
 function vertexElement(vertex: PlacedVertex, stages: number, clusterSize: number): HTMLElement {
   const { id, label, status, stage, nodes, edges, column, row } = vertex;
-  const progress = stage < 0 ? "" : stage === stages - 1 ? "is-final" : stage === 0 ? "is-new" : "is-advanced";
+  let progress = "is-advanced";
+  if (stage < 0) progress = "";
+  else if (stage === stages - 1) progress = "is-final";
+  else if (stage === 0) progress = "is-new";
+
   const where = nodes.length === clusterSize ? "all nodes" : nodes.join(" ");
   return h(
     "div",
@@ -92,22 +101,27 @@ function edgesElement({ vertices, cycles }: Graph): SVGElement {
       rx: 9,
     }),
   );
-  const arrows = vertices.flatMap((from) => from.edges.map((id) => s("path", { d: arrow(from, byId.get(id)!) })));
+  const arrows = vertices.flatMap((from) => from.edges.map((id) => s("path", { d: arrowPath(from, byId.get(id)!) })));
   return s("svg", { width, height, "aria-hidden": "true" }, ...frames, ...arrows);
 }
 
 /** An edge between distant vertices runs in the gaps, so that it does not seem to end at those in between. */
-function arrow(from: PlacedVertex, to: PlacedVertex): string {
-  const [x1, y1] = [left(from.column), top(from.row) + HEIGHT / 2];
-  const [x2, y2] = [left(to.column) + WIDTH, top(to.row) + HEIGHT / 2];
+function arrowPath(from: PlacedVertex, to: PlacedVertex): string {
+  const x1 = left(from.column);
+  const y1 = top(from.row) + HEIGHT / 2;
+  const x2 = left(to.column) + WIDTH;
+  const y2 = top(to.row) + HEIGHT / 2;
   const head = "m5 -3l-5 3l5 3";
+
   if (from.column === to.column + 1) return `M${x1} ${y1}C${x1 - GAP / 2} ${y1} ${x2 + GAP} ${y2} ${x2} ${y2}${head}`;
   if (from.column > to.column) {
-    const [lane, offset] = [top(to.row + 1) - GAP / 2, HEIGHT / 4];
+    const lane = top(to.row + 1) - GAP / 2;
+    const offset = HEIGHT / 4;
     return `M${x1} ${y1 + offset}h${-GAP / 4}V${lane}H${x2 + GAP / 2}V${y2 + offset}H${x2}${head}`;
   }
-  const down = to.row - from.row;
-  if (Math.abs(down) > 1) return `M${x2} ${y1 - HEIGHT / 4}h${GAP / 2}V${y2 - HEIGHT / 3}H${x2}${head}`;
-  const start = `M${x1 + WIDTH / 5 + 8 * down} ${y1 + (down * HEIGHT) / 2}`;
-  return `${start}v${down * GAP}m-3 ${-5 * down}l3 ${5 * down}l3 ${-5 * down}`;
+  // Both are in one column, as in a cycle.
+  const rowsDown = to.row - from.row;
+  if (Math.abs(rowsDown) > 1) return `M${x2} ${y1 - HEIGHT / 4}h${GAP / 2}V${y2 - HEIGHT / 3}H${x2}${head}`;
+  const start = `M${x1 + WIDTH / 5 + 8 * rowsDown} ${y1 + (rowsDown * HEIGHT) / 2}`;
+  return `${start}v${rowsDown * GAP}m-3 ${-5 * rowsDown}l3 ${5 * rowsDown}l3 ${-5 * rowsDown}`;
 }

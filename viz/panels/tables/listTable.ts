@@ -17,7 +17,7 @@ const byEvent = bisector(({ event }: ListRow) => event);
 export class ListTable implements StateTable {
   readonly element: HTMLElement;
   readonly #view: View;
-  readonly #all: readonly ListRow[];
+  readonly #unfiltered: readonly ListRow[];
   readonly #scroll: HTMLElement;
   readonly #filter = h("input", { type: "search", class: "list-filter", placeholder: "Filter" });
   readonly #note = h("p", { class: "table-note" });
@@ -27,7 +27,8 @@ export class ListTable implements StateTable {
 
   constructor(view: View, name: string, rows: readonly ListRow[]) {
     this.#view = view;
-    this.#all = this.#rows = rows;
+    this.#rows = rows;
+    this.#unfiltered = rows;
     this.#scroll = h("div", { class: "table-scroll", tabindex: 0, role: "region", "aria-label": name });
     this.#filter.setAttribute("aria-label", `Filter the ${name.toLowerCase()}`);
     this.#filter.addEventListener("input", () => this.#setFilter(this.#filter.value));
@@ -46,6 +47,7 @@ export class ListTable implements StateTable {
     const contents = `${next} ${this.#filter.value}`;
     if (contents === this.#rendered) return;
     this.#rendered = contents;
+
     this.#note.textContent = next < this.#rows.length ? "Rows after the current event are grey." : "";
     const past = folded(this.#rows, next - 1, -1, ROWS_BEFORE);
     const shown = [...past, ...folded(this.#rows, next, 1, ROWS_AFTER)];
@@ -53,6 +55,7 @@ export class ListTable implements StateTable {
     const rows = shown.map((row, at) => this.#row(row, times[at]!, Math.sign(at - past.length + 1)));
     const table = h("table", {}, h("tbody", {}, ...rows));
     this.#scroll.replaceChildren(rows.length > 0 ? table : h("p", { class: "table-note" }, "No rows match."));
+
     const current = rows[past.length - 1];
     const bottom = current === undefined ? 0 : current.offsetTop + current.offsetHeight + LOOK_AHEAD;
     this.#scroll.scrollTop = bottom - this.#scroll.clientHeight;
@@ -69,7 +72,7 @@ export class ListTable implements StateTable {
 
   #setFilter(word: string): void {
     if (this.#filter.value !== word) this.#filter.value = word;
-    this.#rows = filtered(this.#all, word.trim());
+    this.#rows = filtered(this.#unfiltered, word.trim());
     this.#view.session.onChange();
   }
 

@@ -1,4 +1,7 @@
-/** Membership as a matrix: each row is one node's view, and each column is the member that it has an opinion on. */
+/**
+ * Membership as a matrix: each row is one node's view (the observer), and each column is a member that it considers
+ * alive, suspect or dead. An extra row at the top has each member's actual status.
+ */
 import { h, s, setAttribute, setText } from "../../dom.ts";
 import { isRecord } from "../../drawing/fields.ts";
 import { livenessOf, membershipSummary, statusIn, type Liveness, type Views } from "../../model/layout/membership.ts";
@@ -48,7 +51,9 @@ export class MemberMatrix implements StateTable {
     this.#isSparse = SPARSE.has(header.protocol) && !view.run.hasNewcomers;
     const { nodes, endpoints } = view.run;
     this.#names = discNames(nodes, endpoints.slice(nodes.length));
-    const key = (kind: Liveness, text: string): HTMLElement => h("span", {}, h("i", { class: `is-${kind}` }), text);
+
+    const legendItem = (kind: Liveness, text: string): HTMLElement =>
+      h("span", {}, h("i", { class: `is-${kind}` }), text);
     this.element = h(
       "div",
       { class: "member-matrix" },
@@ -56,12 +61,13 @@ export class MemberMatrix implements StateTable {
         "p",
         { class: "matrix-key" },
         h("span", {}, "Each row is one node’s view:"),
-        ...(["alive", "suspect", "dead"] as const).map((kind) => key(kind, kind)),
-        !this.#isSparse && key("none", "no entry"),
+        ...(["alive", "suspect", "dead"] as const).map((kind) => legendItem(kind, kind)),
+        !this.#isSparse && legendItem("none", "no entry"),
       ),
       this.#box,
       h("div", { class: "log-foot" }, this.#note),
     );
+
     this.#svg.addEventListener("pointermove", (event) => setText(this.#note, this.#describe(event) ?? this.#summary));
     this.#svg.addEventListener("pointerleave", () => setText(this.#note, this.#summary));
     this.#svg.addEventListener("click", (event) => {
@@ -84,6 +90,7 @@ export class MemberMatrix implements StateTable {
     const { shown, run } = this.#view;
     if (shown?.open?.field !== this.#field || shown === this.#drawn) return;
     this.#drawn = shown;
+
     this.#views = shown.open.of.map((field) => (field.type === "record" ? field.record : undefined));
     const isUp = run.nodes.map((_, node) => (run.spanAt(node, shown.event)?.status ?? "down") !== "down");
     this.#summary = membershipSummary(this.#views, run.nodes, isUp);
@@ -98,23 +105,30 @@ export class MemberMatrix implements StateTable {
     const { nodes } = this.#view.run;
     const gap = Math.min(width, height) < 4 ? 0 : 1;
     const paths = new Map<string, string[]>([...kinds, "symbol", "stale"].map((kind) => [kind, []]));
-    const box = (x: number, y: number, wide: number, high: number): string =>
-      `M${x.toFixed(1)} ${y.toFixed(1)}h${wide.toFixed(1)}v${high.toFixed(1)}h${(-wide).toFixed(1)}z`;
-    const cell = (kind: Liveness, member: number, y: number, high: number): void => {
+
+    const rectanglePath = (x: number, y: number, boxWidth: number, boxHeight: number): string =>
+      `M${x.toFixed(1)} ${y.toFixed(1)}h${boxWidth.toFixed(1)}v${boxHeight.toFixed(1)}h${(-boxWidth).toFixed(1)}z`;
+    const addCell = (kind: Liveness, member: number, y: number, boxHeight: number): void => {
       const x = left + member * width;
-      paths.get(kind)!.push(box(x, y, width - gap, high - gap));
-      if (Math.min(width, high) >= SYMBOL_FROM)
-        paths.get("symbol")!.push(symbolOf(kind, x + (width - gap) / 2, y + (high - gap) / 2));
+      paths.get(kind)!.push(rectanglePath(x, y, width - gap, boxHeight - gap));
+      if (Math.min(width, boxHeight) >= SYMBOL_FROM) {
+        paths.get("symbol")!.push(symbolOf(kind, x + (width - gap) / 2, y + (boxHeight - gap) / 2));
+      }
     };
+
     const columns = new Map(nodes.map((name, member) => [name, member]));
     this.#views.forEach((view = {}, observer) => {
       const y = top + observer * height;
-      paths.get(this.#isSparse ? "alive" : "none")!.push(box(left, y, nodes.length * width - gap, height - gap));
-      for (const [name, entry] of Object.entries(view))
-        if (columns.has(name)) cell(livenessOf(statusIn(entry)), columns.get(name)!, y, height);
-      if (!isUp[observer]) paths.get("stale")!.push(box(left, y, nodes.length * width, height));
+      paths
+        .get(this.#isSparse ? "alive" : "none")!
+        .push(rectanglePath(left, y, nodes.length * width - gap, height - gap));
+      for (const [name, entry] of Object.entries(view)) {
+        if (columns.has(name)) addCell(livenessOf(statusIn(entry)), columns.get(name)!, y, height);
+      }
+      if (!isUp[observer]) paths.get("stale")!.push(rectanglePath(left, y, nodes.length * width, height));
     });
-    isUp.forEach((up, member) => cell(up ? "alive" : "dead", member, LABEL_ROW, LABEL_ROW - 2));
+
+    isUp.forEach((up, member) => addCell(up ? "alive" : "dead", member, LABEL_ROW, LABEL_ROW - 2));
     return [...paths].map(([kind, parts]) => s("path", { class: `is-${kind}`, d: parts.join("") }));
   }
 
@@ -126,7 +140,9 @@ export class MemberMatrix implements StateTable {
     const heads =
       widthOf(this.#names) > width ? this.#names.map((name) => name.replace(/^n(?=\d+$)/, "")) : this.#names;
     const widest = widthOf(heads);
-    const [columnStep, rowStep] = [Math.ceil(widest / width), Math.ceil((FONT - 1) / height)];
+    const columnStep = Math.ceil(widest / width);
+    const rowStep = Math.ceil((FONT - 1) / height);
+
     const rowLabel = (text: string, y: number): SVGElement =>
       s("text", { x: left - 5, y: y + 3, "text-anchor": "end" }, text);
     return [
@@ -150,11 +166,14 @@ export class MemberMatrix implements StateTable {
       : undefined;
   }
 
+  /** A sentence about the cell under the pointer. */
   #describe(event: MouseEvent): string | undefined {
     const cell = this.#cellAt(event);
     if (cell === undefined) return undefined;
     const { run, session } = this.#view;
-    const [observer, member] = [run.nodes[cell.observer]!, run.nodes[cell.member]!];
+
+    const observer = run.nodes[cell.observer]!;
+    const member = run.nodes[cell.member]!;
     const entry = this.#views[cell.observer]?.[member];
     const incarnation = isRecord(entry) ? entry["incarnation"] : undefined;
     const status = statusIn(entry) ?? (this.#isSparse ? "alive" : undefined);

@@ -1,4 +1,7 @@
-/** A partitioned log: a row for each partition with its replicas and offsets, and below it the groups' assignments. */
+/**
+ * The table of a partitioned log: a row for each partition with its replicas and offsets, and below it the consumer
+ * groups' assignments. Every cell has a main value and a smaller second line.
+ */
 import { formatCount } from "../../../sim/text/units.ts";
 import { h } from "../../dom.ts";
 import type { GroupRow, PartitionOverview, PartitionRow, ReplicaCell } from "../../drawing/partitions.ts";
@@ -28,18 +31,21 @@ export class PartitionTable implements StateTable {
     const { run, session, shown } = this.#view;
     const overview = shown?.partitions;
     if (overview === undefined) return;
+
     const isDown = run.nodes.map((_, node) => (run.roleAt(node, session.event)?.status ?? "down") === "down");
     const contents = JSON.stringify([overview, isDown, shown?.tables]);
     if (contents === this.#rendered) return;
     this.#rendered = contents;
-    if (overview.partitions.length === 0)
+
+    if (overview.partitions.length === 0) {
       this.#scroll.replaceChildren(h("p", { class: "table-note" }, "No partitions yet."));
-    else
+    } else {
       this.#scroll.replaceChildren(
         this.#table(overview, isDown),
         ...tableElements(shown?.tables ?? []),
         ...overview.groups.map(groupLines),
       );
+    }
   }
 
   #table({ partitions, groups }: PartitionOverview, isDown: readonly boolean[]): HTMLElement {
@@ -51,6 +57,7 @@ export class PartitionTable implements StateTable {
       "high watermark",
       ...groups.map(({ name }) => name),
     ];
+
     const rows = partitions.map((row) =>
       h(
         "tr",
@@ -66,6 +73,7 @@ export class PartitionTable implements StateTable {
         ...row.consumers.map((consumer) => consumerCell(consumer, row)),
       ),
     );
+
     const head = h(
       "tr",
       {},
@@ -79,13 +87,13 @@ function replicaCell(replica: ReplicaCell | undefined, isDown: boolean): HTMLEle
   if (replica === undefined) return cell("–", "", "is-missing");
   const { status, end } = replica;
   if (end === undefined) return cell("–", `${status}, restarting`, "is-down");
-  if (isDown)
-    return cell(
-      formatCount(end),
-      status === "deposed" || status === "out of sync" ? "down" : `${status}, down`,
-      "is-down",
-    );
-  return cell(formatCount(end), status, status === "leader" ? "is-leader" : status === "in ISR" ? "" : "is-behind");
+  if (isDown) {
+    const isOutOfUse = status === "deposed" || status === "out of sync";
+    return cell(formatCount(end), isOutOfUse ? "down" : `${status}, down`, "is-down");
+  }
+
+  const followerStyle = status === "in ISR" ? "" : "is-behind";
+  return cell(formatCount(end), status, status === "leader" ? "is-leader" : followerStyle);
 }
 
 function watermarkCell({ highWatermark, lastStable = highWatermark }: PartitionRow): HTMLElement {
@@ -104,7 +112,9 @@ function consumerCell({ committed, owner }: PartitionRow["consumers"][number], r
 }
 
 function groupLines({ name, generation, isRebalancing, members }: GroupRow): HTMLElement {
-  const status = isRebalancing ? "rebalancing" : members.length === 0 ? "empty" : "stable";
+  let status = members.length === 0 ? "empty" : "stable";
+  if (isRebalancing) status = "rebalancing";
+
   const items = members.map(({ client, assignment }) =>
     h("li", {}, h("b", {}, client), ` ${assignment.join(", ") || "no partitions"}`),
   );

@@ -34,7 +34,10 @@ export class WorkflowTable implements StateTable {
 }
 
 function rowElement({ name, status, reason, steps }: WorkflowRow): HTMLElement {
-  const style = status === "completed" ? "is-done" : status === "running" ? "" : "is-failed";
+  let style = "is-failed";
+  if (status === "completed") style = "is-done";
+  else if (status === "running") style = "";
+
   return h(
     "li",
     {},

@@ -61,13 +61,16 @@ export class AlertStrip {
     const [from, to] = session.window;
     const percent = (position: number): number => (100 * (position - from)) / (to - from);
     this.#now.style.left = `calc(${percent(session.position)}% - 0.75px)`;
+
     const shown = `${session.axis.kind} ${from} ${to}`;
     if (shown === this.#placedFor) return;
     this.#placedFor = shown;
+
     const at = (timeNs: number): number =>
       percent(session.axis.ofMoment(run.eventAt(timeNs), Math.min(timeNs, run.endNs)));
     for (const { span, element } of this.#bars) {
-      const [left, right] = [Math.max(0, at(span.fromNs)), Math.min(100, at(span.untilNs ?? run.endNs))];
+      const left = Math.max(0, at(span.fromNs));
+      const right = Math.min(100, at(span.untilNs ?? run.endNs));
       element.hidden = right < left;
       element.style.left = `${left}%`;
       element.style.width = `${right - left}%`;
@@ -76,7 +79,7 @@ export class AlertStrip {
 }
 
 function rowsOf({ outages, fired }: AlertGrades): { readonly name: string; readonly spans: readonly Span[] }[] {
-  const ofOutages = outages.map((outage): Span => ({
+  const outageSpans = outages.map((outage): Span => ({
     fromNs: outage.fromNs,
     untilNs: outage.untilNs,
     kind: gradeOf(outage),
@@ -84,11 +87,11 @@ function rowsOf({ outages, fired }: AlertGrades): { readonly name: string; reado
     description: describeOutage(outage),
   }));
   const names = [...new Set(fired.map(({ name }) => name))];
-  const own = names.length > MOST_RULE_ROWS ? names.slice(0, MOST_RULE_ROWS - 1) : names;
-  const others = fired.filter(({ name }) => !own.includes(name));
+  const withOwnRow = names.length > MOST_RULE_ROWS ? names.slice(0, MOST_RULE_ROWS - 1) : names;
+  const others = fired.filter(({ name }) => !withOwnRow.includes(name));
   return [
-    { name: outages.length === 0 ? "No outage" : "Outages", spans: ofOutages },
-    ...own.map((name) => ({ name, spans: fired.filter((alert) => alert.name === name).flatMap(spansOf) })),
+    { name: outages.length === 0 ? "No outage" : "Outages", spans: outageSpans },
+    ...withOwnRow.map((name) => ({ name, spans: fired.filter((alert) => alert.name === name).flatMap(spansOf) })),
     ...(others.length > 0 ? [{ name: "Other alerts", spans: others.flatMap(spansOf) }] : []),
     ...(fired.length === 0 ? [{ name: "No alert fired", spans: [] }] : []),
   ];

@@ -16,9 +16,9 @@ export function countByColumn(picture: Picture, tally: Tally, wide: number): Flo
     for (let stretch = Math.floor(firstEvent / events); stretch * events <= lastEvent; stretch += 1) {
       const from = columnOf(stretch * events);
       const to = columnOf((stretch + 1) * events);
-      if (to - from > WIDEST && events > SLICE)
+      if (to - from > WIDEST && events > SLICE) {
         add(tally.upTo(events - 1), stretch * events, Math.min(last, (stretch + 1) * events - 1));
-      else if (from <= width) spread(level, stretch, from, to, columns);
+      } else if (from <= width) spread(level, stretch, from, to, columns);
     }
   };
   add(tally.upTo((picture.lastEvent - picture.firstEvent) / width), picture.firstEvent, picture.lastEvent);
@@ -32,7 +32,8 @@ function spread({ counts }: Counts, stretch: number, from: number, to: number, c
   const width = columns[0]?.length ?? 0;
   for (let at = Math.max(0, Math.min(Math.floor(from), width - 1)); at <= to && at < width; at += 1) {
     const share = to > from ? (Math.min(to, at + 1) - Math.max(from, at)) / (to - from) : 1;
-    for (let kind = 0; kind < columns.length; kind += 1)
+    for (let kind = 0; kind < columns.length; kind += 1) {
       (columns[kind] as Float32Array)[at]! += share * (counts[stretch * columns.length + kind] as number);
+    }
   }
 }

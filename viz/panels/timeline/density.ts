@@ -38,21 +38,23 @@ export function paintTraffic(picture: Picture): boolean {
   const { context, lanes, view, firstEvent, lastEvent } = picture;
   const { run } = view;
   if (run.flights.countBegunIn(firstEvent, lastEvent) > MOST_ARROWS) return false;
+
   const columns = Math.ceil(picture.width / CELL);
-  const [traffic, lost] = [
-    new Uint32Array(columns * lanes.nodes.length),
-    new Uint32Array(columns * lanes.nodes.length),
-  ];
+  const traffic = new Uint32Array(columns * lanes.nodes.length);
+  const lost = new Uint32Array(columns * lanes.nodes.length);
   const count = (cells: Uint32Array, node: number, event: number): void => {
     const column = Math.floor(picture.xOf(event) / CELL);
-    if (event !== NEVER && node < lanes.nodes.length && column >= 0 && column < columns)
+    const isInView = column >= 0 && column < columns;
+    if (event !== NEVER && node < lanes.nodes.length && isInView) {
       cells[node * columns + column]! += 1;
+    }
   };
   run.flights.visitTouching(firstEvent, lastEvent, (flight) => {
     const way = run.wayOf(flight);
     count(traffic, way.from, run.flights.start[flight]!);
     count(way.lost ? lost : traffic, way.to, run.endOfWay(flight));
   });
+
   const most = traffic.reduce((highest, cell) => Math.max(highest, cell), 1);
   const paint = (cells: Uint32Array, token: string, share: number): void => {
     context.fillStyle = picture.color(token);

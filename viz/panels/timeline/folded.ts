@@ -1,4 +1,7 @@
-/** The timeline while it shows a selection's mechanism. It changes only with the selection, so it is SVG. */
+/**
+ * The timeline while it shows a selection's mechanism: the messages that caused the selected event, on a folded time
+ * axis. It changes only with the selection, so it is SVG rather than a canvas.
+ */
 import { drawMechanism, type MechanismArea } from "../../../sim/explain/figure/mechanism/draw.ts";
 import type { Mechanism } from "../../../sim/explain/figure/mechanism/model.ts";
 import { roundsOf } from "../../../sim/explain/figure/mechanism/words.ts";
@@ -13,6 +16,7 @@ import { panAndZoom } from "../drag.ts";
 import { Tooltip } from "./tooltip.ts";
 import { MeasuredCanvas } from "./surface.ts";
 
+/** A pointer within this many pixels of a line or a lane points at it. */
 const REACH = 8;
 
 export class FoldedTimeline {
@@ -37,14 +41,13 @@ export class FoldedTimeline {
     const { nodes } = this.#view.run;
     const canvas = new MeasuredCanvas(true);
     const nameOf = (name: string): string => shortNames(nodes)[nodes.indexOf(name)] ?? name;
-    this.#drawn = (mechanism.spread ? drawSpread : drawMechanism)(canvas, figure, mechanism, { ...area, nameOf });
+    const drawOn = mechanism.spread ? drawSpread : drawMechanism;
+    this.#drawn = drawOn(canvas, figure, mechanism, { ...area, nameOf });
+
     // The canvas escapes every text.
     this.#svg.innerHTML = canvas.markup;
-    this.#svg.ariaLabel = `The selection's messages: ${
-      roundsOf(mechanism)
-        .map(({ text }) => text)
-        .join(", ") || "none"
-    }`;
+    const rounds = roundsOf(mechanism).map(({ text }) => text);
+    this.#svg.ariaLabel = `The selection's messages: ${rounds.join(", ") || "none"}`;
     this.#point(undefined);
   }
 
@@ -55,6 +58,7 @@ export class FoldedTimeline {
     this.#playhead.style.transform = `translateX(${frame.x(timeNs)}px)`;
   }
 
+  /** The operation under the pointer, or else the event at the nearer end of the closest message. */
   #targetAt({ offsetX: x, offsetY: y }: MouseEvent) {
     const { points, lines } = this.#drawn;
     const [nearest] = lines
@@ -64,15 +68,16 @@ export class FoldedTimeline {
     return pointAt(points, x, y)?.operation ?? nearest?.events[nearest.share < 0.5 ? 0 : 1];
   }
 
+  /** Selects what was clicked: a step's number, a lane's name, an event or an operation, or else a time. */
   #click(event: MouseEvent): void {
     const { session, run } = this.#view;
     const { frame, steps, lanes } = this.#drawn;
     const { offsetX: x, offsetY: y } = event;
-    const step = steps.find((one) => Math.hypot(one.x - x, one.y - y) < 2 * REACH);
-    const node = run.nodes.indexOf(
-      lanes.find((one) => one.nodes.length === 1 && Math.abs(one.y - y) <= REACH)?.nodes[0] ?? "",
-    );
+    const step = steps.find((badge) => Math.hypot(badge.x - x, badge.y - y) < 2 * REACH);
+    const lane = lanes.find((candidate) => candidate.nodes.length === 1 && Math.abs(candidate.y - y) <= REACH);
+    const node = run.nodes.indexOf(lane?.nodes[0] ?? "");
     const target = this.#targetAt(event);
+
     session.playing = false;
     if (step !== undefined) session.showStep(step.at);
     else if (x < frame.left) session.select(node < 0 || node === session.selectedNode ? undefined : node);
@@ -81,6 +86,7 @@ export class FoldedTimeline {
     else session.goToPosition(session.positionAtShare((x - frame.left) / (frame.right - frame.left)));
   }
 
+  /** Shows the tooltip for what is under the pointer. */
   #point(event: MouseEvent | undefined): void {
     const target = event && this.#targetAt(event);
     this.#tooltip.show(

@@ -55,13 +55,14 @@ function draw(surface: Surface, frame: Frame, { run, find }: View): void {
     );
   surface.clear();
   surface.path(frame.boxes(figure.faults, 0, 18), { fill: "fault", opacity: 0.2 });
-  for (const { mark, operations } of categoriesOf(figure).reverse())
+  for (const { mark, operations } of categoriesOf(figure).reverse()) {
     tick(
       operations.map(({ sentNs }) => sentNs),
       colourOf(mark),
       mark === "served" ? 14 : 8,
       mark === "served" ? 2 : 5,
     );
+  }
   surface.path(frame.boxes(figure.outages, 13, 4), { fill: "bad" });
   for (const { timeNs, kind } of figure.steps) tick([timeNs], STEP_COLOURS[kind], 1, 5);
   tick(

@@ -9,7 +9,12 @@ import type { Session } from "../../model/navigation/session.ts";
 import { onScrub } from "../drag.ts";
 import { Surface } from "./surface.ts";
 
-export function frameOf({ axis, run, window: own }: Session, width: number, gutter = 0, window = own): Frame {
+export function frameOf(
+  { axis, run, window: sessionWindow }: Session,
+  width: number,
+  gutter = 0,
+  window = sessionWindow,
+): Frame {
   const range = { fromNs: axis.timeAt(window[0]), untilNs: axis.timeAt(window[1]) };
   const edges = [MARGIN - gutter, 0, width] as const;
   if (axis.kind === "time") return new Frame(edges, range);
@@ -38,8 +43,9 @@ export class Ruler {
     let pressed: StepTarget | undefined;
     onScrub(this.#surface.element, (x, { type, offsetY }) => {
       const [from, to] = session.window;
-      if (type === "pointerdown")
-        pressed = this.#steps.find((one) => Math.hypot(one.x - x, one.y - offsetY) < STEP_WIDTH / 2);
+      if (type === "pointerdown") {
+        pressed = this.#steps.find((step) => Math.hypot(step.x - x, step.y - offsetY) < STEP_WIDTH / 2);
+      }
       session.playing = false;
       if (pressed) session.showStep(pressed.at);
       else session.goToPosition(from + (x / this.#width) * (to - from));

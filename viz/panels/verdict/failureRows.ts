@@ -25,10 +25,12 @@ const lineOf = (row: StoryRow, line: RowLine): HTMLElement =>
 export function rowList({ session }: View, { rows = [], suspect }: RunSummary, items: readonly HTMLElement[]): RowList {
   const times = formatStepTimes(rows.map(({ timeNs }) => timeNs));
   const folds = rows.map((row, at) => {
-    const { kind, event, text, lines, steps: all } = row;
-    const steps = all.filter((step) => step < items.length - 1);
+    const { kind, event, text, lines, steps: allSteps } = row;
+    const steps = allSteps.filter((step) => step < items.length - 1);
     const tag = steps.includes(suspect?.step ?? -1) && h("strong", { class: "suspect-tag" }, "suspect");
-    const click = (): void => void ((steps.length === 0 || !fold.open) && session.showEvent(event));
+    const click = (): void => {
+      if (steps.length === 0 || !fold.open) session.showEvent(event);
+    };
     const heading = h(
       "summary",
       { class: `row-heading is-${kind}${steps.length === 0 ? " is-empty" : ""}`, click },

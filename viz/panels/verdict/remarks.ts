@@ -7,14 +7,16 @@ const LABELS = { warning: "Warning: ", note: "Note: " };
 
 /** Equal lines are shown once, with their count. */
 export function remarkElements(lines: readonly RemarkLine[], mostShown = MOST_REMARKS): HTMLElement[] {
-  const all = lines.flatMap((line) => {
+  const elements = lines.flatMap((line) => {
     const equal = lines.filter(({ text }) => text === line.text);
     const count = equal.length > 1 && ` (${equal.length} times)`;
     if (equal[0] !== line) return [];
     return h("p", { class: "remark" }, h("strong", {}, LABELS[line.label]), ...withCode(line.text), count);
   });
-  const rest = all.splice(mostShown);
-  if (rest.length === 0) return all;
-  const noun = all.length > 0 ? "more remark" : lines.every(({ label }) => label === "warning") ? "warning" : "remark";
-  return [...all, h("details", { class: "remark" }, h("summary", {}, countOf(rest.length, noun)), ...rest)];
+  const rest = elements.splice(mostShown);
+  if (rest.length === 0) return elements;
+
+  let noun = lines.every(({ label }) => label === "warning") ? "warning" : "remark";
+  if (elements.length > 0) noun = "more remark";
+  return [...elements, h("details", { class: "remark" }, h("summary", {}, countOf(rest.length, noun)), ...rest)];
 }

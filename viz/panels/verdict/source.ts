@@ -1,4 +1,7 @@
-/** The user's code at the selected step of a failure of services, and that step's stack. */
+/**
+ * For a failure of services: the user's code at the selected step, and that step's stack. The trace contains only
+ * excerpts of the source. An "own" frame is in the user's code, and consecutive library frames are listed as one item.
+ */
 import { excerptsText, isOwnFrame, type Excerpt, type OwnFrame } from "../../../sim/explain/data/source.ts";
 import type { LibraryFrames } from "../../../sim/explain/data/source.ts";
 import { countOf } from "../../../sim/text/units.ts";
@@ -44,18 +47,21 @@ class SourcePanel implements Panel {
     const current = currentRow(this.#view.session);
     if (current === this.#shown) return;
     this.#shown = current;
+
     const row = this.#rows[current];
     const frames = row?.stack ?? [];
     setText(this.#caption, row?.label ?? "");
     setAttribute(this.#caption, "title", row?.label);
     this.#previous.disabled = current <= 0;
     this.#next.disabled = current >= this.#rows.length - 1;
+
     const items = frames.map((frame) => (isOwnFrame(frame) ? this.#frameItem(frame) : libraryItem(frame)));
     this.#stack.replaceChildren(...items);
-    const own = frames.filter(isOwnFrame);
-    const first = own[row?.site ?? 0] ?? own[0];
-    if (first === undefined) this.#code.replaceChildren(h("p", { class: "hint" }, ...withCode(whyNoLine(row))));
-    else this.#open(first, items[frames.indexOf(first)]!);
+
+    const ownFrames = frames.filter(isOwnFrame);
+    const initialFrame = ownFrames[row?.site ?? 0] ?? ownFrames[0];
+    if (initialFrame === undefined) this.#code.replaceChildren(h("p", { class: "hint" }, ...withCode(whyNoLine(row))));
+    else this.#open(initialFrame, items[frames.indexOf(initialFrame)]!);
   }
 
   /** Centres the frame's line. */
@@ -80,8 +86,10 @@ class SourcePanel implements Panel {
     return item;
   }
 
+  /** Shows a frame's excerpt, and marks its item in the stack. */
   #open({ file, line, excerpt: at = -1 }: OwnFrame, item: HTMLElement): void {
     for (const other of this.#stack.children) setAttribute(other, "aria-current", other === item ? "true" : undefined);
+
     const { firstLine = 1, lines } = this.#excerpts[at] ?? {};
     const shown = lines?.map((text, offset) =>
       h(

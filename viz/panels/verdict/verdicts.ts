@@ -1,4 +1,8 @@
-/** The run's verdicts in the header: a chip for every check that did not simply pass, and a summary that opens the details. */
+/**
+ * The run's verdicts in the header: a chip for every check that did not simply pass, and a summary that opens the
+ * details. Besides `pass`, `fail` and `unknown`, a check's status can be `harm` (a violation that the scenario expects)
+ * or `absent` (an expected violation that did not occur, which counts as a failure).
+ */
 import { countOf } from "../../../sim/text/units.ts";
 import { h, icon } from "../../dom.ts";
 import {
@@ -27,8 +31,9 @@ const classes: { readonly [Kind in Status]: string } = {
 export function verdicts(view: View): HTMLElement {
   const { complete, cutShort, result } = view.run.story;
   const checks = view.run.outcome.checks.toSorted((a, b) => statuses.indexOf(a.status) - statuses.indexOf(b.status));
-  const note = (looks: string, text: string, title: string): HTMLElement =>
-    h("span", { class: `chip is-note ${looks}`, title }, text);
+  const note = (className: string, text: string, title: string): HTMLElement =>
+    h("span", { class: `chip is-note ${className}`, title }, text);
+
   return h(
     "div",
     { class: "verdicts", role: "group", "aria-label": "Verdicts" },
@@ -55,22 +60,24 @@ function summaryText({ run }: View, checks: readonly Check[]): string {
   return parts.filter((part) => !part.startsWith("0 ")).join(", ");
 }
 
+/** The summary button, and its menu with a row for each check. */
 function summary(view: View, checks: readonly Check[]): HTMLElement {
   const rows = checks.map((check) => {
     const target = targetOf(view, check);
-    const looks = `verdict-row ${classes[check.status]}`;
+    const className = `verdict-row ${classes[check.status]}`;
     const content = [markOf(check), h("strong", {}, check.name), h("span", {}, check.detail)];
-    if (target === undefined) return h("div", { class: looks }, ...content);
+    if (target === undefined) return h("div", { class: className }, ...content);
     return h(
       "button",
-      { type: "button", class: `menu-item ${looks}`, click: () => view.session.showEvent(target) },
+      { type: "button", class: `menu-item ${className}`, click: () => view.session.showEvent(target) },
       ...content,
     );
   });
+
   const hasFailed = checks.some(({ status }) => status === "absent");
-  const looks = classes[hasFailed ? "fail" : worstStatus(view.run.outcome)!];
+  const className = classes[hasFailed ? "fail" : worstStatus(view.run.outcome)!];
   return menu(
-    { class: `verdict-summary ${looks}`, title: "Show each expectation and its result" },
+    { class: `verdict-summary ${className}`, title: "Show each expectation and its result" },
     [h("span", {}, summaryText(view, checks))],
     rows,
     view.closed,
@@ -78,10 +85,14 @@ function summary(view: View, checks: readonly Check[]): HTMLElement {
 }
 
 function chipText({ run }: View, check: Check): string {
-  const [{ outcome }, { name, status }] = [run, check];
-  if (measurementOf(outcome, name) !== undefined)
-    return `${name}: ${metricText(outcome, name)}${status === "harm" || isNeutral(outcome, check) ? ", as expected" : ""}`;
+  const { outcome } = run;
+  const { name, status } = check;
+  if (measurementOf(outcome, name) !== undefined) {
+    const isExpected = status === "harm" || isNeutral(outcome, check);
+    return `${name}: ${metricText(outcome, name)}${isExpected ? ", as expected" : ""}`;
+  }
   if (status === "absent") return `${name}: the expected violation did not occur`;
+
   const { length } = run.violationsOf(check);
   if (length > 1) return `${name}: ${countOf(length, "violation")}${status === "harm" ? ", as expected" : ""}`;
   return status === "harm" ? `${name}: ${BROKEN_AS_EXPECTED}` : name;
@@ -91,10 +102,12 @@ function chip(view: View, check: Check): HTMLElement {
   const { status, detail } = check;
   const text = chipText(view, check);
   const isPlain = isNeutral(view.run.outcome, check);
+  const isStatusInText = status === "harm" || status === "absent";
   const attributes = {
     class: `chip ${classes[status]}${isPlain ? " is-neutral" : ""}`,
-    "aria-label": `${status === "harm" || status === "absent" ? text : `${text}: ${status}`}. ${detail}`,
+    "aria-label": `${isStatusInText ? text : `${text}: ${status}`}. ${detail}`,
   };
+
   const target = targetOf(view, check);
   const content = [!isPlain && markOf(check), h("span", {}, text)];
   if (target === undefined) return h("span", { ...attributes, title: detail, role: "img" }, ...content);
@@ -109,6 +122,10 @@ function markOf({ status }: Check): Node {
 
 /** The event that a check points to. If there are several, the one on which the replay opens. */
 function targetOf({ run }: View, { name, status, event }: Check): number | undefined {
-  if (event === undefined) return status === "fail" && name === "invariants" ? run.story.troubles[0]?.event : undefined;
-  return run.story.troubles.findLast(({ title, type }) => type === "expectation" && title === name)?.event ?? event;
+  if (event === undefined) {
+    const isViolatedInvariant = status === "fail" && name === "invariants";
+    return isViolatedInvariant ? run.story.troubles[0]?.event : undefined;
+  }
+  const trouble = run.story.troubles.findLast(({ title, type }) => type === "expectation" && title === name);
+  return trouble?.event ?? event;
 }

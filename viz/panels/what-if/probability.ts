@@ -84,7 +84,7 @@ export class ProbabilityPanel implements Panel {
     if (this.#curve.hidden) return;
     const chances = this.#chances;
     const { session, run } = this.#view;
-    const points = chances.found.map((one) => `${formatRatio(shareOf(one))} at ${formatDuration(one.fromNs)}`);
+    const points = chances.found.map((chance) => `${formatRatio(shareOf(chance))} at ${formatDuration(chance.fromNs)}`);
     this.#chart.update(chances.found, session.timeNs, run.endNs, `Failure probability: ${points.join(", ")}`);
     this.#stop.hidden = !chances.isRunning;
     this.#start.hidden = chances.isRunning || chances.isWhole || chances.problem !== undefined;

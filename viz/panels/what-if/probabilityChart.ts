@@ -42,7 +42,8 @@ export class ProbabilityChart {
   }
 
   #axes(): SVGElement[] {
-    const [x, y] = [this.#x, this.#y];
+    const x = this.#x;
+    const y = this.#y;
     const [left, right] = x.range() as [number, number];
     const step = tickStep(0, x.domain()[1]!, TICKS);
     return [
@@ -66,7 +67,7 @@ export class ProbabilityChart {
       found.map((chance, at) => point(chance, at === found.length - 1 ? 1 : likelyShares(chance)[side]));
     return [
       s("polygon", { class: "chance-band", points: [...bound(1), ...bound(0).toReversed()].join(" ") }),
-      s("polyline", { class: "chance-line", points: found.map((one) => point(one, shareOf(one))).join(" ") }),
+      s("polyline", { class: "chance-line", points: found.map((chance) => point(chance, shareOf(chance))).join(" ") }),
       ...found.map((chance) =>
         s(
           "circle",

@@ -1,4 +1,8 @@
-/** The "What if" menu. It reruns the scenario beside this run, with a change at the current time or another option. */
+/**
+ * The "What if" menu. It reruns the scenario beside this run (a "branch"), with a change at the current time or another
+ * option. The worker applies the change to the scenario's text. A scenario that only the command line can run is
+ * offered as files instead.
+ */
 import { h, setText, withCode } from "../../dom.ts";
 import { continueItem } from "../../live/continue.ts";
 import {
@@ -39,36 +43,40 @@ export function whatIfMenu(view: View, actions: WhatIfActions): Panel {
   const { run, session, link } = view;
   const { settings, list, live, fromBeginning, problem, saving, foot } = emptyParts();
   const element = menuOf([settings, list, live, fromBeginning, foot], view);
-  let shown = "";
+  let shownKey = "";
 
-  const ask = async (
-    change: Change | undefined,
-    place: HTMLElement,
-    use: (scenario: Runnable) => void,
-  ): Promise<void> => {
+  /** Has the worker apply a change, and passes the result to `use`. An error is shown in `place`. */
+  const ask = async (change: Change | undefined, place: HTMLElement, use: (scenario: Runnable) => void) => {
     const changed = await link.changed(change);
     if (!("problem" in changed)) return use(changed);
     element.open = true;
     showProblem(problem, changed.problem, place);
   };
+
   const branch: Branch = (change, form = foot) =>
     void ask(change, form, (scenario) => {
       if (change.type === "luck") nextLuck();
       element.open = scenario.isForCommandLine === true;
       if (!element.open) return actions.branch(scenario);
-      void ask(undefined, foot, (asIs) => showFiles(problem, scenario, asIs, actions.saveText));
+      void ask(undefined, foot, (unchanged) => showFiles(problem, scenario, unchanged, actions.saveText));
     });
+
   /** Fills the menu. If the run cannot be repeated, it says so instead of offering choices. */
   const fill = async (): Promise<void> => {
-    const asItIs = await link.changed(undefined);
-    list.hidden = fromBeginning.hidden = "problem" in asItIs;
-    if ("problem" in asItIs) return setText(problem, asItIs.problem);
-    settings.replaceChildren(...(asItIs.settings ?? []).map(offer));
-    if ((list.hidden = asItIs.hasSchedule === true)) setText(problem, HAS_SCHEDULE);
-    if (!list.hidden && !asItIs.isForCommandLine)
-      live.replaceChildren(continueItem(run.story.header, asItIs.source, () => session.timeNs));
-    fromBeginning.replaceChildren(...choicesAtStart(asItIs, offer, branch));
-    saving.replaceChildren(saveItem(asItIs, actions));
+    const unchanged = await link.changed(undefined);
+    const cannotRerun = "problem" in unchanged;
+    fromBeginning.hidden = cannotRerun;
+    list.hidden = cannotRerun;
+    if (cannotRerun) return setText(problem, unchanged.problem);
+
+    settings.replaceChildren(...(unchanged.settings ?? []).map(offer));
+    list.hidden = unchanged.hasSchedule === true;
+    if (list.hidden) setText(problem, HAS_SCHEDULE);
+    if (!list.hidden && !unchanged.isForCommandLine) {
+      live.replaceChildren(continueItem(run.story.header, unchanged.source, () => session.timeNs));
+    }
+    fromBeginning.replaceChildren(...choicesAtStart(unchanged, offer, branch));
+    saving.replaceChildren(saveItem(unchanged, actions));
   };
   const offer = ({ title, below, change }: Choice): HTMLElement => item(title, below, () => branch(change));
 
@@ -78,10 +86,11 @@ export function whatIfMenu(view: View, actions: WhatIfActions): Panel {
     void fill();
     update();
   });
+
   function update(): void {
     const key = `${session.timeNs} ${session.event} ${session.selectedNode} ${run.nodeOf(session.event)}`;
-    if (!element.open || key === shown) return;
-    shown = key;
+    if (!element.open || key === shownKey) return;
+    shownKey = key;
     list.replaceChildren(...choicesNow(view, offer));
   }
   return { element, update };
@@ -128,10 +137,10 @@ const saveItem = (scenario: ScenarioText, actions: WhatIfActions): HTMLElement =
 function choicesNow({ run, session }: View, offer: (choice: Choice) => HTMLElement): HTMLElement[] {
   if (isTooLate(run, session)) return [h("p", { class: "menu-note" }, HAS_ENDED)];
 
-  const troubles = troublesOfNode(run, session);
-  const choices = [otherLuck(session), ...healings(run, session), ...troubles, lossOfMessage(run, session)];
+  const nodeFaults = troublesOfNode(run, session);
+  const choices = [otherLuck(session), ...healings(run, session), ...nodeFaults, lossOfMessage(run, session)];
   const note = h("p", { class: "menu-note" }, "Select a node to crash or isolate it");
-  return [...choices.filter((choice) => choice !== undefined).map(offer), ...(troubles.length === 0 ? [note] : [])];
+  return [...choices.filter((choice) => choice !== undefined).map(offer), ...(nodeFaults.length === 0 ? [note] : [])];
 }
 
 /** The changes that rerun the scenario from the start. */
@@ -150,26 +159,28 @@ function choicesAtStart(
 
 /** A form for choosing one of the protocol's options, and a new value for it. */
 function optionForm(options: readonly OptionShown[], branch: Branch): HTMLElement {
-  const which = h("select", { "aria-label": "Option" }, ...options.map(({ path }) => h("option", {}, path)));
+  const optionSelect = h("select", { "aria-label": "Option" }, ...options.map(({ path }) => h("option", {}, path)));
   const summary = h("p", { class: "hint" });
   const place = h("span");
   let value: HTMLSelectElement | HTMLInputElement;
+
   const choose = (): void => {
-    const { of, path, value: chosen, summary: means } = options[which.selectedIndex] as OptionShown;
+    const { of, path, value: chosen, summary: description } = options[optionSelect.selectedIndex] as OptionShown;
     value =
       of === undefined
         ? h("input", { value: chosen, "aria-label": path, spellcheck: "false" })
-        : h("select", { "aria-label": path }, ...of.map((one) => h("option", {}, one)));
-    value.value = of?.find((one) => one !== chosen) ?? chosen;
+        : h("select", { "aria-label": path }, ...of.map((choice) => h("option", {}, choice)));
+    value.value = of?.find((choice) => choice !== chosen) ?? chosen;
     place.replaceChildren(value);
-    setText(summary, `${means} Current value: ${chosen}.`.trim());
+    setText(summary, `${description} Current value: ${chosen}.`.trim());
   };
-  which.addEventListener("change", choose);
+  optionSelect.addEventListener("change", choose);
   choose();
+
   const submit = (event: Event): void => {
     event.preventDefault();
     branch(
-      otherOption(options[which.selectedIndex]?.path ?? "", value.value.trim()),
+      otherOption(options[optionSelect.selectedIndex]?.path ?? "", value.value.trim()),
       event.currentTarget as HTMLElement,
     );
   };
@@ -177,7 +188,7 @@ function optionForm(options: readonly OptionShown[], branch: Branch): HTMLElemen
     "form",
     { class: "what-if-option", submit },
     h("strong", {}, "Change an option and rerun from the start"),
-    h("div", {}, which, place, h("button", { type: "submit", class: "story-button" }, "Run")),
+    h("div", {}, optionSelect, place, h("button", { type: "submit", class: "story-button" }, "Run")),
     summary,
   );
 }
