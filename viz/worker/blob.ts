@@ -9,6 +9,7 @@ import { readInto } from "./stream.ts";
 /** A fetch is slow, so it gets at least a block's worth of bytes. Its size doubles while the reads are sequential. */
 const MIN_FETCH = 2 ** 18;
 const MAX_FETCH = 2 ** 22;
+/** A fetch that reaches the end of the file gets at least this many of its last bytes. */
 const END = 2 ** 19;
 /** The number of pieces that are prefetched while one is read. */
 const AHEAD = 2;
@@ -31,31 +32,32 @@ interface CachedPiece {
 export class FileSource implements ByteSource {
   readonly name: string;
   readonly size: number;
-  readonly #outside: Backend;
+  readonly #backend: Backend;
   /** The cached pieces, the latest first. */
-  #held: CachedPiece[] = [];
+  #cache: CachedPiece[] = [];
 
   constructor(file: TraceFile, name: string) {
     this.name = name;
     this.size = file instanceof Uint8Array ? file.length : file.size;
-    this.#outside = file instanceof Uint8Array ? ofBytes(file) : file instanceof Blob ? ofBlob(file) : ofServer(file);
+    if (file instanceof Uint8Array) this.#backend = ofBytes(file);
+    else this.#backend = file instanceof Blob ? ofBlob(file) : ofServer(file);
   }
 
   read(offset: number, length: number): Uint8Array {
-    const { bytes, start } = this.#held.find((held) => covers(held, offset, length)) ?? this.#load(offset, length);
+    const { bytes, start } = this.#cache.find((piece) => covers(piece, offset, length)) ?? this.#load(offset, length);
     return bytes.subarray(offset - start, offset - start + length);
   }
 
   #load(offset: number, length: number): CachedPiece {
-    const [last] = this.#held;
+    const [last] = this.#cache;
     const wanted =
       last !== undefined && covers(last, offset, 0) ? Math.min(MAX_FETCH, 2 * last.bytes.length) : MIN_FETCH;
     const to = Math.min(this.size, offset + Math.max(length, wanted));
     const start = to === this.size ? Math.min(offset, Math.max(0, to - END)) : offset;
-    const held = { start, bytes: this.#outside.load(start, to) };
-    let room = CACHE_BYTES - held.bytes.length;
-    this.#held = [held, ...this.#held.filter(({ bytes }) => (room -= bytes.length) >= 0)];
-    return held;
+    const piece = { start, bytes: this.#backend.load(start, to) };
+    let room = CACHE_BYTES - piece.bytes.length;
+    this.#cache = [piece, ...this.#cache.filter(({ bytes }) => (room -= bytes.length) >= 0)];
+    return piece;
   }
 
   /** Calls `use` for each piece in turn, once its bytes are in memory, and prefetches the next ones meanwhile. */
@@ -63,18 +65,18 @@ export class FileSource implements ByteSource {
     pieces: readonly Piece[],
     use: (piece: Piece) => void,
   ): Promise<void> {
-    if (this.#outside.stream === undefined) return pieces.forEach(use);
+    if (this.#backend.stream === undefined) return pieces.forEach(use);
     const coming: Promise<ReadableStream<Bytes>>[] = [];
     let room = new ArrayBuffer(pieces.reduce((most, { bytes }) => Math.max(most, bytes), 0) + 1);
     for (const [at, piece] of pieces.entries()) {
       for (const { bytes, offset } of pieces.slice(at + coming.length, at + 1 + AHEAD)) {
-        const fetched = this.#outside.stream(offset, offset + bytes);
+        const fetched = this.#backend.stream(offset, offset + bytes);
         fetched.catch(() => {}); // The error is thrown below, when this piece is awaited.
         coming.push(fetched);
       }
       const bytes = await readInto(room, await coming.shift()!);
       room = bytes.buffer;
-      this.#held = [{ start: piece.offset, bytes }];
+      this.#cache = [{ start: piece.offset, bytes }];
       use(piece);
     }
   }
@@ -106,8 +108,9 @@ function ofBlob(blob: Blob): Backend {
 /** Reads a trace with range requests. Both methods throw if the server no longer has the same trace. */
 function ofServer({ size, url }: ServedTrace): Backend {
   const require = (status: number, range: string | null): void => {
-    if (status !== 206 || range?.endsWith(`/${size}`) !== true)
+    if (status !== 206 || range?.endsWith(`/${size}`) !== true) {
       throw new Error("The server no longer has this trace. Reload the page.");
+    }
   };
   return {
     load(from, to) {

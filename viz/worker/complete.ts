@@ -1,4 +1,8 @@
-/** Completions at the cursor in a scenario, from the same schema that validates it. Only the worker imports this. */
+/**
+ * Completions at the cursor in a scenario, from the same schema that validates it. The word at the cursor is replaced
+ * with a placeholder, and the text is parsed to find the placeholder's path. The schema (a tree of "shapes") then gives
+ * the keys or values that are valid there. Only the worker imports this.
+ */
 import { isMap, isPair, isScalar, isSeq, parseDocument, visit, type Pair } from "yaml";
 import type { AnyProtocol } from "../../sim/protocol.ts";
 import { scenarioShape } from "../../sim/scenario/format/index.ts";
@@ -8,7 +12,7 @@ import type { FileShape, ShapeOf } from "../../sim/scenario/reading/shape.ts";
 import type { Completion, Completions } from "../edit/tasks.ts";
 
 /** A placeholder for the word that is being typed, so that the text can be parsed. */
-const HERE = "the-word-that-is-typed";
+const PLACEHOLDER = "the-word-that-is-typed";
 
 type Shape = FileShape | undefined;
 type Registry = { readonly [name: string]: AnyProtocol };
@@ -17,17 +21,25 @@ type Registry = { readonly [name: string]: AnyProtocol };
 export function completionsAt(text: string, at: number, registry: Registry): Completions | undefined {
   const [word = ""] = /[\w.-]*$/.exec(text.slice(0, at)) ?? [];
   const [rest = ""] = /^[\w.-]*/.exec(text.slice(at)) ?? [];
-  const [from, to] = [at - word.length, at + rest.length];
+  const from = at - word.length;
+  const to = at + rest.length;
+
+  // A word that begins a line and has no colon yet is parsed as a key.
   const beginsLine = /(^|\n)[ ]*(- +)*$/.test(text.slice(0, from));
-  const isKeyThere = /^\s*:(\s|$)/.test(text.slice(to));
-  const place = placeIn(`${text.slice(0, from)}${HERE}${beginsLine && !isKeyThere ? ": 0" : ""}${text.slice(to)}`);
+  const hasColon = /^\s*:(\s|$)/.test(text.slice(to));
+  const filler = beginsLine && !hasColon ? ": 0" : "";
+  const place = placeIn(`${text.slice(0, from)}${PLACEHOLDER}${filler}${text.slice(to)}`);
   if (place === undefined) return undefined;
+
   const name = protocolOf(text);
   const protocol = name !== undefined && Object.hasOwn(registry, name) ? registry[name] : undefined;
-  const shape = place.path.reduce<Shape>(below, scenarioShape(protocol, Object.keys(registry)));
-  const all = shape === undefined ? [] : place.isKey ? keysOf(shape, place.beside) : valuesOf(shape);
-  const fitting = all.filter((one) => one.name.toLowerCase().startsWith(word.toLowerCase()));
-  return fitting.length === 0 ? undefined : { from, to, after: place.isKey && !isKeyThere ? ": " : "", list: fitting };
+  const shape = place.path.reduce<Shape>(shapeBelow, scenarioShape(protocol, Object.keys(registry)));
+  if (shape === undefined) return undefined;
+
+  const candidates = place.isKey ? keysOf(shape, place.beside) : valuesOf(shape);
+  const fitting = candidates.filter((completion) => completion.name.toLowerCase().startsWith(word.toLowerCase()));
+  if (fitting.length === 0) return undefined;
+  return { from, to, after: place.isKey && !hasColon ? ": " : "", list: fitting };
 }
 
 interface Place {
@@ -38,19 +50,23 @@ interface Place {
   readonly beside: readonly string[];
 }
 
+/** Where the placeholder is in the parsed document. Undefined if it is not a scalar of its own. */
 function placeIn(text: string): Place | undefined {
   let found: Place | undefined;
   visit(parseDocument(text, { uniqueKeys: false }), {
-    Scalar(role, node, above) {
-      if (node.value !== HERE) return undefined;
-      const path = above.flatMap((one, depth) =>
-        isSeq(one) ? ["*"] : isPair(one) && (depth < above.length - 1 || role === "value") ? [nameOf(one)] : [],
-      );
-      const map = above.findLast(isMap);
+    Scalar(role, node, ancestors) {
+      if (node.value !== PLACEHOLDER) return undefined;
+      const path = ancestors.flatMap((ancestor, depth) => {
+        if (isSeq(ancestor)) return ["*"];
+        // If the placeholder is a key, its own pair is not part of the path.
+        const isInPath = depth < ancestors.length - 1 || role === "value";
+        return isPair(ancestor) && isInPath ? [nameOf(ancestor)] : [];
+      });
+      const map = ancestors.findLast(isMap);
       found = {
         path,
         isKey: role === "key",
-        beside: role === "key" && map !== undefined ? map.items.map(nameOf).filter((name) => name !== HERE) : [],
+        beside: role === "key" && map !== undefined ? map.items.map(nameOf).filter((name) => name !== PLACEHOLDER) : [],
       };
       return visit.BREAK;
     },
@@ -61,24 +77,21 @@ function placeIn(text: string): Place | undefined {
 const nameOf = ({ key }: Pair): string => String(isScalar(key) ? key.value : key);
 
 /** The shape of the value under a key, or of a list's items. */
-function below(shape: Shape, name: string): Shape {
+function shapeBelow(shape: Shape, name: string): Shape {
   switch (shape?.type) {
     case "fields":
-      return Object.hasOwn(shape.fields, name)
-        ? (shape.fields[name] as FileShape)
-        : "others" in shape
-          ? shape.others?.shapeOf(name)
-          : undefined;
+      if (Object.hasOwn(shape.fields, name)) return shape.fields[name] as FileShape;
+      return "others" in shape ? shape.others?.shapeOf(name) : undefined;
     case "either":
-      return below(shape.map as FileShape, name);
+      return shapeBelow(shape.map as FileShape, name);
     case "map":
       return shape.values as FileShape;
     case "list":
       return shape.of;
     case "oneOrMany":
-      return name === "*" ? shape.of : below(shape.of, name);
+      return name === "*" ? shape.of : shapeBelow(shape.of, name);
     case "fault":
-      return belowFault(shape, name);
+      return shapeBelowFault(shape, name);
     // Groups of selectors, and lists of them.
     case "groups":
     case "link":
@@ -89,16 +102,16 @@ function below(shape: Shape, name: string): Shape {
   }
 }
 
-function belowFault({ common, kinds }: ShapeOf<"fault">, name: string): Shape {
+/** A fault's key is common to all faults, or names its kind, or is one that some kind allows beside its name. */
+function shapeBelowFault({ common, kinds }: ShapeOf<"fault">, name: string): Shape {
   if (Object.hasOwn(common, name)) return common[name];
-  const kind = Object.hasOwn(kinds, name)
-    ? kinds[name]
-    : Object.values(kinds).find(({ beside = {} }) => Object.hasOwn(beside, name));
-  return kind !== undefined && Object.hasOwn(kinds, name)
-    ? (kind.params as FileShape)
-    : (kind?.beside?.[name] as Shape);
+  if (Object.hasOwn(kinds, name)) return kinds[name]?.params as Shape;
+
+  const kind = Object.values(kinds).find(({ beside = {} }) => Object.hasOwn(beside, name));
+  return kind?.beside?.[name] as Shape;
 }
 
+/** The keys that a map may have, without those that it has already (`beside`). */
 function keysOf(shape: FileShape, beside: readonly string[]): Completion[] {
   const named = (fields: { readonly [name: string]: { readonly summary?: string } }): Completion[] =>
     Object.entries(fields)
@@ -117,7 +130,7 @@ function keysOf(shape: FileShape, beside: readonly string[]): Completion[] {
     case "fault": {
       const kind = beside
         .map((name) => (Object.hasOwn(shape.kinds, name) ? shape.kinds[name] : undefined))
-        .find((one) => one !== undefined);
+        .find((candidate) => candidate !== undefined);
       return [...(kind === undefined ? named(shape.kinds) : named(kind.beside ?? {})), ...named(shape.common)];
     }
     default:

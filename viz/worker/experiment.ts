@@ -24,8 +24,9 @@ const references = import.meta.glob<string>("../../scenarios/experiments/referen
 /** Answers any task of a pool. */
 export async function answerTask(ask: TaskAsk): Promise<TaskAnswer> {
   const { task, modules } = ask;
-  if (task.type !== "sweep-plan" && task.type !== "sweep-job" && task.type !== "sweep-report")
+  if (task.type !== "sweep-plan" && task.type !== "sweep-job" && task.type !== "sweep-report") {
     return doTask({ ...ask, task });
+  }
   try {
     return { type: "done", done: await done(task, registryFor(modules)) };
   } catch (error) {
@@ -41,13 +42,14 @@ async function done(task: ExperimentTask, protocols: Registry): Promise<Experime
   const planned = plannedOf(task, protocols, task.type === "sweep-report" ? task.seeds : undefined);
   if (task.type === "sweep-plan") return { title: planned.scenario.name, plan: planned.plan, sweep: planned.sweep };
   // As when a finished sweep is resumed: every outcome is known, so nothing runs.
-  const options = { isOver: () => true, done: new Map(task.outcomes.map((one) => [one.index, one])) };
+  const options = { isOver: () => true, done: new Map(task.outcomes.map((outcome) => [outcome.index, outcome])) };
   const report = await sweepOn(serialExecutor(planned.plan, { protocols }), planned.sweep, options);
   const page = pageData(planned, report, { program: "splitbrain", scenario: task.scenario.name });
   const { reference } = planned.experiment;
   const notes = [...(page.notes ?? [])];
-  if (reference !== undefined && (planned.reference ?? planned.published) === undefined)
+  if (reference !== undefined && (planned.reference ?? planned.published) === undefined) {
     notes.push(`The reference ${reference} is not shown, because the browser has only the bundled tables.`);
+  }
   return { page: { ...page, notes, replay: replayData(planned) }, table: tableOf(report.cells, planned.sweep.measure) };
 }
 

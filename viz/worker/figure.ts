@@ -25,7 +25,7 @@ export function figureOf(
   // The events of an old trace, whose result has no work, may have had other fields.
   const declared = Object.entries((result?.work && protocol?.work) ?? {});
   const lateNs = floorsFor(result?.fates?.rules?.timeoutNs).partialNs;
-  const work = declared.map(([name, one]) => new WorkItems(name, one, options, clients, lateNs));
+  const work = declared.map(([name, declaration]) => new WorkItems(name, declaration, options, clients, lateNs));
   for (const { watch } of work) watch.endpointNames = [...trace.header.nodes, ...trace.header.clients];
   const facts = readFacts(trace, { steps: summary?.steps ?? [], timeline: protocol?.timeline, model, work });
   return buildFigure(trace.header, { ...facts, refusals: protocol?.refusals }, result, summary);

@@ -1,4 +1,4 @@
-/** Finds events in the open run, and the way from a fault to what broke. Only the worker imports this. */
+/** Finds events in the open run, and the causal path from a fault to a failure. Only the worker imports this. */
 import { protocolOf } from "../workerRun.ts";
 import { troubleOf } from "../../sim/campaign/hunt/trouble.ts";
 import type { Words } from "../../sim/explain/event.ts";
@@ -19,8 +19,8 @@ import type { FailureStory } from "../../sim/explain/steps/index.ts";
 export class Finds {
   readonly #trace: Trace;
   readonly #words: Words;
-  readonly #anew: () => Trace;
-  /** For searches, which follow each other. */
+  readonly #reopen: () => Trace;
+  /** The copy of the trace that searches use, one after the other. */
   #searched: Trace | undefined;
   #vocabulary = new VocabularyOfRun();
   #readWords: Reading | undefined;
@@ -31,12 +31,14 @@ export class Finds {
   #search: Search | undefined;
   readonly #explanation: FailureStory | undefined;
 
-  /** `anew`: the trace once more. What is read from it in order comes much faster where nobody else reads in between. */
-  constructor(trace: Trace, words: Words, anew: () => Trace, explanation?: FailureStory) {
+  /**
+   * `reopen` returns another reader of the trace. Sequential reads are much faster if nothing else reads in between.
+   */
+  constructor(trace: Trace, words: Words, reopen: () => Trace, explanation?: FailureStory) {
     this.#explanation = explanation;
     this.#trace = trace;
     this.#words = words;
-    this.#anew = anew;
+    this.#reopen = reopen;
     this.#waits = new Waits({
       names: trace.header,
       refusals: refusalsOf(trace.header.protocol),
@@ -49,8 +51,9 @@ export class Finds {
   answer(question: FindQuestion): FindAnswers[FindQuestion["ask"]] {
     switch (question.ask) {
       case "matches":
-        if (this.#search?.number !== question.search)
-          this.#search = new Search(question.search, question.sought, (this.#searched ??= this.#anew()), this.#words);
+        if (this.#search?.number !== question.search) {
+          this.#search = new Search(question.search, question.sought, (this.#searched ??= this.#reopen()), this.#words);
+        }
         return this.#search.next();
       case "marks":
         return this.#marks(question);
@@ -62,11 +65,11 @@ export class Finds {
   }
 
   #readOnWords(): RunWords {
-    this.#readWords ??= new Reading(this.#anew(), this.#vocabulary, { withData: false });
+    this.#readWords ??= new Reading(this.#reopen(), this.#vocabulary, { withData: false });
     const share = this.#readWords.readOn();
     if (share < 1 || !this.#vocabulary.lacksKeys) return this.#vocabulary.words(share);
     this.#vocabulary = new VocabularyOfRun();
-    this.#readWords = new Reading(this.#anew(), this.#vocabulary, { withData: true });
+    this.#readWords = new Reading(this.#reopen(), this.#vocabulary, { withData: true });
     return this.#vocabulary.words(0);
   }
 
@@ -78,9 +81,9 @@ export class Finds {
 
   #way(to: Broken | undefined): Way {
     const result = this.#trace.footer.result as RunResult | null;
-    // Only where nothing was broken do the waits of the whole run matter.
+    // The waits of the whole run matter only if no violation is known.
     const known = to ?? (result === null ? undefined : troubleOf(result, new Waits()));
-    this.#readWaits ??= new Reading(this.#anew(), this.#waits, { withData: true });
+    this.#readWaits ??= new Reading(this.#reopen(), this.#waits, { withData: true });
     const share = this.#readWaits.readOn(known?.event);
     if (share < 1) return { share, to: undefined, steps: [] };
     const trouble = known ?? (result === null ? undefined : troubleOf(result, this.#waits));

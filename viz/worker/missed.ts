@@ -17,8 +17,10 @@ const LEVEL = "linearizable";
 export function troublesUnderCuts(trace: Trace, desk: Desk, story: Story): readonly Trouble[] {
   const known = story.troubles.find(({ type, title }) => type === "expectation" && title === LEVEL);
   const cuts = story.faults.filter(({ cuts }) => cuts.length > 0);
-  if (known === undefined || cuts.length === 0 || story.faults.some(({ begin }) => begin <= known.event))
+  if (known === undefined || cuts.length === 0) return story.troubles;
+  if (story.faults.some(({ begin }) => begin <= known.event)) {
     return story.troubles;
+  }
   const missed = missedWrite(operationsOf(eventsOf(trace)), cuts, (event) => answeredBy(desk, event));
   if (missed === undefined) return story.troubles;
   const { event, message, brief, key } = missed;

@@ -13,14 +13,14 @@ type Exports = { readonly [name: string]: unknown };
 
 /** The protocols that a scenario may name: bundled and embedded ones. A module was validated when it was embedded. */
 export function registryWith(modules: readonly CarriedModule[]): { readonly [name: string]: AnyProtocol } {
-  const own = modules
+  const embedded = modules
     .filter(({ kind }) => kind === "protocol")
     .map((module) => [module.name, prepared(protocolExports(exportsOf(module))[0]![1] as AnyProtocol)] as const);
   const model = modules.find(({ kind }) => kind === "model");
   const invariants = modules.find(({ kind }) => kind === "invariants");
   const list = invariants && (exported(invariants, Array.isArray) as Invariant[]);
   const ownModel = model && asModel(exported(model, isModel) as Parameters<typeof asModel>[0]);
-  return registryWithOwn(Object.fromEntries(own), ownModel, list);
+  return registryWithOwn(Object.fromEntries(embedded), ownModel, list);
 }
 
 /** The first value that satisfies `is`: the module itself, its default export, or another export. */

@@ -22,7 +22,9 @@ function shown(shapes: Shapes, values: Values, under: string): OptionShown[] {
     if (value === undefined || value === null) return [];
     const text = writtenText(shape as FileShape, value);
 
-    const of = shape.type === "boolean" ? ["true", "false"] : shape.type === "choice" ? shape.of : undefined;
+    let of: OptionShown["of"];
+    if (shape.type === "boolean") of = ["true", "false"];
+    else if (shape.type === "choice") of = shape.of;
     return [{ path: `${under}${name}`, value: text, of, summary: shape.summary ?? "" }];
   });
 }

@@ -29,7 +29,8 @@ export function pathTo(broken: Broken, run: Omit<Reading, "moments">, trace: Tra
   }
   // The page leaves out the name if the user has selected an operation of the counterexample.
   const level = result?.expectations.find(
-    (one) => isLevel(one.name) && one.event !== undefined && (name === "" || one.name === name),
+    (expectation) =>
+      isLevel(expectation.name) && expectation.event !== undefined && (name === "" || expectation.name === name),
   );
   if (kind !== "level" || level === undefined || events.count > MAX_EVENTS) return wayTo(broken, run);
   const operations = counterexampleIn(trace, level.name).flatMap((id) => events.at(id)?.operation ?? []);

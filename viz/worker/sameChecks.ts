@@ -1,4 +1,7 @@
-/** Applies each run's checks to the other run too, and finds the settings that differ. Only the worker imports this. */
+/**
+ * Puts two compared runs on common ground: it finds the settings in which their scenarios differ, and gives each run
+ * the checks that only the other one has. Only the worker imports this.
+ */
 import { equal } from "../../sim/data/equal.ts";
 import { driveToEnd } from "../../sim/run/drive.ts";
 import { expectationsOf } from "../../sim/run/lean.ts";
@@ -24,8 +27,9 @@ const DESCRIPTIVE = keysDroppedBy("compared");
 
 export function commonGround(a: Trace, b: Trace): CommonGround {
   // Two seeds of one random schedule differ only in the seed. What if keeps the generated faults, so those are compared.
-  const text = a.header.undrawn !== undefined && b.header.undrawn !== undefined ? "undrawn" : "source";
-  const [first, second] = [a, b].map(({ header }) => settingsOf(header[text]!, header));
+  // `undrawn` is the scenario before its random faults were generated.
+  const sourceField = a.header.undrawn !== undefined && b.header.undrawn !== undefined ? "undrawn" : "source";
+  const [first, second] = [a, b].map(({ header }) => settingsOf(header[sourceField]!, header));
   return {
     differences: differencesOf(first, second, ""),
     added: { a: missingChecks(a, b), b: missingChecks(b, a) },
@@ -37,19 +41,30 @@ function settingsOf(source: string, { protocol, seed }: TraceHeader): object {
   return { ...Object.fromEntries(written), protocol, seed };
 }
 
+/** Compares two settings recursively. Lists are compared as a whole, except the list of faults. */
 function differencesOf(a: unknown, b: unknown, path: string): SettingDifference[] {
   if (equal(a, b)) return [];
-  const textOf = (value: unknown): string | undefined =>
-    value === undefined ? undefined : typeof value === "object" ? flowText(value) : String(value);
+
+  const textOf = (value: unknown): string | undefined => {
+    if (value === undefined) return undefined;
+    return typeof value === "object" ? flowText(value) : String(value);
+  };
   if (path === "faults") {
-    const [first, second] = [[a ?? []].flat(), [b ?? []].flat()];
-    const only = (own: unknown[], other: unknown[]): string =>
-      own.flatMap((fault) => (other.some((one) => equal(one, fault)) ? [] : [textOf(fault)])).join(", ") || "none";
-    return [{ path: "extra faults", a: only(first, second), b: only(second, first) }];
+    const faultsOfA = [a ?? []].flat();
+    const faultsOfB = [b ?? []].flat();
+    const onlyIn = (faults: unknown[], others: unknown[]): string => {
+      const extra = faults.filter((fault) => !others.some((other) => equal(other, fault)));
+      return extra.map(textOf).join(", ") || "none";
+    };
+    return [{ path: "extra faults", a: onlyIn(faultsOfA, faultsOfB), b: onlyIn(faultsOfB, faultsOfA) }];
   }
-  if ([a, b].some((value) => value !== undefined && (typeof value !== "object" || Array.isArray(value))))
-    return [{ path, a: textOf(a), b: textOf(b) }];
-  const [first, second] = [mappingOf(a), mappingOf(b)];
+
+  const isLeaf = (value: unknown): boolean =>
+    value !== undefined && (typeof value !== "object" || Array.isArray(value));
+  if (isLeaf(a) || isLeaf(b)) return [{ path, a: textOf(a), b: textOf(b) }];
+
+  const first = mappingOf(a);
+  const second = mappingOf(b);
   return Object.keys({ ...first, ...second }).flatMap((key) =>
     differencesOf(first[key], second[key], path === "" ? key : `${path}.${key}`),
   );
@@ -58,33 +73,36 @@ function differencesOf(a: unknown, b: unknown, path: string): SettingDifference[
 const resultOf = ({ footer }: Trace): RunResult | undefined =>
   (upgradedResult(footer.result) as RunResult) ?? undefined;
 
-function missingChecks(own: Trace, other: Trace): Check[] {
-  const result = resultOf(own);
-  if (result === undefined || !own.footer.complete || result.events > MOST_EVENTS) return [];
+/** The results, for this trace, of the checks that only the other run has. */
+function missingChecks(trace: Trace, other: Trace): Check[] {
+  const result = resultOf(trace);
+  if (result === undefined || !trace.footer.complete || result.events > MOST_EVENTS) return [];
+
   const wanted = new Set(resultOf(other)?.expectations.map(({ name }) => name));
   for (const { name } of result.expectations) wanted.delete(name);
   return [...wanted].flatMap((name): Check[] => {
-    const found = isLevel(name) ? levelVerdictIn(own, name) : rerunWith(name, own.header, other.header, result);
+    const found = isLevel(name) ? levelVerdictIn(trace, name) : rerunWith(name, trace.header, other.header, result);
     if (found === undefined) return [];
     return [{ name, status: found.verdict, detail: found.detail, finding: found.detail, event: undefined }];
   });
 }
 
-/** Convergence and progress are not in the history. The rerun counts only if it has the same digest. */
-function rerunWith(name: string, own: TraceHeader, other: TraceHeader, { digest }: RunResult) {
-  if ((name !== "converged" && name !== "progress") || own.host === "real") return undefined;
+/** Convergence and progress cannot be checked from the history, so they need a rerun. It must have the same digest. */
+function rerunWith(name: string, header: TraceHeader, other: TraceHeader, { digest }: RunResult) {
+  if ((name !== "converged" && name !== "progress") || header.host === "real") return undefined;
   try {
     const wanted = expectationsOf(scenarioFrom(other.source, { name, seed: other.seed })).find(
       ({ type }) => type === name,
     );
     if (wanted === undefined || !("within" in wanted)) return undefined;
+
     const overrides = [{ path: "expect", value: `{ ${name}: { within: ${wanted.within}ns } }` }];
     const { result } = driveToEnd(
-      scenarioFrom(own.source, { name, seed: own.seed, overrides, writtenBy: own.program }),
+      scenarioFrom(header.source, { name, seed: header.seed, overrides, writtenBy: header.program }),
       OBSERVERS,
       { purpose: "report" },
     );
-    return result.digest === digest ? result.expectations.find((one) => one.name === name) : undefined;
+    return result.digest === digest ? result.expectations.find((expectation) => expectation.name === name) : undefined;
   } catch {
     // The page lacks the protocol, or the scenario leaves no time for this check. It is shown as not checked.
     return undefined;

@@ -1,4 +1,7 @@
-/** The steps that `explain` prints, with what the scenario says about itself. Only the worker imports this. */
+/**
+ * A run's summary for the page: the steps that `explain` prints, the remarks on the run, and notes from its scenario.
+ * Only the worker imports this.
+ */
 import { summaryOfFacts } from "../../sim/explain/facts/summary.ts";
 import { isGeneratedDescription } from "../../sim/explain/free-text.ts";
 import { lostChangeText } from "../../sim/explain/lost-changes.ts";
@@ -27,11 +30,11 @@ const WITHOUT_MODULE = {
   text: "This is the recorded run. For its source and What if, run `splitbrain view` in the project, with the same code.",
 };
 
-/** `isAtHand`: false for a trace that stays on its server, which is not read through. */
+/** `isLocal` is false for a trace that stays on its server. The events of such a trace are not read in full. */
 export function runSummary(
   trace: Trace,
   result: RunResult,
-  isAtHand: boolean,
+  isLocal: boolean,
   explanation?: FailureStory,
   { findConflict, findCatchUps }: Pick<RunFacts, "findConflict" | "findCatchUps"> = {},
 ): RunSummary {
@@ -43,10 +46,14 @@ export function runSummary(
       protocolOptions: protocol?.timeline && optionsIn(trace.header),
       explanation,
       findConflict,
-      findCatchUps: () => (catchUps = findCatchUps?.()),
+      findCatchUps() {
+        catchUps = findCatchUps?.();
+        return catchUps;
+      },
       counterexample: (level) => counterexampleIn(trace, level),
-      mostEvents: isAtHand ? MOST_EVENTS : 0,
+      mostEvents: isLocal ? MOST_EVENTS : 0,
     });
+
     const lost = (result.lostChanges ?? []).map(lostChangeText);
     const absentBug = result.mutant === undefined ? caughtBy(trace.header.source, protocol) : undefined;
     return {
@@ -67,7 +74,7 @@ export function runSummary(
   }
 }
 
-/** A trace must open even if a block is damaged, or if today's protocol cannot word its messages. */
+/** A trace must open even if a block is damaged, or if the current protocol cannot describe its messages. */
 function withoutSteps(result: RunResult, error: unknown): RunSummary {
   return {
     headline: "The steps could not be derived from this trace",
@@ -83,7 +90,7 @@ function withoutSteps(result: RunResult, error: unknown): RunSummary {
   };
 }
 
-/** The page shows only the facts of a pass, if it has any. */
+/** The headline on the page. For a run that passed, its facts replace the headline, if it has any. */
 export function shownHeadline({ kind, verdict, facts, headline }: Omit<RunSummary, "remarks" | "notes" | "units">) {
   const isPass = kind === "none" && verdict !== "unknown";
   return (isPass && facts?.text) || headline;
@@ -103,8 +110,10 @@ function scenarioNotes(source: string, kind: RunSummary["kind"]): RunSummary["no
   const { description, options, workload, network } = mappingOf(plainData(source));
   const { mutant: _, ...others } = mappingOf(options);
   // A hunt's description only repeats the failure.
-  if (typeof description === "string" && !isGeneratedDescription(description))
+  if (typeof description === "string" && !isGeneratedDescription(description)) {
     return [...settingNotes({ Options: others }), { term: "Scenario", text: description }];
+  }
+
   if (kind === "violation" || kind === "level") return [];
   return settingNotes({ Options: others, ...(kind === "metric" && { Workload: workload, Network: network }) });
 }

@@ -1,4 +1,7 @@
-/** Reads and runs scenarios for the editor, the hunt and the chances: no trace is kept. Only the worker imports this. */
+/**
+ * Reads and runs scenarios for the editor, the hunt and the failure probability, and keeps no trace. Only the worker
+ * imports this.
+ */
 import { protocols } from "../../protocols/index.ts";
 import type { CampaignPlan, Outcome } from "../../sim/campaign/jobs/job.ts";
 import { runJob } from "../../sim/campaign/jobs/run-job.ts";
@@ -23,25 +26,25 @@ import { runAlone, runScenario } from "../../sim/app/run/run.ts";
 import { complete } from "../../sim/platform/generators.ts";
 import { UsageError } from "../../sim/input/usage-error.ts";
 
-/** A run that takes more is none that people wait for. */
+/** A longer run would take too long in a browser. */
 export const MOST_EVENTS = 20_000_000;
 const LIMITS = { mostEvents: MOST_EVENTS };
 
-/** Whoever asks has the same modules each time. */
-let known: { readonly key: string; readonly registry: typeof protocols } = { key: "", registry: protocols };
+/** Every task of a pool has the same modules. */
+let cachedRegistry: { readonly key: string; readonly registry: typeof protocols } = { key: "", registry: protocols };
 
 export function registryFor(modules: readonly CarriedModule[]): typeof protocols {
   const key = modules.map(({ name }) => name).join("\n");
-  if (key !== known.key) known = { key, registry: registryWith(modules) as typeof protocols };
-  return known.registry;
+  if (key !== cachedRegistry.key) cachedRegistry = { key, registry: registryWith(modules) as typeof protocols };
+  return cachedRegistry.registry;
 }
 
-/** The last that was read: many runs of one scenario follow each other. */
-let last: { readonly source: string; readonly scenario: Scenario } | undefined;
+/** The last scenario that was parsed, because many runs of one scenario follow each other. */
+let cachedScenario: { readonly source: string; readonly scenario: Scenario } | undefined;
 
 function scenarioOf({ name, source }: ScenarioText, registry: typeof protocols): Scenario {
-  if (last?.source !== source) last = { source, scenario: parse(name, source, registry) };
-  return last.scenario;
+  if (cachedScenario?.source !== source) cachedScenario = { source, scenario: parse(name, source, registry) };
+  return cachedScenario.scenario;
 }
 
 export function doTask({ task, modules }: TaskAsk<ScenarioTask>): TaskAnswer {
@@ -59,7 +62,7 @@ function done(task: ScenarioTask, registry: typeof protocols): Done[Task["type"]
     case "complete":
       return completionsAt(task.scenario.source, task.at, registry);
     case "storm":
-      return storm(task.scenario, registry);
+      return withRandomFaults(task.scenario, registry);
     case "fix":
       return withFix(scenarioOf(task.scenario, registry), task);
     case "protocols":
@@ -69,7 +72,7 @@ function done(task: ScenarioTask, registry: typeof protocols): Done[Task["type"]
     case "trouble":
       return failedRun(scenarioOf(task.scenario, registry));
     case "again":
-      return again(scenarioOf(task.scenario, registry), task);
+      return failsAgain(scenarioOf(task.scenario, registry), task);
   }
 }
 
@@ -93,7 +96,7 @@ const planOf = ({ name, source }: ScenarioText): CampaignPlan => ({
   mostEvents: MOST_EVENTS,
 });
 
-function storm(given: ScenarioText, registry: typeof protocols): ScenarioText | string {
+function withRandomFaults(given: ScenarioText, registry: typeof protocols): ScenarioText | string {
   const scenario = scenarioOf(given, registry);
   if (scenario.random !== undefined) return given;
   const loaded = { scenario, registry, module: undefined, slug: undefined, folder: "" };
@@ -119,8 +122,9 @@ function withFix(scenario: Scenario, { result, verify }: Extract<Task, { type: "
   const { incident, question } = scenario;
   const fixed = incident?.cured ?? question?.changed;
   if (fixed === undefined) return "";
-  if (verify && runToEnd({ ...scenario, expect: [] }, { purpose: "control" }).result.digest !== result.digest)
+  if (verify && runToEnd({ ...scenario, expect: [] }, { purpose: "control" }).result.digest !== result.digest) {
     return "Not run, because this version of Splitbrain does not reproduce the trace.";
+  }
   // A trace holds only the scenario's own run.
   const { result: whole, changed } = complete(runScenario(scenario), (needed) =>
     needed.role === "own" ? { result } : runToEnd(needed.scenario, { purpose: "report" }),
@@ -149,16 +153,16 @@ function failedRun(scenario: Scenario): Failed | string {
 }
 
 function joined(chunks: readonly Uint8Array[]): Uint8Array {
-  const all = new Uint8Array(chunks.reduce((sum, { length }) => sum + length, 0));
+  const bytes = new Uint8Array(chunks.reduce((sum, { length }) => sum + length, 0));
   let at = 0;
   for (const chunk of chunks) {
-    all.set(chunk, at);
+    bytes.set(chunk, at);
     at += chunk.length;
   }
-  return all;
+  return bytes;
 }
 
-function again(
+function failsAgain(
   scenario: Scenario,
   { failed: { trouble, before }, fromNs, seed }: Extract<Task, { type: "again" }>,
 ): boolean | undefined {

@@ -1,8 +1,12 @@
-/** Chooses the events that a story's sequence diagram shows. Only the worker imports this. */
+/**
+ * Chooses the events that a failure's sequence diagram shows, one on each row. Each step of the story has an "anchor":
+ * the event whose row gets the step's number. A small run shows all its events. A larger one shows the anchors and
+ * their nearest causes, and the messages in between are folded into a summary line. Only the worker imports this.
+ */
 import { pathTo } from "../../../sim/explain/causes/causes.ts";
 import type { Step } from "../../../sim/explain/steps/index.ts";
 import type { Trace } from "../../../sim/trace/decode.ts";
-import type { Change, TraceEvent, TraceHeader } from "../../../sim/trace/event.ts";
+import type { Annotation, Change, TraceEvent, TraceHeader } from "../../../sim/trace/event.ts";
 import { EventLookup } from "../../../sim/trace/lookup.ts";
 
 /** In a run with more events, only the steps and their causes are read. */
@@ -12,15 +16,17 @@ const FEW_ROWS = 14;
 const MOST_SCHEDULED = 40;
 /** How many inputs before each step are shown, while there is room. */
 const MOST_CAUSES = 3;
-/** With their folds, so many rows fit on a laptop's screen. */
+/** This many rows, with their folds, fit on a laptop's screen. */
 const MOST_ROWS = 11;
 const MOST_LIFELINES = 6;
 /** A message that took this many times the median latency is slow. */
 const SLOW = 3;
+/** A type of message is routine if it has at least this many arrivals, and at least this share of them. */
 const ROUTINE = { count: 30, share: 0.2 };
 /** Segments without a payload, and the timers of an async node's environment. */
 const PLUMBING =
   /^(SYN|SYN-ACK|ACK|FIN|RST|fs|tcp|execve|nanosleep|output|faultPoint|ready|wake|setTimeout|setImmediate)$/;
+/** Besides messages, timers and restarts, these kinds of events get a row. */
 const NOTED = new Set(["crash", "pause", "resume", "info", "damage", "diskError", "recover"]);
 
 export const hasSchedule = ({ source }: TraceHeader): boolean => source.includes("\nschedule:");
@@ -39,28 +45,28 @@ export class StoryEvents {
   readonly #changes = new Map<number, Change>();
   readonly #arrivals: Arrival[] = [];
   /** The events that a diagram of the whole run would have. */
-  readonly #all: number[] = [];
+  readonly #rowEvents: number[] = [];
   readonly #medianNs: number;
 
   constructor(trace: Trace, last: number) {
     this.header = trace.header;
     this.#lookup = new EventLookup(trace);
+
     const sentAt = new Map<number, number>();
     const latencies: number[] = [];
-    const event = (one: TraceEvent): void => {
-      const { id, kind, name, message, time, node, peer } = one;
-      if (id > last || isPlumbing(one)) return;
+    const event = (traceEvent: TraceEvent): void => {
+      const { id, kind, name, message, time, node, peer } = traceEvent;
+      if (id > last || isPlumbing(traceEvent)) return;
       if (kind === "send") sentAt.set(message, time);
       if (kind === "deliver") latencies.push(time - (sentAt.get(message) ?? time));
-      if (isArrival(one)) this.#arrivals.push({ id, kind, name, message, node, peer });
-      if (this.#isRow(one)) this.#all.push(id);
+      if (isArrival(traceEvent)) this.#arrivals.push({ id, kind, name, message, node, peer });
+      if (this.#isRow(traceEvent)) this.#rowEvents.push(id);
     };
-    if (last <= MOST_EVENTS)
-      trace.forEach(
-        { event, annotation: (one) => void (one.type === "change" && this.#changes.set(one.event, one.change)) },
-        0,
-        trace.blockOf(last) + 1,
-      );
+    const annotation = (line: Annotation): void => {
+      if (line.type === "change") this.#changes.set(line.event, line.change);
+    };
+
+    if (last <= MOST_EVENTS) trace.forEach({ event, annotation }, 0, trace.blockOf(last) + 1);
     this.#medianNs = latencies.toSorted((a, b) => a - b)[latencies.length >> 1] ?? 0;
   }
 
@@ -79,11 +85,13 @@ export class StoryEvents {
   /** The frequent types of message between nodes that no step is about, such as heartbeats. */
   routineTypes(anchors: readonly (TraceEvent | undefined)[]): string[] {
     const counts = new Map<string, number>();
-    for (const { name, node, peer } of this.#arrivals)
+    for (const { name, node, peer } of this.#arrivals) {
       if (Math.max(node, peer) < this.header.nodes.length) counts.set(name, (counts.get(name) ?? 0) + 1);
+    }
+
     const least = Math.max(ROUTINE.count, ROUTINE.share * this.#arrivals.length);
     const isRoutine = (type: string): boolean =>
-      counts.get(type)! >= least && !anchors.some((one) => one?.name === type);
+      counts.get(type)! >= least && !anchors.some((anchor) => anchor?.name === type);
     return [...counts.keys()].filter(isRoutine);
   }
 
@@ -94,19 +102,26 @@ export class StoryEvents {
   /** The event whose row has the step's number. A message is shown where it arrives, and a result as its reply. */
   anchorOf({ event: id }: Step): TraceEvent | undefined {
     const event = this.#lookup.at(id);
-    if (event?.kind === "send")
-      return this.#lookup.at(this.#arrivals.find(({ message }) => message === event.message)?.id ?? id);
+    if (event?.kind === "send") {
+      const arrival = this.#arrivals.find(({ message }) => message === event.message);
+      return this.#lookup.at(arrival?.id ?? id);
+    }
+
     const cause = event && this.#lookup.at(event.cause);
-    return /^(ok|fail|mismatch)$/.test(event?.kind ?? "") && cause?.kind === "deliver" ? cause : event;
+    const isResult = /^(ok|fail|mismatch)$/.test(event?.kind ?? "");
+    return isResult && cause?.kind === "deliver" ? cause : event;
   }
 
   /** The anchors, with every other row of a small run, or else with their nearest causes. In order of time. */
   around(anchors: readonly (TraceEvent | undefined)[]): TraceEvent[] {
     const shown = new Map(anchors.flatMap((event) => (event === undefined ? [] : [[event.id, event] as const])));
-    if (this.#all.length > 0 && this.#all.length <= (hasSchedule(this.header) ? MOST_SCHEDULED : FEW_ROWS)) {
-      const faults = new Set([...shown.values()].map(({ kind, id }) => (kind === "fault" ? id : -2)));
-      for (const event of this.#all.map((id) => this.#lookup.at(id)!))
-        if (!NOTED.has(event.kind) || !faults.has(event.cause)) shown.set(event.id, event);
+    const mostRows = hasSchedule(this.header) ? MOST_SCHEDULED : FEW_ROWS;
+    if (this.#rowEvents.length > 0 && this.#rowEvents.length <= mostRows) {
+      // The effects of a fault that has a row need none of their own. No event has -2 as its cause.
+      const shownFaults = new Set([...shown.values()].map(({ kind, id }) => (kind === "fault" ? id : -2)));
+      for (const event of this.#rowEvents.map((id) => this.#lookup.at(id)!)) {
+        if (!NOTED.has(event.kind) || !shownFaults.has(event.cause)) shown.set(event.id, event);
+      }
     } else {
       this.#addCauses(shown);
       this.#addSingles(shown);
@@ -114,7 +129,7 @@ export class StoryEvents {
     return [...shown.values()].toSorted((a, b) => a.id - b.id);
   }
 
-  /** The latest steps get their causes first. */
+  /** Adds the inputs that led to the shown events, one level at a time. The latest steps get their causes first. */
   #addCauses(shown: Map<number, TraceEvent>): void {
     let effects = [...shown.values()].toReversed();
     for (let depth = 0; depth < MOST_CAUSES; depth += 1) {
@@ -135,8 +150,8 @@ export class StoryEvents {
     const ids = [...shown.keys()].toSorted((a, b) => a - b);
     for (const [at, id] of ids.entries()) {
       const [single, second] = this.arrivalsBetween(ids[at - 1] ?? -1, id);
-      if (single?.kind === "drop" && second === undefined && endpoints.has(single.node) && endpoints.has(single.peer))
-        shown.set(single.id, this.#lookup.at(single.id)!);
+      if (single?.kind !== "drop" || second !== undefined) continue;
+      if (endpoints.has(single.node) && endpoints.has(single.peer)) shown.set(single.id, this.#lookup.at(single.id)!);
     }
   }
 
@@ -150,6 +165,7 @@ export class StoryEvents {
   #isRow(event: TraceEvent): boolean {
     const { kind, incarnation } = event;
     if (kind === "boot") return incarnation > 1;
-    return isArrival(event) || NOTED.has(kind) || kind === "timer" || (kind === "synced" && hasSchedule(this.header));
+    if (isArrival(event) || NOTED.has(kind) || kind === "timer") return true;
+    return kind === "synced" && hasSchedule(this.header);
   }
 }

@@ -11,8 +11,9 @@ import { sequenceOf } from "./of-trace.ts";
 
 export function diagramOf(trace: Trace, summary: Summary, words: Words): Diagram | undefined {
   const { story, account, steps } = summary;
-  if (story !== undefined)
+  if (story !== undefined) {
     return dataSequenceOf(story, steps.at(-1), lockWaitsIn(trace, story, steps.at(-1)?.event ?? 0));
+  }
   if (account !== undefined) return clusterSequenceOf(account, steps);
   return changeSequenceOf(summary, trace.header) ?? sequenceOf(trace, summary, words);
 }

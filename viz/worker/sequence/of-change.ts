@@ -1,4 +1,7 @@
-/** The story of a change in an architecture, as a sequence diagram of its boxes. Only the worker imports this. */
+/**
+ * The story of a change in an architecture (how one update travelled through its services and stores), as a sequence
+ * diagram with a lifeline for each box. Only the worker imports this.
+ */
 import {
   callText,
   changeStepText,
@@ -16,11 +19,12 @@ const CLIENT = "a client";
 /** With more lifelines than this, those without a step are left out. */
 const MOST_WITH_IDLE = 6;
 
-/** Its ends are names of boxes, or "" for all of them. */
-type Drawn = Pick<SequenceRow, "type" | "label"> & { from: string; to: string; change?: string };
+/** A row whose ends are names of boxes, or "" for a row across all of them. */
+type BoxRow = Pick<SequenceRow, "type" | "label"> & { from: string; to: string; change?: string };
 
-function drawnOf(step: ChangeStep, box: string, boxes: readonly string[]): Drawn {
-  const note = (label: string, at = box): Drawn => ({ type: "note", from: at, to: at, label });
+/** `box` is where the step happened, and `boxes` are the names of all boxes. */
+function rowOfStep(step: ChangeStep, box: string, boxes: readonly string[]): BoxRow {
+  const note = (label: string, at = box): BoxRow => ({ type: "note", from: at, to: at, label });
   switch (step.type) {
     case "input": {
       const label = `${step.from === null ? `${step.handler} ` : ""}${entry(step.key, step.value)}`;
@@ -30,7 +34,8 @@ function drawnOf(step: ChangeStep, box: string, boxes: readonly string[]): Drawn
       const change = resultText(step).replace(/^: /, "");
       if (!boxes.includes(step.target)) return { ...note(callText(step)), change };
       const hasFailed = step.ended !== undefined && step.ended.reply.type !== "ok" && !step.ended.isRejected;
-      const label = `${step.method} ${step.items?.map(({ key }) => key).join(", ") ?? entry(step.key, step.method === "scan" ? null : step.value)}`;
+      const keys = step.items?.map(({ key }) => key).join(", ");
+      const label = `${step.method} ${keys ?? entry(step.key, step.method === "scan" ? null : step.value)}`;
       return { type: hasFailed ? "lost" : "message", from: box, to: step.target, label, change };
     }
     case "tick":
@@ -60,22 +65,25 @@ export function changeSequenceOf(
   const others = steps.toSpliced(focus, 1);
   if (architecture === undefined || story?.steps.length !== others.length) return undefined;
   if (story.steps.some(({ event }, at) => others[at]!.event !== event)) return undefined;
+
   const { boxes } = architecture;
   const names = boxes.map(({ name }) => name);
-  const drawn = story.steps.map((step): Drawn => {
+  const drawn = story.steps.map((step): BoxRow => {
     // A fault on the nodes of one box is drawn on its lifeline, and any other across all of them.
     const affected: string[] = step.type === "fault" ? (Object(step.data).nodes ?? []) : [step.node];
     const box = boxes.find(
-      (one) => affected.length > 0 && affected.every((node) => one.roles.includes(roles[nodes.indexOf(node)]!)),
+      (candidate) =>
+        affected.length > 0 && affected.every((node) => candidate.roles.includes(roles[nodes.indexOf(node)]!)),
     );
-    const one = drawnOf(step, box?.name ?? "", names);
-    const hasLetter = story.requests > 1 && one.type !== "fold" && step.type !== "fault";
-    return hasLetter ? { ...one, label: `${letterOf(step.request)}: ${one.label}` } : one;
+    const row = rowOfStep(step, box?.name ?? "", names);
+    const hasLetter = story.requests > 1 && row.type !== "fold" && step.type !== "fault";
+    return hasLetter ? { ...row, label: `${letterOf(step.request)}: ${row.label}` } : row;
   });
   drawn.splice(focus, 0, { type: "note", from: "", to: "", label: "violated" });
+
   const used = [...new Set([CLIENT, ...drawn.flatMap(({ from, to }) => [from, to])])].filter(Boolean);
-  // A change that is lost never reaches the boxes that matter most.
-  const all = [...new Set([...used, ...names])];
+  // Idle boxes are shown if there is room, because a lost change never reaches the boxes that matter most.
+  const withIdle = [...new Set([...used, ...names])];
   const rows = drawn.map((row, step) => ({
     change: "",
     ...row,
@@ -84,5 +92,8 @@ export function changeSequenceOf(
     step,
   }));
   const detailOf = (name: string): string => (name === CLIENT ? "" : (boxes[names.indexOf(name)]?.model ?? "service"));
-  return onLifelines(rows, all.length <= MOST_WITH_IDLE ? all : used, (name) => ({ name, detail: detailOf(name) }));
+  return onLifelines(rows, withIdle.length <= MOST_WITH_IDLE ? withIdle : used, (name) => ({
+    name,
+    detail: detailOf(name),
+  }));
 }

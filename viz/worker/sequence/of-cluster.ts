@@ -12,7 +12,7 @@ const FEW_NODES = 3;
 /** Steps can share an event, and keep their order then. */
 function numbered(rows: readonly Row[], steps: readonly Step[]): Row[] {
   const positions = steps.map(({ event, timeNs }, position) => {
-    const isSame = (one: Step | Row): boolean => one.event === event && one.timeNs === timeNs;
+    const isSame = (other: Step | Row): boolean => other.event === event && other.timeNs === timeNs;
     return rows.filter(isSame)[steps.slice(0, position).filter(isSame).length];
   });
   return rows.map((row) => ({ ...row, step: positions.lastIndexOf(row) }));
@@ -20,19 +20,16 @@ function numbered(rows: readonly Row[], steps: readonly Step[]): Row[] {
 
 export function clusterSequenceOf(account: ClusterAccount, steps: readonly Step[] = []): Diagram {
   const clients = [...new Set(account.steps.flatMap((step) => (step.type === "call" ? step.client : [])))].sort();
-  const used = account.steps.flatMap((step) =>
-    step.type === "call"
-      ? step.instances
-      : step.type === "message"
-        ? [step.node, step.to]
-        : "node" in step
-          ? step.node
-          : [],
-  );
+  const used = account.steps.flatMap((step) => {
+    if (step.type === "call") return step.instances;
+    if (step.type === "message") return [step.node, step.to];
+    return "node" in step ? step.node : [];
+  });
   const names = [
     ...clients,
     ...account.nodes.filter((node) => account.nodes.length <= FEW_NODES || used.includes(node)),
   ];
+
   const rowOf = (step: ClusterStep): Row => {
     const { event, timeNs } = step;
     if (step.type === "call") {
@@ -41,7 +38,7 @@ export function clusterSequenceOf(account: ClusterAccount, steps: readonly Step[
       const type = from === to ? "note" : "message";
       return { type, event, timeNs, from, to, label: requestText(step), change: outcomeText(step) };
     }
-    if (step.type === "message")
+    if (step.type === "message") {
       return {
         type: "message",
         event,
@@ -51,6 +48,8 @@ export function clusterSequenceOf(account: ClusterAccount, steps: readonly Step[
         label: `${step.value}`,
         change: arrivalText(step),
       };
+    }
+
     const nodes = "node" in step ? [step.node] : (step.data.nodes ?? []);
     const at = nodes.length === 1 ? nodes[0]! : "";
     const type = step.type === "fault" ? "fault" : "note";

@@ -1,4 +1,7 @@
-/** A service's failure as a sequence diagram, with a lifeline for each request and the data between them. */
+/**
+ * A service's failure as a sequence diagram. Each request (a "lane" of the story) has a lifeline, and so has each
+ * server or file system that holds the data which the requests share.
+ */
 import { NO_LINE } from "../../../sim/explain/data/report.ts";
 import { heaviest, shownSteps, type DataStep, type DataStory } from "../../../sim/explain/data/story.ts";
 import { framesText, readerOf, laneLetter, stepParts, withSeen } from "../../../sim/explain/data/words.ts";
@@ -25,7 +28,8 @@ class Columns {
   readonly #nodes: string[];
 
   constructor({ lanes }: DataStory, steps: readonly DataStep[]) {
-    this.#servers = [...new Set(steps.flatMap((step) => (step.lane === undefined ? [] : (serverOf(step) ?? []))))];
+    const requestSteps = steps.filter(({ lane }) => lane !== undefined);
+    this.#servers = [...new Set(requestSteps.flatMap((step) => serverOf(step) ?? []))];
     this.#nodes = lanes.map(({ node }) => node).toSpliced(1, 0, ...this.#servers);
     this.lifelines = lanes
       .map(({ kind, node, request }, at) => ({
@@ -52,16 +56,27 @@ class Columns {
   }
 }
 
+/** A request's step on a server is an arrow to that server. A step without a server stays on one lifeline. */
 function rowOf(step: DataStep, { lanes, steps }: DataStory, columns: Columns): SequenceRow {
   const [action, outcome] = stepParts(step, false, steps);
   const { event, timeNs, lane, stack, noLine } = step;
   const server = serverOf(step);
   const target = server === undefined ? undefined : columns.ofServer(server);
-  const nodes = step.type === "fault" ? step.nodes : "node" in step ? [step.node] : [];
+
+  let nodes: readonly string[] = [];
+  if (step.type === "fault") nodes = step.nodes;
+  else if ("node" in step) nodes = [step.node];
   const from = lane === undefined ? (target ?? columns.ofNodes(nodes)) : columns.ofLane(lane);
-  const isLost =
-    step.type === "missing" || step.type === "refused" || (step.type === "exchange" && step.fate === "undelivered");
-  const type = step.type === "fault" ? "fault" : isLost ? "lost" : lane === undefined || !target ? "note" : "message";
+
+  const isUndelivered = step.type === "exchange" && step.fate === "undelivered";
+  const isLost = step.type === "missing" || step.type === "refused" || isUndelivered;
+  const node = lane === undefined ? (nodes[0] ?? server) : lanes[lane]?.node;
+
+  let type: SequenceRow["type"] = "message";
+  if (step.type === "fault") type = "fault";
+  else if (isLost) type = "lost";
+  else if (lane === undefined || !target) type = "note";
+
   const text = step.type === "exchange" && from >= 0 ? step.text : action;
   return {
     type,
@@ -75,20 +90,22 @@ function rowOf(step: DataStep, { lanes, steps }: DataStory, columns: Columns): S
     stack,
     site: step.helpers,
     noLine: noLine && NO_LINE[noLine],
-    instance: step.mark?.node ?? (lane === undefined ? (nodes[0] ?? server) : lanes[lane]?.node),
+    instance: step.mark?.node ?? node,
   };
 }
 
 /** `failure` is the last of the summary's steps. */
 export function dataSequenceOf(story: DataStory, failure?: Step, waits: readonly LockWait[] = []): Diagram {
-  const [numbered, heavy] = [shownSteps(story), heaviest(story.steps, MOST_ROWS)];
-  // A sync or a wait for a lock weighs little, but the writes cannot be judged without them.
+  const numbered = shownSteps(story);
+  const heavy = heaviest(story.steps, MOST_ROWS);
+  // A sync or a wait for a lock has a low weight, but the writes cannot be understood without them.
   const steps = story.steps.filter((step) => heavy.includes(step) || isOnFile(step));
   const columns = new Columns(story, steps);
   const sequence = steps.map((step): SequenceRow => ({
     ...rowOf(step, { ...story, steps }, columns),
     step: numbered.indexOf(step),
   }));
+  // A wait for a lock gets a row if it happened during one of the steps that are shown.
   for (const { event, timeNs, client, server, statement, lock, blockedBy } of waits) {
     const isDuring = (step: DataStep): boolean =>
       step.type === "exchange" &&
@@ -97,10 +114,13 @@ export function dataSequenceOf(story: DataStory, failure?: Step, waits: readonly
       step.sentNs <= timeNs &&
       (event <= step.event || step.reply === undefined);
     if (!steps.some(isDuring)) continue;
-    const [at, label] = [columns.ofServer(server), `${client} waits for ${lock}, behind ${blockedBy}`];
+
+    const at = columns.ofServer(server);
+    const label = `${client} waits for ${lock}, behind ${blockedBy}`;
     const row = { type: "wait", event, timeNs, from: at, to: at, label, change: statement, instance: server } as const;
-    sequence.splice(sequence.findLastIndex((one) => one.event <= event) + 1, 0, row);
+    sequence.splice(sequence.findLastIndex((earlier) => earlier.event <= event) + 1, 0, row);
   }
+
   if (failure !== undefined) {
     const { event, timeNs, text: label } = failure;
     const last = { event, timeNs, from: -1, to: -1, label, change: "", stack: story.assertion, step: numbered.length };

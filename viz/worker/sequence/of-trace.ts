@@ -1,4 +1,8 @@
-/** A failure's story as the rows of a sequence diagram. Only the worker imports this. */
+/**
+ * A protocol's failure as the rows of a sequence diagram. `StoryEvents` chooses the events, and this file words them.
+ * A row's `from` and `to` are endpoint numbers until `onEndpoints` turns them into lifelines, and -1 means all of them.
+ * Only the worker imports this.
+ */
 import { describeServiceTimer } from "../../../sim/explain/services/files.ts";
 import { describeEvent, describeSent, faultPhrase, lossText, type Words } from "../../../sim/explain/event.ts";
 import { endpointName } from "../../../sim/explain/names.ts";
@@ -19,20 +23,26 @@ const FAULTS = new Set(["fault", "faultEnd", "crash", "pause", "resume", "info",
 export function sequenceOf(trace: Trace, summary: Summary, words: Words): Diagram | undefined {
   const last = summary.steps[summary.focus]?.event;
   if (last === undefined || summary.kind === "metric" || summary.kind === "none") return undefined;
+
   const steps = summary.steps.slice(0, summary.focus + 1);
   const events = new StoryEvents(trace, last);
   const anchors = steps.map((step) => events.anchorOf(step));
   const shown = events.around(anchors);
+
   const rows: SequenceRow[] = [];
   for (const [at, event] of shown.entries()) {
     const before = shown[at - 1];
     const folded = foldText(events.arrivalsBetween(before?.id ?? -1, event.id));
     if (folded !== "") rows.push({ ...noteOn(event, -1), type: "fold", event: before?.id ?? 0, label: folded });
-    const own = steps.flatMap((step, position) => (anchors[position]?.id === event.id ? [{ step, position }] : []));
+
+    const anchored = steps.flatMap((step, position) =>
+      anchors[position]?.id === event.id ? [{ step, position }] : [],
+    );
     const row = rowOf(event, before, events, words);
-    // A step words a protocol's event better than the transcript does.
-    const worded = event.kind === "emit" && own[0]?.step.kind === "event" ? { ...row, label: own[0].step.text } : row;
-    rows.push(...withSteps(worded, own, summary));
+    // For an event that the protocol emitted, the step's text reads better than the event's own description.
+    const firstStep = anchored[0]?.step;
+    const worded = event.kind === "emit" && firstStep?.kind === "event" ? { ...row, label: firstStep.text } : row;
+    rows.push(...withSteps(worded, anchored, summary));
   }
   return rows.length < 2 ? undefined : { ...onEndpoints(rows, trace.header), routine: events.routineTypes(anchors) };
 }
@@ -47,16 +57,19 @@ const noteOn = ({ id, time }: TraceEvent, node: number): SequenceRow => ({
   change: "",
 });
 
+/** `before` is the event of the previous row. */
 function rowOf(event: TraceEvent, before: TraceEvent | undefined, events: StoryEvents, words: Words): SequenceRow {
   const { header } = events;
   const { kind, node, name } = event;
   const note = { ...noteOn(event, node), change: describeChange(header, events.changeAt(event.id)) };
-  if (kind === "send")
+
+  if (kind === "send") {
     return { ...note, type: "message", to: event.peer, label: describeSent(event, header, words)[1] };
+  }
   if (isArrival(event)) {
     const sent = events.sendOf(event);
     const text = sent === undefined ? name : describeSent(sent, header, words)[1];
-    // A row is where its message arrives, which would hide that other rows overtook it.
+    // A message's row is placed at its arrival, which would hide that other rows overtook it.
     const isLate = sent !== undefined && before !== undefined && sent.id < before.id && !hasSchedule(header);
     const remarks = [
       kind === "drop" && lossText(event.reason),
@@ -65,12 +78,16 @@ function rowOf(event: TraceEvent, before: TraceEvent | undefined, events: StoryE
     const label = remarks.length === 0 ? text : `${text} (${remarks.join(", ")})`;
     return { ...note, type: kind === "drop" ? "lost" : "message", from: event.peer, label };
   }
-  if (kind === "fault" || kind === "faultEnd")
+
+  if (kind === "fault" || kind === "faultEnd") {
     return { ...noteOn(event, soleTargetOf(event, header)), type: "fault", label: faultPhrase(event, header) };
+  }
   if (kind === "boot") return { ...note, label: event.incarnation > 1 ? "restarts" : "starts" };
   if (kind === "synced") return { ...note, label: "disk synced" };
-  if (kind === "timer")
+  if (kind === "timer") {
     return { ...note, label: describeServiceTimer(event) ?? `${`${name} ${event.key}`.trim()} timer` };
+  }
+
   const text = describeEvent(event, header, words);
   const subject = node < 0 ? "" : `${endpointName(node, header)} `;
   const label = text.startsWith(subject) ? text.slice(subject.length) : text;
@@ -83,7 +100,7 @@ function soleTargetOf({ node, data }: TraceEvent, { nodes }: TraceHeader): numbe
   return Array.isArray(targets) && targets.length === 1 ? nodes.indexOf(targets[0]) : node;
 }
 
-/** The first step is the row itself. Further steps of the same event follow it as notes. */
+/** The first step numbers the row itself. Further steps of the same event, and a violation, follow it as notes. */
 function withSteps(row: SequenceRow, steps: readonly { step: Step; position: number }[], summary: Summary) {
   const isInvariant = (position: number): boolean => summary.kind === "violation" && position === summary.focus;
   const rows = steps.map(({ step, position }, at): SequenceRow => {
@@ -91,9 +108,8 @@ function withSteps(row: SequenceRow, steps: readonly { step: Step; position: num
     const numbered = { step: position, event: step.event };
     const note = { ...row, ...numbered, type: "note" as const, from: row.to, change };
     if (isInvariant(position)) return { ...note, label: "invariant violated" };
-    return at === 0
-      ? { ...row, ...numbered, change: change || row.change }
-      : { ...note, label: change ? "" : step.text };
+    if (at === 0) return { ...row, ...numbered, change: change || row.change };
+    return { ...note, label: change ? "" : step.text };
   });
   return steps.length === 0 || isInvariant(steps[0]!.position) ? [row, ...rows] : rows;
 }
@@ -107,11 +123,13 @@ function onEndpoints(rows: readonly SequenceRow[], header: TraceHeader): Diagram
     .toSorted((a, b) => Number(isClient(b)) - Number(isClient(a)) || a - b);
   const { sequence, lifelines } = onLifelines(rows, endpoints, (endpoint): Lifeline => {
     const name = shortNames(nodes)[endpoint] ?? endpointName(endpoint, header);
-    if (isClient(endpoint))
+    if (isClient(endpoint)) {
       return { name, detail: isOfWorkload(name) || name === "operator" ? "client" : "final reads" };
+    }
     const role = roles?.[endpoint] ?? "";
     return { name, detail: name.startsWith(role) ? "" : role, node: nodes[endpoint]! };
   });
+  // Below an arrow, a change of state needs the name of the receiver whose state it is.
   const withOwner = (row: SequenceRow): SequenceRow =>
     row.change === "" || row.from === row.to ? row : { ...row, change: `${lifelines[row.to]!.name}: ${row.change}` };
   return { sequence: sequence.map(withOwner), lifelines };

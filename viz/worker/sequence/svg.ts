@@ -22,6 +22,7 @@ export function sequenceSvg(
   const frame = new Frame([MARGIN, left, width - MARGIN], { fromNs: 0, untilNs: Infinity });
   const column = (frame.right - left) / lifelines.length;
   const xOf = (at: number): number => Math.round(at < 0 ? (left + frame.right) / 2 : left + (at + 0.5) * column);
+
   const advance = (height: number): void => {
     canvas.path(lifelines.map((_, at) => `M${xOf(at)} ${canvas.y}v${height}`).join(""), { stroke: "line-2" });
     canvas.y += height;
@@ -35,22 +36,26 @@ export function sequenceSvg(
       canvas.text(line, x, canvas.y - 7, { colour, anchor: "middle" });
     }
   };
+
   drawNames(canvas, lifelines, xOf, column);
   sequence.forEach(({ type, from, to, label, change, place = "", step = -1 }, at) => {
-    const own = figure.steps[step];
-    const colour = own?.kind === "harm" || type === "lost" ? "bad" : type === "fault" ? "fault" : "ink";
+    const numberedStep = figure.steps[step];
+    let colour: Colour = type === "fault" ? "fault" : "ink";
+    if (numberedStep?.kind === "harm" || type === "lost") colour = "bad";
     const middle = (xOf(from) + xOf(to)) / 2;
     const room = from < 0 ? width : Math.max(180, (Math.abs(to - from) + 1) * column);
     const tip = 6 * Math.sign(from - to);
+
     advance(7);
     if (type !== "fold") canvas.text(times[at]!, MARGIN, canvas.y + 6, { colour: "ink-2" });
-    if (own) drawStepNumber(canvas, step, own, left - 12, canvas.y + 6);
+    if (numberedStep) drawStepNumber(canvas, step, numberedStep, left - 12, canvas.y + 6);
     write(label || " ", middle, room, type === "fold" ? "ink-2" : colour);
     const head = type === "lost" ? "m-3-3l6 6m0-6l-6 6" : `m${tip}-3l${-tip} 3l${tip} 3`;
     if (from !== to) canvas.path(`M${xOf(from)} ${canvas.y + 3}H${xOf(to)}${head}`, { stroke: colour });
     if (from !== to) advance(7);
     write(`${change} ${place}`.trim(), middle, room, "ink-2");
   });
+
   if (hasProse) drawStepList(canvas, frame, figure);
   return documentOf(
     canvas,

@@ -35,8 +35,8 @@ export function describeStepChanges(changes: readonly StepChange[]): string {
     const value = shorten(after, LONGEST_VALUE);
     return before === undefined ? `${path} = ${value}` : `${path}: ${shorten(before, LONGEST_VALUE)} → ${value}`;
   });
-  const all = texts.join("; ");
-  return all.length <= LONGEST_CHANGES ? all : texts[0]!;
+  const joined = texts.join("; ");
+  return joined.length <= LONGEST_CHANGES ? joined : texts[0]!;
 }
 
 /** The value of `{value, version}`. A larger record is not summed up by its `value`. */
@@ -45,16 +45,23 @@ const versionedValue = (entry: unknown): unknown =>
 
 /** `role = leader, term = 2`. Plain values come first, because they are short. */
 export function describeChange(header: TraceHeader, change: Change = {}): string {
-  const parts = Object.entries(change).flatMap(([field, one]): string[] => {
+  const parts = Object.entries(change).flatMap(([field, fieldChange]): string[] => {
     const shown = (name: string, value: unknown): string =>
       `${name} = ${formatValue(Object(withReadableTimes({ [field]: value }))[field], 24)}`;
-    if (one.type === "record")
-      return Object.entries(one.set).map(([key, value]) => shown(`${field}[${key}]`, versionedValue(value)));
-    if (one.type === "log" || one.type === "array") return [`${field} length = ${one.from + one.entries.length}`];
-    return one.value === undefined ? [] : [shown(fieldLabel(field, header), one.value)];
+    if (fieldChange.type === "record") {
+      return Object.entries(fieldChange.set).map(([key, value]) => shown(`${field}[${key}]`, versionedValue(value)));
+    }
+    if (fieldChange.type === "log" || fieldChange.type === "array") {
+      return [`${field} length = ${fieldChange.from + fieldChange.entries.length}`];
+    }
+    return fieldChange.value === undefined ? [] : [shown(fieldLabel(field, header), fieldChange.value)];
   });
-  const first = ["role", fieldLabel("term", header), "currentTerm", "voted"];
-  const rank = (part: string): number => (first.some((one) => part.startsWith(one)) ? 0 : /[[{]/.test(part) ? 2 : 1);
+
+  const leading = ["role", fieldLabel("term", header), "currentTerm", "voted"];
+  const rank = (part: string): number => {
+    if (leading.some((name) => part.startsWith(name))) return 0;
+    return /[[{]/.test(part) ? 2 : 1;
+  };
   return parts
     .filter((part) => !part.includes("{"))
     .sort((a, b) => rank(a) - rank(b))
