@@ -1,4 +1,7 @@
-/** The runs that are open: one is shown, or two side by side; the others stay at hand in tabs, all at the same virtual time. */
+/**
+ * The runs that are open, in tabs. One is shown, or two side by side. A "paper" is an open document that is not a run,
+ * such as a checked history. Each is identified by its address: the URL fragment that opens it.
+ */
 import { addressBeside } from "./compare/address.ts";
 import { compareIn } from "./compare/ask.ts";
 import { Comparison } from "./compare/comparison.ts";
@@ -12,16 +15,15 @@ import type { Viewer } from "./viewer.ts";
 const MOST_RUNS = 4;
 
 interface OpenRun {
-  /** The address of the run, without a moment. */
+  /** The address of the run, without a time. */
   readonly address: string;
   readonly viewer: Viewer;
   readonly actions: PageActions;
-  /** Its trace. */
   readonly trace: TraceFile;
   close(): void;
 }
 
-/** What is open beside the runs and is none, such as a history. */
+/** An open document that is not a run, such as a history. */
 export interface Paper {
   readonly address: string;
   readonly title: string;
@@ -32,7 +34,7 @@ export interface Paper {
 }
 
 export interface WorkspaceOptions {
-  /** Told when something else is shown: its address is the page's now. */
+  /** Called when something else is shown, so that the page can update its URL. */
   onShow(address: string): void;
   startWorker(): Worker;
   /** Puts the workspace into the page. */
@@ -46,10 +48,10 @@ export class Workspace {
   #runs: readonly OpenRun[] = [];
   #shown: OpenRun | undefined;
   #papers: readonly Paper[] = [];
-  /** The one that is shown in the place of a run. */
+  /** The paper that is shown in place of a run, if any. */
   #paper: Paper | undefined;
   #beside: { readonly runs: readonly [OpenRun, OpenRun]; readonly comparison: Comparison } | undefined;
-  /** Ends the comparison that is shown, or under way. */
+  /** Ends the comparison that is shown or in progress. */
   #comparing = new AbortController();
 
   constructor(options: WorkspaceOptions) {
@@ -60,28 +62,32 @@ export class Workspace {
     return this.#paper !== undefined ? undefined : (this.#beside?.comparison.viewer ?? this.#shown?.viewer);
   }
 
-  /** True where the key was meant for two runs side by side. */
+  /** Returns whether a side-by-side comparison handled the key. */
   handleKey(event: KeyboardEvent): boolean {
     return this.element.isConnected && this.#beside?.comparison.handleKey(event) === true;
   }
 
-  /** Adds a run, and shows it unless it is to be compared first. The oldest one gives way where there are too many, but not the one that this one came from. */
+  /**
+   * Adds a run, and shows it unless it is to be compared first. If too many are open, the oldest is closed, but
+   * never the run that this one was derived from.
+   */
   add(run: OpenRun, isShown = true): void {
     const same = this.#runs.filter(({ address }) => address === run.address);
-    const others = this.#runs.filter((one) => !same.includes(one));
+    const others = this.#runs.filter((other) => !same.includes(other));
     const parent = parentAmong(run, [...others, run], nameOf);
-    const leaving = others.filter((one) => one !== parent).slice(0, Math.max(0, others.length + 1 - MOST_RUNS));
+    const evicted = others.filter((other) => other !== parent).slice(0, Math.max(0, others.length + 1 - MOST_RUNS));
+
     this.#leaveComparison();
-    for (const gone of [...same, ...leaving]) gone.close();
-    this.#runs = [...others.filter((one) => !leaving.includes(one)), run];
-    if (isShown) this.#turnTo(run);
+    for (const gone of [...same, ...evicted]) gone.close();
+    this.#runs = [...others.filter((other) => !evicted.includes(other)), run];
+    if (isShown) this.#showRun(run);
   }
 
   get isOpen(): boolean {
     return this.#shown !== undefined || this.#paper !== undefined;
   }
 
-  /** Puts back what was shown, after another page had its place. */
+  /** Shows the same content again, after another page took its place. */
   showAgain(): void {
     const { address } = (this.#paper ?? this.#shown)!;
     this.show(address);
@@ -89,21 +95,21 @@ export class Workspace {
   }
 
   has(address: string): boolean {
-    return [...this.#runs, ...this.#papers].some((one) => one.address === address);
+    return [...this.#runs, ...this.#papers].some((open) => open.address === address);
   }
 
   /** Shows a run that is open. */
   show(address: string): void {
-    const run = this.#runs.find((one) => one.address === address);
-    const paper = this.#papers.find((one) => one.address === address);
-    if (run !== undefined) this.#turnTo(run);
-    else if (paper !== undefined) this.#turnToPaper(paper);
+    const run = this.#runs.find((open) => open.address === address);
+    const paper = this.#papers.find((open) => open.address === address);
+    if (run !== undefined) this.#showRun(run);
+    else if (paper !== undefined) this.#showPaper(paper);
   }
 
   addPaper(paper: Paper): void {
     for (const same of this.#papers.filter(({ address }) => address === paper.address)) same.close();
     this.#papers = [...this.#papers.filter(({ address }) => address !== paper.address), paper];
-    this.#turnToPaper(paper);
+    this.#showPaper(paper);
   }
 
   /** The run that is shown alone. */
@@ -111,7 +117,7 @@ export class Workspace {
     return this.#paper === undefined ? this.#shown : undefined;
   }
 
-  #turnToPaper(paper: Paper): void {
+  #showPaper(paper: Paper): void {
     this.#leaveComparison();
     this.#shown?.viewer.hide();
     this.#paper = paper;
@@ -119,10 +125,12 @@ export class Workspace {
     this.#place(paper.element);
   }
 
-  /** Shows two runs that are open side by side. The page has their address by then. */
+  /** Shows two open runs side by side. The page's URL must already name both. */
   async showBeside(first: string, second: string): Promise<void> {
-    const [a, b] = [first, second].map((address) => this.#runs.find((one) => one.address === address));
+    const a = this.#runs.find(({ address }) => address === first);
+    const b = this.#runs.find(({ address }) => address === second);
     if (a === undefined || b === undefined || a === b) return;
+
     this.#leaveComparison();
     const { signal: closed } = this.#comparing;
     const compared = await compareIn(this.#options.startWorker(), a.trace, b.trace, closed).catch(
@@ -134,21 +142,23 @@ export class Workspace {
       this.#tabs.prepend(h("p", { class: "beside-note", role: "alert" }, `These runs cannot be compared: ${compared}`));
       return;
     }
+
     this.#shown?.viewer.hide();
     this.#shown = b;
     this.#paper = undefined;
-    const choices = byDescent(this.#runs, nameOf).map((run) => ({
-      address: run.address,
-      title: this.#runs.some((other) => other !== run && this.#titleOf(other) === this.#titleOf(run))
-        ? `Seed ${nameOf(run).seed}: ${this.#titleOf(run)}`
-        : this.#titleOf(run),
-    }));
+
+    // Runs with the same title are told apart by their seeds.
+    const choices = byDescent(this.#runs, nameOf).map((run) => {
+      const title = this.#titleOf(run);
+      const isAmbiguous = this.#runs.some((other) => other !== run && this.#titleOf(other) === title);
+      return { address: run.address, title: isAmbiguous ? `Seed ${nameOf(run).seed}: ${title}` : title };
+    });
     const comparison = new Comparison({
       a,
       b,
       compared,
       choices,
-      choose: (one, other) => this.#compare(one, other),
+      choose: (chosen, other) => this.#compare(chosen, other),
       closed,
     });
     this.#beside = { runs: [a, b], comparison };
@@ -159,10 +169,11 @@ export class Workspace {
   /** Closes every run. */
   clear(): void {
     this.#leaveComparison();
-    for (const one of [...this.#runs, ...this.#papers]) one.close();
+    for (const open of [...this.#runs, ...this.#papers]) open.close();
     this.#runs = [];
     this.#papers = [];
-    this.#shown = this.#paper = undefined;
+    this.#paper = undefined;
+    this.#shown = undefined;
     this.element.replaceChildren();
   }
 
@@ -172,7 +183,7 @@ export class Workspace {
     this.#beside = undefined;
   }
 
-  #turnTo(run: OpenRun): void {
+  #showRun(run: OpenRun): void {
     this.#leaveComparison();
     this.#shown?.viewer.hide();
     this.#shown = run;
@@ -181,22 +192,24 @@ export class Workspace {
     run.viewer.show();
   }
 
+  /** Puts the content into the page, below the tabs if more than one thing is open. */
   #place(content: HTMLElement): void {
     this.#options.toFront();
     const tabs = h(
       "nav",
       { class: "run-tab-list", "aria-label": "Open runs" },
-      ...byDescent(this.#runs, nameOf).map((one) => this.#tab(one)),
-      ...this.#papers.map((one) => this.#paperTab(one)),
+      ...byDescent(this.#runs, nameOf).map((run) => this.#tab(run)),
+      ...this.#papers.map((paper) => this.#paperTab(paper)),
     );
     this.#tabs.replaceChildren(tabs, ...(this.#runs.length > 1 ? [this.#besideButton()] : []));
     this.element.replaceChildren(...(this.#runs.length + this.#papers.length > 1 ? [this.#tabs] : []), content);
   }
 
+  /** The button that starts or ends the side-by-side comparison. */
   #besideButton(): HTMLElement {
     const isOn = this.#beside !== undefined;
     const click = (): void => {
-      const [a, b] = this.#pair();
+      const [a, b] = this.#pairToCompare();
       if (this.#beside !== undefined) this.#choose(this.#beside.runs[1]);
       else if (a !== undefined && b !== undefined) {
         button.disabled = true;
@@ -225,29 +238,32 @@ export class Workspace {
     void this.showBeside(first, second);
   }
 
-  /** The run that is shown and the one that it came from; else one that came from it; else the one that was opened last beside it. */
-  #pair(): readonly [OpenRun | undefined, OpenRun | undefined] {
+  /**
+   * The runs to compare: the shown run with its parent, or else with its latest child, or else with the latest
+   * other.
+   */
+  #pairToCompare(): readonly [OpenRun | undefined, OpenRun | undefined] {
     const shown = this.#shown as OpenRun;
     const parent = parentAmong(shown, this.#runs, nameOf);
     if (parent !== undefined) return [parent, shown];
-    const others = this.#runs.filter((one) => one !== shown);
-    return [shown, others.findLast((one) => parentAmong(one, this.#runs, nameOf) === shown) ?? others.at(-1)];
+    const others = this.#runs.filter((other) => other !== shown);
+    return [shown, others.findLast((other) => parentAmong(other, this.#runs, nameOf) === shown) ?? others.at(-1)];
   }
 
   #choose(run: OpenRun): void {
-    this.#turnTo(run);
+    this.#showRun(run);
     this.#options.onShow(run.address);
   }
 
-  /** By what is different, where the run that it came from is open as well. */
+  /** A run's title is only its change if the run that it was derived from is open as well. */
   #titleOf(run: OpenRun): string {
     const parent = parentAmong(run, this.#runs, nameOf);
     const { protocol } = nameOf(run);
-    const isNamed =
+    const namesProtocol =
       parent === undefined &&
       !nameOf(run).scenario.startsWith(`${protocol}:`) &&
       this.#runs.some((other) => nameOf(other).protocol !== protocol);
-    return `${isNamed ? `${protocol}: ` : ""}${changeOf(nameOf(run), parent && nameOf(parent))}`;
+    return `${namesProtocol ? `${protocol}: ` : ""}${changeOf(nameOf(run), parent && nameOf(parent))}`;
   }
 
   #tab(run: OpenRun): HTMLElement {
@@ -278,7 +294,7 @@ export class Workspace {
   #paperTab(paper: Paper): HTMLElement {
     const isOpen = paper === this.#paper;
     const choose = (): void => {
-      this.#turnToPaper(paper);
+      this.#showPaper(paper);
       this.#options.onShow(paper.address);
     };
     return h(
@@ -296,38 +312,43 @@ export class Workspace {
 
   #closePaper(paper: Paper): void {
     paper.close();
-    this.#papers = this.#papers.filter((one) => one !== paper);
-    if (paper !== this.#paper)
+    this.#papers = this.#papers.filter((other) => other !== paper);
+    if (paper !== this.#paper) {
       return this.#place((this.#beside?.comparison ?? this.#paper ?? this.#shown!.viewer).element);
+    }
     const next = this.#shown ?? this.#papers.at(-1);
     if (next === undefined) return;
     this.show(next.address);
     this.#options.onShow(next.address);
   }
 
+  /** Closes a run, and chooses what to show next. The last run stays open unless there is a paper. */
   #close(run: OpenRun): void {
-    const left = this.#runs.filter((one) => one !== run);
-    const next = left.at(-1);
+    const remaining = this.#runs.filter((other) => other !== run);
+    const next = remaining.at(-1);
     const paper = this.#paper ?? (next === undefined ? this.#papers.at(-1) : undefined);
+    // A paper stays in front, or comes to the front if this was the last run.
     if (paper !== undefined) {
       run.close();
-      this.#runs = left;
+      this.#runs = remaining;
       if (run === this.#shown) this.#shown = next;
-      this.#turnToPaper(paper);
+      this.#showPaper(paper);
       return this.#options.onShow(paper.address);
     }
     if (next === undefined) return;
+    // A comparison of two other runs stays open.
     const isCompared = this.#beside?.runs.includes(run) === true;
     if (this.#beside !== undefined && !isCompared) {
       run.close();
-      this.#runs = left;
+      this.#runs = remaining;
       return this.#place(this.#beside.comparison.element);
     }
-    const other = this.#beside?.runs.find((one) => one !== run);
+
+    const other = this.#beside?.runs.find((candidate) => candidate !== run);
     this.#leaveComparison();
     run.close();
-    this.#runs = left;
-    if (run !== this.#shown && !isCompared) return this.#turnTo(this.#shown as OpenRun);
+    this.#runs = remaining;
+    if (run !== this.#shown && !isCompared) return this.#showRun(this.#shown as OpenRun);
     this.#shown = undefined;
     this.#choose(isCompared && other !== undefined ? other : next);
   }

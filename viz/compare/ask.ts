@@ -1,4 +1,4 @@
-/** Has two traces compared by a worker of its own, which ends with its answer: the runs' own workers stay free. */
+/** Compares two traces in a separate worker, which ends after its reply, so that the runs' own workers stay free. */
 import type { TraceFile } from "../model/indexing/served.ts";
 import type { Answer, Ask } from "../model/wire.ts";
 import type { Compared } from "./data.ts";
@@ -10,8 +10,9 @@ export function compareIn(worker: Worker, a: TraceFile, b: TraceFile, until: Abo
     worker.onmessage = ({ data: answer }: MessageEvent<Answer>) => {
       worker.terminate();
       if (answer.type === "compared") resolve(answer.compared);
-      else
+      else {
         reject(new Error(answer.type === "failed" ? answer.message : "the background worker sent an unexpected reply"));
+      }
     };
     const ask: Ask = { type: "compare", a, b };
     worker.postMessage(ask);

@@ -1,4 +1,8 @@
-/** Two runs side by side, at one virtual time: both figures and clusters, and on request all events in one list. */
+/**
+ * Shows two runs side by side at one virtual time: both figures, both clusters and, on request, all events in one list.
+ * A "side" is one of the runs. The "lead" is the longer run, whose session drives playback for both. The "parting" is
+ * the point at which the runs diverge, and a "row" is a position in the merged list of their events.
+ */
 import { h, iconButton } from "../dom.ts";
 import { parseAddress } from "../model/navigation/address.ts";
 import { clusterPanel } from "../panels/cluster.ts";
@@ -26,11 +30,11 @@ import { runNames } from "./settings.ts";
 
 type Period = { readonly fromNs: number; readonly untilNs: number };
 
-/** The address is written when things have settled: browsers limit how often it may change. */
+/** The URL is updated at most this often, because browsers limit how often it may change. */
 const ADDRESS_MS = 250;
-/** A page that was hidden goes on from where it was, not from where the clock is. */
+/** Caps the time that one frame plays, so that a page that was hidden resumes where it stopped. */
 const LONGEST_FRAME_MS = 100;
-/** How much is in view around the moment at which the runs part, in flights of a message. */
+/** The margin in view around the divergence or a fault, in typical message latencies. */
 const AROUND = 24;
 
 export interface ComparedRun {
@@ -45,14 +49,14 @@ export interface ComparisonOptions {
   readonly compared: Compared;
   /** The runs that are open. */
   readonly choices: readonly RunChoice[];
-  /** Shows two others in their place. */
+  /** Switches the comparison to the runs with these addresses. */
   choose(first: string, second: string): void;
   readonly closed: AbortSignal;
 }
 
 export class Comparison {
   readonly element: HTMLElement;
-  /** The run that play, keys and the window go by: the longer one, and of equals the second. */
+  /** The viewer of the lead: the longer run, or the second if they are equally long. */
   readonly viewer: Viewer;
   readonly #sides: readonly [Side, Side];
   readonly #lead: Side;
@@ -78,74 +82,82 @@ export class Comparison {
   #selected: number | undefined;
   #key: string | undefined;
   #frame = 0;
-  #frameAt = 0;
+  #lastFrameMs = 0;
   #addressTimer = 0;
 
-  /** To be made when the address is that of both. */
+  /** Call this once the URL names both runs. */
   constructor(options: ComparisonOptions) {
     const { a, b, compared, closed } = options;
     const invalidate = (): void => this.#invalidate();
+
     this.#closed = closed;
     this.#compared = compared;
     this.#merged = new Merged(compared);
     this.#sides = [new Side("a", a.viewer, closed, invalidate), new Side("b", b.viewer, closed, invalidate)];
     const [first, second] = this.#sides;
-    const isFirst = first.run.endNs > second.run.endNs;
-    this.#lead = isFirst ? first : second;
-    this.viewer = isFirst ? a.viewer : b.viewer;
+    const isFirstLonger = first.run.endNs > second.run.endNs;
+    this.#lead = isFirstLonger ? first : second;
+    this.viewer = isFirstLonger ? a.viewer : b.viewer;
+
     for (const { session } of this.#sides) {
       const { kind } = session.axis;
       session.setAxis("time");
       closed.addEventListener("abort", () => session.setAxis(kind), { once: true });
     }
     this.#selected = this.#lead.session.selectedNode;
+
     const stages = this.#sides.map((side) => stageOf(side, options));
     this.#strips = stripsPanel(this.#sides, this.#lead.session, this.#merged, compared.parting?.timeNs);
     this.#rows = new RowsPanel({
       merged: this.#merged,
       a: first,
       b: second,
-      go: (row) => this.#go(row),
+      go: (row) => this.#goToRow(row),
       onChange: invalidate,
     });
     this.#bar = new Bar(this.#lead.session, {
       step: (by) => this.#step(by),
-      difference: (by) => this.#toDifference(by),
+      difference: (by) => this.#goToDifference(by),
     });
+
     const stories = storiesOf(this.#sides);
     const names = runNames(compared.differences);
-    const checked = ({ run: { outcome }, name }: Side) => ({
+    const outcomeOf = ({ run: { outcome }, name }: Side) => ({
       ...outcome,
       checks: [...outcome.checks, ...compared.added[name]],
     });
-    const drawn = differencesOf(figureIn(first.run), figureIn(second.run));
-    const effect = effectOf(checked(first), checked(second), drawn, this.#isChange, names);
+    const figureDifferences = differencesOf(figureIn(first.run), figureIn(second.run));
+    const effect = effectOf(outcomeOf(first), outcomeOf(second), figureDifferences, this.#isChange, names);
     const figures = figuresPanel(this.#sides, this.#lead.session, names, tradeSentences(effect.differences));
     this.#panels = [figures, ...(stories?.panels ?? []), ...stages.flatMap(({ panels }) => panels)];
+
     const stage = h("div", { class: "compare-stage" }, ...stages.map(({ element }) => element));
     this.#bar.element.append(this.#toggle);
     this.#desk.append(figures.element, stage, this.#bar.element, this.#strips.element, (stories ?? this.#rows).element);
     this.element = h("div", { class: "viewer comparison" }, this.#header(a.actions, effect), this.#desk);
+
     onThemeChange(() => this.#resize(), closed);
     window.addEventListener("hashchange", () => this.#followAddress(), { signal: closed });
     closed.addEventListener("abort", () => this.#close(), { once: true });
   }
 
-  /** To be called when the element stands in the page. */
+  /** Call this once the element is in the page. */
   show(): void {
     const [a, b] = this.#sides;
     useLabelsOf([a.run.story.header, b.run.story.header]);
     document.title = `${a.run.story.header.scenario} and ${b.run.story.header.scenario} · Splitbrain`;
-    this.#toParting();
+
+    this.#goToDivergence();
     const fault = this.#firstFault();
-    if (fault !== undefined) this.#toFault(fault);
-    else if (this.#isChange) this.#toFailure();
+    if (fault !== undefined) this.#goToFault(fault);
+    else if (this.#isChange) this.#goToFailure();
     this.#followAddress();
+
     this.#observer.observe(this.element);
     this.#resize();
   }
 
-  /** To the moment that the address names, if it names one. */
+  /** Goes to the time in the URL, if it has one. */
   #followAddress(): void {
     const { timeNs } = parseAddress(location.hash);
     const { session } = this.#lead;
@@ -155,21 +167,22 @@ export class Comparison {
     session.keepInView();
   }
 
-  /** True where the key was one of ours; the others are the leading run's. */
+  /** Returns whether the comparison handled the key. Other keys are for the lead's viewer. */
   handleKey(event: KeyboardEvent): boolean {
     const isPlain = !event.ctrlKey && !event.metaKey && !event.altKey && !event.shiftKey;
     if (!isPlain && event.key !== "N") return false;
     if (event.target instanceof HTMLElement && event.target.matches("input, select, textarea")) return false;
     if (document.querySelector("dialog[open]") !== null) return false;
-    const ours: { readonly [key: string]: () => void } = {
+
+    const shortcuts: { readonly [key: string]: () => void } = {
       ArrowRight: () => this.#step(1),
       ArrowLeft: () => this.#step(-1),
-      n: () => this.#toDifference(1),
-      N: () => this.#toDifference(-1),
-      p: () => this.#showParting(),
+      n: () => this.#goToDifference(1),
+      N: () => this.#goToDifference(-1),
+      p: () => this.#showDivergence(),
       x: () => {},
     };
-    const act = ours[event.key];
+    const act = shortcuts[event.key];
     act?.();
     return act !== undefined;
   }
@@ -188,7 +201,7 @@ export class Comparison {
       isChange: this.#isChange,
       compared: this.#compared,
       effect,
-      goToDivergence: () => this.#showParting(),
+      goToDivergence: () => this.#showDivergence(),
     });
     const buttons = [themeButton(this.#closed), iconButton("question", "Keyboard shortcuts", "?", showHelp)];
     return h("header", { class: "header" }, brand(home), summary, h("div", { class: "header-actions" }, ...buttons));
@@ -205,25 +218,27 @@ export class Comparison {
     this.#resize();
   }
 
-  #showParting(): void {
+  #showDivergence(): void {
     this.#showEvents(true);
-    this.#toParting();
+    this.#goToDivergence();
   }
 
-  #toParting(): void {
+  #goToDivergence(): void {
     const { parting } = this.#compared;
     if (parting === undefined) return;
     const { session, run } = this.#lead;
     const half = AROUND * run.story.typicalFlightNs;
-    this.#go(this.#merged.from);
+    this.#goToRow(this.#merged.from);
     session.setWindow(parting.timeNs - half * 0.6, parting.timeNs + half * 1.4);
   }
 
+  /** Whether the second run was derived from the first. */
   get #isChange(): boolean {
     const [{ run: a }, { run: b }] = this.#sides;
     return parentAmong(b, [a], ({ story }) => story.header) === a;
   }
 
+  /** The earliest fault of either run that took effect after time zero. */
   #firstFault(): Period | undefined {
     const faults = this.#sides.flatMap(({ run }) =>
       run.story.faults
@@ -234,21 +249,22 @@ export class Comparison {
   }
 
   /** A fault that both runs meet before they diverge shows no difference, so the divergence stays in view then. */
-  #toFault(first: Period): void {
-    if (first.fromNs <= (this.#compared.parting?.timeNs ?? 0)) return;
+  #goToFault(fault: Period): void {
+    if (fault.fromNs <= (this.#compared.parting?.timeNs ?? 0)) return;
     const { session, run } = this.#lead;
-    const margin = Math.max((first.untilNs - first.fromNs) / 4, AROUND * run.story.typicalFlightNs);
-    session.goToTime(first.fromNs);
-    session.setWindow(first.fromNs - margin, first.untilNs + margin);
+    const margin = Math.max((fault.untilNs - fault.fromNs) / 4, AROUND * run.story.typicalFlightNs);
+    session.goToTime(fault.fromNs);
+    session.setWindow(fault.fromNs - margin, fault.untilNs + margin);
   }
 
   /** Without a fault, a run and its changed copy open at the failure, if they have diverged by then. */
-  #toFailure(): void {
+  #goToFailure(): void {
     const failing = this.#sides.find(({ run }) => run.story.summary !== undefined && run.story.summary.kind !== "none");
     const { steps = [], focus = -1 } = failing?.run.story.summary ?? {};
     const failure = steps[focus];
-    if (failing === undefined || failure === undefined || failure.timeNs < (this.#compared.parting?.timeNs ?? 0))
-      return;
+    if (failing === undefined || failure === undefined) return;
+    if (failure.timeNs < (this.#compared.parting?.timeNs ?? 0)) return;
+
     failing.session.showOpening();
     this.#lead.session.setWindow(...failing.session.window);
   }
@@ -259,17 +275,17 @@ export class Comparison {
   }
 
   #step(by: 1 | -1): void {
-    this.#go(Math.min(this.#merged.count - 1, Math.max(0, this.#row + by)));
+    this.#goToRow(Math.min(this.#merged.count - 1, Math.max(0, this.#row + by)));
   }
 
-  #toDifference(by: 1 | -1): void {
+  #goToDifference(by: 1 | -1): void {
     const row = this.#merged.difference(this.#row, by);
     this.#showEvents(true);
-    if (row >= 0) this.#go(row);
+    if (row >= 0) this.#goToRow(row);
   }
 
-  /** Both runs as far as a row: of what happens at one instant, the rest is still to come. */
-  #go(row: number): void {
+  /** Moves both runs to a row. Later rows with the same timestamp have not happened yet. */
+  #goToRow(row: number): void {
     const [a, b] = this.#sides;
     const at = this.#merged.at(row);
     const latest = this.#merged.latest(row);
@@ -294,19 +310,22 @@ export class Comparison {
     this.#frame = requestAnimationFrame((now) => this.#draw(now));
   }
 
+  /** Draws one animation frame, after advancing the lead if it is playing. */
   #draw(now: number): void {
     this.#frame = 0;
     const { session } = this.#lead;
-    const elapsed = Math.min(LONGEST_FRAME_MS, now - this.#frameAt);
-    this.#frameAt = now;
+    const elapsed = Math.min(LONGEST_FRAME_MS, now - this.#lastFrameMs);
+    this.#lastFrameMs = now;
     if (session.playing) {
       session.advance(elapsed);
       this.#invalidate();
     }
+
     this.#selectInBoth();
     for (const side of this.#sides) side.askWorker();
     for (const panel of this.#panels) panel.update();
     this.#drawKeyInBoth();
+
     const row = this.#row;
     if (this.#showsEvents) {
       this.#strips.update();
@@ -321,12 +340,13 @@ export class Comparison {
     const chosen = this.#sides.find(({ session }) => session.selectedNode !== this.#selected);
     if (chosen === undefined) return;
     this.#selected = chosen.session.selectedNode;
-    for (const { session, run } of this.#sides)
+    for (const { session, run } of this.#sides) {
       session.selectedNode =
         this.#selected !== undefined && this.#selected < run.nodes.length ? this.#selected : undefined;
+    }
   }
 
-  /** So do copies of the same key. */
+  /** A key that is chosen in one run has its replicas drawn in the other, too. */
   #drawKeyInBoth(): void {
     const chosen = this.#sides.find(({ key }) => key !== this.#key);
     if (chosen === undefined) return;

@@ -1,4 +1,8 @@
-/** Whether the second of two runs turned out better than the first: by verdicts first, then by key figures. */
+/**
+ * Decides whether the second of two runs turned out better than the first. It lists the differences in order of
+ * importance: verdicts, then the runs' figures, then metrics. The headline names the first difference, and the first
+ * one in the opposite direction if there is one, which makes the result "mixed".
+ */
 import {
   measurementOf,
   metricText,
@@ -17,7 +21,7 @@ export interface Effect {
 }
 
 /** The figures state these in their own terms, which a metric with another definition would seem to contradict. */
-const DRAWN = /^(availability|unavailable\.\w+|outages\.\w+|writes\.lost|staleness\.share)$/;
+const SHOWN_IN_FIGURES = /^(availability|unavailable\.\w+|outages\.\w+|writes\.lost|staleness\.share)$/;
 
 const openings = { better: "The change helped", worse: "The change made it worse", mixed: "The change is a trade-off" };
 
@@ -30,25 +34,30 @@ export function effectOf(
   names = PLAIN_NAMES,
 ): Effect {
   const isMetric = (name: string): boolean => (measurementOf(a, name) ?? measurementOf(b, name)) !== undefined;
-  const expected = [...new Set([...a.checks, ...b.checks].map(({ name }) => name))];
+  const checkNames = [...new Set([...a.checks, ...b.checks].map(({ name }) => name))];
   const losses = Object.keys({ ...a.metrics, ...b.metrics }).filter((name) => isLoss(name, a) || isLoss(name, b));
   const differences = [
-    ...expected.filter((name) => !isMetric(name)).flatMap((name) => verdictDifference(name, a, b)),
+    ...checkNames.filter((name) => !isMetric(name)).flatMap((name) => verdictDifference(name, a, b)),
     ...drawn,
-    ...[...new Set([...expected.filter(isMetric), ...losses])].flatMap((name) => metricDifference(name, a, b)),
+    ...[...new Set([...checkNames.filter(isMetric), ...losses])].flatMap((name) => metricDifference(name, a, b)),
   ];
+
   const [first] = differences;
   if (first === undefined) return { result: "same", headline: unchanged(a, b, isChange), differences };
+
   const opposite = differences.find(({ isGain }) => isGain !== first.isGain);
-  const result = opposite ? "mixed" : first.isGain ? "better" : "worse";
+  let result: Effect["result"] = first.isGain ? "better" : "worse";
+  if (opposite) result = "mixed";
   const opening = isChange ? openings[result] : `With ${names[1]} in place of ${names[0]}`;
   return { result, headline: `${opening}: ${first.text}${opposite ? `, but ${opposite.text}` : ""}.`, differences };
 }
 
+/** The headline for two runs without a clear difference. */
 function unchanged(a: RunOutcome, b: RunOutcome, isChange: boolean): string {
   const isUndecided = (run: RunOutcome): boolean =>
     run.checks.length === 0 || run.checks.some(({ status }) => status === "unknown");
   if (isUndecided(a) || isUndecided(b)) return "No clear difference: not every check has a verdict in both runs.";
+
   const violated = b.checks.find(
     (check) => stateOf(check) === "violated" && measurementOf(b, check.name) === undefined,
   );
@@ -78,15 +87,19 @@ function verdictDifference(name: string, first: RunOutcome, second: RunOutcome):
   return a === "violated" && b === "holds" ? [{ isGain: true, text }] : [];
 }
 
+/** The metric's difference, if it clearly changed or crossed one of the scenario's limits. */
 function metricDifference(name: string, first: RunOutcome, second: RunOutcome): Difference[] {
   const before = measurementOf(first, name);
-  const verb = (measurementOf(second, name)?.value ?? 0) > (before?.value ?? 0) ? "rose" : "fell";
+  const after = measurementOf(second, name);
+  const verb = (after?.value ?? 0) > (before?.value ?? 0) ? "rose" : "fell";
   const change =
-    (DRAWN.test(name) ? undefined : changeOf(name, first, second, before)) ?? limitCrossed(name, first, second);
+    (SHOWN_IN_FIGURES.test(name) ? undefined : changeOf(name, first, second, before)) ??
+    limitCrossed(name, first, second);
   const text = `${name} ${verb} from ${metricText(first, name)} to ${metricText(second, name)}`;
   return change === undefined ? [] : [{ isGain: change === "better", text }];
 }
 
+/** A metric's value, with the type that decides how large a difference must be to count. */
 function comparable(name: string, run: RunOutcome): Comparable {
   const { value, unit } = measurementOf(run, name)!;
   if (unit === "ratio") return { type: "ratio", value: value! };
@@ -94,19 +107,27 @@ function comparable(name: string, run: RunOutcome): Comparable {
   return { type: unit === "count" ? "count" : "typical", value: value! };
 }
 
+/** Whether a metric got better or worse. Undefined if it did not clearly change, or has no better direction. */
 function changeOf(name: string, first: RunOutcome, second: RunOutcome, before?: Measurement) {
   const after = measurementOf(second, name);
-  const [from, to] = [before?.value ?? null, after?.value ?? null];
-  if (from === null || to === null || from === to || before?.better === undefined) return undefined;
-  // A lower bound may be the larger value in truth.
-  if ((from < to ? before : after)?.isLowerBound) return undefined;
+  const from = before?.value ?? null;
+  const to = after?.value ?? null;
+  if (from === null || to === null || from === to) return undefined;
+  if (before?.better === undefined) return undefined;
+
+  // If the smaller value is only a lower bound, its true value may be the larger one.
+  const smaller = from < to ? before : after;
+  if (smaller?.isLowerBound) return undefined;
   if (compareFigures(comparable(name, first), comparable(name, second)) === 0) return undefined;
-  return to > from === (before.better === "higher") ? "better" : "worse";
+
+  const hasRisen = to > from;
+  return hasRisen === (before.better === "higher") ? "better" : "worse";
 }
 
 /** A small difference still counts if it crosses a limit that the scenario sets. */
 function limitCrossed(name: string, first: RunOutcome, second: RunOutcome) {
   const [a, b] = [first, second].map(({ checks }) => checks.find((check) => check.name === name)?.status);
   if (metricText(first, name) === metricText(second, name)) return undefined;
-  return a === "fail" && b === "pass" ? "better" : a === "pass" && b === "fail" ? "worse" : undefined;
+  if (a === "fail" && b === "pass") return "better";
+  return a === "pass" && b === "fail" ? "worse" : undefined;
 }

@@ -1,4 +1,4 @@
-/** Both runs' figures on one time axis, below what the second gained and paid. */
+/** Both runs' figures on one time axis, below a summary of what improved and what got worse in the second run. */
 import { pointAt } from "../../sim/explain/figure/rows.ts";
 import { comparisonDrawing } from "../../sim/explain/figure/svg.ts";
 import { h } from "../dom.ts";
@@ -24,6 +24,7 @@ export function figuresPanel(sides: readonly Side[], lead: Session, names: RunNa
     `${runs[0]!.figure.scenario} comparison`,
     (options) => comparisonDrawing(runs, trade, options).svg,
   );
+
   let drawing: ReturnType<typeof comparisonDrawing> | undefined;
   onScrub(field, (x, { offsetY, type }) => {
     const { frame, targets } = drawing!;
@@ -31,9 +32,10 @@ export function figuresPanel(sides: readonly Side[], lead: Session, names: RunNa
     lead.goToTime((frame.range.untilNs * (x - frame.left)) / (frame.right - frame.left));
     for (const [at, { points, steps }] of type === "pointerdown" ? targets.entries() : []) {
       sides[at]!.session.showOperation(pointAt(points, x, offsetY)?.operation);
-      sides[at]!.session.showStep(steps.find((one) => Math.hypot(one.x - x, one.y - offsetY) <= 8)?.at ?? -1);
+      sides[at]!.session.showStep(steps.find((step) => Math.hypot(step.x - x, step.y - offsetY) <= 8)?.at ?? -1);
     }
   });
+
   return {
     element: h("section", { class: "compare-figures" }, save, scroller, ...cards.map(({ element }) => element)),
     resize() {

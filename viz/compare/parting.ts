@@ -15,31 +15,31 @@ export function partingSentence({ event, timeNs, a, b }: Difference): string {
     event === null || event === 0
       ? "The runs diverge at the first event"
       : `The runs diverge at ${seconds}.${millis} s, after ${countOf(event, "identical event")}`;
-  return `${common}: ${parted(a, b)}`;
+  return `${common}: ${divergenceText(a, b)}`;
 }
 
 /**
  * Describes the first differing events, omitting one that was merely displaced by the other run's. A side's
  * `counterpart` is its own version of the other side's event.
  */
-function parted(a: SideOfDifference, b: SideOfDifference): string {
-  if (a.here === null || b.here === null)
+function divergenceText(a: SideOfDifference, b: SideOfDifference): string {
+  if (a.here === null || b.here === null) {
     return a.here === null
       ? `run a has ended, while ${inWords(b)} (run b)`
       : `run b has ended, while ${inWords(a)} (run a)`;
-  const [isPushedBackInB, isPushedBackInA] = [
-    b.counterpart?.timeNs === a.here.time,
-    a.counterpart?.timeNs === b.here.time,
-  ];
-  if (isPushedBackInB && !isPushedBackInA) return alone(b, "b", a.counterpart, "a");
-  if (isPushedBackInA && !isPushedBackInB) return alone(a, "a", b.counterpart, "b");
-  if (b.counterpart !== null && a.here.time <= b.here.time) return alone(a, "a", b.counterpart, "b");
-  if (a.counterpart !== null) return alone(b, "b", a.counterpart, "a");
+  }
+
+  const isPushedBackInB = b.counterpart?.timeNs === a.here.time;
+  const isPushedBackInA = a.counterpart?.timeNs === b.here.time;
+  if (isPushedBackInB && !isPushedBackInA) return oneSideText(b, "b", a.counterpart, "a");
+  if (isPushedBackInA && !isPushedBackInB) return oneSideText(a, "a", b.counterpart, "b");
+  if (b.counterpart !== null && a.here.time <= b.here.time) return oneSideText(a, "a", b.counterpart, "b");
+  if (a.counterpart !== null) return oneSideText(b, "b", a.counterpart, "a");
   return `${inWords(a)} (run a), but ${inWords(b)} (run b)`;
 }
 
 /** Describes one side's event. `counterpart` is the corresponding event of the other run, if any. */
-function alone(side: SideOfDifference, name: string, counterpart: ToldEvent | null, other: string): string {
+function oneSideText(side: SideOfDifference, name: string, counterpart: ToldEvent | null, other: string): string {
   if (counterpart === null) return `${inWords(side)} (run ${name})`;
   if (counterpart.text !== side.text) return `${inWords(side)} (run ${name}), but ${counterpart.text} (run ${other})`;
   return `${inWords(side)} at ${momentText(side.here?.time ?? 0)} in run ${name}, but at ${momentText(counterpart.timeNs)} in run ${other}`;

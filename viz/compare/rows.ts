@@ -1,4 +1,8 @@
-/** The events of two runs in one list, in order of time. Stretches that are the same in both are folded into a line each. */
+/**
+ * Lists the events of two runs in order of time. A "row" is a position in the merged events. An "item" is an entry of
+ * the list: one row, or a fold of consecutive rows that are the same in both runs. A "line" is one of the few DOM
+ * elements that show the items around the current one.
+ */
 import { formatCount } from "../../sim/text/units.ts";
 import { h, isNarrow, setAttribute, setText } from "../dom.ts";
 import { momentText } from "../model/layout/clocktext.ts";
@@ -12,7 +16,7 @@ const LINE = 22;
 /** On a phone each event has two lines. */
 const NARROW_LINE = 36;
 const LINES_UP_TO = 60;
-/** Fewer rows than these are not worth a fold. */
+/** Shorter sequences of identical rows are not folded. */
 const FOLDED_FROM = 4;
 
 interface Line {
@@ -42,12 +46,13 @@ export class RowsPanel {
   });
   readonly #lines: Line[] = [];
   readonly #sentences: { readonly [Name in SideName]: Sentences };
-  /** The first row of each line, and behind the last one the number of rows. */
+  /** The first row of each item, followed by the total number of rows. */
   #items: Int32Array;
   readonly #unfolded = new Set<number>();
-  #count = 10;
-  /** How far the list is turned from the current row, in lines. */
-  #turned = 0;
+  /** How many lines fit the panel. */
+  #lineCount = 10;
+  /** How far the list is scrolled from the current row, in lines. */
+  #scrolledLines = 0;
   #row = -1;
 
   constructor(options: RowsOptions) {
@@ -62,7 +67,7 @@ export class RowsPanel {
         "div",
         { class: "panel-head" },
         h("h2", {}, "Events"),
-        h("p", { class: "compare-key" }, ...key()),
+        h("p", { class: "compare-key" }, ...markerLegend()),
         legendButton("Event markers", likenessLegend),
       ),
       this.#list,
@@ -72,7 +77,7 @@ export class RowsPanel {
   }
 
   resize(): void {
-    this.#count = Math.min(
+    this.#lineCount = Math.min(
       LINES_UP_TO,
       Math.max(3, Math.floor(this.#list.clientHeight / (isNarrow() ? NARROW_LINE : LINE))),
     );
@@ -80,40 +85,46 @@ export class RowsPanel {
 
   /** `row`: the current one. */
   update(row: number): void {
-    if (row !== this.#row) this.#turned = 0;
+    if (row !== this.#row) this.#scrolledLines = 0;
     this.#row = row;
-    const items = this.#items.length - 1;
-    const now = this.#itemOf(row);
-    const first = Math.max(0, Math.min(now - Math.floor((this.#count - 1) / 2) + this.#turned, items - this.#count));
-    for (let at = 0; at < Math.max(this.#count, this.#lines.length); at += 1) {
+    const itemCount = this.#items.length - 1;
+    const currentItem = this.#itemOf(row);
+    const first = Math.max(
+      0,
+      Math.min(currentItem - Math.floor((this.#lineCount - 1) / 2) + this.#scrolledLines, itemCount - this.#lineCount),
+    );
+    for (let at = 0; at < Math.max(this.#lineCount, this.#lines.length); at += 1) {
       const line = this.#line(at);
-      line.element.hidden = at >= this.#count || first + at >= items;
+      line.element.hidden = at >= this.#lineCount || first + at >= itemCount;
       if (line.element.hidden) continue;
       line.item = first + at;
-      this.#fill(line, now);
+      this.#fill(line, currentItem);
     }
     for (const sentences of Object.values(this.#sentences)) sentences.ask();
   }
 
-  #fill(line: Line, now: number): void {
+  /** Shows a line's item in its element. */
+  #fill(line: Line, currentItem: number): void {
     const { a, b, merged } = this.#options;
-    const [row, next] = [this.#items[line.item] as number, this.#items[line.item + 1] as number];
+    const row = this.#items[line.item] as number;
+    const next = this.#items[line.item + 1] as number;
     const { a: eventA, b: eventB } = merged.at(row);
-    const [side, event] = eventA >= 0 ? [a, eventA] : [b, eventB];
+    const side = eventA >= 0 ? a : b;
+    const event = eventA >= 0 ? eventA : eventB;
     const isFold = next > row + 1;
     const likeness = merged.likenessAt(row);
-    const state = `${line.item === now ? " is-now" : line.item > now ? " is-later" : ""}${isFold ? " is-fold" : ""}`;
+
+    let state = line.item > currentItem ? " is-later" : "";
+    if (line.item === currentItem) state = " is-now";
+    if (isFold) state += " is-fold";
+
+    let title = `Run ${side.name}: ${meanings[likeness]}`;
+    if (isFold) title = "Expand these events";
+    else if (eventA >= 0 && eventB >= 0) title = meanings.same;
+
     setAttribute(line.element, "class", `transcript-line compare-line is-${likeness} of-${side.name}${state}`);
-    setAttribute(line.element, "aria-current", line.item === now ? "true" : undefined);
-    setAttribute(
-      line.element,
-      "title",
-      isFold
-        ? "Expand these events"
-        : eventA >= 0 && eventB >= 0
-          ? meanings.same
-          : `Run ${side.name}: ${meanings[likeness]}`,
-    );
+    setAttribute(line.element, "aria-current", line.item === currentItem ? "true" : undefined);
+    setAttribute(line.element, "title", title);
     showLikeness(line.mark, side.name, likeness);
     setText(line.time, momentText(side.run.timeOf(event)));
     setText(
@@ -122,8 +133,10 @@ export class RowsPanel {
     );
   }
 
+  /** The item that contains a row, by binary search. */
   #itemOf(row: number): number {
-    let [low, high] = [0, this.#items.length - 1];
+    let low = 0;
+    let high = this.#items.length - 1;
     while (low < high) {
       const middle = (low + high) >> 1;
       if ((this.#items[middle] as number) <= row) low = middle + 1;
@@ -132,14 +145,14 @@ export class RowsPanel {
     return Math.max(0, low - 1);
   }
 
+  /** The line at this position, which is created on first use. */
   #line(at: number): Line {
     const known = this.#lines[at];
     if (known !== undefined) return known;
-    const [time, mark, sentence] = [
-      h("span", { class: "transcript-time" }),
-      glyph(),
-      h("span", { class: "transcript-sentence" }),
-    ];
+
+    const time = h("span", { class: "transcript-time" });
+    const mark = glyph();
+    const sentence = h("span", { class: "transcript-sentence" });
     const line: Line = {
       element: h(
         "button",
@@ -158,9 +171,10 @@ export class RowsPanel {
     return line;
   }
 
-  /** A fold opens; any other line is gone to. */
+  /** Opens a fold, or goes to the row of any other line. */
   #choose({ item }: Line): void {
-    const [row, next] = [this.#items[item] as number, this.#items[item + 1] as number];
+    const row = this.#items[item] as number;
+    const next = this.#items[item + 1] as number;
     if (next === row + 1) return this.#options.go(row);
     this.#unfolded.add(row);
     this.#items = itemsOf(this.#options.merged, this.#unfolded);
@@ -169,15 +183,18 @@ export class RowsPanel {
 
   #wheel(event: WheelEvent): void {
     event.preventDefault();
-    this.#turned += Math.sign(event.deltaY) * Math.max(1, Math.round(Math.abs(event.deltaY) / 40));
-    const now = this.#itemOf(this.#row);
-    this.#turned = Math.min(this.#items.length - now, Math.max(-now - this.#count, this.#turned));
+    this.#scrolledLines += Math.sign(event.deltaY) * Math.max(1, Math.round(Math.abs(event.deltaY) / 40));
+    const currentItem = this.#itemOf(this.#row);
+    this.#scrolledLines = Math.min(
+      this.#items.length - currentItem,
+      Math.max(-currentItem - this.#lineCount, this.#scrolledLines),
+    );
     this.#options.onChange();
   }
 }
 
 /** What the marks mean, in a few words. */
-function key(): HTMLElement[] {
+function markerLegend(): HTMLElement[] {
   return (["a", "b"] as const).map((side) => {
     const mark = glyph();
     showLikeness(mark, side, "alone");
@@ -185,7 +202,7 @@ function key(): HTMLElement[] {
   });
 }
 
-/** The first rows of all lines: of a stretch that is the same in both, unless it is unfolded, only its first row has one. */
+/** The first row of each item. Consecutive identical rows form one item, unless the first is in `unfolded`. */
 function itemsOf(merged: Merged, unfolded: ReadonlySet<number>): Int32Array {
   const items: number[] = [];
   let row = 0;
@@ -202,9 +219,9 @@ function itemsOf(merged: Merged, unfolded: ReadonlySet<number>): Int32Array {
   return Int32Array.from(items);
 }
 
-/** What the events of one run read like, as far as it is known yet. */
+/** A cache of the sentences that describe one run's events. The worker supplies them on request. */
 class Sentences {
-  readonly #known = new Map<number, string>();
+  readonly #cache = new Map<number, string>();
   readonly #latest: Latest<readonly number[], readonly string[]>;
   readonly #run: Side["run"];
   #missing: number[] = [];
@@ -214,21 +231,22 @@ class Sentences {
     this.#latest = new Latest(
       (events) => link.sentences(events),
       (sentences, events) => {
-        if (this.#known.size > 4000) this.#known.clear();
-        sentences.forEach((sentence, at) => this.#known.set(events[at] as number, sentence));
+        if (this.#cache.size > 4000) this.#cache.clear();
+        sentences.forEach((sentence, at) => this.#cache.set(events[at] as number, sentence));
         onChange();
       },
     );
   }
 
+  /** Returns a placeholder for a sentence that is not cached, and notes it for `ask`. */
   of(event: number): string {
-    const known = this.#known.get(event);
+    const known = this.#cache.get(event);
     if (known !== undefined) return known;
     this.#missing.push(event);
     return `${this.#run.endpoints[this.#run.nodeOf(event)] ?? ""} ${this.#run.kindOf(event) ?? ""} ${this.#run.nameOf(event)}`;
   }
 
-  /** Asks for those that were missing. */
+  /** Requests the sentences that were missing. */
   ask(): void {
     if (this.#missing.length > 0) this.#latest.want(this.#missing);
     this.#missing = [];

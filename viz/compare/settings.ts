@@ -19,7 +19,7 @@ export function runNames(differences: readonly SettingDifference[]): RunNames {
   const protocol = differences.find(({ path }) => path === "protocol");
   if (protocol !== undefined) return [protocol.a!, protocol.b!];
   const nameOf = (side: "a" | "b"): string =>
-    differences.map((one) => `${one.path.replace(/^options\./, "")}=${one[side] ?? "unset"}`).join(" ");
+    differences.map((setting) => `${setting.path.replace(/^options\./, "")}=${setting[side] ?? "unset"}`).join(" ");
   const names = [nameOf("a"), nameOf("b")] as const;
   return names.every(({ length }) => length > 0 && length <= LONGEST_NAME) ? names : PLAIN_NAMES;
 }

@@ -1,4 +1,4 @@
-/** The lanes of one of two runs: as the timeline paints them, with marks on what the other run has not, or has otherwise. */
+/** The timeline lanes of one of two runs, with marks on the events that are missing or different in the other run. */
 import { h } from "../dom.ts";
 import type { Session } from "../model/navigation/session.ts";
 import { withAllLanes } from "../panels/plot/outline.ts";
@@ -12,7 +12,7 @@ import type { Side } from "./side.ts";
 /** More marks than these would cover the lanes; the row below then counts them. */
 const MARKS_UP_TO = 240;
 /** Below the lanes: how many events are not the same, by pixel. */
-const COUNTS_HIGH = 9;
+const COUNTS_HEIGHT = 9;
 
 export class Strip {
   readonly element: HTMLElement;
@@ -24,7 +24,11 @@ export class Strip {
   #painted = "";
 
   constructor(side: Side, lead: Session, merged: Merged, partingNs: number) {
-    [this.#side, this.#lead, this.#merged, this.#partingNs] = [side, lead, merged, partingNs];
+    this.#side = side;
+    this.#lead = lead;
+    this.#merged = merged;
+    this.#partingNs = partingNs;
+
     const lanes = {
       ...withAllLanes(side.run),
       rows: [],
@@ -47,7 +51,7 @@ export class Strip {
   }
 
   resize(height: number): void {
-    this.field.resize(height, COUNTS_HIGH);
+    this.field.resize(height, COUNTS_HEIGHT);
     this.#painted = "";
   }
 
@@ -62,7 +66,7 @@ export class Strip {
     this.field.update();
   }
 
-  /** What both have in common is seen above already. */
+  /** Marks the divergence with a dashed line. Before it, run b is dimmed, because run a shows the same events. */
   #paintFold(picture: Picture): void {
     const { context, width, lanes } = picture;
     const x = Math.min(width, picture.x(this.#partingNs));
@@ -70,19 +74,20 @@ export class Strip {
     if (this.#side.name === "b") {
       context.globalAlpha = 0.78;
       context.fillStyle = picture.color("--panel");
-      context.fillRect(0, 0, x, lanes.height + COUNTS_HIGH);
+      context.fillRect(0, 0, x, lanes.height + COUNTS_HEIGHT);
       context.globalAlpha = 1;
       context.fillStyle = picture.color("--ink-3");
       context.font = picture.font(12, 500);
       context.textBaseline = "middle";
       if (x > 140) picture.text("identical to run a", Math.max(12, x - 120), lanes.height / 2, x);
     }
+
     if (x >= width) return;
     context.strokeStyle = picture.color("--ink-2");
     context.setLineDash([3, 3]);
     context.beginPath();
     context.moveTo(Math.round(x) - 0.5, 0);
-    context.lineTo(Math.round(x) - 0.5, lanes.height + COUNTS_HIGH);
+    context.lineTo(Math.round(x) - 0.5, lanes.height + COUNTS_HEIGHT);
     context.stroke();
     context.setLineDash([]);
   }
@@ -100,24 +105,33 @@ export class Strip {
       const column = Math.floor(picture.xOf(event) / 2);
       if (column >= 0 && column < counts.length) counts[column] = (counts[column] as number) + 1;
     }
+
     context.fillStyle = picture.color(`--side-${name}`);
     const until = picture.x(this.#merged.untilNs);
     // Dashes mark the time that only one run has.
-    for (let x = Math.max(0, until); x < width; x += 6) context.fillRect(x, lanes.height + COUNTS_HIGH / 2, 3, 1);
+    for (let x = Math.max(0, until); x < width; x += 6) context.fillRect(x, lanes.height + COUNTS_HEIGHT / 2, 3, 1);
     counts.forEach((count, column) => {
-      const high = Math.min(1, Math.sqrt(count / 12)) * (COUNTS_HIGH - 2);
-      if (count > 0)
-        context.fillRect(column * 2, lanes.height + COUNTS_HIGH - Math.max(2, high), 1.6, Math.max(2, high));
+      const barHeight = Math.min(1, Math.sqrt(count / 12)) * (COUNTS_HEIGHT - 2);
+      if (count > 0) {
+        context.fillRect(
+          column * 2,
+          lanes.height + COUNTS_HEIGHT - Math.max(2, barHeight),
+          1.6,
+          Math.max(2, barHeight),
+        );
+      }
     });
+
     const shown = marks.length > MARKS_UP_TO ? marks.slice(0, 1).filter((event) => event === this.#merged.from) : marks;
     for (const event of shown) {
       const y = eventYOf(picture, event);
-      if (y !== undefined)
+      if (y !== undefined) {
         paintLikeness(context, name, this.#merged.likenessOf(name, event), {
           x: picture.xOf(event),
           y,
           radius: event === this.#merged.from ? 7 : 4,
         });
+      }
     }
   }
 }

@@ -7,7 +7,7 @@ import type { Merged } from "./merged.ts";
 import type { Side } from "./side.ts";
 import { Strip } from "./strip.ts";
 
-/** `lead`: the longer run's, whose window is that of both. `partingNs`: when the runs diverge, if they do. */
+/** `lead` is the longer run's session, whose window both use. `partingNs` is when the runs diverge, if they do. */
 export function stripsPanel(sides: readonly Side[], lead: Session, merged: Merged, partingNs = Infinity): Panel {
   const strips = sides.map((side) => new Strip(side, lead, merged, partingNs));
   const ruler = new Ruler(lead);
@@ -20,6 +20,6 @@ export function stripsPanel(sides: readonly Side[], lead: Session, merged: Merge
       for (const strip of strips) strip.resize(Math.floor(scroll.clientHeight / strips.length) - 22);
       ruler.resize(strips[0]!.field.width);
     },
-    update: () => [...strips, ruler].forEach((one) => one.update()),
+    update: () => [...strips, ruler].forEach((part) => part.update()),
   };
 }

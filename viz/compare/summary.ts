@@ -55,9 +55,9 @@ const DIFFERENCES_NAMED = 4;
 const LONGEST_VALUE = 50;
 
 function differencesLine(differences: readonly SettingDifference[]): HTMLElement {
-  const named = differences.slice(0, DIFFERENCES_NAMED).map((one) => differenceText(one, LONGEST_VALUE));
+  const named = differences.slice(0, DIFFERENCES_NAMED).map((difference) => differenceText(difference, LONGEST_VALUE));
   const rest = differences.length > named.length ? `; and ${differences.length - named.length} more` : "";
-  const title = differences.map((one) => differenceText(one, Infinity)).join("\n");
+  const title = differences.map((difference) => differenceText(difference, Infinity)).join("\n");
   return h(
     "p",
     { class: "compare-settings", title },

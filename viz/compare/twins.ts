@@ -13,9 +13,9 @@ export const MOST_EVENTS = 200_000;
 
 const NONE = -1;
 
-const ends: ReadonlySet<EventKind> = new Set(["ok", "fail", "info"]);
+const completionKinds: ReadonlySet<EventKind> = new Set(["ok", "fail", "info"]);
 /** Fields that are ignored in comparing twins, because any earlier difference shifts them. */
-const numbers: ReadonlySet<string> = new Set([
+const ignoredFields: ReadonlySet<string> = new Set([
   "cause",
   "operation",
   "process",
@@ -30,23 +30,25 @@ const codeOf = (likeness: Likeness): number => likenesses.indexOf(likeness);
 
 /** Matches the events from `from` on, which is the first that differs. */
 export function twinsOf(a: EventLookup, b: EventLookup, from: number, most = MOST_EVENTS): Twins {
-  const [ofA, ofB] = [sideFor(a, from, most), sideFor(b, from, most)];
-  const waiting = new Map<string, number[]>();
-  const [kinA, kinB] = [
-    new Kinship(from, (event) => event),
-    new Kinship(from, (event) => ofB.twin[event - from] ?? NONE),
-  ];
+  const ofA = sideFor(a, from, most);
+  const ofB = sideFor(b, from, most);
+  const unmatchedInA = new Map<string, number[]>();
+  const keysA = new EventKeys(from, (event) => event);
+  const keysB = new EventKeys(from, (event) => ofB.twin[event - from] ?? NONE);
+
   for (let at = 0; at < ofA.twin.length; at += 1) {
-    const key = kinA.of(a.at(from + at) as TraceEvent) as string;
-    const others = waiting.get(key);
-    if (others === undefined) waiting.set(key, [from + at]);
+    const key = keysA.of(a.at(from + at) as TraceEvent) as string;
+    const others = unmatchedInA.get(key);
+    if (others === undefined) unmatchedInA.set(key, [from + at]);
     else others.push(from + at);
   }
-  for (const events of waiting.values()) events.reverse();
+  // Reversed, so that `pop` returns the earliest event.
+  for (const events of unmatchedInA.values()) events.reverse();
+
   for (let at = 0; at < ofB.twin.length; at += 1) {
     const event = b.at(from + at) as TraceEvent;
-    const key = kinB.of(event);
-    const twin = key === undefined ? undefined : waiting.get(key)?.pop();
+    const key = keysB.of(event);
+    const twin = key === undefined ? undefined : unmatchedInA.get(key)?.pop();
     if (twin === undefined) continue;
     ofB.twin[at] = twin;
     ofA.twin[twin - from] = from + at;
@@ -61,13 +63,14 @@ function sideFor({ count }: EventLookup, from: number, most: number): SideTwins 
 }
 
 function likenessOf(a: TraceEvent, b: TraceEvent): Likeness {
-  if (differingFields(a, b).some(({ field }) => !numbers.has(field))) return "changed";
+  if (differingFields(a, b).some(({ field }) => !ignoredFields.has(field))) return "changed";
   return a.time === b.time ? "same" : "moved";
 }
 
 /** Computes the key that identifies an event in both runs. Keys use the event numbers of the first run. */
-class Kinship {
+class EventKeys {
   readonly #from: number;
+  /** Translates an event's number to the first run's, or to `NONE` if it has no twin. */
   readonly #known: (event: number) => number;
   /** The invocation event of each operation that began after the runs diverged. */
   readonly #begun = new Map<number, number>();
@@ -85,15 +88,16 @@ class Kinship {
       // A client's invocations are matched in order, whatever they request.
       return `invoke ${node}`;
     }
-    if (ends.has(kind)) {
+    if (completionKinds.has(kind)) {
       const begin = this.#begun.get(operation);
       if (begin === undefined) return `end of ${operation}`;
       const known = this.#known(begin);
       return known === NONE ? undefined : `end from ${known}`;
     }
     // A scheduled fault is matched by its time, because others may have been added before it.
-    if (event.cause === NONE)
+    if (event.cause === NONE) {
       return kind === "fault" ? `fault ${name} ${event.time}` : `${kind} ${node} ${name} ${key}`;
+    }
     const cause = event.cause < this.#from ? event.cause : this.#known(event.cause);
     if (cause === NONE) return undefined;
     return kind === "deliver" || kind === "drop"

@@ -32,7 +32,7 @@ export class Chances {
   /** The error that ended the search, if any. */
   problem: string | undefined;
   readonly #asked: ChancesAsked;
-  readonly #shop: Workshop;
+  readonly #workshop: Workshop;
   readonly #runs: number;
   readonly #onChange: () => void;
   #pool: Pool | undefined;
@@ -41,7 +41,7 @@ export class Chances {
     this.#asked = asked;
     this.#runs = asked.runs ?? RUNS;
     this.most = MOMENTS * this.#runs;
-    this.#shop = shop;
+    this.#workshop = shop;
     this.#onChange = onChange;
   }
 
@@ -52,10 +52,11 @@ export class Chances {
   /** Starts or resumes the search. */
   async goOn(): Promise<void> {
     if (this.isRunning || this.isWhole) return;
-    const pool = (this.#pool = new Pool(this.#shop));
+    const pool = new Pool(this.#workshop);
+    this.#pool = pool;
     this.#onChange();
     try {
-      this.failed ??= await this.#runAgain(pool);
+      this.failed ??= await this.#reproduce(pool);
       if (this.failed !== undefined) await this.#search(this.failed, pool);
     } catch (error) {
       this.problem = error instanceof Error ? error.message : String(error);
@@ -70,16 +71,17 @@ export class Chances {
     this.#onChange();
   }
 
-  async #runAgain(pool: Pool): Promise<Known | undefined> {
+  async #reproduce(pool: Pool): Promise<Known | undefined> {
     const scenario = await this.#asked.scenario();
     if ("problem" in scenario) throw new Error(scenario.problem);
     const failed = await pool.do({ type: "trouble", scenario });
     if (failed === undefined) return undefined;
     if (typeof failed === "string") throw new Error(failed);
-    if (failed.before.digest !== this.#asked.digest)
+    if (failed.before.digest !== this.#asked.digest) {
       throw new Error(
         "Rerunning the scenario does not reproduce this trace. Splitbrain or the protocol has changed since it was recorded.",
       );
+    }
     this.found = chancesAtFirst(failed.trouble.atNs ?? failed.before.virtualTimeNs, this.#runs);
     return { ...failed, scenario };
   }

@@ -1,4 +1,7 @@
-/** A text field for a scenario, with line numbers, syntax colours and error marks. */
+/**
+ * A text field for a scenario, with line numbers, syntax colours and error marks. A plain `<textarea>` handles the
+ * editing. The colours and marks are drawn on a copy behind it, for the visible lines only.
+ */
 import type { Diagnostic } from "../../sim/scenario/reading/diagnostics.ts";
 import { h, withCode } from "../dom.ts";
 import { Completion } from "./completion.ts";
@@ -15,8 +18,8 @@ export class Editor {
   readonly #gutter = h("div", { class: "editor-gutter", "aria-hidden": "true" });
   /** The coloured copy of the visible lines. It lies behind the field, whose own text is transparent. */
   readonly #lines = h("div", { class: "editor-lines", "aria-hidden": "true" });
-  readonly #names: Completion;
-  #mistakes: readonly Diagnostic[] = [];
+  readonly #completion: Completion;
+  #errors: readonly Diagnostic[] = [];
   #text: readonly string[] = [""];
 
   /** `complete` returns the completions at an offset. */
@@ -30,25 +33,28 @@ export class Editor {
       wrap: "off",
       "aria-label": "Scenario text",
     });
+
     this.field.addEventListener("input", (event) => {
-      this.#keepMistakes();
-      this.#read();
+      this.#keepOtherErrors();
+      this.#splitLines();
       onInput();
-      if (event instanceof InputEvent && event.inputType === "insertText") this.#names.ask();
+      if (event instanceof InputEvent && event.inputType === "insertText") this.#completion.ask();
     });
     this.field.addEventListener("scroll", () => this.draw());
-    this.field.addEventListener("keydown", (event) => this.#key(event));
-    this.#names = new Completion(
+    this.field.addEventListener("keydown", (event) => this.#onKey(event));
+
+    this.#completion = new Completion(
       this.field,
       complete,
       (from, to, words) => this.replace(from, to, words),
       (list, at) => this.#placeBelow(list, at),
     );
+
     this.element = h(
       "div",
       { class: "editor" },
       this.#gutter,
-      h("div", { class: "editor-pane" }, this.#lines, this.field, this.#names.element),
+      h("div", { class: "editor-pane" }, this.#lines, this.field, this.#completion.element),
     );
     new ResizeObserver(() => this.draw()).observe(this.field);
   }
@@ -62,30 +68,31 @@ export class Editor {
     this.field.value = text;
     this.field.setSelectionRange(0, 0);
     this.field.scrollTo(0, 0);
-    this.#mistakes = [];
-    this.#read();
+    this.#errors = [];
+    this.#splitLines();
   }
 
-  show(mistakes: readonly Diagnostic[]): void {
-    this.#mistakes = mistakes;
-    this.field.setAttribute("aria-invalid", String(mistakes.length > 0));
+  show(errors: readonly Diagnostic[]): void {
+    this.#errors = errors;
+    this.field.setAttribute("aria-invalid", String(errors.length > 0));
     this.draw();
   }
 
   /** Moves the cursor to an error. */
-  goTo(mistake: Diagnostic): void {
+  goTo(error: Diagnostic): void {
     this.field.focus();
-    this.field.setSelectionRange(...this.#rangeOf(mistake));
-    this.field.scrollTop = Math.max(0, (mistake.line - 1) * LINE_HEIGHT - this.field.clientHeight / 2);
+    this.field.setSelectionRange(...this.#rangeOf(error));
+    this.field.scrollTop = Math.max(0, (error.line - 1) * LINE_HEIGHT - this.field.clientHeight / 2);
   }
 
   /** Applies an error's suggested replacement. */
-  correct(mistake: Diagnostic, meant: string): void {
-    this.replace(...this.#rangeOf(mistake), meant);
+  correct(error: Diagnostic, replacement: string): void {
+    this.replace(...this.#rangeOf(error), replacement);
   }
 
+  /** An error's offsets in the text. Its line and column count from 1. */
   #rangeOf({ line, column, length = 1 }: Diagnostic): [from: number, to: number] {
-    const from = this.#text.slice(0, line - 1).reduce((sum, one) => sum + one.length + 1, 0) + column - 1;
+    const from = this.#text.slice(0, line - 1).reduce((sum, text) => sum + text.length + 1, 0) + column - 1;
     return [from, from + length];
   }
 
@@ -100,22 +107,24 @@ export class Editor {
   }
 
   /** Keeps the error marks of the other lines until the text has been validated again. */
-  #keepMistakes(): void {
+  #keepOtherErrors(): void {
     const { selectionStart, value } = this.field;
     const lines = value.split("\n").length;
     const current = value.slice(0, selectionStart).split("\n").length;
-    this.#mistakes = lines === this.#text.length ? this.#mistakes.filter(({ line }) => line !== current) : [];
+    this.#errors = lines === this.#text.length ? this.#errors.filter(({ line }) => line !== current) : [];
   }
 
-  #read(): void {
+  #splitLines(): void {
     this.#text = this.field.value.split("\n");
     this.draw();
   }
 
   /** Enter keeps the current line's indentation. */
-  #key(event: KeyboardEvent): void {
-    if (this.#names.key(event)) return event.preventDefault();
-    if (event.key !== "Enter" || event.ctrlKey || event.metaKey || event.isComposing) return;
+  #onKey(event: KeyboardEvent): void {
+    if (this.#completion.key(event)) return event.preventDefault();
+    if (event.key !== "Enter" || event.isComposing) return;
+    if (event.ctrlKey || event.metaKey) return;
+
     const { selectionStart, selectionEnd, value } = this.field;
     const line = value.slice(value.lastIndexOf("\n", selectionStart - 1) + 1, selectionStart);
     const [indent = ""] = /^ */.exec(line) ?? [];
@@ -127,7 +136,8 @@ export class Editor {
   /** Places the completion list below the cursor, or above it if there is no room. */
   #placeBelow(list: HTMLElement, at: number): void {
     const before = this.field.value.slice(0, at).split("\n");
-    const [top, column] = [before.length * LINE_HEIGHT - this.field.scrollTop, before.at(-1)?.length ?? 0];
+    const top = before.length * LINE_HEIGHT - this.field.scrollTop;
+    const column = before.at(-1)?.length ?? 0;
     const isAbove = top + list.offsetHeight + MARGIN > this.field.clientHeight && top > list.offsetHeight + LINE_HEIGHT;
     list.style.top = `${MARGIN + (isAbove ? top - LINE_HEIGHT - list.offsetHeight : top)}px`;
     list.style.left = `calc(${-this.field.scrollLeft}px + ${column}ch)`;
@@ -137,8 +147,9 @@ export class Editor {
     const { scrollTop, scrollLeft, clientHeight } = this.field;
     const first = Math.floor(scrollTop / LINE_HEIGHT);
     const lines = this.#text.slice(first, first + Math.ceil(clientHeight / LINE_HEIGHT) + 1);
-    const ofLine = (at: number): readonly Diagnostic[] => this.#mistakes.filter(({ line }) => line === first + at + 1);
+    const ofLine = (at: number): readonly Diagnostic[] => this.#errors.filter(({ line }) => line === first + at + 1);
     const shift = `translate(0, ${first * LINE_HEIGHT - scrollTop}px)`;
+
     this.#gutter.replaceChildren(
       h(
         "div",
@@ -146,6 +157,7 @@ export class Editor {
         ...lines.map((_, at) => h("div", { class: ofLine(at).length > 0 ? "is-wrong" : "" }, String(first + at + 1))),
       ),
     );
+
     this.#lines.replaceChildren(
       h(
         "div",
@@ -157,11 +169,11 @@ export class Editor {
   }
 }
 
-function drawnLine(line: string, mistakes: readonly Diagnostic[]): HTMLElement {
-  const marks = mistakes.map(({ column, length = 1 }) =>
+function drawnLine(line: string, errors: readonly Diagnostic[]): HTMLElement {
+  const marks = errors.map(({ column, length = 1 }) =>
     h("i", { class: "editor-wrong", style: `left:${column - 1}ch;width:${Math.max(1, length)}ch` }),
   );
-  const [first] = mistakes;
+  const [first] = errors;
   const errorLabel = first !== undefined && h("span", { class: "editor-told" }, ...withCode(first.message));
   return h(
     "div",

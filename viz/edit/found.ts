@@ -34,7 +34,7 @@ export class Found {
     for (const kind of kinds) {
       const { count, seeds, more, known } = this.#shown.get(kind.key) ?? this.#add(kind);
       setText(count, ` ${countOf(kind.seeds.length, "seed")}`);
-      for (const seed of kind.seeds.filter((one) => !known.has(one)).slice(0, MOST_SEEDS - known.size)) {
+      for (const seed of kind.seeds.filter((candidate) => !known.has(candidate)).slice(0, MOST_SEEDS - known.size)) {
         known.add(seed);
         const next = [...seeds.children].find(({ textContent }) => Number(textContent) > seed);
         seeds.insertBefore(
@@ -57,7 +57,9 @@ export class Found {
   }
 
   #add({ key, name, message }: Kind): Shown {
-    const [count, seeds, more] = [h("span"), h("div", { class: "hunt-seeds" }), h("p")];
+    const count = h("span");
+    const seeds = h("div", { class: "hunt-seeds" });
+    const more = h("p");
     const shown = {
       element: h("section", { class: "hunt-kind" }, h("h4", {}, name, count), h("p", {}, message), seeds, more),
       count,

@@ -1,10 +1,11 @@
-/** What a line of a scenario is made of, for its colours. */
+/** Splits a line of a scenario into pieces for syntax colouring. */
 
 export interface Piece {
   readonly kind: "key" | "text" | "comment" | "plain";
   readonly words: string;
 }
 
+/** Its groups are a quoted string, a comment and a key. */
 const PIECES = /("(?:[^"\\]|\\.)*"|'(?:[^']|'')*')|((?<=^|\s)#.*)|((?<=^\s*(?:- +)*|[{,]\s*)[\w./-]+(?=:(?:\s|$)))/g;
 
 export function piecesOf(line: string): readonly Piece[] {
@@ -12,10 +13,11 @@ export function piecesOf(line: string): readonly Piece[] {
   let at = 0;
   for (const found of line.matchAll(PIECES)) {
     if (found.index > at) pieces.push({ kind: "plain", words: line.slice(at, found.index) });
-    pieces.push({
-      kind: found[1] !== undefined ? "text" : found[2] !== undefined ? "comment" : "key",
-      words: found[0],
-    });
+
+    let kind: Piece["kind"] = "key";
+    if (found[1] !== undefined) kind = "text";
+    else if (found[2] !== undefined) kind = "comment";
+    pieces.push({ kind, words: found[0] });
     at = found.index + found[0].length;
   }
   if (at < line.length) pieces.push({ kind: "plain", words: line.slice(at) });

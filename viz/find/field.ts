@@ -1,4 +1,7 @@
-/** The input for a filter or a jump target. It completes words, and reports errors as the user types. */
+/**
+ * The input for a filter (`node:n1`) or a jump target (`#412`, `7.3s`). It suggests completions and reports errors as
+ * the user types. A filter applies at once, and a jump happens on Enter.
+ */
 import { h, iconButton, setAttribute } from "../dom.ts";
 import type { View } from "../view.ts";
 import { suggestionsFor, type Suggestion } from "./suggest.ts";
@@ -15,8 +18,8 @@ export class FindField {
     hidden: true,
   });
   readonly #input: HTMLInputElement;
-  readonly #clear = iconButton("cross", "Clear the filter", "", () => this.#empty());
-  #offered: readonly Suggestion[] = [];
+  readonly #clear = iconButton("cross", "Clear the filter", "", () => this.#clearInput());
+  #suggestions: readonly Suggestion[] = [];
   /** The index of the highlighted suggestion, or -1. */
   #chosen = -1;
   /** The filter before the user began to type what may become a time. */
@@ -36,10 +39,10 @@ export class FindField {
       "aria-expanded": "false",
       "aria-controls": this.#list.id,
       "aria-autocomplete": "list",
-      input: () => this.#written(),
-      focus: () => this.#focused(),
+      input: () => this.#onInput(),
+      focus: () => this.#onFocus(),
       blur: () => this.#close(),
-      keydown: (event: KeyboardEvent) => this.#key(event),
+      keydown: (event: KeyboardEvent) => this.#onKey(event),
     });
     this.element = h("div", { class: "find-field" }, this.#input, this.#clear, this.#list);
   }
@@ -47,50 +50,45 @@ export class FindField {
   /** Synchronizes the input with the filter, which other controls can change. */
   update(): void {
     const { filter } = this.#view.find;
-    if (
-      document.activeElement !== this.#input &&
-      targetOf(this.#input.value) === undefined &&
-      this.#input.value !== filter.text
-    )
-      this.#input.value = filter.text;
+    const holdsFilter = document.activeElement !== this.#input && targetOf(this.#input.value) === undefined;
+    if (holdsFilter && this.#input.value !== filter.text) this.#input.value = filter.text;
     this.#clear.hidden = this.#input.value === "";
     setAttribute(this.#input, "aria-invalid", filter.problem === undefined ? undefined : "true");
   }
 
-  #focused(): void {
+  #onFocus(): void {
     const { filter } = this.#view.find;
     this.#filterBeforeTarget = beginsLikeTarget(filter.text) ? "" : filter.text;
     filter.learn();
-    this.#offer();
+    this.#suggest();
   }
 
-  #written(): void {
+  #onInput(): void {
     const { value } = this.#input;
     const { filter } = this.#view.find;
     if (!beginsLikeTarget(value)) this.#filterBeforeTarget = value;
 
     // `7.3` is a filter, but only until it becomes `7.3s`.
     filter.write(isJump(value) ? this.#filterBeforeTarget : value);
-    this.#offer();
+    this.#suggest();
   }
 
   /** Updates the suggestions. After a complete word they would hide the results, so they appear only if `isAsked`. */
-  #offer(isAsked = false): void {
+  #suggest(isAsked = false): void {
     const { value } = this.#input;
     this.#chosen = -1;
-    this.#offered =
-      value.startsWith("#") || (!isAsked && /\S\s+$/.test(value))
-        ? []
-        : suggestionsFor(value, this.#input.selectionStart ?? value.length, this.#view.find.filter.vocabulary);
-    this.#list.replaceChildren(...this.#offered.map((one, at) => this.#option(one, at)));
-    this.#show(this.#offered.length > 0);
+    const isSuppressed = value.startsWith("#") || (!isAsked && /\S\s+$/.test(value));
+    const caret = this.#input.selectionStart ?? value.length;
+    this.#suggestions = isSuppressed ? [] : suggestionsFor(value, caret, this.#view.find.filter.vocabulary);
+    this.#list.replaceChildren(...this.#suggestions.map((suggestion, at) => this.#option(suggestion, at)));
+    this.#show(this.#suggestions.length > 0);
   }
 
-  #option(one: Suggestion, at: number): HTMLElement {
+  #option(suggestion: Suggestion, at: number): HTMLElement {
     const take = (event: Event): void => {
       // The field keeps the focus.
       event.preventDefault();
-      this.#take(one);
+      this.#accept(suggestion);
     };
     return h(
       "div",
@@ -101,8 +99,8 @@ export class FindField {
         "aria-selected": "false",
         pointerdown: take,
       },
-      h("strong", {}, one.word),
-      h("span", {}, one.about),
+      h("strong", {}, suggestion.word),
+      h("span", {}, suggestion.about),
     );
   }
 
@@ -113,21 +111,24 @@ export class FindField {
   }
 
   #close(): void {
-    this.#offered = [];
+    this.#suggestions = [];
     this.#chosen = -1;
     this.#show(false);
   }
 
-  #take({ text, caret }: Suggestion): void {
+  #accept({ text, caret }: Suggestion): void {
     this.#input.value = text;
     this.#input.setSelectionRange(caret, caret);
-    this.#written();
+    this.#onInput();
   }
 
+  /** Moves the highlight, wrapping around. If none is highlighted, Up goes to the last suggestion. */
   #choose(by: 1 | -1): void {
-    if (this.#offered.length === 0) return this.#offer(true);
-    this.#chosen =
-      (this.#chosen + by + this.#offered.length + (this.#chosen < 0 && by < 0 ? 1 : 0)) % this.#offered.length;
+    if (this.#suggestions.length === 0) return this.#suggest(true);
+
+    const count = this.#suggestions.length;
+    const from = this.#chosen < 0 && by < 0 ? 0 : this.#chosen;
+    this.#chosen = (from + by + count) % count;
     [...this.#list.children].forEach((option, at) =>
       setAttribute(option, "aria-selected", String(at === this.#chosen)),
     );
@@ -135,46 +136,50 @@ export class FindField {
     setAttribute(this.#input, "aria-activedescendant", `${this.#list.id}-${this.#chosen}`);
   }
 
-  #key(event: KeyboardEvent): void {
-    const action = this.#keys[event.key];
-    if (action === undefined || event.ctrlKey || event.metaKey || event.altKey || event.isComposing) return;
+  #onKey(event: KeyboardEvent): void {
+    const action = this.#keyHandlers[event.key];
+    const hasModifier = event.ctrlKey || event.metaKey || event.altKey;
+    if (action === undefined || hasModifier || event.isComposing) return;
     if (action(event) !== false) event.preventDefault();
   }
 
-  readonly #keys: { readonly [key: string]: (event: KeyboardEvent) => void | false } = {
+  /** A handler returns false to leave the key to the browser. */
+  readonly #keyHandlers: { readonly [key: string]: (event: KeyboardEvent) => void | false } = {
     ArrowDown: () => this.#choose(1),
     ArrowUp: () => this.#choose(-1),
     Tab: ({ shiftKey }) => {
       const offer = this.#completion;
       if (offer === undefined || shiftKey) return false;
-      this.#take(offer);
+      this.#accept(offer);
     },
     Enter: ({ shiftKey }) => this.#enter(shiftKey ? -1 : 1),
     Escape: () => (this.#list.hidden ? this.#input.blur() : this.#close()),
   };
 
-  #empty(): void {
+  #clearInput(): void {
     this.#input.value = "";
-    this.#written();
+    this.#onInput();
     this.#input.blur();
     this.#close();
   }
 
   /** The highlighted suggestion, or else the first for an incomplete word. */
   get #completion(): Suggestion | undefined {
-    return this.#offered[this.#chosen] ?? (this.#view.find.filter.isUnfinished ? this.#offered[0] : undefined);
+    return this.#suggestions[this.#chosen] ?? (this.#view.find.filter.isUnfinished ? this.#suggestions[0] : undefined);
   }
 
   /** Accepts a suggestion, or jumps to the typed target, or else to the next match. */
   #enter(by: 1 | -1): void {
     const offer = this.#completion;
-    if (offer !== undefined) return this.#take(offer);
+    if (offer !== undefined) return this.#accept(offer);
+
     const { value } = this.#input;
     const { find } = this.#view;
     if (!isJump(value)) {
       this.#close();
       return find.goToMatch(by);
     }
+
     const problem = find.goToTarget(value);
     find.filter.problem = problem;
     this.#view.session.onChange();

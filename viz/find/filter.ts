@@ -1,4 +1,7 @@
-/** The filter of a run as the page holds it: its words, and which events they leave. The worker searches. */
+/**
+ * The page's side of a run's event filter: its text, and which events it shows. The worker searches the run piece by
+ * piece, and this class collects the results. An event is shown if it matches, or is a neighbour of a match.
+ */
 import { eventKinds } from "../../sim/trace/event.ts";
 import type { Link } from "../model/link.ts";
 import type { Run } from "../model/run.ts";
@@ -10,18 +13,18 @@ import { withIds } from "../labels.ts";
 /** How many events around each match can be kept. */
 export const neighbourhoods = [0, 3, 20] as const;
 
-/** While a search goes on, what it has found is drawn this often. */
-const TELL_MS = 250;
+/** During a search, its results are drawn at most this often. */
+const REDRAW_MS = 250;
 
 export class Filter {
-  /** As it stands in the field. */
+  /** The text of the input field. */
   text = "";
   problem: string | undefined;
-  /** The last word may still become one that the run has. */
+  /** The last word is incomplete, and may still become valid. */
   isUnfinished = false;
   neighbours = 0;
   vocabulary: Vocabulary;
-  /** The number of the search; 0: nothing is looked for, and all events are shown. */
+  /** The number of the current search, or 0 if there is none and all events are shown. */
   search = 0;
   /** How much of the run has been searched, from 0 to 1. */
   share = 1;
@@ -34,29 +37,28 @@ export class Filter {
   #words: readonly Word[] = [];
   #matches = new Bits(0);
   #shown = new Bits(0);
-  #isLearning = false;
-  #toldAt = 0;
-  #finding: Promise<void> | undefined;
+  #isVocabularyRequested = false;
+  #redrawnAt = 0;
+  #searching: Promise<void> | undefined;
 
   constructor(run: Run, link: Pick<Link, "find">, onChange: () => void) {
     this.#run = run;
     this.#link = link;
     this.#onChange = onChange;
+
     const terms = [...new Set(run.story.spans.flat().map(({ term }) => term))]
       .filter((term) => term >= 0)
       .sort((a, b) => a - b);
-    const [all, some] = [
-      (values: readonly string[]) => ({ values, isWhole: true }),
-      (values: readonly string[]) => ({ values, isWhole: false }),
-    ];
+    const complete = (values: readonly string[]) => ({ values, isWhole: true });
+    const partial = (values: readonly string[]) => ({ values, isWhole: false });
     this.vocabulary = {
-      node: all(run.endpoints),
-      from: all(run.endpoints),
-      to: all(run.endpoints),
-      kind: all(eventKinds),
-      term: all(terms.map(String)),
-      type: some(run.story.messageTypes.map(({ name }) => name)),
-      key: some([]),
+      node: complete(run.endpoints),
+      from: complete(run.endpoints),
+      to: complete(run.endpoints),
+      kind: complete(eventKinds),
+      term: complete(terms.map(String)),
+      type: partial(run.story.messageTypes.map(({ name }) => name)),
+      key: partial([]),
     };
   }
 
@@ -64,22 +66,22 @@ export class Filter {
     return this.search !== 0;
   }
 
-  /** Events that it hides, of those that have been searched. */
+  /** How many of the events searched so far are hidden. */
   get hiddenCount(): number {
     return Math.max(0, Math.round(this.#run.count * this.share) - this.shownCount);
   }
 
-  /** Reads what the events of the run are called, so that words can be completed, and wrong ones told. */
+  /** Starts to load the run's kinds, types and keys, so that words can be completed and unknown ones reported. */
   learn(): void {
-    if (this.#isLearning) return;
-    this.#isLearning = true;
-    void this.#learn();
+    if (this.#isVocabularyRequested) return;
+    this.#isVocabularyRequested = true;
+    void this.#loadVocabulary();
   }
 
-  async #learn(): Promise<void> {
+  async #loadVocabulary(): Promise<void> {
     for (let share = 0; share < 1;) {
-      // Whoever searches comes first.
-      await this.#finding;
+      // A search in progress has priority.
+      await this.#searching;
       const { isWhole, keys, kinds, types, ...piece } = await this.#link.find({ ask: "words" });
       share = piece.share;
       this.vocabulary = {
@@ -89,64 +91,71 @@ export class Filter {
         key: { values: keys, isWhole },
       };
     }
-    this.#read();
+    this.#parse();
     this.#onChange();
   }
 
-  /** Searches at once where the words say something new. */
+  /** Sets the text, and starts a search if its words have changed. */
   write(text: string): void {
     if (text === this.text) return;
     this.text = text;
     if (text !== "") this.learn();
-    this.#read();
+    this.#parse();
     this.#onChange();
   }
 
   keepNeighbours(neighbours: number): void {
     this.neighbours = neighbours;
-    this.#begin();
+    this.#startSearch();
     this.#onChange();
   }
 
-  #read(): void {
+  #parse(): void {
     const reading: Reading = readQuery(withIds(this.text), this.vocabulary);
     this.problem = reading.type === "wrong" ? reading.message : undefined;
     this.isUnfinished = reading.type === "unfinished";
-    // While a word is written, what was looked for last stays.
+    // While the text is incomplete or invalid, the previous search stays.
     if (reading.type !== "query" || JSON.stringify(reading.words) === JSON.stringify(this.#words)) return;
     this.#words = reading.words;
-    this.#begin();
+    this.#startSearch();
   }
 
-  #begin(): void {
-    this.matchCount = this.shownCount = 0;
+  #startSearch(): void {
+    this.matchCount = 0;
+    this.shownCount = 0;
     this.share = 1;
     this.search = 0;
     if (this.#words.length === 0) return;
+
     this.search = ++this.#searches;
     this.share = 0;
-    [this.#matches, this.#shown] = [new Bits(this.#run.count), new Bits(this.#run.count)];
-    this.#finding = this.#find(this.search);
+    this.#matches = new Bits(this.#run.count);
+    this.#shown = new Bits(this.#run.count);
+    this.#searching = this.#find(this.search);
   }
 
+  /** Collects the results piece by piece, until the run has been searched or a newer search has begun. */
   async #find(search: number): Promise<void> {
     const sought = { words: this.#words.map((word) => this.#sought(word)), neighbours: this.neighbours };
     while (this.search === search && this.share < 1) {
       const { matches, neighbours, share } = await this.#link.find({ ask: "matches", search, sought });
       if (this.search !== search) return;
+
       for (const event of matches) this.#matches.add(event);
-      for (const event of [matches, neighbours]) for (const one of event) this.#shown.add(one);
+      for (const events of [matches, neighbours]) for (const event of events) this.#shown.add(event);
       this.matchCount += matches.length;
       this.shownCount += matches.length + neighbours.length;
       this.share = share;
-      // To draw a long run takes longer than to search a piece of it.
+
+      // Drawing a long run takes longer than searching a piece of it.
       const now = performance.now();
-      if (share < 1 && now - this.#toldAt < TELL_MS) continue;
-      this.#toldAt = now;
+      if (share < 1 && now - this.#redrawnAt < REDRAW_MS) continue;
+      this.#redrawnAt = now;
       this.#onChange();
     }
   }
 
+  /** Adds what the worker needs for a word: the events of a node's faults, or the spans of a term. */
   #sought(word: Word): SoughtWord {
     const { endpoints, story } = this.#run;
     if (word.field === "node") {
@@ -160,7 +169,7 @@ export class Filter {
     return { ...word, spans: spans.map(({ node, from, until }) => [node, from, until]) };
   }
 
-  /** A match, or one of its neighbours. */
+  /** Whether an event is shown: there is no filter, or it is a match or a neighbour of one. */
   shows(event: number): boolean {
     return !this.isOn || this.#shown.has(event);
   }
@@ -175,7 +184,7 @@ export class Filter {
     return by > 0 ? this.#matches.next(event + 1) : this.#matches.previous(event - 1);
   }
 
-  /** The nearest event from here on, or from here back, that is shown; -1 where there is none. */
+  /** The nearest shown event in a direction, starting with `event` itself, or -1. */
   shownFrom(event: number, by: 1 | -1): number {
     if (event < 0 || event >= this.#run.count) return -1;
     if (!this.isOn) return event;

@@ -31,14 +31,10 @@ export class LitWay {
       if (asked !== this.#asked) return false;
       this.steps = way.steps;
       this.to = way.to ?? "";
-      this.problem =
-        way.share < 1
-          ? `Reading the run: ${Math.floor(100 * way.share)}%`
-          : way.steps.length > 0
-            ? undefined
-            : way.to === undefined
-              ? "This run has no violation or outage to trace"
-              : `No causal path leads from a fault to this failure: ${way.to}`;
+      if (way.share < 1) this.problem = `Reading the run: ${Math.floor(100 * way.share)}%`;
+      else if (way.steps.length > 0) this.problem = undefined;
+      else if (way.to === undefined) this.problem = "This run has no violation or outage to trace";
+      else this.problem = `No causal path leads from a fault to this failure: ${way.to}`;
       this.#onChange();
       if (way.share === 1) return this.isLit;
     }

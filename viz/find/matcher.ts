@@ -1,4 +1,4 @@
-/** Tests whether an event matches a search. */
+/** Tests whether an event matches a search. Each word of the search becomes a test, and all tests must pass. */
 import { describeEvent, type Words } from "../../sim/explain/event.ts";
 import type { TraceEvent, TraceHeader } from "../../sim/trace/event.ts";
 import type { Sought, SoughtWord } from "./wire.ts";
@@ -16,24 +16,28 @@ export function matcherOf({ words }: Sought, header: TraceHeader, inWords: Words
   const endpoints = [...header.nodes, ...header.clients];
   // Test text last, because describing an event is slowest.
   const sorted = [...words].sort((a, b) => Number(a.field === "text") - Number(b.field === "text"));
+  // The latest event's description is cached, because several text words may need it.
   let sentence: { readonly id: number; readonly text: string } | undefined;
   const sentenceOf = (event: TraceEvent): string => {
-    if (sentence?.id !== event.id)
+    if (sentence?.id !== event.id) {
       sentence = { id: event.id, text: describeEvent(event, header, inWords).toLowerCase() };
+    }
     return sentence.text;
   };
+
   const tests = sorted.map((word): Test => {
     const test = testOf(word, endpoints, sentenceOf);
     return word.isNot ? (event) => !test(event) : test;
   });
-  const keyed = tests.filter((_, at) => sorted[at]?.field === "key");
+  const keyTests = tests.filter((_, at) => sorted[at]?.field === "key");
   return (event) => {
     // Tests of keys remember operations, so they must not be short-circuited.
-    const isKeyed = keyed.map((test) => test(event)).every(Boolean);
-    return isKeyed && tests.every((test) => keyed.includes(test) || test(event));
+    const matchesKeys = keyTests.map((test) => test(event)).every(Boolean);
+    return matchesKeys && tests.every((test) => keyTests.includes(test) || test(event));
   };
 }
 
+/** The test for one word, without its negation. */
 function testOf(word: SoughtWord, endpoints: readonly string[], sentenceOf: (event: TraceEvent) => string): Test {
   const { field, spans = [] } = word;
   const faults = new Set(word.faults);
@@ -51,7 +55,7 @@ function testOf(word: SoughtWord, endpoints: readonly string[], sentenceOf: (eve
     case "type":
       return ({ name }) => values.has(name);
     case "term":
-      return ({ id, node }) => spans.some(([of, from, until]) => of === node && from <= id && id < until);
+      return ({ id, node }) => spans.some(([spanNode, from, until]) => spanNode === node && from <= id && id < until);
     case "key":
       return testOfKeys(values);
     case "text": {
@@ -63,10 +67,13 @@ function testOf(word: SoughtWord, endpoints: readonly string[], sentenceOf: (eve
 
 /** Matches the operations on these keys, and all events that belong to them. */
 function testOfKeys(keys: ReadonlySet<string>): Test {
-  const meant = new Set<number>();
+  const matchingOperations = new Set<number>();
   return ({ data, key, kind, operation }) => {
-    if (kind === "invoke" && (keys.has(key) || keysOf(data).some((one) => keys.has(one)))) meant.add(operation);
-    return operation >= 0 && meant.has(operation);
+    if (kind === "invoke") {
+      const usesKey = keys.has(key) || keysOf(data).some((name) => keys.has(name));
+      if (usesKey) matchingOperations.add(operation);
+    }
+    return operation >= 0 && matchingOperations.has(operation);
   };
 }
 

@@ -12,6 +12,7 @@ import type { View } from "../view.ts";
 import { hiddenText } from "./bars.ts";
 import { type MarkColumns, type Marks, PARTS } from "./wire.ts";
 
+/** A pointer within this many pixels of a mark selects it. */
 const REACH = 9;
 
 interface Asked {
@@ -49,11 +50,13 @@ export class MatchPainter {
     const { filter } = this.#view.find;
     this.#places = [];
     if (!filter.isOn) return undefined;
+
     const asked = { search: filter.search, from: picture.firstEvent, to: picture.lastEvent, shown: filter.shownCount };
     const key = Object.values(asked).join(" ");
     if (key !== this.#asked) this.#latest.want(asked);
     this.#asked = key;
-    if (this.#marks?.marks !== undefined) this.#paintWays(picture, this.#marks.marks);
+
+    if (this.#marks?.marks !== undefined) this.#paintMessageLines(picture, this.#marks.marks);
     else if (this.#marks?.counts !== undefined) paintCounts(picture, this.#marks as Marks & { counts: Float32Array });
     return { events: this.#marks?.count ?? 0, messages: 0, isBinned: this.#marks?.counts !== undefined };
   }
@@ -67,21 +70,22 @@ export class MatchPainter {
   at(x: number, y: number): number | undefined {
     const near = this.#places
       .map((place) => ({ event: place.event, far: Math.hypot(place.x - x, place.y - y) }))
-      .filter(({ far }) => far <= REACH);
+      .filter(({ far: distance }) => distance <= REACH);
     return near.sort((a, b) => a.far - b.far)[0]?.event;
   }
 
-  #paintWays(picture: Picture, marks: MarkColumns): void {
+  /** Paints each match's message line, and records the match's position for `paintDots` and `at`. */
+  #paintMessageLines(picture: Picture, marks: MarkColumns): void {
     const { context } = picture;
     context.globalAlpha = Math.min(1, Math.max(0.35, 300 / Math.max(1, marks.event.length)));
     context.lineWidth = 1.15;
     marks.event.forEach((event, at) => {
       const x = picture.xOf(event);
-      const y = heightOf(picture, event, marks.node[at] as number);
+      const y = markY(picture, event, marks.node[at] as number);
       if (y === undefined) return;
       const token = colorOf(this.#view, marks, at);
       context.strokeStyle = picture.color(token);
-      paintWay(picture, marks, at, x, y);
+      paintMessageLine(picture, marks, at, x, y);
       this.#places.push({ event, x, y, token });
     });
     context.globalAlpha = 1;
@@ -104,7 +108,7 @@ export class MatchPainter {
 }
 
 /** Paints the line to the other end of an event's message. */
-function paintWay(picture: Picture, marks: MarkColumns, at: number, x: number, y: number): void {
+function paintMessageLine(picture: Picture, marks: MarkColumns, at: number, x: number, y: number): void {
   const other = marks.other[at] as number;
   const end = laneY(picture, marks.peer[at] as number);
   if (other < 0 || (marks.peer[at] as number) < 0 || end === undefined) return;
@@ -115,7 +119,7 @@ function paintWay(picture: Picture, marks: MarkColumns, at: number, x: number, y
   context.stroke();
 }
 
-function heightOf(picture: Picture, event: number, node: number): number | undefined {
+function markY(picture: Picture, event: number, node: number): number | undefined {
   const fault = picture.view.run.faultOf(event);
   if (fault < 0) return node < 0 ? undefined : laneY(picture, node);
   const { top, height } = faultBand(picture.lanes, fault);
@@ -123,10 +127,13 @@ function heightOf(picture: Picture, event: number, node: number): number | undef
 }
 
 function colorOf({ palette }: View, marks: MarkColumns, at: number): string {
-  const [kind, node, peer] = [eventKinds[marks.kind[at] as number], marks.node[at] as number, marks.peer[at] as number];
-  if (kind === "drop" || kind === "fail" || kind === "crash" || kind === "diskError" || kind === "damage")
-    return "--bad";
+  const kind = eventKinds[marks.kind[at] as number];
+  const node = marks.node[at] as number;
+  const peer = marks.peer[at] as number;
+  const isFailure = kind === "drop" || kind === "fail" || kind === "crash" || kind === "diskError" || kind === "damage";
+  if (isFailure) return "--bad";
   if (peer < 0) return "--ink-2";
+
   const isLeaving = kind === "send" || kind === "duplicate" || kind === "corrupt" || kind === "wait";
   return palette.styleOf(
     marks.names[marks.name[at] as number] as string,
@@ -139,18 +146,20 @@ function colorOf({ palette }: View, marks: MarkColumns, at: number): string {
 function paintCounts(picture: Picture, { counts, from, to }: Marks & { readonly counts: Float32Array }): void {
   const { context, lanes } = picture;
   // Scale by the 95th percentile, so that one spike does not flatten the rest.
-  const some = counts.filter((count) => count > 0).sort();
-  const most = Math.max(1, some[Math.floor(some.length * 0.95)] ?? 1);
+  const sortedCounts = counts.filter((count) => count > 0).sort();
+  const most = Math.max(1, sortedCounts[Math.floor(sortedCounts.length * 0.95)] ?? 1);
   const eventOf = (part: number): number => Math.min(to, Math.floor(from + ((to - from + 1) * part) / PARTS));
+
   context.fillStyle = picture.color("--accent");
   context.globalAlpha = 0.6;
   context.beginPath();
   for (let part = 0; part < PARTS; part += 1) {
-    const [left, right] = [picture.xOf(eventOf(part)), picture.xOf(eventOf(part + 1))];
+    const left = picture.xOf(eventOf(part));
+    const right = picture.xOf(eventOf(part + 1));
     lanes.nodes.forEach(({ top, height }, node) => {
       const count = counts[node * PARTS + part] as number;
-      const high = Math.min(1, Math.sqrt(count / most)) * (height / 2 - 5);
-      if (count > 0) context.rect(left, top + height - 1 - high, Math.max(1, right - left), high);
+      const barHeight = Math.min(1, Math.sqrt(count / most)) * (height / 2 - 5);
+      if (count > 0) context.rect(left, top + height - 1 - barHeight, Math.max(1, right - left), barHeight);
     });
   }
   context.fill();

@@ -1,6 +1,6 @@
 /**
- * The few words by which events are filtered: `node:n1 type:AppendEntries -kind:timer "term 3"`. All of them have to hold; of
- * several values after one colon, separated by commas, one is enough.
+ * Parses an event filter, such as `node:n1 type:AppendEntries -kind:timer "term 3"`. An event must match every word.
+ * A word with several values, such as `node:n1,n2`, matches any of them. A leading `-` negates a word.
  */
 
 export const fields = {
@@ -18,24 +18,24 @@ export const fieldNames = Object.keys(fields) as readonly Field[];
 
 /** One word of the filter. */
 export interface Word {
-  /** `text`: it stands in the sentence that tells the event. */
+  /** `text`: the value occurs in the event's description. */
   readonly field: Field | "text";
   readonly values: readonly string[];
   readonly isNot: boolean;
 }
 
-/** What the run has, by field; `isWhole`: there is nothing else. */
+/** The values that occur in the run, by field. `isWhole` means that the list is complete. */
 export type Vocabulary = {
   readonly [Name in Field]: { readonly values: readonly string[]; readonly isWhole: boolean };
 };
 
-/** `unfinished`: the last word may still become one that the run has. */
+/** The result of parsing. `unfinished`: the last word is incomplete, and may still become valid. */
 export type Reading =
   | { readonly type: "query"; readonly words: readonly Word[] }
   | { readonly type: "unfinished" }
   | { readonly type: "wrong"; readonly message: string };
 
-/** A word as it is written, and where it stands. */
+/** A word as it is written, with its offsets in the text. */
 export interface Token {
   readonly text: string;
   readonly from: number;
@@ -56,68 +56,68 @@ export function partsOf(token: string): {
   readonly name: string | undefined;
   readonly value: string;
 } {
-  const [, not = "", name, value = ""] = /^(-?)(?:([a-z]+):)?(.*)$/is.exec(token) ?? [];
-  return {
-    isNot: not !== "" && (name !== undefined || value !== ""),
-    name: name?.toLowerCase(),
-    value: not !== "" && name === undefined && value === "" ? "-" : value,
-  };
+  const [, minus = "", name, value = ""] = /^(-?)(?:([a-z]+):)?(.*)$/is.exec(token) ?? [];
+  const isLoneMinus = minus !== "" && name === undefined && value === "";
+  return { isNot: minus !== "" && !isLoneMinus, name: name?.toLowerCase(), value: isLoneMinus ? "-" : value };
 }
 
+/** Parses a filter, and checks its values against the run. It reports the first problem. */
 export function readQuery(text: string, vocabulary: Vocabulary): Reading {
   const words: Word[] = [];
   for (const token of tokensOf(text)) {
     const { isNot, name, value } = partsOf(token.text);
     const isLast = token.to === text.length;
     if (name === undefined) {
-      // Whoever begins to write `node:` does not look for “no”.
-      if (isLast && value !== "" && fieldNames.some((one) => startsWith(one, value))) return { type: "unfinished" };
+      // A user who has begun to type `node:` is not searching for the text “no”.
+      const mayBecomeField = isLast && value !== "" && fieldNames.some((known) => startsWith(known, value));
+      if (mayBecomeField) return { type: "unfinished" };
       words.push({ field: "text", values: [unquoted(value)], isNot });
       continue;
     }
-    const field = fieldNames.find((one) => one === name);
-    if (field === undefined)
-      return {
-        type: "wrong",
-        message: `Unknown filter “${name}:”. Use ${fieldNames.map((one) => `${one}:`).join(" ")} or text in quotes`,
-      };
-    const values = valuesOf(value).map((one) => meant(one, vocabulary[field].values) ?? one);
-    const isOpen =
-      isLast && (value === "" || vocabulary[field].values.some((known) => startsWith(known, values.at(-1) ?? "")));
-    const wrong = values.find(
-      (one) => one === "" || (vocabulary[field].isWhole && !vocabulary[field].values.includes(one)),
-    );
-    if (wrong !== undefined)
-      return isOpen && wrong === values.at(-1)
-        ? { type: "unfinished" }
-        : { type: "wrong", message: missing(field, wrong, vocabulary[field].values) };
+
+    const field = fieldNames.find((known) => known === name);
+    if (field === undefined) {
+      const validNames = fieldNames.map((known) => `${known}:`).join(" ");
+      return { type: "wrong", message: `Unknown filter “${name}:”. Use ${validNames} or text in quotes` };
+    }
+
+    const { values: knownValues, isWhole } = vocabulary[field];
+    const values = valuesOf(value).map((typed) => knownSpelling(typed, knownValues) ?? typed);
+    const invalid = values.find((typed) => typed === "" || (isWhole && !knownValues.includes(typed)));
+    if (invalid !== undefined) {
+      const isBeingTyped = isLast && invalid === values.at(-1);
+      const canBeCompleted = value === "" || knownValues.some((known) => startsWith(known, invalid));
+      if (isBeingTyped && canBeCompleted) return { type: "unfinished" };
+      return { type: "wrong", message: invalidValueMessage(field, invalid, knownValues) };
+    }
     words.push({ field, values, isNot });
   }
   return { type: "query", words: words.filter(({ values }) => values[0] !== "") };
 }
 
-/** A value in quotes may have anything in it. */
+/** Splits a value at its commas, unless it starts with a quote. */
 function valuesOf(value: string): string[] {
   return value.startsWith('"') ? [unquoted(value)] : value.split(",").map(unquoted);
 }
 
 const unquoted = (text: string): string => text.replaceAll('"', "");
 
-/** The run's own spelling. */
-function meant(value: string, known: readonly string[]): string | undefined {
-  return known.includes(value) ? value : known.find((one) => one.toLowerCase() === value.toLowerCase());
+/** The known value that equals `value`, ignoring case if there is no exact match. */
+function knownSpelling(value: string, known: readonly string[]): string | undefined {
+  return known.includes(value) ? value : known.find((candidate) => candidate.toLowerCase() === value.toLowerCase());
 }
 
-export const startsWith = (known: string, begun: string): boolean =>
-  known.toLowerCase().startsWith(begun.toLowerCase());
+export const startsWith = (known: string, prefix: string): boolean =>
+  known.toLowerCase().startsWith(prefix.toLowerCase());
 
-const NAMED = 8;
+const VALUES_LISTED = 8;
 
-function missing(field: Field, value: string, known: readonly string[]): string {
+function invalidValueMessage(field: Field, value: string, known: readonly string[]): string {
   if (known.length === 0) return `No event in this run has a value for “${field}:”`;
-  const some = known.slice(0, NAMED).join(", ");
-  return `${value === "" ? `“${field}:” needs a value` : `No event in this run matches “${field}:${value}”`}. Valid values: ${some}${known.length > NAMED ? " …" : ""}`;
+  const examples = known.slice(0, VALUES_LISTED).join(", ");
+  const problem = value === "" ? `“${field}:” needs a value` : `No event in this run matches “${field}:${value}”`;
+  return `${problem}. Valid values: ${examples}${known.length > VALUES_LISTED ? " …" : ""}`;
 }
 
-/** Quotes around what would be read as something else. */
+/** Quotes a value that contains white space, a comma or a quote. Quotes inside it are dropped. */
 export const quoted = (value: string): string => (/[\s",]/.test(value) ? `"${value.replaceAll('"', "")}"` : value);

@@ -43,7 +43,7 @@ export class Search {
           this.#pair(event);
           const found = isMatch(event);
           if (found) {
-            for (const one of before.splice(0)) this.#show(one, this.#neighbours);
+            for (const earlier of before.splice(0)) this.#show(earlier, this.#neighbours);
             until = event.id + neighbours;
             this.#show(event, this.#matches);
           } else if (event.id <= until) this.#show(event, this.#neighbours);
@@ -68,7 +68,8 @@ export class Search {
 
   /** What has been found so far between two events. */
   marks(from: number, to: number): Marks {
-    const [first, end] = [firstAtLeast(this.#event, from, this.#count), firstAtLeast(this.#event, to + 1, this.#count)];
+    const first = firstAtLeast(this.#event, from, this.#count);
+    const end = firstAtLeast(this.#event, to + 1, this.#count);
     const count = end - first;
     if (count > MAX_MARKS) return { from, to, count, marks: undefined, counts: this.#counts(first, end, from, to) };
     return { from, to, count, marks: this.#columns(first, end), counts: undefined };
@@ -108,12 +109,12 @@ export class Search {
     this.#node[at] = node;
     this.#peer[at] = peer;
     this.#name[at] = this.#names.code(name);
-    const begun =
-      message >= 0
-        ? this.#sent.of(message)
-        : kind === "invoke" || kind === "ok" || kind === "fail" || kind === "info"
-          ? this.#invoked.of(operation)
-          : -1;
+
+    let begun = -1;
+    if (message >= 0) begun = this.#sent.of(message);
+    else if (kind === "invoke" || kind === "ok" || kind === "fail" || kind === "info") {
+      begun = this.#invoked.of(operation);
+    }
     this.#other[at] = begun === id ? -1 : begun;
   }
 

@@ -21,8 +21,9 @@ export function suggestionsFor(text: string, caret: number, vocabulary: Vocabula
   };
   const { isNot, name, value } = partsOf(token.text);
   const not = isNot || token.text === "-" ? "-" : "";
-  const begun = token.text === "-" ? "" : value;
-  const put = (word: string, about: string): Suggestion => {
+  const prefix = token.text === "-" ? "" : value;
+
+  const suggest = (word: string, about: string): Suggestion => {
     // A complete word gets a trailing space, so that the user can type the next.
     const whole = word.endsWith(":") || text[token.to] === " " ? word : `${word} `;
     return {
@@ -32,25 +33,31 @@ export function suggestionsFor(text: string, caret: number, vocabulary: Vocabula
       about,
     };
   };
-  const field = fieldNames.find((one) => one === name);
+
+  const field = fieldNames.find((fieldName) => fieldName === name);
   if (field !== undefined) {
     const before = value.startsWith('"') ? "" : value.slice(0, value.lastIndexOf(",") + 1);
     const last = value.slice(before.length).replaceAll('"', "");
-    const known = vocabulary[field].values.filter((one) => startsWith(one, last) && !before.split(",").includes(one));
+    const known = vocabulary[field].values.filter(
+      (candidate) => startsWith(candidate, last) && !before.split(",").includes(candidate),
+    );
     // A value that is already complete needs no suggestion.
     return known.length === 1 && known[0] === last
       ? []
-      : known.slice(0, MOST).map((one) => put(`${not}${field}:${before}${quoted(one)}`, ""));
+      : known.slice(0, MOST).map((candidate) => suggest(`${not}${field}:${before}${quoted(candidate)}`, ""));
   }
   if (name !== undefined) return [];
-  const names = fieldNames.filter((one) => startsWith(one, begun)).map((one) => put(`${not}${one}:`, fields[one]));
-  if (begun === "") return names;
+
+  const names = fieldNames
+    .filter((fieldName) => startsWith(fieldName, prefix))
+    .map((fieldName) => suggest(`${not}${fieldName}:`, fields[fieldName]));
+  if (prefix === "") return names;
   // Also match values, so that the user need not know which field has them.
-  const values = (["node", "type", "kind", "key"] as const).flatMap((one) =>
-    vocabulary[one].values
-      .filter((known) => startsWith(known, begun))
+  const values = (["node", "type", "kind", "key"] as const).flatMap((fieldName) =>
+    vocabulary[fieldName].values
+      .filter((known) => startsWith(known, prefix))
       .slice(0, 4)
-      .map((known) => put(`${not}${one}:${quoted(known)}`, fields[one])),
+      .map((known) => suggest(`${not}${fieldName}:${quoted(known)}`, fields[fieldName])),
   );
   return [...names, ...values].slice(0, MOST);
 }

@@ -10,7 +10,7 @@ export class VocabularyOfRun implements TraceSink {
   readonly #kinds = new Map<string, number>();
   readonly #types = new Map<string, number>();
   readonly #keys = new Map<string, number>();
-  /** It has seen transactions, whose keys stand in their data, without them. */
+  /** Whether it has seen a transaction without its data, which is where a transaction's keys are. */
   lacksKeys = false;
 
   event({ data, key, kind, name }: TraceEvent): void {
@@ -18,11 +18,11 @@ export class VocabularyOfRun implements TraceSink {
     if (name !== "") count(this.#types, name);
     if (kind !== "invoke") return;
     if (key !== "") count(this.#keys, key);
-    for (const one of keysOf(data)) count(this.#keys, one);
+    for (const transactionKey of keysOf(data)) count(this.#keys, transactionKey);
     if (name === "txn" && data === null) this.lacksKeys = true;
   }
 
-  /** The most frequent first, keys in their order. */
+  /** Kinds and types are sorted by frequency. Keys are sorted by length, and then alphabetically. */
   words(share: number): RunWords {
     const isWhole = share === 1 && this.#types.size < MOST && this.#keys.size < MOST;
     return {

@@ -37,7 +37,9 @@ export class WayInCluster {
 
   #step(step: WayStep, at: number, places: Places, beside: Map<number, number>): SVGElement[] {
     const { run, session } = this.#view;
-    const look = step.event === session.event ? "is-now" : step.event > session.event ? "is-later" : "";
+    let look = step.event > session.event ? "is-later" : "";
+    if (step.event === session.event) look = "is-now";
+
     const radiusOf = (endpoint: number): number => (endpoint < run.nodes.length ? places.nodeRadius : 12);
     const badge = ({ x, y }: Point): SVGElement =>
       s(
@@ -48,10 +50,8 @@ export class WayInCluster {
       );
     const ends = [places.of[step.peer], places.of[step.node]] as const;
     if (ends[0] !== undefined && ends[1] !== undefined && step.peer !== step.node) {
-      const [from, to] = [
-        beyondRim(ends[0], ends[1], radiusOf(step.peer)),
-        beyondRim(ends[1], ends[0], radiusOf(step.node)),
-      ];
+      const from = beyondRim(ends[0], ends[1], radiusOf(step.peer));
+      const to = beyondRim(ends[1], ends[0], radiusOf(step.node));
       const bend = alongWay(from, to, 0.5, BEND);
       const control = { x: 2 * bend.x - (from.x + to.x) / 2, y: 2 * bend.y - (from.y + to.y) / 2 };
       const line = s("path", {
