@@ -6,8 +6,10 @@ let labels = new Map<string, string>();
 
 /** Two systems keep only the labels that they share. */
 export function useLabelsOf(headers: readonly Pick<Names, "nodes" | "drawn">[]): void {
-  const all = headers.map(labelsOf);
-  labels = new Map(Object.entries(all[0] ?? {}).filter(([id, label]) => all.every((other) => other[id] === label)));
+  const labelsByRun = headers.map(labelsOf);
+  labels = new Map(
+    Object.entries(labelsByRun[0] ?? {}).filter(([id, label]) => labelsByRun.every((other) => other[id] === label)),
+  );
 }
 
 /** `Held (WalAck)` */

@@ -1,6 +1,6 @@
 /**
- * Builds the page and its worker together. Each script is whole, and both begin with the same text: the modules that they
- * share. An exported page has that text once.
+ * Builds the page and its worker together. Each script is self-contained, and both begin with the same text: the
+ * modules that they share. An exported page has that text once.
  */
 import { join } from "node:path";
 import type { Plugin, Rolldown } from "vite";
@@ -57,8 +57,9 @@ export const sharedCode: Plugin = {
         .map(() => []);
       const source = JSON.stringify({ files, lines: [...before, ...lines] });
       this.emitFile({ type: "asset", fileName: worker.fileName.replace(/\.js$/, BUNDLED_SOURCES), source });
-      for (const name of Object.keys(bundle))
+      for (const name of Object.keys(bundle)) {
         if (name.endsWith(".map") || name === shared.fileName) delete bundle[name];
+      }
     },
   },
 };

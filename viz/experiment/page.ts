@@ -45,13 +45,20 @@ export class ExperimentPage {
   #reported = 0;
 
   constructor(source: ExperimentSource, planned: ExperimentPlan, reporter: Pool, actions: ExperimentActions) {
-    [this.#actions, this.#reporter, this.#runner] = [actions, reporter, new Runner(source, planned)];
+    this.#actions = actions;
+    this.#reporter = reporter;
+    this.#runner = new Runner(source, planned);
+
     const sheet = new CSSStyleSheet();
     sheet.replaceSync(documentStyle + reportStyle);
     this.#report.adoptedStyleSheets = [sheet];
+
     const most = Math.max(1, Math.floor(MOST_RUNS / this.#runner.cells));
     Object.assign(this.#seeds, { max: most, value: Math.min(most, planned.sweep.repeat) });
-    this.#seeds.addEventListener("keydown", ({ key }) => void (key === "Enter" && this.#press()));
+    this.#seeds.addEventListener("keydown", ({ key }) => {
+      if (key === "Enter") this.#press();
+    });
+
     const controls = [h("label", {}, "Seeds per cell ", this.#seeds), this.#button, this.#progress, this.#count];
     // The report's commands name this file, which may exist only in the link.
     const click = (): void => actions.saveText({ ...source.scenario, name: "scenario" });
@@ -84,8 +91,10 @@ export class ExperimentPage {
   }
 
   async #run(): Promise<void> {
-    const [wanted, pool] = [this.#seeds.valueAsNumber, new Pool(this.#actions.workshop)];
+    const wanted = this.#seeds.valueAsNumber;
+    const pool = new Pool(this.#actions.workshop);
     if (this.#runner.isSearch) return this.#search(pool, wanted);
+
     const problems: string[] = [];
     const note = ({ message }: Error): void => {
       problems.push(message);
@@ -101,12 +110,15 @@ export class ExperimentPage {
       setText(this.#count, `${formatCount(this.#progress.value)} of ${countOf(wanted * cells, "run")}`);
       if (seeds < wanted && seeds >= Math.max(1, GROWTH * this.#reported)) this.#show(seeds).catch(note);
     };
+
     onProgress();
     await this.#runner.run(pool, wanted, onProgress).catch(note);
     pool.close();
     const seeds = Math.min(wanted, this.#runner.seeds);
     if (seeds > 0) await this.#show(seeds).catch(note);
-    const ending = problems.length > 0 ? `Stopped: ${problems[0]}.` : seeds < wanted ? "Cancelled." : "Finished.";
+
+    let ending = seeds < wanted ? "Cancelled." : "Finished.";
+    if (problems.length > 0) ending = `Stopped: ${problems[0]}.`;
     const rest = ` Every cell has finished ${formatCount(seeds)} of ${countOf(wanted, "seed")}, and only those count.`;
     this.#setRunning(undefined, seeds < wanted ? ending + rest : ending);
   }

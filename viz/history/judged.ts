@@ -7,16 +7,16 @@ import type { JudgedHistory } from "../../sim/input/judgement.ts";
 
 /** `title`: the history's name. */
 export function pictureData(title: string, { operations, verdict, brokenOff }: JudgedHistory): HistoryData {
-  const all = historyData(
+  const data = historyData(
     title,
     operations,
     { ...verdict, witness: listed(verdict.witness) },
     knownLevel(verdict.consistency)?.shows,
   );
-  const leftOut = [all.leftOut ?? [], brokenOff === undefined ? [] : `The file ${breaksOff(brokenOff)}.`]
+  const leftOut = [data.leftOut ?? [], brokenOff === undefined ? [] : `The file ${breaksOff(brokenOff)}.`]
     .flat()
     .join(" ");
-  return { ...all, ...(leftOut !== "" && { leftOut }) };
+  return { ...data, ...(leftOut !== "" && { leftOut }) };
 }
 
 /** The clause for a file whose last line is incomplete. */

@@ -52,7 +52,7 @@ function titleOf(name: string | undefined): string {
 /** The maximum number of operations listed in an order. */
 const MOST_ORDERED = 400;
 
-/** The explanation of a witness order for each level. The first match is used. */
+/** The explanation of a witness order for each level, and whether orders are per session. The first match is used. */
 const ABOUT: readonly (readonly [level: RegExp, isEach: boolean, about: string])[] = [
   [
     /^(read|monotonic|writes)(Your|Reads|Writes|Follow)/,
@@ -76,24 +76,28 @@ const COMMITS = [/^/, false, "The transactions could have committed in this orde
 function orders({ witness, hasPoints, clients, operations, facts, shows }: HistoryData): HTMLElement | undefined {
   const size = witness.reduce((sum, { order }) => sum + order.length, 0);
   if (hasPoints || size === 0) return undefined;
-  const [, isEach, about] = shows === "commits" ? COMMITS : ABOUT.find(([level]) => level.test(facts[0] ?? ""))!;
+
+  const level = facts[0] ?? "";
+  const [, isPerSession, about] = shows === "commits" ? COMMITS : ABOUT.find(([pattern]) => pattern.test(level))!;
   // A session's own order omits the reads of other sessions.
-  const counts = (at: number, part: string): boolean =>
+  const isListed = (at: number, part: string): boolean =>
     !/^(causalMemory|pram)$/.test(facts[0]!) ||
     operations[at]!.kind === "change" ||
     clients[operations[at]!.row] === part;
-  const whose = (part: string): string => (part !== "" ? part : witness.length > 1 ? "all other sessions" : "");
+  const sessionLabel = (part: string): string => (part === "" && witness.length > 1 ? "all other sessions" : part);
+
   const descriptions = witness.map(({ part, order }) => [
-    isEach && whose(part) !== "" && h("b", {}, `${whose(part)}: `),
+    isPerSession && sessionLabel(part) !== "" && h("b", {}, `${sessionLabel(part)}: `),
     order
-      .filter((at) => counts(at, part))
+      .filter((at) => isListed(at, part))
       .map((at) => `${clients[operations[at]!.row]!} ${operations[at]!.what}`)
       .join(", then "),
   ]);
   const list =
     descriptions.length === 1
       ? h("p", {}, ...descriptions[0]!)
-      : h("ol", { class: "reasons" }, ...descriptions.map((one) => h("li", {}, ...one)));
+      : h("ol", { class: "reasons" }, ...descriptions.map((description) => h("li", {}, ...description)));
+
   return h(
     "section",
     {},
@@ -113,7 +117,7 @@ function orders({ witness, hasPoints, clients, operations, facts, shows }: Histo
 function legend({ operations, hasPoints, refutation: refuting, cycle, isTimed, shows }: HistoryData): HTMLElement {
   const item = (name: string, look: string): HTMLElement =>
     h("span", { class: "legend-item" }, h("i", { class: `swatch ${look}` }), name);
-  const has = (outcome: string): boolean => operations.some((one) => one.outcome === outcome);
+  const has = (outcome: string): boolean => operations.some((operation) => operation.outcome === outcome);
   const hasCulprit = refuting.length > 0 && cycle.length === 0;
   const keys = [
     ["← →", "next operation"],
@@ -124,6 +128,7 @@ function legend({ operations, hasPoints, refutation: refuting, cycle, isTimed, s
     ["+ − 0", "zoom"],
     ...(isTimed ? [["x", "axis"]] : []),
   ];
+
   return h(
     "footer",
     {},

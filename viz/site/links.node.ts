@@ -15,8 +15,9 @@ export function brokenLinks(site: string): string[] {
   );
 
   function problemOf(page: string, tag: string, target: string): string | undefined {
-    if (isExternal(target))
+    if (isExternal(target)) {
       return tag === "a" || target.startsWith("data:") ? undefined : `loads ${target} from outside`;
+    }
     if (target.startsWith("/")) return `links to ${target}, which breaks under a sub-path`;
     const { path, anchor } = resolveLink(page, target);
     const file = path.replace(/(^|\/)$/, "$1index.html");

@@ -1,4 +1,8 @@
-/** Reads the manual from the repository, together with the pictures and source files that it links to. */
+/**
+ * Reads the manual from the repository: every Markdown file, and whatever those link to. A linked source file, picture
+ * or folder gets a generated page, so that the link also works on the site. A "staged" path is a file's path in the
+ * VitePress project.
+ */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join, posix } from "node:path";
 import { GLOSSARY, glossaryPage } from "./glossary.ts";
@@ -22,18 +26,19 @@ const REWRITES: Readonly<Record<string, (text: string) => string>> = {
 };
 
 export function readManual(root: string): Manual {
-  const top = namesIn(root, "").filter((name) => !name.endsWith("/") || FOLDERS.includes(name.slice(0, -1)));
-  const all = top.flatMap((name) => filesAt(root, name));
-  const pages = new Map(all.filter((path) => path.endsWith(".md")).map((path) => [path, textOf(root, path)]));
+  const topLevel = namesIn(root, "").filter((name) => !name.endsWith("/") || FOLDERS.includes(name.slice(0, -1)));
+  const paths = topLevel.flatMap((name) => filesAt(root, name));
+  const pages = new Map(paths.filter((path) => path.endsWith(".md")).map((path) => [path, textOf(root, path)]));
   const files = new Map<string, string | Uint8Array>(
     [...pages].map(([path, text]) => [stagedPath(path), REWRITES[path]?.(text) ?? text]),
   );
-  const scenarios = all.flatMap((path) => /^scenarios\/(.*)\.yaml$/.exec(path)?.[1] ?? []);
+  const scenarios = paths.flatMap((path) => /^scenarios\/(.*)\.yaml$/.exec(path)?.[1] ?? []);
 
   for (const path of new Set([...pages].flatMap(([page, text]) => linkedPaths(page, text)))) {
     const stat = statSync(join(root, path), { throwIfNoEntry: false });
     if (stat === undefined || path.endsWith(".md")) continue;
     if (isPicture(path)) files.set(path, readFileSync(join(root, path)));
+
     const staged = stat.isDirectory() ? folderPage(path) : stagedPath(path);
     if (files.has(staged)) continue;
     const body = stat.isDirectory() ? folderBody(root, path, scenarios) : fileBody(root, path, scenarios);
@@ -42,7 +47,7 @@ export function readManual(root: string): Manual {
   return { pages, files, scenarios };
 }
 
-/** Folders end in a slash. */
+/** The paths of a folder's entries. Those of folders end in a slash. */
 function namesIn(root: string, folder: string): string[] {
   return readdirSync(join(root, folder), { withFileTypes: true })
     .filter(({ name }) => !name.startsWith(".") && name !== "node_modules")
@@ -70,6 +75,7 @@ function folderBody(root: string, folder: string, scenarios: readonly string[]):
 function fileBody(root: string, path: string, scenarios: readonly string[]): string {
   if (isPicture(path)) return `![${path}](./${posix.basename(path)})`;
   const text = textOf(root, path).trimEnd();
+  // The fence must be longer than any run of backticks in the text.
   const fence = "`".repeat(Math.max(2, ...(text.match(/`+/g) ?? []).map((run) => run.length)) + 1);
   const scenario = scenarioAt(path, scenarios);
   const run = scenario === undefined ? "" : `\`\`\`sh\nsplitbrain run ${scenario}\n\`\`\`\n\n`;

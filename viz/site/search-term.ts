@@ -5,9 +5,12 @@
  * equals the query outranks a page that only repeats its words. Commas separate the names in a heading.
  */
 export function searchTokens(text: string, field?: string): string[] {
-  const phrases = field === "title" ? text.split(", ") : field === undefined ? [text] : [];
-  const [words = [], ...ofPhrases] = [text, ...phrases].map((one) => one.match(/[\p{L}\p{N}]+/gu) ?? []);
-  return [...words, ...ofPhrases.map((some) => `=${some.join(" ")}`)];
+  let phrases: string[] = [];
+  if (field === "title") phrases = text.split(", ");
+  else if (field === undefined) phrases = [text];
+
+  const [words = [], ...ofPhrases] = [text, ...phrases].map((part) => part.match(/[\p{L}\p{N}]+/gu) ?? []);
+  return [...words, ...ofPhrases.map((phraseWords) => `=${phraseWords.join(" ")}`)];
 }
 
 /**

@@ -11,8 +11,9 @@ import { unpackWorker } from "../packedWorker.node.ts";
 
 /** Returns the errors. An earlier site in `out` is replaced only if there are none. */
 export async function buildSite(root: string, source: string, out: string): Promise<string[]> {
-  if (existsSync(out) && readdirSync(out).length > 0 && !existsSync(join(out, PLAYGROUND)))
+  if (existsSync(out) && readdirSync(out).length > 0 && !existsSync(join(out, PLAYGROUND))) {
     return [`${out} already exists and is not a built site`];
+  }
   if (!existsSync(join(root, ".dist/viewer"))) return ["the viewer is not built; use `npm run site`"];
   // Inside the checkout, because the rendered pages import Vue from its node_modules.
   const work = mkdtempSync(join(root, ".dist/.site-"));

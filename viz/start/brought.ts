@@ -6,7 +6,7 @@ import type { ScenarioText } from "../model/wire.ts";
 export interface BringAsk {
   readonly type: "bring";
   readonly file: File;
-  /** What came with it: a scenario may name tables among them. */
+  /** The other files that were opened with it. A scenario may name tables among them. */
   readonly beside: readonly File[];
   /** Protocols and models that the page has. */
   readonly modules: readonly CarriedModule[];
@@ -22,21 +22,24 @@ export interface Problem {
 
 export type Brought =
   | { readonly type: "trace"; readonly trace: Blob }
-  /** `used`: the names of the files beside it that it names; they are in its text now. */
+  /** `used`: the names of the other files that it refers to, which are now inlined in its text. */
   | { readonly type: "scenario"; readonly scenario: ScenarioText; readonly used: readonly string[] }
   | { readonly type: "history"; readonly history: HistoryData }
   | ({ readonly type: "problem" } & Problem);
 
-/** Asks a worker what each file is, in their order, but for those that another one has taken in; undefined where the reader has gone elsewhere meanwhile. */
+/**
+ * Asks a worker what each file is, in order. A file that cannot be opened by itself is left out if a scenario uses it.
+ * Returns undefined if the user has navigated away meanwhile.
+ */
 export async function bring(
   files: readonly File[],
   modules: readonly CarriedModule[],
   worker: Worker,
-  left: AbortSignal,
+  cancelled: AbortSignal,
 ): Promise<readonly (readonly [file: File, brought: Brought])[] | undefined> {
   const brought: [File, Brought][] = [];
   const ended = new Promise<undefined>((resolve) =>
-    left.addEventListener("abort", () => resolve(undefined), { once: true }),
+    cancelled.addEventListener("abort", () => resolve(undefined), { once: true }),
   );
   try {
     for (const file of files) {
@@ -47,8 +50,8 @@ export async function bring(
       if (answer === undefined) return undefined;
       brought.push([file, answer]);
     }
-    const used = brought.flatMap(([, one]) => (one.type === "scenario" ? one.used : []));
-    return brought.filter(([{ name }, one]) => one.type !== "problem" || !used.includes(name));
+    const used = brought.flatMap(([, result]) => (result.type === "scenario" ? result.used : []));
+    return brought.filter(([{ name }, result]) => result.type !== "problem" || !used.includes(name));
   } finally {
     worker.terminate();
   }

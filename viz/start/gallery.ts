@@ -1,4 +1,4 @@
-/** The bundled scenarios as cards with a picture of what comes of each: outages and questions first, then by family. */
+/** The bundled scenarios as cards, each with a thumbnail of its run: outages and questions first, then by family. */
 import { h, isNarrow, setText, withCode } from "../dom.ts";
 import type { BundledScenario } from "../scenarios.ts";
 import { glimpses } from "./glimpses.ts";
@@ -46,29 +46,22 @@ export function gallery(scenarios: readonly BundledScenario[], run: (scenario: B
   }));
   const titles = [...new Set(["Outages", "Questions", ...Object.values(families), ...scenarios.map(groupOf)])];
   const groups = titles.flatMap((title) => {
-    const own = cards.filter(({ scenario }) => groupOf(scenario) === title);
-    return own.length === 0
-      ? []
-      : [
-          {
-            own,
-            ...groupSection(
-              title,
-              own.map(({ card }) => card),
-            ),
-          },
-        ];
+    const groupCards = cards.filter(({ scenario }) => groupOf(scenario) === title);
+    if (groupCards.length === 0) return [];
+    const elements = groupCards.map(({ card }) => card);
+    return [{ cards: groupCards, ...groupSection(title, elements) }];
   });
   return {
     element: h("div", { class: "scenario-groups" }, ...groups.map(({ element }) => element)),
     search(text, protocols) {
-      for (const { scenario, words, card } of cards)
+      for (const { scenario, words, card } of cards) {
         card.hidden = !matches(`${words} ${(protocols[scenario.protocol] ?? "").toLowerCase()}`, text);
+      }
       for (const group of groups) group.update(text.trim() !== "");
       return cards.filter(({ card }) => !card.hidden).length;
     },
     runFirst() {
-      const first = groups.flatMap(({ own }) => own).find(({ card }) => !card.hidden);
+      const first = groups.flatMap((group) => group.cards).find(({ card }) => !card.hidden);
       if (first !== undefined) run(first.scenario);
     },
   };
@@ -85,7 +78,8 @@ function groupSection(
   const update = (isSearching: boolean): void => {
     const shown = cards.filter(({ hidden }) => !hidden).length;
     element.hidden = shown === 0;
-    element.open = isSearching || (!isNarrow() && (title === "Outages" || title === "Questions"));
+    const isFeatured = title === "Outages" || title === "Questions";
+    element.open = isSearching || (!isNarrow() && isFeatured);
     setText(count, String(shown));
   };
   update(false);
@@ -95,7 +89,8 @@ function groupSection(
 function groupOf({ id, asks }: BundledScenario): string {
   const folder = id.split("/")[0] as string;
   if (folder === "outages") return "Outages";
-  return asks !== undefined && folder !== "architectures" ? "Questions" : (families[folder] ?? folder);
+  if (asks !== undefined && folder !== "architectures") return "Questions";
+  return families[folder] ?? folder;
 }
 
 function wordsOf(scenario: BundledScenario): string {

@@ -31,21 +31,27 @@ export function glimpseOf({ story, time, operations }: Indexed): Glimpse {
   const endNs = time.at(-1) || 1;
   const columnOf = (event: number): number =>
     event >= time.length ? COLUMNS : Math.min(COLUMNS - 1, Math.floor((time[event]! / endNs) * COLUMNS));
-  const [good, bad] = [new Array<number>(COLUMNS / BIN).fill(0), new Array<number>(COLUMNS / BIN).fill(0)];
+
+  const succeeded = new Array<number>(COLUMNS / BIN).fill(0);
+  const others = new Array<number>(COLUMNS / BIN).fill(0);
   operations.end.forEach((end, at) => {
     const outcome = outcomes[operations.outcome[at]!];
-    const counts = end === NEVER || outcome === "info" || outcome === "fail" ? bad : good;
-    counts[Math.floor(columnOf(end === NEVER ? operations.start[at]! : end) / BIN)]! += 1;
+    const isPending = end === NEVER;
+    const counts = isPending || outcome === "info" || outcome === "fail" ? others : succeeded;
+    const event = isPending ? operations.start[at]! : end;
+    counts[Math.floor(columnOf(event) / BIN)]! += 1;
   });
-  const most = Math.max(1, ...good.map((count, bin) => count + bad[bin]!));
-  const digits = (counts: readonly number[]): string => counts.map((count) => Math.ceil((9 * count) / most)).join("");
+
+  const fullestBin = Math.max(1, ...succeeded.map((count, bin) => count + others[bin]!));
+  const digits = (counts: readonly number[]): string =>
+    counts.map((count) => Math.ceil((9 * count) / fullestBin)).join("");
   return {
     lanes: lanesOf(story).map((node) => laneOf(story.spans[node]!, story.faults, columnOf)),
     faults: mergePeriods(
       story.faults.filter(({ did }) => did).map(({ begin, end }) => [columnOf(begin), columnOf(end)]),
     ),
-    answered: digits(good),
-    unanswered: digits(bad),
+    answered: digits(succeeded),
+    unanswered: digits(others),
     troubles: [...new Set(story.troubles.map(({ event }) => columnOf(event)))],
   };
 }
@@ -64,27 +70,32 @@ function mergePeriods(periods: readonly (readonly [from: number, until: number])
 /** The nodes that get a lane, in the cluster's order. */
 function lanesOf({ header: { nodes }, faults }: Story): number[] {
   const faultedNodes = new Set(faults.flatMap((fault) => fault.nodes));
-  const all = nodes.map((_, node) => node);
-  return all
+  const indexes = nodes.map((_, node) => node);
+  return indexes
     .sort((a, b) => Number(faultedNodes.has(b)) - Number(faultedNodes.has(a)) || a - b)
     .slice(0, MOST_LANES)
     .sort((a, b) => a - b);
 }
 
+/** One node's entry in `Glimpse.lanes`. */
 function laneOf(spans: readonly Span[], faults: readonly FaultSpan[], columnOf: (event: number) => number): string {
   const columns = new Array<string>(COLUMNS).fill("u");
   // A period shorter than a column still fills one, unless a later period overwrites it.
-  const paint = (from: number, until: number, letter: string): void =>
-    void columns.fill(letter, columnOf(from), Math.max(columnOf(from) + 1, columnOf(until)));
+  const paint = (from: number, until: number, letter: string): void => {
+    columns.fill(letter, columnOf(from), Math.max(columnOf(from) + 1, columnOf(until)));
+  };
   for (const span of spans) paint(span.from, span.until, letterOf(span));
+  // A node that is merely up is marked as cut off while a partition has it outside the largest group.
   const node = spans[0]?.node ?? -1;
   for (const { begin, end, groups } of faults) {
-    const own = groups.find((group) => group.includes(node));
+    const nodeGroup = groups.find((group) => group.includes(node));
     const largest = Math.max(0, ...groups.map((group) => group.length));
-    if (own === undefined || own.length === largest) continue;
-    for (let column = columnOf(begin); column < columnOf(end); column += 1)
+    if (nodeGroup === undefined || nodeGroup.length === largest) continue;
+    for (let column = columnOf(begin); column < columnOf(end); column += 1) {
       if (columns[column] === "u") columns[column] = "o";
+    }
   }
+
   return columns.join("").replace(/(.)\1*/g, (same, letter: string) => `${letter}${same.length}`);
 }
 

@@ -26,11 +26,11 @@ export function excerptsOf(positions: readonly SourcePosition[]): Excerpt[] {
       ({ file: name, start, lines }) => name === file.name && line >= start && line < start + lines.length,
     );
     if (known === undefined) {
-      const all = file.text.split(/\r?\n/);
-      if (line > all.length) continue;
-      const { from, to } = functionAround(all, line - 1);
-      const indent = Math.min(...all.slice(from, to).map(indentOf));
-      const lines = all.slice(from, to).map((text) => text.slice(indent));
+      const fileLines = file.text.split(/\r?\n/);
+      if (line > fileLines.length) continue;
+      const { from, to } = functionAround(fileLines, line - 1);
+      const indent = Math.min(...fileLines.slice(from, to).map(indentOf));
+      const lines = fileLines.slice(from, to).map((text) => text.slice(indent));
       excerpts.push({ file: file.name, start: from + 1, lines, marked: [line] });
     } else if (!known.marked.includes(line)) known.marked.push(line);
   }

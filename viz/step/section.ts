@@ -39,8 +39,9 @@ function changesOf({ changes, omittedChanges, effects }: ExplainedStep): HTMLEle
 }
 
 function sourceOf({ source = [] }: ExplainedStep): HTMLElement {
-  if (source.length === 0)
+  if (source.length === 0) {
     return h("p", { class: "hint" }, "This page lacks the source, or the handler used neither its state nor ctx.");
+  }
   let shown = 0;
   const functions = source.map((excerpt) => {
     const open = shown < OPEN_LINES;

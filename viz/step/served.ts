@@ -11,7 +11,12 @@ export interface Served {
 }
 
 /** The server adds a `meta` element of this name to the page, and answers at these paths. */
-export const SERVED = { meta: "splitbrain-modules", all: "modules.json", revision: "revision.json" } as const;
+export const SERVED = {
+  meta: "splitbrain-modules",
+  // oxlint-disable-next-line id-denylist -- The constant is exported, and the server reads this key.
+  all: "modules.json",
+  revision: "revision.json",
+} as const;
 const POLL_MS = 250;
 
 let served: Served | undefined;

@@ -13,8 +13,8 @@ export const slicesOf = (page: SweepPage, metric: string): string[] =>
 export function drawBars(page: SweepPage, plot: PlotData): HTMLElement {
   const { unit } = page.metrics[plot.metric]!;
   const names = [plot.metric, ...slicesOf(page, plot.metric)];
-  const all = names.flatMap((name) => page.cells.flatMap(({ figures }) => figures[name] ?? []));
-  const percent = scaleOver(all, plot.x === "log" || plot.y === "log");
+  const allFigures = names.flatMap((name) => page.cells.flatMap(({ figures }) => figures[name] ?? []));
+  const percent = scaleOver(allFigures, plot.x === "log" || plot.y === "log");
   const rows = names.map((name) => {
     const columns = page.cells.map((cell, at) => {
       const figures = cell.figures[name] ?? null;
@@ -37,15 +37,17 @@ export function drawBars(page: SweepPage, plot: PlotData): HTMLElement {
   );
 }
 
-function scaleOver(all: readonly Figures[], isLog: boolean): NumberScale {
-  const ends = all.map(estimateOf).flatMap(({ value, ci95 }) => [value, ci95[1] ?? value]);
-  const [least = 1, most = 1] = [min(ends.filter((end) => end > 0)), max(ends.filter((end) => end > 0))];
+function scaleOver(allFigures: readonly Figures[], isLog: boolean): NumberScale {
+  const ends = allFigures.map(estimateOf).flatMap(({ value, ci95 }) => [value, ci95[1] ?? value]);
+  const positive = ends.filter((end) => end > 0);
+  const least = min(positive) ?? 1;
+  const most = max(positive) ?? 1;
   return (isLog ? scaleLog([least / 2, most], [0, 100]) : scaleLinear([0, most], [0, 100])).clamp(true);
 }
 
 function bar(figures: Figures, percent: NumberScale, colour: string): Node {
   const { value, ci95, isLowerBound } = estimateOf(figures);
-  const [x1, width, x2] = [ci95[0] ?? value, value, ci95[1] ?? value].map((one) => `${percent(one)}%`);
+  const [x1, width, x2] = [ci95[0] ?? value, value, ci95[1] ?? value].map((end) => `${percent(end)}%`);
   return s(
     "svg",
     { width: "100%", height: 10, "aria-hidden": "true" },

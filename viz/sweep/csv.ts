@@ -1,4 +1,7 @@
-/** The numbers behind a figure, as CSV. Durations are in nanoseconds, as in the sweep's own table. */
+/**
+ * The numbers behind each figure of a sweep's report, as CSV. A cell is one combination of the sweep's settings.
+ * Durations are in nanoseconds, as in the sweep's own table.
+ */
 import type { DesignData } from "../../sim/campaign/design/page.ts";
 import type { CellData, SweepPage } from "../../sim/campaign/sweep/page-data.ts";
 import type { OverTimeFigure } from "../../sim/explain/over-time/model.ts";
@@ -7,6 +10,7 @@ import { estimateOf } from "./format.ts";
 
 type Row = readonly (string | number | boolean | null | undefined)[];
 
+/** A table whose first columns are each cell's settings, followed by `head`. */
 function csvOf({ axes, cells }: SweepPage, head: Row, rowsOf: (cell: CellData) => Row[]): string {
   const rows = cells.flatMap((cell) => {
     const settings = cell.at.map((value, axis) => axes[axis]!.values[value]);
@@ -41,6 +45,7 @@ export function distributionCsv(page: SweepPage, metric: string): string {
   });
 }
 
+/** A row for each design of a design search. */
 export function rankingCsv({ metrics }: SweepPage, { rows, objective, against, settingUnit }: DesignData): string {
   const units = [settingUnit ?? metrics[objective]?.unit, metrics[against]?.unit];
   const names = [objective, against].map((name, at) => (units[at] === "duration" ? `${name}Ns` : name));
@@ -51,13 +56,15 @@ export function rankingCsv({ metrics }: SweepPage, { rows, objective, against, s
     "isOnFrontier",
     "reason",
   ];
+
   const lines = rows.map((row) => {
-    const figures = [row.objective, row.against].flatMap((one) => [one?.value, one?.isLowerBound]);
+    const figures = [row.objective, row.against].flatMap((figure) => [figure?.value, figure?.isLowerBound]);
     return [row.label, row.standing, ...figures, row.isOnFrontier, row.reason];
   });
-  return [head, ...lines].map((line) => `${line.map((one) => csvCell(String(one ?? ""))).join(",")}\n`).join("");
+  return [head, ...lines].map((line) => `${line.map((value) => csvCell(String(value ?? ""))).join(",")}\n`).join("");
 }
 
+/** `factor` converts a curve's values to the metric's unit. */
 const CURVES = [
   { level: "success", metric: "availability", factor: 1 },
   { level: "p50Us", metric: "latency.p50Ns", factor: 1000 },

@@ -36,7 +36,7 @@ export function pointLabels(labels: readonly Labelled[], points: readonly (reado
     const places = OFFSETS.flatMap((offset) =>
       [x + 16, x - 16 - width].map((left): Box => ({ left, right: left + width, y: y + offset })),
     ).filter((box) => isInside(box) && !taken.some((other) => overlap(box, other)));
-    const box = places.find((one) => !marks.some((mark) => overlap(one, mark))) ?? places[0];
+    const box = places.find((place) => !marks.some((mark) => overlap(place, mark))) ?? places[0];
     if (box === undefined) return [];
     taken.push(box);
     const isRight = box.left > x;

@@ -1,4 +1,7 @@
-/** The report of a sweep, for the page that `sweep` writes and for an experiment in the viewer. */
+/**
+ * The report of a sweep, for the page that `sweep` writes and for an experiment in the viewer. `sections` lists its
+ * parts in order. A function for an optional section returns an empty list if the sweep has no data for it.
+ */
 import { h, withCode } from "../dom.ts";
 import { save } from "../download.ts";
 import { drawBars, slicesOf } from "./bars.ts";
@@ -51,7 +54,7 @@ function section(title: string, about: string, ...content: Node[]): HTMLElement 
   );
 }
 
-/** `hint` says what a click on the figure opens. */
+/** Adds buttons that download a section as SVG and as CSV. `hint` says what a click on the figure opens. */
 function withDownloads(
   figure: HTMLElement,
   page: SweepPage,
@@ -91,7 +94,7 @@ function comparisonSection(page: SweepPage): HTMLElement {
     `Each value is the mean of a cell's runs, unless noted. Below it is its 95% confidence interval${differences}. ` +
     "For a consistency level, the value is the share of runs that did not violate it.";
   const csv = (): string => estimatesCsv(page, Object.keys(page.metrics));
-  return withDownloads(section("Comparison", about, folded(page, comparisonTable(page))), page, MEDIAN_HINT, csv);
+  return withDownloads(section("Comparison", about, foldedIfLong(page, comparisonTable(page))), page, MEDIAN_HINT, csv);
 }
 
 function plotSection(page: SweepPage, plot: PlotData): HTMLElement {
@@ -104,27 +107,31 @@ function plotSection(page: SweepPage, plot: PlotData): HTMLElement {
     heat: `${name} by ${by}`,
     bars: slicesOf(page, metric).length > 0 ? `${name} by slice` : `${name} by cell`,
   } as const;
+
   const estimate = estimateName(page, metric);
-  const isShort = page.cells.some(({ figures }) => figures[metric]?.missing || figures[metric]?.lowerBounds);
-  const short = isShort ? " It ends below 100% if some runs have no value, or only a lower bound." : "";
+  const isIncomplete = page.cells.some(({ figures }) => figures[metric]?.missing || figures[metric]?.lowerBounds);
+  const incompleteNote = isIncomplete ? " It ends below 100% if some runs have no value, or only a lower bound." : "";
   const order = against === undefined ? "" : ` A curve follows the values of ${page.axes[plot.by[0]!]!.path}.`;
   const scale = plot.x === "log" || plot.y === "log" ? " The scale is logarithmic." : "";
   const hasInterval = page.cells.some(({ figures }) => figures[metric] && estimateOf(figures[metric]).ci95[0] !== null);
   const interval = hasInterval ? ", with its 95% confidence interval" : "";
-  const abouts = {
-    cdf: `Each curve is the cumulative distribution over a cell's runs, with markers at the quartiles.${short}`,
+  const descriptions = {
+    cdf: `Each curve is the cumulative distribution over a cell's runs, with markers at the quartiles.${incompleteNote}`,
     line: `Each point is the ${estimate}${interval}.${showsRuns(page, plot) ? " The dots beside it are its runs." : order}`,
     heat: `Each field is the ${estimate}${plot.by.length < page.axes.length ? ", averaged over the other settings" : ""}.`,
     bars: `Each bar is the ${estimate}${interval}.${scale}`,
   } as const;
+
   const figure = section(
     titles[plot.kind],
-    `${page.metrics[plot.metric]!.summary} ${abouts[plot.kind]}`,
+    `${page.metrics[plot.metric]!.summary} ${descriptions[plot.kind]}`,
     drawings[plot.kind](page, plot),
   );
   figure.querySelector("h2")!.append(" ", h("code", {}, metric));
-  if (plot.kind === "cdf")
+
+  if (plot.kind === "cdf") {
     return withDownloads(figure, page, "Click a point to replay that run.", () => distributionCsv(page, metric));
+  }
   const others = plot.kind === "bars" ? slicesOf(page, metric) : [against ?? []].flat();
   return withDownloads(figure, page, MEDIAN_HINT, () => estimatesCsv(page, [metric, ...others]));
 }
@@ -132,25 +139,21 @@ function plotSection(page: SweepPage, plot: PlotData): HTMLElement {
 /** More lines would push the rest out of sight. */
 const MOST_LINES = 12;
 
-function folded(page: SweepPage, table: HTMLElement): HTMLElement {
+function foldedIfLong(page: SweepPage, table: HTMLElement): HTMLElement {
   if (page.cells.length <= MOST_LINES && !page.design) return table;
   return h("details", {}, h("summary", {}, `All ${page.cells.length} cells`), table);
 }
 
-/** Under which settings runs did not pass, where there is a choice of settings. */
+/** The cells with runs that did not pass. It is omitted if the sweep has only one cell. */
 function passedSection(page: SweepPage): HTMLElement[] {
   const isPassed = page.cells.every(({ runs, passed }) => passed === runs);
-  return isPassed || page.cells.length < 2
-    ? []
-    : [
-        section(
-          "Runs that did not pass",
-          "These cells had at least one run that did not pass.",
-          folded(page, passedTable(page)),
-        ),
-      ];
+  if (isPassed || page.cells.length < 2) return [];
+
+  const about = "These cells had at least one run that did not pass.";
+  return [section("Runs that did not pass", about, foldedIfLong(page, passedTable(page)))];
 }
 
+/** The comparison with a reference distribution. */
 function publishedSection(page: SweepPage): HTMLElement[] {
   const { reference } = page;
   if (reference === undefined) return [];
@@ -160,15 +163,18 @@ function publishedSection(page: SweepPage): HTMLElement[] {
     `${reference.title}.${reference.source === "" ? "" : ` ${reference.source}.`}`,
     ...reference.notes.map((note) => h("span", { class: "note" }, ` ${note}`)),
   );
-  if (reference.cells.length === 0)
+  if (reference.cells.length === 0) {
     return [
       section("Compared with the reference", "The reference has no distribution for any of these cells.", sources),
     ];
+  }
+
   const where = reference.cells.some(({ isSparse }) => isSparse) ? " at the reference's quantiles" : "";
   const about = `Each percentile is shown with its deviation from the reference. The distance is the Kolmogorov-Smirnov statistic, the largest gap between the two distributions${where}. Two samples of the same distribution exceed the critical value 5% of the time.`;
   return [section("Compared with the reference", about, sources, publishedTable(page))];
 }
 
+/** The comparison with published tables. */
 function besideSection({ published, ...page }: SweepPage): HTMLElement[] {
   if (published === undefined) return [];
   const about = `${published.title}.${published.source === "" ? "" : ` ${published.source}.`} ${published.notes.join(" ")}`;
@@ -181,7 +187,7 @@ function besideSection({ published, ...page }: SweepPage): HTMLElement[] {
   ];
 }
 
-/** What single runs gave. It is folded, because the comparison answers most questions. */
+/** The results of single runs. They are folded, because the comparison answers most questions. */
 function runsSection(page: SweepPage): HTMLElement[] {
   const [metric] = Object.keys(page.metrics);
   if (metric === undefined) return [];
@@ -214,15 +220,18 @@ export function footer(page: SweepPage): HTMLElement {
   );
 }
 
+/** For a design search: the plots of the trade-off, if enough designs have both metrics, and the ranking. */
 function designSections(page: SweepPage, design: DesignData): HTMLElement[] {
   const method = h("p", { class: "about" }, ...withCode(design.method.join(" ")));
   const ranking = section("Ranking", "", method, rankingTable(page, design));
   if (design.rows.filter(isPlotted).length < 2) return [ranking];
+
   const about =
     "Each point is a design. The circled ones are Pareto-optimal: they meet the constraints, and no other design " +
     "that does is better in one metric without being worse in the other.";
   const plot = section(`${design.objective} against ${design.against}`, about, drawTradeOff(page, design));
   const hint = "Click a point to replay the design's median run.";
+
   const losses = afterLoss(design);
   const which = "Only the designs that ran every loss are shown. (+2) means that two more share a point.";
   const worst = losses && section(`${losses.objective} against ${losses.against}`, which, drawTradeOff(page, losses));

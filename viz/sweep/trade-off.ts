@@ -1,4 +1,7 @@
-/** Every design as a point of two metrics, with the Pareto frontier. */
+/**
+ * Plots every design of a design search as a point of two metrics, with the Pareto frontier. The objective is on the
+ * vertical axis, and the metric that it is traded `against` on the horizontal one.
+ */
 import { curveStepBefore, extent, line, scaleLinear, scaleLog } from "d3";
 import type { DesignData, DesignRow } from "../../sim/campaign/design/page.ts";
 import type { SweepPage } from "../../sim/campaign/sweep/page-data.ts";
@@ -31,9 +34,13 @@ const GROUPS = [
   { name: "best or tied", colour: "var(--good)" },
 ];
 
+/** An index into `GROUPS`. */
 function groupOf({ standing, isOnFrontier }: DesignRow): number {
   return { best: 4, tied: 4, unknown: 2, missed: 1 }[standing as string] ?? (isOnFrontier ? 3 : 0);
 }
+
+/** Whether a design is Pareto-optimal, best or tied. */
+const isNotable = (row: DesignRow): boolean => groupOf(row) > 2;
 
 export const isPlotted = ({ objective, against }: DesignRow): boolean => Boolean(objective && against);
 
@@ -43,8 +50,8 @@ const WIDE_RANGE = 20;
 function axisOf(values: readonly number[], range: readonly number[]): { scale: NumberScale; ticks: number[] } {
   const [from = 0, to = 0] = extent(values);
   const isLog = from > 0 && to > WIDE_RANGE * from;
-  const room = (to - from || to || 1) * 0.05;
-  const scale = isLog ? scaleLog([from / 1.2, to * 1.2], range) : scaleLinear([from - room, to + room], range);
+  const padding = (to - from || to || 1) * 0.05;
+  const scale = isLog ? scaleLog([from / 1.2, to * 1.2], range) : scaleLinear([from - padding, to + padding], range);
   return { scale, ticks: from === to ? [from] : ticksOf(scale, isLog, 7) };
 }
 
@@ -61,8 +68,10 @@ function labelsOf(points: readonly DesignRow[], placeOf: (row: DesignRow) => [nu
   const isNear = (a: DesignRow, b: DesignRow): boolean =>
     Math.hypot(placeOf(a)[0] - placeOf(b)[0], placeOf(a)[1] - placeOf(b)[1]) < 4;
   const named: DesignRow[] = [];
-  for (const row of points.filter((one) => groupOf(one) > 2))
+  for (const row of points.filter(isNotable)) {
     if (named.length < MOST_LABELS && !named.some((other) => isNear(row, other))) named.push(row);
+  }
+
   const labels = named.map((row) => {
     const others = points.filter((other) => isNear(row, other)).length - 1;
     const [x, y] = placeOf(row);
@@ -95,11 +104,13 @@ export function drawTradeOff(page: SweepPage, design: DesignData): HTMLElement {
     [HEIGHT - MARGIN.bottom, MARGIN.top],
   );
   const placeOf = (row: DesignRow): [number, number] => [x.scale(row.against!.value), y.scale(row.objective!.value)];
+
   const isBound = (row: DesignRow): boolean => row.objective!.isLowerBound || row.against!.isLowerBound;
   const note = points.some(isBound) ? h("span", { class: "legend-note" }, "hollow: a lower bound") : undefined;
   const legend = legendOf(GROUPS, (group) => emphasise(box.svg, group), note);
-  for (const [group, item] of [...legend.querySelectorAll("button")].entries())
+  for (const [group, item] of [...legend.querySelectorAll("button")].entries()) {
     if (!points.some((row) => groupOf(row) === group)) item.remove();
+  }
   const box = frame(`${objective} against ${against}`, legend);
 
   const frontier = points.filter(({ isOnFrontier }) => isOnFrontier).map(placeOf);
@@ -108,15 +119,18 @@ export function drawTradeOff(page: SweepPage, design: DesignData): HTMLElement {
   );
   box.marks.append(...labelsOf(points, placeOf));
   scrollToBest(box, placeOf(points[0]!)[0]);
+
   // The better design is on top, and gets the click.
-  for (const row of points.toReversed().sort((a, b) => Number(groupOf(a) > 2) - Number(groupOf(b) > 2))) {
+  for (const row of points.toReversed().sort((a, b) => Number(isNotable(a)) - Number(isNotable(b)))) {
     const group = groupOf(row);
     const [cx, cy] = placeOf(row);
-    if (row.isOnFrontier)
+    if (row.isOnFrontier) {
       box.marks.append(s("circle", { class: "ring", cx, cy, r: 9, fill: "var(--panel)", stroke: "var(--accent)" }));
+    }
     box.marks.append(markOf(group, GROUPS[group]!.colour, [cx, cy], isBound(row)));
     box.svg.append(targetOf(box, { ...page, design }, row, [cx, cy]));
   }
+
   drawLeft(box.svg, y.scale, (value) => tick(value, criterionUnit(page, "objective")), y.ticks);
   drawBottom(
     box.svg,
@@ -128,6 +142,7 @@ export function drawTradeOff(page: SweepPage, design: DesignData): HTMLElement {
   return box.element;
 }
 
+/** The element that shows a design's tooltip, and opens its median run. */
 function targetOf({ tooltip }: Frame, page: SweepPage, row: DesignRow, [x, y]: readonly [number, number]): SVGElement {
   const target = opensRun(targetAt(x, y), page, page.cells[row.cell]!, row.medianRun?.seed, row.medianRun?.overrides);
   const figures = (["objective", "against"] as const).map((key) => `${page.design![key]} ${valueText(page, row, key)}`);
