@@ -184,22 +184,25 @@ export class ArchitectureMap {
   #drawArrows(): void {
     const figures = this.#drawnArrows.map((arrow) => {
       const [start, bend, end] = this.#curveOf(arrow);
+      // The arrowhead's two wings start 8 pixels from its tip.
       const angle = Math.atan2(end.y - bend.y, end.x - bend.x);
       const wing = (turn: number): string =>
         `${end.x - 8 * Math.cos(angle + turn)} ${end.y - 8 * Math.sin(angle + turn)}`;
 
       const text = countOf(arrow.count, NOUNS[this.#figure(arrow.from).box.kind]);
+      // The midpoint of the quadratic curve.
       const middle = { x: (start.x + 2 * bend.x + end.x) / 4, y: (start.y + 2 * bend.y + end.y) / 4 };
-      const label = `${arrow.from} to ${arrow.to}: ${text}${arrow.cut === "none" ? "" : `, ${CUTS[arrow.cut]}`}`;
-      const kind = `is-${arrow.kind} cut-${arrow.cut}${arrow.count > 0 ? " is-busy" : ""}`;
+      const isBusy = arrow.count > 0;
+      const isCut = arrow.cut !== "none";
+      const label = `${arrow.from} to ${arrow.to}: ${text}${isCut ? `, ${CUTS[arrow.cut]}` : ""}`;
+      const kind = `is-${arrow.kind} cut-${arrow.cut}${isBusy ? " is-busy" : ""}`;
       return s(
         "g",
         { class: kind, role: "img", "aria-label": label },
         s("path", { d: `M${start.x} ${start.y}Q${bend.x} ${bend.y} ${end.x} ${end.y}` }),
         s("path", { d: `M${wing(0.45)}L${end.x} ${end.y}L${wing(-0.45)}` }),
-        arrow.count > 0 && s("text", middle, text),
-        arrow.cut !== "none" &&
-          s("text", { ...middle, class: "cut-label", dy: arrow.count > 0 ? 14 : 0 }, CUTS[arrow.cut]),
+        isBusy && s("text", middle, text),
+        isCut && s("text", { ...middle, class: "cut-label", dy: isBusy ? 14 : 0 }, CUTS[arrow.cut]),
       );
     });
     this.#arrows.replaceChildren(...figures);

@@ -31,12 +31,12 @@ export function labelNear(
   bands = BANDS,
 ): SVGElement[] {
   const outward = subject.x < space.bounds.right / 2 - 1 ? -1 : 1;
-  for (const band of bands)
-  // Attempts 2 and 3 repeat the first two, but let lines cross the label.
-  {
+  for (const band of bands) {
+    // Attempts 2 and 3 repeat the first two, but let lines cross the label.
     for (const [attempt, lines] of [[text], inTwoLines(text), [text], inTwoLines(text)].entries()) {
       const width = Math.max(...lines.map((line) => textWidth(line.trim(), SIZE, 600))) + 4;
       const height = LINE * lines.length;
+      // The point of a label centred on `at` that is nearest to another point.
       const edgeOf = (at: Spot, { x, y }: Spot): Spot => ({
         x: Math.max(at.x - width / 2, Math.min(at.x + width / 2, x)),
         y: Math.max(at.y - height / 2, Math.min(at.y + height / 2, y)),
@@ -53,6 +53,7 @@ export function labelNear(
         })),
       );
 
+      // The nearest band has no leader line, so a label there must be closer to its subject than to the others.
       const isClear = (at: Spot): boolean =>
         band !== BANDS[0] || others.every((other) => distance(at, other) > distance(at, subject) + 6);
       const at = space.take(centres.filter(isClear), width, height, attempt > 1);
@@ -60,16 +61,11 @@ export function labelNear(
 
       const rows = lines.map((line, row) => s("tspan", { x: at.x, y: at.y - height / 2 + LINE * row + 11.5 }, line));
       const label = s("text", { class: `cluster-label ${kind}` }, ...rows);
+      if (band === BANDS[0]) return [label];
+
       const edge = edgeOf(at, subject);
-      return band === BANDS[0]
-        ? [label]
-        : [
-            s("path", {
-              class: "label-leader",
-              d: polyline(edge, along(edge, subject, 1, others.length > 0 ? -20 : 0)),
-            }),
-            label,
-          ];
+      const tip = along(edge, subject, 1, others.length > 0 ? -20 : 0);
+      return [s("path", { class: "label-leader", d: polyline(edge, tip) }), label];
     }
   }
   return [];

@@ -61,12 +61,8 @@ export function mechanismMarks(
       return [arrowOf(message, from, tip, isDropped), ...tick];
     });
 
-  return [
-    ...marks,
-    ...[...names.values()]
-      .slice(0, MOST_NAMES)
-      .flatMap(([text, from, to, kind]) => labelOn(text, from, to, space, kind)),
-  ];
+  const labels = [...names.values()].slice(0, MOST_NAMES);
+  return [...marks, ...labels.flatMap(([text, from, to, kind]) => labelOn(text, from, to, space, kind))];
 }
 
 /** A vote that has not arrived is grey. */

@@ -45,7 +45,8 @@ export function arrangeRing(order: readonly number[], room: Area, offers: readon
   const highest = Math.min(...angles.map(Math.sin));
 
   for (const [offerIndex, offer] of offers.entries()) {
-    for (let radius = MOST_RADIUS; radius >= Math.max(offer.leastRadius, offer.height > 0 ? 17 : 0); radius -= 1) {
+    const leastRadius = Math.max(offer.leastRadius, offer.height > 0 ? 17 : 0);
+    for (let radius = MOST_RADIUS; radius >= leastRadius; radius -= 1) {
       const half = Math.max(radius + HALO, offer.width / 2 + 2);
       const reach = radius + HALO + offer.height;
       const maxRadiusX = (room.width / 2 - half) / Math.max(0.5, ...angles.map(Math.cos));
@@ -60,17 +61,16 @@ export function arrangeRing(order: readonly number[], room: Area, offers: readon
 
       const labels = places.map((at, node) => labelBox(at, radius, offer, isAbove[node]!));
       const spacing = order.length > LINKED_UP_TO ? 2 * radius + 1 : MIN_LINK * radius;
-      const collide = (a: number, b: number): boolean =>
-        Math.hypot(places[a]!.x - places[b]!.x, places[a]!.y - places[b]!.y) < spacing ||
-        (offer.height > 0 &&
-          [labels[b]!, rectangleAt(places[b]!, 2 * (radius + HALO))].some((box) => intersects(labels[a]!, box)));
+      const collide = (a: number, b: number): boolean => {
+        if (Math.hypot(places[a]!.x - places[b]!.x, places[a]!.y - places[b]!.y) < spacing) return true;
+        const obstacles = [labels[b]!, rectangleAt(places[b]!, 2 * (radius + HALO))];
+        return offer.height > 0 && obstacles.some((box) => intersects(labels[a]!, box));
+      };
 
       const shifts = places.map(({ x }) => {
         const fromMiddle = x - room.left - room.width / 2;
-        return (
-          Math.sign(Math.round(fromMiddle)) *
-          Math.max(0, Math.min(room.width / 2 - Math.abs(fromMiddle) - half, half - radius - HALO))
-        );
+        const shift = Math.min(room.width / 2 - Math.abs(fromMiddle) - half, half - radius - HALO);
+        return Math.sign(Math.round(fromMiddle)) * Math.max(0, shift);
       });
 
       if (ry > 0 && !order.some((a) => order.some((b) => a !== b && collide(a, b)))) {

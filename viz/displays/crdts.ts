@@ -62,12 +62,10 @@ function tablesOf(columns: Columns, snapshot: Snapshot): Table[] {
     return { title, columns: ["replica", "value", ...Object.keys(recorded)], rows };
   });
 
-  const differences = setDifferences(
-    nodes.map(({ state }) => state["values"]?.[chosen[0]!]),
-    MOST_ELEMENTS,
-  );
+  const firstKeyValues = nodes.map(({ state }) => state["values"]?.[chosen[0]!]);
+  const differences = setDifferences(firstKeyValues, MOST_ELEMENTS);
   const rows = nodes.flatMap((node, at) => (differences[at] ? [[nameOf(node), differences[at]]] : []));
-  const isLong = nodes.some(({ state }) => state["values"]?.[chosen[0]!]?.length > FEW_ELEMENTS);
+  const isLong = firstKeyValues.some((value) => value?.length > FEW_ELEMENTS);
   if (rows.length === 0 || !isLong) return tables;
   return [{ title: `Differences in ${chosen[0]}`, columns: ["replica", "elements"], rows }, ...tables];
 }

@@ -70,7 +70,8 @@ export const uncheckedReasons = (names: readonly string[]): string[] => [
   "That can be decided only at the end of a run, and a live cluster has no end. splitbrain run checks it.",
 ];
 
-const failuresOf = ({ checks }: SideView): CheckView[] => checks.filter(({ verdict }) => verdict === "fail");
+const failuresOf = ({ checks: checkNames }: SideView): CheckView[] =>
+  checkNames.filter(({ verdict }) => verdict === "fail");
 
 export function tallyText(side: SideView): string {
   const { ok, ended, pending, stale } = side.tally;
@@ -120,7 +121,7 @@ export function tradeOff(sides: readonly SideView[]): string | undefined {
       : `${harmsOf(sides)}.`;
   }
 
-  const atRisk = sides.filter(({ checks }) => checks.some(({ isMissing }) => isMissing));
+  const atRisk = sides.filter(({ checks: checkNames }) => checkNames.some(({ isMissing }) => isMissing));
   if (atRisk.length > 0) return `In ${named(atRisk)}, an acknowledged write is on no running node.`;
   if (broken.length === 0) {
     return best.length < sides.length
@@ -129,8 +130,8 @@ export function tradeOff(sides: readonly SideView[]): string | undefined {
   }
   // Some sides failed and some did not. That is a fair comparison only if the intact ones had the same checks.
   const failed = broken.flatMap(failuresOf).filter(({ name }) => name !== "invariants");
-  const hasFailedChecks = ({ checks }: SideView): boolean =>
-    failed.every(({ name }) => checks.some((check) => check.name === name));
+  const hasFailedChecks = ({ checks: checkNames }: SideView): boolean =>
+    failed.every(({ name }) => checkNames.some((check) => check.name === name));
   if (!intact.every(hasFailedChecks)) return undefined;
 
   const isFaster = ({ tally }: SideView) => intact.every((other) => other.tally.meanNs > CLEARLY_SLOWER * tally.meanNs);
@@ -156,19 +157,20 @@ export function caveatsOf(sides: readonly SideView[], setups: readonly Setup[]):
   const differ = (values: readonly unknown[]): boolean =>
     new Set(values.map((value) => JSON.stringify(value))).size > 1;
   const sizes = sides.map(({ nodes }) => nodes.length);
-  const keys = ENVIRONMENT.filter((key) => differ(key === "nodes" ? sizes : setups.map((setup) => setup[key])));
+  const differingKeys = ENVIRONMENT.filter((key) =>
+    differ(key === "nodes" ? sizes : setups.map((setup) => setup[key])),
+  );
   const withClientProgram = sideNames(sides).filter((_, side) => sides[side]!.hasClientProgram);
-  const checks = sides.map((side) =>
+  const checkNames = sides.map((side) =>
     side.checks.flatMap(({ name }) => (name === "invariants" || name === "converged" ? [] : name)),
   );
   const untuned = sideNames(sides).filter((_, side) => sides[side]!.latencies.length > 0 && !sides[side]!.settings);
+  const haveMixedClients = withClientProgram.length > 0 && withClientProgram.length < sides.length;
 
   return [
     untuned.length > 0 && `The default options of ${listOf(untuned)} may not suit these latencies.`,
-    keys.length > 0 && `The clusters also differ in ${listOf(keys)}.`,
-    withClientProgram.length > 0 &&
-      withClientProgram.length < sides.length &&
-      `Only the clients of ${listOf(withClientProgram)} choose their own nodes, retries and timeout.`,
-    differ(checks) && "Not every check applies to every protocol.",
+    differingKeys.length > 0 && `The clusters also differ in ${listOf(differingKeys)}.`,
+    haveMixedClients && `Only the clients of ${listOf(withClientProgram)} choose their own nodes, retries and timeout.`,
+    differ(checkNames) && "Not every check applies to every protocol.",
   ].filter((caveat) => caveat !== false);
 }

@@ -79,8 +79,10 @@ export function anomalyOf(
   nodeOf: (event: number) => string,
 ): Anomaly | undefined {
   const cycle = failure?.cycle ?? [];
-  const named = new Set([...(failure?.operations ?? []), ...cycle.map(({ from }) => from)]);
-  const involved = operations.filter((operation) => named.has(operation.index) && stepsOf(operation).length > 0);
+  const blamedIndexes = new Set([...(failure?.operations ?? []), ...cycle.map(({ from }) => from)]);
+  const involved = operations.filter(
+    (operation) => blamedIndexes.has(operation.index) && stepsOf(operation).length > 0,
+  );
   if (involved.length === 0) return undefined;
 
   const usedKeys = [...new Set(involved.flatMap((operation) => stepsOf(operation).map(([, key]) => key)))];

@@ -111,15 +111,17 @@ function plotSection(page: SweepPage, plot: PlotData): HTMLElement {
   const estimate = estimateName(page, metric);
   const isIncomplete = page.cells.some(({ figures }) => figures[metric]?.missing || figures[metric]?.lowerBounds);
   const incompleteNote = isIncomplete ? " It ends below 100% if some runs have no value, or only a lower bound." : "";
-  const order = against === undefined ? "" : ` A curve follows the values of ${page.axes[plot.by[0]!]!.path}.`;
-  const scale = plot.x === "log" || plot.y === "log" ? " The scale is logarithmic." : "";
+  const orderNote = against === undefined ? "" : ` A curve follows the values of ${page.axes[plot.by[0]!]!.path}.`;
+  const scaleNote = plot.x === "log" || plot.y === "log" ? " The scale is logarithmic." : "";
   const hasInterval = page.cells.some(({ figures }) => figures[metric] && estimateOf(figures[metric]).ci95[0] !== null);
   const interval = hasInterval ? ", with its 95% confidence interval" : "";
+  const lineNote = showsRuns(page, plot) ? " The dots beside it are its runs." : orderNote;
+  const averaged = plot.by.length < page.axes.length ? ", averaged over the other settings" : "";
   const descriptions = {
     cdf: `Each curve is the cumulative distribution over a cell's runs, with markers at the quartiles.${incompleteNote}`,
-    line: `Each point is the ${estimate}${interval}.${showsRuns(page, plot) ? " The dots beside it are its runs." : order}`,
-    heat: `Each field is the ${estimate}${plot.by.length < page.axes.length ? ", averaged over the other settings" : ""}.`,
-    bars: `Each bar is the ${estimate}${interval}.${scale}`,
+    line: `Each point is the ${estimate}${interval}.${lineNote}`,
+    heat: `Each field is the ${estimate}${averaged}.`,
+    bars: `Each bar is the ${estimate}${interval}.${scaleNote}`,
   } as const;
 
   const figure = section(

@@ -55,6 +55,7 @@ export class Calls implements TraceSink {
     if (kind === "invoke") {
       if (this.#world().topology.hasPrograms) call.whenSent = obstacleNow(call, this.#world());
     } else if (kind === "send" && event.node === client && !this.#world().topology.hasPrograms) {
+      // A plain client makes a new attempt. The messages of a client program are not followed.
       call.contacted.push(event.peer);
       call.role = String(this.#world().node(event.peer).standing().role ?? "");
       call.whenSent = obstacleNow(call, this.#world());

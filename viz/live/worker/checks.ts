@@ -104,7 +104,10 @@ export function milestoneSteps({ milestones, convergesWithinNs }: InterimChecks)
 export function expectationsFor(views: readonly CheckView[]) {
   const entries = views.flatMap(({ name, verdict, guarantee, isPast }): [string, unknown][] => {
     if (verdict === "unknown" || isPast || name === "invariants") return [];
-    if (guarantee !== undefined) return [[name, verdict === "pass" || guarantee !== "none"]];
+    if (guarantee !== undefined) {
+      // A violation is written as expected only if the level's guarantee is `none`.
+      return [[name, verdict === "pass" || guarantee !== "none"]];
+    }
     if (verdict === "pass") return name === "writes.lost" ? [[name, "== 0"]] : [];
     // A scenario must end `within` after its last operation, even a read. These replicas differ at the very end.
     return [[name, name === "converged" ? { within: "1ns" } : "== 0"]];

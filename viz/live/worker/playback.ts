@@ -73,10 +73,12 @@ export function playedData({ data }: Prepared, world: World, invocations: readon
   const script = invocations
     .filter(({ name }) => served.includes(name))
     .map(({ time, node, name, key, data: input, operation }): Fields => {
-      const isChosen = name === "transfer" || world.protocol.takes?.[name] !== undefined;
       const step = stepByOperation.get(operation);
       const { to, index } = step ?? {};
-      const value = step === undefined && isChosen ? input : step?.value;
+
+      // A scripted step keeps its value. A generated one needs its input written out only if the operation takes one.
+      const takesValue = name === "transfer" || world.protocol.takes?.[name] !== undefined;
+      const value = step === undefined && takesValue ? input : step?.value;
       const argument = name === "txn" && Array.isArray(input) ? input.map(([f, stepKey]) => `${f} ${stepKey}`) : key;
       const target = to === undefined ? undefined : world.nameOf(to);
       return { at: formatDuration(time), client: world.nameOf(node), [name]: argument, to: target, value, index };

@@ -63,6 +63,7 @@ export class LiveSession {
     };
     this.#sides = this.#build([]);
 
+    // The sides that continue a scenario.
     const played = this.clusters.map(({ prepared }) => prepared).filter(({ takeoverNs }) => takeoverNs !== undefined);
     this.#actions = recording.actions;
     this.#end = (recording.actions.at(-1)?.at ?? 0) + ACTION_NS;
@@ -72,10 +73,12 @@ export class LiveSession {
     this.#keys = [...new Set([...playedKeys, ...KEYS, ...calledKeys])];
     this.key = this.#keys.find((key) => key === recording.key) ?? calledKeys.at(-1) ?? this.#keys[0]!;
 
-    this.seek(recording.now ?? (played.length === 0 ? START.stepNs : Math.min(...played.map(openingOf))));
-    if (played.length > 0) return;
+    const openingNs = played.length === 0 ? START.stepNs : Math.min(...played.map(openingOf));
+    this.seek(recording.now ?? openingNs);
+    if (played.length > 0 || recording.now !== undefined) return;
+
     const isStarting = () => this.#sides.some(({ cluster }) => lacksLeader(nodeViews(cluster, this.key)));
-    while (recording.now === undefined && this.#now < START.latestNs && isStarting()) this.advance(START.stepNs);
+    while (this.#now < START.latestNs && isStarting()) this.advance(START.stepNs);
   }
 
   get clusters(): LiveCluster[] {

@@ -15,11 +15,12 @@ const MOST_EVENTS = 10;
 export function stepsOf(actions: readonly TimedAction[], sides: readonly Side[]): Step[] {
   const actionSteps = actions.slice(-MOST_ACTIONS).map((action): Step => {
     const { at } = action;
-    const named = "side" in action ? [sides[action.side]!] : sides;
-    const nameOf = (slot: number) => named.map(({ cluster }) => cluster.nodeAt(slot)).find(Boolean) ?? "no node";
+    const affectedSides = "side" in action ? [sides[action.side]!] : sides;
+    const nameOf = (slot: number) =>
+      affectedSides.map(({ cluster }) => cluster.nodeAt(slot)).find(Boolean) ?? "no node";
     const outcomes = action.type === "call" && sides.map((side) => side.outcomeOf(side.cluster.calls.get(at)));
     const side = "side" in action && { side: action.side };
-    const note = named.every(({ cluster }) => cluster.ineffective.has(at)) ? " (no effect)" : "";
+    const note = affectedSides.every(({ cluster }) => cluster.ineffective.has(at)) ? " (no effect)" : "";
     return {
       at,
       kind: "action",
@@ -30,13 +31,16 @@ export function stepsOf(actions: readonly TimedAction[], sides: readonly Side[])
   });
 
   const actionsTaken = [...actionSteps, ...playedSteps(sides)].toSorted((a, b) => a.at - b.at);
+  // Each action starts a period, whose events are abridged separately. Events before the first listed action are shown
+  // only if no earlier action was left out.
   const periodStarts = [...(actions.length > MOST_ACTIONS ? [] : [0]), ...actionsTaken.map(({ at }) => at)];
   const clusterSteps = sides.flatMap((clusterSide, side) => {
     const steps = clusterSide.steps();
     const between = (from: number, until = Infinity) =>
       abridged(steps.filter(({ kind, at }) => kind === "event" && at >= from && at < until));
     const events = periodStarts.flatMap((from, index) => between(from, periodStarts[index + 1]));
-    return [...events, ...steps.filter(({ kind }) => kind !== "event")].map((step) => ({ ...step, side }));
+    const findings = steps.filter(({ kind }) => kind !== "event");
+    return [...events, ...findings].map((step) => ({ ...step, side }));
   });
 
   return [...actionsTaken, ...merged(clusterSteps, sides.length)].toSorted((a, b) => a.at - b.at);

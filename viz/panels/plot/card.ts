@@ -86,8 +86,8 @@ export class OperationCard {
     this.element.hidden = operation === undefined;
     if (operation === undefined) return;
 
-    const { label, operations = [operation] } =
-      this.#categories.find((category) => category.operations.some((other) => other.id === id)) ?? {};
+    const category = this.#categories.find((candidate) => candidate.operations.some((other) => other.id === id));
+    const { label, operations = [operation] } = category ?? {};
     const from = Math.max(0, operations.findIndex((candidate) => candidate.id === id) - PAGE / 2);
     const staleBy = mayBeStaler(figureIn(run)) ? "stale by ≥" : "stale by ";
     const rows = operations.slice(from, from + PAGE).map((candidate) => {
