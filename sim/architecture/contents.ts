@@ -57,8 +57,9 @@ export function noteReply(
   for (const call of servedBy(use, request, reply).filter(isWriteCall)) {
     last.set(call.key, { call, node });
     const { key, cause } = call;
-    if (writtenValue(call) === undefined)
+    if (writtenValue(call) === undefined) {
       adds.set(changeOf(call), { key, cause, count: (adds.get(changeOf(call))?.count ?? 0) + 1 });
+    }
     keepNewest(values, call.key, { value: writtenValue(call) ?? null, version: (reply.version ?? 0) as Version });
   }
 }
@@ -67,7 +68,8 @@ export function valuesOf({ name, model }: Use, writes: Writes, view: View<any>):
   if (model.store!.contents === undefined) return writes.values;
   const shown = view.nodes.map((node) => fieldsOf(view.shown(node) ?? {}, { [name]: true }, name));
   const values = new Map<string, StoredValue>();
-  for (const [key, stored] of model.store!.contents(shown.filter((one) => Object.keys(one).length > 0)))
+  for (const [key, stored] of model.store!.contents(shown.filter((fields) => Object.keys(fields).length > 0))) {
     keepNewest(values, key, stored);
+  }
   return values;
 }

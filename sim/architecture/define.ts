@@ -28,18 +28,24 @@ import { wire, type Use, type Wiring } from "./wiring.ts";
 
 const merged = <Item>(tables: readonly Table<Item>[]): Table<Item> => Object.assign({}, ...tables);
 
-/** For the backlog that a fault leaves. */
+/** Extra settling time, for the backlog that a fault leaves. */
 const MARGIN = seconds(2);
 
-/** The models recover side by side, but a message may wait first for the slowest store and then for the slowest broker. */
+/**
+ * How long the architecture needs after a fault before its end-of-run checks apply, rounded up to seconds. The models
+ * recover concurrently, but a message may wait first for the slowest store and then for the slowest broker.
+ */
 function settlingTime(wiring: Wiring, options: any): number {
   const { uses, services } = wiring;
+
   // A job may just have missed a row, and one job may feed the next.
-  const ticks = periodsOf(wiring).reduce((sum, period) => sum + 2 * period, 0);
-  const slowest = (kind: "store" | "broker"): number =>
+  const jobsTime = periodsOf(wiring).reduce((sum, period) => sum + 2 * period, 0);
+  const slowestRecovery = (kind: "store" | "broker"): number =>
     Math.max(0, ...Object.values(uses).map(({ name, model }) => (model[kind] ? model.recoveryTime(options[name]) : 0)));
-  const input = Math.max(...Object.keys(services).map((name) => longestInput(options[name])));
-  return Math.ceil((slowest("store") + slowest("broker") + input + ticks + MARGIN) / seconds(1)) * seconds(1);
+  const inputTime = Math.max(...Object.keys(services).map((name) => longestInput(options[name])));
+
+  const total = slowestRecovery("store") + slowestRecovery("broker") + inputTime + jobsTime + MARGIN;
+  return Math.ceil(total / seconds(1)) * seconds(1);
 }
 
 const periodsOf = ({ services }: Wiring): number[] =>
@@ -47,8 +53,8 @@ const periodsOf = ({ services }: Wiring): number[] =>
 
 const storesOf = ({ uses }: Wiring): string[] => Object.keys(uses).filter((name) => uses[name]!.model.store);
 
-/** A cache need not hear of a change if it does not have the key. */
-const complete = (trackers: readonly ArrivalTracker[]) => trackers.filter(({ isCache }) => !isCache);
+/** A cache need not receive a change if it does not have the key. */
+const withoutCaches = (trackers: readonly ArrivalTracker[]) => trackers.filter(({ isCache }) => !isCache);
 
 /** Joins bundled models with your own handlers. The result is a protocol. Throws a TypeError if the definition is wrong. */
 export function defineArchitecture<
@@ -62,9 +68,12 @@ export function defineArchitecture<
   const trackers = Object.entries(sources).map(
     ([copy, source]) => new ArrivalTracker(wiring, uses[source]!, uses[copy]!),
   );
+
+  // Whether an `eventually` rule or a `follows` may read the store's final contents.
   const isChecked = (use: Use): boolean =>
     Object.keys(rules).length > 0 || trackers.some(({ source, copy }) => use === source || use === copy);
   const settling = (options: unknown): number => settlingTime(wiring, options);
+
   const system: AnyProtocol = defineSystem<any, any, any, any, any>({
     ...serviceProtocol(replayer),
     name: definition.name,
@@ -86,7 +95,9 @@ export function defineArchitecture<
     })),
     events: serviceEvents,
     metrics: merged([...trackers.map(copyMetrics), serviceMetrics, repeatMetrics(wiring)]),
-    work: Object.fromEntries(complete(trackers).map((one) => [one.copy.name, copyWork(one, settling)])),
+    work: Object.fromEntries(
+      withoutCaches(trackers).map((tracker) => [tracker.copy.name, copyWork(tracker, settling)]),
+    ),
   });
   return withBundledChecks(withChecks(system, replayer, trackers));
 }
@@ -96,14 +107,16 @@ const followsCheck = ({ source, copy }: ArrivalTracker): EndCheck => ({
   examine: () => ({ checks: 0, stores: [source.name, copy.name] }),
 });
 
+/** Adds the invariants, and the description of the architecture that reports and the viewer use. */
 function withChecks(system: AnyProtocol, replayer: Replayer, trackers: readonly ArrivalTracker[]): AnyProtocol {
   const { wiring } = replayer;
   let doubts: HandlerDoubt[] | undefined;
+
   // These watch the parts' replies, which `defineSystem` hides from a system's own invariants.
   const guarantees = [
     ...ruleChecks(wiring),
-    ...complete(trackers).map((one) => [everyChangeArrives(one), followsCheck(one)] as const),
-    ...trackers.map((one) => [copyConverges(one.source, one.copy), followsCheck(one)] as const),
+    ...withoutCaches(trackers).map((tracker) => [everyChangeArrives(tracker), followsCheck(tracker)] as const),
+    ...trackers.map((tracker) => [copyConverges(tracker.source, tracker.copy), followsCheck(tracker)] as const),
   ];
   const invariants = [
     ...guarantees.map(([invariant]) => invariant),
@@ -111,6 +124,7 @@ function withChecks(system: AnyProtocol, replayer: Replayer, trackers: readonly 
     ...system.invariants!,
     ...Object.values(wiring.uses).flatMap(consumerInvariants),
   ];
+
   const protocol = withArchitecture(
     { ...system, invariants },
     {

@@ -30,7 +30,7 @@ function idleConsumers({ uses, services, entry }: Wiring, service: Service, name
   const meant = closest(name, feeds);
   const isCalled = Object.values(services)
     .flatMap(({ handlers }) => Object.values(handlers))
-    .some((one) => factsOf(one).accesses.some(({ root, keys }) => root === 1 && keys[0] === service.name));
+    .some((handler) => factsOf(handler).accesses.some(({ root, keys }) => root === 1 && keys[0] === service.name));
   return meant === undefined || isCalled ? [] : [{ type: "idleConsumer", name, meant }];
 }
 

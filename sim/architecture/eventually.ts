@@ -1,4 +1,10 @@
-/** `eventually`: a user's rules about the stores' final contents. A rule makes no simulated call. */
+/**
+ * `eventually`: a user's rules about the stores' final contents. A rule makes no simulated call. It reads the stores
+ * with `get` and `scan`, and calls `check(holds, message, ...keys)`. Each rule becomes an end-of-run invariant.
+ *
+ * A check is about the keys that it names, or else those read since the previous check. It is skipped if one of the
+ * keys that it names or got has a write without a response, since that write may or may not have taken effect.
+ */
 import type { Breach, Invariant, View } from "../protocol.ts";
 import { outside } from "../protocol/parts.ts";
 import type { EndCheck } from "../runtime/architecture.ts";
@@ -12,7 +18,7 @@ import { ownCopy } from "./service/ports.ts";
 import type { FinalRule, FinalStore } from "./types.ts";
 import type { Use, Wiring } from "./wiring.ts";
 
-/** Any other key would read as null, and so pass a check such as `status !== "cancelled"`. */
+/** A key that is not a string would read as null, and so pass a check such as `status !== "cancelled"`. */
 function checkedKey(key: unknown, call: string): string {
   if (typeof key === "string") return key;
   throw new MisuseError(
@@ -28,16 +34,22 @@ interface Scan {
 
 const MAX_SCANNED = 4;
 
-/** The first rows that one scan of a prefix has and another lacks. If there are none, all rows of a small result. */
-function keysBehind(scans: readonly Scan[]): string[] {
+/**
+ * The keys to report for a check that followed only scans: the first rows that one scan of a prefix has and another
+ * lacks. If there are none, all rows of a small result.
+ */
+function suspectKeys(scans: readonly Scan[]): string[] {
   const lacking = scans.flatMap(({ prefix, keys }) => {
     const peers = scans.filter((other) => other.prefix === prefix).map((other) => new Set(other.keys));
     return keys.filter((key) => peers.some((peer) => !peer.has(key)));
   });
-  const all = [...new Set(scans.flatMap(({ keys }) => keys))];
-  return lacking.length > 0 ? lacking.slice(0, MAX_SCANNED) : all.length <= MAX_SCANNED ? all : [];
+  if (lacking.length > 0) return lacking.slice(0, MAX_SCANNED);
+
+  const scanned = [...new Set(scans.flatMap(({ keys }) => keys))];
+  return scanned.length <= MAX_SCANNED ? scanned : [];
 }
 
+/** One execution of a rule: the stores that it opened, the number of its checks, and those that failed. */
 class Evaluation {
   checks = 0;
   readonly failures: { readonly message: string; readonly keys: readonly string[] }[] = [];
@@ -55,21 +67,25 @@ class Evaluation {
   run(rule: FinalRule<any>, stores: Table<Use>, writes: Table<Writes>, view: View<any>): this {
     const get = (_: object, name: string | symbol): FinalStore | undefined => {
       if (typeof name === "symbol") return undefined;
-      if (!Object.hasOwn(stores, name))
+      if (!Object.hasOwn(stores, name)) {
         throw new MisuseError(
           `a rule reads \`${name}\`, which is not a store in \`uses\`${didYouMean(name, Object.keys(stores))}`,
           `The stores are ${Object.keys(stores).join(", ") || "none"}.`,
         );
+      }
       if (!this.#opened.has(name)) this.#opened.set(name, this.#open(stores[name]!, writes[name]!, view));
       return this.#opened.get(name);
     };
+
     rule(new Proxy({}, { get }), (holds, message, ...keys) => this.#check(holds, message, keys));
     return this;
   }
 
+  /** The read-only view of a store that the rule gets. */
   #open(use: Use, writes: Writes, view: View<any>): FinalStore {
     const values = valuesOf(use, writes, view);
     for (const key of writes.open.values()) this.#uncertain.add(key);
+
     const valueOf = (key: string) => ownCopy(values.get(key)?.value ?? null);
     const keys = [...values.keys()].filter((key) => values.get(key)!.value !== null).sort();
     const store: FinalStore = {
@@ -83,6 +99,7 @@ class Evaluation {
         return found.map((key) => ({ key, value: valueOf(key) }));
       },
     };
+
     return new Proxy(store, {
       get(_, name) {
         if (typeof name === "symbol" || name in store) return Reflect.get(store, name);
@@ -94,22 +111,31 @@ class Evaluation {
     });
   }
 
-  #check(holds: unknown, message: unknown, named: readonly string[]): void {
-    if (typeof holds !== "boolean" || typeof message !== "string" || named.some((key) => typeof key !== "string"))
+  #check(holds: unknown, message: unknown, namedKeys: readonly string[]): void {
+    const isWellFormed =
+      typeof holds === "boolean" && typeof message === "string" && namedKeys.every((key) => typeof key === "string");
+    if (!isWellFormed) {
       throw new MisuseError(
-        `\`check\` needs a boolean, a message and keys, not ${[holds, message, ...named].map(shownArgument).join(", ")}`,
+        `\`check\` needs a boolean, a message and keys, not ${[holds, message, ...namedKeys].map(shownArgument).join(", ")}`,
         'For example: check(order !== null, "the order is missing", key)',
       );
-    const read = this.#read.splice(0);
+    }
+
+    const readKeys = this.#read.splice(0);
     const scans = this.#scans.splice(0);
-    if ([...named, ...read].some((key) => this.#uncertain.has(key))) return;
+    if ([...namedKeys, ...readKeys].some((key) => this.#uncertain.has(key))) return;
+
     this.checks += 1;
     if (holds) return;
-    const keys = named.length > 0 ? named : read.length > 0 ? read : keysBehind(scans);
+
+    let keys = namedKeys;
+    if (keys.length === 0) keys = readKeys;
+    if (keys.length === 0) keys = suspectKeys(scans);
     this.failures.push({ message, keys: [...new Set(keys)] });
   }
 }
 
+/** Reports the first failed check, if there is one. */
 function breachOf({ failures: [first, ...rest], checks }: Evaluation) {
   if (first === undefined) return undefined;
   const message =
@@ -118,29 +144,36 @@ function breachOf({ failures: [first, ...rest], checks }: Evaluation) {
   return { ...({ message, nodes: [] } satisfies Breach), followed };
 }
 
+/** For each rule: its invariant, and a function that evaluates it again for the report. */
 export function ruleChecks({ uses, rules }: Wiring): (readonly [Invariant, EndCheck])[] {
   const stores = filterTable(uses, (_, { model }) => model.store !== undefined);
-  const own = Object.values(stores).filter(({ model }) => model.store!.contents === undefined);
-  const watchesOwnStores: Partial<Invariant<any, Table<Writes>>> = {
+
+  // A user's store does not expose its contents, so they are reconstructed from its replies.
+  const customStores = Object.values(stores).filter(({ model }) => model.store!.contents === undefined);
+  const customStoreWatcher: Partial<Invariant<any, Table<Writes>>> = {
     onEvent: Object.fromEntries(
-      own.map(({ name }) => [
+      customStores.map(({ name }) => [
         outside(name, "call.received"),
-        (writes, _, { operation, key }) => void writes[name]!.open.set(operation, key),
+        (writes, _, { operation, key }) => {
+          writes[name]!.open.set(operation, key);
+        },
       ]),
     ),
     onReply(writes, node, request, reply) {
-      for (const use of own) noteReply(writes[use.name]!, use, node, request, reply);
+      for (const use of customStores) noteReply(writes[use.name]!, use, node, request, reply);
       return undefined;
     },
   };
+
   return Object.entries(rules).map(([name, rule]) => {
     const invariant: Invariant<any, Table<Writes>> = {
-      ...(own.length > 0 && watchesOwnStores),
+      ...(customStores.length > 0 && customStoreWatcher),
       name,
       summary: "A rule about the stores' final contents.",
       begin: () => mapTable(stores, noWrites),
       onEnd: (writes, view) => breachOf(new Evaluation().run(rule, stores, writes, view)),
     };
+
     function examine(writes: Table<Writes>, view: View<any>): Evaluation {
       const evaluation = new Evaluation();
       try {
@@ -152,6 +185,7 @@ export function ruleChecks({ uses, rules }: Wiring): (readonly [Invariant, EndCh
         return evaluation;
       }
     }
+
     return [invariant, { examine }];
   });
 }

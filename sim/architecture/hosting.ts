@@ -1,4 +1,10 @@
-/** Turns a model into parts of the architecture: one for the model, and one for each of its own parts. */
+/**
+ * Turns a model, such as a database or a broker, into parts of the architecture: one for the model, and one for each
+ * of its own parts. A *use* is a model under the name that the architecture gave it.
+ *
+ * The model was written as a standalone protocol. Its handlers therefore get a `HostedContext` instead of the node's
+ * context, a service's call reaches it as a request, and its invariants see only its own nodes.
+ */
 import {
   SortedMap,
   type Answer,
@@ -23,8 +29,8 @@ import type { Use } from "./wiring.ts";
 const RECEIVED = "(received)";
 
 function withoutReceived(state: Table<unknown>): Table<unknown> {
-  const { [RECEIVED]: _received, ...own } = state;
-  return own;
+  const { [RECEIVED]: _received, ...modelState } = state;
+  return modelState;
 }
 
 const CALL_EVENTS = {
@@ -33,22 +39,25 @@ const CALL_EVENTS = {
   "call.rejected": "A condition of a write fails. The fields are those of call.written.",
 };
 
+/** `isFollowed`: whether an end-of-run check may read this store's contents. */
 export function partsOf(use: Use, isFollowed: boolean): Table<AnyProtocol> {
-  const nested = Object.entries(use.model.protocol.parts ?? {}).map(([part, one]) => [
+  const nested = Object.entries(use.model.protocol.parts ?? {}).map(([part, protocol]) => [
     nestedName(use.name, part),
-    ownedBy(use.name, one),
+    ownedBy(use.name, protocol),
   ]);
-  // A part boots before its owner, which may ask it.
+  // A part boots before its owner, which may call it.
   return {
     ...Object.fromEntries(nested),
     [use.name]: { ...declarationsOf(use), ...handlersOf(use, isFollowed) },
   };
 }
 
+/** The roles of the model's nodes, by their names in the architecture. */
 export function rolesOf({ name, model, roles }: Use): Table<Role> {
-  const { roles: own, parts = {} } = model.protocol;
+  const { roles: modelRoles, parts = {} } = model.protocol;
   return mapTable(roles, (role) => {
-    const declared: Role = role === undefined ? { count: model.count ?? 1, parts: Object.keys(parts) } : own![role]!;
+    const declared: Role =
+      role === undefined ? { count: model.count ?? 1, parts: Object.keys(parts) } : modelRoles![role]!;
     return {
       summary: declared.summary ?? `Runs ${model.name}.`,
       count: declared.count ?? declared.atLeast ?? 1,
@@ -59,56 +68,75 @@ export function rolesOf({ name, model, roles }: Use): Table<Role> {
   });
 }
 
+/** Returns a function that wraps a node's context, always in the same `HostedContext`. */
+function contextCacheFor(use: Use): (ctx: HostCtx) => HostedContext {
+  const contexts = new WeakMap<HostCtx, HostedContext>();
+  return (ctx: HostCtx): HostedContext => {
+    let context = contexts.get(ctx);
+    if (context === undefined) {
+      context = new HostedContext(ctx, use);
+      contexts.set(ctx, context);
+    }
+    return context;
+  };
+}
+
+/** The model's handlers, each wrapped to run with a `HostedContext`. */
 function handlersOf(use: Use, isFollowed: boolean): Pick<AnyProtocol, "boot" | "onMessage" | "onRequest"> {
   const { protocol, store } = use.model;
-  const contexts = new WeakMap<HostCtx, HostedContext>();
-  const inner = (ctx: HostCtx): HostedContext => {
-    let known = contexts.get(ctx);
-    if (known === undefined) contexts.set(ctx, (known = new HostedContext(ctx, use)));
-    return known;
-  };
-  const own = <About extends { readonly part: string }>(about: About): About => ({
+  const hostedCtx = contextCacheFor(use);
+  const withInnerPartName = <About extends { readonly part: string }>(about: About): About => ({
     ...about,
     part: about.part.slice(nestedName(use.name, "").length),
   });
+
   const onCall = (state: any, { request }: Call, _: NodeId, ctx: HostCtx): void => {
     const received = state[RECEIVED].set(packetOf(request), true);
-    if (received === state[RECEIVED]) return;
+    if (received === state[RECEIVED]) return; // A duplicate packet.
     state[RECEIVED] = received;
-    if (isFollowed && store?.contents === undefined && isWriteCall(request))
+
+    // The checks reconstruct a user's store from its replies, so they must know of writes that get none.
+    const tracksWrites = isFollowed && store?.contents === undefined;
+    if (tracksWrites && isWriteCall(request)) {
       ctx.emit("call.received", { key: request.key, operation: request.operation });
-    return protocol.onRequest[request.f]!(state, request, inner(ctx));
+    }
+    return protocol.onRequest[request.f]!(state, request, hostedCtx(ctx));
   };
+
   const { onStart, onSynced, onPartEvent, onDisconnect, onDiskError } = protocol;
   const onMessage = mapTable<any, any>(
     protocol.onMessage,
     (handler) => (state: any, message: any, from: NodeId, ctx: HostCtx) =>
-      handler(state, message, message[SESSION] ?? from, inner(ctx)),
+      handler(state, message, message[SESSION] ?? from, hostedCtx(ctx)),
   );
   const handlers: Partial<AnyProtocol> = {
     onTimer: mapTable<any, any>(
       protocol.onTimer,
-      (handler) => (state: any, ctx: HostCtx, key: string) => handler(state, inner(ctx), key),
+      (handler) => (state: any, ctx: HostCtx, key: string) => handler(state, hostedCtx(ctx), key),
     ),
     onCommand: mapTable<any, any>(
       fieldsOf(protocol.onCommand ?? {}, protocol.parts ?? {}),
-      (handler) => (state: any, request: any, ctx: HostCtx) => handler(state, request, inner(ctx)),
+      (handler) => (state: any, request: any, ctx: HostCtx) => handler(state, request, hostedCtx(ctx)),
     ),
-    ...(onStart && { onStart: (state, ctx) => onStart(state, inner(ctx)) }),
-    ...(onSynced && { onSynced: (state, token, ctx) => onSynced(state, token, inner(ctx)) }),
-    onAnswer: (state, answer, ctx) => answerOrRelay(protocol, state, own(answer), inner(ctx)),
-    ...(onPartEvent && { onPartEvent: (state, event, ctx) => onPartEvent(state, own(event), inner(ctx)) }),
-    ...(onDisconnect && { onDisconnect: (state, peer, lost, ctx) => onDisconnect(state, peer, lost, inner(ctx)) }),
-    ...(onDiskError && { onDiskError: (state, error, ctx) => onDiskError(state, error, inner(ctx)) }),
+    ...(onStart && { onStart: (state, ctx) => onStart(state, hostedCtx(ctx)) }),
+    ...(onSynced && { onSynced: (state, token, ctx) => onSynced(state, token, hostedCtx(ctx)) }),
+    onAnswer: (state, answer, ctx) => answerOrRelay(protocol, state, withInnerPartName(answer), hostedCtx(ctx)),
+    ...(onPartEvent && {
+      onPartEvent: (state, event, ctx) => onPartEvent(state, withInnerPartName(event), hostedCtx(ctx)),
+    }),
+    ...(onDisconnect && { onDisconnect: (state, peer, lost, ctx) => onDisconnect(state, peer, lost, hostedCtx(ctx)) }),
+    ...(onDiskError && { onDiskError: (state, error, ctx) => onDiskError(state, error, hostedCtx(ctx)) }),
   };
+
   return {
     ...handlers,
-    boot: (ctx) => Object.assign(protocol.boot(inner(ctx)), store && { [RECEIVED]: SortedMap.of() }),
+    boot: (ctx) => Object.assign(protocol.boot(hostedCtx(ctx)), store && { [RECEIVED]: SortedMap.of() }),
     onMessage: { ...onMessage, "(call)": onCall },
     onRequest: {},
   };
 }
 
+/** A part's answer to a forwarded request goes to the caller. Any other answer goes to the model. */
 function answerOrRelay(protocol: AnyProtocol, state: unknown, answer: Answer, ctx: HostedContext): void {
   const forwarded = (answer.about as Table<any> | null)?.[FORWARDED];
   if (forwarded !== undefined) return ctx.reply(forwarded, answer.reply);
@@ -116,16 +144,18 @@ function answerOrRelay(protocol: AnyProtocol, state: unknown, answer: Answer, ct
   return protocol.onAnswer(state, answer, ctx);
 }
 
+/** Everything of the model's protocol except its handlers, without what belongs to its parts. */
 function declarationsOf({ name, model, roles }: Use): Omit<AnyProtocol, "boot" | "onMessage" | "onRequest"> {
   const { protocol, fixed = {} } = model;
   const { parts = {}, rules, durable, recovery, validate, invariants = [] } = protocol;
-  const own = <Item>(table: Table<Item> = {}): Table<Item> => fieldsOf(table, parts);
-  const inside = (node: ClusterNode): ClusterNode => ({ ...node, role: roles[node.role!] });
+  const withoutParts = <Item>(table: Table<Item> = {}): Table<Item> => fieldsOf(table, parts);
+  const withModelRole = (node: ClusterNode): ClusterNode => ({ ...node, role: roles[node.role!] });
   const clusterOf = ({ nodes, joining }: Cluster): Cluster => ({
-    nodes: nodes.map(inside),
-    joining: joining.map(inside),
+    nodes: nodes.map(withModelRole),
+    joining: joining.map(withModelRole),
   });
   const metrics = filterTable(protocol.metrics, (_, { event }) => insideOf(parts, event) === undefined);
+
   return {
     name: model.name,
     options: filterTable<any>(protocol.options, (option) => !(option in fixed) && !(option in parts)),
@@ -138,19 +168,21 @@ function declarationsOf({ name, model, roles }: Use): Omit<AnyProtocol, "boot" |
         validate({ ...options, ...fixed }, clusterOf(cluster), { ...setup, keys: undefined }),
     }),
     inspect: (state) => protocol.inspect?.(state) ?? withoutReceived(state),
-    events: { ...own(protocol.events), ...(model.store && CALL_EVENTS) },
-    sometimes: own(protocol.sometimes),
-    words: own<any>(protocol.words),
-    timeline: own(protocol.timeline),
-    commands: own(protocol.commands),
+    events: { ...withoutParts(protocol.events), ...(model.store && CALL_EVENTS) },
+    sometimes: withoutParts(protocol.sometimes),
+    words: withoutParts<any>(protocol.words),
+    timeline: withoutParts(protocol.timeline),
+    commands: withoutParts(protocol.commands),
     metrics: withObserversOutside(name, metrics),
-    invariants: invariants.filter((one) => insideOf(parts, one.name) === undefined).map(amongOwnNodes),
+    invariants: invariants
+      .filter((invariant) => insideOf(parts, invariant.name) === undefined)
+      .map(restrictToModelNodes),
   };
 }
 
-/** A metric's observer sees and derives events under their outside names. */
+/** Adapts the metrics' observers, which know the model's event names, to the names prefixed with the use. */
 function withObserversOutside(use: string, metrics: Table<EventMetric>): Table<EventMetric> {
-  const within = (at: Observation): Observation => ({
+  const prefixed = (at: Observation): Observation => ({
     timeNs: at.timeNs,
     source: at.source,
     emit: (event, fields) => at.emit(outside(use, event), fields),
@@ -160,12 +192,14 @@ function withObserversOutside(use: string, metrics: Table<EventMetric>): Table<E
     onEvent: Object.fromEntries(
       Object.entries(observer.onEvent).map(([event, handler]) => [
         outside(use, event),
-        (memory, fields, at) => handler(memory, fields, within(at)),
+        (memory, fields, at) => handler(memory, fields, prefixed(at)),
       ]),
     ),
-    onCrash: (memory, at) => observer.onCrash?.(memory, within(at)),
-    onEnd: (memory, at) => observer.onEnd?.(memory, within(at)),
+    onCrash: (memory, at) => observer.onCrash?.(memory, prefixed(at)),
+    onEnd: (memory, at) => observer.onEnd?.(memory, prefixed(at)),
   });
+
+  // Metrics that share an observer must still share one.
   const observers = new Map(Object.values(metrics).map(({ derivedBy }) => [derivedBy, derivedBy && hosted(derivedBy)]));
   return mapTable(metrics, (metric) => ({
     ...metric,
@@ -176,33 +210,36 @@ function withObserversOutside(use: string, metrics: Table<EventMetric>): Table<E
 
 type EventCheck = NonNullable<Invariant["onEvent"]>[string];
 
-const narrowed = new WeakMap<View<any>, View<any>>();
+const modelViews = new WeakMap<View<any>, View<any>>();
 
-/** A model's invariants take every node for one of the model's. Those are the nodes that show its state. */
-function narrow(view: View<any>): View<any> {
-  const known = narrowed.get(view);
+/** A model's invariants assume that every node is the model's, so this view has only the nodes that show its state. */
+function modelViewOf(view: View<any>): View<any> {
+  const known = modelViews.get(view);
   if (known !== undefined) return known;
-  const own = { ...view, nodes: view.nodes.filter((node) => view.shown(node) !== undefined) };
-  if (view.nodes.every((node) => view.incarnation(node) > 0 && view.isUp(node))) narrowed.set(view, own);
-  return own;
+
+  const modelView = { ...view, nodes: view.nodes.filter((node) => view.shown(node) !== undefined) };
+  // The view is cached only when every node has booted and is up.
+  const areAllUp = view.nodes.every((node) => view.incarnation(node) > 0 && view.isUp(node));
+  if (areAllUp) modelViews.set(view, modelView);
+  return modelView;
 }
 
-function amongOwnNodes(invariant: Invariant): Invariant {
+function restrictToModelNodes(invariant: Invariant): Invariant {
   const { onChange, onReply, onEnd, onEvent } = invariant;
   return {
     ...invariant,
-    ...(onChange && { onChange: (memory, node, view) => onChange.call(invariant, memory, node, narrow(view)) }),
+    ...(onChange && { onChange: (memory, node, view) => onChange.call(invariant, memory, node, modelViewOf(view)) }),
     ...(onReply && {
       onReply: (memory, node, request, reply, view) =>
-        onReply.call(invariant, memory, node, request, reply, narrow(view)),
+        onReply.call(invariant, memory, node, request, reply, modelViewOf(view)),
     }),
-    ...(onEnd && { onEnd: (memory, view) => onEnd.call(invariant, memory, narrow(view)) }),
+    ...(onEnd && { onEnd: (memory, view) => onEnd.call(invariant, memory, modelViewOf(view)) }),
     ...(onEvent && {
       onEvent: mapTable(
         onEvent,
         (check): EventCheck =>
           (memory, source, fields, view) =>
-            check(memory, source, fields, narrow(view)),
+            check(memory, source, fields, modelViewOf(view)),
       ),
     }),
   };

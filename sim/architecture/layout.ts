@@ -11,7 +11,11 @@ function boxOf({ name, model, roles }: Use): ArchitectureBox {
 /** The ports that a handler destructures or selects. Those that only a helper names show once they are called. */
 function portsOf(handler: Service["handlers"][string], names: readonly string[]): string[] {
   const read = new Set<string | symbol>();
-  const ports = new Proxy({}, { get: (_, name) => (read.add(name), {}) });
+  const get = (_: object, name: string | symbol): object => {
+    read.add(name);
+    return {};
+  };
+  const ports = new Proxy({}, { get });
   try {
     handler({ key: "", value: {}, version: 0, id: "" }, ports);
   } catch {
@@ -23,7 +27,7 @@ function portsOf(handler: Service["handlers"][string], names: readonly string[])
 
 export const usesPort = ({ services }: Wiring, port: string): boolean =>
   Object.values(services).some(({ handlers }) =>
-    Object.values(handlers).some((one) => portsOf(one, [port]).length > 0),
+    Object.values(handlers).some((handler) => portsOf(handler, [port]).length > 0),
   );
 
 export function layoutOf({ uses, services, sources }: Wiring): ArchitectureLayout {

@@ -7,6 +7,7 @@ type Handler = Wiring["services"][string]["handlers"][string];
 /** A handler that passes all its ports to a helper may use any. */
 export function mayCall(handler: Handler, target: string): boolean {
   const { accesses, escapes } = factsOf(handler);
+  // Root 1 is the handler's second parameter, its ports.
   return (
     accesses.some(
       ({ root, keys }) => root === "any" || (root === 1 && keys.length > 0 && (keys[0] ?? target) === target),
@@ -18,14 +19,17 @@ export function mayCall(handler: Handler, target: string): boolean {
 export function reachOf({ uses, services }: Wiring, first: Handler): Set<string> {
   const reached = new Set<string>();
   const handlers = new Set([first]);
-  for (const handler of handlers)
-    for (const target of [...Object.keys(uses), ...Object.keys(services)].filter((one) => mayCall(handler, one))) {
+  for (const handler of handlers) {
+    for (const target of [...Object.keys(uses), ...Object.keys(services)].filter((name) => mayCall(handler, name))) {
       reached.add(target);
-      for (const { name, methods, periods, handlers: own } of Object.values(services))
-        for (const [method, next] of Object.entries(own)) {
+      for (const { name, methods, periods, handlers: serviceHandlers } of Object.values(services)) {
+        for (const [method, next] of Object.entries(serviceHandlers)) {
           const polls = Object.hasOwn(periods, method) && target in uses && mayCall(next, target);
-          if (polls || (methods.includes(method) ? name : method) === target) handlers.add(next);
+          const trigger = methods.includes(method) ? name : method;
+          if (polls || trigger === target) handlers.add(next);
         }
+      }
     }
+  }
   return reached;
 }

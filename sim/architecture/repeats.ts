@@ -1,22 +1,25 @@
 /**
- * Counts effects that one client's request has had more than once, such as a second charge or a second email. Each
- * handler and call has a path: the chain of handlers and calls from that request. A retry or a redelivery has the path
- * of the first attempt, while two calls in a loop have different ones. A client's retry has the same paths too, but
- * counts only by its net effect: clients may repeat a read or an idempotent write, or take and release a lock again.
+ * Counts effects that one client's request has had more than once, such as a second charge or a second email.
+ *
+ * Each handler and call has a *path*: the chain of handlers and calls from that request. A retry or a redelivery has
+ * the path of the first attempt, while two calls in a loop have different ones. So a path done twice is a repeat.
+ *
+ * A client's retry is a new *attempt*, identified by its `cause`. It has the same paths too, but counts only by its
+ * net effect: clients may repeat a read or an idempotent write, or take and release a lock again.
  */
 import { equal, type EventMetric, type Observation, type Observer, type Value } from "../protocol.ts";
 import { outside } from "../protocol/parts.ts";
 import type { CallStarted, HandlerEnded, HandlerReceived } from "../trace/architecture.ts";
 import { valueAfter, type Table, type Written } from "./messages.ts";
 import { isBuiltIn } from "./service/built-ins.ts";
-import type { Wiring } from "./wiring.ts";
+import type { Use, Wiring } from "./wiring.ts";
 
-interface Running {
+interface RunningHandler {
   readonly service: string;
   readonly path: number;
   readonly cause: number;
   readonly node: number;
-  /** It stands for an outside system, such as a mailer: a service called it, and it has called nothing. */
+  /** It represents an external system, such as a mailer: a service called it, and it has called nothing. */
   readonly isSink: boolean;
   /** Its calls so far, by target and key. */
   readonly made: readonly string[];
@@ -45,7 +48,7 @@ interface Attempt {
 interface Memory {
   /** Numbers the paths, so that a long chain has a short name. */
   readonly paths: Map<string, number>;
-  readonly tasks: Map<number, Running>;
+  readonly tasks: Map<number, RunningHandler>;
   /** By call: its path. */
   readonly calls: Map<number, number>;
   /** By the path of a handler, or of a write with its key: the client's attempts that have done it. */
@@ -67,8 +70,8 @@ function pathOf({ paths }: Memory, name: string): number {
   return paths.get(name)!;
 }
 
-/** Who has done it before: this attempt of the client's operation, only another attempt, or none. */
-function noteDone({ done }: Memory, path: string, cause: number): "same" | "other" | "none" {
+/** Records a path as done. Returns which attempt had done it before: this one, only another one, or none. */
+function recordDone({ done }: Memory, path: string, cause: number): "same" | "other" | "none" {
   const causes = done.get(path) ?? [];
   if (causes.includes(cause)) return "same";
   done.set(path, [...causes, cause]);
@@ -80,18 +83,23 @@ function attemptOf({ attempts }: Memory, cause: number): Attempt {
   return attempts.get(cause)!;
 }
 
+/** Ends an attempt, and counts its repeated writes to the keys that it left changed. */
 function countNetEffect(memory: Memory, cause: number, at: Observation): void {
   const { changes, repeatedHandlers } = attemptOf(memory, cause);
   memory.attempts.delete(cause);
+
   const lasting = [...changes.values()].filter(({ before, after, repeats }) => repeats > 0 && !equal(before, after));
   if (lasting.some(({ isCopy }) => !isCopy)) memory.harmful.add(cause);
   const isHarmful = memory.harmful.has(cause);
+
   // `follows` counts a copy's other repeats. If its source was changed again, the copy must be too.
-  for (const { store, repeats } of lasting.filter(({ isCopy }) => !isCopy || !isHarmful))
+  for (const { store, repeats } of lasting.filter(({ isCopy }) => !isCopy || !isHarmful)) {
     for (let count = 0; count < repeats; count += 1) at.emit(`${store}.repeated`);
+  }
   if (isHarmful) for (const service of repeatedHandlers) at.emit("handler.repeated", { service });
 }
 
+/** A handler has returned, failed or crashed. */
 function onEnded(memory: Memory, task: number, at: Observation): void {
   const cause = memory.tasks.get(task)?.cause;
   if (cause === undefined) return;
@@ -103,8 +111,9 @@ function onEnded(memory: Memory, task: number, at: Observation): void {
 
 function onReceived(memory: Memory, received: HandlerReceived, at: Observation): void {
   const { task, parent, service, handler, cause, id } = received;
-  const from = parent === null ? id : (memory.calls.get(parent) ?? `task ${task}`);
-  const path = pathOf(memory, `${from} ${service}.${handler}`);
+  const origin = parent === null ? id : (memory.calls.get(parent) ?? `task ${task}`);
+  const path = pathOf(memory, `${origin} ${service}.${handler}`);
+
   if (parent === null && (handler === "read" || handler === "get")) memory.reads.add(cause);
   const isSink = parent !== null && !memory.reads.has(cause);
   memory.tasks.set(task, { service, path, cause, node: at.source, isSink, made: [] });
@@ -113,21 +122,26 @@ function onReceived(memory: Memory, received: HandlerReceived, at: Observation):
 
 function onReturned(memory: Memory, { task }: HandlerEnded, at: Observation): void {
   const { service, path, cause, isSink } = memory.tasks.get(task)!;
-  const earlier = noteDone(memory, String(path), cause);
-  if (earlier === "same" || (earlier === "other" && isSink)) at.emit("handler.repeated", { service });
-  else if (earlier === "other") attemptOf(memory, cause).repeatedHandlers.push(service);
+  const earlier = recordDone(memory, String(path), cause);
+  const isRepeat = earlier === "same" || (earlier === "other" && isSink);
+  if (isRepeat) at.emit("handler.repeated", { service });
+  else if (earlier === "other") attemptOf(memory, cause).repeatedHandlers.push(service); // The net effect decides.
   onEnded(memory, task, at);
 }
 
 /** `isCounted` is false for a read, and for a sequence, whose gaps do no harm. */
 function onCall(memory: Memory, { task, call, target, method, key, items }: CallStarted, isCounted: boolean): void {
   const running = memory.tasks.get(task)!;
-  if (!isCounted) return void memory.tasks.set(task, { ...running, isSink: false });
+  if (!isCounted) {
+    memory.tasks.set(task, { ...running, isSink: false });
+    return;
+  }
+
   // A batch's first key may be a new one in each attempt.
   const name = `${target}.${method} ${items ? "" : key}`;
-  const nth = running.made.filter((one) => one === name).length;
+  const occurrence = running.made.filter((made) => made === name).length;
   memory.tasks.set(task, { ...running, isSink: false, made: [...running.made, name] });
-  memory.calls.set(call, pathOf(memory, `${running.path} ${nth} ${name}`));
+  memory.calls.set(call, pathOf(memory, `${running.path} ${occurrence} ${name}`));
 }
 
 /** Another handler repeats a write if it writes the same, as the worker of a retry queue does. */
@@ -137,28 +151,41 @@ function isByAnotherHandler({ writers }: Memory, store: string, { cause, key, va
   return writers.get(effect) !== by;
 }
 
+/** A repeat within one attempt counts at once. A repeat of another attempt's write waits for the net effect. */
 function onWrite(memory: Memory, store: string, write: Written, isCopy: boolean, at: Observation): void {
   const { call, cause, key } = write;
   if (!memory.calls.has(call)) return;
-  const place = `${store}/${key}`;
-  const before = memory.values.get(place) ?? null;
+
+  const storeKey = `${store}/${key}`;
+  const before = memory.values.get(storeKey) ?? null;
   const after = valueAfter(write, before);
-  memory.values.set(place, after);
+  memory.values.set(storeKey, after);
+
   const { changes, runningHandlers } = attemptOf(memory, cause);
-  const change = changes.get(place) ?? { store, isCopy, before, after: before, repeats: 0 };
-  changes.set(place, change);
+  const change = changes.get(storeKey) ?? { store, isCopy, before, after: before, repeats: 0 };
+  changes.set(storeKey, change);
   change.after = valueAfter(write, change.after);
-  const earlier = noteDone(memory, `${memory.calls.get(call)} ${key}`, cause);
-  const isOfOther = !isCopy && isByAnotherHandler(memory, store, write);
+
+  const earlier = recordDone(memory, `${memory.calls.get(call)} ${key}`, cause);
+  const repeatsAnotherHandler = !isCopy && isByAnotherHandler(memory, store, write);
+  const repeatsThisAttempt = !isCopy && earlier === "same";
   if (earlier === "other" && !equal(before, after)) change.repeats += 1;
-  else if (isOfOther || (!isCopy && earlier === "same")) at.emit(`${store}.repeated`);
+  else if (repeatsAnotherHandler || repeatsThisAttempt) at.emit(`${store}.repeated`);
+
   if (runningHandlers === 0) countNetEffect(memory, cause, at);
 }
 
+function uncountedMethods(store: Use["model"]["store"]): string[] {
+  if (!store) return [];
+  return store.contents ? ["read", "scan", "next"] : ["read"];
+}
+
+/** The metrics `STORE.repeated` for each store that is not a copy, and `handlers.repeated`. */
 export function repeatMetrics({ uses, sources }: Wiring): Table<EventMetric> {
   const stores = Object.keys(uses).filter((name) => uses[name]!.model.store);
   const counted = stores.filter((name) => !(name in sources));
   const watched = stores.filter((name) => !(name in sources && uses[name]!.model.store!.isCache));
+
   const onWritten = (store: string) => (memory: Memory, write: Written, at: Observation) =>
     onWrite(memory, store, write, store in sources, at);
   const derivedBy: Observer<Memory> = {
@@ -178,8 +205,7 @@ export function repeatMetrics({ uses, sources }: Wiring): Table<EventMetric> {
       "handler.returned": onReturned,
       "handler.failed": (memory, { task }: HandlerEnded, at) => onEnded(memory, task, at),
       "call.started"(memory, call: CallStarted) {
-        const store = uses[call.target]?.model.store;
-        const uncounted = store?.contents ? ["read", "scan", "next"] : store ? ["read"] : [];
+        const uncounted = uncountedMethods(uses[call.target]?.model.store);
         if (!isBuiltIn(call.target)) onCall(memory, call, !uncounted.includes(call.method));
       },
       ...Object.fromEntries(watched.map((store) => [outside(store, "call.written"), onWritten(store)])),
@@ -191,6 +217,7 @@ export function repeatMetrics({ uses, sources }: Wiring): Table<EventMetric> {
       for (const cause of memory.attempts.keys()) countNetEffect(memory, cause, at);
     },
   };
+
   const metric = (event: string, summary: string): EventMetric => ({ event, harm: "tolerated", derivedBy, summary });
   const ofStore = (store: string): EventMetric =>
     metric(

@@ -1,4 +1,10 @@
-/** Checks a definition, and works out who calls and consumes what. */
+/**
+ * Validates the argument of `defineArchitecture`, and resolves it into a `Wiring`: which services call and consume
+ * what. An invalid definition throws a TypeError.
+ *
+ * A handler's name decides its input. One that is named after a use consumes that topic, queue or change feed. Any
+ * other serves calls, and also runs periodically if `every` names it. Clients call the first service.
+ */
 import { ASSERTIONS } from "./assertions.ts";
 import { plainCopy } from "./service/ports.ts";
 import { ms, type AnyProtocol, type Value } from "../protocol.ts";
@@ -11,6 +17,7 @@ import { BUILT_INS } from "./service/built-ins.ts";
 import type { ArchitectureDefinition, ArchitectureHandler, FinalRule } from "./types.ts";
 import { isRecord } from "../data/is-record.ts";
 
+/** An entry of `uses`: a store or a broker, under the name that handlers call it by. */
 export interface Use {
   readonly name: string;
   readonly model: Model;
@@ -18,6 +25,7 @@ export interface Use {
   readonly roles: Table<string | undefined>;
   /** The roles whose nodes take calls. */
   readonly serving: readonly string[];
+  /** The rows that a store starts with. */
   readonly initial: ReadonlyMap<string, Value>;
 }
 
@@ -39,6 +47,7 @@ export interface Wiring {
   readonly entry: Service;
   /** Its handlers that are the workload's operations. */
   readonly operations: readonly string[];
+  /** The rules of `eventually`, by name. */
   readonly rules: Table<FinalRule<any>>;
   /** By copy: its source. */
   readonly sources: Table<string>;
@@ -56,25 +65,33 @@ function fail(problem: string): never {
 
 export function wire(definition: Definition): Wiring {
   if (!isRecord(definition)) fail("it takes { name, uses, services, follows }");
-  const unknown = Object.keys(definition).find((key) => !KEYS.includes(key));
-  if (unknown !== undefined) fail(`unknown key \`${unknown}\`${didYouMean(unknown, KEYS)}`);
+  const unknownKey = Object.keys(definition).find((key) => !KEYS.includes(key));
+  if (unknownKey !== undefined) fail(`unknown key \`${unknownKey}\`${didYouMean(unknownKey, KEYS)}`);
   if (typeof definition.name !== "string" || definition.name === "") fail("`name` must be a string");
-  for (const key of ["uses", "services", "follows", "eventually", "every", "initial"] as const)
+  for (const key of ["uses", "services", "follows", "eventually", "every", "initial"] as const) {
     if (!isRecord(definition[key] ?? {})) fail(`\`${key}\` must be an object`);
+  }
+
   const initial: Table<unknown> = definition.initial ?? {};
   const every = definition.every ?? {};
   const uses = mapTable<unknown, Use>(definition.uses, (given, name) => withRows(useOf(given, name), initial));
-  for (const name of Object.keys(initial))
-    if (!Object.hasOwn(uses, name))
+  for (const name of Object.keys(initial)) {
+    if (!Object.hasOwn(uses, name)) {
       fail(`\`initial\` names \`${name}\`, which is not in \`uses\`${didYouMean(name, Object.keys(uses))}`);
+    }
+  }
+
   const services = mapTable(definition.services, (handlers, name) => serviceOf(name, handlers, uses, every));
   checkPeriods(every, services);
+
   const [entry] = Object.values(services);
   if (entry === undefined) fail("`services` needs at least one service");
   const operations = entry.methods.filter((method) => !Object.hasOwn(entry.periods, method));
-  if (operations.length === 0)
+  if (operations.length === 0) {
     fail(`clients call the first service, but \`${entry.name}\` has no handler that serves calls`);
+  }
   for (const service of Object.values(services)) checkConsumers(service, uses, services);
+
   const rules = mapTable(definition.eventually, checkedRule);
   return { uses, services, entry, operations, rules, sources: sourcesOf(definition.follows ?? {}, uses) };
 }
@@ -85,56 +102,71 @@ function checkedRule(rule: FinalRule<any>, name: string): FinalRule<any> {
   fail(`the rule \`${name}\` must be a plain function, neither a generator nor async: (stores, check) => { … }`);
 }
 
+/** Each key of `every` must be SERVICE.HANDLER, for a handler that serves calls. */
 function checkPeriods(every: Table<number>, services: Table<Service>): void {
-  const known = Object.values(services).flatMap(({ name, methods }) => methods.map((one) => `${name}.${one}`));
+  const known = Object.values(services).flatMap(({ name, methods }) => methods.map((method) => `${name}.${method}`));
   for (const [name, period] of Object.entries(every)) {
-    if (!known.includes(name))
+    if (!known.includes(name)) {
       fail(`\`every\` names \`${name}\`, but can run only ${known.join(", ")}${didYouMean(name, known)}`);
-    if (!Number.isSafeInteger(period) || period < ms(1))
+    }
+    if (!Number.isSafeInteger(period) || period < ms(1)) {
       fail(`the period of \`${name}\` must be whole nanoseconds and at least 1 ms, such as ms(500), not ${period}`);
+    }
   }
 }
 
+/** Adds the use's `initial` rows, and replaces its protocol by one that starts with them. */
 function withRows(use: Omit<Use, "initial">, initial: Table<unknown>): Use {
   const { name, model } = use;
   if (!Object.hasOwn(initial, name)) return { ...use, initial: new Map() };
   if (!isRecord(initial[name])) fail(`\`initial.${name}\` must be an object of values by key`);
-  if (model.store?.startingWith === undefined)
+  if (model.store?.startingWith === undefined) {
     fail(`\`${name}\` cannot have \`initial\` rows: only primary-backup-kv and raft can`);
+  }
+
   const rows = new Map(Object.entries(plainCopy(initial[name], `\`initial.${name}\``) as Table<Value>));
   return { ...use, initial: rows, model: { ...model, protocol: model.store.startingWith([...rows]) } };
 }
 
 function checkName(name: string): void {
-  if (!/^[A-Za-z][A-Za-z0-9_]*$/.test(name))
+  if (!/^[A-Za-z][A-Za-z0-9_]*$/.test(name)) {
     fail(`\`${name}\` is not a valid name: start with a letter, then use letters, digits and _`);
+  }
   if (RESERVED.includes(name)) fail(`the name \`${name}\` is reserved`);
 }
 
-function modelOf(given: unknown, name: string): Model {
+/** An entry of `uses` is the name of a bundled model, or a user's protocol. */
+function modelOf(entry: unknown, name: string): Model {
   const known = Object.keys(models);
-  if (typeof given === "string") {
-    if (known.includes(given)) return models[given as keyof typeof models];
-    fail(`\`uses.${name}\` cannot be \`${given}\`${didYouMean(given, known)} (the models are ${known.join(", ")})`);
+  if (typeof entry === "string") {
+    if (known.includes(entry)) return models[entry as keyof typeof models];
+    fail(`\`uses.${name}\` cannot be \`${entry}\`${didYouMean(entry, known)} (the models are ${known.join(", ")})`);
   }
-  if (!isRecord(given) || typeof given["boot"] !== "function" || !isRecord(given["onRequest"]))
+
+  if (!isRecord(entry) || typeof entry["boot"] !== "function" || !isRecord(entry["onRequest"])) {
     fail(`\`uses.${name}\` must be the name of a model, or the result of defineProtocol`);
-  const protocol = given as unknown as AnyProtocol;
+  }
+
+  const protocol = entry as unknown as AnyProtocol;
   if (isProgram(protocol.client)) fail(`\`uses.${name}\` has a client program, but a store must serve \`onRequest\``);
   if (protocol.instances !== undefined) fail(`\`uses.${name}\` has \`instances\`, which an architecture cannot run`);
   return customModel(protocol);
 }
 
-function useOf(given: unknown, name: string): Omit<Use, "initial"> {
+/** A model's roles are named USE-ROLE. A model without roles gets one, named after the use. */
+function useOf(entry: unknown, name: string): Omit<Use, "initial"> {
   checkName(name);
-  const model = modelOf(given, name);
-  const own = Object.entries(model.protocol.roles ?? {});
-  if (own.length === 0) return { name, model, roles: { [name]: undefined }, serving: [name] };
-  const serving = own.some(([, { serves }]) => serves) ? own.filter(([, { serves }]) => serves) : own;
+  const model = modelOf(entry, name);
+  const modelRoles = Object.entries(model.protocol.roles ?? {});
+  if (modelRoles.length === 0) return { name, model, roles: { [name]: undefined }, serving: [name] };
+
+  // If no role is marked as serving, they all take calls.
+  const marked = modelRoles.filter(([, { serves }]) => serves);
+  const serving = marked.length > 0 ? marked : modelRoles;
   return {
     name,
     model,
-    roles: Object.fromEntries(own.map(([role]) => [`${name}-${role}`, role])),
+    roles: Object.fromEntries(modelRoles.map(([role]) => [`${name}-${role}`, role])),
     serving: serving.map(([role]) => `${name}-${role}`),
   };
 }
@@ -145,46 +177,65 @@ function serviceOf(name: string, handlers: Service["handlers"], uses: Table<Use>
   checkName(name);
   if (Object.hasOwn(uses, name)) fail(`\`${name}\` is in both \`uses\` and \`services\``);
   if (!isRecord(handlers)) fail(`\`services.${name}\` must be an object of handlers`);
+
   const names = Object.keys(handlers);
-  for (const one of names)
-    if (Object.prototype.toString.call(handlers[one]) !== "[object GeneratorFunction]")
-      fail(`\`${name}.${one}\` must be a generator, and not async: *${one}({ key, value }, ports) { … }`);
-  const consumes = names.filter((one) => Object.hasOwn(uses, one));
-  for (const one of consumes)
-    if (!isConsumable(uses[one]!))
+  for (const handler of names) {
+    if (Object.prototype.toString.call(handlers[handler]) !== "[object GeneratorFunction]") {
+      fail(`\`${name}.${handler}\` must be a generator, and not async: *${handler}({ key, value }, ports) { … }`);
+    }
+  }
+
+  const consumes = names.filter((handler) => Object.hasOwn(uses, handler));
+  for (const handler of consumes) {
+    if (!isConsumable(uses[handler]!)) {
       fail(
-        `\`${name}.${one}\` cannot consume \`${one}\`, which has no change feed: only primary-backup-kv and raft have one`,
+        `\`${name}.${handler}\` cannot consume \`${handler}\`, which has no change feed: only primary-backup-kv and raft have one`,
       );
-  const ticks = names.filter((one) => Object.hasOwn(every, `${name}.${one}`));
-  const periods = Object.fromEntries(ticks.map((one) => [one, every[`${name}.${one}`]!]));
-  return { name, handlers, consumes, periods, methods: names.filter((one) => !consumes.includes(one)) };
+    }
+  }
+
+  const periodic = names.filter((handler) => Object.hasOwn(every, `${name}.${handler}`));
+  const periods = Object.fromEntries(periodic.map((handler) => [handler, every[`${name}.${handler}`]!]));
+  return { name, handlers, consumes, periods, methods: names.filter((handler) => !consumes.includes(handler)) };
 }
 
-/** A misspelt consumer would wait for calls that never come. */
+/**
+ * Rejects a handler whose name resembles a broker that no service consumes: a misspelt consumer would wait for calls
+ * that never come. The first service is exempt, because clients call its handlers.
+ */
 function checkConsumers({ name, methods, periods }: Service, uses: Table<Use>, services: Table<Service>): void {
   if (name === Object.keys(services)[0]) return;
+
   const consumed = Object.values(services).flatMap(({ consumes }) => consumes);
-  const unread = Object.values(uses).filter((use) => use.model.broker !== undefined && !consumed.includes(use.name));
-  const names = unread.map((use) => use.name);
-  for (const method of methods.filter((one) => !Object.hasOwn(periods, one))) {
+  const unconsumed = Object.values(uses).filter(
+    (use) => use.model.broker !== undefined && !consumed.includes(use.name),
+  );
+  const names = unconsumed.map((use) => use.name);
+
+  for (const method of methods.filter((method) => !Object.hasOwn(periods, method))) {
     const meant = closest(method, names);
-    if (meant !== undefined)
+    if (meant !== undefined) {
       fail(`no service consumes \`${meant}\`; should \`${name}.${method}\` be named \`${meant}\`?`);
+    }
   }
 }
 
+/** Inverts `follows`, which lists the copies of each source, into the source of each copy. */
 function sourcesOf(follows: Table<unknown>, uses: Table<Use>): Table<string> {
   const stores = Object.keys(uses).filter((name) => uses[name]!.model.store !== undefined);
   const sources: { [copy: string]: string } = {};
   for (const [source, copies] of Object.entries(follows)) {
     if (!Array.isArray(copies)) fail(`\`follows.${source}\` must be a list of stores`);
     for (const name of [source, ...copies]) {
-      if (!stores.includes(name))
+      if (!stores.includes(name)) {
         fail(`\`follows\` names \`${name}\`, which is not a store in \`uses\`${didYouMean(String(name), stores)}`);
+      }
       if (!uses[name]!.model.methods.includes("write")) fail(`\`follows\` names \`${name}\`, which has no \`write\``);
     }
-    if (uses[source]!.model.store!.isCache)
+    if (uses[source]!.model.store!.isCache) {
       fail(`\`${source}\` cannot be a source in \`follows\`: a cache drops values`);
+    }
+
     for (const copy of copies as readonly string[]) {
       if (copy === source) fail(`\`${copy}\` cannot follow itself`);
       if (Object.hasOwn(sources, copy)) fail(`\`${copy}\` can follow only one store`);

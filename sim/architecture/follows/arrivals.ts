@@ -1,10 +1,11 @@
 /**
- * Decides when each write of a source has reached a copy, for the invariant, the metrics and the count of open work.
+ * Decides when each write of a source store has reached a copy, for the invariant, the metrics and the count of open
+ * work. A *change* is such a write, and its *cause* is the client request that led to it. It has *arrived* when:
  *
- * - Its own request writes the key to the copy, or rightly skips that because the copy has this value or a newer one.
- * - Another request copies its value, or finds the copy up to date. That stands for all earlier changes of the key, as
- *   with a poller.
- * - Its request writes the key again, and that value arrives. A later request's write does not hide a lost event.
+ * - its own request writes the key to the copy, or rightly skips that because the copy has this value or a newer one;
+ * - another request, such as a poller's, copies its value or finds the copy up to date. That also covers all earlier
+ *   changes of the key;
+ * - its request writes the key again, and that value arrives. A later request's write does not hide a lost event.
  */
 import { equal, type Value } from "../../protocol.ts";
 import { outside } from "../../protocol/parts.ts";
@@ -26,9 +27,12 @@ export interface Change extends Written {
   applied: number;
 }
 
+/** One key, in the source and in the copy. */
 interface Row {
   readonly changes: Change[];
+  /** The source's initial value. */
   readonly first: Value;
+  /** The copy's current value. */
   held: Value;
   /** The newest change that the copy has applied. */
   newest: Change | undefined;
@@ -38,6 +42,7 @@ interface Row {
 type Read = { readonly call: CallStarted; readonly before: number; result?: Value };
 
 export interface Arrivals {
+  /** The number of changes so far. */
   count: number;
   readonly rows: Map<string, Row>;
   /** By key: the changes that have not arrived. */
@@ -47,6 +52,7 @@ export interface Arrivals {
   readonly early: Map<string, Value>;
   /** The handlers that may reach the copy, and their open reads of either store. */
   readonly tasks: Map<number, { readonly cause: number; readonly callsCopy: boolean; readonly reads: Read[] }>;
+  /** By call: the reads in flight. */
   readonly reads: Map<number, Read>;
   /** The requests that have read the source. */
   readonly readers: Set<number>;
@@ -57,46 +63,61 @@ export interface ArrivalListener {
   notify(what: "made" | "arrived" | "repeated" | "late", change: Change): void;
 }
 
+/** Identifies the changes that one request makes to one key. */
 export const changeOf = ({ cause, key }: Pick<Written, "cause" | "key">): string => `${cause} ${key}`;
 
-const ownChanges = ({ byCause }: Arrivals, { cause, key }: Pick<Written, "cause" | "key">): Change[] =>
-  byCause.get(cause)?.filter((one) => one.key === key) ?? [];
+const changesOfRequest = ({ byCause }: Arrivals, { cause, key }: Pick<Written, "cause" | "key">): Change[] =>
+  byCause.get(cause)?.filter((change) => change.key === key) ?? [];
 
+/** Whether a write to the copy has the change's resulting value or, if it is an `add`, its amount. */
 const carries = ({ value, amount }: Written, change: Change): boolean =>
   value === undefined ? amount === change.amount : equal(value, change.result);
 
-function arrive({ pending }: Arrivals, key: string, listener: ArrivalListener, has: (one: Change) => boolean): void {
-  const left: Change[] = [];
-  for (const change of pending.get(key) ?? [])
-    if (has(change)) listener.notify("arrived", change);
-    else left.push(change);
-  if (left.length === 0) pending.delete(key);
-  else pending.set(key, left);
+/** Removes the key's pending changes that match `hasArrived`, and reports them to the listener. */
+function markArrived(
+  { pending }: Arrivals,
+  key: string,
+  listener: ArrivalListener,
+  hasArrived: (change: Change) => boolean,
+): void {
+  const stillPending: Change[] = [];
+  for (const change of pending.get(key) ?? []) {
+    if (hasArrived(change)) listener.notify("arrived", change);
+    else stillPending.push(change);
+  }
+
+  if (stillPending.length === 0) pending.delete(key);
+  else pending.set(key, stillPending);
 }
 
-/** Undefined if the read says nothing about this key. */
+/** The value that a read or a scan found for this key. Undefined if it did not cover the key. */
 function valueIn({ call, result = null }: Read, key: string): Value | undefined {
   if (call.method !== "scan") return call.key === key ? result : undefined;
+
   const rows = result as readonly ScannedRow[];
   const { after, limit } = call.value as { after?: string; limit: number };
-  const isOutside = (after !== undefined && key <= after) || (rows.length === limit && key > rows.at(-1)!.key);
-  return isOutside || !key.startsWith(call.key) ? undefined : (rows.find((row) => row.key === key)?.value ?? null);
+  const isBeforePage = after !== undefined && key <= after;
+  const isAfterPage = rows.length === limit && key > rows.at(-1)!.key;
+  if (isBeforePage || isAfterPage || !key.startsWith(call.key)) return undefined;
+  return rows.find((row) => row.key === key)?.value ?? null;
 }
 
 /** The changes that have not arrived, except those that left the source's value as it was. */
 export function openChanges({ pending, rows }: Arrivals): Change[] {
   return [...pending].flatMap(([key, open]) => {
     const { changes, first } = rows.get(key)!;
-    const isIdle = (one: Change) =>
-      equal(one.result, one === changes[0] ? first : changes[changes.indexOf(one) - 1]!.result);
-    const from = open.findIndex((one) => !isIdle(one));
+    const isNoOp = (change: Change): boolean => {
+      const previousValue = change === changes[0] ? first : changes[changes.indexOf(change) - 1]!.result;
+      return equal(change.result, previousValue);
+    };
+    const from = open.findIndex((change) => !isNoOp(change));
     return from < 0 ? [] : open.slice(from);
   });
 }
 
 /** Whether its own request has replaced its value. */
 export const isSuperseded = (arrivals: Arrivals, change: Change): boolean =>
-  ownChanges(arrivals, change).some(({ id, value }) => id > change.id && value !== undefined);
+  changesOfRequest(arrivals, change).some(({ id, value }) => id > change.id && value !== undefined);
 
 export class ArrivalTracker {
   readonly source: Use;
@@ -110,10 +131,14 @@ export class ArrivalTracker {
     this.source = source;
     this.copy = copy;
     this.isCache = copy.model.store!.isCache === true;
-    for (const { name, handlers } of Object.values(wiring.services))
-      for (const [method, handler] of Object.entries(handlers))
-        if (!this.isCache && reachOf(wiring, handler).has(copy.name))
+
+    for (const { name, handlers } of Object.values(wiring.services)) {
+      for (const [method, handler] of Object.entries(handlers)) {
+        if (!this.isCache && reachOf(wiring, handler).has(copy.name)) {
           this.#copiers.set(`${name}.${method}`, mayCall(handler, copy.name));
+        }
+      }
+    }
   }
 
   begin(): Arrivals {
@@ -121,11 +146,14 @@ export class ArrivalTracker {
     return { count: 0, ...maps, tasks: new Map(), reads: new Map(), readers: new Set() };
   }
 
+  /** The event handlers that keep an `Arrivals` up to date. */
   get onEvent(): Table<(arrivals: Arrivals, fields: any, listener: ArrivalListener) => void> {
     return {
-      [outside(this.source.name, "call.written")]: (...given) => this.#onChange(...given),
-      [outside(this.copy.name, "call.written")]: (...given) => this.#onCopied(...given),
-      [outside(this.copy.name, "call.rejected")]: (...given) => void this.#match(...given),
+      [outside(this.source.name, "call.written")]: (...args) => this.#onChange(...args),
+      [outside(this.copy.name, "call.written")]: (...args) => this.#onCopied(...args),
+      [outside(this.copy.name, "call.rejected")]: (...args) => {
+        this.#match(...args);
+      },
       "handler.received": ({ tasks }, { task, cause, service, handler }: HandlerReceived) => {
         const callsCopy = this.#copiers.get(`${service}.${handler}`);
         if (callsCopy !== undefined) tasks.set(task, { cause, callsCopy, reads: [] });
@@ -136,8 +164,10 @@ export class ArrivalTracker {
         if (isRead && call.target === use.name && tasks.has(call.task)) reads.set(call.call, { call, before: count });
       },
       "call.ended": (arrivals, ended: CallEnded) => this.#onRead(arrivals, ended),
-      "handler.returned": (...given) => this.#onReturned(...given),
-      "handler.failed": ({ tasks }, { task }: HandlerEnded) => void tasks.delete(task),
+      "handler.returned": (...args) => this.#onReturned(...args),
+      "handler.failed": ({ tasks }, { task }: HandlerEnded) => {
+        tasks.delete(task);
+      },
     };
   }
 
@@ -149,96 +179,142 @@ export class ArrivalTracker {
     return rows.get(key)!;
   }
 
+  /** The source has applied a write. */
   #onChange(arrivals: Arrivals, write: Written, listener: ArrivalListener): void {
-    const retried = ownChanges(arrivals, write).find(({ call }) => call === write.call);
-    if (retried !== undefined) return void (retried.made += 1);
+    const retried = changesOfRequest(arrivals, write).find(({ call }) => call === write.call);
+    if (retried !== undefined) {
+      retried.made += 1;
+      return;
+    }
+
     const { pending, byCause, early } = arrivals;
     const { changes, first } = this.#rowOf(arrivals, write.key);
     const id = arrivals.count++;
     const result = valueAfter(write, changes.length === 0 ? first : changes.at(-1)!.result);
     const change = { ...write, id, order: write.order ?? id, timeNs: listener.timeNs, result, made: 1, applied: 0 };
+
     changes.push(change);
     byCause.set(write.cause, [...(byCause.get(write.cause) ?? []), change]);
     if (!pending.has(write.key)) pending.set(write.key, []);
     pending.get(write.key)!.push(change);
     listener.notify("made", change);
-    if (early.has(changeOf(write)) && equal(early.get(changeOf(write))!, write.value ?? null))
-      arrive(arrivals, write.key, listener, ({ cause }) => cause === write.cause);
+
+    // The request may have written the copy first.
+    const wasCopiedEarly = early.has(changeOf(write)) && equal(early.get(changeOf(write))!, write.value ?? null);
+    if (wasCopiedEarly) markArrived(arrivals, write.key, listener, ({ cause }) => cause === write.cause);
   }
 
-  /** Returns the change whose value or amount this write of the copy carries. */
+  /** Marks the changes that a write to the copy delivers. Returns the one whose value or amount it carries. */
   #match(arrivals: Arrivals, write: Written, listener: ArrivalListener): Change | undefined {
     const { key, cause } = write;
     const pending = arrivals.pending.get(key) ?? [];
-    const matchIn = (open: readonly Change[], all: readonly Change[]) =>
-      open.find((one) => carries(write, one)) ?? all.findLast((one) => carries(write, one));
-    const isCovered = (one: Change, by: Change) => one === by || (write.value !== undefined && one.order < by.order);
-    const own = matchIn(
-      pending.filter((one) => one.cause === cause),
-      ownChanges(arrivals, write),
+    const matchIn = (open: readonly Change[], candidates: readonly Change[]) =>
+      open.find((change) => carries(write, change)) ?? candidates.findLast((change) => carries(write, change));
+    // A value also covers the earlier changes of its key. An `add` covers only itself.
+    const isCovered = (change: Change, copied: Change) =>
+      change === copied || (write.value !== undefined && change.order < copied.order);
+
+    const requestMatch = matchIn(
+      pending.filter((change) => change.cause === cause),
+      changesOfRequest(arrivals, write),
     );
-    arrive(arrivals, key, listener, (one) => one.cause === cause && (own === undefined || isCovered(one, own)));
-    if (own !== undefined) return own;
+    const isDelivered = (change: Change): boolean =>
+      change.cause === cause && (requestMatch === undefined || isCovered(change, requestMatch));
+    markArrived(arrivals, key, listener, isDelivered);
+    if (requestMatch !== undefined) return requestMatch;
+
+    // The write carries no change of its own request: it precedes the source's write, or copies another request's.
     arrivals.early.set(changeOf(write), write.value ?? null);
-    const other = this.isCache ? undefined : matchIn(pending, this.#rowOf(arrivals, key).changes);
-    if (other !== undefined) arrive(arrivals, key, listener, (one) => isCovered(one, other));
-    return other;
+    const foreignMatch = this.isCache ? undefined : matchIn(pending, this.#rowOf(arrivals, key).changes);
+    if (foreignMatch !== undefined) markArrived(arrivals, key, listener, (change) => isCovered(change, foreignMatch));
+    return foreignMatch;
   }
 
+  /** The copy has applied a write. Reports it if it repeats a change, or puts an old value over a newer one. */
   #onCopied(arrivals: Arrivals, write: Written, listener: ArrivalListener): void {
     const row = this.#rowOf(arrivals, write.key);
-    const before = row.held;
-    row.held = valueAfter(write, before);
+    const previousValue = row.held;
+    row.held = valueAfter(write, previousValue);
     const change = this.#match(arrivals, write, listener);
-    const own = ownChanges(arrivals, write);
-    const due = own.find(({ made, applied }) => applied < made);
-    if (due !== undefined) due.applied += 1;
-    else if (own.length > 0) listener.notify("repeated", own[0]!);
+
+    const requestChanges = changesOfRequest(arrivals, write);
+    const unapplied = requestChanges.find(({ made, applied }) => applied < made);
+    if (unapplied !== undefined) unapplied.applied += 1;
+    else if (requestChanges.length > 0) listener.notify("repeated", requestChanges[0]!);
+
     if (change === undefined) return;
-    if (row.newest === undefined || row.newest.order <= change.order) return void (row.newest = change);
+    if (row.newest === undefined || row.newest.order <= change.order) {
+      row.newest = change;
+      return;
+    }
+
     // An invalidation does no harm. A request that never read the source may be about to write this value there.
-    const isOld = change.cause === write.cause || (arrivals.readers.has(write.cause) && !equal(before, row.held));
-    if (isOld && write.value != null && !equal(write.value, row.newest.result)) listener.notify("late", change);
+    const isOld =
+      change.cause === write.cause || (arrivals.readers.has(write.cause) && !equal(previousValue, row.held));
+    const overwritesNewer = isOld && write.value != null && !equal(write.value, row.newest.result);
+    if (overwritesNewer) listener.notify("late", change);
   }
 
   #onRead({ reads, tasks, readers }: Arrivals, { call, reply }: CallEnded): void {
     const read = reads.get(call);
     if (read === undefined) return;
     reads.delete(call);
+
     const task = tasks.get(read.call.task);
     if (reply.type !== "ok" || task === undefined) return;
     task.reads.push({ ...read, result: (reply.value ?? null) as Value });
     if (read.call.target === this.source.name) readers.add(task.cause);
   }
 
+  /** A handler has returned. Marks the changes that it did not need to copy, because the copy was up to date. */
   #onReturned(arrivals: Arrivals, { task }: HandlerEnded, listener: ArrivalListener): void {
     const { cause = -1, callsCopy = false, reads = [] } = arrivals.tasks.get(task) ?? {};
     arrivals.tasks.delete(task);
+
     const readsOf = ({ name }: Use) => reads.filter(({ call }) => call.target === name);
     // The copy may hold a write that it never acknowledged.
     const copyHas = (key: string, value: Value): boolean =>
       [this.#rowOf(arrivals, key).held, ...readsOf(this.copy).map((read) => valueIn(read, key))].some(
         (held) => held !== undefined && equal(held, value),
       );
-    for (const { key, result, order, value } of callsCopy ? (arrivals.byCause.get(cause) ?? []) : []) {
+
+    // The changes of the handler's own request.
+    const requestChanges = callsCopy ? (arrivals.byCause.get(cause) ?? []) : [];
+    for (const { key, result, order, value } of requestChanges) {
       const hasNewer = value !== undefined && (this.#rowOf(arrivals, key).newest?.order ?? -1) > order;
-      if (hasNewer || copyHas(key, result))
-        arrive(arrivals, key, listener, (one) => one.cause === cause && one.order <= order);
-    }
-    for (const read of readsOf(this.source))
-      for (const key of read.call.method === "scan" ? arrivals.pending.keys() : [read.call.key]) {
-        const value = valueIn(read, key);
-        if (value !== undefined && copyHas(key, value) && ownChanges(arrivals, { cause, key }).length === 0)
-          this.#reconcile(arrivals, key, value, read.before, listener);
+      if (hasNewer || copyHas(key, result)) {
+        markArrived(arrivals, key, listener, (change) => change.cause === cause && change.order <= order);
       }
+    }
+
+    // The changes of other requests, to keys that the handler read from the source.
+    for (const read of readsOf(this.source)) {
+      const keys = read.call.method === "scan" ? arrivals.pending.keys() : [read.call.key];
+      for (const key of keys) {
+        const value = valueIn(read, key);
+        if (value === undefined || !copyHas(key, value)) continue;
+        if (changesOfRequest(arrivals, { cause, key }).length === 0) {
+          this.#reconcile(arrivals, key, value, read.before, listener);
+        }
+      }
+    }
   }
 
   /** The source returned the copy's value. A lagging replica's old value covers only the changes up to that one. */
-  #reconcile(arrivals: Arrivals, key: string, value: Value, before: number, listener: ArrivalListener): void {
+  #reconcile(
+    arrivals: Arrivals,
+    key: string,
+    value: Value,
+    changesBeforeRead: number,
+    listener: ArrivalListener,
+  ): void {
     const { changes, first } = this.#rowOf(arrivals, key);
-    const seen = changes.findLast((one) => one.id < before && equal(one.result, value));
+    const seen = changes.findLast((change) => change.id < changesBeforeRead && equal(change.result, value));
     // An unacknowledged write leaves an unknown value, and makes all later sums unknown.
     const isKnown = (seen !== undefined || equal(first, value)) && changes.at(-1)?.value !== undefined;
-    arrive(arrivals, key, listener, (one) => one.id < before && (!isKnown || one.order <= (seen?.order ?? -1)));
+    const seenOrder = seen?.order ?? -1;
+    const isCovered = (change: Change): boolean =>
+      change.id < changesBeforeRead && (!isKnown || change.order <= seenOrder);
+    markArrived(arrivals, key, listener, isCovered);
   }
 }

@@ -1,4 +1,8 @@
-/** The guarantees of `follows`. They are checked at the end of a run, when the architecture has had time to settle. */
+/**
+ * The guarantees of `follows`, which declares one store a copy of another: every change of the source reaches the
+ * copy, and both end with the same values. They are checked at the end of a run, when the architecture has had time
+ * to settle.
+ */
 import { equal, type Breach, type Invariant, type NodeId, type Value } from "../../protocol.ts";
 import { outside } from "../../protocol/parts.ts";
 import type { FollowedChanges } from "../../trace/architecture.ts";
@@ -11,53 +15,62 @@ import { changeOf, openChanges, type ArrivalListener, type Arrivals, type Arriva
 
 const show = (value: Value | undefined): string => (value === null ? "no value" : JSON.stringify(value));
 
-function spelled(call: CallRequest): string {
+function describeWrite(call: CallRequest): string {
   const value = writtenValue(call);
   if (value === undefined) return `${call.by} added to ${call.key}`;
   return value === null ? `${call.by} deleted ${call.key}` : `${call.by} wrote ${call.key} = ${show(value)}`;
 }
 
-const others = (count: number, noun: string): string =>
-  count === 0 ? "" : ` (and ${count} more ${noun}${count === 1 ? "" : "s"})`;
+function andMore(count: number, noun: string): string {
+  if (count === 0) return "";
+  return ` (and ${count} more ${noun}${count === 1 ? "" : "s"})`;
+}
 
 type FollowsBreach = Breach & { readonly followed: FollowedChanges };
 
-interface Unseen {
+interface ArrivalMemory {
   /** The source's acknowledged changes for which the copy has served no call. */
   readonly missing: Map<string, Acknowledged>;
+  /** The changes for which the copy has served a call. Both are keyed by `changeOf`. */
   readonly seen: Set<string>;
   readonly arrivals: Arrivals;
 }
 
-const UNHEARD: ArrivalListener = { timeNs: 0, notify() {} };
+const SILENT_LISTENER: ArrivalListener = { timeNs: 0, notify() {} };
 
-/** Any call to the copy for a change counts too: its handler may have read the key, and left it alone for any reason. */
-export function everyChangeArrives(tracker: ArrivalTracker): Invariant<any, Unseen> {
+/**
+ * A change is lost if the tracker has not seen it arrive, and the copy served no call for it either. Any call counts,
+ * because its handler may have read the key, and left it alone for any reason.
+ */
+export function everyChangeArrives(tracker: ArrivalTracker): Invariant<any, ArrivalMemory> {
   const { source, copy } = tracker;
   return {
     name: `${copy.name} receives every change`,
     summary: `Each write that ${source.name} acknowledges leads to a call to ${copy.name}, or another request copies it.`,
     begin: () => ({ missing: new Map(), seen: new Set(), arrivals: tracker.begin() }),
-    onEvent: mapTable(
-      tracker.onEvent,
-      (track) => (memory: Unseen, _: NodeId, fields: unknown) => void track(memory.arrivals, fields, UNHEARD),
-    ),
+    onEvent: mapTable(tracker.onEvent, (track) => (memory: ArrivalMemory, _: NodeId, fields: unknown) => {
+      track(memory.arrivals, fields, SILENT_LISTENER);
+    }),
     onReply({ missing, seen }, node, request, reply) {
       for (const arrived of servedBy(copy, request, reply)) {
         seen.add(changeOf(arrived));
         missing.delete(changeOf(arrived));
       }
-      for (const call of reply.type === "ok" ? servedBy(source, request, reply) : [])
+
+      if (reply.type !== "ok") return undefined;
+      for (const call of servedBy(source, request, reply)) {
         if (isWriteCall(call) && !seen.has(changeOf(call))) missing.set(changeOf(call), { call, node });
+      }
       return undefined;
     },
     onEnd({ missing, arrivals }): FollowsBreach | undefined {
       const open = new Set(openChanges(arrivals).map(changeOf));
       const [first, ...rest] = [...missing.values()].filter(({ call }) => open.has(changeOf(call)));
       if (first === undefined) return undefined;
-      const message = `${spelled(first.call)} in ${source.name}, but that change never reached ${copy.name}`;
+
+      const message = `${describeWrite(first.call)} in ${source.name}, but that change never reached ${copy.name}`;
       const followed = { key: first.call.key, causes: [first.call.cause] };
-      return { message: message + others(rest.length, "change"), nodes: [first.node], followed };
+      return { message: message + andMore(rest.length, "change"), nodes: [first.node], followed };
     },
   };
 }
@@ -65,20 +78,24 @@ export function everyChangeArrives(tracker: ArrivalTracker): Invariant<any, Unse
 /** The requests that explain a wrong value: one whose `add`s were repeated or lost, or else each store's last write. */
 function causesOf(key: string, { source, copy }: { source: Writes; copy: Writes }): number[] {
   const uneven = [...source.adds, ...copy.adds].find(
-    ([change, one]) => one.key === key && source.adds.get(change)?.count !== copy.adds.get(change)?.count,
+    ([change, adds]) => adds.key === key && source.adds.get(change)?.count !== copy.adds.get(change)?.count,
   );
   if (uneven !== undefined && source.adds.size > 0 && copy.adds.size > 0) return [uneven[1].cause];
   return [...new Set([source, copy].flatMap(({ last }) => last.get(key)?.call.cause ?? []))];
 }
 
+/** Skips the keys that have a write without a response, and those that a cache does not hold. */
 export const copyConverges = (source: Use, copy: Use): Invariant<any, { source: Writes; copy: Writes }> => ({
   name: `${copy.name} ends with the values of ${source.name}`,
   summary: `In the end, each key has the same value in ${copy.name} as in ${source.name}${copy.model.store!.isCache ? ", or none" : ""}.`,
   begin: () => ({ source: noWrites(), copy: noWrites() }),
   onEvent: {
-    [outside(source.name, "call.received")]: (memory, _, { operation, key }) =>
-      void memory.source.open.set(operation, key),
-    [outside(copy.name, "call.received")]: (memory, _, { operation, key }) => void memory.copy.open.set(operation, key),
+    [outside(source.name, "call.received")]: (memory, _, { operation, key }) => {
+      memory.source.open.set(operation, key);
+    },
+    [outside(copy.name, "call.received")]: (memory, _, { operation, key }) => {
+      memory.copy.open.set(operation, key);
+    },
   },
   onReply(memory, node, request, reply) {
     noteReply(memory.source, source, node, request, reply);
@@ -86,22 +103,30 @@ export const copyConverges = (source: Use, copy: Use): Invariant<any, { source: 
     return undefined;
   },
   onEnd(memory, view): FollowsBreach | undefined {
-    const wanted = valuesOf(source, memory.source, view);
-    const held = valuesOf(copy, memory.copy, view);
+    const sourceValues = valuesOf(source, memory.source, view);
+    const copyValues = valuesOf(copy, memory.copy, view);
     const uncertain = new Set([...memory.source.open.values(), ...memory.copy.open.values()]);
     const valueIn = (values: Map<string, StoredValue>, key: string): Value => values.get(key)?.value ?? null;
-    const [key, ...rest] = [...new Set([...wanted.keys(), ...held.keys()])].filter(
-      (one) =>
-        !uncertain.has(one) &&
-        !equal(valueIn(wanted, one), valueIn(held, one)) &&
-        !(copy.model.store!.isCache && valueIn(held, one) === null),
-    );
+    const differs = (key: string): boolean => {
+      if (uncertain.has(key)) return false;
+      const copyValue = valueIn(copyValues, key);
+      if (copy.model.store!.isCache && copyValue === null) return false;
+      return !equal(valueIn(sourceValues, key), copyValue);
+    };
+
+    const keys = new Set([...sourceValues.keys(), ...copyValues.keys()]);
+    const [key, ...rest] = [...keys].filter(differs);
     if (key === undefined) return undefined;
-    const last = memory.copy.last.get(key);
-    const isSum = last !== undefined && writtenValue(last.call) === undefined;
-    const difference = `${key} ends with ${show(valueIn(held, key))} in ${copy.name}, but ${show(valueIn(wanted, key))} in ${source.name}`;
-    const message = `${difference}${others(rest.length, "key")}${last === undefined || isSum ? "" : `; in the last write to ${copy.name}, ${spelled(last.call)}`}`;
-    const node = (last ?? memory.source.last.get(key))?.node;
+
+    const lastCopyWrite = memory.copy.last.get(key);
+    const difference = `${key} ends with ${show(valueIn(copyValues, key))} in ${copy.name}, but ${show(valueIn(sourceValues, key))} in ${source.name}`;
+    let message = difference + andMore(rest.length, "key");
+    // The last `add` does not explain a sum, so only a write of a value is quoted.
+    if (lastCopyWrite !== undefined && writtenValue(lastCopyWrite.call) !== undefined) {
+      message += `; in the last write to ${copy.name}, ${describeWrite(lastCopyWrite.call)}`;
+    }
+
+    const node = (lastCopyWrite ?? memory.source.last.get(key))?.node;
     return { message, nodes: node === undefined ? [] : [node], followed: { key, causes: causesOf(key, memory) } };
   },
 });

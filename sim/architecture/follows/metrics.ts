@@ -85,8 +85,9 @@ export const copyWork = (tracker: ArrivalTracker, within: (options: any) => numb
     ),
     onEnd(arrivals: Arrivals, at) {
       const open = new Set(openChanges(arrivals));
-      for (const change of [...arrivals.pending.values()].flat())
+      for (const change of [...arrivals.pending.values()].flat()) {
         if (!open.has(change)) at.emit("change.arrived", change.id);
+      }
     },
   },
 });

@@ -1,4 +1,8 @@
-/** `primary-backup-kv` with a conditional write and a change feed. */
+/**
+ * The database of an architecture: `primary-backup-kv` with a conditional write, scans and a change feed. The feed is
+ * the primary's committed log, and a reader's position in it is an index (`cursor`) with an epoch. Batches are not
+ * modelled, because the protocol replicates one key at a time.
+ */
 import { primaryBackupKv } from "../../../protocols/primary-backup/index.ts";
 import { append, endOfEpoch, epochBefore, rowCount } from "../../../protocols/primary-backup/log.ts";
 import type { Options } from "../../../protocols/primary-backup/options.ts";
@@ -28,24 +32,28 @@ function lastWrite({ log }: State, key: string, matches: (write: MarkedWrite) =>
   return undefined;
 }
 
+/** Decides a conditional write on the primary. The reply waits until the log up to here is committed. */
 function onUpdate(state: State, request: CallRequest, ctx: Context): void {
   const { operation: id, key, cause, call: parent } = request;
   const serves = isPrimary(state) && ctx.rules.mayServe(ctx.now, state.leaseUntil, ctx.options);
   const update = request.value as Update;
   const position = state.positions.get(id) ?? state.log.length;
-  const placed = () => ({
+  const requestWithPosition = () => ({
     ...request,
     position,
     ...(update.returning && { result: (state.log.at(position) as Write | undefined)?.value ?? null }),
   });
+
   // The plain write redirects, or finds the entry of a request that a deposed primary had redirected.
-  if (!serves || state.positions.has(id)) return onRequest(state, placed(), ctx);
+  if (!serves || state.positions.has(id)) return onRequest(state, requestWithPosition(), ctx);
+
   const rows = state.rows.get(key);
   const decision = decideUpdate(update, {
     value: rows?.at(rows.length - 1) ?? null,
     newest: () => lastWrite(state, key, ({ ifNewer }) => ifNewer !== undefined)?.ifNewer,
     hasApplied: (once) => lastWrite(state, key, (write) => write.once === once) !== undefined,
   });
+
   if (decision.type === "write") {
     const { ifNewer, once } = update;
     const marks = { cause, parent, ...(ifNewer !== undefined && { ifNewer }), ...(once !== undefined && { once }) };
@@ -53,8 +61,9 @@ function onUpdate(state: State, request: CallRequest, ctx: Context): void {
     ctx.persist();
     sendEntries(state, backupsOf(ctx), state.log.length - 1, state.log.length, ctx);
   }
-  // A rejection rests on entries that a failover could still discard, so it waits for them too.
-  const waiting = decision.type === "write" ? placed() : { ...request, rejection: decision };
+
+  // A rejection depends on entries that a failover could still discard, so it waits for them too.
+  const waiting = decision.type === "write" ? requestWithPosition() : { ...request, rejection: decision };
   state.waiting = [...state.waiting, { request: waiting, length: state.log.length }];
   commitAndReply(state, ctx);
 }
@@ -66,9 +75,10 @@ function resumeAt({ log }: State, { cursor, epoch = 0 }: FeedPosition): number {
   return end < cursor && epochBefore(log, end) === epoch ? end : 0;
 }
 
-/** The log starts with `initial` rows, which are not changes. */
+/** Up to `limit` committed changes after `position`. The log starts with `initial` rows, which are not changes. */
 function changesIn(state: State, position: FeedPosition, limit: number, initial: number): FeedChange[] {
   if (!isPrimary(state) || (position.epoch ?? 0) > state.config.epoch) return [];
+
   const from = Math.max(initial, resumeAt(state, position));
   if (from >= state.committed) return [];
   return state.log.slice(from, Math.min(state.committed, from + limit)).flatMap((entry, offset) => {
@@ -79,27 +89,32 @@ function changesIn(state: State, position: FeedPosition, limit: number, initial:
   });
 }
 
-/** A primary of an earlier epoch may not know yet that it was deposed. */
+/** The writes in the log of the newest epoch's primary, or else of a backup. An earlier primary may be deposed. */
 function* contents(nodes: readonly Shown[]): Iterable<readonly [string, StoredValue]> {
   const databases = nodes.filter(({ role }) => role !== "controller");
   const rank = ({ config, role }: Shown): number => 2 * config.epoch + Number(role === "primary");
   const [current] = databases.sort((a, b) => rank(b) - rank(a) || b.log.length - a.log.length);
-  for (const [version, entry] of (current?.log.slice() ?? []).entries())
+
+  for (const [version, entry] of (current?.log.slice() ?? []).entries()) {
     if (isWrite(entry)) yield [entry.key, { value: entry.value, version }];
+  }
 }
 
-const base: AnyProtocol = primaryBackupKv;
+const primaryBackup: AnyProtocol = primaryBackupKv;
 
-const read = base.onRequest["read"]!;
+const read = primaryBackup.onRequest["read"]!;
 
+/** The protocol, with `rows` already in the log of every database node. */
 const startingWith = (rows: InitialRows): AnyProtocol =>
   withFeed(
     {
-      ...base,
+      ...primaryBackup,
       boot(ctx) {
-        const state: State = base.boot(ctx);
-        for (const [at, [key, value]] of state.isController ? [] : rows.entries())
+        const state: State = primaryBackup.boot(ctx);
+        if (state.isController) return state;
+        for (const [at, [key, value]] of rows.entries()) {
           append(state, { id: -1 - at, key, value, epoch: state.config.epoch, at: 0 });
+        }
         return state;
       },
       onRequest: {

@@ -47,7 +47,7 @@ export const kafkaModel: Model = {
     },
     validate: (options, cluster, setup) => kafka.validate!(options, cluster, { ...setup, clients: ["consumer-1"] }),
     invariants: kafka.invariants!.filter(
-      (one) => !one.onClientChange && !OF_CONSUMERS.some(({ name }) => name === one.name),
+      (invariant) => !invariant.onClientChange && !OF_CONSUMERS.some(({ name }) => name === invariant.name),
     ),
     metrics: filterTable(
       kafka.metrics,

@@ -28,9 +28,9 @@ function commit(store: MarkedStore, updates: readonly KeyedUpdate[], origin: Ori
       hasApplied: (once) => store.applied.has(markOf(update.key, once)),
     }),
   );
-  const rejections = decisions.filter((one) => one.type === "fail");
+  const rejections = decisions.filter((decision) => decision.type === "fail");
   if (rejections.length > 0) return rejections.find(({ error }) => error === "duplicate") ?? rejections[0]!;
-  const values = decisions.flatMap((one) => (one.type === "write" ? [one.value] : []));
+  const values = decisions.flatMap((decision) => (decision.type === "write" ? [decision.value] : []));
   for (const [at, { key, ifNewer, once }] of updates.entries()) {
     const value = values[at] as Value;
     write(store, key, value, index);
@@ -73,7 +73,7 @@ const machineOf = (rows: InitialRows): AnyProtocol =>
       readWithVersion: (store, { key }) => ({ type: "ok", ...rowOf(store, key) }),
       scan: (store, { key, value }) => ({
         type: "ok",
-        value: scan(store.kv, key, value as ScanRange, (one) => rowOf(store, one)),
+        value: scan(store.kv, key, value as ScanRange, (rowKey) => rowOf(store, rowKey)),
       }),
     },
     inspect: ({ kv, feed }) => ({ kv, changes: feed.length }),

@@ -180,9 +180,9 @@ export function settleMessage(
   const broker = session.use.model.broker!;
   // A worker that has lost its lease has moved on, but nothing stops the handler that it had started.
   if (broker.working(instance.state.clients[session.slot], worker)?.receipt !== receipt) return true;
-  if (hasSucceeded)
+  if (hasSucceeded) {
     drive(instance, session, (state, ctx) => session.program.onTimer![broker.workTimer]!(state, ctx, worker));
-  else if (broker.reject === undefined) return false;
+  } else if (broker.reject === undefined) return false;
   else drive(instance, session, (state, ctx) => broker.reject!(state, ctx, worker));
   return true;
 }

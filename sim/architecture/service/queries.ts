@@ -21,19 +21,23 @@ export function rangeOf(settings: Table<Value>, call: string): ScanRange {
 
 /** Each item as the method and the arguments of a single write. */
 export function itemsOf(given: unknown, call: string): [method: string, args: unknown[]][] {
-  if (!Array.isArray(given) || given.length > MAX_ITEMS)
+  if (!Array.isArray(given) || given.length > MAX_ITEMS) {
     throw new MisuseError(`\`${call}\` takes a list of at most ${MAX_ITEMS} writes`, EXAMPLE);
+  }
   const keys = new Set<unknown>();
   return given.map((item) => {
     const [kind, other] = Object.entries(ITEMS).filter(([name]) => name in Object(item));
-    if (kind === undefined || other !== undefined)
+    if (kind === undefined || other !== undefined) {
       throw new MisuseError(`each item of \`${call}\` needs exactly one of \`write\`, \`add\` and \`delete\``, EXAMPLE);
+    }
     const [method, field] = kind;
-    if (field !== "" && !(field in item))
+    if (field !== "" && !(field in item)) {
       throw new MisuseError(`\`${method}\` in \`${call}\` needs its \`${field}\``, EXAMPLE);
+    }
     const { [method]: key, [field]: argument, ...conditions } = item;
-    if (keys.has(key))
+    if (keys.has(key)) {
       throw new MisuseError(`\`${call}\` has two items for ${shownArgument(key)}`, "Combine them into one.");
+    }
     keys.add(key);
     return [method, field === "" ? [key, conditions] : [key, argument, conditions]];
   });

@@ -1,6 +1,10 @@
 /**
  * A generator cannot be copied, so a running handler's state is its input and the results of its calls. To continue it,
  * we run it again from the start with those results. That requires it to make the same calls each time.
+ *
+ * For example, a handler that has finished `db.read` and then calls `db.write` is run from its first line, gets the
+ * recorded reply to the read, and stops at the write. A *flaw* is a misuse that a replay detects, such as a missing
+ * `yield*` or a call that differs from the recorded one.
  */
 import { equal, type Reply, type Value } from "../../protocol.ts";
 import { isShortSleep } from "../../runtime/architecture.ts";
@@ -19,18 +23,20 @@ export interface FinishedCall {
   readonly reply: Reply;
 }
 
+/** Where a replay stopped: at a new call, or at the handler's end. */
 export type Progress =
   | { readonly type: "call"; readonly intent: Intent }
   | { readonly type: "returned"; readonly value: Value }
   | { readonly type: "threw"; readonly error: string };
 
-const PURE =
+const DETERMINISM_HINT =
   "A handler runs again from its start after each call, so it must not depend on variables outside it. Keep state in a store.";
-/** An error of the engine is a bug in the handler, and not a failure that the design has to handle. */
-const BUGS = [TypeError, ReferenceError, RangeError, SyntaxError];
+/** These errors of the JavaScript engine are bugs in the handler, and not failures that the design has to handle. */
+const BUG_ERRORS = [TypeError, ReferenceError, RangeError, SyntaxError];
 const MAX_CALLS = 2_000;
 const MAX_DEPTH = 1_000;
 
+/** What a port's method returns. `yield*` on it yields it to the replayer, which resumes it with the reply. */
 class PortCall implements PendingCall<unknown> {
   isStarted = false;
   /** `for (const row of db.scan(""))` starts the call too, but never yields it. */
@@ -52,7 +58,7 @@ class PortCall implements PendingCall<unknown> {
   }
 }
 
-/** A mistake, and the call at which it is. */
+/** A misuse in the handler, and the call at which it occurred. */
 interface Flaw {
   readonly type: "flaw";
   readonly problem: string;
@@ -65,19 +71,22 @@ export class Replayer {
   /** By handler: where it first slept for a suspiciously short time. */
   readonly shortSleeps = new Map<string, Error | undefined>();
   readonly #ports: object;
+
   // The following fields belong to the replay in progress.
+  /** The calls that the handler has created, whether or not it yielded them. */
   #created: PortCall[] = [];
+  /** Whether each call records its place in the handler's source. */
   #isLocating = false;
-  /** Kept here, because the handler may catch it. */
+  /** The first misuse of a port. It is kept here, because the handler may catch the error. */
   #misuse: ForbiddenError | undefined;
 
   constructor(wiring: Wiring) {
     this.wiring = wiring;
-    const methods = [
+    const methodsByTarget = [
       ...Object.values(wiring.uses).map(({ name, model }) => [name, model.methods] as const),
-      ...Object.values(wiring.services).map(({ name, methods: own }) => [name, own] as const),
+      ...Object.values(wiring.services).map(({ name, methods: names }) => [name, names] as const),
     ];
-    const ports = methods.map(([target, names]) => {
+    const ports = methodsByTarget.map(([target, names]) => {
       const port = names.map((method) => [
         method,
         (...args: unknown[]) => this.#create(() => intentOf(wiring, target, method, args)),
@@ -85,30 +94,36 @@ export class Replayer {
       const { refusals = {} } = wiring.uses[target]?.model ?? {};
       const problem = (name: string): string =>
         `\`${target}\` has no method \`${name}\`${Object.hasOwn(refusals, name) ? `: ${refusals[name]}` : ""}`;
-      return [target, this.#closed(Object.fromEntries(port), problem)];
+      return [target, this.#rejectUnknownNames(Object.fromEntries(port), problem)];
     });
+
     const builtIns = Object.keys(BUILT_INS).map((name) => [
       name,
       (...args: unknown[]) => this.#create(() => builtInIntent(name, args)),
     ]);
-    const all = Object.fromEntries([...ports, ...builtIns]);
-    this.#ports = this.#closed(all, (name) => `nothing in \`uses\` or \`services\` is named \`${name}\``);
+
+    const allPorts = Object.fromEntries([...ports, ...builtIns]);
+    this.#ports = this.#rejectUnknownNames(
+      allPorts,
+      (name) => `nothing in \`uses\` or \`services\` is named \`${name}\``,
+    );
   }
 
-  /** Reading any other property of the result is an error. */
-  #closed(known: object, problem: (name: string) => string): object {
+  /** Freezes `known`, and makes reading any property that it lacks a MisuseError. */
+  #rejectUnknownNames(known: object, problem: (name: string) => string): object {
     const names = Object.keys(known);
     const get = (_: object, name: string | symbol): undefined => {
       if (typeof name === "symbol") return undefined;
       const hint = `Available: ${names.join(", ") || "nothing"}.`;
-      throw (this.#misuse ??= new MisuseError(problem(name) + didYouMean(name, names), hint));
+      this.#misuse ??= new MisuseError(problem(name) + didYouMean(name, names), hint);
+      throw this.#misuse;
     };
     return Object.freeze(Object.setPrototypeOf(known, new Proxy({}, { get })));
   }
 
-  #create(read: () => Intent): PortCall {
+  #create(makeIntent: () => Intent): PortCall {
     try {
-      const call = new PortCall(this, read(), this.#isLocating ? new Error() : undefined);
+      const call = new PortCall(this, makeIntent(), this.#isLocating ? new Error() : undefined);
       this.#created.push(call);
       return call;
     } catch (error) {
@@ -139,23 +154,31 @@ export class Replayer {
   ): Progress {
     let progress = this.#replay(service, handler, delivery, finished, false);
     const intent = progress.type === "call" ? progress.intent : undefined;
-    if (intent !== undefined && isShortSleep(intent) && !this.shortSleeps.has(dotted(service.name, handler))) {
+
+    const isFirstShortSleep =
+      intent !== undefined && isShortSleep(intent) && !this.shortSleeps.has(dotted(service.name, handler));
+    if (isFirstShortSleep) {
       this.#replay(service, handler, delivery, finished, true);
       this.shortSleeps.set(dotted(service.name, handler), this.#created.at(-1)?.place);
     }
-    if (intent !== undefined && depth >= MAX_DEPTH && intent.target in this.wiring.services)
+
+    const nestsTooDeeply = intent !== undefined && depth >= MAX_DEPTH && intent.target in this.wiring.services;
+    if (nestsTooDeeply) {
       progress = flaw(
         `calls \`${nameOfCall(intent)}\` inside ${MAX_DEPTH} nested calls`,
         "Give the recursion an end. To repeat a handler for ever, name it in `every`.",
         undefined,
       );
+    }
     if (progress.type !== "flaw") return progress;
+
+    // Replay once more, recording places, so that the error's stack points at the handler's line.
     const located = this.#replay(service, handler, delivery, finished, true);
     const error = new MisuseError(`\`${service.name}.${handler}\` ${progress.problem}`, progress.hint);
-    const stack = ((located.type === "flaw" ? located.call : undefined) ?? this.#created.at(-1))?.place?.stack;
-    throw stack === undefined
-      ? error
-      : Object.assign(error, { stack: stack.replace(/^Error/, `Error: ${error.message}`) });
+    const flawedCall = located.type === "flaw" ? located.call : undefined;
+    const stack = (flawedCall ?? this.#created.at(-1))?.place?.stack;
+    if (stack !== undefined) error.stack = stack.replace(/^Error/, `Error: ${error.message}`);
+    throw error;
   }
 
   /** The line of each call that the handler makes with these replies, and of the next. */
@@ -163,13 +186,15 @@ export class Replayer {
     this.#isLocating = true;
     const places: (string | undefined)[] = [];
     try {
-      const running = this.wiring.services[service]!.handlers[handler]!(
+      const generator = this.wiring.services[service]!.handlers[handler]!(
         { key, value: ownCopy(value), version, id },
         this.#ports,
       );
-      for (let step = running.next(); step.value instanceof PortCall; step = running.next(replies[places.length - 1])) {
+      let step = generator.next();
+      while (step.value instanceof PortCall) {
         places.push(placeOfThrow(step.value.place));
         if (places.length > replies.length) break;
+        step = generator.next(replies[places.length - 1]);
       }
     } catch {
       // It threw in the run too.
@@ -177,6 +202,7 @@ export class Replayer {
     return places;
   }
 
+  /** Runs the handler from its start. It must repeat every finished call, and yield each call that it creates. */
   #replay(
     service: Service,
     handler: string,
@@ -187,14 +213,15 @@ export class Replayer {
     this.#created = [];
     this.#misuse = undefined;
     this.#isLocating = isLocating;
+
     const { key, value, version, id } = delivery;
     const input: HandlerInput = { key, value: ownCopy(value), version, id };
     const position = { calls: 0 };
     let progress: Progress | Flaw;
     try {
-      progress = this.#follow(service.handlers[handler]!(input, this.#ports), finished, position);
+      progress = this.#feedReplies(service.handlers[handler]!(input, this.#ports), finished, position);
     } catch (error) {
-      if (isForbidden(error) || BUGS.some((kind) => error instanceof kind)) {
+      if (isForbidden(error) || BUG_ERRORS.some((kind) => error instanceof kind)) {
         // A forgotten `yield*` often shows first as an error in the code that uses the call's result.
         const call = this.#created.find(({ isYielded }) => !isYielded);
         if (this.#misuse === undefined && call !== undefined) return withoutYield(call);
@@ -202,49 +229,60 @@ export class Replayer {
       }
       progress = { type: "threw", error: error instanceof Error ? error.message : String(error) };
     }
+
     if (this.#misuse !== undefined) throw this.#misuse;
     if (progress.type === "flaw") return progress;
+
     const skipped = finished[position.calls];
-    if (skipped !== undefined)
+    if (skipped !== undefined) {
       return flaw(
         `is not deterministic: it called \`${nameOfCall(skipped.intent)}\`, but ended without that call on a replay`,
-        PURE,
+        DETERMINISM_HINT,
         this.#created.at(-1),
       );
+    }
+
     const forgotten = progress.type === "call" ? undefined : this.#created.find(({ isYielded }) => !isYielded);
     return forgotten === undefined ? progress : withoutYield(forgotten);
   }
 
-  #follow(
-    running: Generator<unknown, unknown, Reply>,
+  /** Answers each call from `finished`, up to the first new one. `position.calls` counts those answered so far. */
+  #feedReplies(
+    generator: Generator<unknown, unknown, Reply>,
     finished: readonly FinishedCall[],
     position: { calls: number },
   ): Progress | Flaw {
-    for (let step = running.next(); ; step = running.next(finished[position.calls++]!.reply)) {
+    for (let step = generator.next(); ; step = generator.next(finished[position.calls++]!.reply)) {
       const call = step.value;
-      if (call instanceof PortCall && (step.done || !call.isStarted)) return withoutYield(call);
+      const lacksYield = call instanceof PortCall && (step.done || !call.isStarted);
+      if (lacksYield) return withoutYield(call);
       if (step.done) return { type: "returned", value: plainCopy(call, "a handler's result") };
-      if (!(call instanceof PortCall))
+      if (!(call instanceof PortCall)) {
         return flaw(
           "yields something that is not a call",
           "Use yield* for calls and for other generators.",
           this.#created.at(-1),
         );
+      }
+
       call.isYielded = true;
-      if (position.calls === MAX_CALLS)
+      if (position.calls === MAX_CALLS) {
         return flaw(
           `has made ${MAX_CALLS} calls for one input`,
           "Give the loop a limit, or throw so that the input is redelivered.",
           call,
         );
-      const before = finished[position.calls]?.intent;
-      if (before === undefined) return { type: "call", intent: call.intent };
-      if (!equal(before as never, call.intent as never))
+      }
+
+      const recorded = finished[position.calls]?.intent;
+      if (recorded === undefined) return { type: "call", intent: call.intent };
+      if (!equal(recorded as never, call.intent as never)) {
         return flaw(
-          `is not deterministic: it called ${spelled(before)}, but ${spelled(call.intent)} on a replay`,
-          PURE,
+          `is not deterministic: it called ${describeCall(recorded)}, but ${describeCall(call.intent)} on a replay`,
+          DETERMINISM_HINT,
           call,
         );
+      }
     }
   }
 }
@@ -263,5 +301,5 @@ const withoutYield = (call: PortCall): Flaw =>
     call,
   );
 
-const spelled = (intent: Intent): string =>
+const describeCall = (intent: Intent): string =>
   `\`${nameOfCall(intent)}\` with ${JSON.stringify(intent.key)} and ${JSON.stringify(intent.value)}`;

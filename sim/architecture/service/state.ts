@@ -115,11 +115,16 @@ const servers = new WeakMap<HostCtx, Map<string, readonly NodeId[]>>();
 
 export function serversOf({ wiring, ctx }: Instance, target: string): readonly NodeId[] {
   let known = servers.get(ctx);
-  if (known === undefined) servers.set(ctx, (known = new Map()));
-  if (!known.has(target))
+  if (known === undefined) {
+    known = new Map();
+    servers.set(ctx, known);
+  }
+  if (!known.has(target)) {
+    const roles = wiring.uses[target]?.serving ?? [target];
     known.set(
       target,
-      (wiring.uses[target]?.serving ?? [target]).flatMap((role) => ctx.nodesOf(role)),
+      roles.flatMap((role) => ctx.nodesOf(role)),
     );
+  }
   return known.get(target)!;
 }

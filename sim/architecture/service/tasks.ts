@@ -20,16 +20,20 @@ export function runAgenda(instance: Instance): void {
 
 export function accept(instance: Instance, handler: string, delivery: Delivery, source: Source): void {
   const { state, ctx, service, options } = instance;
-  const task = (state.last += 1);
+  state.last += 1;
+  const task = state.last;
   const operation = source.type === "client" && { operation: source.request.operation };
   const tick = source.type === "tick" && { isTick: true };
   const open = state.running.size + state.queued.size + 1;
   ctx.emit("handler.received", { service: service.name, handler, task, ...delivery, ...operation, ...tick, open });
+
   const isCall = source.type === "client" || source.type === "service";
-  if (isCall && open > (options.concurrency ?? Infinity) + (options.maxWaiting ?? Infinity))
+  if (isCall && open > (options.concurrency ?? Infinity) + (options.maxWaiting ?? Infinity)) {
     return fail(instance, task, { handler, delivery, source, finished: [] }, "overloaded");
-  if (open <= (options.concurrency ?? Infinity) && state.queued.size === 0)
+  }
+  if (open <= (options.concurrency ?? Infinity) && state.queued.size === 0) {
     return start(instance, task, { handler, delivery, source, finished: [] });
+  }
   state.queued = state.queued.set(task, { handler, delivery, source, finished: [] });
   admit(instance);
 }
@@ -115,7 +119,7 @@ const mayHaveEffects = ({ wiring }: Instance, { handler, finished }: Task): bool
     f === "scan" ? !wiring.uses[target]?.model.store?.contents : !isBuiltIn(target) && !READS.includes(f),
   );
 
-/** The partition or feed waits meanwhile. */
+/** Retries the input after `redeliveryDelay`. Its partition or feed waits meanwhile. */
 function redeliver({ state, ctx, options }: Instance, id: number, task: Task): void {
   state.failed = state.failed.set(id, { ...task, finished: [] });
   ctx.setTimer("redeliver", options.redeliveryDelay, String(id));
