@@ -1,4 +1,11 @@
-/** The bounds of a search: stated, declared by the protocol, or raised for as long as the search stays small. */
+/**
+ * Decides which bounds to search, one set after another. A bound limits how many operations, timeouts, crashes and so
+ * on one schedule may have. They come from one of three places:
+ *
+ * - *stated* in the scenario or by a flag: one search, in which they override the protocol's first set;
+ * - *declared* by the protocol: one search for each of its sets;
+ * - *automatic*, if there are neither: one bound at a time is raised, for as long as the search stays small.
+ */
 import type { Bounds } from "../protocol.ts";
 import { boundSummaries, MAX_BOUND } from "../scenario/format/explore.ts";
 import { ExploreError } from "./refusal.ts";
@@ -30,20 +37,21 @@ export class BoundsPlan {
   readonly first: Bounds;
   /** The declared bounds that are still to be searched. */
   readonly #declared: Bounds[];
-  #raises: readonly (keyof Bounds)[] = [];
-  #raised: keyof Bounds | undefined;
+  /** The automatic raises that are still to be tried, and the last one that was. */
+  #pendingRaises: readonly (keyof Bounds)[] = [];
+  #lastRaise: keyof Bounds | undefined;
 
   constructor({ scenario, workload, topology, stuck }: Setup) {
     // Declared bounds count on the reductions, most of which a search for stuck states cannot use.
-    const declared = [(stuck === undefined && scenario.protocol.explore?.bounds) || []]
-      .flat()
-      .map((one) => checked(one, scenario.protocolName));
+    const declaration = stuck === undefined ? scenario.protocol.explore?.bounds : undefined;
+    const declared = [declaration || []].flat().map((bounds) => checkedBounds(bounds, scenario.protocolName));
     const scripted = workload.script && { operations: Math.min(MAX_BOUND, workload.script.length) };
     const stated = boundNames.flatMap((name) =>
       scenario.explore?.[name] === undefined ? [] : [[name, scenario.explore[name]] as const],
     );
     this.isAutomatic = stated.length + declared.length === 0;
-    const complete = (bounds: Partial<Bounds> | undefined): Bounds => ({
+
+    const withDefaults = (bounds: Partial<Bounds> | undefined): Bounds => ({
       ...NONE,
       operations: this.isAutomatic ? 1 : DEFAULT_OPERATIONS,
       ...bounds,
@@ -51,12 +59,15 @@ export class BoundsPlan {
       ...Object.fromEntries(stated),
       ...(workload.clients === 0 && { operations: 0 }),
     });
-    this.first = complete(declared[0]);
-    this.#declared = stated.length === 0 ? declared.slice(1).map(complete) : [];
-    const isOfUse = (name: keyof Bounds): boolean =>
-      (name !== "operations" || (workload.clients > 0 && scripted === undefined)) &&
-      (name !== "retries" || (workload.clients > 0 && !topology.hasPrograms));
-    if (this.isAutomatic) this.#raises = RAISES.filter(isOfUse);
+    this.first = withDefaults(declared[0]);
+    this.#declared = stated.length === 0 ? declared.slice(1).map(withDefaults) : [];
+
+    const canRaise = (name: keyof Bounds): boolean => {
+      if (name === "operations") return workload.clients > 0 && scripted === undefined;
+      if (name === "retries") return workload.clients > 0 && !topology.hasPrograms;
+      return true;
+    };
+    if (this.isAutomatic) this.#pendingRaises = RAISES.filter(canRaise);
   }
 
   /**
@@ -64,33 +75,39 @@ export class BoundsPlan {
    * fault, so this returns the same bounds without faults, if they are worth a search of their own.
    */
   giveUp(bounds: Bounds, operationsNeedTimeouts: boolean): Bounds | undefined {
-    const raised = this.#raised;
-    this.#raises = this.#raises.filter((name) => name !== raised);
+    const raised = this.#lastRaise;
+    this.#pendingRaises = this.#pendingRaises.filter((name) => name !== raised);
     if (raised !== "operations" && raised !== "timeouts") return undefined;
+
     const timeouts = raised === "timeouts" || operationsNeedTimeouts ? bounds.timeouts : 0;
     const smaller = { ...NONE, operations: bounds.operations, timeouts };
-    return boundNames.some((name) => name !== "drops" && smaller[name] < bounds[name]) ? smaller : undefined;
+    const isWorthSearching = boundNames.some((name) => name !== "drops" && smaller[name] < bounds[name]);
+    return isWorthSearching ? smaller : undefined;
   }
 
   /** The bounds to try after `finished`, the largest so far. */
   next(finished: Bounds): Bounds | undefined {
     if (!this.isAutomatic) return this.#declared.shift();
-    const [name, ...rest] = this.#raises;
-    [this.#raised, this.#raises] = [name, rest];
+
+    const [name, ...rest] = this.#pendingRaises;
+    this.#lastRaise = name;
+    this.#pendingRaises = rest;
     return name && { ...finished, [name]: finished[name] + 1 };
   }
 }
 
-/** JavaScript modules are not type-checked. */
-function checked(bounds: Partial<Bounds>, protocol: string): Partial<Bounds> {
+/** Validates a protocol's declared bounds, since JavaScript modules are not type-checked. */
+function checkedBounds(bounds: Partial<Bounds>, protocol: string): Partial<Bounds> {
   for (const [name, value] of Object.entries(bounds ?? {})) {
-    if (!Object.hasOwn(boundSummaries, name))
+    if (!Object.hasOwn(boundSummaries, name)) {
       throw new ExploreError(
         `${protocol} declares the unknown bound \`${name}\``,
         `The bounds are ${boundNames.join(", ")}.`,
       );
-    if (!Number.isInteger(value) || value < 0 || value > MAX_BOUND)
+    }
+    if (!Number.isInteger(value) || value < 0 || value > MAX_BOUND) {
       throw new ExploreError(`${protocol}: explore.bounds.${name} must be a whole number from 0 to ${MAX_BOUND}`);
+    }
   }
   return bounds;
 }

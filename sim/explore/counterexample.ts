@@ -1,4 +1,8 @@
-/** From a path of the search to a scenario that `run` can follow. */
+/**
+ * Turns a path of the search into a scenario that `run` can follow. Each move becomes one item of its `schedule`, such
+ * as `{ deliver: "Vote", from: "n1", to: "n2" }`. Among messages with the same name on the same link, `nth` selects one
+ * by the order of sending, so that order is reconstructed along the path.
+ */
 import { readData, timeText, writeData, type Fields } from "../campaign/shrink/data.ts";
 import { STEP_NS } from "../world/schedule/step.ts";
 import { costs } from "./cluster/layout.ts";
@@ -11,7 +15,7 @@ import { NO_GUARANTEES } from "../scenario/protocol/added-guarantees.ts";
 /** Enough for an election and a retry at every node of a small cluster, should the protocol be fixed. */
 const FINISH_STEPS = 200;
 
-/** The steps as a scenario's `schedule` has them. */
+/** The items of the scenario's `schedule`. */
 export function scheduleOf(setup: Setup, moves: readonly Move[]): Fields[] {
   let inFlight: Message[] = [];
   return moves.flatMap((move): Fields[] => {
@@ -19,26 +23,37 @@ export function scheduleOf(setup: Setup, moves: readonly Move[]): Fields[] {
     if (move.isFinish === true) return [{ finish: FINISH_STEPS }];
     if (move.down !== undefined) return [{ down: setup.topology.nameOf(move.down) }];
     const step = message === undefined ? localStep(setup, move) : messageStep(setup, message, move.cost, inFlight);
+
     if (invocation?.input.type === "message") inFlight.push(invocation.input);
-    if (outcome?.input.type === "crash")
-      inFlight = inFlight.filter(({ from, to }) => from !== to || to !== outcome.next.endpoint);
+    if (outcome?.input.type === "crash") {
+      // A crash loses the messages that the node has sent to itself.
+      const crashed = outcome.next.endpoint;
+      inFlight = inFlight.filter(({ from, to }) => from !== crashed || to !== crashed);
+    }
     inFlight.push(...(outcome?.sends ?? []));
-    const picks = outcome?.picks.slice(0, outcome.picks.findLastIndex((pick) => pick > 0) + 1) ?? [];
-    const { syncs = 0 } = outcome ?? {};
+
+    // Defaults are left out: trailing picks of 0, and a boot with no picks and no syncs.
+    const { picks: allPicks = [], syncs = 0 } = outcome ?? {};
+    const picks = allPicks.slice(0, allPicks.findLastIndex((pick) => pick > 0) + 1);
     if ("boot" in step && picks.length + syncs === 0) return [];
     return [{ ...step, ...(picks.length > 0 && { picks }), ...(syncs > 0 && { syncs }) }];
   });
 }
 
-/** Removes the message from `inFlight`, which is in the order of sending. */
+/** A delivery, a drop or a duplicate. The first two remove the message from `inFlight`, which is in sending order. */
 function messageStep({ topology }: Setup, message: Message, cost: number, inFlight: Message[]): Fields {
   const { name, link, from, to } = message;
-  const nth = inFlight.filter((one) => one.link === link && one.name === name).indexOf(message) + 1;
-  const kind = cost === costs.drops ? "drop" : cost === costs.duplicates ? "duplicate" : "deliver";
+  const nth = inFlight.filter((other) => other.link === link && other.name === name).indexOf(message) + 1;
+
+  let kind = "deliver";
+  if (cost === costs.drops) kind = "drop";
+  else if (cost === costs.duplicates) kind = "duplicate";
+
   if (kind !== "duplicate") inFlight.splice(inFlight.indexOf(message), 1);
   return { [kind]: name, from: topology.nameOf(from), to: topology.nameOf(to), ...(nth > 1 && { nth }) };
 }
 
+/** A step that consumes no message: an invocation, a retry, a timer, a boot, a sync or a crash. */
 function localStep({ topology }: Setup, { invocation, outcome }: Move): Fields {
   if (invocation !== undefined) {
     const { type, input, operation } = invocation;
@@ -48,12 +63,14 @@ function localStep({ topology }: Setup, { invocation, outcome }: Move): Fields {
     if (type === "retry") return { retry: client, ...to };
     return { invoke: f, client, ...(key !== "" && { key }), ...(value !== null && { value }), ...to };
   }
+
   const { input, next } = outcome as NonNullable<Move["outcome"]>;
   const node = topology.nameOf(next.endpoint);
   if (input.type === "timer") return { timer: input.name, node, ...(input.key !== "" && { key: input.key }) };
   return { [input.type]: node, ...(input.type === "crash" && input.keeps > 0 && { keeps: input.keeps }) };
 }
 
+/** The text of a scenario that follows the schedule, and expects the properties that the search checked. */
 export function counterexampleText({ scenario, workload, levels, stuck }: Setup, schedule: readonly Fields[]): string {
   const { protocol, model, invariants, options, nodes, roles, workload: stated = {} } = readData(scenario.source);
   // A script becomes a mix of the same operations, which decides the model of the history.
@@ -65,6 +82,9 @@ export function counterexampleText({ scenario, workload, levels, stuck }: Setup,
     network: keptTransport(scenario.protocol, workload.network, scenario.world.network),
   };
   const declared = scenario.protocol.explore?.options;
+  const stepCount = schedule.length + Number(schedule.at(-1)?.["finish"] ?? 0);
+  const hasOperations = schedule.some((step) => "invoke" in step);
+
   return writeData({
     version: 1,
     name: `A counterexample for ${scenario.protocolName}`,
@@ -75,13 +95,13 @@ export function counterexampleText({ scenario, workload, levels, stuck }: Setup,
     nodes,
     roles,
     network: keptTransport(scenario.protocol, scenario.world.network),
-    duration: timeText((schedule.length + Number(schedule.at(-1)?.["finish"] ?? 0) + 1) * STEP_NS),
+    duration: timeText((stepCount + 1) * STEP_NS),
     workload: Object.fromEntries(Object.entries(clients).filter(([, value]) => value !== undefined)),
     schedule,
     expect: {
       invariants: scenario.invariants === "on" || stuck !== undefined ? true : "off",
       // An empty history has no verdict, which would keep the scenario from passing once the bug is fixed.
-      ...(schedule.some((step) => "invoke" in step) && Object.fromEntries(levels.map((level) => [level, true]))),
+      ...(hasOperations && Object.fromEntries(levels.map((level) => [level, true]))),
     },
     ...NO_GUARANTEES,
   });

@@ -1,4 +1,8 @@
-/** What the completed searches never exercised. A pass that rests on so little is unknown, or needs a warning. */
+/**
+ * Finds the *gaps* of the completed searches: a timer that never fired, no message that arrived, or no two operations
+ * that overlapped. A search with a gap has checked too little, so its verdict is unknown. If the user's own settings
+ * cause the gap, it passes with a warning.
+ */
 import { listOf } from "../explain/index.ts";
 import type { Bounds } from "../protocol.ts";
 import { programOf } from "../runtime/program.ts";
@@ -17,7 +21,7 @@ export function gapsOf(setup: Setup, searches: readonly RoundSummary[]): Gap[] {
   return [timers, noMessages(setup, searches, timers), noOverlap(setup, searches)].filter((gap) => gap !== undefined);
 }
 
-/** By a flag, in the scenario or in the protocol's own declaration. */
+/** Whether the bound was set explicitly: by a flag, in the scenario or in the protocol's own declaration. */
 function isStated({ scenario }: Setup, bound: keyof Bounds): boolean {
   const declared = [scenario.protocol.explore?.bounds ?? []].flat();
   return [scenario.explore, ...declared].some((bounds) => bounds?.[bound] !== undefined);
@@ -28,10 +32,10 @@ const highest = (searches: readonly RoundSummary[], bound: keyof Bounds): number
 
 function unfiredTimers(setup: Setup, searches: readonly RoundSummary[]): Gap | undefined {
   const fired = searches.flatMap(({ reached }) => reached.timersFired);
-  const unfired = [...new Set(searches.flatMap(({ reached }) => reached.timersHeld))].filter(
-    (one) => !fired.includes(one),
-  );
+  const heldBack = new Set(searches.flatMap(({ reached }) => reached.timersHeld));
+  const unfired = [...heldBack].filter((name) => !fired.includes(name));
   if (unfired.length === 0) return undefined;
+
   const names = listOf(unfired.map((name) => `\`${name}\``));
   const subject = unfired.length === 1 ? `the timer ${names} was` : `the timers ${names} were`;
   return {
@@ -43,8 +47,9 @@ function unfiredTimers(setup: Setup, searches: readonly RoundSummary[]): Gap | u
 function noMessages(setup: Setup, searches: readonly RoundSummary[], timers: Gap | undefined): Gap | undefined {
   const { protocol, nodeCount } = setup.topology;
   const programs = [protocol, programOf(protocol), ...Object.values(protocol.parts ?? {})];
-  const hasHandlers = programs.some((one) => Object.keys(one?.onMessage ?? {}).length > 0);
+  const hasHandlers = programs.some((program) => Object.keys(program?.onMessage ?? {}).length > 0);
   if (!hasHandlers || searches.some(({ reached }) => reached.messages.length > 0)) return undefined;
+
   const hasNoOperations = servesOperations(setup) && highest(searches, "operations") === 0;
   return {
     text: "no message arrived within these bounds, so no `onMessage` handler was checked",
@@ -57,10 +62,14 @@ const servesOperations = ({ topology: { protocol }, workload }: Setup): boolean 
 
 function noOverlap(setup: Setup, searches: readonly RoundSummary[]): Gap | undefined {
   if (!servesOperations(setup) || searches.some(({ reached }) => reached.concurrency > 1)) return undefined;
+
   const { clients, script } = setup.workload;
   const isSerial = clients < 2 || script !== undefined;
   const isTooFew = highest(searches, "operations") < 2;
-  const advice = isSerial ? "; that takes two clients" : isTooFew ? "; try --operations 2" : "";
+
+  let advice = "";
+  if (isSerial) advice = "; that takes two clients";
+  else if (isTooFew) advice = "; try --operations 2";
   return {
     text: `no two operations overlapped within these bounds, so races between clients were not checked${advice}`,
     isChosen: isSerial || (isTooFew && isStated(setup, "operations")),

@@ -11,18 +11,24 @@ const REPORTED = 6;
 
 export function varietyOf({ processes, messages, monitor, histories, interner, setup }: Cluster): Variety[] {
   const seen = new Map<string, Set<number>>();
-  const note = (what: string, value: number): void => void seen.set(what, (seen.get(what) ?? new Set()).add(value));
-  for (const { endpoint, state } of processes.all.slice(setup.processes)) {
+  const note = (what: string, value: number): void => {
+    const values = seen.get(what) ?? new Set();
+    seen.set(what, values.add(value));
+  };
+
+  for (const { endpoint, state } of processes.byId.slice(setup.processes)) {
     if (state.incarnation <= 0) continue;
     const owner = setup.topology.isClient(endpoint) ? "client field" : "field";
-    for (const [field, value] of Object.entries(processes.keyedFields(endpoint, state.fields)))
+    for (const [field, value] of Object.entries(processes.keyedFields(endpoint, state.fields))) {
       note(`${owner} ${field}`, interner.idOf(value));
+    }
     note("pending timers", interner.idOf(state.timers));
     note("sends that wait for a sync", interner.idOf(state.held));
   }
-  for (const { name, body } of messages.all) note(`message ${name}`, interner.idOf(body));
+  for (const { name, body } of messages.byId) note(`message ${name}`, interner.idOf(body));
   for (const { id, invariant } of monitor.memories) note(`memory of “${setup.invariants[invariant]?.name}”`, id);
-  for (const { id } of histories.all) note("history", id);
+  for (const { id } of histories.byId) note("history", id);
+
   return [...seen]
     .map(([what, values]) => ({ what, values: values.size }))
     .filter(({ values }) => values > 1)

@@ -52,13 +52,13 @@ test.each(names)("%s reaches the same state in both", (name) => {
     const { interner, processes, histories } = cluster;
     for (let endpoint = 0; endpoint < setup.processes; endpoint += 1) {
       const simulated = (run.world.node(endpoint).acting as any).fields();
-      expect(interner.intern(simulated)).toEqual(processes.all[state[FIRST_PROCESS + endpoint]!]!.state.fields);
+      expect(interner.intern(simulated)).toEqual(processes.byId[state[FIRST_PROCESS + endpoint]!]!.state.fields);
       expect(interner.idOf(simulated)).toBe(
-        interner.idOf(processes.all[state[FIRST_PROCESS + endpoint]!]!.state.fields),
+        interner.idOf(processes.byId[state[FIRST_PROCESS + endpoint]!]!.state.fields),
       );
     }
     const { result, history } = run.finish();
-    const succeeded = histories.all[state[HISTORY]!]!.operations.flatMap(({ f, end }) =>
+    const succeeded = histories.byId[state[HISTORY]!]!.operations.flatMap(({ f, end }) =>
       end?.type === "ok" ? [JSON.stringify([f, end.value])] : [],
     );
     expect(

@@ -13,11 +13,12 @@ export function sharingOf(fields: State, owner: string): Sharing {
   const sharing: Sharing[number][] = [];
   for (const [field, value] of Object.entries(fields)) {
     const kind = notPlainIn(value, 0);
-    if (kind !== undefined)
+    if (kind !== undefined) {
       throw new ExploreError(
         `the state of ${owner} must be plain data, but \`${field}\` holds ${kind}`,
         "Use arrays, records, `Log` and `SortedMap`.",
       );
+    }
     if (typeof value !== "object" || value === null || value instanceof Immutable) continue;
     const earlier = first.get(value);
     if (Object.isFrozen(value)) sharing.push([field]);
@@ -41,8 +42,9 @@ function notPlainIn(value: unknown, depth: number): string | undefined {
   if (typeof value !== "object" || value === null || value instanceof Immutable) return undefined;
   if (depth === MAX_DEPTH) return "a cycle";
   const prototype: unknown = Object.getPrototypeOf(value);
-  if (!Array.isArray(value) && prototype !== Object.prototype && prototype !== null)
+  if (!Array.isArray(value) && prototype !== Object.prototype && prototype !== null) {
     return `a ${value.constructor?.name ?? "class instance"}`;
+  }
   for (const item of Object.values(value)) {
     const kind = notPlainIn(item, depth + 1);
     if (kind !== undefined) return kind;

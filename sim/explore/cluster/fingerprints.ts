@@ -20,6 +20,7 @@ export class Fingerprints {
   /** Each component has a row here, with a high and a low word per permutation. */
   table = new Int32Array(1024);
   #used = 0;
+  // Each list has one renaming per permutation, starting with the identity.
   readonly #ofStates: readonly Renaming[];
   readonly #ofMemories: readonly Renaming[];
   readonly #ofMemoryKeys: readonly Renaming[];
@@ -27,19 +28,23 @@ export class Fingerprints {
   constructor(setup: Setup, interner: Interner, usesSymmetry: boolean) {
     const { topology } = setup;
     const permutations = usesSymmetry && isSymmetric(setup) ? permutationsOf(setup) : [new Map<string, string>()];
-    const { symmetric = false, symmetricClients = false } = (usesSymmetry && topology.protocol.explore) || {};
+    const declaration = usesSymmetry ? topology.protocol.explore : undefined;
+    const { symmetric = false, symmetricClients = false } = declaration || {};
+
+    // Whether the key names a node or a client that the protocol declares interchangeable.
     const hasNoOrder = (key: unknown): boolean => {
       const endpoint = typeof key === "string" ? topology.find(key) : undefined;
       return endpoint !== undefined && (topology.isClient(endpoint) ? symmetricClients : symmetric);
     };
     // Code can see the order of a collection, so it counts unless the protocol says that its keys have none.
-    const isByName: IsUnordered = (_, keys) => keys().every(hasNoOrder);
+    const isKeyedByNames: IsUnordered = (_, keys) => keys().every(hasNoOrder);
     const renamings = (isUnordered: IsUnordered): Renaming[] =>
       permutations.map((names) => new Renaming(interner, names, isUnordered));
+
     this.count = permutations.length;
     // The sets and maps of a state come from the explorer or from a `stateKey`.
-    this.#ofStates = renamings((kind, keys) => kind !== "record" || isByName(kind, keys));
-    this.#ofMemories = renamings(isByName);
+    this.#ofStates = renamings((kind, keys) => kind !== "record" || isKeyedByNames(kind, keys));
+    this.#ofMemories = renamings(isKeyedByNames);
     this.#ofMemoryKeys = renamings(() => true);
   }
 
@@ -48,7 +53,7 @@ export class Fingerprints {
     return this.#rowOf(this.#ofStates, value);
   }
 
-  /** `isKey`: the value comes from a `memoryKey`. */
+  /** Adds a row for an invariant's memory. `isKey`: the value comes from a `memoryKey`. */
   ofMemory(value: number, isKey: boolean): number {
     return this.#rowOf(isKey ? this.#ofMemoryKeys : this.#ofMemories, value);
   }
@@ -56,8 +61,9 @@ export class Fingerprints {
   /** Adds a row that is the sum of others. */
   sumOf(rows: readonly number[]): number {
     const sum = this.#newRow();
-    for (const row of rows)
+    for (const row of rows) {
       for (let word = 0; word < 2 * this.count; word += 1) this.table[sum + word]! += this.table[row + word]!;
+    }
     return sum;
   }
 
@@ -66,34 +72,43 @@ export class Fingerprints {
     return (this.#ofStates[0] as Renaming).of(value);
   }
 
+  /** The same for an invariant's memory. */
   memoryKey(value: number, isKey: boolean): number {
-    return ((isKey ? this.#ofMemoryKeys : this.#ofMemories)[0] as Renaming).of(value);
+    const renamings = isKey ? this.#ofMemoryKeys : this.#ofMemories;
+    return (renamings[0] as Renaming).of(value);
   }
 
   #rowOf(renamings: readonly Renaming[], value: number): number {
     const row = this.#newRow();
     renamings.forEach((renaming, at) => {
-      const normal = renaming.of(value);
-      this.table[row + 2 * at] = mixHigh(mixLow(normal + 1));
-      this.table[row + 2 * at + 1] = mixLow(mixHigh(~normal));
+      const renamed = renaming.of(value);
+      this.table[row + 2 * at] = mixHigh(mixLow(renamed + 1));
+      this.table[row + 2 * at + 1] = mixLow(mixHigh(~renamed));
     });
     return row;
   }
 
   #newRow(): number {
+    const row = this.#used;
     this.#used += 2 * this.count;
     this.table = withRoom(this.table, this.#used);
-    return this.#used - 2 * this.count;
+    return row;
   }
 }
 
-/** Parts are placed by position, and a script or an option may single out a node. */
+/**
+ * Whether nodes of the same role are interchangeable. The protocol must declare that, and nothing may single out a
+ * node: not parts, which are placed by position, nor a script, an option or the list of nodes that may stay down.
+ */
 function isSymmetric({ topology, workload, stuck }: Setup): boolean {
   const { protocol, options, founders } = topology;
   const rolesDown = stuck?.among.map((node) => topology.roleOf(node)) ?? [];
-  if (founders.some((_, node) => rolesDown.includes(topology.roleOf(node)) && !stuck?.among.includes(node)))
-    return false;
+  const splitsRole = founders.some(
+    (_, node) => rolesDown.includes(topology.roleOf(node)) && !stuck?.among.includes(node),
+  );
+  if (splitsRole) return false;
   if (protocol.explore?.symmetric !== true || protocol.parts !== undefined) return false;
+
   const optionsText = JSON.stringify(options);
   const isNamed = founders.some((node) => optionsText.includes(JSON.stringify(node)));
   return !isNamed && (workload.script ?? []).every(({ to }) => to === undefined);
@@ -105,6 +120,7 @@ function permutationsOf({ topology }: Setup): Permutation[] {
   for (const [index, node] of topology.founders.entries()) {
     const earlier = topology.founders.filter((_, at) => at < index && topology.roleOf(at) === topology.roleOf(index));
     if (permutations.length * (earlier.length + 1) > MAX_PERMUTATIONS) break;
+
     const swapped = earlier.flatMap((other) =>
       permutations.map((names) => new Map([...names, [node, names.get(other) as string], [other, node]])),
     );

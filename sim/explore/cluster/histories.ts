@@ -1,4 +1,10 @@
-/** The clients' side of a state: the operations so far, in an order that only real-time precedence determines. */
+/**
+ * The clients' side of an explored state: the operations so far, in an order that only real-time precedence determines.
+ *
+ * Histories are interned: equal ones are one `History`, which is checked against the consistency levels once, and
+ * memoises its successors. An operation with a `sequence` above 0 is the workload's; any other was started by a client
+ * program itself.
+ */
 import { isIndefinite } from "../../runtime/architecture.ts";
 import type { ClientSide, Completion, Operation, Reply, Request, Value } from "../../protocol.ts";
 import { isForbidden } from "../../runtime/forbidden.ts";
@@ -32,6 +38,7 @@ export interface History extends Contents {
   /** Memoised: the history after a reply or a program's step, and the possible invocations by operation number. */
   readonly after: Map<Message | Outcome, History>;
   readonly invocations: Map<number, readonly Invocation[]>;
+  /** Memoised by the methods of these names. */
   retries: readonly Invocation[] | undefined;
   resends: readonly Invocation[] | undefined;
 }
@@ -47,8 +54,8 @@ export interface Invocation {
 }
 
 export class Histories {
-  /** The first one is empty. */
-  readonly all: History[] = [];
+  /** The first history is empty. */
+  readonly byId: History[] = [];
   /** By level: why the last history without a verdict has none. */
   readonly undecided = new Map<string, string>();
   readonly #setup: Setup;
@@ -69,6 +76,7 @@ export class Histories {
     this.#historyOf({ operations: [], tokens: topology.names.slice(topology.nodeCount).map(() => token) });
   }
 
+  /** Every operation that an idle client may invoke next. `operation` is the number that it gets. */
   invocations(history: History, operation: number): readonly Invocation[] {
     let invocations = history.invocations.get(operation);
     if (invocations === undefined) {
@@ -78,78 +86,93 @@ export class Histories {
     return invocations;
   }
 
+  /** A retry of each pending operation, at each serving node. Client programs retry by themselves. */
   retries(history: History): readonly Invocation[] {
     const pending = this.#setup.topology.hasPrograms ? [] : history.operations.filter(({ end }) => end === undefined);
-    return (history.retries ??= pending.flatMap((recorded) => {
-      const again = { ...recorded, attempt: recorded.attempt + 1 };
-      const next = this.#historyOf({
-        ...history,
-        operations: history.operations.map((one) => (one === recorded ? again : one)),
-      });
-      return this.#requests("retry", again, next);
-    }));
+    history.retries ??= pending.flatMap((recorded) => {
+      const retried = { ...recorded, attempt: recorded.attempt + 1 };
+      const operations = history.operations.map((other) => (other === recorded ? retried : other));
+      return this.#requests("retry", retried, this.#historyOf({ ...history, operations }));
+    });
+    return history.retries;
   }
 
   /** Retries that stop counting attempts after the second, so that a client that retries for ever has few states. */
   resends(history: History): readonly Invocation[] {
-    return (history.resends ??= this.retries(history).flatMap((retry) => {
+    history.resends ??= this.retries(history).flatMap((retry) => {
       const recorded = history.operations.find(({ operation }) => operation === retry.operation.operation) as Recorded;
       if (recorded.attempt === 1) return [retry];
       return this.#requests("retry", recorded, history, (retry.input as Message).to);
-    }));
+    });
+    return history.resends;
   }
 
   /** A reply to an operation that has completed changes nothing. */
   afterReply(history: History, message: Message): History {
     let next = history.after.get(message);
-    if (next === undefined) history.after.set(message, (next = this.#onReply(history, message)));
+    if (next === undefined) {
+      next = this.#onReply(history, message);
+      history.after.set(message, next);
+    }
     return next;
   }
 
+  /** The history with the invocations and completions of one step of a client program. */
   afterProgram(history: History, outcome: Outcome): History {
     let next = history.after.get(outcome);
     if (next !== undefined) return next;
+
     const client = outcome.next.endpoint - this.#setup.topology.nodeCount;
     let { operations } = history;
     for (const event of outcome.clientEvents) {
       if (event.type === "invoke") operations = [...operations, { ...event.operation, client, attempt: 1 }];
-      else operations = completed(operations, event.operation, event.completion);
+      else operations = withCompletion(operations, event.operation, event.completion);
     }
-    history.after.set(outcome, (next = this.#historyOf({ ...history, operations })));
+
+    next = this.#historyOf({ ...history, operations });
+    history.after.set(outcome, next);
     return next;
   }
 
   /** If clients are interchangeable, only the first of those that have not invoked anything is offered. */
   #idleClients({ operations }: History): number[] {
     const { clients } = this.#setup.workload;
-    const all = Array.from({ length: clients }, (_, client) => client);
-    const hasInvoked = (client: number): boolean => operations.some((one) => one.client === client && one.sequence > 0);
-    const isBusy = (client: number): boolean =>
-      operations.some((one) => one.client === client && one.sequence > 0 && one.end === undefined);
-    return all.filter(
-      (client) => !isBusy(client) && (!this.#areClientsAlike || client === 0 || hasInvoked(client - 1)),
-    );
+    const operationsOf = (client: number) =>
+      operations.filter((recorded) => recorded.client === client && recorded.sequence > 0);
+    const isOffered = (client: number): boolean => {
+      const isBusy = operationsOf(client).some(({ end }) => end === undefined);
+      if (isBusy) return false;
+      return !this.#areClientsAlike || client === 0 || operationsOf(client - 1).length > 0;
+    };
+    return Array.from({ length: clients }, (_, client) => client).filter(isOffered);
   }
 
   #invocationsBy(client: number, history: History, operation: number): Invocation[] {
-    const own = history.operations.filter((one) => one.client === client && one.sequence > 0);
-    const earlier = own.map((one) => ({ ...one, result: one.end?.type === "ok" ? one.end.value : undefined }));
+    const clientOperations = history.operations.filter(
+      (recorded) => recorded.client === client && recorded.sequence > 0,
+    );
+    const earlier = clientOperations.map((recorded) => ({
+      ...recorded,
+      result: recorded.end?.type === "ok" ? recorded.end.value : undefined,
+    }));
+
     return candidatesOf(this.#setup, client, earlier, operation + 1).flatMap(({ f, key, value, to }) => {
-      const invoked = this.#tables.interner.intern({ operation, sequence: own.length + 1, f, key, value });
+      const invoked = this.#tables.interner.intern({ operation, sequence: clientOperations.length + 1, f, key, value });
       const recorded = { ...invoked, client, attempt: 1 };
       const next = this.#historyOf({ ...history, operations: [...history.operations, recorded] });
       if (!this.#setup.topology.hasPrograms) return this.#requests("invoke", recorded, next, to);
+
       const input = this.#tables.interner.intern({ type: "operation", operation: invoked } as const);
       return [{ type: "invoke", client: this.#setup.topology.nodeCount + client, operation: invoked, next, input }];
     });
   }
 
-  /** One for each node that serves clients. */
-  #requests(type: Invocation["type"], recorded: Recorded, next: History, only?: number): Invocation[] {
+  /** One invocation for each node that serves clients, or for `onlyNode`. */
+  #requests(type: Invocation["type"], recorded: Recorded, next: History, onlyNode?: number): Invocation[] {
     const { topology } = this.#setup;
     const client = topology.nodeCount + recorded.client;
     const body = { type: "request", request: this.#requestOf(recorded, next) } as const;
-    const nodes = only === undefined ? topology.serving(topology.founders.map((_, node) => node)) : [only];
+    const nodes = onlyNode === undefined ? topology.serving(topology.founders.map((_, node) => node)) : [onlyNode];
     return nodes.map((node) => {
       const input = this.#tables.messages.of(client, node, recorded.f, body, recorded.operation, recorded.attempt);
       return { type, client, operation: recorded, next, input };
@@ -173,29 +196,28 @@ export class Histories {
   }
 
   #onReply(history: History, { body, operation }: Message): History {
-    const pending = history.operations.find((one) => one.operation === operation && one.end === undefined);
-    if (pending === undefined || body.type !== "reply" || body.reply.type === "redirect") return history;
+    const pending = history.operations.find(
+      (recorded) => recorded.operation === operation && recorded.end === undefined,
+    );
+    if (pending === undefined) return history;
+    if (body.type !== "reply" || body.reply.type === "redirect") return history;
+
     const { reply } = body;
     const isUnknown = reply.type === "fail" && isIndefinite(reply, pending.attempt);
-    const operations = completed(
-      history.operations,
-      operation,
-      isUnknown ? { type: "info", error: reply.error } : reply,
-    );
+    const completion: Completion = isUnknown ? { type: "info", error: reply.error } : reply;
+    const operations = withCompletion(history.operations, operation, completion);
+
     const token = this.#tokenAfter(history, pending, reply);
     if (token === undefined) return { ...history, isViolation: true };
     return this.#historyOf({ operations, tokens: history.tokens.with(pending.client, token) });
   }
 
-  /** Undefined if the protocol's `onReply` throws. */
+  /** The client's session token after a reply. Undefined if the protocol's `onReply` throws. */
   #tokenAfter(history: History, pending: Recorded, reply: Reply): Value | undefined {
     const request = this.#requestOf(pending, history);
     try {
-      const token = (this.#setup.topology.protocol.client as ClientSide | undefined)?.onReply?.(
-        request.token,
-        request,
-        reply,
-      );
+      const client = this.#setup.topology.protocol.client as ClientSide | undefined;
+      const token = client?.onReply?.(request.token, request, reply);
       return token === undefined ? request.token : token;
     } catch (error) {
       if (isForbidden(error)) throw error;
@@ -203,18 +225,23 @@ export class Histories {
     }
   }
 
+  /** Interns a history. A new one is checked against the levels. */
   #historyOf({ operations, tokens }: Contents): History {
     const { interner, fingerprints } = this.#tables;
     const value = interner.idOf({ operations, tokens });
     let history = this.#byValue.get(value);
     if (history !== undefined) return history;
+
     const verdicts = verdictsOf(this.#setup, operations);
-    for (const [at, { verdict, detail }] of verdicts.entries())
+    for (const [at, { verdict, detail }] of verdicts.entries()) {
       if (verdict === "unknown") this.undecided.set(this.#setup.levels[at] as string, detail);
+    }
+
     history = {
       ...interner.valueOf<Contents>(value),
-      id: this.all.length,
+      id: this.byId.length,
       invoked: operations.filter(({ sequence }) => sequence > 0).length,
+      // A failed compare-and-set counts as a success.
       succeeded: operations.filter(({ end }) => end?.type === "ok" || end?.error === "mismatch").map(({ f }) => f),
       pending: operations.filter(({ sequence, end }) => sequence > 0 && end === undefined).length,
       isViolation: verdicts.some(({ verdict }) => verdict === "fail"),
@@ -225,22 +252,23 @@ export class Histories {
       retries: undefined,
       resends: undefined,
     };
-    this.all.push(history);
+    this.byId.push(history);
     this.#byValue.set(value, history);
     return history;
   }
 }
 
-function completed(operations: readonly Recorded[], operation: number, completion: Completion): Recorded[] {
-  return operations.map((one) => {
-    if (one.operation !== operation) return one;
+/** The attempt is reset, so that histories that differ only in past retries are equal. */
+function withCompletion(operations: readonly Recorded[], operation: number, completion: Completion): Recorded[] {
+  return operations.map((recorded) => {
+    if (recorded.operation !== operation) return recorded;
     const result =
       completion.type === "ok"
         ? {
-            value: returned(one, completion.value),
+            value: returned(recorded, completion.value),
             ...(completion.version !== undefined && { version: completion.version }),
           }
-        : { value: one.value, error: completion.error };
-    return { ...one, attempt: 0, end: { type: completion.type, ...result, invocations: operations.length } };
+        : { value: recorded.value, error: completion.error };
+    return { ...recorded, attempt: 0, end: { type: completion.type, ...result, invocations: operations.length } };
   });
 }

@@ -50,7 +50,8 @@ function eventsOf({ topology }: Setup, operations: readonly Recorded[]): History
     add(position, { type: "invoke", value });
     for (const [earlier, { end }] of operations.entries()) if (end?.invocations === position + 1) add(earlier, end);
   }
-  for (const [position, { value, end }] of operations.entries())
+  for (const [position, { value, end }] of operations.entries()) {
     if (end === undefined) add(position, { type: "info", value, error: "end of run" });
+  }
   return events;
 }

@@ -18,7 +18,7 @@ export interface Message extends Envelope {
 }
 
 export class Messages {
-  readonly all: Message[] = [];
+  readonly byId: Message[] = [];
   readonly #setup: Setup;
   readonly #interner: Interner;
   readonly #fingerprints: Fingerprints;
@@ -47,7 +47,7 @@ export class Messages {
     const isOfClient = topology.isClient(from) || topology.isClient(to);
     const message: Message = {
       type: "message",
-      id: this.all.length,
+      id: this.byId.length,
       from,
       to,
       name,
@@ -57,7 +57,7 @@ export class Messages {
       isIgnored: to >= processes && sent.type === "reply" && sent.reply.type === "redirect",
       hashes: this.#fingerprints.ofState(value),
     };
-    this.all.push(message);
+    this.byId.push(message);
     this.#byValue.set(value, message);
     return message;
   }

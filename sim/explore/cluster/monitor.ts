@@ -1,4 +1,11 @@
-/** Evaluates the invariants. Their memories are part of the explored state, and each evaluation is memoised. */
+/**
+ * Evaluates the invariants. An invariant's *memory* is what it keeps between steps, such as the leader of each term.
+ * Memories are part of the explored state: each distinct one has an id, and a *combination* is the number of a list
+ * with one id per invariant. Each evaluation is memoised by the memory and by what the step showed.
+ *
+ * A new evaluation is repeated under other conditions, to detect an invariant that depends on something that the
+ * search does not model: the identity of objects, data outside its memory, or whether a node is down.
+ */
 import type { Invariant } from "../../protocol.ts";
 import { copyMemory } from "../../runtime/invariants/memory.ts";
 import type { State } from "../../runtime/snapshot.ts";
@@ -37,6 +44,7 @@ interface Memory {
   readonly hashes: number;
 }
 
+/** In place of a combination or a memory's id: an invariant was violated. */
 export const VIOLATED = -1;
 /** The result also depends on what other processes show, so it is memoised together with that. */
 const READS_OTHERS = -2;
@@ -45,6 +53,7 @@ const nameOf = ({ name }: Invariant): string => `the memory of “${name}”`;
 
 export class Monitor {
   readonly memories: Memory[] = [];
+  /** The combination before the first step. */
   readonly initial: number;
   /** By combination of memories: the row with the sum of their hashes. */
   readonly hashes: number[] = [];
@@ -55,22 +64,25 @@ export class Monitor {
   readonly #combinations = new Tuples();
   readonly #byKey = new Map<number, Memory>();
   readonly #observed = new Map<number, Observed>();
+  /** Whether the last `#evaluate` looked at other processes. */
   #readsOthers = false;
 
   constructor(setup: Setup, tables: Omit<Tables, "messages" | "monitor">) {
     this.#setup = setup;
     this.#tables = tables;
     const { founders } = setup.topology;
-    const begun = setup.invariants.map((one, index) =>
-      declared(nameOf(one), () => {
-        const memory = one.begin?.(founders);
-        tables.constants.learn(memory, one.begin?.(founders));
+    const begun = setup.invariants.map((invariant, index) =>
+      declared(nameOf(invariant), () => {
+        const memory = invariant.begin?.(founders);
+        // What two calls of `begin` share is a constant of the module.
+        tables.constants.learn(memory, invariant.begin?.(founders));
         return this.#memoryOf(index, memory);
       }),
     );
     this.initial = this.#combine(begun.map(({ id }) => id));
   }
 
+  /** Interns what a step showed. Undefined if there is nothing for an invariant to check. */
   observedOf(endpoint: number, incarnation: number, observations: readonly Observation[]): Observed | undefined {
     if (observations.length === 0) return undefined;
     const value = this.#tables.interner.idOf([endpoint, incarnation, observations]);
@@ -83,92 +95,115 @@ export class Monitor {
     return observed;
   }
 
-  /** The memories after a step, or VIOLATED. */
+  /** The combination of memories after a step, or VIOLATED. */
   after(combination: number, observed: Observed, lookup: Lookup): number {
     const known = observed.results.get(combination);
     if (known !== undefined) return known;
+
     const memories = this.#combinations.get(combination);
-    let others: string | undefined;
+    let othersKey: string | undefined;
     for (let index = 0; index < memories.length; index += 1) {
       const before = memories[index] as number;
       let after = observed.byMemory.get(before);
       if (after === undefined) {
         const result = this.#evaluate(before, observed, lookup);
-        observed.byMemory.set(before, (after = this.#readsOthers ? READS_OTHERS : result));
+        after = this.#readsOthers ? READS_OTHERS : result;
+        observed.byMemory.set(before, after);
       }
       if (after === READS_OTHERS) {
-        const key = `${before} ${(others ??= this.#describeOthers(observed, lookup))}`;
+        othersKey ??= this.#describeOthers(observed, lookup);
+        const key = `${before} ${othersKey}`;
         after = observed.byMemory.get(key);
-        if (after === undefined) observed.byMemory.set(key, (after = this.#evaluate(before, observed, lookup)));
+        if (after === undefined) {
+          after = this.#evaluate(before, observed, lookup);
+          observed.byMemory.set(key, after);
+        }
       }
       if (after === VIOLATED) return VIOLATED;
       memories[index] = after;
     }
+
     const result = this.#combine(memories);
-    if (others === undefined) observed.results.set(combination, result);
+    // A result that depends on other processes is not valid for every state with this combination.
+    if (othersKey === undefined) observed.results.set(combination, result);
     return result;
   }
 
+  /** A memoisation key for what the other processes show. */
   #describeOthers({ endpoint }: Observed, lookup: Lookup): string {
     let text = "";
-    for (let other = 0; other < this.#setup.processes; other += 1)
-      if (other !== endpoint)
+    for (let other = 0; other < this.#setup.processes; other += 1) {
+      if (other !== endpoint) {
         text += `${this.#tables.interner.idOf(lookup(other).shown)}.${lookup(other).state.incarnation} `;
+      }
+    }
     return text;
   }
 
+  /** Runs one invariant on one step. Returns the id of its next memory, or VIOLATED. */
   #evaluate(id: number, observed: Observed, lookup: Lookup): number {
     const { invariant: index, value } = this.memories[id] as Memory;
     const invariant = this.#setup.invariants[index] as Invariant;
     const processes = Array.from({ length: this.#setup.processes }, (_, endpoint) => lookup(endpoint));
     const call = { index, memory: value, observed, processes };
-    const after = (memory: unknown): number => declared(nameOf(invariant), () => this.#memoryOf(index, memory).id);
+    const idOfMemory = (memory: unknown): number => declared(nameOf(invariant), () => this.#memoryOf(index, memory).id);
+
     const resultUnder = (conditions: Conditions, setup = this.#setup): number => {
-      const again = evaluate(setup, call, conditions);
-      if (again.isViolated) return VIOLATED;
-      const result = after(again.memory);
-      if (conditions.separates === true) this.#tables.constants.learn(first.memory, again.memory);
+      const repeated = evaluate(setup, call, conditions);
+      if (repeated.isViolated) return VIOLATED;
+      const result = idOfMemory(repeated.memory);
+      if (conditions.separates === true) this.#tables.constants.learn(first.memory, repeated.memory);
       return result;
     };
+
     const first = evaluate(this.#setup, call, {});
     this.#readsOthers = first.readsOthers;
     this.computed += 1;
     if (first.isViolated) return VIOLATED;
-    const result = after(first.memory);
+    const result = idOfMemory(first.memory);
+
     const subject = `the invariant “${invariant.name}”`;
     this.#tables.audit.add(subject, (setup) => (resultUnder({}, setup) === result ? undefined : subject));
-    const other = this.#otherResult(subject, result, resultUnder);
-    if (first.askedIsUp.some((node) => resultUnder({ down: [node] }) !== result))
-      this.#tables.doubts.downtime ??= subject;
-    if (first.askedIsUp.length > 1 && resultUnder({ down: first.askedIsUp }) !== result)
-      this.#tables.doubts.downtime ??= subject;
-    return this.#tables.speculates ? other : result;
+    const alternative = this.#alternativeResult(subject, result, resultUnder);
+
+    // In the search, a crashed node restarts at once. Would the result differ if the nodes it asked about were down?
+    const { askedIsUp } = first;
+    if (askedIsUp.some((node) => resultUnder({ down: [node] }) !== result)) this.#tables.doubts.downtime ??= subject;
+    if (askedIsUp.length > 1 && resultUnder({ down: askedIsUp }) !== result) this.#tables.doubts.downtime ??= subject;
+
+    return this.#tables.speculates ? alternative : result;
   }
 
-  /** The result if equal objects are kept apart or are constants of the module, should that differ. */
-  #otherResult(subject: string, result: number, resultUnder: (conditions: Conditions) => number): number {
+  /**
+   * Repeats the evaluation with equal objects kept apart, and then with the module's constants in their place. Returns
+   * the first result that differs, or else `result`.
+   */
+  #alternativeResult(subject: string, result: number, resultUnder: (conditions: Conditions) => number): number {
     const { constants, doubts } = this.#tables;
-    let other = resultUnder({ separates: true });
-    if (other === result && !constants.isEmpty) other = resultUnder({ constants });
-    if (other === result) return result;
+    let alternative = resultUnder({ separates: true });
+    if (alternative === result && !constants.isEmpty) alternative = resultUnder({ constants });
+    if (alternative === result) return result;
+
+    // If a plain repetition differs too, the cause is data outside the memory, and not identity.
     if (resultUnder({}) !== result) throw outsideState(this.#setup, subject);
     doubts.identity ??= subject;
-    return other;
+    return alternative;
   }
 
-  /** The first memory with a key stands for all later ones. */
+  /** Interns a memory. The first one with a given `memoryKey` represents all later ones. */
   #memoryOf(invariant: number, memory: unknown): Memory {
     const { interner, fingerprints } = this.#tables;
     const { memoryKey } = this.#setup.invariants[invariant] as Invariant;
-    const keyed = interner.idOf(
+    const keyValue = interner.idOf(
       memoryKey === undefined ? [invariant, memory, aliasesOf(memory)] : [invariant, memoryKey(memory)],
     );
-    const key = fingerprints.memoryKey(keyed, memoryKey !== undefined);
+    const key = fingerprints.memoryKey(keyValue, memoryKey !== undefined);
+
     let known = this.#byKey.get(key);
     if (known === undefined) {
       interner.idOf(memory); // Throws unless it is plain data.
       const value = copyMemory(memory, (leaf) => interner.intern(leaf));
-      const hashes = fingerprints.ofMemory(keyed, memoryKey !== undefined);
+      const hashes = fingerprints.ofMemory(keyValue, memoryKey !== undefined);
       known = { id: this.memories.length, invariant, value, hashes };
       this.memories.push(known);
       this.#byKey.set(key, known);

@@ -16,13 +16,21 @@ export class ObsoleteMessages {
 
   has({ id, name, body, isOrdered }: Message, sender: Local, receiver: Local): boolean {
     // A message of a part has the part's name before its type.
-    if (body.type !== "message" || name !== body.message.type || isOrdered || receiver.state.incarnation === 0)
+    if (body.type !== "message" || name !== body.message.type || isOrdered || receiver.state.incarnation === 0) {
       return false;
+    }
+
     const bySender = (this.#known[id] ??= new Map());
     let byReceiver = bySender.get(sender.id);
-    if (byReceiver === undefined) bySender.set(sender.id, (byReceiver = new Map()));
+    if (byReceiver === undefined) {
+      byReceiver = new Map();
+      bySender.set(sender.id, byReceiver);
+    }
     let known = byReceiver.get(receiver.id);
-    if (known === undefined) byReceiver.set(receiver.id, (known = this.#ask(body.message, sender, receiver)));
+    if (known === undefined) {
+      known = this.#ask(body.message, sender, receiver);
+      byReceiver.set(receiver.id, known);
+    }
     return known;
   }
 

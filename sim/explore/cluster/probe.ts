@@ -85,7 +85,7 @@ export class Probe {
     const what = step.differenceOf(step.run(start));
     const { fields } = start.state;
     const modified = [...this.#holders].find(
-      (one) => interner.idOf(fields[one]) !== interner.idOf(step.state.fields[one]),
+      (field) => interner.idOf(fields[field]) !== interner.idOf(step.state.fields[field]),
     );
     if (modified !== undefined) throw outsideState(this.#setup, `${when}, its \`${modified}\``);
     return what === undefined ? undefined : { start, what };
@@ -93,12 +93,15 @@ export class Probe {
 
   #learnConstants(first: Trial, second: Trial, when: string): void {
     const { constants } = this.#tables;
-    const [one, other] = [first.state, second.state] as [ProcessState, ProcessState];
-    if (one.fields === other.fields && isModifiable(one.fields))
+    const firstState = first.state as ProcessState;
+    const secondState = second.state as ProcessState;
+    if (firstState.fields === secondState.fields && isModifiable(firstState.fields)) {
       throw outsideState(this.#setup, `${when}, the object that \`boot\` returns`);
-    for (const [field, value] of Object.entries(one.fields))
-      if (constants.learn(value, other.fields[field])) this.#holders.add(field);
-    constants.learn([one.held, first.effects.bodies], [other.held, second.effects.bodies]);
+    }
+    for (const [field, value] of Object.entries(firstState.fields)) {
+      if (constants.learn(value, secondState.fields[field])) this.#holders.add(field);
+    }
+    constants.learn([firstState.held, first.effects.bodies], [secondState.held, second.effects.bodies]);
   }
 
   #checkClock(differenceAt: (now: number) => string | undefined): void {
@@ -106,11 +109,12 @@ export class Probe {
     this.clockReadings += 1;
     for (const now of allowsClocks ? [] : LATER_NS.slice(0, this.clockReadings <= THOROUGH ? undefined : 1)) {
       const later = differenceAt(now);
-      if (later !== undefined)
+      if (later !== undefined) {
         throw new ExploreError(
           `${scenario.protocolName} depends on clocks, which explore does not model: ${later} depends on ctx.now`,
           "`splitbrain hunt` tests it with skewed clocks. To explore only the schedules in which every clock stays at 0, add --clocks stopped.",
         );
+      }
     }
   }
 }

@@ -1,4 +1,10 @@
-/** Numbers the distinct states of nodes and client programs, and memoises each step by state and input. */
+/**
+ * Numbers the distinct states of *processes* (nodes and client programs), and memoises each step by state and input.
+ *
+ * A `Local` is one state of one process. An input, such as a message or a timer, gives it one `Outcome` for each
+ * distinct result of its *picks*, the calls of `ctx.pick`. A handler thus runs only for a new pair of state and input,
+ * however many states of the cluster contain that pair.
+ */
 import type { AnyProtocol } from "../../protocol.ts";
 import { optionsOfPart } from "../../protocol/parts/instances.ts";
 import { fieldsOf } from "../../protocol/parts.ts";
@@ -41,6 +47,7 @@ export interface Local {
   readonly id: number;
   readonly endpoint: number;
   readonly state: ProcessState;
+  /** What invariants see of it. */
   readonly shown: State | undefined;
   /** The interned state, reduced to the protocol's `stateKey`. */
   readonly key: number;
@@ -78,6 +85,7 @@ export interface Doubts {
   downtime?: string;
 }
 
+/** The tables that the parts of one search share. */
 export interface Tables {
   readonly constants: Constants;
   readonly audit: Audit;
@@ -91,12 +99,13 @@ export interface Tables {
 }
 
 export class Processes {
-  readonly all: Local[] = [];
+  readonly byId: Local[] = [];
   /** How many steps were run rather than looked up. */
   computed = 0;
   /** The names that any step has passed to `ctx.sometimes`. */
   readonly marked = new Set<string>();
   readonly probe: Probe;
+  /** Whether each sync completes within the step that started it. */
   readonly syncsAtOnce: boolean;
   readonly #setup: Setup;
   readonly #tables: Tables;
@@ -116,48 +125,60 @@ export class Processes {
     for (let endpoint = 0; endpoint < setup.processes; endpoint += 1) this.#localOf(endpoint, UNBOOTED, undefined);
   }
 
+  /** The state of a node that has crashed and stays down. */
   down(endpoint: number): Local {
-    return (this.#down[endpoint] ??= this.#localOf(endpoint, DOWN, undefined));
+    this.#down[endpoint] ??= this.#localOf(endpoint, DOWN, undefined);
+    return this.#down[endpoint];
   }
 
+  /** The possible results of an input. `nextOperation` is the first unused operation number. */
   outcomes(local: Local, input: LocalInput, nextOperation: number): readonly Outcome[] {
     const known = local.outcomes.get(input);
     const found = known instanceof Map ? known.get(nextOperation) : known;
     if (found !== undefined) return found;
+
     const outcomes = this.#enumerate(local, input, nextOperation);
     if (known instanceof Map) known.set(nextOperation, outcomes);
-    else if (outcomes.some(({ operations }) => operations > 0))
+    else if (outcomes.some(({ operations }) => operations > 0)) {
       local.outcomes.set(input, new Map([[nextOperation, outcomes]]));
-    else local.outcomes.set(input, outcomes);
+    } else local.outcomes.set(input, outcomes);
     return outcomes;
   }
 
+  /** Runs the step with every combination of picks. */
   #enumerate(local: Local, input: LocalInput, nextOperation: number): Outcome[] {
     const outcomes = new Map<number, Outcome>();
+    // If the step depends on the identity of objects, the loop may add a second start.
     const starts: Start[] = [{ state: local.state, input }];
     for (const start of starts) {
-      for (let picks: number[] | undefined = []; picks !== undefined;) {
+      let picks: number[] | undefined = [];
+      while (picks !== undefined) {
         const trial = this.#run(local, start, picks, nextOperation, 0, this.#setup);
         if (this.#choices.hasTooMany || outcomes.size > MAX_OUTCOMES) throw this.#tooManyPicks(local, input);
         picks = this.#choices.next();
+
         const outcome = this.#outcomeOf(local, input, trial, nextOperation);
         const summary = this.#summary(trial.effects);
+
         if (!outcome.hasThrown && start === starts[0]) {
           const variant = this.probe.check(this.#stepOf(local, outcome, summary, nextOperation), trial);
           if (variant !== undefined && this.#tables.speculates) starts[1] ??= variant;
         }
+
         // Picks often lead to the same result, as when one of a thousand values decides a coin toss.
-        const result = this.#tables.interner.idOf([outcome.next.id, outcome.operations, outcome.syncs, summary]);
-        if (!outcomes.has(result)) outcomes.set(result, outcome);
+        const resultId = this.#tables.interner.idOf([outcome.next.id, outcome.operations, outcome.syncs, summary]);
+        if (!outcomes.has(resultId)) outcomes.set(resultId, outcome);
       }
     }
     return [...outcomes.values()];
   }
 
+  /** A number that is equal for equal effects. */
   #summary({ sends, observations, clientEvents, hasThrown }: Effects): number {
     return this.#tables.interner.idOf([sends.map(({ id }) => id), observations, clientEvents, hasThrown]);
   }
 
+  /** Runs the step once, with the given picks and clock reading. */
   #run(
     { endpoint, shown }: Local,
     { state, input }: Start,
@@ -169,7 +190,9 @@ export class Processes {
     const { interner, messages } = this.#tables;
     const hosts = this.#hosts.get(setup) ?? [];
     this.#hosts.set(setup, hosts);
-    const host = (hosts[endpoint] ??= new StepHost(setup, endpoint, interner, messages, this.#choices));
+    hosts[endpoint] ??= new StepHost(setup, endpoint, interner, messages, this.#choices);
+    const host = hosts[endpoint];
+
     this.#choices.begin(picks);
     const effects = host.run(state, shown, input, nextOperation, now);
     if (this.syncsAtOnce) host.completeSyncs();
@@ -182,6 +205,7 @@ export class Processes {
     const next = state === undefined ? local : this.#localOf(endpoint, state, shown);
     const operations = effects.nextOperation - nextOperation;
     const observed = this.#tables.monitor.observedOf(endpoint, next.state.incarnation, observations);
+
     const isSilent =
       !hasThrown &&
       observed === undefined &&
@@ -189,6 +213,7 @@ export class Processes {
       sends.every(({ isIgnored }) => isIgnored);
     const { fingerprints } = this.#tables;
     const isNoOp = isSilent && fingerprints.stateKey(next.key) === fingerprints.stateKey(local.key);
+
     this.computed += 1;
     for (const name of effects.marked) this.marked.add(name);
     return {
@@ -207,17 +232,19 @@ export class Processes {
     };
   }
 
+  /** Interns a state of a process. */
   #localOf(endpoint: number, saved: ProcessState, shown: State | undefined): Local {
     const { interner, fingerprints } = this.#tables;
     const name = this.#setup.topology.nameOf(endpoint);
     const value = interner.idOf([name, saved]);
     const known = this.#byValue.get(value);
     if (known !== undefined) return known;
+
     const [, state] = interner.valueOf<[string, ProcessState]>(value);
     const key = this.#keyOf(endpoint, state);
     const inputs = inputsOf(this.#setup, endpoint, state);
     const local = {
-      id: this.all.length,
+      id: this.byId.length,
       endpoint,
       state,
       shown,
@@ -226,17 +253,19 @@ export class Processes {
       inputs,
       outcomes: new Map(),
     };
-    this.all.push(local);
+    this.byId.push(local);
     this.#byValue.set(value, local);
     return local;
   }
 
+  /** Interns the state with its fields reduced to the protocol's `stateKey`. */
   #keyOf(endpoint: number, state: ProcessState): number {
     const name = this.#setup.topology.nameOf(endpoint);
     return declared("explore.stateKey", () => {
       const fields = state.incarnation <= 0 ? state.fields : this.keyedFields(endpoint, state.fields);
-      // A `stateKey` names all that matters.
-      const sharing = fields === state.fields || this.#setup.topology.protocol.parts !== undefined ? state.sharing : [];
+      // A `stateKey` covers all that matters, so it makes the sharing between fields irrelevant.
+      const keepsSharing = fields === state.fields || this.#setup.topology.protocol.parts !== undefined;
+      const sharing = keepsSharing ? state.sharing : [];
       return this.#tables.interner.idOf([name, { ...state, fields, sharing }]);
     });
   }
@@ -245,11 +274,13 @@ export class Processes {
   keyedFields(endpoint: number, fields: State): State {
     const { topology } = this.#setup;
     const { protocol, options } = topology;
-    const keyed = ({ explore }: AnyProtocol, own: State, chosen: unknown): State =>
-      explore?.stateKey?.(own, chosen) ?? own;
+    const keyed = ({ explore }: AnyProtocol, ownFields: State, ownOptions: unknown): State =>
+      explore?.stateKey?.(ownFields, ownOptions) ?? ownFields;
+
     if (topology.isClient(endpoint)) return fields;
     const { parts } = protocol;
     if (parts === undefined) return keyed(protocol, fields, options);
+
     const running = Object.keys(parts).filter((part) => topology.runsPart(endpoint, part));
     return withParts(
       keyed(protocol, fieldsOf(fields, parts), options),
@@ -259,6 +290,7 @@ export class Processes {
     );
   }
 
+  /** The step in a form that the probe can repeat. */
   #stepOf(local: Local, { input, picks, next }: Outcome, summary: number, nextOperation: number): Step {
     return {
       endpoint: local.endpoint,
@@ -269,13 +301,16 @@ export class Processes {
     };
   }
 
+  /** Names, for an error message, how a repeated run differs from the first. Undefined if it does not. */
   #differenceOf({ effects, state }: Trial, next: Local, summary: number): string | undefined {
     const { interner } = this.#tables;
     const { endpoint } = next;
     if (state === undefined) return "whether it throws";
     if (this.#summary(effects) === summary && this.#keyOf(endpoint, state) === next.key) return undefined;
-    const [first, second] = [this.keyedFields(endpoint, next.state.fields), this.keyedFields(endpoint, state.fields)];
-    const field = Object.keys(first).find((one) => interner.idOf(first[one]) !== interner.idOf(second[one]));
+
+    const first = this.keyedFields(endpoint, next.state.fields);
+    const second = this.keyedFields(endpoint, state.fields);
+    const field = Object.keys(first).find((name) => interner.idOf(first[name]) !== interner.idOf(second[name]));
     return field === undefined ? "what it does" : `its \`${field}\``;
   }
 
@@ -287,15 +322,19 @@ export class Processes {
   }
 }
 
+/** The inputs that a process can get without a message or an operation: a boot, a sync, timers and crashes. */
 function inputsOf(setup: Setup, endpoint: number, state: ProcessState): LocalInput[] {
   const { incarnation, timers, disk } = state;
   if (incarnation === DOWN.incarnation) return [];
   if (incarnation === 0) return [{ type: "boot" }];
+
   const inputs: LocalInput[] = disk.syncing < 0 ? [] : [{ type: "sync" }];
   for (const [name, key] of timers) inputs.push({ type: "timer", name, key });
   if (setup.topology.isClient(endpoint)) return inputs;
-  const survivors = syncsCoverCrashes(setup, state) ? 0 : disk.pending.length;
-  for (let keeps = 0; keeps <= survivors; keeps += 1) inputs.push({ type: "crash", keeps });
+
+  // A crash can keep any prefix of the unsynced writes.
+  const maxKept = syncsCoverCrashes(setup, state) ? 0 : disk.pending.length;
+  for (let keeps = 0; keeps <= maxKept; keeps += 1) inputs.push({ type: "crash", keeps });
   return inputs;
 }
 

@@ -40,6 +40,7 @@ import { isDown, type Local, type Outcome } from "./processes.ts";
 import { StateHash } from "./state-hash.ts";
 import type { LocalInput } from "./step-host.ts";
 
+/** One step from a state to a successor. */
 export interface Move {
   /** What it subtracts from the budget, which also tells a delivery from a duplicate or a drop. */
   readonly cost: number;
@@ -53,12 +54,14 @@ export interface Move {
   readonly isFinish?: true;
 }
 
-const NOWHERE = -1;
+/** In place of the position of the message that a step removes from the network. */
+const NO_MESSAGE = -1;
 
 export class ClusterSpace implements StateSpace<Move> {
   readonly initial: Int32Array;
-  /** The events of the steps so far, and the most operations that have succeeded in one state. */
+  /** The names of the events that the steps so far have emitted. */
   readonly emitted = new Set<string>();
+  /** The most operations that have succeeded in one state. */
   mostSucceeded = 0;
   /** The names of the operations that have succeeded in any state. */
   readonly succeeded = new Set<string>();
@@ -74,9 +77,11 @@ export class ClusterSpace implements StateSpace<Move> {
   exhausted = 0;
   readonly #cluster: Cluster;
   readonly #operations: number;
+  /** Whether partial-order reduction is on. */
   readonly #reduces: boolean;
   readonly #hash: StateHash;
   readonly #obsolete: ObsoleteMessages | undefined;
+  /** The position in a state at which the messages in flight start. */
   readonly #firstMessage: number;
   // The state that is being expanded, and the successor that is being built.
   #state: Int32Array;
@@ -86,7 +91,7 @@ export class ClusterSpace implements StateSpace<Move> {
   #nextLength = 0;
 
   readonly #local: (endpoint: number) => Local = (endpoint) =>
-    this.#cluster.processes.all[this.#state[FIRST_PROCESS + endpoint] as number] as Local;
+    this.#cluster.processes.byId[this.#state[FIRST_PROCESS + endpoint] as number] as Local;
 
   constructor(cluster: Cluster, bounds: Bounds, reducesOrders: boolean) {
     const unbooted = Array.from({ length: cluster.setup.processes }, (_, endpoint) => endpoint);
@@ -110,29 +115,36 @@ export class ClusterSpace implements StateSpace<Move> {
     this.#length = length;
     this.#successors = successors;
     const { processes } = this.#cluster.setup;
+
     // The processes boot in order, before anything else happens. Until then, a state's number is its endpoint.
-    for (let endpoint = 0; endpoint < processes; endpoint += 1)
+    for (let endpoint = 0; endpoint < processes; endpoint += 1) {
       if (state[FIRST_PROCESS + endpoint] === endpoint) return this.#expandProcess(endpoint);
+    }
+
     this.#expandMessages();
-    for (let endpoint = 0; endpoint < processes; endpoint += 1)
+    for (let endpoint = 0; endpoint < processes; endpoint += 1) {
       if (this.#mayStep(endpoint)) this.#expandProcess(endpoint);
+    }
     this.#expandClients();
     this.#expandDown();
   }
 
+  /** In a search for stuck states: one successor for each node that may still crash and stay down. */
   #expandDown(): void {
     const { setup, processes } = this.#cluster;
     if (setup.stuck === undefined) return;
     const up = setup.stuck.among.filter((node) => !isDown(this.#local(node)));
     if (setup.stuck.among.length - up.length >= setup.stuck.down) return;
+
     for (const node of up) {
-      this.#begin(0, NOWHERE, this.#history);
+      this.#begin(0, NO_MESSAGE, this.#history);
       this.#next[FIRST_PROCESS + node] = processes.down(node).id;
       this.#removeMessages(({ to }) => to === node);
       this.#finish({ cost: 0, message: undefined, invocation: undefined, outcome: undefined, down: node });
     }
   }
 
+  /** After a silent step, its process is the state's focus, and only it may take the next step. */
   #mayStep(endpoint: number): boolean {
     return this.#state[FOCUS] === NO_FOCUS || this.#state[FOCUS] === endpoint;
   }
@@ -144,29 +156,40 @@ export class ClusterSpace implements StateSpace<Move> {
   }
 
   get #history(): History {
-    return this.#cluster.histories.all[this.#state[HISTORY] as number] as History;
+    return this.#cluster.histories.byId[this.#state[HISTORY] as number] as History;
   }
 
   #expandProcess(endpoint: number): void {
     for (const input of this.#local(endpoint).inputs) {
-      const cost = input.type === "timer" ? costs.timeouts : input.type === "crash" ? costs.crashes : 0;
+      let cost = 0;
+      if (input.type === "timer") cost = costs.timeouts;
+      else if (input.type === "crash") cost = costs.crashes;
+
       const isAffordable = this.#canAfford(cost);
-      if (input.type === "timer") (isAffordable ? this.timersFired : this.timersHeld).add(input.name);
-      if (isAffordable) this.#step(endpoint, input, cost, NOWHERE, undefined);
+      if (input.type === "timer") {
+        const timers = isAffordable ? this.timersFired : this.timersHeld;
+        timers.add(input.name);
+      }
+      if (isAffordable) this.#step(endpoint, input, cost, NO_MESSAGE, undefined);
     }
   }
 
+  /** Delivers, duplicates or drops each message in flight. */
   #expandMessages(): void {
     let previous: Message | undefined;
     for (let at = this.#firstMessage; at < this.#length; at += 1) {
-      const message = this.#cluster.messages.all[this.#state[at] as number] as Message;
+      const message = this.#cluster.messages.byId[this.#state[at] as number] as Message;
+      // A second copy has the same steps as the first, and an ordered link delivers only its oldest message.
       const isBlocked = message === previous || (message.isOrdered && message.link === previous?.link);
       previous = message;
       if (isBlocked || !this.#mayStep(message.to)) continue;
+
       this.#deliver(message, 0, at);
-      if (message.from === message.to) continue;
-      if (!message.isOrdered && this.#canAfford(costs.duplicates)) this.#deliver(message, costs.duplicates, NOWHERE);
-      if ((message.isOrdered || !this.#reduces) && this.#canAfford(costs.drops)) {
+      if (message.from === message.to) continue; // It does not cross the network.
+
+      if (!message.isOrdered && this.#canAfford(costs.duplicates)) this.#deliver(message, costs.duplicates, NO_MESSAGE);
+      const mayDrop = message.isOrdered || !this.#reduces;
+      if (mayDrop && this.#canAfford(costs.drops)) {
         this.#begin(costs.drops, at, this.#history);
         this.#next[FOCUS] = this.#state[FOCUS] as number;
         this.#finish({ cost: costs.drops, message, invocation: undefined, outcome: undefined });
@@ -178,8 +201,12 @@ export class ClusterSpace implements StateSpace<Move> {
   #deliver(message: Message, cost: number, removed: number): void {
     if (message.body.type === "message") this.arrived.add(message.name);
     if (message.to < this.#cluster.setup.processes) return this.#step(message.to, message, cost, removed, undefined);
+
+    // A reply to a client without a program changes only the history.
     const history = this.#cluster.histories.afterReply(this.#history, message);
-    if (this.#reduces && history === this.#history && !message.isOrdered) return;
+    const changesNothing = history === this.#history && !message.isOrdered;
+    if (this.#reduces && changesNothing) return;
+
     const move = { cost, message, invocation: undefined, outcome: undefined };
     if (history.isViolation) return this.#successors?.fail(move);
     this.#begin(cost, removed, history);
@@ -189,18 +216,23 @@ export class ClusterSpace implements StateSpace<Move> {
   #expandClients(): void {
     const { histories } = this.#cluster;
     const history = this.#history;
-    if (history.invoked < this.#operations)
-      for (const invocation of histories.invocations(history, this.#state[NEXT_OPERATION] as number))
+    if (history.invoked < this.#operations) {
+      for (const invocation of histories.invocations(history, this.#state[NEXT_OPERATION] as number)) {
         this.#invoke(invocation, 0);
-    if (this.#canAfford(costs.retries))
+      }
+    }
+    if (this.#canAfford(costs.retries)) {
       for (const retry of histories.retries(history)) this.#invoke(retry, costs.retries);
+    }
   }
 
+  /** Gives the operation to the client's program, or sends its request. */
   #invoke(invocation: Invocation, cost: number): void {
     const { client, input, next } = invocation;
     if (!this.#mayStep(client)) return;
-    if (input.type !== "message") return this.#step(client, input, cost, NOWHERE, invocation);
-    this.#begin(cost, NOWHERE, next);
+    if (input.type !== "message") return this.#step(client, input, cost, NO_MESSAGE, invocation);
+
+    this.#begin(cost, NO_MESSAGE, next);
     if (invocation.type === "invoke") this.#next[NEXT_OPERATION]! += 1;
     this.#post(input);
     this.#finish({ cost, message: undefined, invocation, outcome: undefined });
@@ -212,9 +244,12 @@ export class ClusterSpace implements StateSpace<Move> {
     const message = input.type === "message" ? input : undefined;
     const operation = (this.#state[NEXT_OPERATION] as number) + (invocation === undefined ? 0 : 1);
     const reduces = this.#reduces && invocation === undefined && input.type !== "boot";
+
     for (const outcome of processes.outcomes(this.#local(endpoint), input, operation)) {
       for (const event of outcome.emitted) this.emitted.add(event);
-      if (reduces && outcome.isNoOp && message?.isOrdered !== true) continue;
+      const changesNothing = outcome.isNoOp && message?.isOrdered !== true;
+      if (reduces && changesNothing) continue;
+
       const move = { cost, message, invocation, outcome };
       let history = invocation?.next ?? this.#history;
       let memories = this.#state[MEMORIES] as number;
@@ -224,12 +259,14 @@ export class ClusterSpace implements StateSpace<Move> {
         this.#successors?.fail(move);
         continue;
       }
+
       this.#begin(cost, removed, history);
       const next = this.#next;
       next[MEMORIES] = memories;
       next[NEXT_OPERATION] = operation + outcome.operations;
       next[FIRST_PROCESS + endpoint] = outcome.next.id;
       if (reduces && outcome.isSilent && !outcome.isNoOp) next[FOCUS] = endpoint;
+
       // A message that a node sends to itself never leaves its memory.
       if (input.type === "crash") this.#removeMessages(({ from, to }) => from === endpoint && to === endpoint);
       for (const sent of outcome.sends) if (!sent.isIgnored) this.#post(sent);
@@ -241,10 +278,12 @@ export class ClusterSpace implements StateSpace<Move> {
   /** Starts a successor as a copy of the state, without the message at `removed`. */
   #begin(cost: number, removed: number, history: History): void {
     const state = this.#state;
-    const next = (this.#next = withRoom(this.#next, this.#length));
+    this.#next = withRoom(this.#next, this.#length);
+    const next = this.#next;
     let length = 0;
     for (let at = 0; at < this.#length; at += 1) if (at !== removed) next[length++] = state[at] as number;
     this.#nextLength = length;
+
     next[BUDGET]! -= cost;
     if (history.id !== state[HISTORY]) this.#noteReached(history);
     next[HISTORY] = history.id;
@@ -258,14 +297,19 @@ export class ClusterSpace implements StateSpace<Move> {
     this.satisfied |= satisfies;
   }
 
+  /** Inserts a message into the successor. Messages are sorted by link, then by age if it is ordered, or else by id. */
   #post({ id, link, to, isOrdered }: Message): void {
     const { stuck, processes } = this.#cluster.setup;
-    if (stuck !== undefined && to < processes && isDown(this.#local(to))) return;
-    const next = (this.#next = withRoom(this.#next, this.#nextLength + 1));
+    const isReceiverDown = stuck !== undefined && to < processes && isDown(this.#local(to));
+    if (isReceiverDown) return;
+
+    this.#next = withRoom(this.#next, this.#nextLength + 1);
+    const next = this.#next;
     let at = this.#nextLength++;
     for (; at > this.#firstMessage; at -= 1) {
-      const other = this.#cluster.messages.all[next[at - 1] as number] as Message;
-      if (other.link < link || (other.link === link && (isOrdered || other.id <= id))) break;
+      const other = this.#cluster.messages.byId[next[at - 1] as number] as Message;
+      const staysBefore = other.link < link || (other.link === link && (isOrdered || other.id <= id));
+      if (staysBefore) break;
       next[at] = other.id;
     }
     next[at] = id;
@@ -274,20 +318,20 @@ export class ClusterSpace implements StateSpace<Move> {
   #removeMessages(isRemoved: (message: Message) => boolean): void {
     let length = this.#firstMessage;
     for (let at = length; at < this.#nextLength; at += 1) {
-      const message = this.#cluster.messages.all[this.#next[at] as number] as Message;
+      const message = this.#cluster.messages.byId[this.#next[at] as number] as Message;
       if (!isRemoved(message)) this.#next[length++] = message.id;
     }
     this.#nextLength = length;
   }
 
-  /** Looks at the messages to and from the process that has just changed. */
+  /** Removes the obsolete messages among those to and from the process that has just changed. */
   #removeObsolete(endpoint: number, obsolete: ObsoleteMessages): void {
     const { messages, processes } = this.#cluster;
     const next = this.#next;
-    const local = (one: number): Local => processes.all[next[FIRST_PROCESS + one] as number] as Local;
+    const local = (endpoint: number): Local => processes.byId[next[FIRST_PROCESS + endpoint] as number] as Local;
     let length = this.#firstMessage;
     for (let at = length; at < this.#nextLength; at += 1) {
-      const message = messages.all[next[at] as number] as Message;
+      const message = messages.byId[next[at] as number] as Message;
       const isAffected = message.body.type === "message" && (message.from === endpoint || message.to === endpoint);
       const isKept = !isAffected || isDown(local(message.from));
       if (isKept || !obsolete.has(message, local(message.from), local(message.to))) next[length++] = message.id;

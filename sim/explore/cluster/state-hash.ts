@@ -42,15 +42,16 @@ export class StateHash {
     this.#plain = withRoom(this.#plain, length);
     this.#salted = withRoom(this.#salted, 2 * length);
     this.#plainCount = this.#saltedCount = 0;
-    this.#add((histories.all[state[HISTORY] as number] as History).hashes, 0);
+    this.#add((histories.byId[state[HISTORY] as number] as History).hashes, 0);
     this.#add(monitor.hashes[state[MEMORIES] as number] as number, 0);
-    for (let endpoint = 0; endpoint < setup.processes; endpoint += 1)
+    for (let endpoint = 0; endpoint < setup.processes; endpoint += 1) {
       this.#add(
-        (processes.all[state[FIRST_PROCESS + endpoint] as number] as Local).hashes,
+        (processes.byId[state[FIRST_PROCESS + endpoint] as number] as Local).hashes,
         endpoint === state[FOCUS] ? 1 : 0,
       );
+    }
     for (let at = FIRST_PROCESS + setup.processes, link = -1, position = 0; at < length; at += 1) {
-      const message = messages.all[state[at] as number] as Message;
+      const message = messages.byId[state[at] as number] as Message;
       position = message.isOrdered && message.link === link ? position + 1 : 0;
       link = message.link;
       this.#add(message.hashes, position);
@@ -71,8 +72,9 @@ export class StateHash {
     const salted = this.#salted;
     let sum = 0;
     for (let at = 0; at < this.#plainCount; at += 1) sum = (sum + table[plain[at]! + word]!) | 0;
-    for (let at = 0; at < this.#saltedCount; at += 2)
+    for (let at = 0; at < this.#saltedCount; at += 2) {
       sum = (sum + mixHigh(table[salted[at]! + word]! + salted[at + 1]!)) | 0;
+    }
     return sum;
   }
 }

@@ -1,4 +1,9 @@
-/** The explorer's host for one runtime: it restores a saved state, runs one input, and saves the result. */
+/**
+ * The explorer's host for one runtime: it restores a saved state, runs one input, and saves the result.
+ *
+ * It replaces the simulator's network, clock and disk. Nothing is scheduled: sends are collected in `Effects`, a timer
+ * is only a name that the search may fire at any point, and the clock stands still during a step.
+ */
 import type { Completion, Operation, Reply, Request } from "../../protocol.ts";
 import type { Body } from "../../runtime/body.ts";
 import type { Device, Held, SyncToken } from "../../runtime/durability/durability.ts";
@@ -50,6 +55,7 @@ export interface Effects {
   readonly bodies: Body[];
   readonly observations: Observation[];
   readonly clientEvents: ClientEvent[];
+  /** The names passed to `ctx.emit`, and to `ctx.sometimes`. */
   readonly emitted: string[];
   readonly marked: string[];
   /** What invariants see of the process afterwards. */
@@ -76,6 +82,7 @@ export class StepHost implements Host, Device {
   readonly #messages: Messages;
   readonly #choices: Enumerator;
   readonly #runtime: Runtime;
+  /** Whether an invariant or the goal looks at what this process shows. */
   readonly #isObserved: boolean;
   #timers = new Map<string, readonly [name: string, key: string]>();
   #open = new Set<number>();
@@ -91,10 +98,11 @@ export class StepHost implements Host, Device {
     this.#interner = interner;
     this.#messages = messages;
     this.#choices = choices;
+
     const hasGoal = setup.stuck !== undefined && topology.protocol.explore?.goal !== undefined;
-    this.#isObserved =
-      (invariants.length > 0 || hasGoal) &&
-      (!topology.isClient(index) || programOf(topology.protocol)?.inspect !== undefined);
+    const hasObservers = invariants.length > 0 || hasGoal;
+    const canShow = !topology.isClient(index) || programOf(topology.protocol)?.inspect !== undefined;
+    this.#isObserved = hasObservers && canShow;
     this.#runtime = new Runtime(topology, index, this, this);
   }
 
@@ -119,15 +127,17 @@ export class StepHost implements Host, Device {
   /** The state after `run`. */
   save(): ProcessState {
     const { held, tokens } = this.#runtime.durability.waiting;
+    // A saved state has names instead of endpoint numbers, so that symmetry reduction can rename nodes.
     const byReceiver = new Map<string, Pick<Held, "outgoing" | "until">[]>();
     for (const { outgoing, until } of held) {
       const receiver = "to" in outgoing ? this.#setup.topology.nameOf(outgoing.to) : "";
-      const one = {
+      const send = {
         outgoing: "to" in outgoing ? { ...outgoing, to: -1 } : outgoing,
         until: this.buffer.relative(until),
       };
-      byReceiver.set(receiver, [...(byReceiver.get(receiver) ?? []), one]);
+      byReceiver.set(receiver, [...(byReceiver.get(receiver) ?? []), send]);
     }
+
     const fields = this.#runtime.actor.fields();
     return {
       incarnation: this.incarnation,
@@ -149,8 +159,9 @@ export class StepHost implements Host, Device {
     this.#timers = new Map([...timers].map((timer) => [timer.join("\n"), timer]));
     this.#open = new Set(open);
     this.buffer.restore(disk);
-    const sends = [...held].flatMap(([receiver, ones]) =>
-      ones.map(({ outgoing, until }) => ({
+
+    const sends = [...held].flatMap(([receiver, waiting]) =>
+      waiting.map(({ outgoing, until }) => ({
         outgoing: "to" in outgoing ? { ...outgoing, to: topology.endpoint(receiver) } : outgoing,
         until,
         origin: ORIGIN,
@@ -162,7 +173,8 @@ export class StepHost implements Host, Device {
   #dispatch(input: LocalInput): void {
     switch (input.type) {
       case "message":
-        return this.#runtime.accepts(input) ? this.#runtime.receive(input, 0) : undefined;
+        if (this.#runtime.accepts(input)) this.#runtime.receive(input, 0);
+        return;
       case "timer":
         return this.#fire(input.name, input.key);
       case "sync":
@@ -176,31 +188,42 @@ export class StepHost implements Host, Device {
         this.#timers.clear();
         this.buffer.crash(input.keeps);
     }
+
+    // A first boot, or the restart that follows a crash at once.
     this.incarnation += 1;
     this.handle({ type: "boot" });
   }
 
+  /** A timer is either the protocol's own, or the runtime's for a request that the process has made. */
   #fire(name: string, key: string): void {
     this.#timers.delete(`${name}\n${key}`);
-    const type = askTimerTypes.find((one) => askTimers[one] === name);
+    const type = askTimerTypes.find((candidate) => askTimers[candidate] === name);
     if (type === undefined) this.handle({ type: "timer", name, key });
     else this.#runtime.onRequestTimer({ type, client: this.#index, operation: Number(key) });
   }
 
   /** As in the simulator, replies and events are checked while the effects run, and the change afterwards. */
   handle(input: Input): void {
-    const asked = this.#runtime.step(input);
-    if (asked instanceof HandlerFailure) return void (this.#effects.hasThrown = true);
+    const requested = this.#runtime.step(input);
+    if (requested instanceof HandlerFailure) {
+      this.#effects.hasThrown = true;
+      return;
+    }
+
     const before = this.#effects.shown;
-    const now = this.#isObserved ? this.#show() : undefined;
-    [this.#before, this.#effects.shown] = [before, now];
-    this.#runtime.performAll(asked, ORIGIN);
-    if (now !== before || (now !== undefined && input.type === "boot"))
+    const after = this.#isObserved ? this.#show() : undefined;
+    this.#before = before;
+    this.#effects.shown = after;
+    this.#runtime.performAll(requested, ORIGIN);
+
+    const hasChanged = after !== before || (after !== undefined && input.type === "boot");
+    if (hasChanged) {
       this.#effects.observations.push({
         type: this.#setup.topology.isClient(this.#index) ? "clientChange" : "change",
         before,
-        now,
+        now: after,
       });
+    }
     this.#before = this.#effects.shown;
   }
 
@@ -209,33 +232,48 @@ export class StepHost implements Host, Device {
       return this.#interner.intern(this.#runtime.actor.show());
     } catch (error) {
       if (isForbidden(error)) throw error;
-      return void (this.#effects.hasThrown = true);
+      this.#effects.hasThrown = true;
+      return undefined;
     }
   }
 
   apply(effect: HostEffect): void {
-    if (effect.type === "setTimer") this.#timers.set(`${effect.name}\n${effect.key}`, [effect.name, effect.key]);
-    else if (effect.type === "cancelTimer") this.#timers.delete(`${effect.name}\n${effect.key}`);
-    else if (effect.type === "emit") this.#emit(effect.event, effect.fields);
-    else if (effect.type === "sometimes") this.#effects.marked.push(effect.name);
-    else if (effect.type === "complete" && this.#open.delete(effect.operation)) this.#effects.clientEvents.push(effect);
-    else if (effect.type === "invoke") {
-      this.#open.add(effect.operation.operation);
-      this.#effects.clientEvents.push(effect);
+    switch (effect.type) {
+      case "setTimer":
+        this.#timers.set(`${effect.name}\n${effect.key}`, [effect.name, effect.key]);
+        break;
+      case "cancelTimer":
+        this.#timers.delete(`${effect.name}\n${effect.key}`);
+        break;
+      case "emit":
+        this.#emit(effect.event, effect.fields);
+        break;
+      case "sometimes":
+        this.#effects.marked.push(effect.name);
+        break;
+      case "complete":
+        if (this.#open.delete(effect.operation)) this.#effects.clientEvents.push(effect);
+        break;
+      case "invoke":
+        this.#open.add(effect.operation.operation);
+        this.#effects.clientEvents.push(effect);
+        break;
     }
   }
 
   #emit(event: string, fields: unknown): void {
     const { emitted, observations, shown: now } = this.#effects;
     emitted.push(event);
-    if (this.#setup.invariants.some(({ onEvent }) => onEvent?.[event] !== undefined))
+    if (this.#setup.invariants.some(({ onEvent }) => onEvent?.[event] !== undefined)) {
       observations.push({ type: "event", event, fields, before: this.#before, now });
+    }
   }
 
   onReplied(request: Request, reply: Reply): void {
     const { observations, shown: now } = this.#effects;
-    if (this.#setup.invariants.some(({ onReply }) => onReply !== undefined))
+    if (this.#setup.invariants.some(({ onReply }) => onReply !== undefined)) {
       observations.push({ type: "reply", request, reply, before: this.#before, now });
+    }
   }
 
   send(to: number, name: string, body: Body, _cause: number, operation: number, attempt: number): number {
@@ -250,6 +288,7 @@ export class StepHost implements Host, Device {
     return 1 + operation * askTimerTypes.length + askTimerTypes.indexOf(type);
   }
 
+  /** Decodes a handle from `schedule`. */
   cancel(handle: number): void {
     const type = askTimerTypes[(handle - 1) % askTimerTypes.length];
     const key = String(Math.floor((handle - 1) / askTimerTypes.length));

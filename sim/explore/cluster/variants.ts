@@ -46,7 +46,10 @@ export function startWithConstants(
 ): Start | undefined {
   const { state, input } = start;
   const insert = <Value>(value: Value): Value => constants.insertedInto(value);
-  const payload = input.type === "message" ? input.body : input.type === "operation" ? input.operation : undefined;
+  let payload: unknown;
+  if (input.type === "message") payload = input.body;
+  else if (input.type === "operation") payload = input.operation;
+
   const fields: State = Object.fromEntries(
     Object.entries(state.fields).map(([field, value]) => [field, insert(value)]),
   );

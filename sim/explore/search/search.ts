@@ -89,8 +89,9 @@ export class Search<Step> {
   counterexample(): Step[] | undefined {
     if (this.#failure === undefined) return undefined;
     const ordinals = [this.#failure.ordinal];
-    for (let state = this.#failure.state; state > 0; state = this.#parents.at(2 * state))
+    for (let state = this.#failure.state; state > 0; state = this.#parents.at(2 * state)) {
       ordinals.unshift(this.#parents.at(2 * state + 1));
+    }
     let state = this.#space.initial;
     return ordinals.map((ordinal) => {
       const found: [Step, Int32Array][] = [];

@@ -32,16 +32,19 @@ export class VisitedSet {
   #grow(): void {
     const old = this.#slots;
     this.#slots = new Int32Array(2 * old.length);
-    for (let at = 0; at < old.length; at += 2)
+    for (let at = 0; at < old.length; at += 2) {
       if (old[at] !== 0 || old[at + 1] !== 0) insert(this.#slots, old[at] as number, old[at + 1] as number);
+    }
   }
 }
 
 /** The slot that has the fingerprint, or else the empty one where it belongs. */
 function slotOf(slots: Int32Array, high: number, low: number): number {
   const mask = slots.length - 1;
-  for (let at = (low << 1) & mask; ; at = (at + 2) & mask)
-    if ((slots[at] === high && slots[at + 1] === low) || (slots[at] === 0 && slots[at + 1] === 0)) return at;
+  for (let at = (low << 1) & mask; ; at = (at + 2) & mask) {
+    if (slots[at] === high && slots[at + 1] === low) return at;
+    if (slots[at] === 0 && slots[at + 1] === 0) return at;
+  }
 }
 
 function insert(slots: Int32Array, high: number, low: number): boolean {

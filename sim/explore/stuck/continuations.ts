@@ -105,7 +105,7 @@ export class Continuations {
     const queue = [steps.stateOf(words, length)];
     for (const state of queue) {
       if (this.work + workOf(this.#cluster) > limit) return "undecided";
-      for (const next of steps.all(state).flatMap((step) => step())) {
+      for (const next of steps.enabled(state).flatMap((step) => step())) {
         if (!visited.add(...this.#fingerprintOf(steps, next))) continue;
         if (this.#isDone(next)) return "live";
         queue.push(next);

@@ -1,4 +1,8 @@
-/** The steps that remain when faults have ended. No bound applies to them, and nodes that are down stay down. */
+/**
+ * The steps that remain when faults have ended: syncs, deliveries, timers, and the clients' retries and invocations.
+ * The search for stuck states uses them to look for a *continuation*, a path on which a state still makes progress.
+ * The bounds on timeouts and retries do not apply to them, and nodes that are down stay down.
+ */
 import type { Cluster } from "../cluster/cluster.ts";
 import type { History, Invocation } from "../cluster/histories.ts";
 import { FIRST_PROCESS, HISTORY, NEXT_OPERATION, NO_FOCUS } from "../cluster/layout.ts";
@@ -7,6 +11,7 @@ import { isDown, type Local, type Outcome } from "../cluster/processes.ts";
 import { StateHash } from "../cluster/state-hash.ts";
 import type { LocalInput } from "../cluster/step-host.ts";
 
+/** A state of the cluster as objects, without a budget and without the invariants' memories. */
 export interface ClusterState {
   readonly locals: readonly Local[];
   /** In the order that `layout.ts` describes. */
@@ -26,6 +31,7 @@ export type Step = () => ClusterState[];
  */
 export type Network = "capped" | "persistent";
 
+/** In a capped network: how many copies of a message an unordered link holds, and how many messages an ordered one. */
 const MAX_COPIES = 2;
 const MAX_QUEUED = 16;
 
@@ -48,14 +54,15 @@ export class FaultFreeSteps {
     this.#hash = new StateHash(cluster);
   }
 
+  /** Decodes a state of the main search. */
   stateOf(words: Int32Array, length: number): ClusterState {
     const { processes, messages, histories, setup } = this.#cluster;
     const ids = [...words.subarray(FIRST_PROCESS, length)];
-    const inFlight = ids.slice(setup.processes).map((id) => messages.all[id] as Message);
+    const inFlight = ids.slice(setup.processes).map((id) => messages.byId[id] as Message);
     return {
-      locals: ids.slice(0, setup.processes).map((id) => processes.all[id] as Local),
+      locals: ids.slice(0, setup.processes).map((id) => processes.byId[id] as Local),
       messages: this.#isPersistent ? [...new Set(inFlight)].sort((a, b) => a.link - b.link || a.id - b.id) : inFlight,
-      history: histories.all[words[HISTORY] as number] as History,
+      history: histories.byId[words[HISTORY] as number] as History,
       nextOperation: words[NEXT_OPERATION] as number,
     };
   }
@@ -71,21 +78,23 @@ export class FaultFreeSteps {
    * The steps that a search has to try. Without crashes, a sync that no handler waits for only releases messages, so it
    * goes first. Otherwise a timer could queue messages behind it for ever.
    */
-  all(state: ClusterState): Step[] {
+  enabled(state: ClusterState): Step[] {
     const syncing = state.locals.find(({ state: { disk, tokens } }) => disk.syncing >= 0 && tokens.length === 0);
     if (syncing === undefined) return [...this.immediate(state), ...this.delayed(state)];
-    return this.#local(state, "sync", [syncing]);
+    return this.#localSteps(state, "sync", [syncing]);
   }
 
   /** Syncs and deliveries, which a healthy cluster gets to without waiting. */
   immediate(state: ClusterState): Step[] {
-    const steps = this.#local(state, "sync");
+    const steps = this.#localSteps(state, "sync");
     for (const [at, message] of state.messages.entries()) {
       const previous = state.messages[at - 1];
+      // A second copy has the same steps as the first, and an ordered link delivers only its oldest message.
       const isBlocked = message === previous || (message.isOrdered && message.link === previous?.link);
       if (this.#isPersistent) steps.push(() => this.#deliver(state, message));
-      else if (!isBlocked)
+      else if (!isBlocked) {
         steps.push(() => this.#deliver({ ...state, messages: state.messages.toSpliced(at, 1) }, message));
+      }
     }
     return steps;
   }
@@ -94,17 +103,21 @@ export class FaultFreeSteps {
   delayed(state: ClusterState): Step[] {
     const { histories } = this.#cluster;
     const { history, nextOperation } = state;
-    const mayInvoke = history.pending === 0 && history.invoked < this.#operations;
-    if (history.pending === 0 && !mayInvoke && histories.invocations(history, nextOperation).length > 0)
-      this.isOutOfOperations = true;
+    const isIdle = history.pending === 0;
+    const mayInvoke = isIdle && history.invoked < this.#operations;
+    const isHeldByBound = isIdle && !mayInvoke && histories.invocations(history, nextOperation).length > 0;
+    if (isHeldByBound) this.isOutOfOperations = true;
+
     const invocations = mayInvoke ? histories.invocations(history, nextOperation) : histories.resends(history);
-    return [...this.#local(state, "timer"), ...invocations.map((one) => () => this.#invoke(state, one))];
+    const clientSteps = invocations.map((invocation) => () => this.#invoke(state, invocation));
+    return [...this.#localSteps(state, "timer"), ...clientSteps];
   }
 
-  #local(state: ClusterState, type: "sync" | "timer", locals = state.locals): Step[] {
+  #localSteps(state: ClusterState, type: "sync" | "timer", locals = state.locals): Step[] {
     const steps: Step[] = [];
-    for (const { endpoint, inputs } of locals)
+    for (const { endpoint, inputs } of locals) {
       for (const input of inputs) if (input.type === type) steps.push(() => this.#run(state, endpoint, input));
+    }
     return steps;
   }
 
@@ -121,8 +134,10 @@ export class FaultFreeSteps {
   #run(state: ClusterState, endpoint: number, input: LocalInput): ClusterState[] {
     const outcomes = this.#cluster.processes.outcomes(state.locals[endpoint] as Local, input, state.nextOperation);
     return outcomes.flatMap((outcome) => {
-      if (outcome.hasThrown) this.isIncomplete = this.hasThrown = true;
-      return outcome.hasThrown ? [] : this.#post(this.#after(state, outcome), outcome.sends);
+      if (!outcome.hasThrown) return this.#post(this.#after(state, outcome), outcome.sends);
+      this.hasThrown = true;
+      this.isIncomplete = true;
+      return [];
     });
   }
 
@@ -135,24 +150,28 @@ export class FaultFreeSteps {
     };
   }
 
-  /** Returns no state if an ordered link overflows, because skipping a message there is not a real path. */
+  /**
+   * Puts messages in flight, in sorted order. Returns no state if an ordered link overflows, because skipping a message
+   * there is not a real path.
+   */
   #post(state: ClusterState, sends: readonly Message[]): ClusterState[] {
     let { messages } = state;
     for (const message of sends) {
       const { id, link, to } = message;
       if (message.isIgnored || isDown(state.locals[to])) continue;
       if (this.#isPersistent && messages.includes(message)) continue;
+
       const isQueued = message.isOrdered && !this.#isPersistent;
-      const rivals = messages.filter((one) => (isQueued ? one.link === link : one === message)).length;
-      if (rivals >= (isQueued ? MAX_QUEUED : MAX_COPIES)) {
+      const occupancy = messages.filter((other) => (isQueued ? other.link === link : other === message)).length;
+      if (occupancy >= (isQueued ? MAX_QUEUED : MAX_COPIES)) {
         this.isIncomplete = true;
         if (isQueued) return [];
         continue;
       }
-      const last = messages.findLastIndex(
-        (one) => one.link < link || (one.link === link && (isQueued || one.id <= id)),
-      );
-      messages = messages.toSpliced(last + 1, 0, message);
+
+      const staysBefore = (other: Message): boolean =>
+        other.link < link || (other.link === link && (isQueued || other.id <= id));
+      messages = messages.toSpliced(messages.findLastIndex(staysBefore) + 1, 0, message);
     }
     return [{ ...state, messages }];
   }

@@ -48,8 +48,9 @@ export class StuckSpace implements StateSpace<Move> {
     const hasBooted = state[FIRST_PROCESS + this.#lastProcess] !== this.#lastProcess;
     if (!hasBooted) return false;
     // The search rebuilds its counterexample by expanding the states on the path again.
-    if (this.failure !== undefined)
+    if (this.failure !== undefined) {
       return this.failure.words.length === length && this.failure.words.every((word, at) => word === state[at]);
+    }
     const prospect = this.continuations.prospectOf(state, length);
     const isInitial = this.#isInitial;
     this.#isInitial = false;

@@ -1,6 +1,9 @@
 /**
  * Hash-consing of plain data: equal values get the same number and the same frozen object. Code that compares by
  * identity, as `Log.commonPrefix` does, therefore works on values that were reached along different paths.
+ *
+ * For example, `{ term: 2, votes: [] }` is stored as the tuple [the shape "a record of term and votes", the number of
+ * 2, the number of []], and its own number is that of the tuple.
  */
 import { setField } from "../../data/copy.ts";
 import { Immutable } from "../../data/immutable.ts";
@@ -34,26 +37,32 @@ export class Interner {
   idOf(value: unknown): number {
     const known = this.#ids.get(value);
     if (known !== undefined) return known;
-    if (typeof value === "function" || typeof value === "symbol")
+
+    if (typeof value === "function" || typeof value === "symbol") {
       throw new NotPlainData(`a ${typeof value} is not plain data`);
-    if (typeof value !== "object" || value === null)
-      return this.#remember(this.tuples.idOf([this.shapeId("scalar"), this.tuples.size]), value);
+    }
+    if (typeof value !== "object" || value === null) {
+      // A new scalar has no items. The table's size makes its tuple unique.
+      const id = this.tuples.idOf([this.shapeId("scalar"), this.tuples.size]);
+      return this.#remember(id, value);
+    }
     if (value instanceof RecordVersion) return this.idOf(value.toJSON());
+
     const [kind, items, keys] = partsOf(value);
     const tuple = [this.shapeId(kind, keys)];
     for (let at = 0; at < items.length; at += 1) tuple.push(this.idOf(items[at]));
     return this.tuples.idOf(tuple);
   }
 
+  /** The one frozen object with this number. It is built on first use. */
   valueOf<Value>(id: number): Value {
     const known = this.#values.get(id);
     if (known !== undefined || this.#values.has(id)) return known as Value;
+
     const tuple = this.tuples.get(id);
     const shape = this.shapes[tuple.shift() as number] as Shape;
-    const value = build(
-      shape,
-      tuple.map((item) => this.valueOf(item)),
-    );
+    const items = tuple.map((item) => this.valueOf(item));
+    const value = build(shape, items);
     this.#remember(id, value instanceof Immutable ? value : Object.freeze(value));
     return value as Value;
   }
@@ -71,7 +80,11 @@ export class Interner {
   shapeId(kind: Shape["kind"], keys = NO_KEYS): number {
     const name = `${kind}${keys.length === 0 ? "" : JSON.stringify(keys)}`;
     let id = this.#shapeIds.get(name);
-    if (id === undefined) this.#shapeIds.set(name, (id = this.shapes.push({ kind, keys }) - 1));
+    if (id === undefined) {
+      id = this.shapes.length;
+      this.shapes.push({ kind, keys });
+      this.#shapeIds.set(name, id);
+    }
     return id;
   }
 
@@ -82,6 +95,7 @@ export class Interner {
   }
 }
 
+/** Takes a collection apart into its kind, its items and, for a record, its keys. */
 export function partsOf(value: object): [Shape["kind"], items: readonly unknown[], keys?: readonly string[]] {
   if (Array.isArray(value) && !(value instanceof Log)) return ["array", value];
   const prototype: unknown = Object.getPrototypeOf(value);
@@ -94,13 +108,18 @@ export function partsOf(value: object): [Shape["kind"], items: readonly unknown[
   throw new NotPlainData(`a ${value.constructor?.name ?? "class instance"} is not plain data`);
 }
 
+/** The inverse of `partsOf`. */
 export function build({ kind, keys }: Shape, items: unknown[]): object {
   if (kind === "array") return items;
   if (kind === "set") return new Set(items);
   if (kind === "map") return new Map(inPairs(items));
   if (kind === "sorted") return SortedMap.of(inPairs(items) as [string, unknown][]);
-  if (kind === "log")
-    return items.slice(1).reduce<Log<unknown>>((log, entry) => log.append(entry), Log.of().compact(items[0] as number));
+  if (kind === "log") {
+    const [base, ...entries] = items;
+    const empty: Log<unknown> = Log.of().compact(base as number);
+    return entries.reduce<Log<unknown>>((log, entry) => log.append(entry), empty);
+  }
+
   const record = {};
   keys.forEach((key, at) => setField(record, key, items[at]));
   return record;

@@ -58,8 +58,9 @@ export class Tuples {
 
 function hashOf(tuple: readonly number[]): number {
   let hash = tuple.length;
-  for (let at = 0; at < tuple.length; at += 1)
+  for (let at = 0; at < tuple.length; at += 1) {
     hash = Math.imul(hash ^ (hash >>> 15) ^ (tuple[at] as number), 0x9e3779b1);
+  }
   return mixHigh(hash);
 }
 
