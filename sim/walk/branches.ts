@@ -1,5 +1,9 @@
 /**
- * Extends a saved state by a few rounds. A branch is far shorter than a walk from the start, so it learns which triggers
+ * Extends a saved state by a few rounds; that extension is a *branch*. A round is one *trigger* (a timer, an operation,
+ * a command, a crash or the release of a held message), followed by the deliveries that it causes. A round may be
+ * confined to a *group* of nodes: messages that enter or leave the group are *held*, which means left in flight.
+ *
+ * A branch is far shorter than a walk from the start, so it cannot waste rounds. This class learns which triggers
  * change nothing, such as a request to a follower, and mostly avoids them.
  */
 import type { Dice } from "../scenario/random/dice.ts";
@@ -17,34 +21,38 @@ const MAX_STEPS = 100;
 const MAX_IDLE = 30;
 const MAX_READS = 2;
 const SHARE = {
-  /**
-   * The shares of branches that take ordinary rounds, have no groups, or first deliver what their state has just sent.
-   */
+  /** The share of branches that leave their rounds to `Rounds`. */
   ordinary: 0.25,
+  /** The share of branches that have no groups. */
   open: 0.6,
+  /** The share of branches that first deliver what their state has just sent. */
   resumed: 0.4,
   /** The probability of trying a trigger that has recently had no effect. */
   futile: 0.05,
   /** The probability of firing a timer whose key is not the one that changed last. */
   otherKey: 0.2,
+  /** The probability that a broadcast first reaches the nodes that have gone longest without a message. */
   leastInformed: 0.4,
+  /** The probability that a released message arrives just before its receiver's next timer. */
   late: 0.25,
+  /** The probability of each read at the end of a branch. */
   read: 0.5,
 };
 /** The weight of the latest round in a trigger's rate of effect. */
 const LEARNING_RATE = 0.05;
 
 /** How a branch delivers messages. */
-interface Manner {
+interface DeliveryStyle {
   /** No groups: each broadcast reaches whichever quorum responds first. */
   readonly isOpen: boolean;
   readonly isDepthFirst: boolean;
+  /** The probability that a message is held even within the group. */
   readonly holdShare: number;
   /** The probability that a round ends before a delivery. It is three times that before a broadcast. */
   readonly stopShare: number;
 }
 
-const PROMPT: Manner = { isOpen: false, isDepthFirst: true, holdShare: 0, stopShare: 0 };
+const PROMPT: DeliveryStyle = { isOpen: false, isDepthFirst: true, holdShare: 0, stopShare: 0 };
 
 /** Returns the endpoint at which the round begins, unless it is not possible. */
 type Trigger = () => number | undefined;
@@ -56,9 +64,11 @@ export class Branches {
   readonly #triggers: readonly { readonly item: Trigger; readonly weight: number }[];
   readonly #maxInvocations: number;
   readonly #duplicateShare: number;
-  /** By a hash of a trigger's name and its node's mode: how often it has changed a state of late. */
-  readonly #effects = new Map<number, number>();
+  /** By a hash of a trigger's name and its node's mode: a moving average of how often it has had an effect. */
+  readonly #effectRates = new Map<number, number>();
+  /** The key in `#effectRates` of the trigger that was considered last. */
   #lastTried = 0;
+  /** The keys or instances that the saved state's last receiver changed last. */
   #subjects: readonly string[] = [];
   /** Messages between these hosts and the others are held. */
   #group: readonly number[] | undefined;
@@ -86,17 +96,21 @@ export class Branches {
     const rounds = dice.pick([2, 4]);
     const hasTwins = walk.setup.topology.siblings.size > 0;
     walk.sent = sent.slice();
-    if (hasTwins || walk.moves.length === 1 || dice.chance(SHARE.ordinary)) {
+
+    const hasJustBooted = walk.moves.length === 1;
+    if (hasTwins || hasJustBooted || dice.chance(SHARE.ordinary)) {
       const policy = hasTwins ? dice.pick([policies.quorums, policies.split]) : policies.preemptions;
       return new Rounds(walk, policy(walk, dice), dice).take((hasTwins ? 3 : 2) * rounds, MAX_STEPS);
     }
+
     const isOpen = dice.chance(SHARE.open);
     const shares = { holdShare: dice.pick([0, 0, 0.15]), stopShare: dice.pick([0, 0.05, 0.1]) };
-    const manner = { isOpen, isDepthFirst: isOpen || dice.pick([true, false]), ...shares };
+    const style = { isOpen, isDepthFirst: isOpen || dice.pick([true, false]), ...shares };
     this.#subjects = this.#differences.seen[this.#lastReceiver ?? -1]?.subjects ?? [];
     this.#group = undefined;
-    if (sent.length > 0 && dice.chance(SHARE.resumed)) this.#deliver(sent[0]!.from, manner);
-    this.#takeRounds(rounds, manner);
+
+    if (sent.length > 0 && dice.chance(SHARE.resumed)) this.#deliver(sent[0]!.from, style);
+    this.#takeRounds(rounds, style);
     this.#read();
   }
 
@@ -105,13 +119,16 @@ export class Branches {
     return "like" in last ? last.like.to : undefined;
   }
 
-  #takeRounds(rounds: number, manner: Manner): void {
+  /** Only a round that changes a state or completes an operation successfully counts. */
+  #takeRounds(rounds: number, style: DeliveryStyle): void {
     const walk = this.#walk;
     const regroups = this.#dice.pick([false, true, true]);
     const lastStep = walk.steps - walk.idleSteps + MAX_STEPS;
-    const effects = (): number => this.#differences.changes + walk.successes;
-    for (let left = rounds, idle = 0; left > 0 && idle < MAX_IDLE && !walk.isOver;) {
-      const before = effects();
+    const effectCount = (): number => this.#differences.changes + walk.successes;
+    let roundsLeft = rounds;
+    let idle = 0;
+    while (roundsLeft > 0 && idle < MAX_IDLE && !walk.isOver) {
+      const before = effectCount();
       walk.sent = [];
       this.#lastTried = 0;
       const starter = this.#dice.weigh(this.#triggers)();
@@ -119,18 +136,20 @@ export class Branches {
         idle += 1;
         continue;
       }
+
       if (regroups) this.#group = undefined;
-      this.#deliver(starter, manner);
-      const hasEffect = effects() > before;
-      const rate = this.#effects.get(this.#lastTried) ?? 1;
-      this.#effects.set(this.#lastTried, rate + LEARNING_RATE * (Number(hasEffect) - rate));
-      if (hasEffect) left -= 1;
+      this.#deliver(starter, style);
+
+      const hasEffect = effectCount() > before;
+      const rate = this.#effectRates.get(this.#lastTried) ?? 1;
+      this.#effectRates.set(this.#lastTried, rate + LEARNING_RATE * (Number(hasEffect) - rate));
+      if (hasEffect) roundsLeft -= 1;
       else idle += 3;
       if (walk.steps - walk.idleSteps > lastStep) return;
     }
   }
 
-  /** Damage to the data violates a consistency level only once a client has seen it. */
+  /** May end the branch with reads: damage to the data violates a consistency level only once a client has seen it. */
   #read(): void {
     const walk = this.#walk;
     if (walk.setup.levels.length === 0 || walk.successes === 0) return;
@@ -142,78 +161,98 @@ export class Branches {
     }
   }
 
-  #groupAround(starter: number, { isOpen }: Manner): readonly number[] {
+  #groupAround(starter: number, { isOpen }: DeliveryStyle): readonly number[] {
     return isOpen ? [] : groupOf(this.#walk, starter, (node) => this.#walk.hosts[node]!.heardAt, this.#dice);
   }
 
-  #deliver(starter: number, manner: Manner): void {
+  /** Delivers what the trigger has sent, and what those deliveries send in turn. */
+  #deliver(starter: number, style: DeliveryStyle): void {
     const walk = this.#walk;
     const dice = this.#dice;
-    const { isDepthFirst, stopShare } = manner;
+    const { isDepthFirst, stopShare } = style;
     const queue: Pending[] = [];
-    this.#group ??= this.#groupAround(starter, manner);
+    this.#group ??= this.#groupAround(starter, style);
+
     for (let left = MAX_DELIVERIES; left > 0 && !walk.isOver; left -= 1) {
       const [first, second] = walk.sent;
+      // Before a broadcast, the round may end or move to another group.
       if (second !== undefined && dice.chance(3 * stopShare)) return;
-      if (second !== undefined && dice.chance(3 * stopShare)) this.#group = this.#groupAround(second.from, manner);
-      if (first !== undefined) this.#enqueue(queue, manner);
+      if (second !== undefined && dice.chance(3 * stopShare)) this.#group = this.#groupAround(second.from, style);
+      if (first !== undefined) this.#enqueue(queue, style);
+
       const like = isDepthFirst ? queue.pop() : queue.shift();
       if (like === undefined || dice.chance(stopShare)) return;
       const type = dice.chance(this.#duplicateShare) && walk.canDuplicate(like) ? "duplicate" : "take";
+      // On an ordered link, the move delivers the oldest message, whichever it names.
       if (like.isWaiting || walk.setup.isOrdered.nodes) walk.play({ type, like, picks: [] });
     }
   }
 
-  #enqueue(queue: Pending[], { isOpen, isDepthFirst, holdShare }: Manner): void {
+  /** Moves the last step's messages into the queue, except those that are held. */
+  #enqueue(queue: Pending[], { isOpen, isDepthFirst, holdShare }: DeliveryStyle): void {
     const { hosts, sent } = this.#walk;
     const dice = this.#dice;
     const group = this.#group!;
     // Once a node broadcasts again or replies to its client, the rest of its last broadcast stays in flight.
+    const sender = sent[0]!.from;
     const hasMovedOn = sent.length > 1 || sent[0]!.to >= hosts.length;
-    while (hasMovedOn && isDepthFirst && queue.at(-1)?.from === sent[0]!.from) queue.pop();
+    if (hasMovedOn && isDepthFirst) while (queue.at(-1)?.from === sender) queue.pop();
+
     const order = dice.shuffle(sent);
-    if (order.length > 1 && isOpen && dice.chance(SHARE.leastInformed))
+    if (order.length > 1 && isOpen && dice.chance(SHARE.leastInformed)) {
       order.sort((a, b) => (hosts[b.to]?.heardAt ?? 0) - (hosts[a.to]?.heardAt ?? 0));
-    for (const one of order) {
-      const crosses = Math.max(one.from, one.to) < hosts.length && group.includes(one.from) !== group.includes(one.to);
-      if (!crosses && !dice.chance(holdShare)) queue.push(one);
+    }
+
+    for (const message of order) {
+      const isBetweenHosts = Math.max(message.from, message.to) < hosts.length;
+      const leavesGroup = isBetweenHosts && group.includes(message.from) !== group.includes(message.to);
+      if (!leavesGroup && !dice.chance(holdShare)) queue.push(message);
     }
     this.#walk.sent = [];
   }
 
-  #tries(name: string, node: number): boolean {
+  /** Decides at random, by the trigger's recent rate of effect on nodes in this node's mode. */
+  #shouldTry(name: string, node: number): boolean {
     this.#lastTried = mix(hashOf(name), this.#differences.seen[node]?.mode ?? 1);
-    return this.#dice.chance(SHARE.futile + (this.#effects.get(this.#lastTried) ?? 1));
+    return this.#dice.chance(SHARE.futile + (this.#effectRates.get(this.#lastTried) ?? 1));
   }
 
   #targetOf(name: string, nodes: readonly number[]): number | undefined {
-    return this.#dice.shuffle(nodes).find((node) => this.#tries(name, node));
+    return this.#dice.shuffle(nodes).find((node) => this.#shouldTry(name, node));
   }
 
   #fire(): number | undefined {
     const walk = this.#walk;
     if (walk.agenda.timers.length === 0) return undefined;
     const { name, key } = this.#dice.pick(walk.agenda.timers);
-    const like = timerAmong(
-      walk.agenda.timers.filter((one) => one.name === name && one.key === key),
-      this.#dice,
-    );
+    const sameTimers = walk.agenda.timers.filter((timer) => timer.name === name && timer.key === key);
+    const like = timerAmong(sameTimers, this.#dice);
+
+    const isOfPlainClient = like.to >= walk.hosts.length;
     const isOfOtherKey = like.key !== "" && like.request === undefined && !this.#subjects.includes(like.key);
-    const share = like.to >= walk.hosts.length ? SHARE.futile : isOfOtherKey ? SHARE.otherKey : 1;
-    if (!this.#dice.chance(share) || !walk.canFire(like) || !this.#tries(like.name, like.to)) return undefined;
+    let share = 1;
+    if (isOfPlainClient) share = SHARE.futile;
+    else if (isOfOtherKey) share = SHARE.otherKey;
+    if (!this.#dice.chance(share)) return undefined;
+    if (!walk.canFire(like) || !this.#shouldTry(like.name, like.to)) return undefined;
+
     walk.play({ type: "take", like, picks: [] });
     return like.to;
   }
 
+  /** `wanted` is the preferred operation, for the final reads, which may exceed the usual limit. */
   #invoke(wanted?: string): number | undefined {
     const walk = this.#walk;
     const { workload, topology } = walk.setup;
     const idle = walk.clients.filter(({ current }, at) => at < workload.clients && current === undefined);
-    if (idle.length === 0 || walk.invocations >= this.#maxInvocations + (wanted ? MAX_READS : 0)) return undefined;
+    const limit = this.#maxInvocations + (wanted ? MAX_READS : 0);
+    if (idle.length === 0 || walk.invocations >= limit) return undefined;
+
     const client = this.#dice.pick(idle);
     const choice = invocationOf(walk, this.#dice, client.index - topology.nodeCount, wanted);
     const target = choice && this.#targetOf(choice.f, walk.serving);
     if (choice === undefined || target === undefined) return undefined;
+
     const node = client.targetFor(target);
     walk.play({ type: "invoke", client: client.index, node, choice, fresh: walk.invocations + 1, picks: [] });
     return topology.hasPrograms ? client.index : node;
@@ -227,25 +266,34 @@ export class Branches {
     return node === undefined ? undefined : giveCommand(walk, command, node);
   }
 
+  /** Crashes a random node, or the last receiver. */
   #crash(): number | undefined {
     const walk = this.#walk;
-    const any = this.#dice.pick(walk.members);
-    const node = this.#dice.pick([any, walk.members[this.#lastReceiver ?? any] ?? any]);
+    const randomNode = this.#dice.pick(walk.members);
+    const lastReceiver = walk.members[this.#lastReceiver ?? randomNode] ?? randomNode;
+    const node = this.#dice.pick([randomNode, lastReceiver]);
     if (walk.crashed.length >= MAX_CRASHES || !walk.canCrash(node)) return undefined;
     walk.play({ type: "crash", node, picks: [] });
     return node;
   }
 
-  /** Any held message or one of its sender's latest, and sometimes the rest of that broadcast. */
+  /** Delivers a random held message or one of its sender's latest, and sometimes the rest of that broadcast. */
   #release(): number | undefined {
     const walk = this.#walk;
     const dice = this.#dice;
     if (walk.agenda.inFlight.length === 0) return undefined;
+
+    // The messages of one broadcast have nearly the same serial.
     const sentWith = ({ from, serial }: Pending): Pending[] =>
-      walk.agenda.inFlight.filter((one) => one.from === from && Math.abs(one.serial - serial) < walk.members.length);
-    const any = dice.pick(walk.agenda.inFlight);
-    const like = dice.pick([any, dice.pick(sentWith(walk.agenda.inFlight.findLast(({ from }) => from === any.from)!))]);
-    if (!this.#tries(like.name, like.to)) return undefined;
+      walk.agenda.inFlight.filter(
+        (other) => other.from === from && Math.abs(other.serial - serial) < walk.members.length,
+      );
+    const randomMessage = dice.pick(walk.agenda.inFlight);
+    const latestOfSender = walk.agenda.inFlight.findLast(({ from }) => from === randomMessage.from)!;
+    const recentMessage = dice.pick(sentWith(latestOfSender));
+    const like = dice.pick([randomMessage, recentMessage]);
+    if (!this.#shouldTry(like.name, like.to)) return undefined;
+
     walk.play({ type: "take", like, isLate: walk.style.isTimed && dice.chance(SHARE.late), picks: [] });
     if (dice.pick([true, false])) walk.sent.push(...sentWith(like).filter(({ name }) => name === like.name));
     this.#group = undefined;

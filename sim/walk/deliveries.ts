@@ -48,7 +48,7 @@ export class Interleaved implements Deliveries {
 const MAX_SUSPENDED = 2;
 /** How often the rest of a broadcast stays in flight once its sender has moved on. */
 const ABANDON_SHARE = 0.9;
-/** How often a broadcast first reaches the nodes that have heard least of late. */
+/** How often a broadcast first reaches the nodes that have gone longest without a message. */
 const LEAST_INFORMED_SHARE = 0.4;
 
 /**
@@ -75,8 +75,9 @@ export class Threads implements Deliveries {
     const { hosts } = this.#walk;
     const from = messages[0]?.from;
     const isStale = ({ message }: Delivery): boolean => message.from === from;
-    if (this.#stack.some(isStale) && dice.chance(ABANDON_SHARE))
-      this.#stack = this.#stack.filter((one) => !isStale(one));
+    if (this.#stack.some(isStale) && dice.chance(ABANDON_SHARE)) {
+      this.#stack = this.#stack.filter((delivery) => !isStale(delivery));
+    }
     const order = dice.shuffle(messages);
     const heardAt = ({ to }: Pending): number => hosts[to]?.heardAt ?? 0;
     if (order.length > 1 && dice.chance(LEAST_INFORMED_SHARE)) order.sort((a, b) => heardAt(b) - heardAt(a));
@@ -90,7 +91,9 @@ export class Threads implements Deliveries {
     // Most bugs need one preempted round, and others that finish.
     this.isPreempted = mayPreempt && this.#dice.chance(this.#preemptionShare / (1 + 2 * this.#suspended.length));
     if (!this.isPreempted) return this.#stack.pop();
-    if (this.#suspended.push(this.#stack.splice(0)) > MAX_SUSPENDED) this.#suspended.shift();
+
+    this.#suspended.push(this.#stack.splice(0));
+    if (this.#suspended.length > MAX_SUSPENDED) this.#suspended.shift();
     return undefined;
   }
 

@@ -1,4 +1,10 @@
-/** Describes each step by how its node now differs from the others. It needs no hints from the protocol. */
+/**
+ * Describes each step of a walk by how its node now differs from the others. It needs no hints from the protocol.
+ *
+ * After each handler, it takes a snapshot of the node's fields. If something relevant has changed, it compares that
+ * with each other node's snapshot, and reports the differences as atoms (see `relations.ts`), such as "its term is
+ * ahead". A field that is a record by key or instance is compared only at the keys that changed last, its *subjects*.
+ */
 import { copyOfRecord } from "../data/copy.ts";
 import { atomOf, hashOf, isIdentifier, mix, relate, RELATION, relationOf, type Fields } from "./relations.ts";
 import type { Walk } from "./walk.ts";
@@ -7,7 +13,7 @@ import { isMutableRecord } from "../data/is-record.ts";
 /** The atoms compare a node with one other, or with all others. */
 export type Scope = "pair" | "cluster";
 
-interface Seen {
+interface NodeSnapshot {
   /** By the position of the field. */
   readonly values: readonly unknown[];
   /** A hash of the words in its state, such as its role. */
@@ -21,8 +27,10 @@ const FEW_INVARIANTS = 3;
 const MAX_SUBJECTS = 3;
 
 /** A handler may modify a field's record or array, but nothing below it. */
-const shallowCopy = (value: unknown): unknown =>
-  Array.isArray(value) ? value.slice() : isMutableRecord(value) ? copyOfRecord(value) : value;
+function shallowCopy(value: unknown): unknown {
+  if (Array.isArray(value)) return value.slice();
+  return isMutableRecord(value) ? copyOfRecord(value) : value;
+}
 
 function isShallowEqual(a: unknown, b: unknown): boolean {
   if (Array.isArray(a)) return Array.isArray(b) && a.length === b.length && a.every((item, at) => item === b[at]);
@@ -37,54 +45,70 @@ const itemOf = (record: unknown, key: string): unknown => (record as Fields | un
 export class Differences {
   /** The steps that have changed a state. */
   changes = 0;
-  /** By host. */
-  seen: Seen[];
+  /** By host: its latest snapshot. */
+  seen: NodeSnapshot[];
   readonly #walk: Walk;
   readonly #report: (scope: Scope, atoms: readonly number[]) => void;
   /** The durable fields, and those that an invariant names. Empty means all. */
   readonly #compared: Set<string>;
+  /** In the order in which they were first seen. `isByKey`: it is a record whose keys are identifiers. */
   readonly #fields: { readonly name: string; readonly isCompared: boolean; isByKey: boolean }[] = [];
 
   constructor(walk: Walk, report: (scope: Scope, atoms: readonly number[]) => void) {
     const { topology, invariants } = walk.setup;
     const { durable = [] } = topology.protocol;
+    // If at most a scalar is durable, all fields are compared.
     const hasData = durable.length > 1 || typeof walk.hosts[0]!.runtime.actor.fields()[durable[0]] === "object";
     const named = invariants.length > FEW_INVARIANTS ? [] : invariants.flatMap(({ fields = [] }) => fields);
     this.#walk = walk;
     this.#report = report;
     this.#compared = new Set(hasData ? [...durable, ...named] : []);
     this.seen = walk.hosts.map(() => ({ values: [], mode: 0, subjects: [""] }));
-    for (const { index, isUp } of walk.hosts) if (isUp) this.#look(index);
+    for (const { index, isUp } of walk.hosts) if (isUp) this.#updateSnapshot(index);
   }
 
+  /** A handler of this host has run. */
   onHandled(host: number): void {
     const before = this.seen[host]!;
-    if (!this.#look(host) || host >= this.#walk.setup.topology.nodeCount) return;
+    const hasChanged = this.#updateSnapshot(host);
+    const isNode = host < this.#walk.setup.topology.nodeCount;
+    if (!hasChanged || !isNode) return;
     for (const subject of this.seen[host]!.subjects) this.#compare(host, before, subject);
   }
 
-  /** True if a compared field or the mode has changed. */
-  #look(host: number): boolean {
+  /** Returns true if a compared field or the mode has changed. It allocates nothing if no field has. */
+  #updateSnapshot(host: number): boolean {
     const state = this.#walk.hosts[host]!.runtime.actor.fields();
     const last = this.seen[host]!;
     let values: unknown[] | undefined;
-    let keys: string[] | undefined;
-    let at = -1;
+    let changedKeys: string[] | undefined;
+    let position = -1;
     for (const name in state) {
-      at = this.#fields[at + 1]?.name === name ? at + 1 : this.#positionOf(name);
+      // The fields usually come in the same order as before.
+      position = this.#fields[position + 1]?.name === name ? position + 1 : this.#positionOf(name);
       const value = state[name];
-      if (value === last.values[at] || isShallowEqual(value, last.values[at])) continue;
-      (values ??= last.values.slice())[at] = shallowCopy(value);
-      if (this.#fields[at]!.isCompared) this.#addChangedKeys(at, value, last.values[at], (keys ??= []));
+      if (value === last.values[position] || isShallowEqual(value, last.values[position])) continue;
+
+      values ??= last.values.slice();
+      values[position] = shallowCopy(value);
+      if (this.#fields[position]!.isCompared) {
+        changedKeys ??= [];
+        this.#addChangedKeys(position, value, last.values[position], changedKeys);
+      }
     }
     if (values === undefined) return false;
+
     let mode = 0;
     for (const value of values) if (typeof value === "string" && !isIdentifier(value)) mode = mix(mode, hashOf(value));
+
+    let subjects = changedKeys ?? last.subjects;
+    if (changedKeys?.length === 0) subjects = [""];
     this.changes += 1;
-    this.seen[host] = { values, mode, subjects: keys?.length === 0 ? [""] : (keys ?? last.subjects) };
-    return keys !== undefined || mode !== last.mode;
+    this.seen[host] = { values, mode, subjects };
+    return changedKeys !== undefined || mode !== last.mode;
   }
 
+  /** Adds the identifiers whose entries in this field have changed, and marks the field as being by key. */
   #addChangedKeys(field: number, value: unknown, before: unknown, keys: string[]): void {
     if (!isMutableRecord(value)) return;
     for (const key in value) {
@@ -94,31 +118,36 @@ export class Differences {
     }
   }
 
+  /** Registers the field if it is new. */
   #positionOf(name: string): number {
     const known = this.#fields.findIndex((field) => field.name === name);
     if (known >= 0) return known;
-    return (
-      this.#fields.push({ name, isCompared: this.#compared.size === 0 || this.#compared.has(name), isByKey: false }) - 1
-    );
+
+    const isCompared = this.#compared.size === 0 || this.#compared.has(name);
+    this.#fields.push({ name, isCompared, isByKey: false });
+    return this.#fields.length - 1;
   }
 
-  #compare(node: number, before: Seen, subject: string): void {
+  /** Reports the atoms of this node against each other node, and then their union. */
+  #compare(node: number, before: NodeSnapshot, subject: string): void {
     // A node conflicts with its own past if a number has gone down, or a list has lost entries.
     const regressions = this.#atomsOf(this.seen[node]!, before, subject)
       .filter((atom) => relationOf(atom) === RELATION.behind)
       .map((atom) => atomOf(mix(atom, 0), RELATION.conflict));
-    const all: number[] = [];
+
+    const clusterAtoms: number[] = [];
     for (let other = 0; other < this.#walk.setup.topology.nodeCount; other += 1) {
       if (other === node) continue;
       const atoms = this.#atomsOf(this.seen[node]!, this.seen[other]!, subject);
       atoms.push(...regressions);
-      for (const atom of atoms) if (!all.includes(atom)) all.push(atom);
+      for (const atom of atoms) if (!clusterAtoms.includes(atom)) clusterAtoms.push(atom);
       this.#report("pair", atoms);
     }
-    this.#report("cluster", all);
+    this.#report("cluster", clusterAtoms);
   }
 
-  #atomsOf(a: Seen, b: Seen, subject: string): number[] {
+  /** How `a` differs from `b` for one subject, preceded by an atom for the pair of their modes if `a` has one. */
+  #atomsOf(a: NodeSnapshot, b: NodeSnapshot, subject: string): number[] {
     const atoms = a.mode === 0 ? [] : [atomOf(mix(a.mode, b.mode), RELATION.neutral)];
     for (let at = 0; at < a.values.length; at += 1) {
       const { isCompared, isByKey } = this.#fields[at]!;

@@ -34,7 +34,9 @@ export class Contacts {
       (actor.show()["role"] === "leader" ? acceptsWrites !== undefined : this.#contacted.has(node));
     const replicas = replicaGroups(protocol, actors).flat();
     return (
-      replicas.every((one) => one.replicated() !== undefined) && actors.every(takesPart) && (acceptsWrites?.() ?? true)
+      replicas.every((replica) => replica.replicated() !== undefined) &&
+      actors.every(takesPart) &&
+      (acceptsWrites?.() ?? true)
     );
   }
 }

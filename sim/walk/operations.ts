@@ -1,4 +1,8 @@
-/** The operations that a client may invoke next. */
+/**
+ * The operations that a client may invoke next, for walks and for the explorer. With a script that is its next item,
+ * and otherwise any operation of the workload's mix on any key. Arguments are not random: a write gets a *fresh*
+ * number, and other operations take theirs from the client's earlier results.
+ */
 import { equal } from "../data/equal.ts";
 import type { Value } from "../protocol.ts";
 import { scriptedValue, usualValue } from "../world/clients/operation.ts";
@@ -32,58 +36,80 @@ export function candidatesOf(setup: Setup, client: number, earlier: readonly Ear
   const { script, members, operations, transactions } = setup.workload;
   // Only for the explorer: a hunt's checks may rely on unique values.
   const declared = setup.topology.protocol.explore?.values;
-  const single = (f: string, key: string): Candidate[] => {
-    const own = earlier.filter((one) => one.key === key);
-    const values = declared !== undefined && usualValue(f) === undefined ? declared : argumentsOf(setup, f, own, fresh);
+  const candidatesOnKey = (f: string, key: string): Candidate[] => {
+    const earlierOnKey = earlier.filter((operation) => operation.key === key);
+    const usesDeclared = declared !== undefined && usualValue(f) === undefined;
+    const values = usesDeclared ? declared : argumentsOf(setup, f, earlierOnKey, fresh);
     return values.map((value) => ({ f, key, value }));
   };
+
   if (script !== undefined) {
-    const next = script.filter((one) => one.client === client)[earlier.length];
+    const next = script.filter((operation) => operation.client === client)[earlier.length];
     if (next === undefined) return [];
     const value = scriptedValue(next, () => fresh);
     if (value !== undefined) return [{ f: next.f, key: next.key, value, to: next.to }];
-    const candidates = next.steps === undefined ? single(next.f, next.key) : [transaction(next.steps, fresh)];
-    return candidates.map((one) => ({ ...one, to: next.to }));
+    const candidates = next.steps === undefined ? candidatesOnKey(next.f, next.key) : [transaction(next.steps, fresh)];
+    return candidates.map((candidate) => ({ ...candidate, to: next.to }));
   }
+
   const allowed = (members?.[client]?.operations ?? operations).filter(({ weight }) => weight > 0);
   return allowed.flatMap(({ f }) =>
     f === TXN && transactions !== undefined
       ? shortTransactions(setup.keys, transactions.write).map((steps) => transaction(steps, fresh))
-      : setup.keys.flatMap((key) => single(f, key)),
+      : setup.keys.flatMap((key) => candidatesOnKey(f, key)),
   );
 }
 
-/** As in a simulated run, a `cas` expects what its client saw last, and an `ack` names something that it received. */
+/**
+ * The possible arguments of `f`, given the client's earlier operations on the key. As in a simulated run, a `cas`
+ * expects what its client saw last, and an `ack` names something that it received.
+ */
 export function argumentsOf(
   { workload, topology }: Setup,
   f: string,
   earlier: readonly Earlier[],
   fresh: number,
 ): Value[] {
-  const shownBy = workload.takes?.[f];
-  if (shownBy !== undefined) {
-    const received = earlier.flatMap((one) => (one.f === shownBy ? [one.result ?? []].flat() : [])) as Value[];
-    const added = workload.script && received.length === 0 && earlier.findLast((one) => one.f === "add");
-    return (added ? [added.value] : received).filter(
-      (value) => !earlier.some((one) => one.f === f && equal(one.value, value)),
-    );
-  }
+  const providerName = workload.takes?.[f];
+  if (providerName !== undefined) return unusedResults(workload, f, providerName, earlier);
+
   const usual = usualValue(f);
   if (usual !== undefined) return [usual];
-  if (f !== "cas" && !(f === "replace" && topology.protocol.model === "mv-register")) return [fresh];
+  const expectsOldValue = f === "cas" || (f === "replace" && topology.protocol.model === "mv-register");
+  if (!expectsOldValue) return [fresh];
+
   const last = earlier.findLast(
-    (one) => one.result !== undefined && ["read", "write", "delete", "cas"].includes(one.f),
+    (operation) => operation.result !== undefined && ["read", "write", "delete", "cas"].includes(operation.f),
   );
   const seen = last?.f === "cas" ? (last.result as readonly Value[])[1] : last?.result;
   return [[seen ?? null, fresh]];
 }
 
+/**
+ * What the client's `provider` operations have returned, and it has not passed to `f` yet. A scripted client that has
+ * received nothing uses the value of its last `add`.
+ */
+function unusedResults(workload: WorkloadConfig, f: string, provider: string, earlier: readonly Earlier[]): Value[] {
+  const providers = earlier.filter((operation) => operation.f === provider);
+  const received = providers.flatMap(({ result }) => [result ?? []].flat()) as Value[];
+  const added = workload.script && received.length === 0 && earlier.findLast((operation) => operation.f === "add");
+  const available = added ? [added.value] : received;
+
+  const isUsed = (value: Value): boolean =>
+    earlier.some((operation) => operation.f === f && equal(operation.value, value));
+  return available.filter((value) => !isUsed(value));
+}
+
 /** Every transaction of one step, or of two different steps. */
 function shortTransactions(keys: readonly string[], write: string): Steps[] {
   const steps = keys.flatMap((key) => [["r", key] as const, [write, key] as const]);
-  return steps.flatMap((first) => [[first], ...steps.filter((one) => one !== first).map((second) => [first, second])]);
+  return steps.flatMap((first) => {
+    const pairs = steps.filter((second) => second !== first).map((second) => [first, second]);
+    return [[first], ...pairs];
+  });
 }
 
+/** Each write gets its own value. */
 const transaction = (steps: Steps, fresh: number): Candidate => ({
   f: TXN,
   key: "",

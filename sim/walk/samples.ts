@@ -13,12 +13,15 @@ export function reportSamples(
   listener: SampleListener,
 ): void {
   const delays = new Map<Pending, number[]>();
-  for (const entry of transcript)
-    if (entry.type === "take" || entry.type === "duplicate")
-      delays.set(entry.pending, [...(delays.get(entry.pending) ?? []), entry.timeNs - entry.pending.sinceNs]);
   for (const entry of transcript) {
-    if (entry.type === "pick")
+    if (entry.type === "take" || entry.type === "duplicate") {
+      delays.set(entry.pending, [...(delays.get(entry.pending) ?? []), entry.timeNs - entry.pending.sinceNs]);
+    }
+  }
+  for (const entry of transcript) {
+    if (entry.type === "pick") {
       listener(choiceOf(entry.stream)!, entry.timeNs, { value: (entry.pick + 0.5) / entry.of });
+    }
     if (entry.type !== "wait") continue;
     const { pending } = entry;
     const { kind, from, to, sinceNs, dueNs, range } = pending;
@@ -34,5 +37,7 @@ export function reportSamples(
 }
 
 /** The name by which a pin refers to a message, without the prefix of its part. */
-const pinnedName = ({ body }: Pending): string =>
-  body.type === "message" ? body.message.type : body.type === "request" ? body.request.f : "reply";
+function pinnedName({ body }: Pending): string {
+  if (body.type === "message") return body.message.type;
+  return body.type === "request" ? body.request.f : "reply";
+}

@@ -1,6 +1,9 @@
 /**
- * Continues a timed walk without faults, and compares its replicas. This only selects the walks that the simulator
- * repeats, where the protocol gets its full deadline.
+ * *Settling* continues a timed walk without faults, and compares its replicas. Messages arrive at once, and timers fire
+ * when they are due, until the replicas agree or the steps or the time run out.
+ *
+ * A divergence here is only a suspicion. It selects the walks that the simulator repeats, where the protocol gets its
+ * full deadline.
  */
 import { equal } from "../data/equal.ts";
 import { SortedMap } from "../data/sorted-map.ts";
@@ -12,16 +15,23 @@ import type { Walk } from "./walk.ts";
 
 const allEqual = (values: readonly unknown[]): boolean => values.every((value) => equal(value, values[0]));
 
+/** Whether the replicas have equal data. If each holds only some keys, each key is compared among its holders. */
 function agree(group: readonly Replica[]): boolean {
-  const copies = group.map((one) => ({ state: one.state, data: one.replicated() }));
-  const held = copies.filter(({ data }) => data !== undefined);
+  const copies = group.map((replica) => ({ state: replica.state, data: replica.replicated() }));
+  const withData = copies.filter(({ data }) => data !== undefined);
   const protocol = group[0]?.protocol;
-  if (protocol?.holds === undefined) return allEqual(held.map(({ data }) => data));
-  const records = held.map(({ data }) => (data instanceof SortedMap ? data.toJSON() : data) as Record<string, Value>);
-  const live = (value: Value | undefined) => (value !== undefined && protocol.isTombstone?.(value) ? undefined : value);
-  return [...new Set(records.flatMap(Object.keys))].every((key) =>
-    allEqual(records.filter((_, at) => protocol.holds!(held[at]!.state, key)).map((record) => live(record[key]))),
+  if (protocol?.holds === undefined) return allEqual(withData.map(({ data }) => data));
+
+  const records = withData.map(
+    ({ data }) => (data instanceof SortedMap ? data.toJSON() : data) as Record<string, Value>,
   );
+  const withoutTombstone = (value: Value | undefined) =>
+    value !== undefined && protocol.isTombstone?.(value) ? undefined : value;
+  const keys = new Set(records.flatMap(Object.keys));
+  return [...keys].every((key) => {
+    const holders = records.filter((_, at) => protocol.holds!(withData[at]!.state, key));
+    return allEqual(holders.map((record) => withoutTombstone(record[key])));
+  });
 }
 
 export type Settled = "agreed" | "diverged" | "diverged after a possible removal" | "unknown";
@@ -43,27 +53,36 @@ function settleOrThrow(walk: Walk, maxSteps: number): Settled {
   const firstStep = walk.steps;
   const contacts = new Contacts();
   const isBetweenNodes = ({ from, to }: Pending): boolean => from !== to && Math.max(from, to) < members.length;
+  // From 0 to 1: how much of the steps or of the time is used up.
   const progress = (): number => Math.max((walk.steps - firstStep) / maxSteps, (walk.nowNs - startNs) / withinNs);
   const { protocol } = setup.topology;
   const actors = () => members.map((node) => walk.hosts[node]!.runtime.actor);
   const hasAgreed = (): boolean => replicaGroups(protocol, actors()).every(agree);
+
   let isFromTimer = false;
   walk.endMoves(losesMessages, newDice());
   while (progress() < 1 && walk.invariants.violations.length === 0) {
+    // What is due now, or else a message in flight. Time passes only if there is neither.
     const arriving = agenda.firstBefore(walk.nowNs, Infinity) ?? agenda.inFlight[0];
     if (arriving === undefined && hasAgreed()) return "agreed";
     const next = arriving ?? agenda.firstBefore(Infinity, 0);
     if (next === undefined) break;
+
     walk.sent = [];
     walk.takePromptly(next);
+
     // A timer's messages may wait for its sync.
     if (next.kind !== "sync") isFromTimer = next.kind === "timer";
-    // The news of a removal takes time to spread.
-    if (progress() > 0.5)
-      for (const one of walk.sent.filter(isBetweenNodes)) contacts.add(one.from, one.to, isFromTimer);
+    // The news of a removal takes time to spread, so only the second half shows which nodes are still members.
+    if (progress() > 0.5) {
+      for (const message of walk.sent.filter(isBetweenNodes)) contacts.add(message.from, message.to, isFromTimer);
+    }
   }
+
   if (walk.invariants.violations.length > 0) return "unknown";
   if (hasAgreed()) return "agreed";
+
+  // A command may have removed a node, which then rightly falls behind.
   const probe = setup.workload.clients > 0 ? () => acceptsWrite(walk, maxSteps) : undefined;
   const isIntact = walk.commands === 0 || contacts.areAllMembers(protocol, actors(), probe);
   return isIntact ? "diverged" : "diverged after a possible removal";
@@ -75,9 +94,11 @@ function acceptsWrite(walk: Walk, maxSteps: number): boolean {
   const write = history.find(({ type, f }) => type === "invoke" && !setup.limits.settling!.isReadOnly(f));
   const client = clients.find(({ current }) => current === undefined);
   if (write === undefined || client === undefined) return false;
+
   client.invoke(write.f, write.key ?? "", write.value as Value, client.targetFor(serving[0]!));
   for (let left = maxSteps; left > 0 && client.current !== undefined; left -= 1) {
-    const next = agenda.firstBefore(walk.nowNs, Infinity) ?? agenda.inFlight[0] ?? agenda.firstBefore(Infinity, 0);
+    const arriving = agenda.firstBefore(walk.nowNs, Infinity) ?? agenda.inFlight[0];
+    const next = arriving ?? agenda.firstBefore(Infinity, 0);
     if (next !== undefined) walk.takePromptly(next);
   }
   return client.current === undefined && history.at(-1)!.type === "ok";

@@ -1,6 +1,9 @@
 /**
- * Walks that branch from saved states. A feature is a set of up to three atoms, as in width-based planning. Each keeps
- * the shortest walk that has reached it, and the rare ones with conflicts are continued.
+ * Walks that branch from saved states, guided by novelty as in width-based planning. An *atom* is one way in which a
+ * node differs from another (see `relations.ts`), and a *feature* is a set of up to three atoms that occur together.
+ *
+ * Each feature keeps a *checkpoint*: the shortest walk that has reached it. A new branch continues a checkpoint,
+ * preferring features that are rare and have conflicts, and checkpoints that are short and have seldom been tried.
  */
 import type { Dice } from "../scenario/random/dice.ts";
 import type { Pending } from "./agenda.ts";
@@ -17,68 +20,86 @@ interface Saved {
 }
 
 /** The state after the first `count` of these moves. It is saved only once it has been chosen. */
-interface Cell {
-  readonly parent: Cell | undefined;
+interface Checkpoint {
+  /** Where the branch that reached it started. That one is always saved. */
+  readonly parent: Checkpoint | undefined;
   readonly moves: readonly Move[];
   readonly count: number;
+  /** The weighted length of its walk. */
   readonly length: number;
   saved: Saved | undefined;
+  /** How many branches have started here. */
   tries: number;
 }
 
 interface Feature {
-  cell: Cell;
+  checkpoint: Checkpoint;
   readonly weight: number;
   /** How many branches have reached it, and the last of them. */
   hits: number;
   branch: number;
 }
 
+/** The most atoms in a feature. */
 const WIDTH = 3;
 /** With more atoms, only pairs of them count, and only of the first few. */
 const MAX_ATOMS = { triples: 10, pairs: 30 };
-/** By half conflicts. To be ahead in one respect and behind in another is half a conflict. */
+/** A feature's weight, by its number of half conflicts. Being ahead in one respect and behind in another is one. */
 const WEIGHTS = [1, 3.5, 12, 42, 144];
+/** A branch starts at the best of this many random features. */
 const TOURNAMENT = 16;
 /** Features ignore the messages in flight, so only new walks from the start vary the early ones. */
 const ROOT_SHARE = 0.2;
 /** A branch that passes a feature counts as this share of one that starts there. */
-const PASSING = 0.3;
+const PASSING_COST = 0.3;
 /** A delivery adds 1 to the length of a walk, and any other move this much. */
 const TRIGGER_LENGTH = 3;
 const ROOT_LENGTH = 5;
+/** A longer walk adds no features. */
 const MAX_LENGTH = 155;
 
 function weightOf(atoms: readonly number[]): number {
   const count = (relation: number): number => atoms.filter((atom) => relationOf(atom) === relation).length;
-  return WEIGHTS[Math.min(count(RELATION.behind), count(RELATION.ahead)) + 2 * Math.min(2, count(RELATION.conflict))]!;
+  const oppositePairs = Math.min(count(RELATION.behind), count(RELATION.ahead));
+  const conflicts = Math.min(2, count(RELATION.conflict));
+  return WEIGHTS[oppositePairs + 2 * conflicts]!;
 }
 
 class Features {
-  readonly all: Feature[] = [];
+  readonly list: Feature[] = [];
+  /** The hash of a set of atoms is their exclusive or. */
   readonly #byHash = new Map<number, Feature>();
+  /** Memoises `of`. */
   readonly #subsets = new Map<number, Feature[]>();
 
-  /** The features among these atoms. A new one belongs to `cell`. */
-  of(atoms: readonly number[], cell: Cell): Feature[] {
+  /** The features among these atoms: all their small subsets. A new one starts with `checkpoint`. */
+  of(atoms: readonly number[], checkpoint: Checkpoint): Feature[] {
     const key = atoms.reduce((hash, atom) => hash ^ atom, 0);
     const known = this.#subsets.get(key);
     if (known !== undefined) return known;
+
     const features: Feature[] = [];
     const width = atoms.length > MAX_ATOMS.triples ? 2 : WIDTH;
     const subset: number[] = [];
+    const usableAtoms = Math.min(atoms.length, MAX_ATOMS.pairs);
+    // Adds the feature of `subset`, and of each extension of it by atoms from position `from` on.
     const visit = (hash: number, from: number): void => {
-      if (!this.#byHash.has(hash)) {
-        this.all.push({ cell, weight: weightOf(subset), hits: 0, branch: 0 });
-        this.#byHash.set(hash, this.all.at(-1)!);
+      let feature = this.#byHash.get(hash);
+      if (feature === undefined) {
+        feature = { checkpoint, weight: weightOf(subset), hits: 0, branch: 0 };
+        this.list.push(feature);
+        this.#byHash.set(hash, feature);
       }
-      features.push(this.#byHash.get(hash)!);
-      for (let at = from; subset.length < width && at < Math.min(atoms.length, MAX_ATOMS.pairs); at += 1) {
+      features.push(feature);
+      if (subset.length >= width) return;
+
+      for (let at = from; at < usableAtoms; at += 1) {
         subset.push(atoms[at]!);
         visit(hash ^ atoms[at]!, at + 1);
         subset.pop();
       }
     };
+
     visit(0, 0);
     this.#subsets.set(key, features);
     return features;
@@ -90,13 +111,15 @@ export class Tree {
   readonly #dice: Dice;
   readonly #differences: Differences;
   readonly #branches: Branches;
-  readonly #root: Cell;
+  readonly #root: Checkpoint;
   readonly #features: { readonly [Of in Scope]: Features } = { pair: new Features(), cluster: new Features() };
   /** The features of the current move. */
   #reached: Feature[][] = [];
-  #start: Cell;
+  /** Where the current branch started. */
+  #start: Checkpoint;
   /** The length of the current branch. It is infinite while known moves are replayed. */
   #length = Infinity;
+  /** The number of the current branch. */
   #branch = 0;
 
   /** `walk` has just booted. */
@@ -115,23 +138,26 @@ export class Tree {
   /** Makes `walk` a new branch. Returns how many of its steps, and of the events in its history, are not new. */
   branch(): { readonly steps: number; readonly events: number } {
     const { walk } = this;
-    const cell = this.#choose();
-    (cell.saved ?? cell.parent!.saved!).restore();
+    const checkpoint = this.#choose();
+    // A checkpoint that has not been saved yet is reached by replaying its moves from its parent.
+    const saved = checkpoint.saved ?? checkpoint.parent!.saved!;
+    saved.restore();
     const { steps } = walk;
-    if (cell.saved === undefined) {
+    if (checkpoint.saved === undefined) {
       this.#length = Infinity;
-      for (const move of cell.moves.slice(cell.parent!.count, cell.count)) {
+      for (const move of checkpoint.moves.slice(checkpoint.parent!.count, checkpoint.count)) {
         walk.sent = [];
         walk.play(move);
       }
-      cell.saved = this.#save();
+      checkpoint.saved = this.#save();
     }
+
     const events = walk.history.length;
-    cell.tries += 1;
-    this.#start = cell;
+    checkpoint.tries += 1;
+    this.#start = checkpoint;
     this.#branch += 1;
-    this.#length = cell.length;
-    this.#branches.extend(cell.saved.sent);
+    this.#length = checkpoint.length;
+    this.#branches.extend(checkpoint.saved.sent);
     return { steps, events };
   }
 
@@ -145,37 +171,46 @@ export class Tree {
     return { restore, sent: this.walk.sent.slice() };
   }
 
-  #choose(): Cell {
+  /** The checkpoint to continue: the root, or the winner of a tournament among random features. */
+  #choose(): Checkpoint {
     const dice = this.#dice;
-    const { all } = this.#features[dice.pick<Scope>(["pair", "pair", "cluster"])];
+    const features = this.#features[dice.pick<Scope>(["pair", "pair", "cluster"])].list;
+    if (features.length === 0 || dice.chance(ROOT_SHARE)) return this.#root;
+
     let best = this.#root;
-    if (all.length === 0 || dice.chance(ROOT_SHARE)) return best;
-    for (let left = TOURNAMENT, least = Infinity; left > 0; left -= 1) {
-      const { cell, hits, weight } = dice.pick(all);
-      const cost = ((1 + PASSING * hits + cell.tries) * cell.length) / weight;
-      if (cost >= least) continue;
-      best = cell;
-      least = cost;
+    let leastCost = Infinity;
+    for (let left = TOURNAMENT; left > 0; left -= 1) {
+      const { checkpoint, hits, weight } = dice.pick(features);
+      const cost = ((1 + PASSING_COST * hits + checkpoint.tries) * checkpoint.length) / weight;
+      if (cost >= leastCost) continue;
+      best = checkpoint;
+      leastCost = cost;
     }
     return best;
   }
 
+  /** Counts the features that the move has reached, and makes the walk so far their checkpoint if it is better. */
   #onMove(move: Move): void {
-    this.#length += "like" in move && move.like.kind === "message" ? 1 : TRIGGER_LENGTH;
+    const isDelivery = "like" in move && move.like.kind === "message";
+    this.#length += isDelivery ? 1 : TRIGGER_LENGTH;
     if (this.#reached.length === 0) return;
+
     const { moves, isOver } = this.walk;
     const length = this.#length;
-    let cell: Cell | undefined;
-    for (const features of isOver ? [] : this.#reached)
+    let checkpoint: Checkpoint | undefined;
+    for (const features of isOver ? [] : this.#reached) {
       for (const feature of features) {
         if (feature.branch === this.#branch) continue;
         feature.branch = this.#branch;
         feature.hits += 1;
-        // A state that has often been continued in vain gives way to a longer one.
-        if (feature.hits > 1 && feature.cell.length + feature.cell.tries <= length) continue;
-        cell ??= { parent: this.#start, moves, count: moves.length, length, saved: undefined, tries: 0 };
-        feature.cell = cell;
+
+        // A checkpoint that has often been continued in vain gives way to a longer one.
+        const keepsCheckpoint = feature.hits > 1 && feature.checkpoint.length + feature.checkpoint.tries <= length;
+        if (keepsCheckpoint) continue;
+        checkpoint ??= { parent: this.#start, moves, count: moves.length, length, saved: undefined, tries: 0 };
+        feature.checkpoint = checkpoint;
       }
+    }
     this.#reached = [];
   }
 }

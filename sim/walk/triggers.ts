@@ -22,7 +22,7 @@ export function timerAmong(timers: readonly Pending[], dice: Dice): Pending {
   return dice.pick(dice.chance(IN_TURN_SHARE) ? inTurn : timers);
 }
 
-/** A read before any other operation has nothing to observe. */
+/** A random operation of the client's mix, usually `wanted`. The first avoids a read, which would observe nothing. */
 export function invocationOf(
   walk: Walk,
   dice: Dice,
@@ -30,12 +30,12 @@ export function invocationOf(
   wanted: string | undefined,
 ): Invocation | undefined {
   const { workload, keys } = walk.setup;
-  const all = (workload.members?.[client]?.operations ?? workload.operations).flatMap(({ f, weight }) =>
+  const allowed = (workload.members?.[client]?.operations ?? workload.operations).flatMap(({ f, weight }) =>
     weight > 0 ? f : [],
   );
-  if (all.length === 0) return undefined;
-  const preferred = all.filter((f) => (walk.invocations === 0 ? f !== "read" : f === wanted));
-  const f = dice.pick(preferred.length > 0 && dice.chance(0.9) ? preferred : all);
+  if (allowed.length === 0) return undefined;
+  const preferred = allowed.filter((f) => (walk.invocations === 0 ? f !== "read" : f === wanted));
+  const f = dice.pick(preferred.length > 0 && dice.chance(0.9) ? preferred : allowed);
   if (f !== TXN || workload.transactions === undefined) return { f, key: dice.pick(keys) };
   const { length, write } = workload.transactions;
   const count = Math.max(length[0], dice.whole(1, Math.min(length[1], MAX_TRANSACTION)));
@@ -53,7 +53,7 @@ export function giveCommand(walk: Walk, command: WalkCommand, node: number): num
   walk.play({ type: "command", command, node, picks: [] });
   const reply = walk.operatorReply;
   if (reply?.type !== "redirect") return node;
-  const other = receiversOf(walk, command).find((one) => walk.hosts[one]!.id === reply.to);
+  const other = receiversOf(walk, command).find((receiver) => walk.hosts[receiver]!.id === reply.to);
   if (other !== undefined) walk.play({ type: "command", command, node: other, picks: [] });
   return other ?? node;
 }
