@@ -1,4 +1,9 @@
-/** The clients' history as Jepsen's `history.edn`, with faults as operations of the nemesis. */
+/**
+ * The clients' history as Jepsen's `history.edn`, with faults as operations of the nemesis. Each invocation and each
+ * completion is one line, an EDN map that starts like this:
+ *
+ *     {:index 0, :time 1000, :type :invoke, :process 0, :f :write, :key "k1", :value 7, …}
+ */
 import { describeEvent, endpointName, isClient } from "../explain/index.ts";
 import { sessionName } from "../runtime/program.ts";
 import type { Trace } from "../trace/decode.ts";
@@ -10,7 +15,7 @@ const WITH_STEPS = new Set(["txn", "send", "poll", "exchange"]);
 
 export function* jepsen(trace: Trace): Chunks {
   const lines = new Lines();
-  yield* streamLines(trace, new History(trace.header, lines, hasLogs(trace)), lines);
+  yield* streamLines(trace, new HistoryWriter(trace.header, lines, hasLogs(trace)), lines);
   return { line: lines.count };
 }
 
@@ -22,58 +27,73 @@ function hasLogs({ header, footer }: Trace): boolean {
 }
 
 /** Keys in the namespace `splitbrain` hold what Jepsen's format cannot express. Jepsen and Elle ignore them. */
-class History {
+class HistoryWriter {
   readonly #header: TraceHeader;
   readonly #lines: Lines;
+  /** By client: the name of its current session. */
   readonly #sessions = new Map<number, string>();
   readonly #hasLogs: boolean;
   /** By pending send: its message, which the completion repeats. */
   readonly #inputs = new Map<number, unknown>();
-  /** The latest operation, whose version may still follow. */
+  /** The latest line. It is held back, because an annotation with its version may still follow. */
   #pending: { readonly event: number; readonly entries: string[] } | undefined;
 
-  constructor(header: TraceHeader, lines: Lines, isOfLogs: boolean) {
-    this.#hasLogs = isOfLogs;
+  constructor(header: TraceHeader, lines: Lines, hasKafkaLogs: boolean) {
+    this.#hasLogs = hasKafkaLogs;
     this.#header = header;
     this.#lines = lines;
   }
 
   event(event: TraceEvent): void {
     const { kind, node } = event;
-    if (kind === "boot" && isClient(node, this.#header))
+    if (kind === "boot" && isClient(node, this.#header)) {
       this.#sessions.set(node, sessionName(endpointName(node, this.#header), event.incarnation));
+    }
+
     const isOperation = kind === "invoke" || kind === "ok" || kind === "fail" || kind === "info";
-    if (!isOperation && kind !== "fault" && kind !== "faultEnd") return;
+    const isFault = kind === "fault" || kind === "faultEnd";
+    if (!isOperation && !isFault) return;
+
     this.finish();
     const entries = isOperation ? this.#operation(event) : this.#nemesis(event);
     this.#pending = { event: event.id, entries: [`:index ${this.#lines.count}`, `:time ${event.time}`, ...entries] };
   }
 
   annotation(annotation: Annotation): void {
-    if (annotation.type === "log" && annotation.level === VERSION && annotation.event === this.#pending?.event)
+    const isVersion = annotation.type === "log" && annotation.level === VERSION;
+    if (isVersion && annotation.event === this.#pending?.event) {
       this.#pending.entries.push(`:splitbrain/version ${edn(annotation.fields)}`);
+    }
   }
 
+  /** Writes the line that was held back. */
   finish(): void {
     if (this.#pending !== undefined) this.#lines.add(`{${this.#pending.entries.join(", ")}}`);
     this.#pending = undefined;
   }
 
-  /** A protocol's `send` to one log, as a micro-operation of jepsen.tests.kafka. */
-  #steps({ kind, operation, name: f, key, data }: TraceEvent): unknown {
+  /** A protocol's `send` to one log, as a micro-operation of jepsen.tests.kafka. Undefined for any other operation. */
+  #kafkaSend({ kind, operation, name: f, key, data }: TraceEvent): unknown {
     if (!this.#hasLogs || f !== "send") return undefined;
+
     if (kind === "invoke") this.#inputs.set(operation, data);
     const input = this.#inputs.get(operation);
     if (kind !== "invoke") this.#inputs.delete(operation);
-    if (key === "" || (input ?? null) === null || Array.isArray(input)) return undefined;
-    return [["send", key, kind === "ok" ? [Number.isInteger(data) ? data : null, input] : input]];
+
+    const isSingleMessage = key !== "" && input !== undefined && input !== null && !Array.isArray(input);
+    if (!isSingleMessage) return undefined;
+    if (kind !== "ok") return [["send", key, input]];
+    const offset = Number.isInteger(data) ? data : null;
+    return [["send", key, [offset, input]]];
   }
 
   #operation(event: TraceEvent): string[] {
     const { kind, node, process, name, reason } = event;
-    const steps = this.#steps(event);
-    const [key, data] = steps === undefined ? [event.key, event.data] : ["", steps];
-    const value = WITH_STEPS.has(name) && Array.isArray(data) ? `[${data.map(step).join(" ")}]` : edn(data);
+    const send = this.#kafkaSend(event);
+    const key = send === undefined ? event.key : "";
+    const data = send ?? event.data;
+    const value = WITH_STEPS.has(name) && Array.isArray(data) ? `[${data.map(microOperation).join(" ")}]` : edn(data);
+
     return [
       `:type :${kind}`,
       `:process ${process}`,
@@ -92,19 +112,21 @@ class History {
   }
 }
 
-function step(value: unknown): string {
+/** `["r", "k1", null]` becomes `[:r "k1" nil]`. */
+function microOperation(value: unknown): string {
   if (!Array.isArray(value) || typeof value[0] !== "string") return edn(value);
-  const operands = value.slice(1).map(value[0] === "poll" ? byKey : edn);
+  const operands = value.slice(1).map(value[0] === "poll" ? recordsByKey : edn);
   return `[${[keyword(value[0]), ...operands].join(" ")}]`;
 }
 
 /** A poll's records by key. A send names its key as a string, and in EDN a keyword would be another key. */
-function byKey(records: unknown): string {
+function recordsByKey(records: unknown): string {
   if (typeof records !== "object" || records === null || Array.isArray(records)) return edn(records);
   const entries = Object.entries(records).map(([key, ofKey]) => `${edn(key)} ${edn(ofKey)}`);
   return `{${entries.join(", ")}}`;
 }
 
+/** A name that cannot be a keyword stays a string. */
 const keyword = (name: string): string => (/^[a-z][\w.?-]*$/i.test(name) ? `:${name}` : edn(name));
 
 /** Field names such as `amount` become keywords. Keys such as `k1` stay strings, as they are elsewhere. */

@@ -1,4 +1,9 @@
-/** A run's time series as OpenMetrics text, which `promtool tsdb create-blocks-from openmetrics` loads into Prometheus. */
+/**
+ * A run's time series as OpenMetrics text, which `promtool tsdb create-blocks-from openmetrics` loads into Prometheus.
+ *
+ * The trace is replayed through a scraper. An *instrument* is one metric with one set of labels, and may have several
+ * series, as a histogram does. Its *track* is its samples over the whole run.
+ */
 import { DEFAULT_SCRAPE_INTERVAL_NS } from "../metrics/alerts/config.ts";
 import type { Family } from "../metrics/series/families.ts";
 import { labelsOf, seriesKey } from "../metrics/series/labels.ts";
@@ -20,7 +25,7 @@ export interface OpenMetricsOptions {
   readonly mostSamples?: number | undefined;
 }
 
-const MS = 1_000_000;
+const NS_PER_MS = 1_000_000;
 const MOST_SAMPLES = 1_000_000;
 const CHUNK_CHARACTERS = 65_536;
 
@@ -33,7 +38,8 @@ interface Track {
   size: number;
 }
 
-type Replay = (listener: ScrapeListener) => void;
+/** Reads the trace from its start, and calls the listener at each scrape. */
+type ScrapeReplay = (listener: ScrapeListener) => void;
 
 /**
  * The format wants each series in one piece, but a trace is ordered by time. So a run with more samples than fit in
@@ -45,33 +51,39 @@ export function* openMetrics(
 ): Generator<string, { samples: number; series: number }> {
   const { startMs, mostSamples = MOST_SAMPLES } = options;
   const replay = replayOf(trace, options);
-  const { tracks, isComplete } = survey(replay, mostSamples);
+  const { tracks, isComplete } = listTracks(replay, mostSamples);
+
   const counts = { samples: 0, series: 0 };
   let family: Family | undefined;
   for (const batch of isComplete ? [tracks] : batches(tracks, mostSamples)) {
-    if (!isComplete) fill(batch, replay);
+    if (!isComplete) loadSamples(batch, replay);
     for (const track of batch) {
-      if (track.instrument.family !== family) yield headerOf((family = track.instrument.family));
+      if (track.instrument.family !== family) {
+        family = track.instrument.family;
+        yield headerOf(family);
+      }
       counts.samples += yield* linesOf(track, startMs);
       counts.series += track.instrument.series.length;
       track.rows = [];
     }
   }
+
   yield "# EOF\n";
   return counts;
 }
 
-function replayOf(trace: Trace, { scenario, intervalNs }: OpenMetricsOptions): Replay {
+function replayOf(trace: Trace, { scenario, intervalNs }: OpenMetricsOptions): ScrapeReplay {
   const { header } = trace;
   const source: SeriesSource = scenario
     ? seriesSourceOf(scenario)
     : { ...header, workloadClients: header.clients.length };
-  const stepNs =
-    Math.ceil((intervalNs ?? scenario?.monitoring?.scrapeIntervalNs ?? DEFAULT_SCRAPE_INTERVAL_NS) / MS) * MS;
-  const marks = marksOf((trace.footer.result ?? {}) as Partial<RunResult>);
+  const requestedNs = intervalNs ?? scenario?.monitoring?.scrapeIntervalNs ?? DEFAULT_SCRAPE_INTERVAL_NS;
+  const stepNs = Math.ceil(requestedNs / NS_PER_MS) * NS_PER_MS;
+  const groundTruth = groundTruthOf((trace.footer.result ?? {}) as Partial<RunResult>);
+
   return (listener) =>
     trace.forEach(
-      new Scraper(source, stepNs, (timeNs, instruments) => listener(timeNs, [...instruments, ...marks(timeNs)])),
+      new Scraper(source, stepNs, (timeNs, instruments) => listener(timeNs, [...instruments, ...groundTruth(timeNs)])),
     );
 }
 
@@ -80,39 +92,36 @@ const FAULT = gauge("splitbrain_fault_active", "1 while an injected fault is act
 const OUTAGE = gauge("splitbrain_outage", "1 during a user-visible outage.");
 const ALERT = gauge("splitbrain_alert_firing", "1 while the alerting rule fires.");
 
-/** What only the simulator knows, to draw next to the scraped series. */
-function marksOf({ faults = [], alerts }: Partial<RunResult>): (timeNs: number) => Instrument[] {
+/** Gauges for faults, outages and alerts, to plot next to the scraped series. Each is 1 during its spans. */
+function groundTruthOf({ faults = [], alerts }: Partial<RunResult>): (timeNs: number) => Instrument[] {
   type Span = { readonly fromNs: number; readonly untilNs: number | null };
-  const mark = (family: Family, labels: { readonly [name: string]: string }, spans: readonly Span[]) => ({
+  const gaugeOver = (family: Family, labels: { readonly [name: string]: string }, spans: readonly Span[]) => ({
     instrument: new Instrument(family, labelsOf(Object.entries(labels))),
     spans,
   });
+
   const active = faults.filter(({ did, fault }) => did && fault !== "heal");
   const firing = (alerts?.fired ?? []).map(({ name, firedNs, resolvedNs }) => ({
     name,
     fromNs: firedNs,
     untilNs: resolvedNs,
   }));
-  const marks = [
-    ...[...new Set(active.map(({ name }) => name))].map((fault) =>
-      mark(
-        FAULT,
-        { fault },
-        active.filter(({ name }) => name === fault),
-      ),
-    ),
-    ...(alerts === undefined ? [] : [mark(OUTAGE, {}, alerts.outages)]),
-    ...(alerts?.rules ?? []).map((alertname) =>
-      mark(
-        ALERT,
-        { alertname },
-        firing.filter(({ name }) => name === alertname),
-      ),
-    ),
-  ];
+  const faultNames = [...new Set(active.map(({ name }) => name))];
+  const faultGauges = faultNames.map((fault) => {
+    const spans = active.filter(({ name }) => name === fault);
+    return gaugeOver(FAULT, { fault }, spans);
+  });
+  const outageGauges = alerts === undefined ? [] : [gaugeOver(OUTAGE, {}, alerts.outages)];
+  const alertGauges = (alerts?.rules ?? []).map((alertname) => {
+    const spans = firing.filter(({ name }) => name === alertname);
+    return gaugeOver(ALERT, { alertname }, spans);
+  });
+  const gauges = [...faultGauges, ...outageGauges, ...alertGauges];
+
   return (timeNs) =>
-    marks.map(({ instrument, spans }) => {
-      instrument.set(Number(spans.some(({ fromNs, untilNs }) => fromNs <= timeNs && timeNs < (untilNs ?? Infinity))));
+    gauges.map(({ instrument, spans }) => {
+      const isActive = spans.some(({ fromNs, untilNs }) => fromNs <= timeNs && timeNs < (untilNs ?? Infinity));
+      instrument.set(Number(isActive));
       return instrument;
     });
 }
@@ -121,7 +130,7 @@ function marksOf({ faults = [], alerts }: Partial<RunResult>): (timeNs: number) 
 const keyOf = ({ series }: Instrument): string => seriesKey(series[0]!);
 
 /** Lists the tracks, family by family. They have their samples if all of them fit in memory. */
-function survey(replay: Replay, mostSamples: number): { tracks: Track[]; isComplete: boolean } {
+function listTracks(replay: ScrapeReplay, mostSamples: number): { tracks: Track[]; isComplete: boolean } {
   const tracks = new Map<string, Track>();
   let size = 0;
   replay((timeNs, instruments) => {
@@ -130,10 +139,11 @@ function survey(replay: Replay, mostSamples: number): { tracks: Track[]; isCompl
       tracks.set(keyOf(instrument), track);
       track.size += instrument.values.length + 1;
       size += instrument.values.length + 1;
-      if (size <= mostSamples) track.rows.push(timeNs / MS, ...instrument.values);
+      if (size <= mostSamples) track.rows.push(timeNs / NS_PER_MS, ...instrument.values);
       else if (track.rows.length > 0) track.rows = [];
     }
   });
+
   const order = ({ instrument }: Track): string => `${instrument.family.name} ${keyOf(instrument)}`;
   return {
     tracks: [...tracks.values()].sort((a, b) => (order(a) < order(b) ? -1 : 1)),
@@ -141,25 +151,28 @@ function survey(replay: Replay, mostSamples: number): { tracks: Track[]; isCompl
   };
 }
 
+/** Splits the tracks, in order, into batches that fit in memory. A track that is too large is a batch by itself. */
 function batches(tracks: readonly Track[], mostSamples: number): Track[][] {
-  const all: Track[][] = [];
-  let size = Infinity;
+  const result: Track[][] = [];
+  let size = Infinity; // So that the first track starts a batch.
   for (const track of tracks) {
     if (size + track.size > mostSamples) {
-      all.push([]);
+      result.push([]);
       size = 0;
     }
-    all.at(-1)!.push(track);
+    result.at(-1)!.push(track);
     size += track.size;
   }
-  return all;
+  return result;
 }
 
-function fill(batch: readonly Track[], replay: Replay): void {
-  const wanted = new Map(batch.map((track) => [keyOf(track.instrument), track]));
+function loadSamples(batch: readonly Track[], replay: ScrapeReplay): void {
+  const tracksByKey = new Map(batch.map((track) => [keyOf(track.instrument), track]));
   for (const track of batch) track.rows = [];
   replay((timeNs, instruments) => {
-    for (const instrument of instruments) wanted.get(keyOf(instrument))?.rows.push(timeNs / MS, ...instrument.values);
+    for (const instrument of instruments) {
+      tracksByKey.get(keyOf(instrument))?.rows.push(timeNs / NS_PER_MS, ...instrument.values);
+    }
   });
 }
 
@@ -167,11 +180,12 @@ function headerOf({ name, type, help }: Family): string {
   return `# TYPE ${name} ${type}\n# HELP ${name} ${help.replace(/[\\"]/g, "\\$&").replaceAll("\n", "\\n")}\n`;
 }
 
-/** Returns the number of samples. */
+/** Yields a track's lines in chunks. Returns the number of samples. */
 function* linesOf({ instrument, rows }: Track, startMs: number): Generator<string, number> {
   const keys = instrument.series.map(seriesKey);
   // A start time is virtual, and the samples are dated from `startMs`.
   const offset = instrument.family.isInstant ? startMs / 1000 : 0;
+
   let chunk = "";
   for (let row = 0; row < rows.length; row += keys.length + 1) {
     const timestamp = timestampOf(startMs + rows[row]!);

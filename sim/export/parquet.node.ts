@@ -1,4 +1,9 @@
-/** Parquet tables of a run's events, messages and operations, written one row group at a time. */
+/**
+ * Parquet tables of a run's events, messages and operations, written one row group at a time.
+ *
+ * `events` has a row for each event of the trace. `messages` and `operations` have a row for each *pair* of events: a
+ * send and its delivery or drop, or an invocation and its completion. A missing value is null.
+ */
 import { join } from "node:path";
 import { fileWriter, ParquetWriter, schemaFromColumnData } from "hyparquet-writer";
 import { endpointName, type Names } from "../explain/names.ts";
@@ -14,6 +19,7 @@ type Cell = string | number | bigint | Date | null;
 type Column<Row> = readonly [type: "INT32" | "INT64" | "STRING" | "TIMESTAMP", read: (row: Row) => Cell];
 type Columns<Row> = { readonly [name: string]: Column<Row> };
 
+/** One Parquet file. It buffers the cells of a row group by column. */
 class Table<Row> {
   count = 0;
   readonly #columns: { name: string; type: Column<Row>[0]; read: Column<Row>[1]; data: Cell[] }[];
@@ -36,7 +42,7 @@ class Table<Row> {
     void this.#writer.finish();
   }
 
-  /** A file writer is synchronous. */
+  /** Writes the buffered rows. A file writer is synchronous, so there is no promise to await. */
   #flush(): void {
     const columnData = this.#columns.map(({ name, data }) => ({ name, data, offsetIndex: false }));
     void this.#writer.write({ columnData, rowGroupSize: ROWS_PER_GROUP });
@@ -50,6 +56,7 @@ interface Pair {
   readonly last?: TraceEvent;
 }
 
+// The trace marks a missing value by a negative number or an empty string.
 const id = (number: number | undefined): Cell => (number === undefined || number < 0 ? null : number);
 const text = (string: string | undefined): Cell => (string === undefined || string === "" ? null : string);
 const json = (value: unknown): Cell => (value === null || value === undefined ? null : JSON.stringify(value));
@@ -84,6 +91,11 @@ const pairColumns = (startMs: number): Columns<Pair> => ({
   end_event: ["INT32", ({ last }) => id(last?.id)],
 });
 
+function messageOutcome({ last }: Pair): string {
+  if (last === undefined) return "unfinished";
+  return last.kind === "drop" ? "dropped" : "delivered";
+}
+
 const messageColumns = (names: Names, startMs: number): Columns<Pair> => ({
   message: ["INT32", ({ first }) => first.message],
   type: ["STRING", ({ first }) => first.name],
@@ -93,10 +105,7 @@ const messageColumns = (names: Names, startMs: number): Columns<Pair> => ({
   operation: ["INT32", ({ first }) => id(first.operation)],
   attempt: ["INT32", ({ first }) => first.attempt || null],
   duplicate_of: ["INT32", ({ first }) => id(first.of)],
-  outcome: [
-    "STRING",
-    ({ last }) => (last === undefined ? "unfinished" : last.kind === "drop" ? "dropped" : "delivered"),
-  ],
+  outcome: ["STRING", messageOutcome],
   ...pairColumns(startMs),
 });
 
@@ -120,24 +129,31 @@ export function* parquet(trace: Trace, { startMs }: ExportOptions, folder: strin
   const events = new Table(join(folder, "events.parquet"), eventColumns(header, startMs));
   const messages = new Table(join(folder, "messages.parquet"), messageColumns(header, startMs));
   const operations = new Table(join(folder, "operations.parquet"), operationColumns(header, startMs, ids));
-  const flights = new InFlight<TraceEvent>((first) => messages.add({ first }));
-  const open = new Recent<number, TraceEvent>((first) => operations.add({ first }));
-  const end = (table: Table<Pair>, first: TraceEvent | undefined, last: TraceEvent): void => {
+
+  // A message or an operation that is evicted from these, or is left at the end, gets a row without a last event.
+  const inFlight = new InFlight<TraceEvent>((first) => messages.add({ first }));
+  const pendingOperations = new Recent<number, TraceEvent>((first) => operations.add({ first }));
+  const addPair = (table: Table<Pair>, first: TraceEvent | undefined, last: TraceEvent): void => {
     if (first !== undefined) table.add({ first, last });
   };
   const onEvent = (event: TraceEvent): void => {
     const { kind, message, of, operation } = event;
     events.add(event);
-    if (kind === "send") flights.sent(event, { ...event, data: null });
-    if (kind === "duplicate") flights.duplicated(event, (original) => ({ ...original, message, of }));
-    if (kind === "deliver" || kind === "drop") end(messages, flights.take(message), event);
-    if (kind === "invoke") open.set(operation, { ...event });
-    if (kind === "ok" || kind === "fail" || kind === "info") end(operations, open.take(operation), event);
+    if (kind === "send") inFlight.sent(event, { ...event, data: null });
+    if (kind === "duplicate") inFlight.duplicated(event, (original) => ({ ...original, message, of }));
+    if (kind === "deliver" || kind === "drop") addPair(messages, inFlight.take(message), event);
+    if (kind === "invoke") pendingOperations.set(operation, { ...event });
+    if (kind === "ok" || kind === "fail" || kind === "info") {
+      addPair(operations, pendingOperations.take(operation), event);
+    }
   };
-  for (let block = 0; block < trace.blocks.length; block += 1)
+
+  for (let block = 0; block < trace.blocks.length; block += 1) {
     yield trace.forEach({ event: onEvent }, block, block + 1);
-  flights.clear();
-  open.clear();
+  }
+
+  inFlight.clear();
+  pendingOperations.clear();
   for (const table of [events, messages, operations]) table.finish();
   return { event: events.count, message: messages.count, operation: operations.count };
 }

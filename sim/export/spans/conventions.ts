@@ -25,11 +25,11 @@ export function describeOperation({ name, key, data, operation }: TraceEvent, he
   const [kind, type] = MESSAGING.get(name) ?? ["client"];
   const attributes =
     type === undefined ? { "db.system.name": protocol, "db.operation.name": name } : messaging(protocol, name, type);
-  const own: Attributes = { "splitbrain.operation": operation };
-  if (key !== "") own["splitbrain.key"] = attributeOf(key);
-  if (data !== null) own["splitbrain.argument"] = attributeOf(data);
+  const splitbrainAttributes: Attributes = { "splitbrain.operation": operation };
+  if (key !== "") splitbrainAttributes["splitbrain.key"] = attributeOf(key);
+  if (data !== null) splitbrainAttributes["splitbrain.argument"] = attributeOf(data);
   const call = architecture && describeCall("client", `${architecture.boxes[0]!.name}/${name}`);
-  return { name, kind, ...call, attributes: { ...(call?.attributes ?? attributes), ...own } };
+  return { name, kind, ...call, attributes: { ...(call?.attributes ?? attributes), ...splitbrainAttributes } };
 }
 
 export function describeJob(job: string, { protocol }: TraceHeader): Description {

@@ -1,4 +1,8 @@
-/** Names the spans of services' segments after the requests and messages that they carry. */
+/**
+ * Names the spans of real services' traffic, after OpenTelemetry's semantic conventions. A *segment* is the bytes that
+ * one send of the trace carries. Its span is named after the requests in it, such as `SELECT`. If it delivers a
+ * broker's messages to a consumer (a `Handover`), there is also a `process` span, linked to the publishers' traces.
+ */
 import { serviceOf, Traffic } from "../../explain/services/traffic.ts";
 import type { TraceEvent, TraceHeader } from "../../trace/event.ts";
 import type { Transmission } from "../../wire/conversations.ts";
@@ -21,15 +25,24 @@ export interface Handover {
   readonly outcome: () => "processed" | "redelivered" | undefined;
 }
 
-function attributesOf({ conversation: { protocol } }: Transmission<number>, all: readonly Operation[]): Attributes {
-  const [first] = all as [Operation];
-  const text = attributeOf(all.map((one) => one.summary ?? one.text).join("; "));
+/** The attributes of a database's query, a broker's operation, or else a remote call. */
+function attributesOf(
+  { conversation: { protocol } }: Transmission<number>,
+  requests: readonly Operation[],
+): Attributes {
+  const [first] = requests as [Operation];
+  const text = attributeOf(requests.map((request) => request.summary ?? request.text).join("; "));
   if (DATABASES.has(protocol)) return { "db.system.name": protocol, "db.query.text": text };
+
   const system = BROKERS[protocol];
-  if (system === undefined)
+  if (system === undefined) {
     return { "rpc.system.name": protocol, "rpc.method": first.statement ?? "", "splitbrain.request": text };
+  }
+
   const access = first.accesses.find(({ store }) => store === "queue");
-  const type = isAcknowledgement(first) ? "settle" : access?.verb === "insert" ? "send" : access && "receive";
+  let type: string | undefined;
+  if (isAcknowledgement(first)) type = "settle";
+  else if (access !== undefined) type = access.verb === "insert" ? "send" : "receive";
   return {
     "messaging.system": system,
     ...(type && { "messaging.operation.type": type }),
@@ -53,9 +66,10 @@ export class ServiceSpans {
     this.#traffic.event(event);
   }
 
-  /** The last event is a send in this trace. */
+  /** Records that the last event, a send, belongs to the trace with this root span. */
   sentIn(root: number): void {
-    for (const one of this.#traffic.sent?.transmission?.started ?? []) this.#roots.set(one, root);
+    const requests = this.#traffic.sent?.transmission?.started ?? [];
+    for (const request of requests) this.#roots.set(request, root);
   }
 
   /** For the segment that the last event sent. Undefined if it completes no request that we decode. */
@@ -63,41 +77,51 @@ export class ServiceSpans {
     const transmission = this.#traffic.sent?.transmission;
     const requests = transmission?.started.filter(({ statement, protocol }) => statement && protocol !== "tcp") ?? [];
     if (transmission === undefined || requests[0] === undefined) return undefined;
+
     const { protocol } = transmission.conversation;
     // Other HTTP spans keep the name of their segment's type.
     if (protocol === "http" && requests[0].formerStatement === undefined) return undefined;
+
     const statement = requests[0].statement as string;
-    const name = DATABASES.has(protocol) ? (/^[a-z]+/i.exec(statement)?.[0] ?? statement) : statement;
+    const verb = DATABASES.has(protocol) ? /^[a-z]+/i.exec(statement)?.[0] : undefined;
+    const name = verb ?? statement;
     return { name, kind: "server", attributes: attributesOf(transmission, requests) };
   }
 
-  /** What a service can read because of the last event. */
+  /** The broker's messages that a service can read because of the last event. Undefined if there are none. */
   handover({ node }: TraceEvent): Handover | undefined {
     const { readable, conversations } = this.#traffic;
     const operations = readable.flatMap(({ isRequest, started, answered }) =>
       isRequest ? [] : [...started, ...answered],
     );
     const carrier = operations.find(({ deliveries = [] }) => deliveries.length > 0);
-    if (carrier === undefined || node >= this.#header.nodes.length) return undefined;
-    const deliveries = operations.flatMap((one) => one.deliveries ?? []);
-    const histories = deliveries.flatMap((one) => conversations.messages.historyOf(one) ?? []);
+    const isService = node < this.#header.nodes.length;
+    if (carrier === undefined || !isService) return undefined;
+
+    const deliveries = operations.flatMap((operation) => operation.deliveries ?? []);
+    const histories = deliveries.flatMap((delivery) => conversations.messages.historyOf(delivery) ?? []);
     if (histories.length === 0) return undefined;
-    const queue = deliveries[0]?.queue ?? "";
-    const attempt = histories.reduce((most, one) => Math.max(most, one.attempt), 1);
+
+    const firstDelivery = deliveries[0]!;
+    const queue = firstDelivery.queue ?? "";
+    const attempt = histories.reduce((most, history) => Math.max(most, history.attempt), 1);
+    const isBatch = histories.length > 1;
+    const otherSystem = carrier.protocol === "http" ? "aws_sqs" : carrier.protocol;
     const attributes: Attributes = {
-      "messaging.system": BROKERS[carrier.protocol] ?? (carrier.protocol === "http" ? "aws_sqs" : carrier.protocol),
+      "messaging.system": BROKERS[carrier.protocol] ?? otherSystem,
       "messaging.operation.type": "process",
       "messaging.destination.name": queue,
-      "messaging.consumer.group.name": deliveries[0]?.group ?? serviceOf(node, this.#header),
-      ...(histories.length > 1
-        ? { "messaging.batch.message_count": histories.length }
-        : deliveries[0]?.id !== undefined && { "messaging.message.id": deliveries[0].id }),
+      "messaging.consumer.group.name": firstDelivery.group ?? serviceOf(node, this.#header),
+      ...(isBatch && { "messaging.batch.message_count": histories.length }),
+      ...(!isBatch && firstDelivery.id !== undefined && { "messaging.message.id": firstDelivery.id }),
       "splitbrain.delivery": attempt,
       "splitbrain.message": attributeOf(carrier.isPushed === true ? carrier.text : describeReply(carrier)),
     };
+
+    // Evaluated later, since the ledger keeps updating `consumption`.
     const outcome: Handover["outcome"] = () => {
-      if (histories.some((one) => one.consumption.deliveries > one.attempt)) return "redelivered";
-      return histories.every((one) => one.consumption.acknowledgedNs !== undefined) ? "processed" : undefined;
+      if (histories.some((history) => history.consumption.deliveries > history.attempt)) return "redelivered";
+      return histories.every((history) => history.consumption.acknowledgedNs !== undefined) ? "processed" : undefined;
     };
     return {
       description: { name: `process ${queue}`, kind: "consumer", attributes },

@@ -1,10 +1,17 @@
-/** A workflow is one trace, with a span for each activity, attempt and timer. Redrives and continued runs join it. */
+/**
+ * Turns the workflow server's events into spans. A workflow is one trace, with a span for each activity, attempt and
+ * timer. Redrives and continued runs join it.
+ *
+ * An *execution* is a workflow with all its runs. Its open spans have these keys: `run` for the run, the id of an
+ * activity or a timer, and `ID/attempt` for an activity's current attempt.
+ */
 import type { TraceEvent } from "../../trace/event.ts";
 import { Recent } from "../recent.ts";
 import { fieldsOf, type Fields } from "../stream.ts";
 import { attributeOf, markFailed, type Attributes, type Span } from "./span.ts";
 
 interface Execution {
+  /** The id of its trace's root span. */
   readonly root: number;
   /** The open run, and its open activities, attempts and timers. */
   readonly open: Map<string, Span>;
@@ -27,7 +34,7 @@ function attributesFrom(fields: Fields): Attributes {
 export class WorkflowSpans {
   readonly #output: (span: Span) => void;
   readonly #executions = new Recent<number, Execution>((execution) => this.#endAll(execution, "unfinished"));
-  /** The server repeats its last events after a crash. */
+  /** The last entry of the server's log that was handled. The server repeats its last events after a crash. */
   #lastEntry = -1;
   #nowNs = 0;
 
@@ -38,21 +45,40 @@ export class WorkflowSpans {
   /** `spanOf` finds the root span of a client's operation, whose trace a workflow that it starts then shares. */
   event(event: TraceEvent, spanOf: (operation: number) => Span | undefined): void {
     const fields = fieldsOf(event.data);
-    const { entry, execution: number, id, step, reason, outcome } = fields;
-    if (typeof entry !== "number" || typeof number !== "number" || number === 0 || entry <= this.#lastEntry) return;
-    [this.#lastEntry, this.#nowNs] = [entry, event.time];
-    if (event.name === "workflow.started") return this.#startRun(event, number, spanOf(Number(fields["request"])));
-    const execution = this.#executions.get(number);
+    const { entry, execution: executionNumber, id, step, reason, outcome } = fields;
+    const isOfExecution = typeof executionNumber === "number" && executionNumber !== 0;
+    if (!isOfExecution || typeof entry !== "number" || entry <= this.#lastEntry) return;
+    this.#lastEntry = entry;
+    this.#nowNs = event.time;
+
+    if (event.name === "workflow.started") {
+      return this.#startRun(event, executionNumber, spanOf(Number(fields["request"])));
+    }
+    const execution = this.#executions.get(executionNumber);
     if (execution === undefined) return;
-    const [own, attempt] = [String(id), `${String(id)}/attempt`];
-    const [family, what = ""] = event.name.split(".");
-    if (event.name === "workflow.closed") this.#endAll(execution, String(outcome));
-    else if (family === "workflow")
+
+    const stepKey = String(id);
+    const attemptKey = `${stepKey}/attempt`;
+    switch (event.name) {
+      case "workflow.closed":
+        return this.#endAll(execution, String(outcome));
+      case "activity.scheduled":
+        return this.#begin(execution, stepKey, RUN, event, `activity ${String(step)}`);
+      case "timer.started":
+        return this.#begin(execution, stepKey, RUN, event, `timer ${String(step)}`);
+      case "attempt.started":
+        return this.#begin(execution, attemptKey, stepKey, event, `attempt ${String(step)}`);
+    }
+
+    const [family, stepOutcome = ""] = event.name.split(".");
+    if (family === "workflow") {
       execution.open.get(RUN)?.events.push({ timeNs: event.time, name: event.name, attributes: {} });
-    else if (event.name === "activity.scheduled") this.#begin(execution, own, RUN, event, `activity ${String(step)}`);
-    else if (event.name === "timer.started") this.#begin(execution, own, RUN, event, `timer ${String(step)}`);
-    else if (event.name === "attempt.started") this.#begin(execution, attempt, own, event, `attempt ${String(step)}`);
-    else for (const key of family === "attempt" ? [attempt] : [attempt, own]) this.#end(execution, key, what, reason);
+      return;
+    }
+
+    // Any other event ends the attempt and, unless it is only about the attempt, the activity or the timer.
+    this.#end(execution, attemptKey, stepOutcome, reason);
+    if (family !== "attempt") this.#end(execution, stepKey, stepOutcome, reason);
   }
 
   finish(nowNs: number): void {
@@ -60,19 +86,22 @@ export class WorkflowSpans {
     this.#executions.clear();
   }
 
-  #startRun(event: TraceEvent, number: number, operation: Span | undefined): void {
-    const known = this.#executions.get(number);
+  #startRun(event: TraceEvent, executionNumber: number, operation: Span | undefined): void {
+    const known = this.#executions.get(executionNumber);
     const execution = known ?? { root: operation?.root ?? event.id, open: new Map<string, Span>() };
-    this.#executions.set(number, execution);
+    this.#executions.set(executionNumber, execution);
     this.#begin(execution, RUN, undefined, event, "workflow");
   }
 
-  #begin({ root, open }: Execution, key: string, parent: string | undefined, event: TraceEvent, name: string): void {
+  /** Opens a span. If it has no open parent, it is a child of the root, or the root itself. */
+  #begin({ root, open }: Execution, key: string, parentKey: string | undefined, event: TraceEvent, name: string): void {
     const { id, node, time } = event;
+    const parent = parentKey === undefined ? undefined : open.get(parentKey);
+    const defaultParent = id === root ? undefined : root;
     open.set(key, {
       id,
       root,
-      parent: (parent === undefined ? undefined : open.get(parent)?.id) ?? (id === root ? undefined : root),
+      parent: parent?.id ?? defaultParent,
       node,
       peer: undefined,
       name,
@@ -90,6 +119,7 @@ export class WorkflowSpans {
     const span = open.get(key);
     if (span === undefined) return;
     open.delete(key);
+
     span.endNs = this.#nowNs;
     span.attributes["splitbrain.outcome"] = outcome;
     if (outcome === "failed") markFailed(span, String(reason));
@@ -97,6 +127,7 @@ export class WorkflowSpans {
     this.#output(span);
   }
 
+  /** Ends the run with this outcome, and its other open spans as unfinished. */
   #endAll(execution: Execution, outcome: string): void {
     for (const key of execution.open.keys()) this.#end(execution, key, key === RUN ? outcome : "unfinished");
   }
