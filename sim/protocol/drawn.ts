@@ -131,6 +131,6 @@ export interface DrawnWithParts extends Drawn {
 /** The declaration to store in a trace, or undefined if the protocol has none. */
 export function drawnWithParts({ drawn, parts = {} }: AnyProtocol): DrawnWithParts | undefined {
   if (drawn === undefined) return undefined;
-  const ofParts = Object.entries(parts).map(([part, one]) => [part, one.drawn ?? {}] as const);
+  const ofParts = Object.entries(parts).map(([part, protocol]) => [part, protocol.drawn ?? {}] as const);
   return ofParts.length === 0 ? drawn : { ...drawn, parts: Object.fromEntries(ofParts) };
 }

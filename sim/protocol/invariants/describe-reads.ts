@@ -1,4 +1,9 @@
-/** Words the violation of a predicate by what it read: "n2 restarted and has commitIndex 0 (was 4)". */
+/**
+ * Describes the violation of a predicate by what it read: "n2 restarted and has commitIndex 0 (was 4)".
+ *
+ * The predicate is evaluated again on proxies that record each read. The message has a clause for each node whose
+ * fields were read. Of a long collection, it shows only the entries that probably decided the result.
+ */
 import { Log } from "../../data/log.ts";
 import { changedKeys, entryOf, keysOf, type Key } from "../../data/readable/entries.ts";
 import { isObject, originalOf } from "../../data/readable/original.ts";
@@ -13,7 +18,7 @@ const MAX_NODES = 7;
 const MAX_VALUE_LENGTH = 120;
 const MAX_ENTRIES = 3;
 
-/** When each key of each value was read last. */
+/** When each key of each value was read last. The time is a count of the reads. */
 class Reads implements ReadListener {
   readonly #times = new Map<unknown, Map<string, number>>();
   #now = 0;
@@ -25,112 +30,138 @@ class Reads implements ReadListener {
 
   onTest(container: object, key: Key): void {
     this.#now += 1;
-    this.#times.set(container, (this.#times.get(container) ?? new Map()).set(String(key), this.#now));
+    const keyTimes = this.#times.get(container) ?? new Map();
+    this.#times.set(container, keyTimes.set(String(key), this.#now));
   }
 
-  /** In the order of their first reads. */
+  /** The keys of the value that were read, in the order of their first reads. */
   keysOf(value: unknown): string[] {
     return [...(this.#times.get(value)?.keys() ?? [])];
   }
 
-  /** 0 if nothing of it was read. */
+  /** When any key of the value was read last, or 0 if none was. */
   #lastIn(value: unknown): number {
     return [...(this.#times.get(value)?.values() ?? [])].reduce((a, b) => Math.max(a, b), 0);
   }
 
   /**
-   * The predicate held before this change, and a loop stops at the first entry that fails. So of many entries that were
-   * read, the changed ones and the last one matter.
+   * The keys of a collection to show. The predicate held before this change, and a loop stops at the first entry that
+   * fails. So of many entries that were read, the changed ones and the last one matter.
    */
   deciding(now: object, before: unknown, changedElsewhere: readonly string[]): string[] {
     const versions = isObject(before) ? [now, before] : [now];
-    const timeOf = (key: string): number =>
-      Math.max(...versions.flatMap((one) => [this.#times.get(one)?.get(key) ?? 0, this.#lastIn(entryOf(one, key))]));
-    const all = new Set(versions.flatMap((one) => [...keysOf(one), ...this.keysOf(one)]));
-    const times = new Map([...all].map((key) => [key, timeOf(key)]));
+    const lastReadIn = (version: object, key: string): number =>
+      Math.max(this.#times.get(version)?.get(key) ?? 0, this.#lastIn(entryOf(version, key)));
+    const timeOf = (key: string): number => Math.max(...versions.map((version) => lastReadIn(version, key)));
+    const keys = new Set(versions.flatMap((version) => [...keysOf(version), ...this.keysOf(version)]));
+    const times = new Map([...keys].map((key) => [key, timeOf(key)]));
+
+    // Of a list, only indexes count, and not properties such as `length`.
     const isList = now instanceof Log || Array.isArray(now);
-    const read = [...all].filter((key) => times.get(key)! > 0 && (!isList || Number(key) >= 0));
+    const read = [...keys].filter((key) => times.get(key)! > 0 && (!isList || Number(key) >= 0));
     const changed = new Set([...changedKeys(now, before), ...changedElsewhere]);
-    if (read.length === 0) return now instanceof Log ? [] : [...(changed.size > 0 ? changed : all)].slice(-MAX_ENTRIES);
+    if (read.length === 0) {
+      if (now instanceof Log) return [];
+      const candidates = changed.size > 0 ? changed : keys;
+      return [...candidates].slice(-MAX_ENTRIES);
+    }
     if (read.length <= MAX_ENTRIES) return read;
-    const latest = read.toSorted((a, b) => times.get(b)! - times.get(a)!);
-    const chosen = [latest[0], ...latest.filter((key) => changed.has(key)).slice(0, MAX_ENTRIES)];
+
+    const latestFirst = read.toSorted((a, b) => times.get(b)! - times.get(a)!);
+    const chosen = [latestFirst[0], ...latestFirst.filter((key) => changed.has(key)).slice(0, MAX_ENTRIES)];
     return read.filter((key) => chosen.includes(key));
   }
 }
 
-/** Evaluates the predicate again. */
+/** Evaluates the predicate again, and describes what it read. */
 export function describeReads<Shown extends object>(
-  changed: NodeId,
+  changedNode: NodeId,
   restarted: boolean,
   view: View<Shown>,
   evaluate: (view: View<Shown>) => unknown,
 ): string {
   const reads = new Reads();
+  // The nodes that the predicate looks at, in that order.
   const states = new Map<NodeId, { readonly now: Shown | undefined; readonly before: Shown | undefined }>();
   const statesOf = (node: NodeId) => {
-    if (!states.has(node))
+    if (!states.has(node)) {
       states.set(node, { now: originalOf(view.shown(node)), before: originalOf(view.before(node)) });
+    }
     return states.get(node)!;
   };
-  const fixed: View<Shown> = { ...view, shown: (node) => statesOf(node).now, before: (node) => statesOf(node).before };
+  const recordingView: View<Shown> = {
+    ...view,
+    shown: (node) => statesOf(node).now,
+    before: (node) => statesOf(node).before,
+  };
   try {
-    evaluate(readableView(fixed, new StateReader("everything", reads)));
+    evaluate(readableView(recordingView, new StateReader("everything", reads)));
   } catch {
     // The reads up to the exception explain it.
   }
+
   const fieldOf = (state: Shown | undefined, field: string): unknown => state && originalOf(Reflect.get(state, field));
+  // The keys that changed in this field of the changed node. They are of interest in the other nodes too.
   const changedIn = (field: string): string[] => {
-    const value = fieldOf(statesOf(changed).now, field);
-    return isObject(value) ? changedKeys(value, fieldOf(statesOf(changed).before, field)) : [];
+    const value = fieldOf(statesOf(changedNode).now, field);
+    return isObject(value) ? changedKeys(value, fieldOf(statesOf(changedNode).before, field)) : [];
   };
+
   const clauses = [...states].flatMap(([node, { now, before = now }]) => {
-    const values = [...new Set([...reads.keysOf(now), ...reads.keysOf(before)])].flatMap((field) =>
+    const fields = new Set([...reads.keysOf(now), ...reads.keysOf(before)]);
+    const values = [...fields].flatMap((field) =>
       fieldTexts(field, fieldOf(now, field), fieldOf(before, field), reads, changedIn(field)),
     );
-    if (values.length === 0) return node === changed ? `${node} ${restarted ? "restarted" : "changed"}` : [];
-    return `${node} ${node === changed && restarted ? "restarted and " : ""}has ${values.join(", ")}`;
+    const hasRestarted = node === changedNode && restarted;
+    if (values.length > 0) return `${node} ${hasRestarted ? "restarted and " : ""}has ${values.join(", ")}`;
+    if (node !== changedNode) return [];
+    return `${node} ${restarted ? "restarted" : "changed"}`;
   });
+
   if (clauses.length <= MAX_NODES) return clauses.join("; ");
   return [...clauses.slice(0, MAX_NODES - 1), clauses.at(-1), `and ${clauses.length - MAX_NODES} more`].join("; ");
 }
 
+/** The text of one field, such as `term 3 (was 2)`. A log's is followed by one for each deciding entry. */
 function fieldTexts(name: string, now: unknown, before: unknown, reads: Reads, changed: string[] = []): string[] {
-  const [is, was] = abridged(now, before, reads, changed);
-  const text = `${name} ${is}${is === was ? "" : ` (was ${was})`}`;
+  const [nowText, beforeText] = abridged(now, before, reads, changed);
+  const text = nowText === beforeText ? `${name} ${nowText}` : `${name} ${nowText} (was ${beforeText})`;
   if (!(now instanceof Log)) return [text];
+
   const entries = reads.deciding(now, before, changed).flatMap((key) => {
     if (Number(key) < now.base) return `${name}[${key}] undefined (compacted: \`base\` is ${now.base})`;
     const entry = entryOf(now, key);
-    return fieldTexts(`${name}[${key}]`, entry, (isObject(before) ? entryOf(before, key) : undefined) ?? entry, reads);
+    const entryBefore = isObject(before) ? entryOf(before, key) : undefined;
+    return fieldTexts(`${name}[${key}]`, entry, entryBefore ?? entry, reads);
   });
   return [text, ...entries];
 }
 
-/** Two versions of a value. If they are long, both show only the same few entries. */
+/** The texts of two versions of a value. If they are long, both show only the same few entries. */
 function abridged(now: unknown, before: unknown, reads: Reads, changed: string[] = []): [string, string] {
-  const isLong = (value: unknown): boolean => wholeText(value).length > MAX_VALUE_LENGTH;
+  const isLong = (value: unknown): boolean => fullText(value).length > MAX_VALUE_LENGTH;
   if (!isObject(now) || !(isLong(now) || isLong(before))) return [valueText(now), valueText(before)];
+
   const keys = reads.deciding(now, before, changed);
   const items = keys.map((key) =>
     abridged(entryOf(now, key), isObject(before) ? entryOf(before, key) : undefined, reads),
   );
   const textOf = (value: unknown, version: 0 | 1): string => {
     if (!isObject(value) || !isLong(value)) return valueText(value);
-    const rest = keysOf(value).some((key) => !keys.includes(key)) ? ["…"] : [];
-    if (Array.isArray(value))
-      return `[${[...keys.map((key, index) => `${key}:${items[index]![version]}`), ...rest].join(",")}]`;
-    return `{${[...keys.map((key, index) => `${JSON.stringify(key)}:${items[index]![version]}`), ...rest].join(",")}}`;
+    const isArray = Array.isArray(value);
+    const entries = keys.map((key, index) => `${isArray ? key : JSON.stringify(key)}:${items[index]![version]}`);
+    if (keysOf(value).some((key) => !keys.includes(key))) entries.push("…");
+    return isArray ? `[${entries.join(",")}]` : `{${entries.join(",")}}`;
   };
   return [textOf(now, 0), textOf(before, 1)];
 }
 
-function wholeText(value: unknown): string {
+function fullText(value: unknown): string {
   if (value instanceof Log) return `of length ${value.length}`;
   return typeof value === "object" || typeof value === "string" ? JSON.stringify(value) : String(value);
 }
 
 export function valueText(value: unknown): string {
-  const text = wholeText(value);
+  const text = fullText(value);
   return text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}…` : text;
 }

@@ -14,7 +14,7 @@ export function readableView<Shown extends object>(view: View<Shown>, reader: St
   const readable = (node: NodeId, state: Shown | undefined): Shown | undefined => {
     if (state === undefined) return undefined;
     const recent = latest.get(node) ?? [];
-    const known = recent.find((one) => one.state === state);
+    const known = recent.find((entry) => entry.state === state);
     if (known !== undefined) return known.proxy;
     const proxy = reader.state(originalOf(state));
     latest.set(node, [{ state, proxy }, ...recent.slice(0, 2)]);

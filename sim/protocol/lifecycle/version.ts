@@ -57,13 +57,15 @@ export function replaced(protocol: AnyProtocol, parts: Upgrade): AnyProtocol {
   for (const table of tables) if (parts[table] !== undefined) result[table] = { ...protocol[table], ...parts[table] };
   for (const part of others) if (parts[part] !== undefined) result[part] = parts[part];
   const { client } = protocol as { readonly client?: Upgrade["client"] };
-  for (const table of ofClient)
-    if (parts.client?.[table] !== undefined)
+  for (const table of ofClient) {
+    if (parts.client?.[table] !== undefined) {
       result["client"] = {
         ...client,
         ...(result["client"] as Upgrade["client"]),
         [table]: { ...client?.[table], ...parts.client[table] },
       };
+    }
+  }
   return result as unknown as AnyProtocol;
 }
 
@@ -77,12 +79,14 @@ export function changed(version: Upgrade, { migrate, ...parts }: Upgrade): Upgra
 
 /** The protocol and its parts as nodes of a version run them. Each version is applied on top of the previous one. */
 export function atVersion(protocol: AnyProtocol, version: number): AnyProtocol {
-  const { parts, ...whole } = stepsTo(protocol, 1, version).reduce(replaced, protocol);
+  const { parts, ...withoutParts } = stepsTo(protocol, 1, version).reduce(replaced, protocol);
   return parts === undefined
-    ? whole
+    ? withoutParts
     : {
-        ...whole,
-        parts: Object.fromEntries(Object.entries(parts).map(([part, one]) => [part, atVersion(one, version)])),
+        ...withoutParts,
+        parts: Object.fromEntries(
+          Object.entries(parts).map(([part, partProtocol]) => [part, atVersion(partProtocol, version)]),
+        ),
       };
 }
 

@@ -51,9 +51,11 @@ const FIELDS = [
 ];
 
 export function checkedRoute(route: TimedTcpRoute): TimedTcpRoute {
-  for (const field in route)
+  for (const field in route) {
     if (!FIELDS.includes(field)) throw new TypeError(`a route has no field \`${field}\`, only ${FIELDS.join(", ")}`);
-  for (const time of [route.giveUpAfter ?? 0, route.connectTimeout ?? 0])
+  }
+  for (const time of [route.giveUpAfter ?? 0, route.connectTimeout ?? 0]) {
     if (!(time >= 0)) throw new TypeError(`a route's times are nanoseconds, such as seconds(5), not ${time}`);
+  }
   return route;
 }
