@@ -1,4 +1,8 @@
-/** The Markdown for each kind of generated block in the manual. */
+/**
+ * The Markdown for each kind of generated block in the manual. A page asks for a block with a marker, such as
+ * `<!-- generated: options raft -->`. Its first word selects a function of `blocks`, and the others are its `names`.
+ * The content comes from the reference's entries, which `splitbrain describe` prints too.
+ */
 import { posix } from "node:path";
 import { textbookExamples } from "../app/load/textbook.node.ts";
 import { didYouMean } from "../scenario/reading/diagnostics.ts";
@@ -56,19 +60,16 @@ export const blocks: Blocks = {
 
 /** The protocols that a block names; `crdt-*` stands for a family. Throws on a name that matches none. */
 function protocolsIn({ entries, names }: BlockContext): ProtocolEntry[] {
-  const all = ofKind(entries, "protocol");
+  const known = ofKind(entries, "protocol");
   if (names.length === 0) throw new RangeError("this block needs the name of a protocol");
   return names.flatMap((name) => {
-    const matching = all.filter((one) =>
-      name.endsWith("*") ? one.name.startsWith(name.slice(0, -1)) : one.name === name,
+    const matching = known.filter((protocol) =>
+      name.endsWith("*") ? protocol.name.startsWith(name.slice(0, -1)) : protocol.name === name,
     );
     if (matching.length > 0) return matching;
-    throw new RangeError(
-      `unknown protocol ${name}${didYouMean(
-        name,
-        all.map((one) => one.name),
-      )}`,
-    );
+
+    const knownNames = known.map((protocol) => protocol.name);
+    throw new RangeError(`unknown protocol ${name}${didYouMean(name, knownNames)}`);
   });
 }
 
@@ -77,12 +78,12 @@ function fromProtocols<Row extends Listed>(
   context: BlockContext,
   rowsOf: (protocol: ProtocolEntry) => readonly Row[],
 ): Row[] {
-  const all = protocolsIn(context);
+  const protocols = protocolsIn(context);
   const keysOf = (protocol: ProtocolEntry): string[] => rowsOf(protocol).map((row) => JSON.stringify(row));
-  return [...new Set(all.flatMap(keysOf))].map((key) => {
+  return [...new Set(protocols.flatMap(keysOf))].map((key) => {
     const row = JSON.parse(key) as Row;
-    const having = all.filter((protocol) => keysOf(protocol).includes(key)).map(({ name }) => name);
-    return having.length === all.length ? row : { ...row, summary: `${row.summary} (${codeList(having)})` };
+    const having = protocols.filter((protocol) => keysOf(protocol).includes(key)).map(({ name }) => name);
+    return having.length === protocols.length ? row : { ...row, summary: `${row.summary} (${codeList(having)})` };
   });
 }
 
@@ -93,12 +94,14 @@ function listTable(first: string, second: string, rows: readonly Listed[]): stri
   );
 }
 
+/** Has no Default column if it would be empty. */
 function settingTable(first: string, settings: readonly Setting[]): string {
   const rows = withoutRepeatedKeys(settings).map(({ name, type, default: value, required, summary }) => {
-    const usual = value === undefined ? "" : code(flowText(value));
-    return [code(name), type, required === true ? "required" : usual, summary];
+    const defaultCell = value === undefined ? "" : code(flowText(value));
+    return [code(name), type, required === true ? "required" : defaultCell, summary];
   });
-  if (rows.some(([, , usual]) => usual !== "")) return table([first, "Type", "Default", "Meaning"], rows);
+
+  if (rows.some(([, , defaultCell]) => defaultCell !== "")) return table([first, "Type", "Default", "Meaning"], rows);
   return table(
     [first, "Type", "Meaning"],
     rows.map((row) => row.toSpliced(2, 1)),
@@ -109,13 +112,14 @@ function link({ page }: BlockContext, text: string, target: string): string {
   return `[${text}](${posix.relative(posix.dirname(page), target)})`;
 }
 
-/** The options that turn on session guarantees are the same everywhere, and the levels define them. */
+/** The options for session guarantees get one sentence instead of rows, because the levels' page defines them. */
 function optionsBlock(context: BlockContext): string {
   const options = fromProtocols(context, (protocol) => protocol.options);
   const levels = ofKind(context.entries, "level").map(({ name }) => name);
   const sessions = options.filter((option) => levels.includes(option.name) && option.default === false);
-  const own = options.filter((option) => !sessions.includes(option));
-  const parts = [settingTable("Option", own)];
+  const otherOptions = options.filter((option) => !sessions.includes(option));
+
+  const parts = [settingTable("Option", otherOptions)];
   if (sessions.length > 0) {
     const guarantee = link(context, "session guarantee", "scenarios/manual/reference/scenario.md#consistency-levels");
     parts.push(
@@ -125,9 +129,10 @@ function optionsBlock(context: BlockContext): string {
   return parts.join("\n\n").trim() || "There are no options.";
 }
 
+/** The command that prints this section, for the block's protocol or, if it has several, for a placeholder. */
 function describeCommand(context: BlockContext, section: string): string {
-  const [only, ...others] = protocolsIn(context);
-  return code(`splitbrain describe ${others.length === 0 ? only?.name : "PROTOCOL"} ${section}`);
+  const [first, ...others] = protocolsIn(context);
+  return code(`splitbrain describe ${others.length === 0 ? first?.name : "PROTOCOL"} ${section}`);
 }
 
 const namesOf = (rows: readonly Listed[]): string => codeList([...new Set(rows.map(({ name }) => name))]);
@@ -135,6 +140,7 @@ const namesOf = (rows: readonly Listed[]): string => codeList([...new Set(rows.m
 const distinctCount = (rows: readonly Listed[], noun: string): string =>
   countOf(new Set(rows.map(({ name }) => name)).size, noun);
 
+/** The guarantees, the number of invariants, and the state that a user's own invariants can read. */
 function invariantsBlock(context: BlockContext): string {
   const guarantees = fromProtocols(context, (protocol) =>
     Object.entries(protocol.guarantees).map(([name, value]) => ({
@@ -142,22 +148,24 @@ function invariantsBlock(context: BlockContext): string {
       summary: code(`${name}: ${flowText(value)}`),
     })),
   );
-  const all = fromProtocols(context, (protocol) => protocol.invariants);
+
+  const declared = fromProtocols(context, (protocol) => protocol.invariants);
   const raft = ofKind(context.entries, "protocol").find(({ name }) => name === "raft")?.invariants ?? [];
-  const inherited = all.filter((one) => raft.some((original) => isInherited(one, original)));
-  const invariants = all.filter((one) => !inherited.includes(one));
-  return [
-    guarantees.length === 0
-      ? ""
-      : prose(`Guaranteed with default options: ${guarantees.map(({ summary }) => summary).join(", ")}.`),
-    invariants.length === 0
-      ? "There are no invariants."
-      : prose(`${describeCommand(context, "invariants")} defines ${distinctCount(invariants, "invariant")}.`),
-    raftSentence(context, inherited, raft),
-    ...stateSentences(context),
-  ]
-    .filter((paragraph) => paragraph !== "")
-    .join("\n\n");
+  const inherited = declared.filter((invariant) => raft.some((original) => isInherited(invariant, original)));
+  const invariants = declared.filter((invariant) => !inherited.includes(invariant));
+
+  const paragraphs: string[] = [];
+  if (guarantees.length > 0) {
+    paragraphs.push(prose(`Guaranteed with default options: ${guarantees.map(({ summary }) => summary).join(", ")}.`));
+  }
+  if (invariants.length === 0) paragraphs.push("There are no invariants.");
+  else {
+    paragraphs.push(
+      prose(`${describeCommand(context, "invariants")} defines ${distinctCount(invariants, "invariant")}.`),
+    );
+  }
+  paragraphs.push(raftSentence(context, inherited, raft), ...stateSentences(context));
+  return paragraphs.filter((paragraph) => paragraph !== "").join("\n\n");
 }
 
 /** One sentence for each state type. A part's fields, such as `config/term`, are given by their prefix. */
@@ -177,9 +185,10 @@ function isInherited(invariant: Listed, original: Listed): boolean {
   return invariant.name.endsWith(`/${original.name}`) && invariant.summary === original.summary;
 }
 
+/** Refers to Raft's page for the invariants of a part that is Raft. Empty if there is no such part. */
 function raftSentence(context: BlockContext, inherited: readonly Listed[], raft: readonly Listed[]): string {
   if (inherited[0] === undefined) return "";
-  const missing = raft.filter((original) => !inherited.some((one) => isInherited(one, original)));
+  const missing = raft.filter((original) => !inherited.some((invariant) => isInherited(invariant, original)));
   const except = missing.length === 0 ? "" : `, except ${codeList(missing.map(({ name }) => name))}`;
   const invariants = link(context, "Raft's invariants", "protocols/raft/README.md#guarantees");
   const [part] = inherited[0].name.split("/");
@@ -203,7 +212,7 @@ function examplesBlock({ page }: BlockContext): string {
   );
 }
 
-/** The latencies of single operations follow a pattern, which the page explains. */
+/** The metrics of every run, without the latencies of single operations, whose pattern the page explains. */
 function commonMetrics({ entries }: BlockContext): string {
   const common = ofKind(entries, "metric").filter(
     ({ name, protocols }) => protocols.length === 0 && !/^latency\.\w+\./.test(name),
@@ -215,11 +224,12 @@ function commonMetrics({ entries }: BlockContext): string {
 }
 
 function protocolsBlock(context: BlockContext): string {
-  const groupOf = (page = ""): string =>
-    page.includes("/systems/")
-      ? "Presets"
-      : (Object.entries(PROTOCOL_GROUPS).find(([, folders]) => folders.includes(page.split("/")[1] ?? ""))?.[0] ??
-        "Others");
+  const groupOf = (page = ""): string => {
+    if (page.includes("/systems/")) return "Presets";
+    const folder = page.split("/")[1] ?? "";
+    const group = Object.entries(PROTOCOL_GROUPS).find(([, folders]) => folders.includes(folder));
+    return group?.[0] ?? "Others";
+  };
   return ["Presets", ...Object.keys(PROTOCOL_GROUPS), "Others"]
     .map((group) => `## ${group}\n\n${protocolsTable(context, (page) => groupOf(page) === group)}`)
     .join("\n\n");
@@ -227,13 +237,15 @@ function protocolsBlock(context: BlockContext): string {
 
 /** A large family gets one row, because its own page compares the members. */
 function protocolsTable(context: BlockContext, isListed: (page: string | undefined) => boolean): string {
-  const all = ofKind(context.entries, "protocol").filter(({ page }) => isListed(page));
-  const rows = all.flatMap((protocol) => {
+  const listed = ofKind(context.entries, "protocol").filter(({ page }) => isListed(page));
+  const rows = listed.flatMap((protocol) => {
     const { name, summary, resembles, page } = protocol;
     if (page === undefined) return [[code(name), resembles.join(", "), summary]];
-    const family = all.filter((other) => other.page === page);
+
+    const family = listed.filter((other) => other.page === page);
     if (family.length <= 3) return [[link(context, code(name), page), resembles.join(", "), summary]];
     if (protocol !== family[0]) return [];
+
     const prefix = `${name.split("-")[0]}-`;
     const systems = [...new Set(family.flatMap((member) => member.resembles))];
     const members = codeList(family.map((member) => member.name));
@@ -244,11 +256,12 @@ function protocolsTable(context: BlockContext, isListed: (page: string | undefin
 
 const IMAGE_KEYS = ["healthcheck", ...Object.keys({ ...imageFields, ...containerFields })];
 
-/** A service's keys for images have their own block, `images`. */
+/** A key is in the block of its parent, except that keys for images and for a test's requests have their own blocks. */
 function isInBlock(path: string, block: string): boolean {
   const [top, , key = ""] = path.split(".");
   if (/^test\.(operations\.|refused$|leader\b)/.test(path)) return block === "requests";
-  return top === "services" && IMAGE_KEYS.includes(key) ? block === "images" : path.startsWith(`${block}.`);
+  if (top === "services" && IMAGE_KEYS.includes(key)) return block === "images";
+  return path.startsWith(`${block}.`);
 }
 
 /** For a key whose summary says when it is required. */
@@ -256,17 +269,19 @@ const asOptional = ({ required: _required, ...key }: Setting): Setting => key;
 
 /** Without names, the top-level keys. Keys that repeat another map's, or a Prometheus rule file's, are left out. */
 function keysBlock({ entries, names }: BlockContext): string {
-  const all = ofKind(entries, "key");
-  if (names.length === 0)
-    return settingTable(
-      "Key",
-      all.filter(({ name }) => !name.includes(".")).map((key) => (key.name === "protocol" ? asOptional(key) : key)),
-    );
+  const keys = ofKind(entries, "key");
+  if (names.length === 0) {
+    const topLevel = keys.filter(({ name }) => !name.includes("."));
+    const rows = topLevel.map((key) => (key.name === "protocol" ? asOptional(key) : key));
+    return settingTable("Key", rows);
+  }
+
   const isRepeated = (path: string): boolean =>
     /^(experiment\.stop|workload\.network|alerts\.groups|test\.(build|mounts))\./.test(path) ||
     /^test\.(operations\.(write\.(?!ok)|cas\.(?!mismatch)|read\.refused)|leader\.)/.test(path) ||
-    (path.startsWith("network.links.") && all.some(({ name }) => name === path.replace(".links", "")));
-  const below = all.filter(({ name }) => names.some((top) => isInBlock(name, top)) && !isRepeated(name));
+    (path.startsWith("network.links.") && keys.some(({ name }) => name === path.replace(".links", "")));
+
+  const below = keys.filter(({ name }) => names.some((top) => isInBlock(name, top)) && !isRepeated(name));
   if (below.length === 0) throw new RangeError(`there are no scenario keys below ${names.join(", ")}`);
   return settingTable("Key", below);
 }
@@ -294,12 +309,12 @@ function faultsBlock({ entries }: BlockContext): string {
   ].join("\n\n");
 }
 
-/** The syntax above the list gives the types, and `crash: SEL` needs no further explanation. */
+/** A list item for each key of a fault. The fault's syntax gives the types, and already explains `crash: SEL`. */
 function parameterItems(fault: FaultEntry): string[] {
   return fault.parameters.flatMap(({ name, summary, default: value }) => {
     if (name === fault.name && summary === "The nodes to target.") return [];
-    const usual = value === undefined ? "" : ` Default: ${code(flowText(value))}.`;
-    return [`- ${prose(`${code(name)}: ${summary}${usual}`, "  ")}`];
+    const defaultNote = value === undefined ? "" : ` Default: ${code(flowText(value))}.`;
+    return [`- ${prose(`${code(name)}: ${summary}${defaultNote}`, "  ")}`];
   });
 }
 

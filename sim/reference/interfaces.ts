@@ -26,18 +26,19 @@ export class Interfaces {
   /** Declares an interface, and returns its name. An earlier interface with the same members is reused. */
   declare(prefix: string, family: string, members: readonly string[], parent?: string): string {
     const body = [parent, ...members].join("\n");
-    if (!this.#byBody.has(body))
+    if (!this.#byBody.has(body)) {
       this.#byBody.set(body, { name: withParameter(prefix + family, members), family, members, parent });
+    }
     return this.#byBody.get(body)!.name;
   }
 
   texts(): string[] {
-    return [...groupBy([...this.#byBody.values()], ({ family }) => family)].flatMap(([family, all]) => {
-      const common = all[0]!.members.filter(
-        (member) => all.length > 1 && all.every((one) => one.members.includes(member)),
+    return [...groupBy([...this.#byBody.values()], ({ family }) => family)].flatMap(([family, declared]) => {
+      const common = declared[0]!.members.filter(
+        (member) => declared.length > 1 && declared.every((other) => other.members.includes(member)),
       );
       const base = common.length > 0 && withParameter(`Common${family}`, common);
-      const own = all.map(({ name, members, parent }) =>
+      const texts = declared.map(({ name, members, parent }) =>
         interfaceText(
           name,
           members.filter((member) => !common.includes(member)),
@@ -45,7 +46,7 @@ export class Interfaces {
           base,
         ),
       );
-      return base ? [interfaceText(base, common), ...own] : own;
+      return base ? [interfaceText(base, common), ...texts] : texts;
     });
   }
 }

@@ -55,9 +55,9 @@ export function filled(text: string, page: string, entries: readonly Entry[], mo
   return result.join("\n");
 }
 
-function blockText(marker: string, page: string, entries: readonly Entry[], all: Blocks): string {
+function blockText(marker: string, page: string, entries: readonly Entry[], generators: Blocks): string {
   const [kind = "", ...names] = marker.split(/[\s,]+/);
-  const generate = Object.hasOwn(all, kind) ? all[kind] : undefined;
-  if (generate === undefined) throw new RangeError(`unknown block ${kind}${didYouMean(kind, Object.keys(all))}`);
+  const generate = Object.hasOwn(generators, kind) ? generators[kind] : undefined;
+  if (generate === undefined) throw new RangeError(`unknown block ${kind}${didYouMean(kind, Object.keys(generators))}`);
   return generate({ entries, names, page });
 }

@@ -23,7 +23,10 @@ export function withoutRepeatedKeys(settings: readonly Setting[]): Setting[] {
       );
       if (keys.length < FEWEST_REPEATS) continue;
       const summary = `${map.summary} These keys mean the same as under ${code(original)}: ${codeList(keys)}.`;
-      rows = rows.flatMap((row) => (row === map ? [{ ...map, summary }] : repeated.includes(row) ? [] : [row]));
+      rows = rows.flatMap((row) => {
+        if (row === map) return [{ ...map, summary }];
+        return repeated.includes(row) ? [] : [row];
+      });
       break;
     }
   }
@@ -65,9 +68,9 @@ export function metricFamilies(metrics: readonly (Listed & { readonly unit: stri
     }
     const shared = VARIANTS.reduce((text, [variant, common]) => text.replace(variant, common), summary);
     const last = rows.at(-1);
-    if (last?.unit === unit && shared === previous)
+    if (last?.unit === unit && shared === previous) {
       rows[rows.length - 1] = { names: [...last.names, name], unit, summary: shared };
-    else rows.push({ names: [name], unit, summary });
+    } else rows.push({ names: [name], unit, summary });
     previous = shared;
   }
   return rows;

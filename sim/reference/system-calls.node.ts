@@ -12,7 +12,7 @@ export interface CallRow {
   readonly note: string;
 }
 
-/** A row goes on in lines that are indented. */
+/** A row continues in lines that are indented. */
 const ROW = /^([A-Z]+)\((.*(?:\n +.*)*)\)$/gm;
 const NOTE = /((?:\s*"[^"]*")+)$/;
 
@@ -41,10 +41,12 @@ function groupsOf(rows: readonly CallRow[], keyOf: (row: CallRow) => string): Ca
 }
 
 function section(rows: readonly CallRow[]): string {
-  const namesOf = (some: readonly CallRow[]): string => codeList(some.map(({ name }) => name));
+  const namesOf = (group: readonly CallRow[]): string => codeList(group.map(({ name }) => name));
   const supported = rows.filter((row) => statusOf(row) === "supported");
   const others = rows.filter((row) => !supported.includes(row));
-  const ordered = (["PARTLY", "FAILS", "STOPS"] as const).flatMap((one) => others.filter(({ kind }) => kind === one));
+  const ordered = (["PARTLY", "FAILS", "STOPS"] as const).flatMap((wanted) =>
+    others.filter(({ kind }) => kind === wanted),
+  );
   const lines = groupsOf(ordered, (row) => statusOf(row) + row.note).map((group) => {
     const first = group[0] as CallRow;
     return [namesOf(group) + (first.kind === "PARTLY" ? "" : ` (${statusOf(first)})`), first.note];
