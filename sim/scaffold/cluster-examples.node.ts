@@ -119,7 +119,7 @@ export const clusterExamples: { readonly [name: string]: ClusterExample } = {
 
 export const argumentsOf = (folder: string, { file, set = [] }: ExampleStep): string[] => [
   ...["run", join(folder, file)],
-  ...set.flatMap((one) => ["--set", one]),
+  ...set.flatMap((setting) => ["--set", setting]),
 ];
 
 const paragraph = (text: string, ...commands: string[]): string =>
@@ -138,8 +138,9 @@ function fromConda({ conda }: ClusterExample): string[] {
 }
 
 function installation(folder: string, { server, jars, build }: ClusterExample): string[] {
-  if (build !== undefined)
+  if (build !== undefined) {
     return [paragraph(build.text, ...build.commands.map((command) => `(cd ${shellQuoted(folder)} && ${command})`))];
+  }
   if (jars !== undefined) return [paragraph("On Debian or Ubuntu, install the server", `sudo apt-get install ${jars}`)];
   if (server === undefined) return [paragraph("Install its packages", `npm install --prefix ${shellQuoted(folder)}`)];
   return serverInstallation(server);

@@ -9,8 +9,9 @@ import { clusterSteps, NATS_SERVER, serverInstallation } from "./cluster-example
 export function exampleFiles(name: string): { readonly name: string; readonly text: string }[] {
   const folder = packagePath("sim/services/servers/examples");
   const examples = readdirSync(folder).sort();
-  if (!examples.includes(name))
+  if (!examples.includes(name)) {
     throw new UsageError(`there is no example '${name}'`, `The examples are ${examples.join(", ")}.`);
+  }
   return readdirSync(join(folder, name), { recursive: true, encoding: "utf8" })
     .filter((path) => !path.includes("node_modules") && statSync(join(folder, name, path)).isFile())
     .toSorted()

@@ -10,18 +10,18 @@ import { repositoryOf } from "./repository.node.ts";
 export function installation(root: string): { command: string; notes: string[] } {
   const { dependencies, devDependencies } = manifestIn(root);
   const manager = packageManagerIn(root);
-  const own = manager?.install ?? (isFile(join(root, "package-lock.json")) ? "npm ci" : "npm install");
+  const install = manager?.install ?? (isFile(join(root, "package-lock.json")) ? "npm ci" : "npm install");
   const dependency = { ...fieldsOf(dependencies), ...fieldsOf(devDependencies) }["splitbrain"];
   if (dependency !== undefined) {
     const add = manager?.add ?? "npm install --save-dev";
-    return { command: own, notes: notesOnPath(textOf(dependency) ?? "", root, add) };
+    return { command: install, notes: notesOnPath(textOf(dependency) ?? "", root, add) };
   }
 
   const tarball = namesIn(root).findLast((name) => /^splitbrain-[\w.-]+\.tgz$/.test(name));
   const note =
     "Run `npm pack` in Splitbrain's checkout, and commit the tarball in this folder. It is installed from there.";
   return {
-    command: `${manager ? `${own} && ${manager.add}` : "npm install --no-save"} ./${tarball ?? "splitbrain-*.tgz"}`,
+    command: `${manager ? `${install} && ${manager.add}` : "npm install --no-save"} ./${tarball ?? "splitbrain-*.tgz"}`,
     notes: tarball === undefined ? [note] : [],
   };
 }

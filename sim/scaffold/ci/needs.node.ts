@@ -1,4 +1,7 @@
-/** Finds a project's scenarios, and what a fresh machine needs to run them. */
+/**
+ * Finds a project's scenarios, and what a fresh CI machine needs to run them. That follows from the scenarios' servers
+ * and from the commands that run outside images. The Debian package of a program is looked up on this machine.
+ */
 import { spawnSync } from "node:child_process";
 import { realpathSync } from "node:fs";
 import { dirname, join, posix, relative, sep } from "node:path";
@@ -32,22 +35,27 @@ export interface Needs {
 
 const MAX_DEPTH = 3;
 const SERVER_PACKAGES = { postgres: "postgresql", redis: "redis-server", mariadb: "mariadb-server-core" };
-/** GitHub's Ubuntu runners have them. */
-const ON_RUNNERS =
+/** The programs that GitHub's Ubuntu runners already have. */
+const PREINSTALLED =
   /^(sh|bash|cat|sleep|sed|grep|curl|wget|nc|make|node|npm|npx|yarn|python3?|pip3?|go|java|mvn|ruby|php|cargo)$/;
 
+/** The contents of a YAML file, if it is a scenario. Without a `version`, its protocol must be bundled or a module. */
 function scenarioAt(path: string): Fields | undefined {
   try {
     const data = fieldsOf(parse(readSource(path).text, { merge: true, logLevel: "silent" }));
     const name = String((data["protocol"] as Fields | undefined)?.["name"] ?? data["protocol"]);
-    if (!("version" in data) && (Object.hasOwn(protocols, name) || /\.[cm]?[jt]s$/.test(name))) return data;
+    const isKnownProtocol = Object.hasOwn(protocols, name) || /\.[cm]?[jt]s$/.test(name);
+    if (!("version" in data) && isKnownProtocol) return data;
+
     const hasVersion = VERSIONS.some((version) => version === data["version"]);
-    return hasVersion && ["protocol", "services", "compose"].some((key) => key in data) ? data : undefined;
+    const hasSubject = ["protocol", "services", "compose"].some((key) => key in data);
+    return hasVersion && hasSubject ? data : undefined;
   } catch {
     return undefined; // Any other YAML file of the project.
   }
 }
 
+/** The path and the contents of each scenario in a folder and below it, except saved failures. */
 function scenariosIn(root: string, folder: readonly string[] = []): [string, Fields][] {
   return namesIn(join(root, ...folder)).flatMap((name): [string, Fields][] => {
     const path = posix.join(...folder, name);
@@ -59,72 +67,72 @@ function scenariosIn(root: string, folder: readonly string[] = []): [string, Fie
   });
 }
 
-/** By Debian's own list of this machine's files. */
+/** The Debian package that installed a program on this machine. */
 function packageOf(program: string): string | undefined {
   const path = findIn([program]);
-  const paths = path === undefined ? [] : [realpathSync(path), path];
-  const { stdout } =
-    paths.length === 0 ? { stdout: "" } : spawnSync("dpkg-query", ["--search", ...paths], { encoding: "utf8" });
+  if (path === undefined) return undefined;
+
+  const { stdout } = spawnSync("dpkg-query", ["--search", realpathSync(path), path], { encoding: "utf8" });
   return /^([a-z\d][a-z\d+.-]*)(?::\w+)?: /m.exec(stdout ?? "")?.[1];
 }
 
-const hasImage = (one: Fields): boolean => "image" in one || "build" in one;
+const hasImage = (service: Fields): boolean => "image" in service || "build" in service;
 
-/** Those that run on the machine's own programs. */
+/** A scenario's commands that run outside an image, and so need the machine's own programs. */
 function commandsOf({ services, test, compose }: Fields): unknown[] {
-  const own = compose === undefined ? Object.values(fieldsOf(services)).map(fieldsOf) : [];
+  const declared = compose === undefined ? Object.values(fieldsOf(services)).map(fieldsOf) : [];
+  const commands = declared.filter((service) => !hasImage(service)).map((service) => service["command"]);
+
   const base = textOf(fieldsOf(test)["service"]);
   const inheritsImage = base !== undefined && (compose !== undefined || hasImage(fieldsOf(fieldsOf(services)[base])));
-  const ofTest = isMap(test) && !hasImage(test) && !inheritsImage ? [test["setup"], test["client"], test["check"]] : [];
-  return [...own.filter((one) => !hasImage(one)).map((one) => one["command"]), ...ofTest].filter(
-    (one) => one !== undefined,
-  );
+  if (isMap(test) && !hasImage(test) && !inheritsImage) commands.push(test["setup"], test["client"], test["check"]);
+  return commands.filter((command) => command !== undefined);
 }
 
 export function needsOf(root: string): Needs {
   const found = scenariosIn(root);
-  const all = found.map(([, data]) => data);
-  const services = all.flatMap((data) => Object.values(fieldsOf(data["services"])).map(fieldsOf));
+  const scenarios = found.map(([, data]) => data);
+  const services = scenarios.flatMap((data) => Object.values(fieldsOf(data["services"])).map(fieldsOf));
   const hasImages =
-    all.some((data) => "compose" in data || hasImage(fieldsOf(data["test"]))) || services.some(hasImage);
+    scenarios.some((data) => "compose" in data || hasImage(fieldsOf(data["test"]))) || services.some(hasImage);
   const servers = Object.entries(SERVER_PACKAGES).flatMap(([key, name]) =>
-    services.some((one) => key in one) ? name : [],
+    services.some((service) => key in service) ? name : [],
   );
-  const commands = all.flatMap(commandsOf);
-  const programs = commands.flatMap((one) =>
-    programsIn(Array.isArray(one) ? listOf(one).map(String) : ["sh", "-c", String(one)]),
-  );
-  const others = [...new Set(programs)].filter(
-    (one) => !one.includes("/") && !ON_RUNNERS.test(one) && !isPythonProgram(one),
+
+  const commands = scenarios.flatMap(commandsOf);
+  const programs = commands.flatMap((command) => {
+    const argv = Array.isArray(command) ? listOf(command).map(String) : ["sh", "-c", String(command)];
+    return programsIn(argv);
+  });
+  const toInstall = [...new Set(programs)].filter(
+    (program) => !program.includes("/") && !PREINSTALLED.test(program) && !isPythonProgram(program),
   );
   // One of Debian's Python programs would not see the packages that pip installs.
-  const packages = others.map(packageOf).map((name) => (name?.startsWith("python") === true ? undefined : name));
-  const starts = found.map(([path, data]) => posix.join(dirname(path), textOf(data["folder"]) ?? "."));
-  const suites = [...new Set(starts)].flatMap((start) => suitesIn(join(root, start)));
-  const ofSuites = suites
+  const packages = toInstall.map(packageOf).map((name) => (name?.startsWith("python") === true ? undefined : name));
+
+  // Dependencies are looked for at the root, where the scenarios run, and in the suites that a command names.
+  const scenarioFolders = found.map(([path, data]) => posix.join(dirname(path), textOf(data["folder"]) ?? "."));
+  const suites = [...new Set(scenarioFolders)].flatMap((start) => suitesIn(join(root, start)));
+  const suiteFolders = suites
     .map(({ folder }) => relative(root, folder).replaceAll(sep, "/"))
     .filter((path) => path !== "");
-  const words = commands.flat().flatMap((one) => String(one).split(" "));
-  const folders = [...new Set([".", ...starts, ...ofSuites.filter((path) => words.includes(path))])];
-  const runsGo = all.some((data) => String(fieldsOf(data["test"])["client"]).includes(`./${GO_PROGRAM}`));
-  const named = (name: string): string[] => folders.filter((folder) => isFile(join(root, folder, name)));
-  const isReal = hasImages || servers.length + commands.length > 0;
+  const words = commands.flat().flatMap((command) => String(command).split(" "));
+  const folders = [...new Set([".", ...scenarioFolders, ...suiteFolders.filter((path) => words.includes(path))])];
+
+  const runsGo = scenarios.some((data) => String(fieldsOf(data["test"])["client"]).includes(`./${GO_PROGRAM}`));
+  const foldersWith = (name: string): string[] => folders.filter((folder) => isFile(join(root, folder, name)));
+  const runsRealPrograms = hasImages || servers.length + commands.length > 0;
+  const compiler = runsRealPrograms ? ["gcc", "libc6-dev"] : [];
+  const commandLines = commands.map((command) => [command].flat().join(" "));
   return {
     scenarios: found.map(([path]) => path),
-    debianPackages: [
-      ...new Set([...(isReal ? ["gcc", "libc6-dev"] : []), ...servers, ...packages.flatMap((one) => one ?? [])]),
-    ],
-    python: pythonOf(
-      root,
-      folders,
-      commands.map((one) => [one].flat().join(" ")),
-      programs,
-    ),
-    nodeFolders: named("package.json").filter((folder) => folder !== "."),
+    debianPackages: [...new Set([...compiler, ...servers, ...packages.filter((name) => name !== undefined)])],
+    python: pythonOf(root, folders, commandLines, programs),
+    nodeFolders: foldersWith("package.json").filter((folder) => folder !== "."),
     builds: suites
       .filter(({ language }) => runsGo && language === "go")
       .map(({ folder, tags }) => compileCommand(pathsFrom(root).written(folder), tags)),
     hasImages,
-    unknown: others.filter((_, at) => packages[at] === undefined),
+    unknown: toInstall.filter((_, at) => packages[at] === undefined),
   };
 }

@@ -1,4 +1,8 @@
-/** The Python that a project's commands need. All packages go into one interpreter, with pip. */
+/**
+ * The steps of a CI workflow that set up Python for a project's commands. All packages go into one interpreter, with
+ * pip: those of the requirements files, and the well-known tools that the commands start. If a command runs a program
+ * of a virtual environment, such as `.venv/bin/pytest`, the workflow creates that environment and installs there.
+ */
 import { basename, join, posix } from "node:path";
 import { isFile, readSource } from "../../services/compose/files.ts";
 import { posixQuoted } from "../../platform/program.ts";
@@ -13,7 +17,10 @@ const TOOLS = new Map([
   ["django-admin", "django"],
 ]);
 const INTERPRETER = /^python[\d.]*$/;
+/** A program in a virtual environment, whose folder is the group. */
 const IN_VENV = /^(?:\/app\/|\.\/)?((?:[\w.-]+\/)*[\w.-]*env)\/bin\//;
+/** As in `python -m pytest`, with the module as its group. */
+const RUNS_MODULE = /\bpython[\d.]* (?:-\w+ )*-m (\w+)/g;
 const REQUIREMENTS = /^((dev|tests?)[-_]requirements|requirements([-_.](dev|tests?|e2e))?)\.txt$/;
 const TEST_FOLDERS = ["tests", "test", "e2e", "tests/e2e"];
 
@@ -22,6 +29,7 @@ export interface Python {
   readonly steps: readonly string[];
   /** The arguments of `pip install`. It may be empty. */
   readonly packages: string;
+  /** Advice for the user, about what the steps do not cover. */
   readonly notes: readonly string[];
 }
 
@@ -31,17 +39,21 @@ export const step = (command: string): string => `- run: ${JSON.stringify(comman
 export const isPythonProgram = (program: string): boolean =>
   INTERPRETER.test(basename(program)) || TOOLS.has(basename(program));
 
+/** The requirements files in these folders, and in their usual folders for tests. */
 function requirementsIn(root: string, folders: readonly string[]): string[] {
-  const all = new Set(folders.flatMap((folder) => [".", ...TEST_FOLDERS].map((name) => posix.join(folder, name))));
-  return [...all].flatMap((folder) =>
+  const candidates = new Set(
+    folders.flatMap((folder) => [".", ...TEST_FOLDERS].map((name) => posix.join(folder, name))),
+  );
+  return [...candidates].flatMap((folder) =>
     namesIn(join(root, folder)).flatMap((name) => (REQUIREMENTS.test(name) ? posix.join(folder, name) : [])),
   );
 }
 
-/** Without the patch number, because runners lack old ones. */
+/** The version in `.python-version`, without the patch number, because runners lack old ones. */
 function versionOf(root: string): string {
   const path = join(root, ".python-version");
-  return /^3\.\d+/.exec(isFile(path) ? readSource(path).text : "")?.[0] ?? "3.12";
+  const text = isFile(path) ? readSource(path).text : "";
+  return /^3\.\d+/.exec(text)?.[0] ?? "3.12";
 }
 
 /** `commands` are those that run outside images, and `programs` what they start. Undefined if they need no Python. */
@@ -52,30 +64,33 @@ export function pythonOf(
   programs: readonly string[],
 ): Python | undefined {
   const requirements = commands.length === 0 ? [] : requirementsIn(root, folders);
-  const modules = commands.flatMap((one) => [...one.matchAll(/\bpython[\d.]* (?:-\w+ )*-m (\w+)/g)].map((m) => m[1]));
-  const tools = [...programs.map((one) => basename(one)), ...modules].flatMap((name) => TOOLS.get(name ?? "") ?? []);
-  const wanted = [...requirements.map((path) => `-r ${posixQuoted(path)}`), ...new Set(tools)].join(" ");
-  const venv = programs.map((one) => IN_VENV.exec(one)?.[1]).find((one) => one !== undefined);
-  if (wanted === "" && venv === undefined && !programs.some(isPythonProgram)) return undefined;
-  const pip = `${venv === undefined ? "python" : `${venv}/bin/python`} -m pip install ${wanted}`;
-  const elsewhere = programs.filter((one) => isPythonProgram(one) && one.startsWith("/") && !IN_VENV.test(one));
+  const modules = commands.flatMap((command) => [...command.matchAll(RUNS_MODULE)].map((match) => match[1]));
+  const started = [...programs.map((program) => basename(program)), ...modules];
+  const tools = started.flatMap((name) => TOOLS.get(name ?? "") ?? []);
+  const packages = [...requirements.map((path) => `-r ${posixQuoted(path)}`), ...new Set(tools)].join(" ");
+  const venv = programs.map((program) => IN_VENV.exec(program)?.[1]).find((folder) => folder !== undefined);
+  const needsPython = packages !== "" || venv !== undefined || programs.some(isPythonProgram);
+  if (!needsPython) return undefined;
+
+  const steps = ["- uses: actions/setup-python@v6", `  with: { python-version: "${versionOf(root)}" }`];
+  const notes: string[] = [];
+  if (venv !== undefined) steps.push(step(`python -m venv ${venv}`));
+  if (packages !== "") {
+    const interpreter = venv === undefined ? "python" : `${venv}/bin/python`;
+    steps.push(step(`${interpreter} -m pip install ${packages}`));
+
+    const usesOtherInterpreter = (program: string): boolean =>
+      isPythonProgram(program) && program.startsWith("/") && !IN_VENV.test(program);
+    for (const program of new Set(programs.filter(usesOtherInterpreter))) {
+      notes.push(
+        `${program} does not see the packages that the workflow installs. Write \`${basename(program)}\` in the scenario.`,
+      );
+    }
+  }
+
   const manifest = ["pyproject.toml", "Pipfile"].find((name) => isFile(join(root, name)));
-  return {
-    steps: [
-      "- uses: actions/setup-python@v6",
-      `  with: { python-version: "${versionOf(root)}" }`,
-      ...(venv === undefined ? [] : [step(`python -m venv ${venv}`)]),
-      ...(wanted === "" ? [] : [step(pip)]),
-    ],
-    packages: wanted,
-    notes: [
-      ...[...new Set(wanted === "" ? [] : elsewhere)].map(
-        (one) =>
-          `${one} does not see the packages that the workflow installs. Write \`${basename(one)}\` in the scenario.`,
-      ),
-      ...(manifest === undefined || requirements.length > 0
-        ? []
-        : [`Add a step that installs the packages of ${manifest}.`]),
-    ],
-  };
+  if (manifest !== undefined && requirements.length === 0) {
+    notes.push(`Add a step that installs the packages of ${manifest}.`);
+  }
+  return { steps, packages, notes };
 }

@@ -25,16 +25,18 @@ export function atRepositoryRoot(folder: string, file: WorkflowFile): WorkflowFi
     Map(_, map) {
       const path = map.get("path");
       const condition = map.get("if");
-      if (typeof path === "string")
+      if (typeof path === "string") {
         map.set(
           "path",
           path.replace(/^(?=\w)/gm, () => `${project}/`),
         );
-      if (typeof condition === "string")
+      }
+      if (typeof condition === "string") {
         map.set(
           "if",
           condition.replace("hashFiles('", (call) => `${call}${project.replaceAll("'", "''")}/`),
         );
+      }
       if (map.get("cache") === "npm") map.delete("cache");
     },
   });
