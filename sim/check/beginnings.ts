@@ -1,6 +1,9 @@
 /**
  * The initial state of a history that is part of a longer one. The user either gives it or declares it unknown. If it
  * is unknown, each part is checked against its candidate initial states, and the first that explains it is used.
+ *
+ * A part is a subset of the operations that the model checks independently, such as those on one key. A "beginning"
+ * is an initial state, and a model is "begun" once it has one. A state explains a part if the part passes from it.
  */
 import { CheckError } from "./check-error.ts";
 import { isEventual, settledOf } from "./eventual.ts";
@@ -44,11 +47,13 @@ export function judgeBegun(
 
 /** The hint for a failure that depends on the initial state. */
 export function hintFor({ part = "", ...began }: Began): string {
-  return `This result depends on the initial state${part === "" ? "" : ` of ${part}`}. Set it with \`--initial ${"value" in began ? typed(began.value) : "VALUE"}\`, or use \`--initial unknown\` to allow any.`;
+  const ofPart = part === "" ? "" : ` of ${part}`;
+  const argument = "value" in began ? shellArgument(began.value) : "VALUE";
+  return `This result depends on the initial state${ofPart}. Set it with \`--initial ${argument}\`, or use \`--initial unknown\` to allow any.`;
 }
 
 /** Formats a value as a shell argument. */
-function typed(value: unknown): string {
+function shellArgument(value: unknown): string {
   const isPlain =
     typeof value === "string" && /^[A-Za-z][\w.-]*$/.test(value) && !/^(nil|null|true|false|unknown)$/.test(value);
   if (isPlain) return value;
@@ -57,8 +62,9 @@ function typed(value: unknown): string {
 
 /** The model with the initial state and the meaning of results that a verdict used. */
 export function asJudged(model: Model, { initial, answers }: Verdict, operations: readonly Operation[]): Model {
-  const meant = model.meanings?.(operations).find(([name]) => name === answers)?.[1] ?? model;
-  return initial === undefined ? meant : begunWith(meant, beginningOf(initial));
+  const meaning = model.meanings?.(operations).find(([name]) => name === answers);
+  const interpreted = meaning?.[1] ?? model;
+  return initial === undefined ? interpreted : begunWith(interpreted, beginningOf(initial));
 }
 
 function begunWith(model: Model, beginning: Beginning): Model {
@@ -66,12 +72,14 @@ function begunWith(model: Model, beginning: Beginning): Model {
   throw new CheckError(`the ${model.name} model has no initial state, so \`--initial\` does not apply`);
 }
 
+/** Looks up each part's initial state. An entry that names no part is the default. */
 function beginningOf(initial: readonly Began[]): Beginning {
-  const parts = new Map(initial.flatMap((one) => (one.part === undefined ? [] : [[one.part, one]])));
-  const all = initial.find(({ part }) => part === undefined);
+  const byPart = new Map(initial.flatMap((began) => (began.part === undefined ? [] : [[began.part, began]])));
+  const fallback = initial.find(({ part }) => part === undefined);
   return (part) => {
-    const began = parts.get(part) ?? all;
-    return began === undefined ? undefined : "value" in began ? began.value : UNSEEN;
+    const began = byPart.get(part) ?? fallback;
+    if (began === undefined) return undefined;
+    return "value" in began ? began.value : UNSEEN;
   };
 }
 
@@ -85,29 +93,34 @@ function judgeUnknown(
   consistency: string,
   budget: number,
 ): Judged {
-  if (model.beginnings === undefined)
+  if (model.beginnings === undefined) {
     throw new CheckError(
       `the initial state of the ${model.name} model cannot be inferred; set it with \`--initial VALUE\``,
     );
+  }
+
   const isTimed = knownLevel(consistency)?.needsTime === true;
   const initial: Began[] = [];
   let isCertain = true;
-  for (const [part, some] of partsOf(
-    isEventual(consistency) ? settledOf(operations, model, consistency) : operations,
-    model,
-  )) {
-    const { values, isAll } = model.beginnings(some, isTimed);
-    const own = operations.filter((operation) => model.part(operation) === part);
-    const found = values.length === 1 ? 0 : explaining(values, own, model, judge, budget);
-    const value = values[found === "none" || found === "open" ? 0 : found];
+  const evidence = isEventual(consistency) ? settledOf(operations, model, consistency) : operations;
+  for (const [part, partEvidence] of partsOf(evidence, model)) {
+    const { values, isAll } = model.beginnings(partEvidence, isTimed);
+    const partOperations = operations.filter((operation) => model.part(operation) === part);
+    const found = values.length === 1 ? 0 : findExplainingState(values, partOperations, model, judge, budget);
+    const value = values[typeof found === "number" ? found : 0];
     initial.push(value === UNSEEN ? { part } : { part, value });
-    if (isAll && found === "none")
-      return judgeWith(own, model, judge, [{ ...initial.at(-1)!, part }], budget, operations.length);
+
+    const failsFromEveryState = isAll && found === "none";
+    if (failsFromEveryState) {
+      return judgeWith(partOperations, model, judge, [{ ...initial.at(-1)!, part }], budget, operations.length);
+    }
     // If this initial state fails, another candidate might still pass.
     if (!isAll || values.length > 1) isCertain = false;
   }
+
   const judged = judgeWith(operations, model, judge, initial, budget, operations.length);
   if (judged.verdict.verdict !== "fail" || isCertain) return judged;
+
   const { failure: _, ...rest } = judged.verdict;
   return {
     ...judged,
@@ -122,25 +135,29 @@ function judgeUnknown(
 /**
  * The index of an initial state that explains a part, `none`, or `open` if undecided. The candidates share the budget.
  */
-function explaining(
+function findExplainingState(
   values: readonly unknown[],
   part: readonly Operation[],
   model: Model,
   judge: Judge,
   budget: number,
 ): number | "none" | "open" {
-  const begun = values.map((value) => begunWith(model, () => value));
-  const share = Math.ceil(budget / values.length);
+  const candidates = values.map((value) => begunWith(model, () => value));
+  const budgetEach = Math.ceil(budget / values.length);
+
   // Try linearizability first: it implies every other level, and can usually be decided without a search.
-  const soon = begun.findIndex((one) => isLinearizable(part, one, Math.ceil(share / 8)));
-  if (soon !== -1) return soon;
-  let isOpen = false;
-  for (const [index, one] of begun.entries()) {
-    const { verdict } = judge(part, one, share);
+  const linearizableIndex = candidates.findIndex((candidate) =>
+    isLinearizable(part, candidate, Math.ceil(budgetEach / 8)),
+  );
+  if (linearizableIndex !== -1) return linearizableIndex;
+
+  let isUndecided = false;
+  for (const [index, candidate] of candidates.entries()) {
+    const { verdict } = judge(part, candidate, budgetEach);
     if (verdict === "pass") return index;
-    isOpen ||= verdict === "unknown";
+    isUndecided ||= verdict === "unknown";
   }
-  return isOpen ? "open" : "none";
+  return isUndecided ? "open" : "none";
 }
 
 function isLinearizable(part: readonly Operation[], model: Model, budget: number): boolean {
@@ -148,14 +165,19 @@ function isLinearizable(part: readonly Operation[], model: Model, budget: number
   return failed.length === 0 && undecided.length === 0;
 }
 
+/** Checks from the given initial states. `operations` may be only one part of a history of `operationCount`. */
 function judgeWith(
   operations: readonly Operation[],
   model: Model,
   judge: Judge,
   initial: readonly Began[],
   budget: number,
-  all: number,
+  operationCount: number,
 ): Judged {
   const begun = begunWith(model, beginningOf(initial));
-  return { verdict: { ...judge(operations, begun, budget), operations: all, initial }, model: begun, unbegun: model };
+  return {
+    verdict: { ...judge(operations, begun, budget), operations: operationCount, initial },
+    model: begun,
+    unbegun: model,
+  };
 }

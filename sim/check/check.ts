@@ -59,11 +59,11 @@ export interface CheckOptions {
 }
 
 /** The model of each run's history, as its protocol declares it. */
-const known = new WeakMap<readonly unknown[], string | Model>();
+const declaredModels = new WeakMap<readonly unknown[], string | Model>();
 
 /** Records a history's model, for {@link check}. */
 export function noteModel(history: readonly HistoryEvent[], model: string | Model): void {
-  known.set(history, model);
+  declaredModels.set(history, model);
 }
 
 /**
@@ -75,36 +75,42 @@ export function check(history: readonly HistoryEvent[] | readonly Operation[], o
   return verdict.algorithm === "none" ? withFailures(verdict, history, options.failed ?? 0) : verdict;
 }
 
-/** `omitted`: failed operations that a list of operations does not contain. */
+/** Counts the failed operations in a verdict that had nothing to check. `omitted`: those left out of `history`. */
 function withFailures(
   verdict: Verdict,
   history: readonly HistoryEvent[] | readonly Operation[],
   omitted: number,
 ): Verdict {
   const noun = history[0]?.f === "txn" ? "transaction" : "operation";
-  const failed =
-    isOperations(history) || history.length === 0 ? omitted : history.filter(({ type }) => type === "fail").length;
+  const hasEvents = history.length > 0 && !isOperations(history);
+  const failed = hasEvents ? history.filter(({ type }) => type === "fail").length : omitted;
   if (failed === 0) return verdict;
-  const isCounted = history.length > 0 && !isOperations(history) && Object.hasOwn(transactionModels, verdict.model);
-  return allFailed(verdict, noun, failed, Math.max(0, verdict.operations - (isCounted ? failed : 0)));
+
+  const includesFailed = hasEvents && Object.hasOwn(transactionModels, verdict.model);
+  const incomplete = Math.max(0, verdict.operations - (includesFailed ? failed : 0));
+  return allFailed(verdict, noun, failed, incomplete);
 }
 
 function checkByModel(history: readonly HistoryEvent[] | readonly Operation[], options: CheckOptions): Verdict {
-  const said = options.model ?? known.get(history);
-  const model = said ?? recognise(history) ?? "kv";
-  if (typeof model === "string" && Object.hasOwn(transactionModels, model))
+  const declared = options.model ?? declaredModels.get(history);
+  const model = declared ?? recognise(history) ?? "kv";
+  if (typeof model === "string" && Object.hasOwn(transactionModels, model)) {
     return checkAndPlace(history, { ...options, model });
+  }
+
   const operations = isOperations(history) ? history : operationsOf(history, options.lines);
-  if (said === undefined) mustHaveModel(operations, options.lines);
+  if (declared === undefined) mustHaveModel(operations, options.lines);
   const verdict = checkObjects(operations, typeof model === "object" ? model : modelOf(model), {
     ...options,
     isBlackBox: options.versions === "ignore",
   });
   if (verdict.failure === undefined) return verdict;
+
   const involved = verdict.failure.operations.flatMap((position) => operations[position] ?? []);
   return { ...verdict, brief: briefOf(sentenceOf(verdict), involved) };
 }
 
+/** Checks transactions and, with `lattice`, also finds the strongest levels that hold and the weakest that do not. */
 function checkAndPlace(
   history: readonly HistoryEvent[] | readonly Operation[],
   options: CheckOptions & { readonly model: string },
@@ -113,9 +119,12 @@ function checkAndPlace(
   const verdict = checkTransactions(history, options);
   if (!isAnswered(history, model)) return unanswered(verdict, history);
   if (options.lattice !== true || isOperations(history) || hasOneLevel(model)) return verdict;
-  const placed = verdict.basis === undefined ? verdict : checkTransactions(history, { ...options, versions: "ignore" });
+
+  // The levels are compared on what clients saw, so a verdict that used versions is computed again without them.
+  const blackBox =
+    verdict.basis === undefined ? verdict : checkTransactions(history, { ...options, versions: "ignore" });
   const events = verdict.initial === undefined ? history : asIfNew(history, verdict.initial, model as TransactionModel);
-  return { ...verdict, ...placeTransactions(placed, events, hasRealTime) };
+  return { ...verdict, ...placeTransactions(blackBox, events, hasRealTime) };
 }
 
 /** Validates the options. Throws a {@link CheckError} for an unknown model or level, or for an incompatible pair. */

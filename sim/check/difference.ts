@@ -1,4 +1,7 @@
-/** Where replicas differ: the path, each side's value, and an update that one side lacks. */
+/**
+ * Finds and describes where replicas differ. Replicas that have the same value form a side. The search descends into
+ * the first field that differs, and yields the path to it, each side's value there, and an update that a side lacks.
+ */
 import { equal } from "../data/equal.ts";
 import { Immutable } from "../data/immutable.ts";
 import type { Operation } from "./history.ts";
@@ -23,49 +26,50 @@ export interface Difference {
 
 export type FindDifference = (key: string | undefined, part?: string) => Difference | undefined;
 
-/** From the record of copies. A value does not show which updates produced it. */
+/** Whether a node lacks an update. The states alone cannot show that, because a value does not list its updates. */
 export type Lacks = (node: string, update: Operation) => boolean;
 
 type Fields = { readonly [key: string]: unknown };
 
-const MOST_SIDES = 3;
-const MOST_NAMES = 4;
+const MAX_SIDES = 3;
+const MAX_NAMES = 4;
 /** Longer lists are shown at the first position at which they differ. */
-const SHORT = 60;
+const SHORT_LENGTH = 60;
 
 const fieldOf = (value: unknown, key: string): unknown =>
   Object.hasOwn(Object(value), key) ? (value as Fields)[key] : undefined;
 
-function plain(value: unknown): unknown {
-  if (value instanceof Immutable) return plain(value.toJSON());
-  if (Array.isArray(value) || value instanceof Set || value instanceof Uint8Array) return [...value].map(plain);
+function toPlainData(value: unknown): unknown {
+  if (value instanceof Immutable) return toPlainData(value.toJSON());
+  if (Array.isArray(value) || value instanceof Set || value instanceof Uint8Array) return [...value].map(toPlainData);
   if (!isRecord(value)) return value;
   const entries = value instanceof Map ? [...value] : Object.entries(value);
-  return Object.fromEntries(entries.map(([key, inner]) => [key, plain(inner)]));
+  return Object.fromEntries(entries.map(([key, inner]) => [key, toPlainData(inner)]));
 }
 
-/** `held`: each node's replicated state. `key`: the top-level key to compare, if it is known. */
+/** `states`: each node's replicated state. `key`: the top-level key to compare, if it is known. */
 export function differenceOf(
-  held: ReadonlyMap<string, unknown>,
+  states: ReadonlyMap<string, unknown>,
   operations: readonly Operation[],
   key?: string,
   lacks?: Lacks,
 ): Difference | undefined {
-  let sides = merged([...held].map(([node, value]) => ({ nodes: [node], value: plain(value) })));
+  let sides = mergeEqualSides([...states].map(([node, value]) => ({ nodes: [node], value: toPlainData(value) })));
   const path: string[] = [];
   for (let next = key ?? differingField(sides); next !== undefined; next = differingField(sides)) {
     const field = next;
     path.push(field);
-    sides = merged(sides.map(({ nodes, value }) => ({ nodes, value: fieldOf(value, field) })));
+    sides = mergeEqualSides(sides.map(({ nodes, value }) => ({ nodes, value: fieldOf(value, field) })));
   }
   if (sides.length < 2) return undefined;
-  const keys = new Set(operations.map((one) => one.key));
-  const used = keys.size === 1 ? operations[0]!.key : path.find((field) => keys.has(field));
-  const onKey = operations.filter((one) => one.key === used);
-  return { path, sides, key: used, lacking: lacks && lackedUpdate(sides, onKey, lacks) };
+
+  const keys = new Set(operations.map((operation) => operation.key));
+  const clientKey = keys.size === 1 ? operations[0]!.key : path.find((field) => keys.has(field));
+  const onKey = operations.filter((operation) => operation.key === clientKey);
+  return { path, sides, key: clientKey, lacking: lacks && lackedUpdate(sides, onKey, lacks) };
 }
 
-function merged(sides: readonly Side[]): Side[] {
+function mergeEqualSides(sides: readonly Side[]): Side[] {
   const distinct: { nodes: string[]; value: unknown }[] = [];
   for (const { nodes, value } of sides) {
     const same = distinct.find((side) => equal(side.value, value));
@@ -75,10 +79,12 @@ function merged(sides: readonly Side[]): Side[] {
   return distinct;
 }
 
+/** The first field whose value differs between the sides. Undefined if the values are to be shown whole. */
 function differingField(sides: readonly Side[]): string | undefined {
   const values = sides.map(({ value }) => value);
-  const areLongLists = values.every(Array.isArray) && values.some((list) => jsonText(list).length > SHORT);
+  const areLongLists = values.every(Array.isArray) && values.some((list) => jsonText(list).length > SHORT_LENGTH);
   if (!areLongLists && !values.every(isRecord)) return undefined;
+
   // A value says more than the timestamp beside it.
   const fields = ["value", ...values.flatMap((value) => Object.keys(value as object))];
   return fields.find((field) => values.some((value) => !equal(fieldOf(value, field), fieldOf(values[0], field))));
@@ -87,43 +93,54 @@ function differingField(sides: readonly Side[]): string | undefined {
 /** The last update that one side has, and all nodes of another lack. */
 function lackedUpdate(sides: readonly Side[], operations: readonly Operation[], lacks: Lacks): Difference["lacking"] {
   for (const update of operations.toReversed()) {
-    const without = sides.filter(({ nodes }) => nodes.every((node) => lacks(node, update)));
-    if (without.length > 0 && without.length < sides.length)
-      return { nodes: without.flatMap(({ nodes }) => nodes), update };
+    const lackingSides = sides.filter(({ nodes }) => nodes.every((node) => lacks(node, update)));
+    if (lackingSides.length > 0 && lackingSides.length < sides.length) {
+      return { nodes: lackingSides.flatMap(({ nodes }) => nodes), update };
+    }
   }
   return undefined;
 }
 
+/** The value that an update wrote, without its index or expected value. */
 function argumentOf({ f, input }: Operation): unknown {
   if (isRecord(input) && "index" in input) return input["value"];
-  return (f === "cas" || f === "replace") && Array.isArray(input) ? input[1] : input;
+  const isPair = (f === "cas" || f === "replace") && Array.isArray(input);
+  return isPair ? input[1] : input;
 }
 
 /** `cart is ["milk"] on n1, and missing on n2; n2 lacks c1's add of "milk", acknowledged at 1.2s` */
 export function differenceText({ path, sides, lacking }: Difference): string {
-  const steps = path.map((field, at) => (/^\d+$/.test(field) ? `[${field}]` : at === 0 ? field : `.${field}`));
-  const texts = valueTexts(sides.slice(0, MOST_SIDES).map(({ value }) => value));
+  const steps = path.map((field, at) => {
+    if (/^\d+$/.test(field)) return `[${field}]`;
+    return at === 0 ? field : `.${field}`;
+  });
+  const texts = valueTexts(sides.slice(0, MAX_SIDES).map(({ value }) => value));
   const values = texts.map((text, at) => `${text} on ${namesOf(sides[at]!.nodes)}`);
-  if (sides.length > MOST_SIDES) values.push(`has ${count(sides.length - MOST_SIDES, "other value")}`);
+  if (sides.length > MAX_SIDES) values.push(`has ${count(sides.length - MAX_SIDES, "other value")}`);
+
   const place = steps.join("").replace(/^(?=\[|$)/, "the state");
   const found = `${place} is ${values.slice(0, -1).join(", ")}, and ${values.at(-1)}`;
   if (lacking === undefined) return found;
+
   const { nodes, update } = lacking;
   const isAcknowledged = update.outcome === "ok";
   const time = `at ${formatInstant(isAcknowledged ? update.returnedAt : update.invokedAt)}`;
-  const what = `${who(update)}'s ${update.f} of ${update.f === "delete" || update.input == null ? update.key : shown(argumentOf(update))}`;
+  const isNamedByKey = update.f === "delete" || update.input == null;
+  const what = `${who(update)}'s ${update.f} of ${isNamedByKey ? update.key : shown(argumentOf(update))}`;
   const lack = nodes.length === 1 ? "lacks" : "lack";
   return `${found}; ${namesOf(nodes)} ${lack} ${what}, ${isAcknowledged ? "acknowledged" : "invoked"} ${time}`;
 }
 
-/** Long strings are cut around their first difference. */
+/** Formats each value. Long strings are truncated around their first difference. */
 function valueTexts(values: readonly unknown[]): string[] {
-  if (!values.every((value) => typeof value === "string") || values.every(({ length }) => length < SHORT - 1))
+  if (!values.every((value) => typeof value === "string") || values.every(({ length }) => length < SHORT_LENGTH - 1)) {
     return values.map((value) => (value === undefined ? "missing" : shown(value)));
+  }
+
   let common = 0;
   while (values.every((text) => text[common] === values[0]![common])) common += 1;
-  const from = Math.max(0, common - SHORT / 4);
-  const until = common + SHORT / 2;
+  const from = Math.max(0, common - SHORT_LENGTH / 4);
+  const until = common + SHORT_LENGTH / 2;
   return values.map((text) =>
     jsonText(`${from > 0 ? "…" : ""}${text.slice(from, until)}${text.length > until ? "…" : ""}`),
   );
@@ -131,6 +148,6 @@ function valueTexts(values: readonly unknown[]): string[] {
 
 function namesOf(nodes: readonly string[]): string {
   const named =
-    nodes.length > MOST_NAMES + 1 ? [...nodes.slice(0, MOST_NAMES), `${nodes.length - MOST_NAMES} more`] : nodes;
+    nodes.length > MAX_NAMES + 1 ? [...nodes.slice(0, MAX_NAMES), `${nodes.length - MAX_NAMES} more`] : nodes;
   return named.length === 1 ? named[0]! : `${named.slice(0, -1).join(", ")} and ${named.at(-1)}`;
 }

@@ -1,5 +1,8 @@
 /**
  * Checks a history of operations on objects with a sequential specification, such as registers, counters and queues.
+ *
+ * `checkObjects` validates the operations, checks them, minimizes the counterexample if asked to, and adds hints. A
+ * model may allow several meanings of an operation's result, and the history passes if it does under any of them.
  */
 import { asFound, isAnswered, unanswered } from "./answered.ts";
 import { hintFor, judgeBegun, type Judged, UNKNOWN } from "./beginnings.ts";
@@ -35,7 +38,7 @@ export interface ObjectOptions {
 }
 
 /** The settings of one check. */
-interface Asked {
+interface CheckSettings {
   readonly consistency: string;
   readonly judge: Judge;
   readonly budget: number;
@@ -53,49 +56,56 @@ export function checkObjects(recorded: readonly Operation[], model: Model, optio
   }
   mustFit(recorded, (operation) => misfitOf(operation, model), options.lines);
   if (!isAnswered(recorded, model.name)) return unanswered({ consistency, model: model.name }, recorded);
-  const operations = asFound(
-    options.isBlackBox ? withoutVersions(recorded) : withUsableVersions(recorded, false),
-    model,
-  );
+
+  const versioned = options.isBlackBox ? withoutVersions(recorded) : withUsableVersions(recorded, false);
+  const operations = asFound(versioned, model);
   const anomaly = model === set ? setAnomaly(operations, model, consistency) : undefined;
   if (anomaly !== undefined) return anomaly;
-  const asked: Asked = { consistency, judge, budget, initial };
-  const first = judgeMeant(operations, model, asked);
-  const { verdict: found, model: meant } = hinted(
-    options.minimal === true ? small(first, operations, asked) : first,
+
+  const settings: CheckSettings = { consistency, judge, budget, initial };
+  const shouldMinimize = options.minimal === true;
+  let judged = judgeEachMeaning(operations, model, settings);
+  if (shouldMinimize) judged = minimized(judged, operations, settings);
+  const { verdict: found, model: interpreted } = reviewInitialState(
+    judged,
     operations,
     model,
-    asked,
-    options.minimal === true,
+    settings,
+    shouldMinimize,
   );
-  const verdict = found.verdict === "fail" ? withTypes(found, operations, meant) : found;
+  const verdict = found.verdict === "fail" ? withTypeHint(found, operations, interpreted) : found;
   if (options.lattice !== true || !hasRealTime) return verdict;
+
   // The implications between levels hold only for what clients saw, so versions are ignored.
   const blackBox = withoutVersions(operations);
-  return {
-    ...verdict,
-    ...placeObjects(verdict.basis === undefined ? verdict : judge(blackBox, meant, budget), blackBox, meant),
-  };
+  const blackBoxVerdict = verdict.basis === undefined ? verdict : judge(blackBox, interpreted, budget);
+  return { ...verdict, ...placeObjects(blackBoxVerdict, blackBox, interpreted) };
 }
 
 /** Adds a hint if a value that was read differs from a written one only in its type, which suggests a harness bug. */
-function withTypes(verdict: Verdict, operations: readonly Operation[], model: Model): Verdict {
+function withTypeHint(verdict: Verdict, operations: readonly Operation[], model: Model): Verdict {
   const culprit = operations.find(({ index }) => index === verdict.failure?.operations.at(-1));
   if (culprit === undefined) return verdict;
+
   const part = model.part(culprit);
-  const put = leavesOf(
-    operations.filter((one) => one.f !== "read" && model.part(one) === part).map(({ input }) => input),
+  const written = leavesOf(
+    operations
+      .filter((operation) => operation.f !== "read" && model.part(operation) === part)
+      .map(({ input }) => input),
   );
-  const known = new Set(put.map(valueText));
-  for (const value of leavesOf(culprit.f === "cas" ? (culprit.input as readonly unknown[])[0] : culprit.output)) {
-    const twin = known.has(valueText(value)) ? undefined : twinOf(value, put);
-    if (twin !== undefined)
+  const writtenTexts = new Set(written.map(valueText));
+
+  const observed = culprit.f === "cas" ? (culprit.input as readonly unknown[])[0] : culprit.output;
+  for (const value of leavesOf(observed)) {
+    const twin = writtenTexts.has(valueText(value)) ? undefined : twinOf(value, written);
+    if (twin !== undefined) {
       return {
         ...verdict,
         ...worded(
           say`${sentenceOf(verdict)}; the types differ: ${shown(value)} is ${kindOf(value)}, but the value written was ${shown(twin.value)}, ${kindOf(twin.value)}`,
         ),
       };
+    }
   }
   return verdict;
 }
@@ -105,89 +115,100 @@ function leavesOf(value: unknown): unknown[] {
 }
 
 /** Checks under each possible meaning of the results, until one passes. Eventual levels use only the final reads. */
-function judgeMeant(
+function judgeEachMeaning(
   operations: readonly Operation[],
   model: Model,
-  { consistency, judge, budget, initial }: Asked,
+  { consistency, judge, budget, initial }: CheckSettings,
 ): Judged {
   const meanings = isEventual(consistency) ? undefined : model.meanings?.(operations);
   let best: Judged | undefined;
-  for (const [answers, meant] of meanings ?? [[undefined, model] as const]) {
-    const judged = judgeBegun(operations, meant, initial, judge, consistency, budget);
+  for (const [answers, interpreted] of meanings ?? [[undefined, model] as const]) {
+    const judged = judgeBegun(operations, interpreted, initial, judge, consistency, budget);
     const checked: Judged =
       answers === undefined || answers === "nothing" ? judged : { ...judged, verdict: { ...judged.verdict, answers } };
     if (checked.verdict.verdict === "pass") return checked;
-    if (best === undefined || (best.verdict.verdict === "fail" && checked.verdict.verdict === "unknown"))
-      best = checked;
+
+    const isInconclusive = checked.verdict.verdict === "unknown";
+    if (best === undefined || (isInconclusive && best.verdict.verdict === "fail")) best = checked;
   }
   return best!;
 }
 
 /** Minimizes the verdict's counterexample. */
-function small(judged: Judged, operations: readonly Operation[], asked: Asked): Judged {
-  const { consistency, judge, budget, initial } = asked;
+function minimized(judged: Judged, operations: readonly Operation[], settings: CheckSettings): Judged {
+  const { consistency, judge, budget, initial } = settings;
   const { verdict, model, unbegun } = judged;
   if (verdict.algorithm === BY_VISIBILITY) return judged;
+
   // A verdict that rests on versions keeps them while it is minimized. Any other is minimized without them.
-  const some = verdict.basis === VERSIONS ? operations : withoutVersions(operations);
+  const candidates = verdict.basis === VERSIONS ? operations : withoutVersions(operations);
   // Fix the final reads first, because removing one would make an earlier read the session's last.
-  if (isEventual(consistency))
+  if (isEventual(consistency)) {
+    const settled = settledOf(candidates, model, consistency);
     return {
       ...judged,
-      verdict: minimal(verdict, settledOf(some, model, consistency), model, (few, most) =>
-        linearizable(few, model, most),
-      ),
+      verdict: minimal(verdict, settled, model, (subset, subsetBudget) => linearizable(subset, model, subsetBudget)),
     };
-  if (initial !== UNKNOWN)
-    return { ...judged, verdict: minimal(verdict, some, model, (few, most) => judge(few, model, most)) };
+  }
+  if (initial !== UNKNOWN) {
+    return {
+      ...judged,
+      verdict: minimal(verdict, candidates, model, (subset, subsetBudget) => judge(subset, model, subsetBudget)),
+    };
+  }
+
   // A subset may have a different initial state, so it is a counterexample only if it fails from every one.
-  const byAll = (few: readonly Operation[], most: number): Verdict =>
-    judgeBegun(few, unbegun, UNKNOWN, judge, consistency, Math.min(most, budget)).verdict;
-  return { ...judged, verdict: minimal(verdict, some, model, byAll, true) };
+  const judgeFromAnyState = (subset: readonly Operation[], subsetBudget: number): Verdict =>
+    judgeBegun(subset, unbegun, UNKNOWN, judge, consistency, Math.min(subsetBudget, budget)).verdict;
+  return { ...judged, verdict: minimal(verdict, candidates, model, judgeFromAnyState, true) };
 }
 
 /**
  * An imported history's initial state is only assumed. If a failure depends on it, this looks for a counterexample that
  * does not, or else adds a hint about `--initial`.
  */
-function hinted(
+function reviewInitialState(
   judged: Judged,
   operations: readonly Operation[],
   model: Model,
-  asked: Asked,
-  isSmall: boolean,
+  settings: CheckSettings,
+  shouldMinimize: boolean,
 ): Judged {
   const { verdict } = judged;
-  const isOurs = operations.some(({ invokeEvent }) => invokeEvent >= 0);
-  if (verdict.verdict !== "fail" || asked.initial !== undefined || isOurs || model.beginnings === undefined)
-    return judged;
-  const unknown = { ...asked, initial: UNKNOWN };
-  if (judgeMeant(refuting(verdict, operations), model, unknown).verdict.verdict === "fail") return judged;
-  const whole = judgeMeant(operations, model, unknown);
+  const isSimulated = operations.some(({ invokeEvent }) => invokeEvent >= 0);
+  const isInitialStateAssumed = settings.initial === undefined && !isSimulated;
+  if (verdict.verdict !== "fail" || !isInitialStateAssumed || model.beginnings === undefined) return judged;
+
+  const unknown = { ...settings, initial: UNKNOWN };
+  const counterexample = judgeEachMeaning(counterexampleHistory(verdict, operations), model, unknown);
+  if (counterexample.verdict.verdict === "fail") return judged;
+
+  const whole = judgeEachMeaning(operations, model, unknown);
   // For a counter, two results that contradict each other are better evidence than one that contradicts an initial 0.
   // For other objects, the original evidence is better: a value that no client wrote.
-  if (whole.verdict.verdict === "fail" && verdict.answers !== undefined)
-    return withoutBeginning(isSmall ? small(whole, operations, unknown) : whole, judged);
-  if (whole.verdict.verdict === "fail") return judged;
-  if (whole.verdict.verdict === "unknown") return judged;
+  if (whole.verdict.verdict === "fail" && verdict.answers !== undefined) {
+    return withoutInitialState(shouldMinimize ? minimized(whole, operations, unknown) : whole, judged);
+  }
+  if (whole.verdict.verdict !== "pass") return judged;
+
   const culprit = operations.find(({ index }) => index === verdict.failure?.operations.at(-1));
   const began = whole.verdict.initial?.find(({ part }) => culprit !== undefined && part === model.part(culprit));
   return { ...judged, verdict: { ...verdict, hint: hintFor(began ?? {}) } };
 }
 
 /** Drops the initial state from a verdict that fails from every one. */
-function withoutBeginning({ verdict: { initial: _, ...verdict } }: Judged, judged: Judged): Judged {
+function withoutInitialState({ verdict: { initial: _, ...verdict } }: Judged, judged: Judged): Judged {
   return { ...judged, verdict };
 }
 
 /** The counterexample as a history. Operations that had not returned when its last one did become indeterminate. */
-function refuting({ failure }: Verdict, operations: readonly Operation[]): readonly Operation[] {
+function counterexampleHistory({ failure }: Verdict, operations: readonly Operation[]): readonly Operation[] {
   if (failure?.isMinimal === undefined) return operations;
   const named = new Set(failure.operations);
-  const few = operations.filter(({ index }) => named.has(index));
-  const end = few.find(({ index }) => index === failure.operations.at(-1))?.returned ?? Infinity;
-  return few.map((one): Operation =>
-    one.returned <= end ? one : { ...one, outcome: "info", output: null, returned: Infinity },
+  const subset = operations.filter(({ index }) => named.has(index));
+  const end = subset.find(({ index }) => index === failure.operations.at(-1))?.returned ?? Infinity;
+  return subset.map((operation): Operation =>
+    operation.returned <= end ? operation : { ...operation, outcome: "info", output: null, returned: Infinity },
   );
 }
 
@@ -197,14 +218,19 @@ function withoutVersions(operations: readonly Operation[]): readonly Operation[]
     : operations;
 }
 
+/** Why an operation does not fit the model, if it does not. */
 function misfitOf(operation: Operation, model: Model): string | undefined {
   const isKnown = model.anyFunction === true || model.functions.includes(operation.f);
-  if (!isKnown)
+  if (!isKnown) {
     return `the ${model.name} model does not support ${operation.f}; its operations are ${model.functions.join(", ")}`;
-  const isNothing =
+  }
+
+  const isEmptyResult =
     operation.outcome === "ok" && (operation.output ?? null) === null && model.foundNothing?.(operation) !== undefined;
-  const problem = isNothing ? undefined : model.misfit(operation);
+  const problem = isEmptyResult ? undefined : model.misfit(operation);
   if (problem === undefined || operation.outcome !== "ok") return problem;
+
+  // If the operation fits without its result, the result is at fault.
   const isInReply = model.misfit({ ...operation, outcome: "info", output: null }) === undefined;
   return isInReply ? `${problem}, but it returned ${shown(operation.output)}` : problem;
 }

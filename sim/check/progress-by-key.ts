@@ -49,7 +49,8 @@ export class ProgressByKey {
     this.#waiting.clear();
     this.#pending.clear();
     this.#log = [];
-    this.#recoveredNs = this.#respondedNs = -1;
+    this.#recoveredNs = -1;
+    this.#respondedNs = -1;
     this.#ended = 0;
     this.#timeouts = 0;
   }
@@ -72,23 +73,27 @@ export class ProgressByKey {
     const { startNs = 0, attempt = 0 } = this.#pending.get(operation) ?? {};
     this.#pending.delete(operation);
     this.#ended += 1;
+
     const waiting = this.#waiting.get(key);
     if (kind !== "info") {
       if (waiting?.timeouts) this.#recoveredNs = Math.max(this.#recoveredNs, waiting.lastAttemptNs);
       this.#respondedNs = Math.max(this.#respondedNs, startNs);
-      return void this.#waiting.delete(key);
+      this.#waiting.delete(key);
+      return;
     }
+
     this.#timeouts += 1;
     if (waiting === undefined || operation < waiting.firstOperation) {
       this.#recoveredNs = Math.max(this.#recoveredNs, startNs);
       return;
     }
+
     this.#log.push({ key: waiting, startNs, attempt });
     waiting.timeouts += 1;
     waiting.lastAttemptNs = Math.max(waiting.lastAttemptNs, startNs);
   }
 
-  /** A key whose attempts still timed out after the limit, more often in a row than the other keys' timeouts explain. */
+  /** A key that still timed out after the limit, more often in a row than the other keys' timeouts explain. */
   blocked(withinNs: number): BlockedKey | undefined {
     const suspects = [...this.#waiting.values()].filter(
       ({ timeouts, fromNs, lastAttemptNs }) => timeouts >= MIN_ATTEMPTS && lastAttemptNs - fromNs > withinNs,
@@ -101,22 +106,24 @@ export class ProgressByKey {
     });
   }
 
-  /** Pools the keys, among the attempts that started after the deadline and after the last timeout that was temporary. */
+  /** Pools the keys' attempts that started after the deadline and after the last timeout that was temporary. */
   blockedTogether(sinceNs: number, withinNs: number): BlockedKeys | undefined {
     const deadlineNs = sinceNs + withinNs;
     const fromNs = Math.max(deadlineNs, this.#recoveredNs);
     const late = this.#log
       .filter(({ startNs }) => startNs > fromNs && startNs <= this.#respondedNs)
-      .sort((one, other) => one.attempt - other.attempt);
+      .sort((a, b) => a.attempt - b.attempt);
     const keys = new Set(late.map(({ key }) => key));
     const [first] = late;
     if (first === undefined || keys.size < MIN_ATTEMPTS) return undefined;
+
     const share = (late.length + 1) / (late.at(-1)!.attempt - first.attempt + 3);
     const repeats = late.filter(
       ({ key, startNs }) => key.fromNs > this.#recoveredNs && startNs - key.fromNs > withinNs,
     );
-    const chance = repeats.reduce((product) => product * share, keys.size);
-    const isProven = new Set(repeats.map(({ key }) => key)).size >= MIN_ATTEMPTS && chance < MAX_FALSE_ALARMS;
+    const probability = repeats.reduce((product) => product * share, keys.size);
+    const isProven = new Set(repeats.map(({ key }) => key)).size >= MIN_ATTEMPTS && probability < MAX_FALSE_ALARMS;
+
     const isSuspicious = this.#recoveredNs <= deadlineNs && keys.size >= MANY_KEYS && share >= LARGE_SHARE;
     if (!isProven && !isSuspicious) return undefined;
     return { first: (repeats[0] ?? first).key, keys: keys.size, timeouts: late.length, isProven };

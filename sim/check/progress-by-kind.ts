@@ -1,4 +1,9 @@
-/** Progress of each kind of operation. Reads that succeed must not hide writes that never complete. */
+/**
+ * Progress of each kind of operation. Reads that succeed must not hide writes that never complete.
+ *
+ * A kind is an operation's name, such as `write`. Each kind's attempts are tracked from the last fault until one of
+ * them completes. The recovery is the first completion, of any kind, of an operation that started after that fault.
+ */
 import type { TraceEvent } from "../trace/event.ts";
 
 /** The attempts of one kind of operation since the last fault. Times are -1 until they occur. */
@@ -14,7 +19,7 @@ export interface Attempts {
   failedAfterRecovery: boolean;
 }
 
-/** So many attempts of a kind must have been due before their absence means anything. */
+/** A kind counts as abandoned only if its earlier share of the operations predicts at least this many attempts. */
 const MIN_EXPECTED = 10;
 const MIN_ATTEMPTS = 3;
 /** An operation that has waited less may be merely in flight. */
@@ -43,9 +48,10 @@ export class ProgressByKind {
   invoke({ name: f, time: firstNs, id: firstEvent, operation }: TraceEvent): void {
     this.#next = Math.max(this.#next, operation + 1);
     this.#totals.set(f, (this.#totals.get(f) ?? 0) + 1);
+
     const known = this.#attempts.get(f);
     if (known !== undefined) known.count += 1;
-    else
+    else {
       this.#attempts.set(f, {
         f,
         firstNs,
@@ -55,12 +61,14 @@ export class ProgressByKind {
         failedNs: -1,
         failedAfterRecovery: false,
       });
+    }
   }
 
   end({ name, time, operation }: TraceEvent, isCompleted: boolean): void {
     if (isCompleted) this.#everCompleted.add(name);
     const attempts = this.#attempts.get(name);
     if (attempts === undefined || operation < this.#first || attempts.completedNs >= 0) return;
+
     if (isCompleted) {
       attempts.completedNs = time;
       this.#firstAfterRecovery = Math.min(this.#firstAfterRecovery, this.#next);
@@ -70,19 +78,26 @@ export class ProgressByKind {
     attempts.failedAfterRecovery ||= operation >= this.#firstAfterRecovery;
   }
 
-  /** One of these kinds that was common before the last fault and is absent after it, as polls are when every consumer is down. */
+  /** The first of `kinds` that was common before the last fault and absent after it, like polls with no consumer. */
   abandoned(kinds: readonly string[]): string | undefined {
     const after = [...this.#attempts.values()].reduce((sum, { count }) => sum + count, 0);
     const before = [...this.#totals.values()].reduce((sum, count) => sum + count, 0) - after;
-    const isMissed = (count: number): boolean => count >= MIN_ATTEMPTS && (count / before) * after >= MIN_EXPECTED;
-    return [...this.#totals].find(([f, count]) => kinds.includes(f) && !this.#attempts.has(f) && isMissed(count))?.[0];
+
+    for (const [f, count] of this.#totals) {
+      if (!kinds.includes(f) || this.#attempts.has(f)) continue;
+      const expected = (count / before) * after;
+      if (count >= MIN_ATTEMPTS && expected >= MIN_EXPECTED) return f;
+    }
+    return undefined;
   }
 
   /** The kinds that the last fault held up. A rare operation that is simply attempted late is not among them. */
   delayed(endNs: number): Attempts[] {
     return [...this.#attempts.values()].filter(({ firstNs, completedNs, failedNs, failedAfterRecovery, count }) => {
-      if (failedNs >= 0) return failedAfterRecovery || (completedNs < 0 && count >= MIN_ATTEMPTS);
-      return (completedNs < 0 ? endNs : completedNs) - firstNs >= LONG_WAIT_NS;
+      const isIncomplete = completedNs < 0;
+      if (failedNs >= 0) return failedAfterRecovery || (isIncomplete && count >= MIN_ATTEMPTS);
+      const waitedNs = (isIncomplete ? endNs : completedNs) - firstNs;
+      return waitedNs >= LONG_WAIT_NS;
     });
   }
 
@@ -104,9 +119,13 @@ export class ProgressByKind {
     endNs: number,
   ): boolean {
     const dueNs = firstNs + withinNs;
-    if (completedNs >= 0) return completedNs > dueNs && (failedNs < 0 || failedNs > dueNs);
-    if (failedNs < 0) return dueNs <= endNs;
+    const hasFailed = failedNs >= 0;
+    if (completedNs >= 0) return completedNs > dueNs && (!hasFailed || failedNs > dueNs);
+    if (!hasFailed) return dueNs <= endNs;
+
+    // Attempts failed, and none has completed since the last fault.
     const deadlineNs = this.#sinceNs + withinNs;
-    return deadlineNs <= endNs && (failedNs >= deadlineNs || failedAfterRecovery || !this.#everCompleted.has(f));
+    if (deadlineNs > endNs) return false;
+    return failedNs >= deadlineNs || failedAfterRecovery || !this.#everCompleted.has(f);
   }
 }

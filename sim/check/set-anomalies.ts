@@ -22,7 +22,7 @@ export function setAnomaly(operations: readonly Operation[], model: Model, consi
 
 const isRead = ({ f, outcome }: Operation): boolean => f === "read" && outcome === "ok";
 const elementsOf = ({ output }: Operation): readonly unknown[] => (Array.isArray(output) ? output : []);
-const nameOf = (key: string, element: unknown): string => `${key.length} ${key} ${valueText(element)}`;
+const elementId = (key: string, element: unknown): string => `${key.length} ${key} ${valueText(element)}`;
 
 function duplicateIn(reads: readonly Operation[], words: Words): Anomaly | undefined {
   for (const read of reads) {
@@ -36,28 +36,30 @@ function duplicateIn(reads: readonly Operation[], words: Words): Anomaly | undef
   return undefined;
 }
 
-/** An add without a response need not take effect, but once a read has returned its element, the final reads must too. */
+/** An add without a response need not take effect, but once its element was read, the final reads must have it. */
 function lostAfterRead(operations: readonly Operation[], model: Model, words: Words): Anomaly | undefined {
-  const named = (f: string, outcome?: string): Set<string> =>
+  const elementIdsOf = (f: string, outcome?: string): Set<string> =>
     new Set(
       operations
-        .filter((one) => one.f === f && (outcome === undefined || one.outcome === outcome))
-        .map(({ key, input }) => nameOf(key, input)),
+        .filter((operation) => operation.f === f && (outcome === undefined || operation.outcome === outcome))
+        .map(({ key, input }) => elementId(key, input)),
     );
-  const [unacknowledged, removed] = [named("add", "info"), named("remove")];
+  const unacknowledged = elementIdsOf("add", "info");
+  const removed = elementIdsOf("remove");
   if (unacknowledged.size === 0) return undefined;
+
   const sightings = new Map<string, { readonly read: Operation; readonly element: unknown }>();
   for (const read of operations.filter(isRead)) {
     for (const element of elementsOf(read)) {
-      const name = nameOf(read.key, element);
-      if (unacknowledged.has(name) && !removed.has(name) && !sightings.has(name))
-        sightings.set(name, { read, element });
+      const id = elementId(read.key, element);
+      if (unacknowledged.has(id) && !removed.has(id) && !sightings.has(id)) sightings.set(id, { read, element });
     }
   }
+
   for (const last of settledOf(operations, model).filter(isRead)) {
-    const found = new Set(elementsOf(last).map((element) => nameOf(last.key, element)));
-    for (const [name, { read, element }] of sightings) {
-      if (read.key !== last.key || read.returned > last.invoked || found.has(name)) continue;
+    const found = new Set(elementsOf(last).map((element) => elementId(last.key, element)));
+    for (const [id, { read, element }] of sightings) {
+      if (read.key !== last.key || read.returned > last.invoked || found.has(id)) continue;
       const detail = say`lost: the final ${words.did(last)}, without ${shown(element)}, although ${words.hadDone(read)}`;
       return { ...worded(detail), anomalies: ["lost"], failure: failureAt([read, last]) };
     }

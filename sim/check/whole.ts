@@ -1,6 +1,6 @@
 /**
- * Whole numbers of any size. JavaScript's numbers are exact up to 2^53; beyond it a whole number is a bigint, and only there, so that
- * equal ones are the same. JSON has no trouble with them, and `JSON.stringify` refuses them: {@link jsonText} writes them as they are.
+ * Integers of any size. A safe integer is always a number and a larger one always a bigint, so equal integers are
+ * identical. JSON allows any size, but `JSON.stringify` refuses a bigint: {@link jsonText} writes its digits.
  */
 export type Whole = number | bigint;
 
@@ -11,7 +11,7 @@ export function isWhole(value: unknown): value is Whole {
 /** Parses an integer, with or without a sign. */
 export function wholeOf(digits: string): Whole {
   const number = Number(digits);
-  return Number.isSafeInteger(number) ? number : inNumbers(BigInt(digits.replace(/^\+/, "")));
+  return Number.isSafeInteger(number) ? number : normalized(BigInt(digits.replace(/^\+/, "")));
 }
 
 export function plus(a: Whole, b: Whole): Whole {
@@ -19,24 +19,25 @@ export function plus(a: Whole, b: Whole): Whole {
     const sum = a + b;
     if (Number.isSafeInteger(sum)) return sum;
   }
-  return inNumbers(BigInt(a) + BigInt(b));
+  return normalized(BigInt(a) + BigInt(b));
 }
 
-/** Not -0. */
+/** Negates an integer, and never returns -0. */
 export function negative(whole: Whole): Whole {
-  return typeof whole === "number" ? 0 - whole : inNumbers(-whole);
+  return typeof whole === "number" ? 0 - whole : normalized(-whole);
 }
 
-/** Negative where the first is less. */
+/** A comparator for ascending order. */
 export function compareWhole(a: Whole, b: Whole): number {
-  return a < b ? -1 : a > b ? 1 : 0;
+  if (a < b) return -1;
+  return a > b ? 1 : 0;
 }
 
-function inNumbers(whole: bigint): Whole {
+function normalized(whole: bigint): Whole {
   return whole >= Number.MIN_SAFE_INTEGER && whole <= Number.MAX_SAFE_INTEGER ? Number(whole) : whole;
 }
 
-/** A character that no text has: Unicode keeps it for a program's own use. */
+/** Marks a string that stands for a bigint. It is a noncharacter, which Unicode reserves for internal use. */
 const MARK = "\uFDD0";
 const MARKED = new RegExp(`"${MARK}(-?\\d+)"`, "g");
 
@@ -49,20 +50,20 @@ export function jsonText(value: unknown, indent?: number): string {
   }
 }
 
-/** For a replacer of `JSON.stringify`: a text in place of a bigint, unlike all others. */
+/** For a replacer of `JSON.stringify`: turns a bigint into a marked string. */
 export function marked(value: unknown): unknown {
   return typeof value === "bigint" ? `${MARK}${value}` : value;
 }
 
-/** Numbers of fewer digits are held exactly. */
+/** An integer with fewer digits is always safe. */
 const LONG = /\d{16}/;
-const TEXT_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 
 /** As `JSON.parse`, with whole numbers of any size. */
 export function parseJson(text: string): unknown {
   if (!LONG.test(text)) return JSON.parse(text);
   let isMarked = false;
-  const safe = text.replace(TEXT_OR_NUMBER, (token) => {
+  const safe = text.replace(STRING_OR_NUMBER, (token) => {
     if (!/^-?[1-9]\d*$/.test(token) || Number.isSafeInteger(Number(token))) return token;
     isMarked = true;
     return `"${MARK}${token}"`;

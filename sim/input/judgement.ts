@@ -65,7 +65,7 @@ interface ModelModule {
   locate(error: unknown): InputError;
 }
 
-type Asked = Pick<JudgeOptions, "lattice" | "isBlackBox" | "verify"> & Partial<JudgeOptions>;
+type JudgeRequest = Pick<JudgeOptions, "lattice" | "isBlackBox" | "verify"> & Partial<JudgeOptions>;
 
 /** Checks a history. Throws an InputError or a UsageError if it cannot be checked. */
 export function judge(
@@ -78,17 +78,18 @@ export function judge(
     lattice,
     isBlackBox,
     verify: isVerified,
-  }: Asked,
-  own?: ModelModule,
+  }: JudgeRequest,
+  customModel?: ModelModule,
 ): JudgedHistory {
   const { lines, hasRealTime } = recording;
   // A custom model defines its own initial state.
-  const began = initial !== undefined ? typedValue(initial) : own === undefined ? recording.initial : undefined;
+  const recordedInitial = customModel === undefined ? recording.initial : undefined;
+  const initialState = initial === undefined ? recordedInitial : typedValue(initial);
   // A test that failed to start leaves an empty history, which must not pass.
   if (lines.length === 0) throw inputError(file, "the history is empty: it contains no operations");
   try {
     const checked = check(recording.operations ?? recording.history, {
-      model: own?.model ?? model,
+      model: customModel?.model ?? model,
       consistency,
       budget,
       lines,
@@ -96,7 +97,7 @@ export function judge(
       lattice,
       failed: recording.failed,
       minimal: true,
-      initial: began,
+      initial: initialState,
       ...(isBlackBox && { versions: "ignore" as const }),
     });
     const operations = recording.operations ?? judgedOf(recording.history, model, lines);
@@ -108,11 +109,11 @@ export function judge(
       brokenOff: recording.brokenOff,
       operations,
       verdict,
-      ...(isVerified && { verification: verificationOf(verdict, operations, recording, own, model) }),
+      ...(isVerified && { verification: verificationOf(verdict, operations, recording, customModel, model) }),
     };
   } catch (error) {
     if (error instanceof CheckError) throw new UsageError(error.message);
-    if (!(error instanceof HistoryError)) throw own === undefined ? error : own.locate(error);
+    if (!(error instanceof HistoryError)) throw customModel === undefined ? error : customModel.locate(error);
     throw new InputError(diagnosticsOf(file, error.problems, linesAt));
   }
 }
@@ -131,12 +132,13 @@ function verificationOf(
   verdict: Verdict,
   operations: readonly Operation[],
   { history, lines }: Recording,
-  own: ModelModule | undefined,
+  customModel: ModelModule | undefined,
   model = "kv",
 ): Verification {
-  if (own !== undefined) return verify(verdict, operations, own.model);
-  if (model === "list-append" || model === "rw-register")
+  if (customModel !== undefined) return verify(verdict, operations, customModel.model);
+  if (model === "list-append" || model === "rw-register") {
     return verifyTransactions(verdict, judgedTransactions(verdict, history, model, lines));
+  }
   if (model === "kafka") return verifyMessages(verdict, operations);
   if (model === "bag") return verifyBag(verdict, operations);
   return model === "bank" ? verifyBank(verdict, operations) : verify(verdict, operations, modelOf(model));

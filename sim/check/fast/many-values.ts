@@ -9,6 +9,7 @@ import { FAIL, type FastOutcome, type FastWay, UNDECIDED } from "./way.ts";
 
 export const manyValuesWay: FastWay = { name: "tracking of concurrent values", judge };
 
+/** A `replace` operation: it writes `value` and replaces the values in `seen`. Values are compared as text. */
 interface Change {
   readonly operation: Operation;
   readonly value: string;
@@ -21,31 +22,36 @@ function changeOf(operation: Operation): Change {
 }
 
 function judge(part: readonly Operation[]): FastOutcome {
-  const [reads, rest] = [
-    part.filter(({ f, outcome }) => f === "read" && outcome === "ok"),
-    part.filter(({ f }) => f !== "read"),
-  ];
-  const ended = rest.reduce((last, { outcome, returned }) => (outcome === "ok" ? Math.max(last, returned) : last), -1);
-  const [first] = reads;
-  if (first === undefined || rest.some(({ f }) => f !== "replace") || reads.some(({ invoked }) => invoked < ended))
-    return UNDECIDED;
-  const changes = rest.map(changeOf).sort((a, b) => a.operation.invoked - b.operation.invoked);
-  const found = new Set((first.output as readonly unknown[]).map(valueText));
-  const isSame = ({ output }: Operation): boolean =>
-    new Set([...found, ...(output as readonly unknown[]).map(valueText)]).size === found.size &&
-    new Set((output as readonly unknown[]).map(valueText)).size === found.size;
-  if (!isPlain(changes) || !reads.every(isSame)) return UNDECIDED;
-  const happened = whatHappened(changes, found);
-  const there = new Set(happened.map(({ value }) => value));
-  const gone = new Set(happened.flatMap(({ seen }) => seen));
-  const isRight =
-    [...found].every((value) => there.has(value) && !gone.has(value)) &&
-    [...there].every((value) => found.has(value) || gone.has(value));
-  return isRight ? { verdict: "pass", order: () => [...happened.map(({ operation }) => operation), ...reads] } : FAIL;
+  const reads = part.filter(({ f, outcome }) => f === "read" && outcome === "ok");
+  const updates = part.filter(({ f }) => f !== "read");
+  const [firstRead] = reads;
+  if (firstRead === undefined || updates.some(({ f }) => f !== "replace")) return UNDECIDED;
+
+  const lastAcknowledged = updates.reduce(
+    (last, { outcome, returned }) => (outcome === "ok" ? Math.max(last, returned) : last),
+    -1,
+  );
+  if (reads.some(({ invoked }) => invoked < lastAcknowledged)) return UNDECIDED;
+
+  const changes = updates.map(changeOf).sort((a, b) => a.operation.invoked - b.operation.invoked);
+  const found = new Set((firstRead.output as readonly unknown[]).map(valueText));
+  const agreesWithFirstRead = ({ output }: Operation): boolean => {
+    const values = new Set((output as readonly unknown[]).map(valueText));
+    return values.size === found.size && [...values].every((value) => found.has(value));
+  };
+  if (!hasUniqueWrites(changes) || !reads.every(agreesWithFirstRead)) return UNDECIDED;
+
+  const applied = appliedChanges(changes, found);
+  const written = new Set(applied.map(({ value }) => value));
+  const replaced = new Set(applied.flatMap(({ seen }) => seen));
+  const hasOnlyLiveValues = [...found].every((value) => written.has(value) && !replaced.has(value));
+  const hasEveryLiveValue = [...written].every((value) => found.has(value) || replaced.has(value));
+  if (!hasOnlyLiveValues || !hasEveryLiveValue) return FAIL;
+  return { verdict: "pass", order: () => [...applied.map(({ operation }) => operation), ...reads] };
 }
 
 /** Whether each value was written once, and was not seen before it was written. */
-function isPlain(changes: readonly Change[]): boolean {
+function hasUniqueWrites(changes: readonly Change[]): boolean {
   const written = new Set<string>();
   const seen = new Set<string>();
   for (const change of changes) {
@@ -60,15 +66,17 @@ function isPlain(changes: readonly Change[]): boolean {
  * The changes that completed, and the indeterminate ones that may have happened. They are examined latest first,
  * because a later change may have replaced an earlier one's value.
  */
-function whatHappened(changes: readonly Change[], found: ReadonlySet<string>): readonly Change[] {
+function appliedChanges(changes: readonly Change[], found: ReadonlySet<string>): readonly Change[] {
   const replaced = new Set<string>();
-  return changes
-    .toReversed()
-    .filter(({ operation, value, seen }) => {
-      const mayHave = (found.has(value) || replaced.has(value)) && !seen.some((one) => found.has(one));
-      const has = operation.outcome === "ok" || mayHave;
-      if (has) for (const one of seen) replaced.add(one);
-      return has;
-    })
-    .reverse();
+  const applied: Change[] = [];
+  for (const change of changes.toReversed()) {
+    const { operation, value, seen } = change;
+    const isAccountedFor = found.has(value) || replaced.has(value);
+    const mayHaveApplied = isAccountedFor && !seen.some((old) => found.has(old));
+    if (operation.outcome !== "ok" && !mayHaveApplied) continue;
+
+    for (const old of seen) replaced.add(old);
+    applied.push(change);
+  }
+  return applied.reverse();
 }

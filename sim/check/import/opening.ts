@@ -19,8 +19,9 @@ const CLOSERS: { readonly [opener: string]: string } = { "(": ")", "[": "]", "{"
 const BLANK = /(?:[\s,]|;[^\n]*)*/y;
 const TAG = /#[\w./-]+\s*\{/y;
 const TOKEN = /[^\s,;"()[\]{}]+/y;
-const TEXT = /"[^"\\]*(?:\\[^][^"\\]*)*"/y;
+const STRING = /"[^"\\]*(?:\\[^][^"\\]*)*"/y;
 
+/** The offset after a match that starts at `at`, or -1. */
 const matchAt = (pattern: RegExp, text: string, at: number): number => {
   pattern.lastIndex = at;
   return pattern.test(text) ? pattern.lastIndex : -1;
@@ -28,27 +29,31 @@ const matchAt = (pattern: RegExp, text: string, at: number): number => {
 
 /** The opening of an EDN history, or undefined if the text starts with neither an operation nor a list of them. */
 export function ednOpening(head: string): Opening | undefined {
-  let [at, inside, closers, isWrapped] = [0, 0, "", false];
+  let at = 0;
+  let inside = 0;
+  let closers = "";
+  let isWrapped = false;
   for (;;) {
     at = matchAt(BLANK, head, at);
     const next = head[at] ?? "";
-    const isOperation = next === "{" || (!head.startsWith("#_", at) && matchAt(TAG, head, at) !== -1);
-    if (isOperation || next === "" || next === closers[0])
-      return next === "" && closers === ""
-        ? undefined
-        : { at: inside, first: isOperation ? at : undefined, closers, isWrapped };
+    if (next === "" && closers === "") return undefined;
+
+    const isDiscarded = head.startsWith("#_", at);
+    const isOperation = next === "{" || (!isDiscarded && matchAt(TAG, head, at) !== -1);
+    if (isOperation || next === "" || next === closers[0]) {
+      return { at: inside, first: isOperation ? at : undefined, closers, isWrapped };
+    }
     if (next === "(" || next === "[") {
       closers = CLOSERS[next]! + closers;
       inside = ++at;
       continue;
     }
-    const end = head.startsWith("#_", at)
-      ? afterDiscarded(head, at)
-      : closers === ""
-        ? -1
-        : Math.max(matchAt(TOKEN, head, at), matchAt(TEXT, head, at));
+
+    // Skip a discarded form, or a token or string of the surrounding code.
+    if (!isDiscarded && closers === "") return undefined;
+    const end = isDiscarded ? afterDiscarded(head, at) : Math.max(matchAt(TOKEN, head, at), matchAt(STRING, head, at));
     if (end === -1) return undefined;
-    isWrapped ||= !head.startsWith("#_", at);
+    isWrapped ||= !isDiscarded;
     at = end;
   }
 }
@@ -56,28 +61,30 @@ export function ednOpening(head: string): Opening | undefined {
 function afterDiscarded(head: string, at: number): number {
   try {
     return readNext(head, at + 2).end;
-  } catch (mistake) {
-    if (mistake instanceof Mistake) return -1;
-    throw mistake;
+  } catch (error) {
+    if (error instanceof Mistake) return -1;
+    throw error;
   }
 }
 
 const ASSIGNED = /\s*(?:(?:const|let|var|export default|return)\s+)?(?:[\w.$]+\s*=\s*)?\[/y;
 const MEMBER = /\s*[{,]\s*"([^"\\]*)"\s*:\s*(?:(\[)(?=\s*\{)|"[^"\\]*"|[-\w.+]+)/y;
 /** The fields of an event. An object with one of these is an event, not a wrapper around a history. */
-const OF_EVENTS: readonly string[] = ["process", "type", "f", "value", "key", "client", "time", "index", "error"];
+const EVENT_FIELDS: readonly string[] = ["process", "type", "f", "value", "key", "client", "time", "index", "error"];
 
 /** The opening of a JSON history, or undefined if the text has no list of objects. */
 export function jsonOpening(head: string): Opening | undefined {
   const list = matchAt(ASSIGNED, head, 0);
-  if (list !== -1)
+  if (list !== -1) {
     return { at: list, first: firstIn(head, list), closers: "]", isWrapped: head.slice(0, list).trim() !== "[" };
+  }
   for (let at = 0; ; at = MEMBER.lastIndex) {
     MEMBER.lastIndex = at;
     const [, name, isList] = MEMBER.exec(head) ?? [];
-    if (name === undefined || OF_EVENTS.includes(name)) return undefined;
-    if (isList !== undefined)
+    if (name === undefined || EVENT_FIELDS.includes(name)) return undefined;
+    if (isList !== undefined) {
       return { at: MEMBER.lastIndex, first: firstIn(head, MEMBER.lastIndex), closers: "]}", isWrapped: true };
+    }
   }
 }
 

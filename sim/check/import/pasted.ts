@@ -1,6 +1,7 @@
 /**
- * Histories as they are copied out of issues, chats, shells and notebooks: in a block between fences, behind prompts, quoted line by
- * line. What does not belong to them becomes blank, so that all else keeps its line and column.
+ * Cleans up a history that was pasted from an issue, a chat, a shell or a notebook. It may be inside a Markdown code
+ * fence, follow a prompt, or be quoted with `>`. The extra text is blanked out, so that error messages still have the
+ * original lines and columns.
  */
 import { HistoryError } from "../history.ts";
 
@@ -10,22 +11,24 @@ const PROMPT = /^\s*(?:\S*=>|[$%]|>>>|\.\.\.|In ?\[\d*\]:|Out ?\[\d*\]:|PS [^>]*
 const QUOTE = /^\s*>/;
 /** Matches the start of a history's line, but not prose. */
 const CONTENT = /^\s*(?:[[({]|#[\w.]+\{)/;
-/** Both ends of an operation have a type, or are a call and a return. */
+/** Matches text that contains operations: a word that marks an invocation, or a line that starts with `r` or `w`. */
 const OPERATIONS = /\b(?:invoke|call|push|enq|insert)\b|^\s*\[?[rw][\s(]/m;
 
-/** Undefined where a text is no more than a history; else what makes one of it. */
+/** A filter for the text that starts with `head`, or undefined if it needs no cleaning. */
 export function pasteIn(head: string, file: string): Paste | undefined {
   const lines = head.split("\n").filter((line) => line.trim() !== "");
   const isQuoted = lines.length > 1 && lines.every((line, at) => QUOTE.test(line) || at === lines.length - 1);
-  const plain = isQuoted ? lines.map((line) => line.replace(QUOTE, "")) : lines;
-  const fence = plain.findIndex((line) => FENCE.test(line));
-  const isFenced = fence !== -1 && !plain.slice(0, fence).some((line) => CONTENT.test(line));
-  if (!isQuoted && !isFenced && !PROMPT.test(plain[0] ?? "")) return undefined;
-  return new Paste({ isQuoted, block: isFenced ? blockIn(plain, file) : undefined });
+  const unquoted = isQuoted ? lines.map((line) => line.replace(QUOTE, "")) : lines;
+
+  const firstFence = unquoted.findIndex((line) => FENCE.test(line));
+  const isFenced = firstFence !== -1 && !unquoted.slice(0, firstFence).some((line) => CONTENT.test(line));
+
+  if (!isQuoted && !isFenced && !PROMPT.test(unquoted[0] ?? "")) return undefined;
+  return new Paste({ isQuoted, block: isFenced ? historyBlockIndex(unquoted, file) : undefined });
 }
 
-/** Which of the blocks between fences holds a history, from 0. */
-function blockIn(lines: readonly string[], file: string): number {
+/** The index of the code block that has the history, or 0 if none has operations. Throws if several do. */
+function historyBlockIndex(lines: readonly string[], file: string): number {
   const blocks: string[] = [];
   let isOpen = false;
   for (const line of lines) {
@@ -33,8 +36,9 @@ function blockIn(lines: readonly string[], file: string): number {
     if (FENCE.test(line) && isOpen) blocks.push("");
     else if (isOpen) blocks[blocks.length - 1] += `${line}\n`;
   }
+
   const found = [...blocks.keys()].filter((at) => OPERATIONS.test(blocks[at]!));
-  if (found.length > 1)
+  if (found.length > 1) {
     throw new HistoryError(
       [
         {
@@ -45,42 +49,47 @@ function blockIn(lines: readonly string[], file: string): number {
       ],
       file,
     );
+  }
   return found[0] ?? 0;
 }
 
+/** Blanks out quote marks, prompts and everything outside the history's code block, one chunk at a time. */
 export class Paste {
   readonly #isQuoted: boolean;
-  /** Undefined: there are no fences. */
+  /** The index of the history's code block. Undefined if there are no fences. */
   readonly #block: number | undefined;
-  #fences = 0;
-  #begun = "";
+  #fencesSeen = 0;
+  #partialLine = "";
 
   constructor({ isQuoted, block }: { readonly isQuoted: boolean; readonly block: number | undefined }) {
     this.#isQuoted = isQuoted;
     this.#block = block;
   }
 
-  /** The lines that a chunk ends, without what does not belong to them. */
+  /** Returns the cleaned lines that this chunk completes. */
   push(chunk: string): string {
-    const lines = (this.#begun + chunk).split("\n");
-    this.#begun = lines.pop()!;
-    return lines.map((line) => `${this.#plain(line)}\n`).join("");
+    const lines = (this.#partialLine + chunk).split("\n");
+    this.#partialLine = lines.pop()!;
+    return lines.map((line) => `${this.#clean(line)}\n`).join("");
   }
 
   end(): string {
-    return this.#plain(this.#begun);
+    return this.#clean(this.#partialLine);
   }
 
-  #plain(written: string): string {
-    const line = this.#isQuoted ? written.replace(QUOTE, blank) : written;
+  #clean(original: string): string {
+    const line = this.#isQuoted ? original.replace(QUOTE, blank) : original;
     if (this.#block !== undefined) {
-      if (FENCE.test(line)) this.#fences++;
-      if (FENCE.test(line) || this.#fences !== this.#block * 2 + 1) return "";
+      const isFence = FENCE.test(line);
+      if (isFence) this.#fencesSeen++;
+      const isInHistoryBlock = this.#fencesSeen === this.#block * 2 + 1;
+      if (isFence || !isInHistoryBlock) return "";
     }
+
     if (!PROMPT.test(line)) return line;
-    // What was typed is no history, unless one was typed.
-    const answer = line.replace(PROMPT, blank);
-    return /[[({]/.test(answer) ? answer : "";
+    // The text after a prompt is kept only if it has a bracket, and so may be a history.
+    const command = line.replace(PROMPT, blank);
+    return /[[({]/.test(command) ? command : "";
   }
 }
 

@@ -21,20 +21,22 @@ interface Read {
   readonly isOverwritten: boolean;
 }
 
-/** Everything that happened to one key. */
-interface Key {
+/** Everything that happened to one key. Transactions are identified by their index. */
+interface KeyHistory {
   readonly name: string;
+  /** By value: the transactions that wrote it. */
   readonly writers: Map<unknown, number[]>;
+  /** By transaction: the last value that it wrote. */
   readonly lastWrites: Map<number, unknown>;
   readonly reads: Read[];
 }
 
-type Outcome = Pick<Verdict, "verdict" | "detail" | "anomalies" | "failure" | "witness">;
+type CheckResult = Pick<Verdict, "verdict" | "detail" | "anomalies" | "failure" | "witness">;
 
 export function judgeReadUncommitted(transactions: readonly Transaction[], model: TransactionModel): Verdict {
   const keys = keysOf(transactions, model);
   const size = transactions.length;
-  const outcome = impossibleRead(keys, transactions) ?? byWriteOrder(keys, transactions, model);
+  const outcome = impossibleRead(keys, transactions) ?? checkWriteOrder(keys, transactions, model);
   return {
     consistency: READ_UNCOMMITTED,
     model,
@@ -45,48 +47,58 @@ export function judgeReadUncommitted(transactions: readonly Transaction[], model
   };
 }
 
-function keysOf(transactions: readonly Transaction[], model: TransactionModel): Key[] {
-  const keys = new Map<string, Key>();
-  transactions.forEach(({ steps, outcome }, t) => {
-    const firstWrites = new Map(
-      [...steps.entries()].reverse().flatMap(([at, [f, name]]) => (f === "r" ? [] : [[name, at]])),
-    );
+function keysOf(transactions: readonly Transaction[], model: TransactionModel): KeyHistory[] {
+  const keys = new Map<string, KeyHistory>();
+  transactions.forEach(({ steps, outcome }, transaction) => {
+    const firstWrites = new Map<string, number>();
+    for (const [at, [f, name]] of steps.entries()) if (f !== "r" && !firstWrites.has(name)) firstWrites.set(name, at);
+
     steps.forEach(([f, name, value], at) => {
-      const key: Key = keys.get(name) ?? { name, writers: new Map(), lastWrites: new Map(), reads: [] };
+      const key: KeyHistory = keys.get(name) ?? { name, writers: new Map(), lastWrites: new Map(), reads: [] };
       keys.set(name, key);
       if (f !== "r") {
-        addTo(key.writers, value, t);
-        key.lastWrites.set(t, value);
+        addTo(key.writers, value, transaction);
+        key.lastWrites.set(transaction, value);
       } else if (outcome === "ok") {
-        const values = value === null ? [] : model === "list-append" && Array.isArray(value) ? value : [value];
-        key.reads.push({ reader: t, values, isOverwritten: at < (firstWrites.get(name) ?? -1) });
+        const isList = model === "list-append" && Array.isArray(value);
+        const values = isList ? value : [value];
+        const isOverwritten = at < (firstWrites.get(name) ?? -1);
+        key.reads.push({ reader: transaction, values: value === null ? [] : values, isOverwritten });
       }
     });
   });
   return [...keys.values()];
 }
 
-function impossibleRead(keys: readonly Key[], transactions: readonly Transaction[]): Outcome | undefined {
+/** A failure for the first read that returned a value that was never written, or an element twice. */
+function impossibleRead(keys: readonly KeyHistory[], transactions: readonly Transaction[]): CheckResult | undefined {
   for (const { name, writers, reads } of keys) {
     for (const { reader, values } of reads) {
-      const fail = (anomaly: string, what: string): Outcome =>
+      const fail = (anomaly: string, what: string): CheckResult =>
         failure(anomaly, `T${reader} ${what}`, name, [reader], transactions);
       const at = values.findIndex((value) => !writers.has(value));
       if (at >= 0) return fail("garbage-read", `read ${shown(values[at])} from ${name}, which was never written`);
-      if (new Set(values).size < values.length)
+      if (new Set(values).size < values.length) {
         return fail("duplicate-elements", `read the same element of ${name} twice`);
+      }
     }
   }
   return undefined;
 }
 
-function byWriteOrder(keys: readonly Key[], transactions: readonly Transaction[], model: TransactionModel): Outcome {
+/** Builds the graph of write-write dependencies, and fails if it has a cycle. */
+function checkWriteOrder(
+  keys: readonly KeyHistory[],
+  transactions: readonly Transaction[],
+  model: TransactionModel,
+): CheckResult {
   const isCommitted = (t: number): boolean => transactions[t]?.outcome === "ok";
   const order = new CommitOrder(transactions.length);
-  keys.forEach((key, number) => {
+  keys.forEach((key, keyIndex) => {
     const pairs = model === "list-append" ? appendOrder(key, isCommitted) : overwrites(key, isCommitted);
-    for (const [from, to] of pairs) order.add(from, to, WW, number);
+    for (const [from, to] of pairs) order.add(from, to, WW, keyIndex);
   });
+
   const sorted = order.sort();
   if (sorted === undefined) {
     const cycle = (order.cycle() ?? []).map(({ from, to, key }): Reason => {
@@ -96,22 +108,28 @@ function byWriteOrder(keys: readonly Key[], transactions: readonly Transaction[]
     const involved = cycle.map(({ from }) => from);
     return failure("G0", cycle.map(({ why }) => why).join("; "), "", involved, transactions, cycle);
   }
-  if (model === "rw-register" && keys.some(isAmbiguous))
+
+  if (model === "rw-register" && keys.some(isAmbiguous)) {
     return { verdict: "unknown", detail: "a value was written to the same key twice, so reads of it are ambiguous" };
+  }
+
   const committed = [...sorted].filter(isCommitted);
   const detail = `no write cycle among ${count(committed.length, "committed transaction")}`;
   return { verdict: "pass", detail, witness: [{ part: "", order: committed }] };
 }
 
-/** The order in the longest read. Appends that it lacks came later, unless the reads disagree about the order. */
-function appendOrder({ writers, reads }: Key, isCommitted: (t: number) => boolean): [number, number][] {
+/** Pairs of an earlier and a later writer, from the longest read. Appends that it lacks came later, if reads agree. */
+function appendOrder({ writers, reads }: KeyHistory, isCommitted: (t: number) => boolean): [number, number][] {
   const writerOf = (value: unknown): number => writers.get(value)?.[0] ?? -1;
   const lists = reads.map(({ reader, values }) =>
     withoutOwnTail(values, (value) => writerOf(value) === reader).filter((value) => isCommitted(writerOf(value))),
   );
+
   const longest = lists.reduce((most, list) => (list.length > most.length ? list : most), []);
   const pairs = longest.slice(1).map((value, at): [number, number] => [writerOf(longest[at]), writerOf(value)]);
-  if (longest.length === 0 || lists.some((list) => list.some((value, at) => value !== longest[at]))) return pairs;
+  const readsDisagree = lists.some((list) => list.some((value, at) => value !== longest[at]));
+  if (longest.length === 0 || readsDisagree) return pairs;
+
   const seen = new Set(longest);
   const unseen = [...writers.keys()].filter((value) => !seen.has(value) && isCommitted(writerOf(value)));
   return [...pairs, ...unseen.map((value): [number, number] => [writerOf(longest.at(-1)), writerOf(value)])];
@@ -122,15 +140,21 @@ function withoutOwnTail(values: readonly unknown[], isOwn: (value: unknown) => b
   return values.slice(0, values.findLastIndex((value) => !isOwn(value)) + 1);
 }
 
-function overwrites({ writers, lastWrites, reads }: Key, isCommitted: (t: number) => boolean): [number, number][] {
+/** Pairs of a register value's only writer and a transaction that read the value and then overwrote it. */
+function overwrites(
+  { writers, lastWrites, reads }: KeyHistory,
+  isCommitted: (t: number) => boolean,
+): [number, number][] {
   return reads.flatMap(({ reader, values: [value], isOverwritten }): [number, number][] => {
     const [writer, another] = new Set(writers.get(value));
     if (!isOverwritten || writer === undefined || another !== undefined) return [];
-    return isCommitted(writer) && lastWrites.get(writer) === value ? [[writer, reader]] : [];
+    const wasInstalled = isCommitted(writer) && lastWrites.get(writer) === value;
+    return wasInstalled ? [[writer, reader]] : [];
   });
 }
 
-function isAmbiguous({ writers, reads }: Key): boolean {
+/** Whether a transaction read and then overwrote a value that several transactions wrote. */
+function isAmbiguous({ writers, reads }: KeyHistory): boolean {
   return reads.some(({ values: [value], isOverwritten }) => isOverwritten && new Set(writers.get(value)).size > 1);
 }
 
@@ -141,7 +165,7 @@ function failure(
   involved: readonly number[],
   transactions: readonly Transaction[],
   cycle?: readonly Reason[],
-): Outcome {
+): CheckResult {
   const { event = -1, time = 0 } = transactions[involved.at(-1) ?? -1] ?? {};
   const where = { key, anomaly, operations: involved, event, time, ...(cycle !== undefined && { cycle }) };
   return { verdict: "fail", detail: `${anomaly}: ${what}`, anomalies: [anomaly], failure: where };

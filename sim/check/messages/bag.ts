@@ -29,13 +29,13 @@ interface Message {
   readonly puts: Operation[];
   readonly deliveries: Operation[];
   /** The number of copies in the initial state. */
-  readonly atFirst: number;
+  readonly initialCopies: number;
 }
 
 /** Checks a history. Throws a `HistoryError` that lists every malformed operation. */
 export function judgeBag(operations: readonly Operation[], lines?: readonly number[], initial?: unknown): Verdict {
   mustFit(operations, misfit, lines);
-  const messages = messagesOf(operations, atFirst(initial));
+  const messages = messagesOf(operations, initialMessages(initial));
   const base = {
     consistency: "delivered",
     model: "bag",
@@ -44,36 +44,44 @@ export function judgeBag(operations: readonly Operation[], lines?: readonly numb
     explored: operations.length,
     ...(initial !== undefined && { initial: [{ value: initial }] }),
   };
+
   const words = new Words(operations);
-  const stray = initial === UNKNOWN ? undefined : unexpected(messages);
-  if (stray !== undefined)
+  const unexpectedDelivery = initial === UNKNOWN ? undefined : firstUnexpected(messages);
+  if (unexpectedDelivery !== undefined) {
     return {
       ...base,
       verdict: "fail",
-      ...worded(say`unexpected: ${words.did(stray)}, which had not been enqueued`),
+      ...worded(say`unexpected: ${words.did(unexpectedDelivery)}, which had not been enqueued`),
       anomalies: ["unexpected"],
-      failure: failureAt([stray]),
+      failure: failureAt([unexpectedDelivery]),
     };
+  }
+
   const missing = messages.flatMap(undelivered);
   if (missing.length === 0) return { ...base, ...summary(messages) };
   const gaps = gapsOf(missing, operations);
-  if (gaps.length === 0)
+  if (gaps.length === 0) {
     return {
       ...base,
       verdict: "unknown",
       detail: `${count(missing.length, "acknowledged message")} had not been delivered when the history ended, and may still be queued or in flight: no later consumer found the queue empty`,
     };
-  const gap = gaps.find((one) => lostIn(one) > 0);
-  if (gap === undefined) return { ...base, verdict: "unknown", detail: ambiguity(gaps) };
-  const [lost, { last }] = [gap.puts[0]!, gap.drain];
-  const detail = say`lost: ${words.hadDone(lost)}, but ${shown(lost.input)} was never delivered${last === undefined ? "" : say`, although ${words.did(last)}`}`;
+  }
+
+  const gap = gaps.find((candidate) => lostIn(candidate) > 0);
+  if (gap === undefined) return { ...base, verdict: "unknown", detail: ambiguityText(gaps) };
+
+  const lost = gap.puts[0]!;
+  const { last } = gap.drain;
+  const evidence = last === undefined ? "" : say`, although ${words.did(last)}`;
+  const detail = say`lost: ${words.hadDone(lost)}, but ${shown(lost.input)} was never delivered${evidence}`;
   return {
     ...base,
     verdict: "fail",
-    ...worded(say`${detail}${unexplained(gap)}`),
+    ...worded(say`${detail}${unexplainedText(gap)}`),
     anomalies: ["lost"],
     failure: failureAt(last === undefined ? [lost] : [lost, last]),
-    ...(last === undefined && { hint: TAKEN_AS_DRAINED }),
+    ...(last === undefined && { hint: ASSUMED_DRAINED_HINT }),
   };
 }
 
@@ -93,40 +101,43 @@ interface Gap {
 /** The gaps of the drained queues, in the order of their first messages in `missing`. */
 function gapsOf(missing: readonly Operation[], operations: readonly Operation[]): Gap[] {
   const byKey = groupBy(operations, ({ key }) => key);
-  const since = new Map(operations.toReversed().map(({ client, invoked }) => [client, invoked]));
+  const sessionStarts = new Map(operations.toReversed().map(({ client, invoked }) => [client, invoked]));
   const keys = new Set(missing.map(({ key }) => key));
-  const drains = new Map([...keys].map((key) => [key, drainOf(byKey.get(key)!, since)]));
+  const drains = new Map([...keys].map((key) => [key, drainOf(byKey.get(key)!, sessionStarts)]));
+
   const gaps = new Map<string, Gap & { readonly puts: Operation[] }>();
-  for (const put of missing) {
-    const gap = gaps.get(put.key) ?? { puts: [], drain: drains.get(put.key)! };
-    if (!isDrained(put, gap.drain)) continue;
-    gap.puts.push(put);
-    gaps.set(put.key, gap);
+  for (const enqueue of missing) {
+    const gap = gaps.get(enqueue.key) ?? { puts: [], drain: drains.get(enqueue.key)! };
+    if (!isDrained(enqueue, gap.drain)) continue;
+    gap.puts.push(enqueue);
+    gaps.set(enqueue.key, gap);
   }
   return [...gaps.values()];
 }
 
+/** How many of the missing messages cannot be explained by dequeues with an unknown outcome. */
 const lostIn = ({ puts, drain }: Gap): number => Math.max(0, puts.length - drain.unknown);
 
-function ambiguity(gaps: readonly Gap[]): string {
+function ambiguityText(gaps: readonly Gap[]): string {
   const puts = gaps.flatMap((gap) => gap.puts);
   const unknown = gaps.reduce((sum, { drain }) => sum + drain.unknown, 0);
-  const [messages, them] =
-    puts.length === 1
-      ? [`the acknowledged message ${shown(puts[0]!.input)} was`, "it"]
-      : [`${count(puts.length, "acknowledged message")} were`, "them"];
+  const isSingle = puts.length === 1;
+  const messages = isSingle
+    ? `the acknowledged message ${shown(puts[0]!.input)} was`
+    : `${count(puts.length, "acknowledged message")} were`;
+  const them = isSingle ? "it" : "them";
   return `${messages} never delivered, but ${count(unknown, "dequeue")} with an unknown outcome may have removed ${them}. To decide that, let \`dequeue\` return a message even if its acknowledgement fails, and \`fail()\` if it removed none`;
 }
 
-function unexplained({ puts, drain: { unknown } }: Gap): string {
+function unexplainedText({ puts, drain: { unknown } }: Gap): string {
   if (unknown === 0) return "";
   return `; ${count(puts.length, "message")} are missing, and ${count(unknown, "dequeue")} with an unknown outcome cannot have removed them all`;
 }
 
-const TAKEN_AS_DRAINED =
+const ASSUMED_DRAINED_HINT =
   "This assumes that the queue was drained. To be sure, dequeue until the queue is empty and record the empty result.";
 
-function atFirst(initial: unknown): readonly unknown[] {
+function initialMessages(initial: unknown): readonly unknown[] {
   if (initial === undefined || initial === null || initial === UNKNOWN) return [];
   if (Array.isArray(initial)) return initial as readonly unknown[];
   throw new CheckError(
@@ -134,23 +145,24 @@ function atFirst(initial: unknown): readonly unknown[] {
   );
 }
 
-function messagesOf(operations: readonly Operation[], atFirst: readonly unknown[]): Message[] {
+function messagesOf(operations: readonly Operation[], initialValues: readonly unknown[]): Message[] {
   const messages = new Map<string, Message>();
-  const of = (key: string, value: unknown): Message => {
+  const messageFor = (key: string, value: unknown): Message => {
     const text = valueText(value);
     const name = `${text} ${key}`;
     const message = messages.get(name) ?? {
       puts: [],
       deliveries: [],
-      atFirst: atFirst.filter((one) => valueText(one) === text).length,
+      initialCopies: initialValues.filter((item) => valueText(item) === text).length,
     };
     messages.set(name, message);
     return message;
   };
+
   for (const operation of operations) {
-    if (operation.f === "enqueue") of(operation.key, operation.input).puts.push(operation);
-    else if (isDelivery(operation)) of(operation.key, operation.output).deliveries.push(operation);
-    else if (isLateDelivery(operation)) of(operation.key, operation.notes?.consumed).deliveries.push(operation);
+    if (operation.f === "enqueue") messageFor(operation.key, operation.input).puts.push(operation);
+    else if (isDelivery(operation)) messageFor(operation.key, operation.output).deliveries.push(operation);
+    else if (isLateDelivery(operation)) messageFor(operation.key, operation.notes?.consumed).deliveries.push(operation);
   }
   return [...messages.values()];
 }
@@ -158,12 +170,13 @@ function messagesOf(operations: readonly Operation[], atFirst: readonly unknown[
 const isDelivery = ({ f, outcome, output }: Operation): boolean =>
   f === "dequeue" && outcome === "ok" && (output ?? null) !== null;
 
+/** A dequeue can time out and still consume a message, which the history then notes. */
 const isLateDelivery = ({ f, notes }: Operation): boolean => f === "dequeue" && (notes?.consumed ?? null) !== null;
 
 /** The first delivery that completed before its message was enqueued. */
-function unexpected(messages: readonly Message[]): Operation | undefined {
+function firstUnexpected(messages: readonly Message[]): Operation | undefined {
   const strays = messages
-    .filter(({ atFirst }) => atFirst === 0)
+    .filter(({ initialCopies }) => initialCopies === 0)
     .flatMap(({ puts, deliveries }) => {
       const first = puts.reduce((least, { invoked }) => Math.min(least, invoked), Infinity);
       return deliveries.filter(({ returned }) => returned < first);
@@ -182,60 +195,70 @@ interface Drain {
   /** The last dequeue that showed the queue to be empty. */
   readonly last?: Operation | undefined;
   /** Whether the queue is assumed to be drained, although no empty result was recorded. */
-  readonly isTakenForGranted: boolean;
+  readonly isAssumed: boolean;
   /** When the last dequeue ended. A message enqueued after that cannot have been drained. */
   readonly ended: number;
   /** How many dequeues may have removed a message without returning it. */
   readonly unknown: number;
 }
 
-/** `operations` are those of one queue. `since` has the start of each client's session. */
-function drainOf(operations: readonly Operation[], since: ReadonlyMap<string, number>): Drain {
-  const takes = operations.filter((one) => one.f === "dequeue");
-  const findsNothing = (take: Operation): boolean => take.outcome === "ok" && !isDelivery(take);
-  const open = takes.findLast(({ outcome }) => outcome === "info");
+/** `operations` are those of one queue. `sessionStarts` has the start of each client's session. */
+function drainOf(operations: readonly Operation[], sessionStarts: ReadonlyMap<string, number>): Drain {
+  const dequeues = operations.filter((operation) => operation.f === "dequeue");
+  const findsNothing = (dequeue: Operation): boolean => dequeue.outcome === "ok" && !isDelivery(dequeue);
+  const lastUnanswered = dequeues.findLast(({ outcome }) => outcome === "info");
+
   // An empty result that carries a version says that messages may remain, in flight or blocked.
-  const showsEmpty = (take: Operation): boolean => findsNothing(take) && take.version === undefined;
+  const showsEmpty = (dequeue: Operation): boolean => findsNothing(dequeue) && dequeue.version === undefined;
   // A consumer without a reply may hold a message until its redelivery. A new session shows that this time has passed.
-  const last = takes.findLast(
-    (take) => showsEmpty(take) && (open === undefined || (since.get(take.client) as number) > open.invoked),
-  );
-  const final = takes.at(-1);
+  const isConclusive = ({ client }: Operation): boolean =>
+    lastUnanswered === undefined || (sessionStarts.get(client) as number) > lastUnanswered.invoked;
+  const last = dequeues.findLast((dequeue) => showsEmpty(dequeue) && isConclusive(dequeue));
+
+  const final = dequeues.at(-1);
   // Our own runs record empty results, and end on time whether or not the queue is drained.
-  const isOurs = final !== undefined && final.invokeEvent >= 0;
+  const isSimulated = final !== undefined && final.invokeEvent >= 0;
+  const omitsEmptyResults = !isSimulated && !dequeues.some(findsNothing);
+  const isAssumed = final !== undefined && (isOfDrain(final) || (omitsEmptyResults && final !== lastUnanswered));
+
   // With a separate `ack`, a dequeue removes nothing.
-  const hasAcks = operations.some((one) => one.f === "ack");
+  const hasAcks = operations.some((operation) => operation.f === "ack");
   return {
     last,
-    unknown: hasAcks ? 0 : takes.filter(({ notes }) => notes?.consumed === null).length,
-    ended: takes.reduce(
+    unknown: hasAcks ? 0 : dequeues.filter(({ notes }) => notes?.consumed === null).length,
+    ended: dequeues.reduce(
       (latest, { outcome, returned }) => (outcome === "ok" ? Math.max(latest, returned) : latest),
       -1,
     ),
-    isTakenForGranted:
-      final !== undefined && (isOfDrain(final) || (!isOurs && !takes.some(findsNothing) && final !== open)),
+    isAssumed,
   };
 }
 
-function isDrained(put: Operation, { last, isTakenForGranted, ended }: Drain): boolean {
-  return last === undefined ? isTakenForGranted && put.returned < ended : last.invoked > put.returned;
+/** Whether the queue was drained after this enqueue completed. */
+function isDrained(enqueue: Operation, { last, isAssumed, ended }: Drain): boolean {
+  if (last !== undefined) return last.invoked > enqueue.returned;
+  return isAssumed && enqueue.returned < ended;
 }
 
 function summary(messages: readonly Message[]): Pick<Verdict, "verdict" | "detail"> {
-  const sum = (of: (message: Message) => number): number => messages.reduce((all, message) => all + of(message), 0);
+  const sum = (countIn: (message: Message) => number): number =>
+    messages.reduce((total, message) => total + countIn(message), 0);
   const acknowledged = sum(({ puts }) => puts.filter(({ outcome }) => outcome === "ok").length);
-  const again = sum(({ puts, deliveries, atFirst }) =>
-    Math.max(0, deliveries.length - Math.max(1, puts.length + atFirst)),
+  const duplicates = sum(({ puts, deliveries, initialCopies }) =>
+    Math.max(0, deliveries.length - Math.max(1, puts.length + initialCopies)),
   );
-  if (acknowledged === 0)
+
+  if (acknowledged === 0) {
     return { verdict: "unknown", detail: "no enqueue was acknowledged, so there is nothing to check" };
-  const repeated = again === 0 ? "no duplicates" : count(again, "duplicate delivery", "duplicate deliveries");
+  }
+  const repeated = duplicates === 0 ? "no duplicates" : count(duplicates, "duplicate delivery", "duplicate deliveries");
   return { verdict: "pass", detail: `${count(acknowledged, "message")} acknowledged and delivered; ${repeated}` };
 }
 
 function misfit({ f, input, outcome }: Operation): string | undefined {
-  if (!BAG_FUNCTIONS.includes(f))
+  if (!BAG_FUNCTIONS.includes(f)) {
     return `the bag model does not support ${f}; its operations are ${BAG_FUNCTIONS.join(", ")}`;
+  }
   if (outcome === "mismatch") return `only cas can fail with a mismatch, not ${f}`;
   return f === "enqueue" && (input ?? null) === null ? "enqueue needs a value" : undefined;
 }

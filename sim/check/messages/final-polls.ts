@@ -1,6 +1,9 @@
 /**
  * Final reads of a log. A message that was never polled may only be late, so it counts as lost only if a consumer read
  * its partition to the end after the sends were over.
+ *
+ * There are two kinds of poll. A plain poll names one log in its key, and some protocols answer it with the whole log.
+ * A Jepsen consumer's poll has the key "", and returns the next batch from the partitions that the consumer owns.
  */
 import { groupBy } from "../../data/group-by.ts";
 import type { Operation } from "../history.ts";
@@ -21,49 +24,62 @@ export class FinalPolls {
   readonly #polls: ReadonlyMap<string, readonly Poll[]>;
   readonly #isPlain: (operation: Operation) => boolean;
 
-  /** `isPlain` tells a protocol's poll of one log from a Jepsen consumer's poll of its assigned partitions. */
+  /** `isPlain` distinguishes the two kinds of poll. */
   constructor(operations: readonly Operation[], isPlain: (operation: Operation) => boolean) {
-    const lastSend = operations.findLast((one) => one.outcome === "ok" && sentBy(one).length > 0)?.invoked ?? -1;
+    const lastSend =
+      operations.findLast((operation) => operation.outcome === "ok" && sentBy(operation).length > 0)?.invoked ?? -1;
     const sessionStarts = new Map(operations.toReversed().map(({ client, invoked }) => [client, invoked]));
     // A session that is still running the workload may have asked a replica that lags.
-    const isLate = (poll: Operation): boolean =>
-      (isPlain(poll) ? (sessionStarts.get(poll.client) ?? -1) : poll.invoked) > lastSend;
+    const isLate = (poll: Operation): boolean => {
+      const startedAt = isPlain(poll) ? (sessionStarts.get(poll.client) ?? -1) : poll.invoked;
+      return startedAt > lastSend;
+    };
+
     const polls = pollsOf(operations).filter(({ operation }) => operation.notes?.isFinal === true || isLate(operation));
     this.#polls = groupBy(polls, ({ operation }) => operation.key);
     this.#isPlain = isPlain;
   }
 
+  /** The committed messages of a partition that its final reads should have returned, but did not. */
   missingFrom(partition: Partition): Missing[] {
     const batches = batchesOf(partition);
     const isWholeLog = partition.polled.every(({ operation }) => this.#isPlain(operation)) && returnsWholeLog(batches);
     const finalReads = this.#finalReads(partition, batches, isWholeLog);
     const finalRead = finalReads.at(-1);
     if (finalRead === undefined) return [];
+
     const polled = new Set(partition.polled.map(({ value }) => valueText(value)));
-    const vanished =
-      isWholeLog && this.#isPlain(finalRead) ? vanishedFrom(partition, new Set(finalReads)) : () => false;
+    const canDetectVanished = isWholeLog && this.#isPlain(finalRead);
+    const hasVanished = canDetectVanished ? vanishedFrom(partition, new Set(finalReads)) : () => false;
     return committedIn(partition).flatMap((message) => {
       const wasPolled = polled.has(valueText(message.value));
       const wasDue = message.operation.outcome === "info" || message.operation.returned < finalRead.invoked;
-      return wasDue && (!wasPolled || vanished(message)) ? [{ message, finalRead, wasPolled }] : [];
+      const isMissing = wasDue && (!wasPolled || hasVanished(message));
+      return isMissing ? [{ message, finalRead, wasPolled }] : [];
     });
   }
 
   /**
-   * A poll may return a limited batch, so it has reached the end only if it is empty and no later poll finds anything new.
-   * Where polls return the whole log, it has if polling again returned, or would have returned, nothing new.
+   * The polls that reached the end of a partition, in order of invocation.
+   *
+   * A poll may return a limited batch, so it has reached the end only if it is empty and no later poll finds anything
+   * new. If polls return the whole log, it is enough that polling again returned, or would have returned, nothing new.
    */
   #finalReads({ key, polled }: Partition, batches: Batches, isWholeLog: boolean): Operation[] {
     const firstSightings = new Map(polled.toReversed().map(({ offset, operation }) => [offset, operation.returned]));
-    const lastNews = [...firstSightings.values()].reduce((latest, returned) => Math.max(latest, returned), -1);
+    const lastDiscovery = [...firstSightings.values()].reduce((latest, returned) => Math.max(latest, returned), -1);
     const hasOneStart = new Set([...batches.values()].map(({ first }) => first)).size === 1;
+
     const isAtEnd = (poll: Operation): boolean => {
       const batch = batches.get(poll);
-      if (isWholeLog && this.#isPlain(poll)) return batch === undefined || hasOneStart || batch.last === batch.reached;
-      return poll.returned >= lastNews && (batch === undefined || poll.notes?.isFinal === true);
+      const isEmpty = batch === undefined;
+      if (isWholeLog && this.#isPlain(poll)) return isEmpty || hasOneStart || batch.last === batch.reached;
+      if (poll.returned < lastDiscovery) return false;
+      return isEmpty || poll.notes?.isFinal === true;
     };
+
     return [...new Set([key, ""])]
-      .flatMap((one) => this.#polls.get(one) ?? [])
+      .flatMap((pollKey) => this.#polls.get(pollKey) ?? [])
       .flatMap(({ operation, covers }) => (covers(key) && isAtEnd(operation) ? [operation] : []))
       .sort((a, b) => a.invoked - b.invoked);
   }
@@ -78,21 +94,28 @@ interface Poll {
 /** A subscriber may not own a partition, so it covers only those that its polls have named since it subscribed. */
 function pollsOf(operations: readonly Operation[]): Poll[] {
   const hasAssignments = operations.some(({ f }) => f === "assign" || f === "subscribe");
-  /** By process and partition: the number of the first poll that covers it. */
+  // By process and partition: the index of the first poll that covers it.
   const owned = new Map<number, Map<string, number>>();
   const polls: Poll[] = [];
   for (const operation of operations) {
     const { f, process, input, key, outcome } = operation;
-    if (f === "assign" || f === "subscribe")
-      owned.set(process, new Map(f === "assign" ? keysIn(input).map((one) => [one, 0]) : []));
-    const named = outcome === "ok" ? polledKeys(operation) : undefined;
-    if (named === undefined) continue;
-    const keys = owned.get(process) ?? new Map<string, number>();
-    const number = polls.length;
-    for (const one of named) if (!keys.has(one)) keys.set(one, number);
-    owned.set(process, keys);
-    const owns = (one: string): boolean => (keys.get(one) ?? Infinity) <= number;
-    polls.push({ operation, covers: (one) => (key === "" ? !hasAssignments || owns(one) : one === key) });
+    if (f === "assign" || f === "subscribe") {
+      owned.set(process, new Map(f === "assign" ? keysIn(input).map((partition) => [partition, 0]) : []));
+    }
+
+    const polledPartitions = outcome === "ok" ? polledKeys(operation) : undefined;
+    if (polledPartitions === undefined) continue;
+
+    const coveredSince = owned.get(process) ?? new Map<string, number>();
+    const pollIndex = polls.length;
+    for (const partition of polledPartitions) if (!coveredSince.has(partition)) coveredSince.set(partition, pollIndex);
+    owned.set(process, coveredSince);
+
+    const owns = (partition: string): boolean => (coveredSince.get(partition) ?? Infinity) <= pollIndex;
+    polls.push({
+      operation,
+      covers: (partition) => (key === "" ? !hasAssignments || owns(partition) : partition === key),
+    });
   }
   return polls;
 }
@@ -124,7 +147,7 @@ function batchesOf({ polled }: Partition): Batches {
   return batches;
 }
 
-/** Some client polled twice, and none ever continued after its previous batch, as a consumer with a position does. */
+/** Whether polls repeat the log: some client polled twice, and every batch overlaps its client's previous one. */
 function returnsWholeLog(batches: Batches): boolean {
   const overlaps = [...batches.values()].flatMap(({ first, reached }) =>
     reached === undefined ? [] : [first <= reached],

@@ -20,8 +20,9 @@ export function misfitOf(operation: Operation): string | undefined {
 export function inSteps(operation: Operation): Operation {
   const { f, key, input, output, outcome } = operation;
   if (key === "" || Array.isArray(input)) return operation;
-  if (f === "poll" && (input ?? null) === null)
+  if (f === "poll" && (input ?? null) === null) {
     return { ...operation, input: [["poll"]], output: outcome === "ok" ? [["poll", { [key]: output ?? [] }]] : null };
+  }
   if (f !== "send" || (input ?? null) === null) return operation;
   // An output that only echoes the message is not an offset.
   const offset = isWhole(output) && output !== input ? output : null;

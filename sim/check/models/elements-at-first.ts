@@ -18,12 +18,12 @@ interface ElementEvidence {
  */
 export function elementsAtFirst(part: readonly Operation[], isTimed: boolean): Beginnings {
   const elements = evidenceOf(part);
-  const mustBe = ({ adds, present }: ElementEvidence): boolean =>
-    present.some((one) => !adds.some((add) => mayPrecede(add, one, isTimed)));
-  const mayBe = (evidence: ElementEvidence): boolean => mustBe(evidence) || evidence.absent.length === 0;
-  const least = elements.filter(mustBe);
-  const most = elements.filter(mayBe);
-  const lists = [least, ...(most.length > least.length ? [most] : [])];
+  const mustBeInitial = ({ adds, present }: ElementEvidence): boolean =>
+    present.some((sighting) => !adds.some((add) => mayPrecede(add, sighting, isTimed)));
+  const mayBeInitial = (evidence: ElementEvidence): boolean => mustBeInitial(evidence) || evidence.absent.length === 0;
+  const smallest = elements.filter(mustBeInitial);
+  const largest = elements.filter(mayBeInitial);
+  const lists = [smallest, ...(largest.length > smallest.length ? [largest] : [])];
   return {
     values: lists.map((list) => list.map(({ value }) => value)),
     isAll: elements.every(({ isRemoved }) => !isRemoved),
@@ -32,24 +32,31 @@ export function elementsAtFirst(part: readonly Operation[], isTimed: boolean): B
 
 function evidenceOf(part: readonly Operation[]): ElementEvidence[] {
   const elements = new Map<string, ElementEvidence>();
-  const of = (value: unknown): ElementEvidence => {
+  const evidenceFor = (value: unknown): ElementEvidence => {
     const text = valueText(value);
     const evidence = elements.get(text) ?? { value, adds: [], present: [], absent: [], isRemoved: false };
     elements.set(text, evidence);
     return evidence;
   };
+
   for (const operation of part) {
     const { f, input, output, outcome } = operation;
     if (f === "read") continue;
-    const evidence = of(input);
+    const evidence = evidenceFor(input);
     if (f === "add") evidence.adds.push(operation);
     if (f === "remove") evidence.isRemoved = true;
     // An add that changed nothing shows that the element was already present.
-    if (outcome === "ok" && typeof output === "boolean")
-      ((f === "add") !== output ? evidence.present : evidence.absent).push(operation);
+    if (outcome === "ok" && typeof output === "boolean") {
+      const wasPresent = f === "add" ? !output : output;
+      if (wasPresent) evidence.present.push(operation);
+      else evidence.absent.push(operation);
+    }
   }
+
   const reads = part.filter(({ f, outcome }) => f === "read" && outcome === "ok");
-  for (const read of reads) for (const value of (read.output ?? []) as readonly unknown[]) of(value).present.push(read);
+  for (const read of reads) {
+    for (const value of (read.output ?? []) as readonly unknown[]) evidenceFor(value).present.push(read);
+  }
   for (const read of reads) {
     const seen = new Set(((read.output ?? []) as readonly unknown[]).map(valueText));
     for (const [text, evidence] of elements) if (!seen.has(text)) evidence.absent.push(read);

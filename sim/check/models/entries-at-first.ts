@@ -1,6 +1,7 @@
 /**
  * Supports a log whose initial state is a number of unknown entries. Only those that were read matter, so the offsets
- * are renumbered without the others.
+ * are renumbered without the others. With 1,000 initial entries of which only offset 7 was read, offset 7 becomes 0,
+ * and the first append, at offset 1,000, gets offset 1.
  */
 import type { Operation } from "../history.ts";
 import { isWhole, negative, plus, type Whole } from "../whole.ts";
@@ -8,27 +9,36 @@ import { type Beginnings, type Count, valueText } from "./model.ts";
 import { byInput, mayPrecede, startsOf } from "./starts.ts";
 
 export interface Renumbered {
+  /** The initial entries that are kept. */
   readonly entries: readonly unknown[];
+  /** Rewrites an operation's offsets and results to match. */
   operation(operation: Operation): Operation;
 }
 
-export function withSoMany(first: Whole, part: readonly Operation[]): Renumbered {
+/** Renumbers the operations on a log that starts with `initialLength` entries. */
+export function withSoMany(initialLength: Whole, part: readonly Operation[]): Renumbered {
   const reads = part.filter(({ f, outcome }) => f === "read" && outcome === "ok");
-  const lists = reads.filter(({ input }) => input === null).map(({ output }) => output as readonly unknown[]);
+  const fullReads = reads.filter(({ input }) => input === null).map(({ output }) => output as readonly unknown[]);
+
   const seen = new Map<Whole, unknown>();
-  const see = (offset: Whole, value: unknown): void => {
-    if (offset < first && (seen.get(offset) ?? null) === null) seen.set(offset, value);
+  const recordEntry = (offset: Whole, value: unknown): void => {
+    if (offset < initialLength && (seen.get(offset) ?? null) === null) seen.set(offset, value);
   };
-  for (const { input, output } of reads) if (input !== null) see(input as Whole, output);
+  for (const { input, output } of reads) if (input !== null) recordEntry(input as Whole, output);
   // A read of the whole log also shows that the offset after its end was empty.
-  for (const list of lists) for (let offset = 0; offset <= list.length; offset++) see(offset, list[offset] ?? null);
+  for (const list of fullReads) {
+    for (let offset = 0; offset <= list.length; offset++) recordEntry(offset, list[offset] ?? null);
+  }
+
   const kept = [...seen.keys()].sort((a, b) => (a < b ? -1 : 1));
-  const places = new Map(kept.map((offset, place) => [offset, place]));
-  const numbered = (offset: Whole): Whole => places.get(offset) ?? plus(plus(offset, negative(first)), kept.length);
+  const newOffsets = new Map(kept.map((offset, newOffset) => [offset, newOffset]));
+  const shifted = (offset: Whole): Whole => plus(plus(offset, negative(initialLength)), kept.length);
+  const numbered = (offset: Whole): Whole => newOffsets.get(offset) ?? shifted(offset);
   const shortened = (list: readonly unknown[]): readonly unknown[] => [
     ...kept.filter((offset) => offset < list.length).map((offset) => list[Number(offset)]),
-    ...list.slice(Number(first)),
+    ...list.slice(Number(initialLength)),
   ];
+
   return {
     // An entry that was never seen gets a placeholder that equals no value.
     entries: kept.map((offset) => seen.get(offset) ?? { unseen: offset }),
@@ -37,9 +47,8 @@ export function withSoMany(first: Whole, part: readonly Operation[]): Renumbered
       if (f === "read" && input !== null) return { ...operation, input: numbered(input as Whole) };
       if (outcome !== "ok") return operation;
       if (f === "read") return { ...operation, output: shortened(output as readonly unknown[]) };
-      return f === "length" || tellsOffset(operation)
-        ? { ...operation, output: plus(plus(output as Whole, negative(first)), kept.length) }
-        : operation;
+      const returnsPosition = f === "length" || tellsOffset(operation);
+      return returnsPosition ? { ...operation, output: shifted(output as Whole) } : operation;
     },
   };
 }
@@ -55,37 +64,39 @@ export function tellsOffset({ f, input, output }: Pick<Operation, "f" | "input" 
  */
 export function entriesAtFirst(part: readonly Operation[], isTimed: boolean): Beginnings {
   const appends = byInput(part, "append");
-  const places = new Map<string, Whole>();
-  let least: Whole = 0;
+  const appendOffsets = new Map<string, Whole>();
+  let minLength: Whole = 0;
   let isAll = true;
   for (const operation of part) {
     const { f, input, output, outcome } = operation;
-    if (f !== "read" || outcome !== "ok" || input === null || (output ?? null) === null) continue;
-    const times = (appends.get(valueText(output)) ?? []).filter((append) =>
-      mayPrecede(append, operation, isTimed),
-    ).length;
-    if (times === 1) places.set(valueText(output), input as Whole);
-    if (times > 1) isAll = false;
-    if (times === 0 && (input as Whole) >= least) least = plus(input as Whole, 1);
+    const isReadAtOffset = f === "read" && outcome === "ok" && input !== null;
+    if (!isReadAtOffset || (output ?? null) === null) continue;
+
+    const offset = input as Whole;
+    const appendsOfValue = appends.get(valueText(output)) ?? [];
+    const sourceCount = appendsOfValue.filter((append) => mayPrecede(append, operation, isTimed)).length;
+    if (sourceCount === 1) appendOffsets.set(valueText(output), offset);
+    if (sourceCount > 1) isAll = false;
+    // No append can have produced the entry, so it is an initial one.
+    if (sourceCount === 0 && offset >= minLength) minLength = plus(offset, 1);
   }
-  const countOf = (operation: Operation): Count => countIn(operation, places);
-  if (part.every((operation) => countOf(operation).found === undefined)) return { values: [least], isAll };
+
+  const countOf = (operation: Operation): Count => countIn(operation, appendOffsets);
+  if (part.every((operation) => countOf(operation).found === undefined)) return { values: [minLength], isAll };
+
   const starts = startsOf(part, countOf, isTimed);
-  const values = starts.values.filter((start) => (start as Whole) >= least);
-  return { values: values.length > 0 ? values : [least], isAll: starts.isAll };
+  const values = starts.values.filter((start) => (start as Whole) >= minLength);
+  return { values: values.length > 0 ? values : [minLength], isAll: starts.isAll };
 }
 
-function countIn(operation: Operation, places: ReadonlyMap<string, Whole>): Count {
+/** Views an operation as one on a counter: how it changes the log's length, and the length that it observed. */
+function countIn(operation: Operation, appendOffsets: ReadonlyMap<string, Whole>): Count {
   const { f, input, output, outcome } = operation;
-  const change = f === "append" ? 1 : 0;
-  if (f === "append")
-    return {
-      change,
-      found: outcome === "ok" && tellsOffset(operation) ? (output as Whole) : places.get(valueText(input)),
-    };
-  if (outcome !== "ok") return { change, found: undefined };
-  return {
-    change,
-    found: f === "length" ? (output as Whole) : input === null ? (output as readonly unknown[]).length : undefined,
-  };
+  if (f === "append") {
+    const hasOffset = outcome === "ok" && tellsOffset(operation);
+    return { change: 1, found: hasOffset ? (output as Whole) : appendOffsets.get(valueText(input)) };
+  }
+  if (outcome !== "ok") return { change: 0, found: undefined };
+  if (f === "length") return { change: 0, found: output as Whole };
+  return { change: 0, found: input === null ? (output as readonly unknown[]).length : undefined };
 }

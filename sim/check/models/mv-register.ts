@@ -20,12 +20,12 @@ export const mvRegister = plainModel<Values>({
     write: (_, { input }) => [valueText(input)],
     replace(values, { input }) {
       const [seen, value] = input as readonly [unknown, unknown];
-      const gone = new Set((listFrom(seen) as readonly unknown[]).map(valueText));
-      return [...new Set([...values.filter((one) => !gone.has(one)), valueText(value)])].sort();
+      const removed = new Set((listFrom(seen) as readonly unknown[]).map(valueText));
+      return [...new Set([...values.filter((text) => !removed.has(text)), valueText(value)])].sort();
     },
     delete(values, { input }) {
-      const gone = Array.isArray(input) ? input.map(valueText) : values;
-      return values.filter((one) => !gone.includes(one));
+      const removed = Array.isArray(input) ? input.map(valueText) : values;
+      return values.filter((text) => !removed.includes(text));
     },
   },
   looks: {
@@ -40,7 +40,8 @@ export const mvRegister = plainModel<Values>({
 });
 
 function misfit({ f, input, output, known }: Call): string | undefined {
-  if (f === "replace" && !(Array.isArray(input) && input.length === 2 && listFrom(input[0]) !== undefined))
+  if (f === "replace" && !(Array.isArray(input) && input.length === 2 && listFrom(input[0]) !== undefined)) {
     return "replace needs the value [seen, new], where seen is a list";
+  }
   return f === "read" && known && !Array.isArray(output) ? "read must return a list of all values" : undefined;
 }

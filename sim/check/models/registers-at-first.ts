@@ -3,7 +3,7 @@ import type { Operation } from "../history.ts";
 import { type Beginnings, UNSEEN, valueText } from "./model.ts";
 
 /** The maximum number of candidates. Each needs a separate check. */
-const MOST_TRIED = 16;
+const MAX_CANDIDATES = 16;
 
 /**
  * A value that was read but never written must be the initial one. Otherwise the initial value may equal a written one,
@@ -13,38 +13,39 @@ export function registersAtFirst(part: readonly Operation[], isTimed: boolean): 
   const written = new Set(
     part.flatMap(({ f, input }) => (f === "read" ? [] : [valueText(f === "cas" ? pairOf(input)[1] : (input ?? null))])),
   );
-  const finding = part.flatMap((operation) => {
-    const value =
-      operation.f === "read"
-        ? (operation.output ?? null)
-        : operation.f === "cas"
-          ? pairOf(operation.input)[0]
-          : undefined;
-    const isTold = operation.outcome === "ok" || (operation.outcome === "info" && operation.f === "cas");
-    return isTold && value !== undefined ? [{ operation, value }] : [];
+  const observations = part.flatMap((operation): { operation: Operation; value: unknown }[] => {
+    const { f, outcome, input, output } = operation;
+    if (f === "read") return outcome === "ok" ? [{ operation, value: output ?? null }] : [];
+    if (f !== "cas") return [];
+    const [expected] = pairOf(input);
+    const mayHaveMatched = outcome === "ok" || outcome === "info";
+    return mayHaveMatched && expected !== undefined ? [{ operation, value: expected }] : [];
   });
-  const strange = finding
+
+  const unwritten = observations
     .filter(({ operation, value }) => operation.outcome === "ok" && !written.has(valueText(value)))
     .sort((a, b) => a.operation.returned - b.operation.returned)[0];
-  if (strange !== undefined) return { values: [strange.value], isAll: true };
+  if (unwritten !== undefined) return { values: [unwritten.value], isAll: true };
 
-  const overwritten = isTimed
+  const overwrittenAt = isTimed
     ? part.reduce(
         (first, { f, outcome, returned }) => (f !== "read" && outcome === "ok" ? Math.min(first, returned) : first),
         Infinity,
       )
     : Infinity;
-  const begun = new Set<number>();
-  const first = new Map<string, unknown>();
-  const values = new Map(finding.map(({ operation, value }) => [operation, value]));
+  const startedProcesses = new Set<number>();
+  const firstSeen = new Map<string, unknown>();
+  const values = new Map(observations.map(({ operation, value }) => [operation, value]));
   for (const operation of part) {
-    if (operation.invoked > overwritten) break;
-    if (!begun.has(operation.process) && values.has(operation))
-      first.set(valueText(values.get(operation)), values.get(operation));
-    begun.add(operation.process);
+    if (operation.invoked > overwrittenAt) break;
+    if (!startedProcesses.has(operation.process) && values.has(operation)) {
+      firstSeen.set(valueText(values.get(operation)), values.get(operation));
+    }
+    startedProcesses.add(operation.process);
   }
-  const tried = [UNSEEN, ...first.values()];
-  return { values: tried.slice(0, MOST_TRIED), isAll: tried.length <= MOST_TRIED };
+
+  const candidates = [UNSEEN, ...firstSeen.values()];
+  return { values: candidates.slice(0, MAX_CANDIDATES), isAll: candidates.length <= MAX_CANDIDATES };
 }
 
 function pairOf(input: unknown): readonly [unknown, unknown] {

@@ -4,13 +4,13 @@ import { negative, plus, type Whole } from "../whole.ts";
 import { type Beginnings, type Count, valueText } from "./model.ts";
 
 /** How many of the earliest results are examined. Few other operations can have preceded those. */
-const LOOKED_AT = 32;
+const MAX_RESULTS = 32;
 /** The maximum number of candidates. Each needs a separate check. */
-const MOST_STARTS = 64;
+const MAX_STARTS = 64;
 
 /** Whether one operation may precede another, given session order and, if `isTimed`, real-time order. */
-export function mayPrecede(one: Operation, other: Operation, isTimed: boolean): boolean {
-  return one.invoked < other.returned || !(isTimed || one.client === other.client);
+export function mayPrecede(operation: Operation, other: Operation, isTimed: boolean): boolean {
+  return operation.invoked < other.returned || !(isTimed || operation.client === other.client);
 }
 
 /** The operations of one name, grouped by input. */
@@ -35,17 +35,18 @@ export function startsOf(
   countOf: (operation: Operation) => Count,
   isTimed: boolean,
 ): Beginnings {
-  const telling = part
+  const results = part
     .filter((operation) => countOf(operation).found !== undefined)
     .sort((a, b) => (a.returned === b.returned ? 0 : a.returned - b.returned));
   let fewest: Beginnings | undefined;
-  for (const operation of telling.slice(0, LOOKED_AT)) {
+  for (const operation of results.slice(0, MAX_RESULTS)) {
     const starts = startsBy(operation, part, countOf, isTimed);
     if (fewest === undefined || (starts.isAll && starts.values.length < fewest.values.length)) fewest = starts;
   }
   return fewest ?? { values: [0], isAll: true };
 }
 
+/** The initial values that one operation's result allows. */
 function startsBy(
   operation: Operation,
   part: readonly Operation[],
@@ -55,12 +56,14 @@ function startsBy(
   let starts = new Set<Whole>([countOf(operation).found!]);
   for (const other of part) {
     const { change } = countOf(other);
-    const isOwn = other.client === operation.client;
-    if (other === operation || change === 0 || ((isTimed || isOwn) && other.invoked > operation.returned)) continue;
-    const without = [...starts].map((start) => plus(start, negative(change)));
-    const isCertain = other.returned < operation.invoked && (isTimed || isOwn);
-    starts = new Set(isCertain ? without : [...starts, ...without]);
-    if (starts.size > MOST_STARTS) return { values: [...starts].slice(0, MOST_STARTS), isAll: false };
+    const isOrdered = isTimed || other.client === operation.client;
+    const isLater = isOrdered && other.invoked > operation.returned;
+    if (other === operation || change === 0 || isLater) continue;
+
+    const subtracted = [...starts].map((start) => plus(start, negative(change)));
+    const isCertain = isOrdered && other.returned < operation.invoked;
+    starts = new Set(isCertain ? subtracted : [...starts, ...subtracted]);
+    if (starts.size > MAX_STARTS) return { values: [...starts].slice(0, MAX_STARTS), isAll: false };
   }
   return { values: [...starts], isAll: true };
 }

@@ -1,4 +1,8 @@
-/** Infers a container's unknown initial contents: the values that were removed or seen, but never inserted. */
+/**
+ * Infers a container's unknown initial contents: the values that were removed or seen, but never inserted. If a queue
+ * returns 7 before any enqueue of 7 can have happened, it started with a 7. `isAll` in the result says whether the
+ * candidates are exhaustive.
+ */
 import { before } from "../fast/begun.ts";
 import type { FastWay } from "../fast/way.ts";
 import type { Operation } from "../history.ts";
@@ -6,7 +10,7 @@ import { type Beginnings, valueText } from "./model.ts";
 import { byInput, mayPrecede } from "./starts.ts";
 
 /** With up to this many initial values, every order is tried. */
-const MOST_ORDERED = 4;
+const MAX_PERMUTED = 4;
 
 /** Describes a container: its insert operation, its fast checker, and whether the order of its elements matters. */
 export interface Container {
@@ -21,15 +25,16 @@ export function thereAtFirst(
   { put, fast, isOrdered }: Container,
   isTimed: boolean,
 ): Beginnings {
-  const strangers = strangersIn(part, put, isTimed);
-  const values = strangers.flatMap(({ value, taken, looks }) =>
-    Array<unknown>(
-      taken.length + (looks.some((look) => taken.every((one) => !mayPrecede(look, one, isTimed))) ? 1 : 0),
-    ).fill(value),
-  );
+  const initialValues = initialValuesIn(part, put, isTimed);
+  const values = initialValues.flatMap(({ value, removals, peeks }) => {
+    // A peek that follows every removal saw one more copy.
+    const hasExtraCopy = peeks.some((peek) => removals.every((removal) => !mayPrecede(peek, removal, isTimed)));
+    return Array<unknown>(removals.length + (hasExtraCopy ? 1 : 0)).fill(value);
+  });
   // A peek may have seen a different copy of the value than the one that was removed, so the count is uncertain.
-  const isCounted = strangers.every(({ taken, looks }) => taken.length === 0 || looks.length === 0);
-  if (values.length < 2 || !isOrdered) return { values: [values], isAll: isCounted };
+  const isCountExact = initialValues.every(({ removals, peeks }) => removals.length === 0 || peeks.length === 0);
+  if (values.length < 2 || !isOrdered) return { values: [values], isAll: isCountExact };
+
   // Concurrent removals do not reveal the initial order, so any order that explains the history will do.
   const puts = before(
     values.map((input) => ({ f: put, input })),
@@ -37,42 +42,45 @@ export function thereAtFirst(
     false,
   );
   const outcome = fast.judge([...puts, ...part]);
-  if (outcome.verdict === "pass")
-    return {
-      values: [outcome.order().flatMap((operation) => (puts.includes(operation) ? [operation.input] : []))],
-      isAll: true,
-    };
-  if (outcome.verdict === "fail" && isTimed) return { values: [values], isAll: isCounted };
-  return values.length > MOST_ORDERED
+  if (outcome.verdict === "pass") {
+    const initialPuts = outcome.order().filter((operation) => puts.includes(operation));
+    return { values: [initialPuts.map(({ input }) => input)], isAll: true };
+  }
+  if (outcome.verdict === "fail" && isTimed) return { values: [values], isAll: isCountExact };
+  return values.length > MAX_PERMUTED
     ? { values: [values], isAll: false }
-    : { values: ordersOf(values), isAll: isCounted };
+    : { values: permutationsOf(values), isAll: isCountExact };
 }
 
 /**
  * A value that was observed before any insert of it, with the operations that removed it and that only peeked at it.
  */
-interface Stranger {
+interface InitialValue {
   readonly value: unknown;
-  readonly taken: Operation[];
-  readonly looks: Operation[];
+  readonly removals: Operation[];
+  readonly peeks: Operation[];
 }
 
-function strangersIn(part: readonly Operation[], put: string, isTimed: boolean): readonly Stranger[] {
+function initialValuesIn(part: readonly Operation[], put: string, isTimed: boolean): readonly InitialValue[] {
   const puts = byInput(part, put);
-  const found = new Map<string, Stranger>();
-  for (const operation of [...part].sort((a, b) => (a.returned === b.returned ? 0 : a.returned - b.returned))) {
+  const found = new Map<string, InitialValue>();
+  const byCompletion = part.toSorted((a, b) => (a.returned === b.returned ? 0 : a.returned - b.returned));
+  for (const operation of byCompletion) {
     const { f, output, outcome } = operation;
     if (f === put || outcome !== "ok" || (output ?? null) === null) continue;
     const text = valueText(output);
-    if (puts.get(text)?.some((one) => mayPrecede(one, operation, isTimed)) === true) continue;
-    const stranger = found.get(text) ?? { value: output, taken: [], looks: [] };
-    found.set(text, stranger);
-    (f === "peek" ? stranger.looks : stranger.taken).push(operation);
+    const mayHaveBeenInserted = puts.get(text)?.some((insert) => mayPrecede(insert, operation, isTimed)) === true;
+    if (mayHaveBeenInserted) continue;
+
+    const initial = found.get(text) ?? { value: output, removals: [], peeks: [] };
+    found.set(text, initial);
+    if (f === "peek") initial.peeks.push(operation);
+    else initial.removals.push(operation);
   }
   return [...found.values()];
 }
 
-function ordersOf(values: readonly unknown[]): unknown[][] {
+function permutationsOf(values: readonly unknown[]): unknown[][] {
   if (values.length === 0) return [[]];
-  return values.flatMap((value, at) => ordersOf(values.toSpliced(at, 1)).map((rest) => [value, ...rest]));
+  return values.flatMap((value, at) => permutationsOf(values.toSpliced(at, 1)).map((rest) => [value, ...rest]));
 }

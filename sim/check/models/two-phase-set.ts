@@ -20,7 +20,7 @@ const sequential = plainModel<Elements>({
       const isKnown = elements.includes(element) || elements.includes(REMOVED + element);
       return isKnown ? elements : [...elements, element].sort();
     },
-    remove: (elements, { input }) => elements.map((one) => (one === valueText(input) ? REMOVED + one : one)).sort(),
+    remove: (elements, { input }) => elements.map((text) => (text === valueText(input) ? REMOVED + text : text)).sort(),
   },
   looks: {
     read: (elements, { output }) =>

@@ -4,6 +4,7 @@ import { type Model, valueText } from "../models/model.ts";
 import { shown } from "../words.ts";
 import { say } from "../sentence.ts";
 
+/** The values that a change names as replaced, and the value that it writes. */
 const pairOf = ({ f, input }: Operation): readonly [seen: readonly unknown[], value: unknown] => {
   if (f === "delete") return [Array.isArray(input) ? input : [], undefined];
   const [seen, value] = f === "replace" ? (input as readonly [readonly unknown[] | null, unknown]) : [[], input];
@@ -14,33 +15,40 @@ export const refuteManyValues: NonNullable<Model["refute"]> = (until, culprit, w
   if (culprit.f !== "read") return undefined;
   const changes = until.filter(({ f }) => f !== "read");
   const found = new Set((culprit.output as readonly unknown[]).map(valueText));
-  const [done, isWritten] = [
-    changes.filter((one) => one.outcome === "ok" && one.returned < culprit.invoked),
-    changes.some(({ f, input }) => f === "write" || (f === "delete" && !Array.isArray(input))),
-  ];
-  const takers = (value: unknown): readonly Operation[] =>
-    changes.filter((one) => pairOf(one)[0].some((seen) => valueText(seen) === valueText(value)));
+  const done = changes.filter(({ outcome, returned }) => outcome === "ok" && returned < culprit.invoked);
+  const mayBeCleared = changes.some(({ f, input }) => f === "write" || (f === "delete" && !Array.isArray(input)));
+  const replacersOf = (value: unknown): readonly Operation[] =>
+    changes.filter((operation) => pairOf(operation)[0].some((seen) => valueText(seen) === valueText(value)));
+
+  // A value that the read lacks, although nothing replaced it.
   for (const change of done.filter(({ f }) => f !== "delete")) {
     const [, value] = pairOf(change);
-    if (found.has(valueText(value)) || isWritten || takers(value).length > 0) continue;
+    if (found.has(valueText(value)) || mayBeCleared || replacersOf(value).length > 0) continue;
     return {
       detail: say`${words.did(culprit)}, although ${words.hadDone(change)}, and ${shown(value)} had not been replaced`,
       operations: [change, culprit],
     };
   }
-  for (const taker of done) {
-    const back = pairOf(taker)[0].find(
+
+  // A value that the read returned, although it had been replaced.
+  for (const replacer of done) {
+    const resurrected = pairOf(replacer)[0].find(
       (seen) =>
         found.has(valueText(seen)) &&
         changes
-          .filter((one) => valueText(pairOf(one)[1]) === valueText(seen))
-          .every((one) => one.returned < taker.invoked),
+          .filter((operation) => valueText(pairOf(operation)[1]) === valueText(seen))
+          .every((operation) => operation.returned < replacer.invoked),
     );
-    if (back !== undefined)
+    if (resurrected !== undefined) {
       return {
-        detail: say`${words.did(culprit)}, although ${words.hadDone(taker)}`,
-        operations: [...changes.filter((one) => valueText(pairOf(one)[1]) === valueText(back)), taker, culprit],
+        detail: say`${words.did(culprit)}, although ${words.hadDone(replacer)}`,
+        operations: [
+          ...changes.filter((operation) => valueText(pairOf(operation)[1]) === valueText(resurrected)),
+          replacer,
+          culprit,
+        ],
       };
+    }
   }
   return undefined;
 };

@@ -34,18 +34,27 @@ export class CounterReads implements ReadChecker {
 
   check(read: Operation): WrongRead | undefined {
     const sum = BigInt(this.#model.countOf!(read).found ?? 0);
-    const sessions = [...this.#sessions.values()].map((all) => all.filter((one) => this.#canSee(read, one)));
+    const sessions = [...this.#sessions.values()].map((updates) =>
+      updates.filter((update) => this.#canSee(read, update)),
+    );
     const most = { up: 0n, down: 0n };
-    for (const update of sessions.flat()) for (const way of DIRECTIONS) most[way] += this.#mostOf(update, way);
+    for (const update of sessions.flat()) {
+      for (const direction of DIRECTIONS) most[direction] += this.#mostOf(update, direction);
+    }
+
+    // Repeat while the read inherits new obligations, which can raise its lower bounds.
     for (;;) {
       const obligations = this.#obligations.on(read);
       const up = this.#least(obligations, "up");
       const down = this.#least(obligations, "down");
       const limit = (total: bigint): bigint => total + BigInt((read.output ?? 0) as number) - sum;
-      if (sum < up.total - most.down)
+      if (sum < up.total - most.down) {
         return { problem: `less than ${limit(up.total - most.down)}, the least possible`, obligation: up.obligation };
-      if (sum > most.up - down.total)
+      }
+      if (sum > most.up - down.total) {
         return { problem: `more than ${limit(most.up - down.total)}, the most possible`, obligation: down.obligation };
+      }
+
       const seen = larger(up.total, sum + down.total);
       this.#totals.set(read, { up: seen, down: seen - sum });
       const missed = { up: most.up - seen, down: most.down - (seen - sum) };
@@ -55,15 +64,17 @@ export class CounterReads implements ReadChecker {
     return undefined;
   }
 
-  #mostOf(update: Operation, way: keyof Totals): bigint {
-    const once = this.#totals.get(update)![way];
+  /** The most that an update can add in one direction, if every copy of it that was received applied. */
+  #mostOf(update: Operation, direction: keyof Totals): bigint {
+    const once = this.#totals.get(update)![direction];
     return timesReceived(update) === 1 ? once : once * BigInt(timesReceived(update));
   }
 
-  #least(obligations: readonly Obligation[], way: keyof Totals): { total: bigint; obligation?: Obligation } {
+  /** The least total in one direction that the obligations require, and the obligation that last raised it. */
+  #least(obligations: readonly Obligation[], direction: keyof Totals): { total: bigint; obligation?: Obligation } {
     let least: { total: bigint; obligation?: Obligation } = { total: 0n };
     for (const obligation of obligations) {
-      const total = this.#totals.get(obligation.of)![way] + (obligation.type === "sum" ? 0n : least.total);
+      const total = this.#totals.get(obligation.of)![direction] + (obligation.type === "sum" ? 0n : least.total);
       if (total > least.total) least = { total, obligation };
     }
     return least;
@@ -72,7 +83,12 @@ export class CounterReads implements ReadChecker {
   /** If a session's last updates add up to more than the read can have missed, it saw one of them. */
   #inherits(read: Operation, updates: readonly Operation[], missed: Totals): boolean {
     const left = { ...missed };
-    const seen = updates.findLast((update) => DIRECTIONS.some((way) => (left[way] -= this.#mostOf(update, way)) < 0n));
+    const seen = updates.findLast((update) =>
+      DIRECTIONS.some((direction) => {
+        left[direction] -= this.#mostOf(update, direction);
+        return left[direction] < 0n;
+      }),
+    );
     return seen !== undefined && this.#obligations.inherit(read, seen).length > 0;
   }
 }

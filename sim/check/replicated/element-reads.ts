@@ -1,4 +1,10 @@
-/** Session guarantees for one set, list or multi-value register. A read saw an update if no other one explains it. */
+/**
+ * Session guarantees for one set, list or multi-value register.
+ *
+ * A read certainly saw an update if no other update explains its result. A read that returns 3 saw the only add of 3,
+ * and a read that must reflect that add but lacks 3 saw the only removal of 3. What a read saw becomes an obligation
+ * for later reads, as the guarantee requires. A "put" is any update that inserts an element.
+ */
 import type { Operation } from "../history.ts";
 import type { Elements } from "./elements.ts";
 import { proofOfRemoval } from "./final-value.ts";
@@ -20,17 +26,20 @@ export class ElementReads implements ReadChecker {
     return this.#explainPresent(read) ?? this.#explainAbsent(read) ?? this.#resurrected(read) ?? this.#tooShort(read);
   }
 
+  /** The puts of an element that the read can have seen. */
   #sourcesOf(element: string, read: Operation): Operation[] {
     return this.#elements.putsOf(element).filter((put) => this.#canSee(read, put));
   }
 
+  /** Every element that the read returned needs a put, and in a list it must follow what that put depends on. */
   #explainPresent(read: Operation): WrongRead | undefined {
     const elements = this.#elements;
     for (const element of elements.foundBy(read).keys()) {
       if (elements.initial.has(element)) continue;
-      const [put, rival] = this.#sourcesOf(element, read);
+      const [put, alternative] = this.#sourcesOf(element, read);
       if (put === undefined) return { problem: `with ${elements.shown(element)}, which had not been added` };
-      const inherited = rival === undefined ? this.#obligations.onSeen(read, { type: "visible", of: put }) : [];
+
+      const inherited = alternative === undefined ? this.#obligations.onSeen(read, { type: "visible", of: put }) : [];
       const obligation = inherited.find(({ of }) => this.#isListedAfter(of, put, read));
       if (obligation === undefined) continue;
       const earlier = elements.shown(elements.putBy(obligation.of)!);
@@ -39,73 +48,102 @@ export class ElementReads implements ReadChecker {
     return undefined;
   }
 
+  /** Whether the read lists the elements of two appends in the wrong order. False if `earlier` is not unique. */
   #isListedAfter(earlier: Operation, later: Operation, read: Operation): boolean {
     const elements = this.#elements;
     if (elements.kind !== "list" || earlier.key !== read.key || timesReceived(earlier) > 1) return false;
     const element = elements.putBy(earlier)!;
     const found = elements.foundBy(read);
-    return elements.putsOf(element).length === 1 && (found.get(element) ?? -1) > found.get(elements.putBy(later)!)!;
+    if (elements.putsOf(element).length !== 1) return false;
+    return (found.get(element) ?? -1) > found.get(elements.putBy(later)!)!;
   }
 
+  /** Every element that the read lacks needs a removal, if it is initial or the read must reflect its put. */
   #explainAbsent(read: Operation): WrongRead | undefined {
     const elements = this.#elements;
-    for (const element of elements.initial)
-      if (elements.lacks(read, element) && !elements.removersOf(element).some((one) => this.#canSee(read, one)))
+    for (const element of elements.initial) {
+      if (!elements.lacks(read, element)) continue;
+      const mayBeRemoved = elements.removersOf(element).some((remover) => this.#canSee(read, remover));
+      if (!mayBeRemoved) {
         return { problem: `without ${elements.shown(element)}, which was there initially` };
+      }
+    }
+
+    // The loop also visits the obligations that it appends.
     const pending = this.#obligations.on(read);
     for (const obligation of pending) {
       const put = obligation.of;
       const element = put.key === read.key ? elements.putBy(put) : undefined;
       if (element === undefined || !elements.lacks(read, element)) continue;
-      const [remover, rival] = elements.removersOf(element).filter((one) => this.#canRemove(one, put, read));
+
+      const [remover, alternative] = elements
+        .removersOf(element)
+        .filter((candidate) => this.#canRemove(candidate, put, read));
       // Whatever replaces a sibling leaves one, until a delete.
       const isEmptied =
         elements.kind === "siblings" &&
         elements.foundBy(read).size === 0 &&
-        !elements.updates.some((one) => one.f === "delete" && this.#canSee(read, one));
+        !elements.updates.some((update) => update.f === "delete" && this.#canSee(read, update));
       if (remover === undefined || isEmptied) return { problem: `without ${elements.shown(element)}`, obligation };
+
       if (timesReceived(put) === 1) this.#obligations.onSeen(read, { type: "removed", of: put });
-      if (rival !== undefined) continue;
+      if (alternative !== undefined) continue;
       for (const inherited of this.#obligations.onSeen(read, { type: "visible", of: remover })) pending.push(inherited);
     }
     return undefined;
   }
 
+  /** A removal cannot undo a later put of its own session, unless it was duplicated or the set is two-phase. */
   #canRemove(remover: Operation, put: Operation, read: Operation): boolean {
     if (remover === put || !this.#canSee(read, remover)) return false;
     return this.#elements.kind === "two-phase set" || timesReceived(remover) > 1 || !inSession(remover, put);
   }
 
+  /** Finds an element that the read returned, although it must reflect the element's removal. */
   #resurrected(read: Operation): WrongRead | undefined {
     const elements = this.#elements;
     const known = { visible: new Map<Operation, Obligation>(), removed: new Map<Operation, Obligation>() };
-    for (const one of this.#obligations.on(read)) if (one.type !== "sum") known[one.type].set(one.of, one);
+    for (const obligation of this.#obligations.on(read)) {
+      if (obligation.type !== "sum") known[obligation.type].set(obligation.of, obligation);
+    }
+
     for (const element of elements.foundBy(read).keys()) {
       const puts = this.#sourcesOf(element, read);
       if (puts.some((put) => timesReceived(put) > 1)) continue;
+
       const alive = puts.filter((put) => !known.removed.has(put));
-      const removers = elements.removersOf(element).filter((one) => known.visible.has(one) || this.#shows(read, one));
+      const removers = elements
+        .removersOf(element)
+        .filter((update) => known.visible.has(update) || this.#shows(read, update));
       const remover = proofOfRemoval(elements, element, removers, alive)?.at(-1);
-      if (remover !== undefined && !known.visible.has(remover))
+      if (remover !== undefined && !known.visible.has(remover)) {
         return { problem: `with ${elements.shown(element)} beside the value that replaced it` };
-      const obligation = remover ? known.visible.get(remover) : alive.length === 0 && known.removed.get(puts[0]!);
-      if (obligation) return { problem: `with ${elements.shown(element)}`, obligation };
+      }
+
+      let obligation: Obligation | undefined;
+      if (remover !== undefined) obligation = known.visible.get(remover);
+      else if (alive.length === 0) obligation = known.removed.get(puts[0]!);
+      if (obligation !== undefined) return { problem: `with ${elements.shown(element)}`, obligation };
     }
     return undefined;
   }
 
+  /** Whether the read returned an element that only this update can have put. */
   #shows(read: Operation, update: Operation): boolean {
     const element = this.#elements.putBy(update);
     if (element === undefined || timesReceived(update) > 1 || this.#elements.initial.has(element)) return false;
     return this.#elements.foundBy(read).has(element) && this.#elements.putsOf(element).length === 1;
   }
 
-  /** For `length`, for a read beyond the end, and for repeated values. */
+  /** A list must have an entry for each obligation. This covers `length`, a read past the end, and repeats. */
   #tooShort(read: Operation): WrongRead | undefined {
     if (this.#elements.kind !== "list") return undefined;
     const { f, input, output } = read;
-    const end = f === "length" ? output : output === null ? input : Infinity;
-    const length = this.#elements.isWhole(read) ? (output as unknown[]).length : Number(end);
+    let length = Infinity;
+    if (this.#elements.isWhole(read)) length = (output as unknown[]).length;
+    else if (f === "length") length = Number(output);
+    else if (output === null) length = Number(input);
+
     const obligation = this.#obligations.on(read)[length];
     return obligation && { problem: "so an entry is missing", obligation };
   }

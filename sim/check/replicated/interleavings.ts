@@ -1,13 +1,14 @@
-/** For a model that is only a sequential specification: searches the orders that keep what each update certainly saw. */
+/** For a model that is only a sequential specification: searches the orders that respect what each update saw. */
 import type { Operation } from "../history.ts";
 import type { Model } from "../models/model.ts";
 import type { VerdictKind } from "../verdict.ts";
 import type { Follows } from "./visibility.ts";
 
 /** The search recurses once for each update. */
-const MOST_UPDATES = 1000;
-const MOST_STEPS = 1_000_000;
+const MAX_UPDATES = 1000;
+const MAX_STEPS = 1_000_000;
 
+/** Whether some order of the updates explains the final reads. Sets of updates are bit masks. */
 export function someInterleaving(
   updates: readonly Operation[],
   reads: readonly Operation[],
@@ -15,7 +16,7 @@ export function someInterleaving(
   follows: Follows,
   budget: number,
 ): VerdictKind {
-  if (updates.length > MOST_UPDATES) return "unknown";
+  if (updates.length > MAX_UPDATES) return "unknown";
   const spec = model.specify([...updates, ...reads]);
   const maskOf = (test: (update: Operation) => boolean): bigint =>
     updates.reduce((mask, update, at) => (test(update) ? mask | (1n << BigInt(at)) : mask), 0n);
@@ -23,26 +24,34 @@ export function someInterleaving(
     .map((update, at) => ({
       act: spec.act(update),
       bit: 1n << BigInt(at),
-      after: maskOf((one) => follows(one, update)),
+      after: maskOf((earlier) => follows(earlier, update)),
     }))
     .filter(({ act }) => act !== undefined);
   const required = maskOf(({ outcome }) => outcome === "ok");
-  const finals = reads.map((read) => spec.act(read));
-  const need = spec.need?.(finals[0]);
+  const finalReads = reads.map((read) => spec.act(read));
+  const need = spec.need?.(finalReads[0]);
   const needs = new Map(need === undefined ? [] : [[need, 1]]);
   const givers = moves.reduce((mask, { act, bit }) => (spec.gives?.(act, needs).length ? mask | bit : mask), 0n);
   const visited = new Set<string>();
-  let stepsLeft = Math.min(budget, MOST_STEPS);
+  let stepsLeft = Math.min(budget, MAX_STEPS);
 
   function search(state: unknown, done: bigint): boolean {
-    if ((required & ~done) === 0n && finals.every((act) => spec.step(state, act) !== undefined)) return true;
+    if ((required & ~done) === 0n && finalReads.every((act) => spec.step(state, act) !== undefined)) return true;
     if (need !== undefined && (givers & ~done) === 0n && spec.reaches?.(state, needs).length === 0) return false;
-    if (visited.size === visited.add(`${done.toString(32)} ${spec.stateText(state)}`).size) return false;
+
+    const configuration = `${done.toString(32)} ${spec.stateText(state)}`;
+    if (visited.has(configuration)) return false;
+    visited.add(configuration);
+
     return moves.some(({ act, bit, after }) => {
-      if (--stepsLeft < 0 || (done & bit) !== 0n || (after & ~done) !== 0n) return false;
+      stepsLeft -= 1;
+      const isEnabled = (done & bit) === 0n && (after & ~done) === 0n;
+      if (stepsLeft < 0 || !isEnabled) return false;
       const next: unknown = spec.step(state, act);
       return next !== undefined && search(next, done | bit);
     });
   }
-  return search(spec.initial, 0n) ? "pass" : stepsLeft < 0 ? "unknown" : "fail";
+
+  if (search(spec.initial, 0n)) return "pass";
+  return stepsLeft < 0 ? "unknown" : "fail";
 }

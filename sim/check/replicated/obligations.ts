@@ -19,7 +19,7 @@ export interface Obligation extends Fact {
 const idOf = ({ type, of }: Fact): number => 2 * of.index + Number(type === "removed");
 
 class Session {
-  /** By key. */
+  /** The obligations on this session's reads, by key and then by `idOf`. */
   readonly binding = new Map<string, Map<number, Obligation>>();
   /** What a session that sees this one's next update must see as well. It only grows. */
   readonly passed: Obligation[] = [];
@@ -60,7 +60,7 @@ export class Obligations {
     const until = this.#prefixes.get(update) ?? 0;
     if (until <= from) return [];
     reader.inherited.set(writer, until);
-    const added = writer.passed.slice(from, until).map((one) => ({ ...one, via: { read, update } }));
+    const added = writer.passed.slice(from, until).map((obligation) => ({ ...obligation, via: { read, update } }));
     for (const obligation of added) {
       this.#bind(reader, obligation);
       if (this.#guarantee.marks === "sights") this.#mark(read, obligation);
@@ -68,16 +68,22 @@ export class Obligations {
     return added;
   }
 
-  /** A session may have concurrent operations, which do not bind each other. */
+  /** The obligations on a read. A session may have concurrent operations, which do not bind each other. */
   on(read: Operation): Obligation[] {
-    const all = this.#sessionOf(read).binding.get(read.key)?.values() ?? [];
-    return [...all].filter(({ source, via }) => via?.read === read || (via?.read ?? source).returned < read.invoked);
+    const binding = this.#sessionOf(read).binding.get(read.key)?.values() ?? [];
+    return [...binding].filter(
+      ({ source, via }) => via?.read === read || (via?.read ?? source).returned < read.invoked,
+    );
   }
 
   #mark(operation: Operation, obligation: Obligation): void {
     const session = this.#sessionOf(operation);
     if (!this.#guarantee.isPassedOn) return this.#bind(session, obligation);
-    if (session.passedIds.size < session.passedIds.add(idOf(obligation)).size) session.passed.push(obligation);
+
+    const id = idOf(obligation);
+    if (session.passedIds.has(id)) return;
+    session.passedIds.add(id);
+    session.passed.push(obligation);
   }
 
   #bind({ binding }: Session, obligation: Obligation): void {

@@ -6,6 +6,7 @@ import type { WrongValue } from "./final-value.ts";
 import { inSession } from "./visibility.ts";
 import { say } from "../sentence.ts";
 
+/** A counterexample if every write of the value that was read was seen by a session that then wrote again. */
 export function overwritten(
   part: readonly Operation[],
   read: Operation,
@@ -13,17 +14,23 @@ export function overwritten(
   words: Words,
 ): WrongValue | undefined {
   const value = foundBy(model.access!(read));
-  const writes = part.filter((one) => writtenBy(model.access!(one)) !== undefined);
+  const writes = part.filter((operation) => writtenBy(model.access!(operation)) !== undefined);
   const sources = writes.filter((write) => writtenBy(model.access!(write)) === value);
   const isUnique = sources.length === 1 && value !== model.initial;
-  const sightings = isUnique ? part.filter((one) => foundBy(model.access!(one)) === value) : [];
+  const sightings = isUnique ? part.filter((operation) => foundBy(model.access!(operation)) === value) : [];
+
   let proof: readonly [source: Operation, sight: Operation, write: Operation] | undefined;
   for (const source of sources) {
-    const sightBy = (write: Operation) => [source, ...sightings].find((one) => inSession(one, write));
-    const write = writes.find((one) => one !== source && one.returned < read.invoked && sightBy(one) !== undefined);
+    const sightingBefore = (write: Operation) =>
+      [source, ...sightings].find((operation) => inSession(operation, write));
+    const write = writes.find(
+      (operation) =>
+        operation !== source && operation.returned < read.invoked && sightingBefore(operation) !== undefined,
+    );
     if (write === undefined) return undefined;
-    proof = [source, sightBy(write)!, write];
+    proof = [source, sightingBefore(write)!, write];
   }
+
   if (proof === undefined) return undefined;
   const detail = say`${words.did(read)}, although ${words.hadDone(proof[2])}, after ${words.hadDone(proof[1])}`;
   return { symptom: "resurrected", detail, operations: [...proof, read] };

@@ -1,6 +1,7 @@
 /**
  * The session guarantees of Terry et al. (PDIS 1994) for sets, counters, siblings and lists. Each read sees some of the
- * updates, and a guarantee says which must be among them. It reports only violations that it can prove without a search.
+ * updates, and a guarantee says which must be among them. It reports only violations that it can prove without a
+ * search.
  */
 import type { Operation } from "../history.ts";
 import type { Model } from "../models/model.ts";
@@ -33,23 +34,29 @@ export function judgeReplicatedSessions(
       : new ElementReads(new Elements(part, model, atReplica), obligations, canSee);
   const parts = partsOf(operations, model);
   const checkers = new Map([...parts].map(([key, part]) => [key, checkerOf(part)]));
+
   const consistency = isTimed ? `${level}(realTime)` : level;
   const base = { consistency, model: model.name, algorithm: BY_VISIBILITY, operations: operations.length, explored: 0 };
+
   let reads = 0;
   for (const { operation, isReturn } of eventsOf(operations)) {
-    if (isCounter ? operation.f !== "read" : isUpdate(operation)) {
+    const isUpdating = isCounter ? operation.f !== "read" : isUpdate(operation);
+    if (isUpdating) {
       if (isReturn) obligations.onUpdateReturned(operation);
       else obligations.onUpdateInvoked(operation);
     } else if (isReturn) {
       reads += 1;
       base.explored += Math.ceil(parts.get(operation.key)!.length / OPERATIONS_PER_CONFIGURATION);
-      if (base.explored > budget)
+      if (base.explored > budget) {
         return { ...base, verdict: "unknown", detail: `the budget ran out after ${count(reads, "read")}` };
+      }
       const wrong = checkers.get(operation.key)!.check(operation);
-      if (wrong !== undefined)
+      if (wrong !== undefined) {
         return { ...base, verdict: "fail", ...failureOf(operation, wrong, new Words(operations)) };
+      }
     }
   }
+
   if (reads === 0) return { ...base, verdict: "unknown", detail: "no read succeeded, so there is nothing to check" };
   const detail = `no violation in ${count(reads, "read")}${limitOf(model)}`;
   return { ...base, verdict: "pass", detail, evidence: { count: reads, noun: "read" } };

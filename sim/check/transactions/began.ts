@@ -9,7 +9,7 @@ import type { Began } from "../verdict.ts";
 import type { Step, TransactionModel } from "./transaction.ts";
 
 /** Replaces a read that contradicts the initial value. No transaction writes it, so the checker reports the read. */
-const NOT_THERE = "(not the initial value)";
+const NOT_INITIAL = "(not the initial value)";
 
 /**
  * Infers each key's initial value: the first one that was read but never written. It assumes that none is rewritten.
@@ -18,29 +18,29 @@ export function foundAtFirst(history: readonly HistoryEvent[], model: Transactio
   const written = new Map<string, Set<unknown>>();
   const reads = new Map<string, unknown[]>();
   for (const { type, value } of history) {
-    for (const [f, key, one] of (value ?? []) as readonly Step[]) {
-      if (f !== "r") written.set(key, (written.get(key) ?? new Set()).add(one));
-      else if (type === "ok") reads.set(key, [...(reads.get(key) ?? []), one]);
+    for (const [f, key, stepValue] of (value ?? []) as readonly Step[]) {
+      if (f !== "r") written.set(key, (written.get(key) ?? new Set()).add(stepValue));
+      else if (type === "ok") reads.set(key, [...(reads.get(key) ?? []), stepValue]);
     }
   }
+
   return [...reads].flatMap(([part, found]) => {
-    const isStrange = (one: unknown): boolean => written.get(part)?.has(one) !== true;
+    const isUnwritten = (item: unknown): boolean => written.get(part)?.has(item) !== true;
     const value =
-      model === "list-append" ? prefixOf(found as (readonly unknown[] | null)[], isStrange) : found.find(isStrange);
+      model === "list-append" ? prefixOf(found as (readonly unknown[] | null)[], isUnwritten) : found.find(isUnwritten);
     return value === undefined || value === null ? [] : [{ part, value }];
   });
 }
 
-/** The prefix of the shortest list that no transaction appended. */
+/** The leading elements of the shortest list that no transaction appended. Undefined if there are none. */
 function prefixOf(
   lists: readonly (readonly unknown[] | null)[],
-  isStrange: (one: unknown) => boolean,
+  isUnwritten: (item: unknown) => boolean,
 ): readonly unknown[] | undefined {
-  const shortest = lists.reduce<readonly unknown[]>(
-    (least, list) => ((list ?? []).length < least.length ? (list ?? []) : least),
-    lists[0] ?? [],
-  );
-  const end = shortest.findIndex((one) => !isStrange(one));
+  let shortest = lists[0] ?? [];
+  for (const list of lists) if ((list ?? []).length < shortest.length) shortest = list ?? [];
+
+  const end = shortest.findIndex((item) => !isUnwritten(item));
   const prefix = end === -1 ? shortest : shortest.slice(0, end);
   return prefix.length === 0 ? undefined : prefix;
 }
@@ -52,16 +52,17 @@ export function asIfNew(
   model: TransactionModel,
 ): HistoryEvent[] {
   const values = new Map(initial.flatMap(({ part, value }) => (part === undefined ? [] : [[part, value]])));
-  const all = initial.find(({ part }) => part === undefined)?.value ?? null;
+  const defaultValue = initial.find(({ part }) => part === undefined)?.value ?? null;
   const reportedValue = (f: string, key: string, found: unknown): unknown => {
-    const value = values.has(key) ? values.get(key) : all;
+    const value = values.has(key) ? values.get(key) : defaultValue;
     if (f !== "r" || value === null) return found;
-    return model === "list-append"
-      ? since((value ?? []) as readonly unknown[], (found ?? []) as readonly unknown[])
-      : same(found, value)
-        ? null
-        : (found ?? NOT_THERE);
+    if (model === "list-append") {
+      return withoutPrefix((value ?? []) as readonly unknown[], (found ?? []) as readonly unknown[]);
+    }
+    // Null now stands for the initial value, so a read that really returned null must become something else.
+    return same(found, value) ? null : (found ?? NOT_INITIAL);
   };
+
   return history.map((event) => {
     if (event.type !== "ok" || !Array.isArray(event.value)) return event;
     return {
@@ -71,16 +72,15 @@ export function asIfNew(
   });
 }
 
-function since(first: readonly unknown[], list: readonly unknown[]): readonly unknown[] {
-  return first.every((one, at) => same(one, list[at])) ? list.slice(first.length) : [NOT_THERE, ...list];
+/** Removes the initial elements from a list, or marks the list as wrong if it does not start with them. */
+function withoutPrefix(prefix: readonly unknown[], list: readonly unknown[]): readonly unknown[] {
+  return prefix.every((item, at) => same(item, list[at])) ? list.slice(prefix.length) : [NOT_INITIAL, ...list];
 }
 
 /** Whether a transaction wrote a key's initial value again, which makes the reads of that value ambiguous. */
 export function isWrittenAgain(history: readonly HistoryEvent[], initial: readonly Began[]): boolean {
-  const isFirst = (key: string, value: unknown): boolean =>
+  const isInitial = (key: string, value: unknown): boolean =>
     initial.some((began) => (began.part ?? key) === key && same(began.value, value));
-  return history.some(
-    ({ type, value }) =>
-      type === "invoke" && ((value ?? []) as readonly Step[]).some(([f, key, one]) => f === "w" && isFirst(key, one)),
-  );
+  const writesInitial = ([f, key, value]: Step): boolean => f === "w" && isInitial(key, value);
+  return history.some(({ type, value }) => type === "invoke" && ((value ?? []) as readonly Step[]).some(writesInitial));
 }

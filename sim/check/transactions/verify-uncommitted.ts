@@ -1,4 +1,9 @@
-/** Verifies verdicts on read uncommitted from the steps alone. It shares no code with the checker. */
+/**
+ * Verifies verdicts on read uncommitted from the steps alone. It shares no code with the checker.
+ *
+ * An edge says that one transaction's write of a key came before another's. A pass needs a witness order that agrees
+ * with every edge. A failure needs a cycle of edges or an impossible read. Transactions are identified by index.
+ */
 import type { Verdict } from "../verdict.ts";
 import type { Verification } from "../verify/verify.ts";
 import { Steps } from "./steps.ts";
@@ -9,19 +14,20 @@ type Edge = readonly [earlier: number, later: number];
 export function verifyUncommitted(verdict: Verdict, transactions: readonly Transaction[]): Verification {
   const { failure, witness } = verdict;
   if (verdict.verdict === "unknown") return { outcome: "open", why: "an unknown verdict has nothing to verify" };
+
   const steps = new Steps(transactions, verdict.model === "list-append", "readUncommitted");
   const edges = steps.isList ? appendEdges(steps) : overwriteEdges(steps);
   if (verdict.verdict === "pass") return verifyOrder(steps, [...edges.values()].flat(), witness?.[0]?.order ?? []);
+
   const cycle = failure?.cycle;
   const isShown =
     cycle === undefined
       ? hasImpossibleRead(steps, failure?.operations.at(-1) ?? -1)
-      : cycle.every(
-          ({ from, to, key }, at) =>
-            from !== to &&
-            to === (cycle[at + 1] ?? cycle[0])?.from &&
-            edges.get(key)?.some(([earlier, later]) => earlier === from && later === to),
-        );
+      : cycle.every(({ from, to, key }, at) => {
+          const next = cycle[at + 1] ?? cycle[0];
+          if (from === to || to !== next?.from) return false;
+          return edges.get(key)?.some(([earlier, later]) => earlier === from && later === to);
+        });
   const what = cycle === undefined ? "an impossible read" : "every edge of the cycle";
   return isShown
     ? { outcome: "verified", why: `the history contains ${what}` }
@@ -29,52 +35,59 @@ export function verifyUncommitted(verdict: Verdict, transactions: readonly Trans
 }
 
 function verifyOrder(steps: Steps, edges: readonly Edge[], order: readonly number[]): Verification {
-  const ranks = new Map(order.map((t, rank) => [t, rank]));
-  if (ranks.size < order.length || order.some((t) => steps.transactions[t] === undefined))
+  const ranks = new Map(order.map((transaction, rank) => [transaction, rank]));
+  if (ranks.size < order.length || order.some((transaction) => steps.transactions[transaction] === undefined)) {
     return { outcome: "wrong", why: "the witness includes a transaction that does not exist, or includes one twice" };
-  const committed = [...steps.transactions.keys()].filter((t) => isCommitted(steps, t));
-  const missing = committed.find((t) => !ranks.has(t));
+  }
+
+  const committed = [...steps.transactions.keys()].filter((transaction) => isCommitted(steps, transaction));
+  const missing = committed.find((transaction) => !ranks.has(transaction));
   if (missing !== undefined) return { outcome: "wrong", why: `the witness omits T${missing}` };
-  const reader = committed.find((t) => hasImpossibleRead(steps, t));
+
+  const reader = committed.find((transaction) => hasImpossibleRead(steps, transaction));
   if (reader !== undefined) return { outcome: "wrong", why: `T${reader} has an impossible read` };
+
   const [earlier, later] = edges.find(([a, b]) => (ranks.get(a) ?? 0) > (ranks.get(b) ?? 0)) ?? [];
   return earlier === undefined
     ? { outcome: "verified", why: "the witness agrees with the order of writes that the reads show" }
     : { outcome: "wrong", why: `the witness orders T${later} before T${earlier}, which it overwrote` };
 }
 
-const isCommitted = (steps: Steps, t: number): boolean => steps.transactions[t]?.outcome === "ok";
+const isCommitted = (steps: Steps, transaction: number): boolean => steps.transactions[transaction]?.outcome === "ok";
 
-/** A value that was never written, or one element twice. */
-function hasImpossibleRead(steps: Steps, t: number): boolean {
+/** Whether a transaction read a value that was never written, or one element twice. */
+function hasImpossibleRead(steps: Steps, transaction: number): boolean {
   const wasWritten = (key: string, value: unknown): boolean =>
     steps.writer(key, value) >= 0 || steps.writers(key).some((writer) => steps.values(writer, key).includes(value));
-  return (steps.transactions[t]?.steps ?? []).some(([f, key, value]) => {
-    const values = f !== "r" || value === null ? [] : [value].flat();
-    return new Set(values).size < values.length || values.some((one) => !wasWritten(key, one));
+  return (steps.transactions[transaction]?.steps ?? []).some(([f, key, value]) => {
+    if (f !== "r" || value === null) return false;
+    const values = [value].flat();
+    const hasDuplicate = new Set(values).size < values.length;
+    return hasDuplicate || values.some((item) => !wasWritten(key, item));
   });
 }
 
-/** By key: a transaction read another's last write, and then wrote the key. */
+/** The edges of registers, by key: a transaction read another's last write, and then wrote the key. */
 function overwriteEdges(steps: Steps): Map<string, Edge[]> {
   const edges = new Map<string, Edge[]>();
-  for (const [t, views] of steps.views.entries()) {
+  for (const [transaction, views] of steps.views.entries()) {
     for (const { key, source, seen } of views) {
       const isInstalled = isCommitted(steps, source) && steps.values(source, key).at(-1) === seen[0];
       if (!edges.has(key)) edges.set(key, []);
-      if (isInstalled && steps.values(t, key).length > 0) edges.get(key)?.push([source, t]);
+      if (isInstalled && steps.values(transaction, key).length > 0) edges.get(key)?.push([source, transaction]);
     }
   }
   return edges;
 }
 
-/** By key: neighbours in the longest read, and its last writer before all that it lacks if the reads agree. */
+/** The edges of lists, by key. They come from the committed elements that were read. */
 function appendEdges(steps: Steps): Map<string, Edge[]> {
   const reads = new Map<string, unknown[][]>();
-  for (const [t, views] of steps.views.entries()) {
+  for (const [transaction, views] of steps.views.entries()) {
     for (const { key, whole } of views) {
       const list = [...whole];
-      while (list.length > 0 && steps.writer(key, list.at(-1)) === t) list.pop();
+      // The reader's own appends are not installed yet.
+      while (list.length > 0 && steps.writer(key, list.at(-1)) === transaction) list.pop();
       if (!reads.has(key)) reads.set(key, []);
       reads.get(key)?.push(list.filter((value) => isCommitted(steps, steps.writer(key, value))));
     }
@@ -82,13 +95,18 @@ function appendEdges(steps: Steps): Map<string, Edge[]> {
   return new Map([...reads].map(([key, lists]) => [key, edgesOfList(steps, key, lists)]));
 }
 
+/** Orders neighbours in the longest read. If all reads agree, its last writer also precedes the appends it lacks. */
 function edgesOfList(steps: Steps, key: string, lists: readonly unknown[][]): Edge[] {
   const [longest = []] = lists.toSorted((a, b) => b.length - a.length);
   const writers = longest.map((value) => steps.writer(key, value));
   const edges = writers.slice(1).map((later, at): Edge => [writers[at] ?? later, later]);
+
   const last = writers.at(-1);
-  if (last === undefined || !lists.every((list) => list.every((value, at) => value === longest[at]))) return edges;
-  const isUnseen = (t: number): boolean => steps.values(t, key).some((value) => !longest.includes(value));
-  const unseen = steps.writers(key).filter((t) => isCommitted(steps, t) && isUnseen(t));
-  return [...edges, ...unseen.map((t): Edge => [last, t])];
+  const readsAgree = lists.every((list) => list.every((value, at) => value === longest[at]));
+  if (last === undefined || !readsAgree) return edges;
+
+  const isUnseen = (transaction: number): boolean =>
+    steps.values(transaction, key).some((value) => !longest.includes(value));
+  const unseen = steps.writers(key).filter((transaction) => isCommitted(steps, transaction) && isUnseen(transaction));
+  return [...edges, ...unseen.map((transaction): Edge => [last, transaction])];
 }

@@ -5,16 +5,21 @@ import { foundBy, type Model, writtenBy } from "../models/model.ts";
 /** Whether, for each write of the value that was read, a session that knew of it completed another write. */
 export function returnsOverwritten(read: Operation, operations: readonly Operation[], model: Model): boolean {
   const value = foundBy(model.access!(read));
-  const part = operations.filter((one) => model.part(one) === model.part(read));
-  const writes = part.filter((one) => writtenBy(model.access!(one)) !== undefined);
-  const sources = writes.filter((one) => writtenBy(model.access!(one)) === value);
-  const knows = (one: Operation, source: Operation): boolean =>
-    one === source || (sources.length === 1 && value !== model.initial && foundBy(model.access!(one)) === value);
+  const part = operations.filter((operation) => model.part(operation) === model.part(read));
+  const writes = part.filter((operation) => writtenBy(model.access!(operation)) !== undefined);
+  const sources = writes.filter((write) => writtenBy(model.access!(write)) === value);
+
+  const knows = (operation: Operation, source: Operation): boolean =>
+    operation === source ||
+    (sources.length === 1 && value !== model.initial && foundBy(model.access!(operation)) === value);
   const writesAfter = ({ client, returned }: Operation, source: Operation): boolean =>
     writes.some(
-      (one) => one !== source && one.client === client && returned < one.invoked && one.returned < read.invoked,
+      (write) =>
+        write !== source && write.client === client && returned < write.invoked && write.returned < read.invoked,
     );
+
   return (
-    sources.length > 0 && sources.every((source) => part.some((one) => knows(one, source) && writesAfter(one, source)))
+    sources.length > 0 &&
+    sources.every((source) => part.some((operation) => knows(operation, source) && writesAfter(operation, source)))
   );
 }
