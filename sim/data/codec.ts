@@ -1,7 +1,7 @@
 /**
  * A lossless mapping between plain data and JSON. Unlike the trace's encoding, it keeps logs, sorted maps, numeric map
- * keys, `undefined`, -0, NaN and the infinities. Records stay objects; everything else that is not a JSON scalar becomes
- * an array whose first element is a tag.
+ * keys, `undefined`, -0, NaN and the infinities. Records stay objects; everything else that is not a JSON scalar
+ * becomes an array whose first element is a tag: `{ list: [1, NaN] }` is encoded as `{"list":["a",1,["n","NaN"]]}`.
  */
 import { setField } from "./copy.ts";
 import { Log } from "./log.ts";
@@ -24,15 +24,15 @@ const specialNumbers = new Map([
 
 /** Throws a TypeError if the value is not plain data. */
 export function encode(value: unknown): string {
-  return JSON.stringify(tagged(value));
+  return JSON.stringify(toTagged(value));
 }
 
 /** Returns frozen data. Throws a SyntaxError or a TypeError on text that `encode` did not produce. */
 export function decode(text: string): unknown {
-  return untagged(JSON.parse(text));
+  return fromTagged(JSON.parse(text));
 }
 
-function tagged(value: unknown): unknown {
+function toTagged(value: unknown): unknown {
   if (value === null || typeof value === "string" || typeof value === "boolean") return value;
   if (value === undefined) return [UNDEFINED];
   if (typeof value === "number") {
@@ -40,30 +40,36 @@ function tagged(value: unknown): unknown {
     return Number.isFinite(value) ? value : [NUMBER, String(value)];
   }
   if (typeof value !== "object") throw new TypeError(`a ${typeof value} is not plain data`);
-  if (Array.isArray(value)) return [ARRAY, ...Array.from(value, tagged)];
-  if (value instanceof Log && value.base > 0) return [COMPACTED_LOG, value.base, ...value.slice().map(tagged)];
-  if (value instanceof Log) return [LOG, ...value.slice().map(tagged)];
-  if (value instanceof SortedMap) return [MAP, ...[...value].map(([key, item]) => [tagged(key), tagged(item)])];
-  if (value instanceof RecordVersion) return tagged(value.toJSON());
+
+  if (Array.isArray(value)) return [ARRAY, ...Array.from(value, toTagged)];
+  if (value instanceof Log && value.base > 0) return [COMPACTED_LOG, value.base, ...value.slice().map(toTagged)];
+  if (value instanceof Log) return [LOG, ...value.slice().map(toTagged)];
+  if (value instanceof SortedMap) return [MAP, ...[...value].map(([key, item]) => [toTagged(key), toTagged(item)])];
+  if (value instanceof RecordVersion) return toTagged(value.toJSON());
+
   const prototype: unknown = Object.getPrototypeOf(value);
-  if (prototype !== Object.prototype && prototype !== null)
+  if (prototype !== Object.prototype && prototype !== null) {
     throw new TypeError(`a ${value.constructor?.name ?? "class instance"} is not plain data`);
-  return mapRecord(value, tagged);
+  }
+  return mapRecord(value, toTagged);
 }
 
-function untagged(json: unknown): unknown {
+function fromTagged(json: unknown): unknown {
   if (typeof json !== "object" || json === null) return json;
-  if (!Array.isArray(json)) return Object.freeze(mapRecord(json, untagged));
+  if (!Array.isArray(json)) return Object.freeze(mapRecord(json, fromTagged));
+
+  const tag: unknown = json[0];
   const items: unknown[] = json.slice(1);
-  if (json[0] === ARRAY) return Object.freeze(items.map(untagged));
-  if (json[0] === LOG) return Log.of(items.map(untagged));
-  if (json[0] === COMPACTED_LOG) return compactedLog(items[0], items.slice(1).map(untagged));
-  if (json[0] === MAP) return SortedMap.of(items.map(mapEntry));
-  if (json[0] === UNDEFINED) return undefined;
-  if (json[0] === NUMBER && specialNumbers.has(items[0] as string)) return specialNumbers.get(items[0] as string);
+  if (tag === ARRAY) return Object.freeze(items.map(fromTagged));
+  if (tag === LOG) return Log.of(items.map(fromTagged));
+  if (tag === COMPACTED_LOG) return compactedLog(items[0], items.slice(1).map(fromTagged));
+  if (tag === MAP) return SortedMap.of(items.map(mapEntry));
+  if (tag === UNDEFINED) return undefined;
+  if (tag === NUMBER && specialNumbers.has(items[0] as string)) return specialNumbers.get(items[0] as string);
   throw new SyntaxError("unknown tag in an encoded value");
 }
 
+/** A log whose first entry is at position `base`, which must be an unsigned 32-bit integer. */
 function compactedLog(base: unknown, entries: readonly unknown[]): Log<unknown> {
   if (typeof base !== "number" || base >>> 0 !== base) throw new SyntaxError("a log's base must be a position");
   return entries.reduce<Log<unknown>>((log, entry) => log.append(entry), Log.of().compact(base));
@@ -71,7 +77,7 @@ function compactedLog(base: unknown, entries: readonly unknown[]): Log<unknown> 
 
 function mapEntry(entry: unknown): [string | number, unknown] {
   if (!Array.isArray(entry) || entry.length !== 2) throw new SyntaxError("a map entry must be a key and a value");
-  return [untagged(entry[0]) as string | number, untagged(entry[1])];
+  return [fromTagged(entry[0]) as string | number, fromTagged(entry[1])];
 }
 
 function mapRecord(record: object, convert: (value: unknown) => unknown): object {

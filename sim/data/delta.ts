@@ -1,6 +1,9 @@
 /**
  * The difference between two states, so that a growing log or map is written and sent incrementally. A delta is plain
  * data. Values are compared by identity, which is enough because everything below a state's fields is immutable.
+ *
+ * For example, appending `entry` to the field `log`, which had 5 entries, gives
+ * `["record", [["log", ["log", 5, [entry]]]], []]`.
  */
 import { copyOfRecord, setField } from "./copy.ts";
 import { Log } from "./log.ts";
@@ -12,11 +15,10 @@ type Fields = { readonly [field: string]: unknown };
 type Key = string | number;
 
 export type Delta =
-  | readonly ["set", unknown]
-  /** Keep the first so many items, and append these. A compacted log also has its base. */
-  | readonly ["log" | "array", number, readonly unknown[], base?: number]
-  /** Change these keys, and delete those. */
-  | readonly ["map" | "record", readonly (readonly [Key, Delta])[], readonly Key[]];
+  | readonly ["set", value: unknown]
+  /** Keep the first `kept` items, and append the others. A compacted log also has its base. */
+  | readonly ["log" | "array", kept: number, appended: readonly unknown[], base?: number]
+  | readonly ["map" | "record", changed: readonly (readonly [Key, Delta])[], deleted: readonly Key[]];
 
 /** Deeper values are replaced as a whole. Linked lists would otherwise be compared link by link. */
 const MAX_DEPTH = 4;
@@ -47,19 +49,25 @@ function snapshotOf(value: unknown): unknown {
   return isMutableRecord(value) ? copyOfRecord(value) : value;
 }
 
+/** Undefined if there is no difference. */
 function diff(before: unknown, after: unknown, depth: number): Delta | undefined {
   if (Object.is(before, after)) return undefined;
-  if (after instanceof Log) {
-    const kept = before instanceof Log ? after.changedFrom(before) : after.base;
-    if (before instanceof Log && kept === before.length && kept === after.length && before.base === after.base)
-      return undefined;
-    return after.base === 0 ? ["log", kept, after.slice(kept)] : ["log", kept, after.slice(kept), after.base];
-  }
+  if (after instanceof Log) return diffLogs(before, after);
   if (depth === MAX_DEPTH) return ["set", after];
   if (before instanceof SortedMap && after instanceof SortedMap) return diffMaps(before, after, depth);
   if (Array.isArray(before) && Array.isArray(after)) return diffArrays(before, after);
   if (isMutableRecord(before) && isMutableRecord(after)) return diffRecords(before, after, depth);
   return ["set", after];
+}
+
+function diffLogs(before: unknown, after: Log<unknown>): Delta | undefined {
+  let kept = after.base;
+  if (before instanceof Log) {
+    kept = after.changedFrom(before);
+    const hasSameEntries = kept === before.length && kept === after.length;
+    if (hasSameEntries && before.base === after.base) return undefined;
+  }
+  return after.base === 0 ? ["log", kept, after.slice(kept)] : ["log", kept, after.slice(kept), after.base];
 }
 
 function diffArrays(before: readonly unknown[], after: readonly unknown[]): Delta | undefined {
@@ -71,12 +79,16 @@ function diffArrays(before: readonly unknown[], after: readonly unknown[]): Delt
 function diffMaps(before: SortedMap<Key, unknown>, after: SortedMap<Key, unknown>, depth: number): Delta | undefined {
   // The key type can change only by way of an empty map, which the delta would skip.
   if (typeof before.first()?.[0] !== typeof after.first()?.[0]) return ["set", after];
+
   const changed: [Key, Delta][] = [];
   const deleted: Key[] = [];
   for (const change of after.changes(before)) {
-    const delta = change.after === undefined ? undefined : diff(change.before, change.after, depth + 1);
-    if (change.after === undefined) deleted.push(change.key);
-    else if (delta !== undefined) changed.push([change.key, delta]);
+    if (change.after === undefined) {
+      deleted.push(change.key);
+      continue;
+    }
+    const delta = diff(change.before, change.after, depth + 1);
+    if (delta !== undefined) changed.push([change.key, delta]);
   }
   return changed.length + deleted.length === 0 ? undefined : ["map", changed, deleted];
 }
@@ -88,6 +100,7 @@ function diffRecords(before: Fields, after: Fields, depth: number): Delta | unde
   let inPlace = 0;
   while (inPlace < remaining.length && remaining[inPlace] === keys[inPlace]) inPlace += 1;
   const kept = new Set(keys.slice(0, inPlace));
+
   const deleted = Object.keys(before).filter((key) => !kept.has(key));
   const changed = keys.flatMap((key): [Key, Delta][] => {
     if (!kept.has(key)) return [[key, diff(undefined, after[key], depth + 1) ?? ["set", undefined]]];
@@ -105,18 +118,21 @@ export function applyDelta(before: unknown, delta: Delta, share = (entry: unknow
     case "array":
       return [...(before as unknown[]).slice(0, delta[1]), ...delta[2]];
     case "log": {
-      const kept: Log<unknown> = before instanceof Log ? before.truncate(delta[1]) : EMPTY_LOG;
-      return delta[2].reduce<Log<unknown>>((log, entry) => log.append(share(entry)), kept.compact(delta[3] ?? 0));
+      const [, kept, appended, base = 0] = delta;
+      const prefix: Log<unknown> = before instanceof Log ? before.truncate(kept) : EMPTY_LOG;
+      return appended.reduce<Log<unknown>>((log, entry) => log.append(share(entry)), prefix.compact(base));
     }
     case "map": {
-      let map = delta[2].reduce((rest, key) => rest.delete(key), before as SortedMap<Key, unknown>);
-      for (const [key, inner] of delta[1]) map = map.set(key, applyDelta(map.get(key), inner, share));
+      const [, changed, deleted] = delta;
+      let map = deleted.reduce((rest, key) => rest.delete(key), before as SortedMap<Key, unknown>);
+      for (const [key, inner] of changed) map = map.set(key, applyDelta(map.get(key), inner, share));
       return map;
     }
     case "record": {
+      const [, changed, deleted] = delta;
       const record = copyOfRecord(before as Fields);
-      for (const key of delta[2]) delete record[key];
-      for (const [key, inner] of delta[1]) setField(record, key as string, applyDelta(record[key], inner, share));
+      for (const key of deleted) delete record[key];
+      for (const [key, inner] of changed) setField(record, key as string, applyDelta(record[key], inner, share));
       return record;
     }
   }

@@ -1,9 +1,10 @@
-/** Fewer gaps than these are not worth closing. */
-const FEW_GAPS = 32;
+/** It is not worth closing fewer gaps than this. */
+const MIN_GAPS = 32;
 
 /**
- * A map for things that are numbered as they come and soon go again, such as operations and messages: two lists, sorted by number.
- * The engine's own Map rebuilds its table all the time under such use, and the outgrown tables keep each other in memory.
+ * A map for short-lived values with increasing numeric keys, such as operations and messages. It is two parallel
+ * arrays, sorted by key, in which a deletion leaves a gap. Under such use the built-in Map constantly rebuilds its
+ * table, and the old tables keep each other in memory.
  */
 export class PassingMap<Value extends object | string> implements Iterable<[number, Value]> {
   size = 0;
@@ -30,7 +31,7 @@ export class PassingMap<Value extends object | string> implements Iterable<[numb
 
   set(key: number, value: Value): void {
     if (this.size > 0 && key <= (this.#keys[this.#end - 1] as number)) return this.#insert(key, value);
-    if (this.#end > 2 * this.size + FEW_GAPS) this.#closeGaps();
+    if (this.#end > 2 * this.size + MIN_GAPS) this.#closeGaps();
     this.#keys[this.#end] = key;
     this.#values[this.#end++] = value;
     this.size += 1;
@@ -45,7 +46,7 @@ export class PassingMap<Value extends object | string> implements Iterable<[numb
     while (this.#begin < this.#end && values[this.#begin] === undefined) this.#begin += 1;
   }
 
-  /** In the order of the keys. Set no key meanwhile. */
+  /** Iterates in key order. No key may be set during the iteration. */
   *[Symbol.iterator](): Iterator<[number, Value]> {
     for (let place = this.#begin; place < this.#end; place += 1) {
       const value = this.#values[place];
@@ -61,15 +62,17 @@ export class PassingMap<Value extends object | string> implements Iterable<[numb
     return Array.from(this, ([, value]) => value);
   }
 
-  /** -1 where the key is not listed. */
+  /** The key's index in the arrays, or -1. */
   #placeOf(key: number): number {
     const keys = this.#keys;
     let low = this.#begin;
     let high = this.#end - 1;
     if (low > high) return -1;
     if (keys[low] === key) return low;
+
     const ifConsecutive = high - ((keys[high] as number) - key);
     if (ifConsecutive > low && ifConsecutive <= high && keys[ifConsecutive] === key) return ifConsecutive;
+
     while (low < high) {
       const middle = (low + high) >> 1;
       if ((keys[middle] as number) < key) low = middle + 1;
@@ -90,8 +93,9 @@ export class PassingMap<Value extends object | string> implements Iterable<[numb
 
   #closeGaps(): void {
     let kept = 0;
-    for (let place = this.#begin; place < this.#end; place += 1)
+    for (let place = this.#begin; place < this.#end; place += 1) {
       if (this.#values[place] !== undefined) this.#move(place, kept++);
+    }
     this.#begin = 0;
     this.#end = kept;
   }

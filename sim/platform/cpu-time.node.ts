@@ -25,18 +25,22 @@ function descendantsOf(id: string): string[] {
   return [...children, ...children.flatMap(descendantsOf)];
 }
 
-export function cpuMs(): readonly [own: number, descendants: number] {
+export function cpuMs(): readonly [self: number, descendants: number] {
   const { user, system } = process.cpuUsage();
   const self = String(process.pid);
   const ticks = [...ticksOf(self).slice(2), ...descendantsOf(self).flatMap(ticksOf)];
-  return [(user + system) / 1000, TICK_MS * ticks.reduce((sum, one) => sum + one, 0)];
+  return [(user + system) / 1000, TICK_MS * ticks.reduce((sum, count) => sum + count, 0)];
 }
 
-/** The function gives the milliseconds used since. Call it before killing a worker, which loses its time. */
+/** Returns a function for the CPU milliseconds used since. Call it before killing a worker, whose time is then lost. */
 export function startCpuClock(): () => number {
-  const [own, descendants] = cpuMs();
-  let most = 0;
-  return () => (most = Math.max(most, Math.round(cpuMs().reduce((sum, ms) => sum + ms, -own - descendants))));
+  const [self, descendants] = cpuMs();
+  let highestMs = 0;
+  return () => {
+    const usedMs = cpuMs().reduce((sum, ms) => sum + ms, -self - descendants);
+    highestMs = Math.max(highestMs, Math.round(usedMs));
+    return highestMs;
+  };
 }
 
 /** The words that follow a wall time in a report. */

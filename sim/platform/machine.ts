@@ -4,9 +4,12 @@ import { withMachine } from "./guard.ts";
 import { restarting } from "./restart-esbuild.ts";
 
 export const builtin: NodeJS.Process["getBuiltinModule"] = (name: string): any => {
-  if (globalThis.process?.getBuiltinModule === undefined)
+  if (globalThis.process?.getBuiltinModule === undefined) {
     throw new Error("an async node runs only in Node.js, because it needs node:vm");
-  return name === "fs" ? (fileSystem ??= openFileSystem()) : process.getBuiltinModule(name);
+  }
+  if (name !== "fs") return process.getBuiltinModule(name);
+  fileSystem ??= openFileSystem();
+  return fileSystem;
 };
 
 let fileSystem: object | undefined;

@@ -64,27 +64,31 @@ export function canMonitor(): boolean {
  * error, `act` ends without running its `finally` blocks, and the error is thrown. Calls cannot be nested.
  */
 export function monitored<Result>(act: () => Result, inspect: (runningMs: number) => Error | undefined): Result {
-  const { cells, session } = (monitor ??= startMonitor());
-  const own = (calls += 1);
+  monitor ??= startMonitor();
+  const { cells, session } = monitor;
+  calls += 1;
+  const callId = calls;
   let end: { value: Result } | { error: unknown } | undefined;
   let reason: Error | undefined;
+
   Reflect.set(globalThis, CURRENT, {
     check(call: number, ticks: number): void {
-      if (call !== own || end !== undefined || reason !== undefined) return;
+      if (call !== callId || end !== undefined || reason !== undefined) return;
       reason = inspect(ticks * TICK_MS);
       if (reason !== undefined) Atomics.store(cells, MUST_END, 1);
     },
     act(): void {
-      Atomics.store(cells, CALL, own);
+      Atomics.store(cells, CALL, callId);
       try {
         end = { value: act() };
       } catch (error) {
         end = { error };
       }
       // A termination that has been requested must arrive here, and not in the caller.
-      if (reason !== undefined) Atomics.wait(cells, CALL, own);
+      if (reason !== undefined) Atomics.wait(cells, CALL, callId);
     },
   });
+
   session.post("Runtime.evaluate", { expression: `globalThis["${CURRENT}"].act()` });
   Atomics.store(cells, CALL, 0);
   Reflect.deleteProperty(globalThis, CURRENT);

@@ -37,11 +37,14 @@ export class ClientContext extends NodeContext {
 
 /** JavaScript modules are not type-checked, so the arguments are checked here. */
 function requireCompletion(operation: Operation, completion: Completion): void {
-  if (typeof operation?.operation !== "number")
+  if (typeof operation?.operation !== "number") {
     throw new TypeError("ctx.complete: the first argument must be the operation that onOperation received");
+  }
   const { type } = completion;
-  if (type !== "ok" && type !== "fail" && type !== "info")
+  if (type !== "ok" && type !== "fail" && type !== "info") {
     throw new TypeError(`ctx.complete: the type must be ok, fail or info, not ${String(type)}`);
-  if (type !== "ok" && typeof completion.error !== "string")
+  }
+  if (type !== "ok" && typeof completion.error !== "string") {
     throw new TypeError(`ctx.complete: a completion of type ${type} needs an error: { type: "${type}", error: "…" }`);
+  }
 }

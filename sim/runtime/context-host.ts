@@ -23,12 +23,12 @@ export function contextFor(
 
 /** Includes the operations of every version, because the receiver may run a later one than the sender. */
 function servedBy(parts: NonNullable<AnyProtocol["parts"]>): ContextHost["parts"] {
-  const operationsOf = (one: AnyProtocol): string[] =>
-    Object.keys((one.versions ? atVersion(one, Infinity) : one).onRequest);
-  return new Map(Object.entries(parts).map(([part, one]) => [part, operationsOf(one)]));
+  const operationsOf = (protocol: AnyProtocol): string[] =>
+    Object.keys((protocol.versions ? atVersion(protocol, Infinity) : protocol).onRequest);
+  return new Map(Object.entries(parts).map(([part, protocol]) => [part, operationsOf(protocol)]));
 }
 
-/** A class, because V8 stores an object literal with a getter as a slow dictionary, and every send comes through here. */
+/** A class, because V8 stores an object literal with a getter as a slow dictionary, and every send uses this. */
 class Lookups implements ContextHost {
   readonly id: string;
   readonly isStrict: boolean;
@@ -66,7 +66,8 @@ class Lookups implements ContextHost {
   }
 
   get machine(): Machine {
-    return (this.#machine ??= new HostMachine(this.#host, this.#topology, this.#place));
+    this.#machine ??= new HostMachine(this.#host, this.#topology, this.#place);
+    return this.#machine;
   }
 
   nodeNamed(name: string): number {

@@ -13,16 +13,17 @@ interface Section {
 }
 
 /**
- * Combines what a protocol and its parts expose into one record. It is needed after every handler, so only the parts that
- * have run are inspected again, and the record keeps its layout while their fields stay the same.
+ * Combines what a protocol and its parts expose into one record. It is needed after every handler, so only the parts
+ * that have run are inspected again, and the record keeps its layout while their fields stay the same.
  */
 export class ShownParts {
   readonly #sections = new Map<string | undefined, Section>();
   #combined: State = {};
 
   constructor(actors: Iterable<readonly [part: string | undefined, actor: Section["actor"]]>) {
-    for (const [part, actor] of actors)
+    for (const [part, actor] of actors) {
       this.#sections.set(part, { actor, part, isStale: true, shown: {}, fields: [], names: [] });
+    }
   }
 
   /** A handler of the part is about to run. */

@@ -20,14 +20,15 @@ export interface Observable {
 
 /** One record with the protocol's own fields and, as `part/field`, those of its parts. */
 export function withParts<Part>(
-  own: State,
+  protocolFields: State,
   parts: Iterable<readonly [string, Part]>,
-  of: (part: Part) => State,
+  fieldsOfPart: (part: Part) => State,
 ): State {
-  const all: State = { ...own };
-  for (const [name, part] of parts)
-    for (const [field, value] of Object.entries(of(part))) all[outside(name, field)] = value;
-  return all;
+  const combined: State = { ...protocolFields };
+  for (const [name, part] of parts) {
+    for (const [field, value] of Object.entries(fieldsOfPart(part))) combined[outside(name, field)] = value;
+  }
+  return combined;
 }
 
 export const shownBy = (protocol: AnyProtocol, state: State): State => protocol.inspect?.(state) ?? state;

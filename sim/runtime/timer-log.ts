@@ -1,7 +1,7 @@
 /** The long timers of the services in one run, to which a hunt sizes its faults. */
 import { seconds } from "../kernel/time.ts";
 
-/** The usual faults outlast shorter ones. */
+/** Shorter timers are ignored, because the usual faults already outlast them. */
 const MIN_TIMER_NS = seconds(1);
 /** Such a delay only keeps a process alive. */
 const NEVER_NS = seconds(10 * 86_400);
@@ -26,6 +26,7 @@ export class TimerLog {
     if (delayNs > knownNs) this.#timers.set(key, { node, source, name, delayNs });
   }
 
+  // oxlint-disable-next-line id-denylist -- part of the exported class's interface
   get all(): LoggedTimer[] {
     return [...this.#timers.values()];
   }

@@ -5,7 +5,7 @@ import { countOf, formatCount } from "./units.ts";
 type Writer = (value: unknown) => string;
 
 /** With less room, a count says more than the start of a nested value. */
-const LEAST_NESTED = 16;
+const MIN_NESTED_LENGTH = 16;
 
 /** A list or a plain record, or else undefined. */
 export function structureOf(value: unknown): object | undefined {
@@ -20,9 +20,10 @@ export function abridge(value: object, atMost: number, write: Writer): string {
   const entries = Object.entries(value);
   const enclosed = (items: readonly string[]): string => {
     const rest = entries.length - items.length;
-    const all = rest === 0 ? items : [...items, `and ${formatCount(rest)} more`];
-    return isList ? `[${all.join(", ")}]` : `{${all.join(", ")}}`;
+    const listed = rest === 0 ? items : [...items, `and ${formatCount(rest)} more`];
+    return isList ? `[${listed.join(", ")}]` : `{${listed.join(", ")}}`;
   };
+
   const items: string[] = [];
   for (const [name, item] of entries) {
     const text = isList ? write(item) : write({ [name]: item }).slice(1, -1);
@@ -31,12 +32,15 @@ export function abridge(value: object, atMost: number, write: Writer): string {
       items.push(text);
       continue;
     }
+
     const nested = structureOf(item);
     const { length } = write(item);
-    if (nested !== undefined && length - excess >= LEAST_NESTED)
+    if (nested !== undefined && length - excess >= MIN_NESTED_LENGTH) {
       items.push(text.slice(0, -length) + abridge(nested, length - excess, write));
+    }
     break;
   }
+
   if (items.length > 0 || entries.length === 0) return enclosed(items);
   return isList ? `[${countOf(entries.length, "item")}]` : `{${countOf(entries.length, "field")}}`;
 }

@@ -24,18 +24,20 @@ export function paragraph(text: string, columns: number, first = "", rest = " ".
 /** The narrowest last column that is worth wrapping. With less room, it moves below its row. */
 const NARROWEST = 24;
 
-/** Aligned rows that fit `columns`: the last cell of each row wraps within its column. All rows have equally many cells. */
+/** Aligned rows that fit `columns`: each row's last cell wraps within its column. Rows have equally many cells. */
 export function fitRows(rows: readonly (readonly string[])[], columns: number, gap = 2): string[] {
   const starts = alignRows(
     rows.map((row) => [...row.slice(0, -1), "|"]),
     gap,
   ).map((line) => line.slice(0, -1));
   return rows.flatMap((row, index) => {
-    const [start, last] = [starts[index] ?? "", row.at(-1) ?? ""];
+    const start = starts[index] ?? "";
+    const last = row.at(-1) ?? "";
     if (width(start + last) <= columns) return [`${start}${last}`.trimEnd()];
     // The lines of an item start after its bullet.
-    if (last.startsWith("· ") && columns - width(start) >= NARROWEST)
+    if (last.startsWith("· ") && columns - width(start) >= NARROWEST) {
       return paragraph(last.slice(2), columns, `${start}· `).split("\n");
+    }
     if (columns - width(start) >= NARROWEST) return paragraph(last, columns, start).split("\n");
     return [start.trimEnd(), ...paragraph(last, columns, "      ").split("\n")].filter((line) => line.trim() !== "");
   });

@@ -19,8 +19,8 @@ export function entryOf(container: object, key: Key): unknown {
     return Number.isInteger(position) && position! >= 0 ? container.at(position!) : undefined;
   }
   if (!(container instanceof SortedMap)) return Object.hasOwn(container, key) ? Reflect.get(container, key) : undefined;
-  const own = container.hasNumericKeys ? asNumber(key) : String(key);
-  return own === undefined ? undefined : container.get(own);
+  const mapKey = container.hasNumericKeys ? asNumber(key) : String(key);
+  return mapKey === undefined ? undefined : container.get(mapKey);
 }
 
 export function keysOf(container: object): string[] {

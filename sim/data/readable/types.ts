@@ -4,13 +4,13 @@ import type { SortedMap } from "../sorted-map.ts";
 /** Shown state as your invariant sees it: a log is also an array, and a sorted map is also a record. */
 export type Readable<Value> = Added<Value> & Value;
 
-/** Readable states, which also work with a helper that returns a plain one, as in `all.reduce(longer)`. */
+/** Readable states, which also work with a helper that returns a plain one, as in `states.reduce(longer)`. */
 export type ReadableStates<Shown> = Filtering<Shown> & readonly Readable<Shown>[] & WithPlain<Shown>;
 
 interface Filtering<Shown, State = Readable<Shown>> {
-  filter<Some extends State>(test: (state: State, index: number, all: readonly State[]) => state is Some): Some[];
+  filter<Some extends State>(test: (state: State, index: number, states: readonly State[]) => state is Some): Some[];
   filter(
-    test: (state: State, index: number, all: readonly State[]) => unknown,
+    test: (state: State, index: number, states: readonly State[]) => unknown,
   ): Filtering<Shown> & State[] & WithPlain<Shown>;
 }
 
@@ -20,6 +20,7 @@ interface WithPlain<Shown> {
   indexOf(state: Shown, from?: number): number;
 }
 
+/** The members that a value gains, at any depth. The first condition detects `any`. */
 type Added<Value> = 0 extends 1 & Value
   ? unknown
   : Value extends Log<infer Entry>
@@ -44,6 +45,7 @@ interface MapMethods<Key extends number | string, Item> {
   setAll(entries: Iterable<readonly [Key, Item]>): Readable<SortedMap<Key, Item>>;
   delete(key: Key): Readable<SortedMap<Key, Item>>;
   every(test: (value: Item, key: Key) => unknown): boolean;
+  // oxlint-disable-next-line id-denylist -- the public method is named after Array's
   some(test: (value: Item, key: Key) => unknown): boolean;
   find(test: (value: Item, key: Key) => unknown): Item | undefined;
   filter(test: (value: Item, key: Key) => unknown): Item[];

@@ -51,20 +51,22 @@ export class SavedBytes {
   /** The size of the change if only one log has grown. Otherwise undefined. */
   #ofOneLog(before: Capture, after: Capture): number | undefined {
     let bytes: number | undefined;
-    let defined = 0;
+    let fieldsAdded = 0;
     // With `for…in`, Node.js 26 assumes that both captures have one shape, and recompiles each time that they differ.
     for (const field of Object.keys(after)) {
       const now = after[field];
       const old = before[field];
-      if (now !== undefined) defined += 1;
+      if (now !== undefined) fieldsAdded += 1;
       if (old === now) continue;
-      if (bytes !== undefined || !(old instanceof Log && now instanceof Log) || now.length <= old.length)
-        return undefined;
-      if (old.base !== now.base) return undefined;
+
+      const isSecondChange = bytes !== undefined;
+      if (isSecondChange || !(old instanceof Log && now instanceof Log)) return undefined;
+      if (now.length <= old.length || old.base !== now.base) return undefined;
       bytes = this.#ofEntries(now, old.commonPrefix(now)) + (now.base > 0 ? 1 + numberSize(now.base) : 0);
     }
-    for (const field in before) if (before[field] !== undefined) defined -= 1;
-    return defined === 0 ? bytes : undefined;
+
+    for (const field in before) if (before[field] !== undefined) fieldsAdded -= 1;
+    return fieldsAdded === 0 ? bytes : undefined;
   }
 
   #ofEntries(log: Log<unknown>, from: number): number {

@@ -70,8 +70,9 @@ export class WriteBuffer {
 
   capture(capture: Capture, isBackground = false): void {
     this.written += 1;
-    if (this.#refused !== undefined)
+    if (this.#refused !== undefined) {
       this.#gaps = this.#gaps.map(({ from, until }) => ({ from, until: Math.min(until, this.written) }));
+    }
     this.#latest = capture;
     this.#refused = undefined;
     if (isBackground) this.background = this.written;

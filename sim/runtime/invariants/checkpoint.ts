@@ -31,10 +31,11 @@ export class Checkpoint {
     for (const [container, entries] of this.#contents) {
       if (Object.isFrozen(container)) continue;
       if (Object.isExtensible(container)) clear(container);
-      for (const [key, value] of entries)
+      for (const [key, value] of entries) {
         if (container instanceof Map) container.set(convert(key), convert(value));
         else if (container instanceof Set) container.add(convert(value));
         else setField(container as Record<string, unknown>, key, convert(value));
+      }
     }
   }
 }

@@ -3,7 +3,7 @@ import { Immutable } from "../../data/immutable.ts";
 import { isObject, originalOf } from "../../data/readable/original.ts";
 import { copyMemory } from "./memory.ts";
 
-const plain = (value: unknown): unknown => copyMemory(value, plainLeaf, (one) => (isBuiltIn(one) ? one : undefined));
+const plain = (value: unknown): unknown => copyMemory(value, plainLeaf, (item) => (isBuiltIn(item) ? item : undefined));
 
 /** Such as a typed array, which `copyMemory` would turn into a record. */
 const isBuiltIn = (value: object): boolean => !/ (Object|Array|Map|Set)]/.test(Object.prototype.toString.call(value));

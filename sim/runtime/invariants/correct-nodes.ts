@@ -7,15 +7,17 @@ export function onCorrectNodes(invariant: Invariant, faulty: readonly NodeId[]):
   if (faulty.length === 0) return invariant;
   const isCorrect = (node: NodeId): boolean => !faulty.includes(node);
   const narrowed = (view: View<unknown>): View<unknown> => ({ ...view, nodes: view.nodes.filter(isCorrect) });
+
   // An invariant can still look up a faulty node by name, such as a leader's follower.
   const unlessFaulty = (breach: Breach | undefined): Breach | undefined => {
     if (breach?.nodes.every(isCorrect) === true) return breach;
     if (breach?.nodes.some(isCorrect) === true) recordOf(restricted).hasIgnoredViolation = true;
     return undefined;
   };
+
   // Each of these hooks takes the memory and the source first, and the view last.
   const guarded =
-    (hook: (...all: any[]) => any) =>
+    (hook: (...args: any[]) => any) =>
     (memory: unknown, source: NodeId, ...rest: any[]) => {
       if (!isCorrect(source)) return undefined;
       try {
@@ -25,6 +27,7 @@ export function onCorrectNodes(invariant: Invariant, faulty: readonly NodeId[]):
         return { message: `${message} (it may rely on seeing ${faulty.join(" and ")}, which are left out)`, nodes };
       }
     };
+
   const onEvent = Object.entries(invariant.onEvent ?? {}).map(([event, hook]) => [event, guarded(hook)]);
   const restricted = derivedFrom(invariant, {
     ...invariant,

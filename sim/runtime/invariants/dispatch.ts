@@ -47,16 +47,17 @@ type Evaluate = (memory: any, node: NodeId | undefined, occasion: Occasion, view
 
 /** The inverse of `callHook`: for each hook of `model`, one that calls `evaluate`. */
 export function hooksCalling(evaluate: Evaluate, model: Partial<Invariant>): Partial<Invariant> {
-  const all: Required<Pick<Invariant, (typeof HOOKS)[keyof typeof HOOKS]>> = {
+  const hooks: Required<Pick<Invariant, (typeof HOOKS)[keyof typeof HOOKS]>> = {
     onChange: (memory, node, view) => evaluate(memory, node, { type: "change" }, view),
     onClientChange: (memory, node, view) => evaluate(memory, node, { type: "clientChange" }, view),
     onReply: (memory, node, request, reply, view) => evaluate(memory, node, { type: "reply", request, reply }, view),
     onEnd: (memory, view) => evaluate(memory, undefined, { type: "end" }, view),
   };
   const onEvent: Record<string, NonNullable<Invariant["onEvent"]>[string]> = {};
-  for (const event of Object.keys(model.onEvent ?? {}))
+  for (const event of Object.keys(model.onEvent ?? {})) {
     onEvent[event] = (memory, node, fields, view) => evaluate(memory, node, { type: "event", event, fields }, view);
-  return { ...Object.fromEntries(Object.entries(all).filter(([hook]) => Reflect.get(model, hook))), onEvent };
+  }
+  return { ...Object.fromEntries(Object.entries(hooks).filter(([hook]) => Reflect.get(model, hook))), onEvent };
 }
 
 const HOOKS = { change: "onChange", clientChange: "onClientChange", reply: "onReply", end: "onEnd" } as const;

@@ -2,14 +2,15 @@ import type { Invariant } from "../../protocol.ts";
 import { outside, partChecked } from "../../protocol/parts.ts";
 import type { ShownTracker } from "../../trace/tracker.ts";
 
-/** Invariants as a set of bits. Those from the 33rd on share the bits of earlier ones, which only means that they are asked more often. */
+/** An invariant's bit in a mask. From the 33rd on they share the bits of earlier ones, and so just run more often. */
 export const bitOf = (invariant: number): number => 1 << invariant;
 
-interface OfNode {
+interface NodeMasks {
   readonly fields: readonly string[];
+  /** For each of `fields`: the mask of the invariants that name it. */
   readonly bits: readonly number[];
   /** A bit mask of all invariants except those of parts that the node does not run. */
-  readonly own: number;
+  readonly applicable: number;
 }
 
 /** Which invariants a change concerns, by the `fields` that they name. */
@@ -21,7 +22,7 @@ export class FieldFilter {
   #always = -1;
   /** All invariants except those whose `onceShown` field has not appeared yet. */
   #active = -1;
-  readonly #byNode: (OfNode | undefined)[];
+  readonly #byNode: (NodeMasks | undefined)[];
 
   constructor(invariants: readonly Invariant[], nodes: number) {
     this.#invariants = invariants;
@@ -32,9 +33,11 @@ export class FieldFilter {
   of(node: number, tracker: ShownTracker): number {
     const { fields } = tracker;
     let last = this.#byNode[node];
-    if (last?.fields !== fields)
-      this.#byNode[node] = last = { fields, bits: this.#learn(fields), own: this.#ownOf(fields) };
-    return (this.#always | tracker.changedOf(last.bits)) & this.#active & last.own;
+    if (last?.fields !== fields) {
+      last = { fields, bits: this.#learn(fields), applicable: this.#applicableTo(fields) };
+      this.#byNode[node] = last;
+    }
+    return (this.#always | tracker.changedOf(last.bits)) & this.#active & last.applicable;
   }
 
   /** False if no node has run the invariant's part, or shown its `onceShown`. `shown` are the nodes' current fields. */
@@ -45,7 +48,7 @@ export class FieldFilter {
     return part === undefined || [...this.#known, ...shown].some((field) => field.startsWith(outside(part, "")));
   }
 
-  /** In a copy of the world, knows what the original does. */
+  /** Copies the known fields, for a copy of the world. */
   continueFrom(original: FieldFilter): void {
     for (const field of original.#known) this.#known.add(field);
   }
@@ -57,7 +60,7 @@ export class FieldFilter {
     return shown.map((field) => this.#where(({ fields }) => fields?.includes(field) === true));
   }
 
-  #ownOf(shown: readonly string[]): number {
+  #applicableTo(shown: readonly string[]): number {
     return this.#where((invariant) => {
       const part = partChecked(invariant);
       return part === undefined || shown.some((field) => field.startsWith(outside(part, "")));

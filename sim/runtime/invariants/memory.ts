@@ -16,14 +16,25 @@ export function copyMemory(
     if (!isMutable(value)) return leaf(value);
     const known = copies.get(value) ?? (value === memory ? undefined : shared?.(value));
     if (known !== undefined) return known;
-    const copy = Array.isArray(value) ? [] : value instanceof Map ? new Map() : value instanceof Set ? new Set() : {};
+
+    const copy = emptyLike(value);
     copies.set(value, copy);
-    if (Array.isArray(value)) for (const item of value) (copy as unknown[]).push(copyOf(item));
-    else if (copy instanceof Set) for (const item of value as Set<unknown>) copy.add(copyOf(item));
-    else if (copy instanceof Map)
+    if (Array.isArray(value)) {
+      for (const item of value) (copy as unknown[]).push(copyOf(item));
+    } else if (copy instanceof Set) {
+      for (const item of value as Set<unknown>) copy.add(copyOf(item));
+    } else if (copy instanceof Map) {
       for (const [key, item] of value as Map<unknown, unknown>) copy.set(copyOf(key), copyOf(item));
-    else for (const [field, item] of Object.entries(value)) setField(copy, field, copyOf(item));
+    } else {
+      for (const [field, item] of Object.entries(value)) setField(copy as Record<string, unknown>, field, copyOf(item));
+    }
     return copy;
   };
   return copyOf(memory);
+}
+
+function emptyLike(value: object): object {
+  if (Array.isArray(value)) return [];
+  if (value instanceof Map) return new Map();
+  return value instanceof Set ? new Set() : {};
 }

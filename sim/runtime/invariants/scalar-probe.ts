@@ -1,6 +1,7 @@
 /**
- * Confirms that an invariant reads a field of a number or a string. In `helper(node.values).some((one) => one.sum)`, the
- * source does not show whether the helper returns the map's numbers, or records that it has made from them.
+ * Confirms that an invariant reads a field of a number or a string. In `helper(node.values).some((item) => item.sum)`,
+ * the source does not show whether the helper returns the map's numbers, or records that it has made from them. So a
+ * temporary getter on the scalar's prototype detects the read.
  */
 import type { Path } from "../../data/readable/path.ts";
 
@@ -30,8 +31,9 @@ export class ScalarProbe {
     this.#evaluations += 1;
     if (this.#evaluations > WATCHED && !isPowerOfTwo(this.#evaluations)) return evaluate();
     const suspects = [...this.#suspects];
-    for (const [path, prototype] of suspects)
+    for (const [path, prototype] of suspects) {
       Reflect.defineProperty(prototype, path.steps.at(-1)!, { configurable: true, get: () => this.#confirm(path) });
+    }
     try {
       return evaluate();
     } finally {

@@ -5,9 +5,11 @@ const LITERAL = /\/\/.*|\/\*[^]*?\*\/|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`(
 
 /** The source without comments and literals, except for the expressions in templates. */
 const codeOf = (source: string): string =>
-  source.replace(LITERAL, (text) =>
-    text.startsWith("`") ? `(${text.match(/(?<=\$\{)[^}]*/g)?.join(";") ?? ""})` : text.startsWith("/") ? " " : "0",
-  );
+  source.replace(LITERAL, (text) => {
+    if (text.startsWith("`")) return `(${text.match(/(?<=\$\{)[^}]*/g)?.join(";") ?? ""})`;
+    const isComment = text.startsWith("/");
+    return isComment ? " " : "0";
+  });
 
 /** `.k1.value`, `["k1"]?.value` or `get("k1").value`. A call is left out, because a missing method throws. */
 const FIELD_OF_FIELD = /(?<!\.)[."']([\w$]+)(?=(?:["'][\])])?\??\.([A-Za-z_$][\w$]*)\b(?!\())/g;

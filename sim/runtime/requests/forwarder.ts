@@ -84,8 +84,9 @@ export class Forwarder {
 
   #send(part: string, node: number, request: Request, hops: number, cause: number): void {
     const target = this.#targets.get(part);
-    if (target?.node !== node || target.silentSince === undefined)
+    if (target?.node !== node || target.silentSince === undefined) {
       this.#targets.set(part, { node, silentSince: this.#host.clockNow });
+    }
     const via = Object.freeze({ node: this.#topology.idOf(this.#index), hops });
     const body = { type: "request", request: Object.freeze({ ...request, via }) } as const;
     this.#host.send(node, request.f, body, cause, request.operation, request.attempt);
