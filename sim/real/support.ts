@@ -1,4 +1,4 @@
-/** What a scenario may ask of the real host. */
+/** Checks that the real host supports everything that a scenario uses. */
 import { countOf, listOf } from "../explain/index.ts";
 import { kindsWhere } from "../faults/kinds.ts";
 import { seconds } from "../kernel/time.ts";
@@ -15,21 +15,27 @@ const supportedFaults = kindsWhere(({ onRealHost }) => onRealHost);
 
 /** Throws a RealHostError that names what is not supported. */
 export function requireSupport({ nodes, duration, faults, schedule, options }: WorldConfig): void {
-  if ("deployment" in options && "checkFromNs" in options)
+  if ("deployment" in options && "checkFromNs" in options) {
     throw new RealHostError("--host real cannot run `services`", "Run the scenario without --host real.");
-  if (schedule !== undefined)
+  }
+  if (schedule !== undefined) {
     throw new RealHostError("--host real cannot follow a `schedule`", "Run the scenario without --host real.");
-  if (process.platform === "win32")
+  }
+  if (process.platform === "win32") {
     throw new RealHostError("--host real needs POSIX signals, which Windows lacks", "Use WSL.");
-  if (nodes.length > MAX_NODES)
+  }
+  if (nodes.length > MAX_NODES) {
     throw new RealHostError(
       `--host real runs at most ${MAX_NODES} nodes, and this scenario has ${countOf(nodes.length, "node")}`,
     );
-  if (duration > MAX_DURATION_NS)
+  }
+  if (duration > MAX_DURATION_NS) {
     throw new RealHostError(
       "--host real runs in real time, so `duration` must be at most 1h",
       "For example: --set duration=30s",
     );
+  }
+
   const refused = [...new Set(faults.flatMap(unsupportedIn))];
   if (refused.length === 0) return;
   throw new RealHostError(
@@ -40,11 +46,12 @@ export function requireSupport({ nodes, duration, faults, schedule, options }: W
 
 /** Throws a RealHostError if a fault waits for something that only the simulator sees. */
 export function requireTriggers({ faults }: WorldConfig, protocol: AnyProtocol): void {
-  if (faults.some((fault) => waitsForUnpersisted(fault, protocol)))
+  if (faults.some((fault) => waitsForUnpersisted(fault, protocol))) {
     throw new RealHostError(
       "--host real does not support `when: unpersisted`",
       "Run the scenario without --host real.",
     );
+  }
 }
 
 function unsupportedIn({ kind, isCommand, params }: FaultConfig): string[] {

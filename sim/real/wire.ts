@@ -1,4 +1,4 @@
-/** What the driver and a node's process say to each other. */
+/** The messages between the driver and a node's process. */
 import type { Delta } from "../data/delta.ts";
 import type { Reply, Request, Value } from "../protocol.ts";
 import type { Body, Envelope } from "../runtime/body.ts";
@@ -83,11 +83,12 @@ const isObject = (value: unknown): value is Fields => typeof value === "object" 
 export function isCommand(value: unknown, endpoints: number): value is Command {
   if (!isObject(value)) return false;
   const { type, incarnation, epoch, firstOperation, id, envelope, peer, lost } = value;
-  if (type === "boot")
+  if (type === "boot") {
     return areIntegers(incarnation, firstOperation) && /^\d+$/.test(typeof epoch === "string" ? epoch : "");
+  }
   if (type === "deliver") return areIntegers(id) && isEnvelope(envelope, endpoints);
-  const isMessage = (one: unknown): boolean =>
-    isObject(one) && isObject(one["message"]) && typeof one["name"] === "string";
+  const isMessage = (item: unknown): boolean =>
+    isObject(item) && isObject(item["message"]) && typeof item["name"] === "string";
   return type === "disconnect" && typeof peer === "string" && Array.isArray(lost) && lost.every(isMessage);
 }
 

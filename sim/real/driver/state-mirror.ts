@@ -43,8 +43,9 @@ export class StateMirror {
 /** `fresh`, in which every part that equals the same part of `old` is replaced by that object. */
 function reusing(old: unknown, fresh: unknown): unknown {
   if (equal(old, fresh)) return old;
-  if (old instanceof SortedMap && fresh instanceof SortedMap && typeof old.first()?.[0] === typeof fresh.first()?.[0])
+  if (old instanceof SortedMap && fresh instanceof SortedMap && typeof old.first()?.[0] === typeof fresh.first()?.[0]) {
     return SortedMap.of([...fresh].map(([key, value]) => [key, reusing(old.get(key), value)]));
+  }
   if (Array.isArray(old) && Array.isArray(fresh)) return fresh.map((item, index) => reusing(old[index], item));
   if (!isMutableRecord(old) || !isMutableRecord(fresh)) return fresh;
   return Object.fromEntries(Object.entries(fresh).map(([key, value]) => [key, reusing(old[key], value)]));

@@ -32,12 +32,12 @@ class TokenBucket {
 }
 
 export class FloodDetector {
-  readonly #all: TokenBucket;
+  readonly #overall: TokenBucket;
   readonly #unresponsive: TokenBucket;
 
   /** `limit`: messages per second. */
   constructor(limit: number) {
-    this.#all = new TokenBucket(limit);
+    this.#overall = new TokenBucket(limit);
     this.#unresponsive = new TokenBucket(Math.ceil(limit * UNRESPONSIVE_SHARE));
   }
 
@@ -50,7 +50,7 @@ export class FloodDetector {
   onRead(bytes: number, lines: number, elapsedMs: number): string | undefined {
     const count = lines + bytes / BYTES_PER_MESSAGE;
     const above = ({ rate }: TokenBucket): string => `more than ${formatCount(rate)} messages per second`;
-    if (!this.#all.take(count, elapsedMs)) return above(this.#all);
+    if (!this.#overall.take(count, elapsedMs)) return above(this.#overall);
     if (!this.#unresponsive.take(count, elapsedMs)) return `${above(this.#unresponsive)} while it answered no client`;
     return undefined;
   }

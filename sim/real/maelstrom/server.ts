@@ -1,4 +1,8 @@
-/** One of our protocols as a Maelstrom node: the real host's runtime, with JSON lines in place of the driver's socket. */
+/**
+ * Runs one of our protocols as a Maelstrom node: the real host's runtime, with JSON lines in place of the driver's
+ * socket. Each node also has a gateway, an internal client that submits the requests of Maelstrom's clients to the
+ * protocol. Endpoints are numbered with the nodes first, and then their gateways in the same order.
+ */
 import { randomInt } from "node:crypto";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -38,7 +42,7 @@ interface Running {
 export class MaelstromServer {
   readonly #options: ServerOptions;
   readonly #handlers: Handlers;
-  readonly #open = new Set<Promise<void>>();
+  readonly #pendingReplies = new Set<Promise<void>>();
   #running: Running | undefined;
 
   constructor(options: ServerOptions) {
@@ -48,7 +52,7 @@ export class MaelstromServer {
 
   /** Resolves when every request so far has been answered. */
   async drain(): Promise<void> {
-    await Promise.all(this.#open);
+    await Promise.all(this.#pendingReplies);
   }
 
   /** Takes a line of stdin. A line that is not a message is logged and skipped. */
@@ -61,22 +65,25 @@ export class MaelstromServer {
     } catch {
       return this.#options.log("warn", `ignored a line that is not a valid message: ${excerpt(line)}`);
     }
+
     const { src, dest, body } = message;
     if (body["in_reply_to"] !== undefined || body["type"] === "error") return;
+
     const answered = this.#answer(body as Body).then(
       (reply) => {
         const id = body["msg_id"];
         this.#write(this.#running?.self ?? dest, src, id === undefined ? reply : { ...reply, in_reply_to: id });
-        this.#open.delete(answered);
+        this.#pendingReplies.delete(answered);
       },
       (error: Error) => this.#options.onFailure(error.message),
     );
-    this.#open.add(answered);
+    this.#pendingReplies.add(answered);
   }
 
   async #answer(request: Body): Promise<Body> {
     if (request.type === "init") return this.#init(request);
     if (this.#running === undefined) return errorBody("temporarily-unavailable", "the first message must be init");
+
     const handler = Object.hasOwn(this.#handlers, request.type) ? this.#handlers[request.type] : undefined;
     const served = `${this.#options.protocol.name} serves ${Object.keys(this.#handlers).join(", ")}`;
     return handler === undefined ? errorBody("not-supported", served) : handler(request, this.#running.gateway.invoke);
@@ -92,15 +99,17 @@ export class MaelstromServer {
 
   #boot(self: string, nodes: readonly string[]): Running {
     const { protocol, options, dataFolder } = this.#options;
-    const [index, clients] = [nodes.indexOf(self), nodes.map(gatewayOf)];
-    const topology = new Topology({ nodes, options }, protocol, clients);
+    const index = nodes.indexOf(self);
+    const topology = new Topology({ nodes, options }, protocol, nodes.map(gatewayOf));
     const folder = dataFolder ?? mkdtempSync(join(tmpdir(), "splitbrain-node-"));
     mkdirSync(folder, { recursive: true });
+
     try {
       const setup = { index, seed: randomInt(2 ** 32), logFile: join(folder, `${encodeURIComponent(self)}.wal`) };
       // A later process of the same node needs a higher incarnation.
       const boot = { incarnation: Date.now(), epoch: String(process.hrtime.bigint()), firstOperation: 0 };
-      const onReports = (reports: readonly Report[]): void => reports.forEach((one) => this.#onReport(index, one));
+      const onReports = (reports: readonly Report[]): void =>
+        reports.forEach((report) => this.#onReport(index, report));
       const host = new ProcessHost(topology, setup, { type: "boot", ...boot }, onReports);
       return { self, topology, host, gateway: new Gateway(topology, index, (to, sent) => this.#route(to, sent)) };
     } finally {
@@ -109,6 +118,7 @@ export class MaelstromServer {
     }
   }
 
+  /** Routes the runtime's messages, and passes on its failures and logs. Other reports are ignored. */
   #onReport(from: number, report: Report): void {
     if (report.type === "failed" || report.type === "fatal") this.#options.onFailure(report.message);
     else if (report.type === "event" && report.event.type === "send") {
@@ -121,7 +131,7 @@ export class MaelstromServer {
     }
   }
 
-  /** Later, because the runtime is not reentrant and `init_ok` must come first. */
+  /** Sends a message to an endpoint. It is deferred, because the runtime is not reentrant and `init_ok` comes first. */
   #route(to: number, envelope: Envelope): void {
     setImmediate(() => {
       const { self, topology } = this.#running as Running;

@@ -105,8 +105,10 @@ export class ProcessHost implements Host, Device {
     const effects = this.#runtime.step(input);
     if (effects instanceof HandlerFailure) {
       this.isUp = false;
-      return void this.#reports.push({ type: "failed", reason: effects.reason, message: effects.message, event });
+      this.#reports.push({ type: "failed", reason: effects.reason, message: effects.message, event });
+      return;
     }
+
     this.#reports.push({ type: "changed", event, delta: this.#state.next(this.#runtime.actor.fields()) });
     this.#runtime.performAll(effects, origin);
     this.#reports.push({ type: "handled", event });
@@ -114,13 +116,17 @@ export class ProcessHost implements Host, Device {
 
   apply(effect: HostEffect, origin: Origin): void {
     if (effect.type === "complete" || effect.type === "invoke") throw new Error("client programs run in the driver");
-    if (effect.type !== "setTimer" && effect.type !== "cancelTimer")
-      return void this.#reports.push({ type: "effect", effect, origin });
+    if (effect.type !== "setTimer" && effect.type !== "cancelTimer") {
+      this.#reports.push({ type: "effect", effect, origin });
+      return;
+    }
+
     const { name, key } = effect;
     const id = `${name}\n${key}`;
     this.#timers.cancel(this.#named.get(id) ?? 0);
     this.#named.delete(id);
     if (effect.type === "cancelTimer") return;
+
     const fire = (): void => {
       this.#named.delete(id);
       this.handle(
