@@ -1,4 +1,10 @@
-/** AMQP 0-9-1, which RabbitMQ speaks: publishes with their confirms, deliveries, and acknowledgements. */
+/**
+ * Decodes AMQP 0-9-1, which RabbitMQ speaks: publishes with their confirms, deliveries, and acknowledgements. Message
+ * properties and the methods that `METHODS` does not list are not decoded, and bodies are truncated.
+ *
+ * A frame is a type (1 byte), a channel (2), a size (4), the payload and an end byte. A method's arguments are read
+ * in order from its cursor, so the order of the reads matters. A tag numbers a delivery or a publish on its channel.
+ */
 import { printable, utf8, withoutDottedIds } from "./bytes.ts";
 import { Cursor, Framer } from "./cursor.ts";
 import { answer, message, type Access, type Decoder, type Moment, type Operation, type Reply } from "./operation.ts";
@@ -40,12 +46,12 @@ const METHODS: { readonly [id: string]: string } = {
   "90.30": "tx.rollback",
 };
 const WITH_CONTENT = /^basic\.(publish|return|deliver|get-ok)$/;
-const SETTLING = /^basic\.(ack|nack|reject)$/;
+const ACKNOWLEDGING = /^basic\.(ack|nack|reject)$/;
 /** Their first argument, after a reserved one, names a queue or an exchange. */
-const NAMING = /^(queue\.|exchange\.|basic\.(consume|get)$)/;
+const HAS_NAME = /^(queue\.|exchange\.|basic\.(consume|get)$)/;
 /** The bit of `no-ack` among their flags. */
 const NO_ACK: { readonly [name: string]: number } = { "basic.consume": 2, "basic.get": 1 };
-const OF_DATA = /^(basic\.get|tx\.(commit|rollback)|queue\.(purge|delete))$/;
+const ACCESSES_DATA = /^(basic\.get|tx\.(commit|rollback)|queue\.(purge|delete))$/;
 
 interface Method {
   readonly channel: number;
@@ -57,7 +63,7 @@ interface Method {
   bytesLeft: number;
 }
 
-/** One direction. A method with content is complete when its header and body have followed. */
+/** Reads the methods of one direction. A method with content is complete when its header and body have followed. */
 class MethodReader {
   readonly #frames = new Framer(7, (header) => 8 + new Cursor(header.take().slice(3)).unsigned(4));
   readonly #incomplete = new Map<number, Method>();
@@ -67,20 +73,25 @@ class MethodReader {
   }
 
   #onFrame(frame: Cursor): Method | undefined {
-    const [type, channel] = [frame.unsigned(1), frame.unsigned(2)];
+    const type = frame.unsigned(1);
+    const channel = frame.unsigned(2);
     const payload = new Cursor(frame.take(frame.unsigned(4)));
     if (type === FRAME.method) {
-      const [classId, methodId] = [payload.unsigned(2), payload.unsigned(2)];
+      const classId = payload.unsigned(2);
+      const methodId = payload.unsigned(2);
       const name = METHODS[`${classId}.${methodId}`] ?? "";
       const method = { channel, classId, methodId, name, args: payload, body: "", bytesLeft: Infinity };
       if (!WITH_CONTENT.test(name)) return method;
       this.#incomplete.set(channel, method);
     }
+
     const method = this.#incomplete.get(channel);
     if (method === undefined) return undefined;
     if (type === FRAME.header) method.bytesLeft = new Cursor(payload.take().slice(4)).unsigned(8);
-    if (type === FRAME.body) method.bytesLeft -= payload.left;
-    if (type === FRAME.body) method.body += payload.take(MAX_BODY - method.body.length);
+    if (type === FRAME.body) {
+      method.bytesLeft -= payload.left;
+      method.body += payload.take(MAX_BODY - method.body.length);
+    }
     if (method.bytesLeft > 0) return undefined;
     this.#incomplete.delete(channel);
     return method;
@@ -94,9 +105,10 @@ interface Channel {
   readonly consumers: Map<string, string>;
   readonly deliveries: Map<number, string>;
   /** The queues that it reads with `no-ack`. */
-  readonly automatic: Set<string>;
+  readonly noAckQueues: Set<string>;
+  /** The publishes that wait for their confirms, by tag. */
   readonly unconfirmed: Map<number, Operation>;
-  /** Undefined until confirms are turned on. */
+  /** The number of publishes since confirms were turned on. Undefined until then. */
   publishes?: number;
 }
 
@@ -107,9 +119,9 @@ const masked = (name: string): string => (name.startsWith("amq.gen-") ? "?" : wi
 
 /** Removes the entry with a tag, or all up to it. With `multiple`, the tag 0 means all. */
 function settle<Value>(entries: Map<number, Value>, tag: number, isMultiple: boolean): Value[] {
-  const tags = isMultiple ? [...entries.keys()].filter((one) => one <= tag || tag === 0) : [tag];
-  const values = tags.flatMap((one) => (entries.has(one) ? [entries.get(one) as Value] : []));
-  for (const one of tags) entries.delete(one);
+  const tags = isMultiple ? [...entries.keys()].filter((entryTag) => entryTag <= tag || tag === 0) : [tag];
+  const values = tags.flatMap((entryTag) => (entries.has(entryTag) ? [entries.get(entryTag) as Value] : []));
+  for (const entryTag of tags) entries.delete(entryTag);
   return values;
 }
 
@@ -130,14 +142,15 @@ export class AmqpDecoder implements Decoder {
   }
 
   #channel(id: number): Channel {
-    if (!this.#channels.has(id))
+    if (!this.#channels.has(id)) {
       this.#channels.set(id, {
         pending: [],
         consumers: new Map(),
         deliveries: new Map(),
-        automatic: new Set(),
+        noAckQueues: new Set(),
         unconfirmed: new Map(),
       });
+    }
     return this.#channels.get(id) as Channel;
   }
 
@@ -146,29 +159,28 @@ export class AmqpDecoder implements Decoder {
     if (name === "channel.open") this.#channels.delete(method.channel);
     const channel = this.#channel(method.channel);
     if (name === "basic.publish") return publishOf(method, channel);
-    if (SETTLING.test(name)) {
-      const [tag, flags] = [args.unsigned(8), args.unsigned(1)];
-      const open = [...channel.deliveries.keys()];
-      const [queue = ""] = settle(channel.deliveries, tag, name !== "basic.reject" && (flags & 1) !== 0);
-      const requeues = name !== "basic.ack" && (flags & (name === "basic.nack" ? 2 : 1)) !== 0;
-      const text = `${name} ${queue} #${tag}${requeues ? " requeue" : ""}`;
-      const settled = requeues ? [] : open.filter((one) => !channel.deliveries.has(one));
-      const acks = settled.map((one) => ({ receipt: `${method.channel} ${one}` }));
-      const facts = { isOneWay: true, receipt: `${method.channel} ${tag}`, acks };
-      return message("amqp", text, `${name} ${masked(queue)}`, facts);
-    }
+    if (ACKNOWLEDGING.test(name)) return acknowledgementOf(method, channel);
+
     if (name === "confirm.select") channel.publishes ??= 0;
-    const queue = NAMING.test(name) && args.take(2) !== "" ? shortText(args) : "";
+    const queue = HAS_NAME.test(name) && args.take(2) !== "" ? shortText(args) : "";
     // A consumer that has chosen its tag need not wait for the reply.
     if (name === "basic.consume") channel.consumers.set(shortText(args), queue);
-    if (Object.hasOwn(NO_ACK, name) && (args.unsigned(1) & (NO_ACK[name] as number)) !== 0)
-      channel.automatic.add(queue);
-    else if (Object.hasOwn(NO_ACK, name)) channel.automatic.delete(queue);
-    const operation = message("amqp", `${name} ${queue}`, OF_DATA.test(name) ? `${name} ${masked(queue)}` : undefined, {
-      accesses: name === "basic.get" ? queueAccess(queue, "take") : [],
-      isSetup: /^(connection|channel)\./.test(name),
-      isOneWay: !OF_DATA.test(name),
-    });
+    if (Object.hasOwn(NO_ACK, name)) {
+      const isNoAck = (args.unsigned(1) & (NO_ACK[name] as number)) !== 0;
+      if (isNoAck) channel.noAckQueues.add(queue);
+      else channel.noAckQueues.delete(queue);
+    }
+
+    const operation = message(
+      "amqp",
+      `${name} ${queue}`,
+      ACCESSES_DATA.test(name) ? `${name} ${masked(queue)}` : undefined,
+      {
+        accesses: name === "basic.get" ? queueAccess(queue, "take") : [],
+        isSetup: /^(connection|channel)\./.test(name),
+        isOneWay: !ACCESSES_DATA.test(name),
+      },
+    );
     channel.pending.push({ method, queue, operation });
     return operation;
   }
@@ -176,13 +188,15 @@ export class AmqpDecoder implements Decoder {
   #onReply(method: Method, channel: Channel, at: Moment): Operation[] {
     const { name, args, classId, methodId } = method;
     if (name === "basic.deliver" || name === "basic.return") return [pushOf(method, channel)];
-    if (SETTLING.test(name)) {
+
+    if (ACKNOWLEDGING.test(name)) {
       const reply: Reply =
         name === "basic.ack" ? { type: "value", value: "confirmed" } : { type: "error", message: "nack" };
-      return settle(channel.unconfirmed, args.unsigned(8), (args.unsigned(1) & 1) !== 0).map((one) =>
-        answer(one, reply, at),
-      );
+      const tag = args.unsigned(8);
+      const isMultiple = (args.unsigned(1) & 1) !== 0;
+      return settle(channel.unconfirmed, tag, isMultiple).map((publish) => answer(publish, reply, at));
     }
+
     if (name.endsWith(".close")) {
       const error = `${args.unsigned(2)} ${shortText(args)}`;
       const failed = [
@@ -190,13 +204,15 @@ export class AmqpDecoder implements Decoder {
         ...settle(channel.unconfirmed, 0, true),
       ];
       if (failed.length === 0) return [message("amqp", `${name} ${error}`, undefined, { isPushed: true })];
-      return failed.map((one) => answer(one, { type: "error", message: error }, at));
+      return failed.map((operation) => answer(operation, { type: "error", message: error }, at));
     }
-    const repliesTo = ({ method: asked }: Channel["pending"][number]): boolean =>
-      asked.classId === classId && asked.methodId === methodId - (name === "basic.get-empty" ? 2 : 1);
-    // Those before it were sent with `no-wait`.
+
+    const repliesTo = ({ method: sent }: Channel["pending"][number]): boolean =>
+      sent.classId === classId && sent.methodId === methodId - (name === "basic.get-empty" ? 2 : 1);
+    // Earlier pending methods were sent with `no-wait`, and are dropped.
     const request = channel.pending.splice(0, channel.pending.findIndex(repliesTo) + 1).at(-1);
     if (request === undefined) return [];
+
     if (request.method.name === "basic.consume") channel.consumers.set(shortText(args), request.queue);
     if (name === "basic.get-ok") request.operation.deliveries = [deliveryOf(method, channel, request.queue).delivery];
     const value = name === "basic.get-ok" ? printable(method.body) : null;
@@ -204,37 +220,62 @@ export class AmqpDecoder implements Decoder {
   }
 }
 
+/** A consumer's `basic.ack`, `basic.nack` or `basic.reject`. A message that is requeued is not acknowledged. */
+function acknowledgementOf({ name, args, channel: channelId }: Method, { deliveries }: Channel): Operation {
+  const tag = args.unsigned(8);
+  const flags = args.unsigned(1);
+  const isMultiple = name !== "basic.reject" && (flags & 1) !== 0;
+  const requeueBit = name === "basic.nack" ? 2 : 1;
+  const requeues = name !== "basic.ack" && (flags & requeueBit) !== 0;
+
+  const openTags = [...deliveries.keys()];
+  const [queue = ""] = settle(deliveries, tag, isMultiple);
+  const settledTags = requeues ? [] : openTags.filter((openTag) => !deliveries.has(openTag));
+  const acks = settledTags.map((settledTag) => ({ receipt: `${channelId} ${settledTag}` }));
+
+  const text = `${name} ${queue} #${tag}${requeues ? " requeue" : ""}`;
+  return message("amqp", text, `${name} ${masked(queue)}`, { isOneWay: true, receipt: `${channelId} ${tag}`, acks });
+}
+
 function publishOf({ name, args, body }: Method, channel: Channel): Operation {
-  args.take(2);
-  const [exchange, key, text] = [shortText(args), shortText(args), printable(body)];
-  const target = [exchange, key].filter((one) => one !== "");
+  args.take(2); // Reserved.
+  const exchange = shortText(args);
+  const key = shortText(args);
+  const text = printable(body);
+  const target = [exchange, key].filter((part) => part !== "");
   const operation = message("amqp", `${name} ${target.join("/")} ${text}`, `${name} ${target.map(masked).join("/")}`, {
     accesses: queueAccess(key || exchange, "insert"),
     values: [text],
     isOneWay: channel.publishes === undefined,
     publications: [{ queue: exchange === "" ? key : target.join("/"), body: text }],
   });
-  if (channel.publishes !== undefined) channel.unconfirmed.set((channel.publishes += 1), operation);
+  if (channel.publishes !== undefined) {
+    channel.publishes += 1;
+    channel.unconfirmed.set(channel.publishes, operation);
+  }
   return operation;
 }
 
-/** Reads the tag and the flag that come next in its arguments. */
-function deliveryOf({ args, body, channel }: Method, { deliveries, automatic }: Channel, queue: string) {
+/** Records a delivery. The delivery tag and the `redelivered` flag must be the method's next arguments. */
+function deliveryOf({ args, body, channel }: Method, { deliveries, noAckQueues }: Channel, queue: string) {
   const tag = args.unsigned(8);
   const isRedelivered = (args.unsigned(1) & 1) !== 0;
   deliveries.set(tag, queue);
-  const receipt = automatic.has(queue) ? undefined : `${channel} ${tag}`;
+  const receipt = noAckQueues.has(queue) ? undefined : `${channel} ${tag}`;
   return { tag, delivery: { queue, group: queue, body: printable(body), receipt, isRedelivered } };
 }
 
+/** A message that the server sent unprompted: a delivery to a consumer, or a publish that it returned. */
 function pushOf(method: Method, state: Channel): Operation {
   const { name, args, body, channel } = method;
   const text = printable(body);
-  if (name === "basic.return")
+  if (name === "basic.return") {
     return message("amqp", `${name} ${args.unsigned(2)} ${shortText(args)}: ${text}`, name, {
       values: [text],
       isPushed: true,
     });
+  }
+
   const queue = state.consumers.get(shortText(args)) ?? "";
   const { tag, delivery } = deliveryOf(method, state, queue);
   return message(

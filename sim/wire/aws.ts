@@ -1,27 +1,32 @@
-/** The actions of AWS's APIs, which all share one path, and the messages of SQS in its JSON protocol. */
+/**
+ * Decodes the actions of AWS's APIs, which all share one path, and the messages of SQS in its JSON protocol. For the
+ * Query protocol, only the action's name is decoded. An SQS request is either one message or a batch of `Entries`.
+ */
 import { abridge } from "./bytes.ts";
 import type { Access, Delivery, Operation, Publication } from "./operation.ts";
 
 const MAX_TEXT = 200;
 const MAX_BODY = 4_000;
-const READING = /^(Batch|Transact)?(Get|List|Describe|Query|Scan)/;
+const READ_ACTION = /^(Batch|Transact)?(Get|List|Describe|Query|Scan)/;
 
 /** The JSON protocol names the action in a header, and the Query protocol in a parameter beside the API's version. */
 export function awsActionOf(head: string, body: string): string | undefined {
   const target = /^x-amz-target: *[\w.-]*\.(\w+)/im.exec(head)?.[1];
   if (target !== undefined) return target;
-  const parameters = `&${/^\S+ [^\s?]*\?(\S*)/.exec(head)?.[1] ?? ""}&${body.slice(0, MAX_BODY)}&`;
+
+  const query = /^\S+ [^\s?]*\?(\S*)/.exec(head)?.[1] ?? "";
+  const parameters = `&${query}&${body.slice(0, MAX_BODY)}&`;
   const isQuery = /&Version=\d{4}-\d\d-\d\d&/.test(parameters) || /^authorization: *AWS4-/im.test(head);
   return isQuery ? /&Action=([A-Z]\w+)&/.exec(parameters)?.[1] : undefined;
 }
 
 export const isSqs = (head: string): boolean => /^x-amz-target: *AmazonSQS\./im.test(head);
 
-export const verbOfAction = (action: string): Access["verb"] => (READING.test(action) ? "read" : "change");
+export const verbOfAction = (action: string): Access["verb"] => (READ_ACTION.test(action) ? "read" : "change");
 
 type Fields = { readonly [name: string]: unknown };
 
-function parsed(json: string): Fields | undefined {
+function parseFields(json: string): Fields | undefined {
   try {
     return Object(JSON.parse(json));
   } catch {
@@ -29,20 +34,21 @@ function parsed(json: string): Fields | undefined {
   }
 }
 
-const listIn = (value: unknown): Fields[] => (Array.isArray(value) ? value.map((one) => Object(one)) : []);
+const listIn = (value: unknown): Fields[] => (Array.isArray(value) ? value.map((item) => Object(item)) : []);
 const textIn = (value: unknown): string => (typeof value === "string" ? value.slice(0, MAX_BODY) : "");
 const entriesIn = (input: Fields): Fields[] => ("Entries" in input ? listIn(input["Entries"]) : [input]);
 const queueIn = (input: Fields): string => textIn(input["QueueUrl"] ?? input["QueueName"]).replace(/.*\//, "");
 
 /** What a request to SQS adds to its operation. Nothing until all of its body has arrived. */
 export function sqsRequest(action: string, json: string): Partial<Operation> {
-  const input = parsed(json);
+  const input = parseFields(json);
   if (input === undefined) return {};
   const timeout = input["VisibilityTimeout"] ?? Object(input["Attributes"]).VisibilityTimeout;
   const seconds = typeof timeout === "number" ? timeout : Number(textIn(timeout));
   return { ...contentOf(action, input), ...(seconds > 0 && { visibilityNs: seconds * 1e9 }) };
 }
 
+/** The text, the queue access and the messages or receipts of an SQS request. */
 function contentOf(action: string, input: Fields): Partial<Operation> {
   const queue = queueIn(input);
   const described = (verb: Access["verb"], values: string[], shown = values) => ({
@@ -50,39 +56,46 @@ function contentOf(action: string, input: Fields): Partial<Operation> {
     accesses: [{ store: "queue", name: queue, verb, where: {} } as const],
     values,
   });
+
   if (action === "ReceiveMessage") return described("take", []);
   if (action.startsWith("SendMessage")) {
     const bodies = entriesIn(input).map((entry) => textIn(entry["MessageBody"]));
     return { ...described("insert", bodies), publications: bodies.map((body) => ({ queue, body })) };
   }
   if (!action.startsWith("DeleteMessage")) return verbOfAction(action) === "read" ? described("read", []) : {};
+
   const receipts = entriesIn(input).map((entry) => textIn(entry["ReceiptHandle"]));
-  const shown = receipts.map((one) => abridge(one, 20));
+  const shown = receipts.map((receipt) => abridge(receipt, 20));
   return { ...described("delete", [], shown), receipt: receipts[0], acks: receipts.map((receipt) => ({ receipt })) };
 }
 
-/** The same for a successful response. A batch may have failed in part. */
+/** What a successful response adds to its operation. A batch may have failed in part. */
 export function sqsResponse(request: Operation, requestJson: string, json: string): Partial<Operation> {
-  const [input, output] = [parsed(requestJson) ?? {}, parsed(json) ?? {}];
-  const resultOf = (at: number): Fields | undefined =>
-    "Entries" in input
-      ? listIn(output["Successful"]).find((one) => one["Id"] === entriesIn(input)[at]?.["Id"])
-      : output;
+  const input = parseFields(requestJson) ?? {};
+  const output = parseFields(json) ?? {};
+  // The result of the request's entry at this index. Undefined if the entry failed.
+  const resultOf = (at: number): Fields | undefined => {
+    if (!("Entries" in input)) return output;
+    const id = entriesIn(input)[at]?.["Id"];
+    return listIn(output["Successful"]).find((result) => result["Id"] === id);
+  };
   if (request.acks !== undefined) return { acks: request.acks.filter((_, at) => resultOf(at) !== undefined) };
-  const confirmed = (one: Publication, at: number): Publication[] => {
+
+  const confirmed = (publication: Publication, at: number): Publication[] => {
     const result = resultOf(at);
-    return result === undefined ? [] : [Object.assign(one, { id: textIn(result["MessageId"]) || undefined })];
+    return result === undefined ? [] : [Object.assign(publication, { id: textIn(result["MessageId"]) || undefined })];
   };
   if (request.publications !== undefined) return { publications: request.publications.flatMap(confirmed) };
   if (request.isPoll !== true) return {};
-  const deliveries = listIn(output["Messages"]).map((one): Delivery => ({
+
+  const deliveries = listIn(output["Messages"]).map((received): Delivery => ({
     queue: queueIn(input),
-    body: textIn(one["Body"]),
-    id: textIn(one["MessageId"]) || undefined,
-    receipt: textIn(one["ReceiptHandle"]),
+    body: textIn(received["Body"]),
+    id: textIn(received["MessageId"]) || undefined,
+    receipt: textIn(received["ReceiptHandle"]),
   }));
   // The receipts and checksums would hide the bodies.
-  const body = deliveries.map((one) => one.body).join(", ");
+  const body = deliveries.map((delivery) => delivery.body).join(", ");
   return {
     deliveries,
     reply: { type: "status", status: 200, body },

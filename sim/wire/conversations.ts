@@ -1,6 +1,9 @@
 /**
  * Follows TCP connections from their segments: which end is the client, what each end says, and what arrives. Triggers,
  * the servers' observers, causes and the replay all read traffic through this.
+ *
+ * A conversation is one connection, with a stream for each direction. A segment is decoded once, when it is first
+ * sent, and becomes readable when it and all earlier ones have been delivered. Sequence numbers count segments.
  */
 import { systemAt } from "./describe.ts";
 import { HttpDecoder } from "./http.ts";
@@ -15,7 +18,7 @@ import { FIRST_EPHEMERAL_PORT } from "./types.ts";
 /** A segment with data. Its retransmissions share it. */
 export interface Transmission<End> {
   readonly conversation: Conversation<End>;
-  /** It is from the client. */
+  /** Whether it is from the client. */
   readonly isRequest: boolean;
   readonly bytes: string;
   /** The requests that it completes, or the messages that the server pushes. */
@@ -24,6 +27,7 @@ export interface Transmission<End> {
   readonly answered: readonly Operation[];
 }
 
+/** A segment at the moment when it is sent. */
 export interface Sent<End> {
   readonly conversation: Conversation<End>;
   readonly isRequest: boolean;
@@ -32,15 +36,16 @@ export interface Sent<End> {
   readonly transmission: Transmission<End> | undefined;
 }
 
-/** One direction. The SYN or SYN-ACK has the number 0. */
+/** One direction of a connection. The SYN or SYN-ACK has the sequence number 0. */
 class Stream<End> {
   /** The boot of the receiver that the connection belongs to. */
   incarnation: number | undefined;
   /** The receiver has closed the connection, so its code never sees what arrives later. */
   isAbandoned = false;
   nextSent = 1;
+  /** The data that is not readable yet, by sequence number. */
   readonly carried = new Map<number, Transmission<End>>();
-  /** In the order of sending: whether each has arrived. Nothing waits for a number that was not seen to be sent. */
+  /** Whether each unread segment has arrived, in sending order. One that was not seen to be sent blocks nothing. */
   readonly #unread = new Map<number, boolean>();
 
   onSent(seq: number): void {
@@ -48,10 +53,13 @@ class Stream<End> {
     this.#unread.set(seq, false);
   }
 
+  /** Returns the transmissions that this arrival makes readable, in order. */
   onDelivered(seq: number): Transmission<End>[] {
     if (!this.#unread.has(seq)) return [];
+    this.#unread.set(seq, true);
+
     const readable: Transmission<End>[] = [];
-    for (const [next, hasArrived] of this.#unread.set(seq, true)) {
+    for (const [next, hasArrived] of this.#unread) {
       if (!hasArrived) break;
       const transmission = this.carried.get(next);
       if (transmission !== undefined) readable.push(transmission);
@@ -93,29 +101,39 @@ export class Conversation<End> {
   }
 
   decode(bytes: string, isRequest: boolean, at: Moment): Transmission<End> {
-    if (isRequest) this.#clientSegments += 1;
-    if (isRequest && this.#clientSegments <= SEGMENTS_BEFORE_TLS && isTls(bytes)) this.#decide("tls");
-    const all = this.#opening === undefined ? bytes : this.#recognize(bytes, isRequest);
-    const operations = isRequest ? this.decoder.onRequest(all) : this.decoder.onReply(all, at);
+    if (isRequest) {
+      this.#clientSegments += 1;
+      if (this.#clientSegments <= SEGMENTS_BEFORE_TLS && isTls(bytes)) this.#decide("tls");
+    }
+
+    const undecoded = this.#opening === undefined ? bytes : this.#recognize(bytes, isRequest);
+    const operations = isRequest ? this.decoder.onRequest(undecoded) : this.decoder.onReply(undecoded, at);
+
     const frames = this.decoder instanceof HttpDecoder ? this.decoder.afterUpgrade : undefined;
     if (frames !== undefined) {
       this.#decide("websocket");
       operations.push(...this.decoder.onReply(frames, at));
     }
+
     const started = operations.filter(({ isPushed }) => isRequest || isPushed === true);
-    const answered = operations.filter((one) => !started.includes(one));
+    const answered = operations.filter((operation) => !started.includes(operation));
     return { conversation: this, isRequest, bytes, started, answered };
   }
 
-  /** Returns the bytes that the decoder has not seen. */
+  /** Tries to identify the protocol. Returns the bytes that the current decoder has not seen. */
   #recognize(bytes: string, isRequest: boolean): string {
-    const all = isRequest ? this.#opening + bytes : bytes;
+    const opening = isRequest ? this.#opening + bytes : bytes;
     const isFirst = isRequest || this.#opening === "";
     // Redis also takes commands as plain lines, and MySQL may greet with an error.
-    const protocol = isFirst ? (recognize(all, isRequest) ?? systemAt(this.#context.port)) : undefined;
-    if (protocol !== undefined) this.#decide(protocol);
-    else this.#opening = isRequest && all.length < MAX_OPENING_BYTES ? all : undefined;
-    return protocol === undefined ? bytes : all;
+    const protocol = isFirst ? (recognize(opening, isRequest) ?? systemAt(this.#context.port)) : undefined;
+    if (protocol !== undefined) {
+      this.#decide(protocol);
+      return opening;
+    }
+
+    const mayStillMatch = isRequest && opening.length < MAX_OPENING_BYTES;
+    this.#opening = mayStillMatch ? opening : undefined;
+    return bytes;
   }
 
   #decide(protocol: ProtocolName): void {
@@ -137,7 +155,7 @@ export interface Seen<End> {
 /** An end is a machine's name or number. */
 export class Conversations<End extends string | number> {
   readonly #serviceOf: (server: End) => string;
-  readonly #all = new Map<string, Conversation<End>>();
+  readonly #byClientEnd = new Map<string, Conversation<End>>();
   readonly #topics: TopicNames = new Map();
   readonly #links = new WeakMap<Conversation<End>, Link>();
   #opened = 0;
@@ -151,13 +169,14 @@ export class Conversations<End extends string | number> {
   }
 
   [Symbol.iterator](): Iterator<Conversation<End>> {
-    return this.#all.values();
+    return this.#byClientEnd.values();
   }
 
+  /** The segment's conversation, and whether the segment is from its client. */
   #find({ from, to, segment: { id, port, fromPort } }: Seen<End>): [Conversation<End>, boolean] | undefined {
-    const asClient = this.#all.get(`${from} ${id} ${fromPort}`);
+    const asClient = this.#byClientEnd.get(`${from} ${id} ${fromPort}`);
     if (asClient !== undefined) return [asClient, true];
-    const asServer = this.#all.get(`${to} ${id} ${port}`);
+    const asServer = this.#byClientEnd.get(`${to} ${id} ${port}`);
     return asServer && [asServer, false];
   }
 
@@ -170,16 +189,16 @@ export class Conversations<End extends string | number> {
   }: Seen<End>): [Conversation<End>, boolean] | [] {
     if (type !== "SYN" && (text ?? base64) === undefined) return [];
     const isRequest = type === "SYN" || (type !== "HTTPResponse" && port < FIRST_EPHEMERAL_PORT);
-    const [client, server]: [End, End] = isRequest ? [from, to] : [to, from];
-    const [clientPort, serverPort] = isRequest ? [fromPort, port] : [port, fromPort];
+    const client = isRequest ? from : to;
+    const server = isRequest ? to : from;
+    const clientPort = isRequest ? fromPort : port;
+    const serverPort = isRequest ? port : fromPort;
+
     const context = { service: this.#serviceOf(server), port: serverPort, topics: this.#topics };
     const conversation = new Conversation(client, server, clientPort, context);
-    this.#all.set(`${client} ${id} ${clientPort}`, conversation);
-    this.#links.set(conversation, {
-      broker: context.service,
-      client: this.#serviceOf(client),
-      id: (this.#opened += 1),
-    });
+    this.#byClientEnd.set(`${client} ${id} ${clientPort}`, conversation);
+    this.#opened += 1;
+    this.#links.set(conversation, { broker: context.service, client: this.#serviceOf(client), id: this.#opened });
     return [conversation, isRequest];
   }
 
@@ -189,11 +208,14 @@ export class Conversations<End extends string | number> {
     if (type === "ACK" || type === "UDP") return undefined;
     const [conversation, isRequest = false] = this.#find(seen) ?? this.#open(seen);
     if (conversation === undefined || !this.#isDecoded(conversation.client, conversation.server)) return undefined;
+
     const { requests, replies } = conversation;
-    const [out, back] = isRequest ? [requests, replies] : [replies, requests];
+    const out = isRequest ? requests : replies;
+    const back = isRequest ? replies : requests;
     // A repeated SYN may be answered by a later boot, whose connection it then is.
     if (type === "SYN" || type === "SYN-ACK") back.incarnation = incarnation;
     if (isRequest && (type === "FIN" || type === "RST")) back.isAbandoned = true;
+
     const { seq = 0, text, base64 } = segment;
     const isRepeated = seq > 0 && seq < out.nextSent;
     if (seq >= out.nextSent) {
@@ -207,9 +229,11 @@ export class Conversations<End extends string | number> {
   #decode(conversation: Conversation<End>, bytes: string, isRequest: boolean, at: Moment): Transmission<End> {
     const transmission = conversation.decode(bytes, isRequest, at);
     const { started, answered } = transmission;
-    for (const one of started) this.messages.onSent(one, at);
+    for (const operation of started) this.messages.onSent(operation, at);
     if (isRequest) return transmission;
-    for (const one of [...answered, ...started]) this.messages.onReply(one, this.#links.get(conversation) as Link, at);
+    for (const operation of [...answered, ...started]) {
+      this.messages.onReply(operation, this.#links.get(conversation) as Link, at);
+    }
     return transmission;
   }
 
@@ -218,11 +242,16 @@ export class Conversations<End extends string | number> {
     if (seen.type === "ACK" || seen.type === "UDP") return [];
     const [conversation, isRequest] = this.#find(seen) ?? [];
     if (conversation === undefined || !this.#isDecoded(conversation.client, conversation.server)) return [];
+
     const stream = isRequest === true ? conversation.requests : conversation.replies;
-    if ((stream.incarnation ?? seen.incarnation) !== seen.incarnation) return [];
+    const isForOtherBoot = stream.incarnation !== undefined && stream.incarnation !== seen.incarnation;
+    if (isForOtherBoot) return [];
+
     const readable = stream.onDelivered(seen.segment.seq ?? 0);
-    for (const { started } of isRequest === true ? readable : [])
-      for (const one of started) this.messages.onArrival(one, this.#links.get(conversation) as Link);
+    if (isRequest !== true) return readable;
+    for (const { started } of readable) {
+      for (const operation of started) this.messages.onArrival(operation, this.#links.get(conversation) as Link);
+    }
     return readable;
   }
 }

@@ -1,4 +1,10 @@
-/** Pairs the requests of an HTTP/1 connection with their responses. */
+/**
+ * Pairs the requests of an HTTP/1 connection with their responses, in order. It does not decompress bodies or read
+ * trailers, and keeps only the start of a long body.
+ *
+ * A message's head is its first line and its headers. A message is reported as soon as its head is complete, and
+ * again as more of its body arrives, so an operation is filled in gradually.
+ */
 import { awsActionOf, isSqs, sqsRequest, sqsResponse, verbOfAction } from "./aws.ts";
 import { abridge, isBinary, MAX_STATEMENT, printable, utf8, withoutIds } from "./bytes.ts";
 import type { Access, Decoder, Moment, Operation } from "./operation.ts";
@@ -11,6 +17,7 @@ interface Message {
   readonly head: string;
   /** What has arrived of its body. */
   readonly body: string;
+  /** This is the first report of the message. */
   readonly isNew: boolean;
   /** More of its body is due. */
   readonly isPartial: boolean;
@@ -20,7 +27,8 @@ interface Message {
 
 const isUpgrade = (head: string): boolean => head.startsWith("HTTP/1.1 101") && /^upgrade: *websocket/im.test(head);
 
-const isLegible = ({ head, bytes }: Message): boolean => isSqs(head) || (bytes.length <= MAX_BODY && !isBinary(bytes));
+const isDecodable = ({ head, bytes }: Message): boolean =>
+  isSqs(head) || (bytes.length <= MAX_BODY && !isBinary(bytes));
 
 /** One direction of a connection. */
 class MessageReader {
@@ -32,12 +40,14 @@ class MessageReader {
   #left = 0;
   #isChunked = false;
 
-  /** `lengthOf` gives the length of a body that its headers do not decide. */
+  /** `lengthOf` overrides the headers' length for a message that cannot have a body, such as a 204 response. */
   read(bytes: string, lengthOf: (head: string) => number | undefined): Message[] {
     const messages: Message[] = [];
-    for (this.#rest += bytes; this.#rest !== "";) {
+    this.#rest += bytes;
+    while (this.#rest !== "") {
       const isNew = this.#head === undefined;
       if (isNew && !this.#readHead(lengthOf)) break;
+
       // A stream, such as etcd's between its members, goes on long after the part that is kept.
       const isKept = isNew || this.#body.length < this.maxBody;
       const isComplete = this.#readBody();
@@ -45,6 +55,7 @@ class MessageReader {
       const bytes = this.#body;
       if (isKept) messages.push({ head: this.#head as string, body: printable(bytes), isNew, isPartial, bytes });
       if (!isComplete) break;
+
       const isLast = isUpgrade(this.#head as string);
       this.#head = undefined;
       if (isLast) break;
@@ -56,16 +67,20 @@ class MessageReader {
     return this.#rest;
   }
 
+  /** Consumes a head, and sets how its body is read. Returns false if the head is incomplete. */
   #readHead(lengthOf: (head: string) => number | undefined): boolean {
     const end = this.#rest.indexOf("\r\n\r\n");
     if (end < 0) return false;
-    const head = (this.#head = this.#rest.slice(0, end).trimStart());
-    const stated = /^content-length: *(\d+)/im.exec(head)?.[1];
-    const known = lengthOf(head);
+    const head = this.#rest.slice(0, end).trimStart();
+    this.#head = head;
+    this.#rest = this.#rest.slice(end + 4);
+    this.#body = "";
+
+    const contentLength = /^content-length: *(\d+)/im.exec(head)?.[1];
+    const fixedLength = lengthOf(head);
     if (isSqs(head)) this.maxBody = MAX_SQS_BODY;
-    this.#isChunked = known === undefined && /^transfer-encoding: *chunked/im.test(head);
-    [this.#rest, this.#body] = [this.#rest.slice(end + 4), ""];
-    this.#left = known ?? Number(stated ?? (this.#isChunked ? 0 : this.#unstatedLength(head)));
+    this.#isChunked = fixedLength === undefined && /^transfer-encoding: *chunked/im.test(head);
+    this.#left = fixedLength ?? Number(contentLength ?? (this.#isChunked ? 0 : this.#unstatedLength(head)));
     return true;
   }
 
@@ -75,12 +90,16 @@ class MessageReader {
     return /^\s*[A-Z-]*( |$)/.test(this.#rest) ? 0 : this.#rest.length;
   }
 
+  /** Consumes what has arrived of the body. Returns whether the body is complete. */
   #readBody(): boolean {
     for (;;) {
       const part = this.#rest.slice(0, this.#left);
       if (this.#body.length < this.maxBody) this.#body += part;
-      [this.#rest, this.#left] = [this.#rest.slice(part.length), this.#left - part.length];
+      this.#rest = this.#rest.slice(part.length);
+      this.#left -= part.length;
       if (this.#left > 0 || !this.#isChunked) return this.#left === 0;
+
+      // The next chunk's size in hexadecimal, or the empty chunk that ends the body.
       const [line, size] = /^(?:\r\n)?(?:0\r\n\r\n|0*([1-9a-f][\da-f]*)[^\r]*\r\n)/i.exec(this.#rest) ?? [];
       if (line === undefined) return false;
       this.#rest = this.#rest.slice(line.length);
@@ -129,10 +148,14 @@ export class HttpDecoder implements Decoder {
     return this.#requests
       .read(bytes, () => undefined)
       .flatMap((message) => {
-        if (message.isNew) this.#pending.push((this.#sending = this.#operationOf(message)));
+        if (message.isNew) {
+          this.#sending = this.#operationOf(message);
+          this.#pending.push(this.#sending);
+        }
         const request = this.#sending as Operation;
         Object.assign(request, this.#contentOf(message));
-        if (!isLegible(message)) request.isUndecoded = true;
+        if (!isDecodable(message)) request.isUndecoded = true;
+
         const action = awsActionOf(message.head, message.body);
         if (action !== undefined && isSqs(message.head) && !message.isPartial) {
           this.#responses.maxBody = MAX_SQS_BODY;
@@ -151,6 +174,7 @@ export class HttpDecoder implements Decoder {
     const statement = abridge(`${method} ${withoutIds(path)}`, MAX_STATEMENT);
     const key = /^(?:x-)?idempotency-key: *([^\r]*)/im.exec(head)?.[1];
     const action = awsActionOf(head, body);
+
     return {
       protocol: "http",
       shape: `${action ?? method} ${this.#service}${route}`,
@@ -164,36 +188,50 @@ export class HttpDecoder implements Decoder {
     };
   }
 
+  /** The parts of an operation that depend on how much of the body has arrived. */
   #contentOf({ head, body }: Message): Pick<Operation, "text" | "accesses" | "values"> {
     const [method = "", target = ""] = head.split(" ", 2);
     const path = target.replace(/\?.*/, "");
     const action = awsActionOf(head, body);
     const verb = action === undefined ? verbOf(method, path) : verbOfAction(action);
-    const name = action === undefined ? `${method} ${target}` : target === "/" ? action : `${action} ${target}`;
+    let name = `${method} ${target}`;
+    if (action !== undefined) name = target === "/" ? action : `${action} ${target}`;
     const access: Access = { store: "service", name: this.#service, verb, where: { path }, values: { value: body } };
     return { text: `${name} ${abridge(body, 200)}`.trim(), accesses: [access], values: [target, body] };
   }
 
   onReply(bytes: string, at: Moment): Operation[] {
-    const lengthOf = (head: string): number | undefined =>
-      /^\S+ (1..|204|304)/.test(head) || this.#pending[0]?.shape.startsWith("HEAD ") ? 0 : undefined;
-    return this.#responses.read(bytes, lengthOf).flatMap(({ head, body, isNew, isPartial, bytes: content }) => {
-      const status = Number(head.split(" ", 2)[1]);
-      if (isUpgrade(head)) this.afterUpgrade = this.#responses.unread;
-      else if (!(status >= 200)) return [];
-      if (isNew) this.#answering = this.#pending.shift();
-      const request = this.#answering;
-      if (request === undefined) return [];
-      request.reply = { type: "status", status, body };
-      request.replySummary = abridge(`${/ ([^\r]*)/.exec(head)?.[1]} ${body}`, 200);
-      // Only the whole response of SQS says which messages it has.
-      const input = status === 200 ? this.#inputs.get(request) : undefined;
-      if (input !== undefined && isPartial) return [];
-      if (input !== undefined) Object.assign(request, sqsResponse(request, input, utf8(content)));
-      if (!isNew && (input === undefined || request.replied !== undefined)) return [];
-      if (status < 400 && request.accesses[0]?.verb !== "read" && request.deliveries?.length !== 0)
-        request.applied = at;
-      return [Object.assign(request, { replied: at })];
-    });
+    const lengthOf = (head: string): number | undefined => {
+      const isBodiless = /^\S+ (1..|204|304)/.test(head) || this.#pending[0]?.shape.startsWith("HEAD ");
+      return isBodiless ? 0 : undefined;
+    };
+    return this.#responses.read(bytes, lengthOf).flatMap((response) => this.#onResponse(response, at) ?? []);
+  }
+
+  /** Updates the request that a response answers. Returns the request if it now counts as answered. */
+  #onResponse({ head, body, isNew, isPartial, bytes }: Message, at: Moment): Operation | undefined {
+    const status = Number(head.split(" ", 2)[1]);
+    const isFinal = status >= 200;
+    if (isUpgrade(head)) this.afterUpgrade = this.#responses.unread;
+    else if (!isFinal) return undefined;
+
+    if (isNew) this.#answering = this.#pending.shift();
+    const request = this.#answering;
+    if (request === undefined) return undefined;
+    request.reply = { type: "status", status, body };
+    request.replySummary = abridge(`${/ ([^\r]*)/.exec(head)?.[1]} ${body}`, 200);
+
+    // Only the whole response of SQS says which messages it has.
+    const sqsInput = status === 200 ? this.#inputs.get(request) : undefined;
+    if (sqsInput !== undefined) {
+      if (isPartial) return undefined;
+      Object.assign(request, sqsResponse(request, sqsInput, utf8(bytes)));
+    }
+    const wasReported = !isNew && (sqsInput === undefined || request.replied !== undefined);
+    if (wasReported) return undefined;
+
+    const mayHaveWritten = request.accesses[0]?.verb !== "read" && request.deliveries?.length !== 0;
+    if (status < 400 && mayHaveWritten) request.applied = at;
+    return Object.assign(request, { replied: at });
   }
 }

@@ -1,4 +1,9 @@
-/** Follows each message through its broker, from its publish over its deliveries to its acknowledgement. */
+/**
+ * Follows each message through its broker, from its publish through its deliveries to its acknowledgement.
+ *
+ * A delivery is matched to its message by the broker's id for it or, if there is none, by its body. Each consumer
+ * group has its own count of deliveries. A receipt links a delivery to the acknowledgement that later names it.
+ */
 import type { Acknowledgement, Delivery, Moment, Operation, Publication } from "./operation.ts";
 
 /** What one consumer group has done with a message. */
@@ -11,7 +16,7 @@ export interface TrackedMessage {
   /** Its broker, and the queue, subject or topic to which it was published. */
   readonly source: string;
   id: string | undefined;
-  /** Unset if it came by a way that is not decoded. */
+  /** Unset if its publish was not decoded. */
   publish?: { readonly operation: Operation; readonly sent: Moment };
   readonly firstSeenNs: number;
   /** `unconfirmed`: the broker has it, but keeps it only if it belongs to a stream. */
@@ -30,7 +35,7 @@ export interface DeliveryHistory {
 export interface Link {
   readonly broker: string;
   readonly client: string;
-  /** Tells it from other connections. */
+  /** Distinguishes it from other connections. */
   readonly id: number;
 }
 
@@ -39,22 +44,26 @@ function entryOf<Value>(map: Map<string, Value[]>, key: string): Value[] {
   return map.get(key) as Value[];
 }
 
-const hasFailed = ({ reply, isRolledBack }: Operation): boolean =>
-  isRolledBack === true || reply?.type === "error" || (reply?.type === "status" && reply.status >= 400);
+function hasFailed({ reply, isRolledBack }: Operation): boolean {
+  if (isRolledBack === true || reply?.type === "error") return true;
+  return reply?.type === "status" && reply.status >= 400;
+}
 
 /** An AMQP tag means something only on its connection, and a Kafka offset only to its consumer group. */
 function receiptKey({ protocol }: Operation, receipt: string, link: Link): string {
-  return `${protocol === "amqp" ? link.id : protocol === "kafka" ? link.client : link.broker} ${receipt}`;
+  if (protocol === "amqp") return `${link.id} ${receipt}`;
+  return `${protocol === "kafka" ? link.client : link.broker} ${receipt}`;
 }
 
 export class MessageLedger {
-  readonly #all: TrackedMessage[] = [];
+  readonly #messages: TrackedMessage[] = [];
   readonly #byId = new Map<string, TrackedMessage>();
   /** Only those that had no id when they were first seen. */
   readonly #byBody = new Map<string, TrackedMessage[]>();
   readonly #published = new WeakMap<Publication, TrackedMessage>();
   readonly #sent = new WeakMap<Operation, Moment>();
   readonly #histories = new WeakMap<Delivery, DeliveryHistory>();
+  /** By `receiptKey`. */
   readonly #unacknowledged = new Map<string, { readonly offset: number; readonly consumption: Consumption }[]>();
 
   historyOf(delivery: Delivery): DeliveryHistory | undefined {
@@ -64,10 +73,14 @@ export class MessageLedger {
   /** Each message, once for every group that reads from its source, whether or not that group has got it yet. */
   consumptions(): (Consumption & { readonly publishedNs: number })[] {
     const readers = new Map<string, Set<string>>();
-    for (const { source, groups } of this.#all)
+    for (const { source, groups } of this.#messages) {
       for (const group of groups.keys()) readers.set(source, (readers.get(source) ?? new Set<string>()).add(group));
-    return this.#all.flatMap(({ source, state, groups, publish, firstSeenNs }) => {
-      const names = state === "refused" ? [] : [...(readers.get(source) ?? (state === "queued" ? [""] : []))];
+    }
+
+    return this.#messages.flatMap(({ source, state, groups, publish, firstSeenNs }) => {
+      if (state === "refused") return [];
+      // A queued message whose source has no readers yet counts once, for an unnamed group.
+      const names = [...(readers.get(source) ?? (state === "queued" ? [""] : []))];
       const publishedNs = publish?.sent.timeNs ?? firstSeenNs;
       return names.map((name) => ({ publishedNs, deliveries: 0, ...groups.get(name) }));
     });
@@ -81,27 +94,32 @@ export class MessageLedger {
   onArrival(operation: Operation, link: Link): void {
     const { protocol, publications = [], acks = [], isOneWay } = operation;
     if (protocol !== "nats" && protocol !== "amqp") return;
-    for (const one of publications) this.#publish(one, operation, link, protocol === "amqp" ? "queued" : "unconfirmed");
-    if (isOneWay === true) for (const one of acks) this.#acknowledge(one, operation, link);
+    for (const publication of publications) {
+      this.#publish(publication, operation, link, protocol === "amqp" ? "queued" : "unconfirmed");
+    }
+    if (isOneWay === true) for (const ack of acks) this.#acknowledge(ack, operation, link);
   }
 
   /** The broker has sent its reply, or has pushed a message. */
   onReply(operation: Operation, link: Link, at: Moment): void {
     const { publications = [], deliveries = [], acks = [] } = operation;
     if (hasFailed(operation)) {
-      for (const message of publications.flatMap((one) => this.#published.get(one) ?? [])) message.state = "refused";
+      for (const message of publications.flatMap((publication) => this.#published.get(publication) ?? [])) {
+        message.state = "refused";
+      }
       return;
     }
-    for (const one of publications) this.#confirm(one, operation, link);
-    for (const one of acks) this.#acknowledge(one, operation, link);
+
+    for (const publication of publications) this.#confirm(publication, operation, link);
+    for (const ack of acks) this.#acknowledge(ack, operation, link);
     // Kafka's brokers replicate by fetching.
-    if (link.client !== link.broker) for (const one of deliveries) this.#deliver(one, operation, link, at);
+    if (link.client !== link.broker) for (const delivery of deliveries) this.#deliver(delivery, operation, link, at);
   }
 
   #add({ queue, body, id }: Publication, { broker }: Link, atNs: number): TrackedMessage {
     const source = `${broker} ${queue}`;
     const message: TrackedMessage = { source, id, firstSeenNs: atNs, state: "queued", groups: new Map() };
-    this.#all.push(message);
+    this.#messages.push(message);
     if (id === undefined) entryOf(this.#byBody, `${broker} ${body}`).push(message);
     return message;
   }
@@ -113,16 +131,18 @@ export class MessageLedger {
     return message;
   }
 
+  /** The broker has accepted a publish. If it has an id, that may belong to a message that is tracked already. */
   #confirm(publication: Publication, operation: Operation, link: Link): void {
-    const own = this.#published.get(publication);
+    const tracked = this.#published.get(publication);
     const known = publication.id === undefined ? undefined : this.#byId.get(idKey(publication, link));
     if (known !== undefined) {
       known.publish ??= { operation, sent: this.#sent.get(operation) as Moment };
       // The broker has recognized a repeated publish.
-      if (own !== undefined && own !== known) own.state = "refused";
+      if (tracked !== undefined && tracked !== known) tracked.state = "refused";
       return;
     }
-    const message = own ?? this.#publish(publication, operation, link, "queued");
+
+    const message = tracked ?? this.#publish(publication, operation, link, "queued");
     if (publication.id !== undefined) this.#identify(message, publication, link);
   }
 
@@ -132,30 +152,34 @@ export class MessageLedger {
     if (seen.id !== undefined) this.#byId.set(idKey(seen, link), message);
   }
 
-  /** Without an id, equal messages are taken to leave in the order in which they came. */
+  /** The tracked message that a delivery carries. Without ids, equal messages are assumed to leave in FIFO order. */
   #find(delivery: Delivery, group: string, link: Link): TrackedMessage | undefined {
-    const alike = (this.#byBody.get(`${link.broker} ${delivery.body}`) ?? []).filter((one) => one.state !== "refused");
-    const source = `${link.broker} ${delivery.queue}`;
-    if (delivery.id !== undefined)
-      return (
-        this.#byId.get(idKey(delivery, link)) ?? alike.find((one) => one.id === undefined && one.source === source)
-      );
-    const fresh = alike.find(({ groups }) => !groups.has(group));
-    const open = alike.find(({ groups }) => groups.has(group) && groups.get(group)?.acknowledgedNs === undefined);
-    return delivery.isRedelivered === true
-      ? (open ?? fresh)
-      : delivery.isRedelivered === false
-        ? fresh
-        : (fresh ?? open);
+    const withBody = this.#byBody.get(`${link.broker} ${delivery.body}`) ?? [];
+    const candidates = withBody.filter(({ state }) => state !== "refused");
+    if (delivery.id !== undefined) {
+      const source = `${link.broker} ${delivery.queue}`;
+      const identified = this.#byId.get(idKey(delivery, link));
+      return identified ?? candidates.find((message) => message.id === undefined && message.source === source);
+    }
+
+    const undelivered = candidates.find(({ groups }) => !groups.has(group));
+    if (delivery.isRedelivered === false) return undelivered;
+    const unacknowledged = candidates.find(
+      ({ groups }) => groups.has(group) && groups.get(group)?.acknowledgedNs === undefined,
+    );
+    return delivery.isRedelivered === true ? (unacknowledged ?? undelivered) : (undelivered ?? unacknowledged);
   }
 
   #deliver(delivery: Delivery, operation: Operation, link: Link, { timeNs }: Moment): void {
     const group = delivery.group ?? (operation.protocol === "kafka" ? link.client : "");
     const message = this.#find(delivery, group, link) ?? this.#add(delivery, link, timeNs);
     this.#identify(message, delivery, link);
+
     const consumption = message.groups.get(group) ?? { deliveries: 0 };
     message.groups.set(group, consumption);
-    this.#histories.set(delivery, { message, consumption, attempt: (consumption.deliveries += 1) });
+    consumption.deliveries += 1;
+    this.#histories.set(delivery, { message, consumption, attempt: consumption.deliveries });
+
     // A broker that delivers it again has not kept an earlier acknowledgement.
     delete consumption.acknowledgedNs;
     const { receipt, offset = 0 } = delivery;
@@ -168,11 +192,12 @@ export class MessageLedger {
     const open = this.#unacknowledged.get(key) ?? [];
     const { timeNs } = this.#sent.get(operation) as Moment;
     for (const { offset, consumption } of open) if (offset < below) consumption.acknowledgedNs ??= timeNs;
+
     const rest = open.filter(({ offset }) => offset >= below);
     if (rest.length > 0) this.#unacknowledged.set(key, rest);
     else this.#unacknowledged.delete(key);
   }
 }
 
-/** A broker that has lost data gives an id to a second message. */
+/** Includes the body, because a broker that has lost data can give the same id to a second message. */
 const idKey = ({ id, body }: Publication, { broker }: Link): string => `${broker} ${id} ${body}`;

@@ -140,7 +140,7 @@ export const MAX_ALL_ROWS = 2_000;
 
 export const isWrite = ({ verb }: Access): boolean => verb !== "read";
 export const writesOf = ({ accesses }: Operation): Access[] => accesses.filter(isWrite);
-export const readsOf = ({ accesses }: Operation): Access[] => accesses.filter((one) => !isWrite(one));
+export const readsOf = ({ accesses }: Operation): Access[] => accesses.filter((access) => !isWrite(access));
 
 /** Whether it gets messages or jobs, or asks for them. That may hide them from other consumers, but stores no data. */
 export const isReceive = ({ isPoll, isPushed, accesses }: Operation): boolean =>
@@ -156,13 +156,15 @@ type Facts = Partial<
     Pick<Operation, "isUndecoded" | "publications" | "deliveries" | "acks">
 >;
 
+/** Creates an operation. `full` becomes its text, and `masked`, which lacks the varying values, its statement. */
 export function message(
   protocol: Operation["protocol"],
   full: string,
   masked: string | undefined,
   facts: Facts = {},
 ): Operation {
-  const [text, statement] = [abridge(full, MAX_TEXT), masked && abridge(masked, MAX_STATEMENT)];
+  const text = abridge(full, MAX_TEXT);
+  const statement = masked && abridge(masked, MAX_STATEMENT);
   return { protocol, text, shape: statement ?? text, statement, accesses: [], values: [], ...facts };
 }
 

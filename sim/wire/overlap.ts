@@ -13,9 +13,13 @@ const excludes = ({ bounds = [] }: Access, { where }: Access): boolean =>
 /** Whether two accesses may mean the same row, field or resource. */
 export function overlaps(a: Access, b: Access): boolean {
   if (a.store !== b.store || a.name !== b.name || excludes(a, b) || excludes(b, a)) return false;
-  const [one, other] = [a.where["path"], b.where["path"]];
-  if (a.store === "service" && one !== undefined && other !== undefined)
-    return `${one}/`.startsWith(`${other}/`) || other.startsWith(`${one}/`) || lastSegment(one) === lastSegment(other);
+
+  const pathA = a.where["path"];
+  const pathB = b.where["path"];
+  if (a.store === "service" && pathA !== undefined && pathB !== undefined) {
+    const isNested = `${pathA}/`.startsWith(`${pathB}/`) || pathB.startsWith(`${pathA}/`);
+    return isNested || lastSegment(pathA) === lastSegment(pathB);
+  }
   return Object.entries(a.where).every(
     ([column, value]) => !Object.hasOwn(b.where, column) || b.where[column] === value,
   );

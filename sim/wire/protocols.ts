@@ -55,6 +55,6 @@ export const protocols = {
 export type ProtocolName = keyof typeof protocols;
 
 export function recognize(bytes: string, isRequest: boolean): ProtocolName | undefined {
-  const all = Object.entries(protocols) as [ProtocolName, Protocol][];
-  return all.find(([, { opens, greets }]) => (isRequest ? opens : greets)?.(bytes) === true)?.[0];
+  const entries = Object.entries(protocols) as [ProtocolName, Protocol][];
+  return entries.find(([, { opens, greets }]) => (isRequest ? opens : greets)?.(bytes) === true)?.[0];
 }

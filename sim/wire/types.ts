@@ -12,8 +12,8 @@ export const serverMessageTypes: readonly string[] = serverProtocols.flatMap(({ 
 
 /** Undefined if neither port is a server's. */
 export const serverMessageType = (port: number, fromPort: number): string | undefined =>
-  serverProtocols.find((one) => one.port === port)?.request ??
-  serverProtocols.find((one) => one.port === fromPort)?.reply;
+  serverProtocols.find((server) => server.port === port)?.request ??
+  serverProtocols.find((server) => server.port === fromPort)?.reply;
 
 /** The types by which a fault's `when` names requests. They follow a connection's protocol, and not its port. */
 export const REQUEST_TYPES = [

@@ -13,19 +13,25 @@ const CODE_LENGTHS = [
 
 /** Each byte by its code, with a 1 before the code's first bit. */
 const BYTES = new Map<number, string>();
-for (let [length, code] = [1, 2]; length <= 30; [length, code] = [length + 1, 2 * code])
+let nextCode = 2;
+for (let length = 1; length <= 30; length += 1) {
   for (let byte = 0; byte < 256; byte += 1) {
     if (Number.parseInt(CODE_LENGTHS.charAt(byte), 36) !== length) continue;
-    BYTES.set(code, String.fromCodePoint(byte));
-    code += 1;
+    BYTES.set(nextCode, String.fromCodePoint(byte));
+    nextCode += 1;
   }
+  nextCode *= 2;
+}
 
 export function huffmanDecoded(bytes: string): string {
-  let [text, code] = ["", 1];
+  let text = "";
+  let code = 1;
   for (let bit = 0; bit < 8 * bytes.length; bit += 1) {
     code = 2 * code + ((bytes.charCodeAt(bit >> 3) >> (7 - (bit & 7))) & 1);
     const byte = BYTES.get(code);
-    if (byte !== undefined) [text, code] = [text + byte, 1];
+    if (byte === undefined) continue;
+    text += byte;
+    code = 1;
   }
   return text;
 }
@@ -43,7 +49,7 @@ const STATIC: { readonly [index: number]: Header } = {
 /** Far more than fit in the usual 4 KiB. An entry's index does not depend on which older ones were evicted. */
 const MAX_ENTRIES = 2_048;
 
-/** `mask` has the bits of the first byte that belong to it. */
+/** Reads a prefixed integer (§5.1). `mask` has the bits of the first byte that belong to it. */
 const integer = (first: number, mask: number, cursor: Cursor): number =>
   (first & mask) < mask ? first & mask : mask + cursor.varint();
 
@@ -70,11 +76,14 @@ export class HeaderReader {
   #header(cursor: Cursor): Header {
     const first = cursor.unsigned(1);
     if (first >= 0x80) return this.#at(integer(first, 0x7f, cursor));
-    const [isIndexed, isNewSize] = [first >= 0x40, first >> 5 === 1];
+
+    const isIndexed = first >= 0x40;
+    const isNewSize = first >> 5 === 1;
     if (isNewSize) return ["", `${integer(first, 0x1f, cursor)}`];
     const index = integer(first, isIndexed ? 0x3f : 0x0f, cursor);
     const header: Header = [index === 0 ? literal(cursor) : this.#at(index)[0], literal(cursor)];
-    if (isIndexed && this.#table.unshift(header) > MAX_ENTRIES) this.#table.pop();
+    if (isIndexed) this.#table.unshift(header);
+    if (this.#table.length > MAX_ENTRIES) this.#table.pop();
     return header;
   }
 }

@@ -1,4 +1,9 @@
-/** Kafka's Produce, Fetch and OffsetCommit with their responses. Other requests show only their names. */
+/**
+ * Decodes Kafka's Produce, Fetch and OffsetCommit with their responses. Other requests show only their names.
+ *
+ * A request's "key" is the number of its API. Each function reads one message's fields in wire order, and skips those
+ * that we do not need: `fields.skip(4, 7)` skips 4 bytes in version 7 and later.
+ */
 import { hexOf, withoutDottedIds } from "../bytes.ts";
 import { Cursor, Framer } from "../cursor.ts";
 import { answer, message, type Access, type Decoder, type Moment, type Operation, type Reply } from "../operation.ts";
@@ -9,7 +14,10 @@ import { committed, fetched, produced } from "./messages.ts";
 export const isKafka = (bytes: string): boolean =>
   /^\0[^]{3}\0(?:[\0-\x60]\0[\0-\x18][^]{4}\0[\x01-\xff][ -~]|\x12\0[\0-\x08][^]{4}(?:\0\0|\xff\xff))/.test(bytes);
 
-const [PRODUCE, FETCH, METADATA, OFFSET_COMMIT] = [0, 1, 3, 8];
+const PRODUCE = 0;
+const FETCH = 1;
+const METADATA = 3;
+const OFFSET_COMMIT = 8;
 
 /** The first version with compact lengths, and the first that names a topic by its id. */
 const VERSIONS: { readonly [key: number]: { readonly flexible: number; readonly byId: number } } = {
@@ -52,13 +60,13 @@ const ERRORS: { readonly [code: number]: string } = {
   100: "UNKNOWN_TOPIC_ID",
 };
 
-interface Facts {
+interface PartitionFields {
   readonly offset?: number;
   readonly error?: number;
   readonly records?: readonly KafkaRecord[];
 }
 
-type Partition = Facts & { readonly topic: string; readonly index: number };
+type Partition = PartitionFields & { readonly topic: string; readonly index: number };
 
 /** Topics' names by their ids. A client learns them on one connection, and uses them on others. */
 export type TopicNames = Map<string, string>;
@@ -77,13 +85,15 @@ function learnCreatedTopics({ topic, records = [] }: Partition, names: TopicName
   }
 }
 
+/** Reads a topic's name or, in later versions, its id. An unknown id stands in for the name. */
 function topicOf(key: number, fields: Fields, names: TopicNames): string {
-  const id = fields.version >= (VERSIONS[key]?.byId ?? 0) ? hexOf(fields.take(16)) : undefined;
-  if (id === METADATA_LOG.id) return METADATA_LOG.name;
-  return id === undefined ? fields.text() : (names.get(id) ?? id);
+  if (fields.version < (VERSIONS[key]?.byId ?? 0)) return fields.text();
+  const id = hexOf(fields.take(16));
+  return id === METADATA_LOG.id ? METADATA_LOG.name : (names.get(id) ?? id);
 }
 
-function partitionsOf(key: number, fields: Fields, names: TopicNames, read: () => Facts): Partition[] {
+/** Reads a list of topics, each with a list of partitions. `read` reads what follows a partition's index. */
+function partitionsOf(key: number, fields: Fields, names: TopicNames, read: () => PartitionFields): Partition[] {
   const topics = fields.list(() => {
     const topic = topicOf(key, fields, names);
     return fields.list(() => ({ topic, index: fields.signed(4), ...read() }));
@@ -112,6 +122,7 @@ function operationOf(
     verb === "set"
       ? { store: "key", name: `offsets of ${topic}`, verb, where: {} }
       : { store: "queue", name: topic, verb, where: {} };
+
   const statement = `${name.split(" ")[0]} ${withoutDottedIds(topics[0] ?? "")}`;
   const operation = message("kafka", `${name} ${partitions.map(partitionText).join("; ")}`, statement, {
     accesses: topics.map(accessOf),
@@ -126,7 +137,8 @@ function operationOf(
 
 function produceRequest(fields: Fields, names: TopicNames): Operation {
   if (fields.version >= 3) fields.text(); // The transaction's id.
-  const [acks] = [fields.signed(2), fields.take(4)];
+  const acks = fields.signed(2);
+  fields.skip(4); // The timeout.
   const partitions = partitionsOf(PRODUCE, fields, names, () => ({ records: recordsIn(fields.bytes()) }));
   return operationOf("Produce", partitions, "insert", acks === 0);
 }
@@ -134,11 +146,11 @@ function produceRequest(fields: Fields, names: TopicNames): Operation {
 function produceResponse(fields: Fields, names: TopicNames): Partition[] {
   return partitionsOf(PRODUCE, fields, names, () => {
     const facts = { error: fields.signed(2), offset: fields.signed(8) };
-    fields.skip(8, 2);
-    fields.skip(8, 5);
+    fields.skip(8, 2); // The time of the append.
+    fields.skip(8, 5); // The log's start offset.
     if (fields.version < 8) return facts;
-    fields.list(() => [fields.take(4), fields.text()]);
-    fields.text();
+    fields.list(() => [fields.take(4), fields.text()]); // The errors of single records.
+    fields.text(); // The error message.
     return facts;
   });
 }
@@ -149,91 +161,102 @@ type Session = Map<string, Partition>;
 function fetchRequest(fields: Fields, names: TopicNames, session: Session): Operation {
   fields.skip(4, 0, 14); // The replica.
   fields.skip(8); // How long to wait, and for how much.
-  fields.skip(4, 3);
-  fields.skip(1, 4);
+  fields.skip(4, 3); // The maximum size.
+  fields.skip(1, 4); // The isolation level.
   fields.skip(4, 7); // The session's id.
   const isIncremental = fields.version >= 7 && fields.signed(4) > 0;
   const partitions = partitionsOf(FETCH, fields, names, () => {
-    fields.skip(4, 9);
+    fields.skip(4, 9); // The current leader epoch.
     const offset = fields.signed(8);
-    fields.skip(4, 12);
-    fields.skip(8, 5);
-    fields.skip(4);
+    fields.skip(4, 12); // The last fetched epoch.
+    fields.skip(8, 5); // The log's start offset.
+    fields.skip(4); // The maximum size.
     return { offset };
   });
+
   if (!isIncremental) session.clear();
-  for (const one of partitions) session.set(`${one.topic} ${one.index}`, one);
+  for (const partition of partitions) session.set(`${partition.topic} ${partition.index}`, partition);
   const forgotten = isIncremental ? fields.list(() => [topicOf(FETCH, fields, names), fields.numbers()] as const) : [];
   for (const [topic, indexes] of forgotten) for (const index of indexes) session.delete(`${topic} ${index}`);
   return operationOf("Fetch", [...session.values()], "read");
 }
 
 function fetchResponse(fields: Fields, names: TopicNames): Partition[] {
-  fields.skip(4, 1);
+  fields.skip(4, 1); // The throttle time.
   const error = fields.version >= 7 ? fields.signed(2) : 0;
-  fields.skip(4, 7);
+  fields.skip(4, 7); // The session's id.
   const partitions = partitionsOf(FETCH, fields, names, () => {
-    const own = fields.signed(2);
+    const partitionError = fields.signed(2);
     fields.skip(8); // The high watermark.
-    fields.skip(8, 4);
-    fields.skip(8, 5);
+    fields.skip(8, 4); // The last stable offset.
+    fields.skip(8, 5); // The log's start offset.
     if (fields.version >= 4) fields.list(() => fields.take(16)); // Aborted transactions.
-    fields.skip(4, 11);
+    fields.skip(4, 11); // The preferred read replica.
     const records = recordsIn(fields.bytes());
-    return { error: own, records, offset: records[0]?.offset ?? 0 };
+    return { error: partitionError, records, offset: records[0]?.offset ?? 0 };
   });
-  for (const one of partitions) learnCreatedTopics(one, names);
+
+  for (const partition of partitions) learnCreatedTopics(partition, names);
   if (error !== 0) return [{ topic: "", index: 0, error }];
-  return partitions.filter((one) => one.error !== 0 || one.records?.length !== 0);
+  return partitions.filter((partition) => partition.error !== 0 || partition.records?.length !== 0);
 }
 
 function commitRequest(fields: Fields, names: TopicNames): Operation {
   const group = fields.text();
   fields.skip(4, 1); // The generation.
-  if (fields.version >= 1) fields.text();
-  if (fields.version >= 7) fields.text();
-  fields.skip(8, 2, 4);
+  if (fields.version >= 1) fields.text(); // The member's id.
+  if (fields.version >= 7) fields.text(); // The group instance's id.
+  fields.skip(8, 2, 4); // The retention time.
   const partitions = partitionsOf(OFFSET_COMMIT, fields, names, () => {
     const offset = fields.signed(8);
-    fields.skip(4, 6);
-    fields.skip(8, 1, 1);
-    fields.text();
+    fields.skip(4, 6); // The leader epoch.
+    fields.skip(8, 1, 1); // The timestamp.
+    fields.text(); // The metadata.
     return { offset };
   });
   return operationOf(`OffsetCommit ${group}`, partitions, "set");
 }
 
 function commitResponse(fields: Fields, names: TopicNames): Partition[] {
-  fields.skip(4, 3);
+  fields.skip(4, 3); // The throttle time.
   return partitionsOf(OFFSET_COMMIT, fields, names, () => ({ error: fields.signed(2) })).filter(
     ({ error }) => error !== 0,
   );
 }
 
+/** Reads a Metadata response, only to learn the topics' names. */
 function learnNames(fields: Fields, names: TopicNames): Partition[] {
   if (fields.version < (VERSIONS[METADATA]?.byId ?? 0)) return [];
-  fields.skip(4);
+  fields.skip(4); // The throttle time.
   fields.list(() => [fields.take(4), fields.text(), fields.take(4), fields.text()]); // The brokers.
-  fields.text();
-  fields.skip(4);
+  fields.text(); // The cluster's id.
+  fields.skip(4); // The controller.
   fields.list(() => {
-    const [error, name, id] = [fields.signed(2), fields.text(), hexOf(fields.take(16)), fields.take(1)];
+    const error = fields.signed(2);
+    const name = fields.text();
+    const id = hexOf(fields.take(16));
     if (error === 0) names.set(id, name);
-    fields.list(() => [fields.take(14), fields.numbers(), fields.numbers(), fields.numbers()]);
-    fields.skip(4);
+    fields.skip(1); // Whether the topic is internal.
+    fields.list(() => [fields.take(14), fields.numbers(), fields.numbers(), fields.numbers()]); // The partitions.
+    fields.skip(4); // The authorized operations.
   });
   return [];
 }
 
-type Read<Result> = { readonly [key: number]: (fields: Fields, names: TopicNames, session: Session) => Result };
-const requests: Read<Operation> = { [PRODUCE]: produceRequest, [FETCH]: fetchRequest, [OFFSET_COMMIT]: commitRequest };
-const responses: Read<Partition[]> = {
+type ReadersByKey<Result> = { readonly [key: number]: (fields: Fields, names: TopicNames, session: Session) => Result };
+const requests: ReadersByKey<Operation> = {
+  [PRODUCE]: produceRequest,
+  [FETCH]: fetchRequest,
+  [OFFSET_COMMIT]: commitRequest,
+};
+const responses: ReadersByKey<Partition[]> = {
   [PRODUCE]: produceResponse,
   [FETCH]: fetchResponse,
   [METADATA]: learnNames,
   [OFFSET_COMMIT]: commitResponse,
 };
 
+/** By key: the publications, deliveries or acknowledgements of a request that got its response. */
 const messages = new Map([
   [PRODUCE, produced],
   [FETCH, fetched],
@@ -271,8 +294,11 @@ export class KafkaDecoder implements Decoder {
   onRequest(bytes: string): Operation[] {
     return this.#requests.read(bytes).map((frame) => {
       const cursor = new Cursor(frame.slice(4));
-      const [key, version, id] = [cursor.signed(2), cursor.signed(2), cursor.signed(4)];
+      const key = cursor.signed(2);
+      const version = cursor.signed(2);
+      const id = cursor.signed(4);
       cursor.take(cursor.signed(2)); // The client's name.
+
       const name = OTHER_REQUESTS[key];
       const operation =
         requests[key]?.(bodyOf(cursor, key, version), this.#names, this.#session) ??
@@ -289,6 +315,7 @@ export class KafkaDecoder implements Decoder {
       const request = this.#pending.get(id);
       if (request === undefined) return [];
       this.#pending.delete(id);
+
       const { key, version, operation } = request;
       const partitions = responses[key]?.(bodyOf(cursor, key, version), this.#names, this.#session);
       Object.assign(operation, messages.get(key)?.(requested.get(operation) ?? [], partitions ?? []));

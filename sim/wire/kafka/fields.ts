@@ -69,20 +69,31 @@ function zigzag(cursor: Cursor): number {
 export function recordsIn(bytes: string): KafkaRecord[] {
   const batches = new Cursor(bytes);
   const readBatch = (): KafkaRecord[] => {
-    const [base, length] = [batches.signed(8), batches.signed(4)];
+    const base = batches.signed(8);
+    const length = batches.signed(4);
     const batch = new Cursor(batches.take(length));
     // A fetch may end in the middle of a batch.
     if (batch.left < length || length <= 0) return [];
-    const [, magic, , attributes] = [batch.take(4), batch.unsigned(1), batch.take(4), batch.unsigned(2)];
+
+    batch.take(4); // The leader epoch.
+    const magic = batch.unsigned(1);
+    batch.take(4); // The checksum.
+    const attributes = batch.unsigned(2);
     if (magic !== 2) return [{ offset: base, text: "(a message in an old format)" }];
-    const [, count] = [batch.take(34), batch.signed(4)];
+    batch.take(34); // The last offset, the timestamps, and the producer's id, epoch and sequence number.
+    const count = batch.signed(4);
     if ((attributes & ATTRIBUTE.control) !== 0) return [];
-    if ((attributes & ATTRIBUTE.compression) !== 0)
+    if ((attributes & ATTRIBUTE.compression) !== 0) {
       return [{ offset: base, text: `(a compressed batch of ${count})`, count }];
+    }
+
     const records = batch.repeat(Math.min(count, MAX_RECORDS), (): KafkaRecord => {
       const record = new Cursor(batch.take(zigzag(batch)));
-      const [, , delta] = [record.take(1), zigzag(record), zigzag(record)];
-      const [key, bytes] = [printable(record.take(zigzag(record))), record.take(zigzag(record))];
+      record.take(1); // The attributes.
+      zigzag(record); // The timestamp.
+      const delta = zigzag(record);
+      const key = printable(record.take(zigzag(record)));
+      const bytes = record.take(zigzag(record));
       const value = printable(bytes);
       return { offset: base + delta, text: key === "" ? value : `${key}=${value}`, bytes };
     });

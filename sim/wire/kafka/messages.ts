@@ -18,24 +18,28 @@ const offsetsIn = ({ records = [] }: Records): number[] =>
   records.flatMap(({ offset, count = 1 }) =>
     Array.from({ length: Math.min(count, MAX_COUNT) }, (_, at) => offset + at),
   );
-const identify = (one: Records, offset: number) => ({ queue: one.topic, body: "", id: `${nameOf(one)}@${offset}` });
+const identify = (partition: Records, offset: number) => ({
+  queue: partition.topic,
+  body: "",
+  id: `${nameOf(partition)}@${offset}`,
+});
 
 /** Each partition of the response that has no error, with that of the request. */
-const paired = (asked: readonly Records[], answered: readonly Records[]): (readonly [Records, Records])[] =>
-  answered.flatMap((answer) => {
-    const request = asked.find((one) => nameOf(one) === nameOf(answer));
+const paired = (requested: readonly Records[], responded: readonly Records[]): (readonly [Records, Records])[] =>
+  responded.flatMap((answer) => {
+    const request = requested.find((partition) => nameOf(partition) === nameOf(answer));
     return request === undefined || answer.error || answer.topic.startsWith("__") ? [] : [[request, answer] as const];
   });
 
-export const produced = (asked: readonly Records[], answered: readonly Records[]): Partial<Operation> => ({
-  publications: paired(asked, answered).flatMap(([request, { offset = 0 }]) =>
+export const produced = (requested: readonly Records[], responded: readonly Records[]): Partial<Operation> => ({
+  publications: paired(requested, responded).flatMap(([request, { offset = 0 }]) =>
     offsetsIn(request).map((_, at) => identify(request, offset + at)),
   ),
 });
 
 /** A response has whole batches, whose first records may precede the offset that was asked for. */
-export const fetched = (asked: readonly Records[], answered: readonly Records[]): Partial<Operation> => ({
-  deliveries: paired(asked, answered).flatMap(([{ offset: from = 0 }, answer]) => {
+export const fetched = (requested: readonly Records[], responded: readonly Records[]): Partial<Operation> => ({
+  deliveries: paired(requested, responded).flatMap(([{ offset: from = 0 }, answer]) => {
     const values = new Map(answer.records?.map(({ offset, text }) => [offset, [text]]));
     return offsetsIn(answer)
       .filter((offset) => offset >= from)
@@ -48,6 +52,6 @@ export const fetched = (asked: readonly Records[], answered: readonly Records[])
   }),
 });
 
-export const committed = (asked: readonly Records[]): Partial<Operation> => ({
-  acks: asked.map((one) => ({ receipt: nameOf(one), below: one.offset ?? 0 })),
+export const committed = (requested: readonly Records[]): Partial<Operation> => ({
+  acks: requested.map((partition) => ({ receipt: nameOf(partition), below: partition.offset ?? 0 })),
 });

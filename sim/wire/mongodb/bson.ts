@@ -53,7 +53,8 @@ export function readDocument(outer: Cursor, depth = 0): Document {
   const cursor = new Cursor(outer.take(outer.int32() - 4));
   const document = new Map<string, Value>();
   while (cursor.left > 1 && document.size < MAX_ELEMENTS && depth <= MAX_DEPTH) {
-    const [type, name] = [cursor.unsigned(1), utf8(cursor.terminated())];
+    const type = cursor.unsigned(1);
+    const name = utf8(cursor.terminated());
     document.set(name, readers[type]?.(cursor, depth) ?? null);
   }
   return document;
@@ -63,7 +64,7 @@ export const isDocument = (value: Value | undefined): value is Document => value
 
 /** As MongoDB's shell writes it: `{_id: 7, name: "Ada"}`. */
 export function formatValue(value: Value): string {
-  if (isDocument(value)) return `{${[...value].map(([key, one]) => `${key}: ${formatValue(one)}`).join(", ")}}`;
+  if (isDocument(value)) return `{${[...value].map(([key, item]) => `${key}: ${formatValue(item)}`).join(", ")}}`;
   return Array.isArray(value) ? `[${value.map(formatValue).join(", ")}]` : JSON.stringify(value);
 }
 

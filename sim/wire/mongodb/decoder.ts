@@ -1,4 +1,9 @@
-/** MongoDB's commands with their replies, from OP_MSG. Compressed messages are only counted. */
+/**
+ * Decodes MongoDB's commands with their replies, from OP_MSG. Compressed messages are only counted.
+ *
+ * A message is a header and sections: one main document, whose first key names the command, and any number of named
+ * sequences of documents. A reply is paired with its command by the header's `responseTo`.
+ */
 import { countOf } from "../../text/units.ts";
 import { withoutIds } from "../bytes.ts";
 import { Cursor, Framer } from "../cursor.ts";
@@ -35,12 +40,18 @@ interface Message {
 
 function messageOf(bytes: string): Message {
   const header = new Cursor(bytes.slice(4));
-  const [id, responseTo, opcode, flags] = [header.int32(), header.int32(), header.int32(), header.int32()];
-  const sections = new Cursor(opcode === OP.message ? header.take(header.left - 4 * (flags & FLAG.checksum)) : "");
+  const id = header.int32();
+  const responseTo = header.int32();
+  const opcode = header.int32();
+  const flags = header.int32();
+  const checksumBytes = 4 * (flags & FLAG.checksum);
+  const sections = new Cursor(opcode === OP.message ? header.take(header.left - checksumBytes) : "");
+
   let main: Document = new Map();
   const sequences: [string, Value][] = [];
   while (sections.left > 0) {
-    if (sections.unsigned(1) === 0) main = readDocument(sections);
+    const isMainDocument = sections.unsigned(1) === 0;
+    if (isMainDocument) main = readDocument(sections);
     else {
       const sequence = new Cursor(sections.take(sections.int32() - 4));
       sequences.push([sequence.terminated(), sequence.repeat(MAX_DOCUMENTS, () => readDocument(sequence))]);
@@ -51,28 +62,31 @@ function messageOf(bytes: string): Message {
 
 const documentsIn = (value: Value | undefined): Document[] => [value ?? []].flat().filter(isDocument);
 
-/** The fields that have a plain value. */
-const equalitiesIn = (filter: Value | undefined): Access["where"] =>
-  Object.fromEntries(
-    documentsIn(filter).flatMap((one) =>
-      [...one].flatMap(([key, value]) => (typeof value === "object" ? [] : [[key, String(value)]])),
-    ),
-  );
+/** The fields of a filter that have a scalar value. */
+function equalitiesIn(filter: Value | undefined): Access["where"] {
+  const fields = documentsIn(filter).flatMap((document) => [...document]);
+  const scalars = fields.filter(([, value]) => typeof value !== "object");
+  return Object.fromEntries(scalars.map(([key, value]) => [key, String(value)]));
+}
 
 /** What a command selects, and how it changes that. A write command may have several of these. */
 function partsOf(body: Document): (readonly [filter: Value | undefined, change?: Value | undefined])[] {
   const listed = [
-    ...documentsIn(body.get("documents")).map((one) => [one] as const),
-    ...documentsIn(body.get("updates") ?? body.get("deletes")).map((one) => [one.get("q"), one.get("u")] as const),
+    ...documentsIn(body.get("documents")).map((document) => [document] as const),
+    ...documentsIn(body.get("updates") ?? body.get("deletes")).map(
+      (statement) => [statement.get("q"), statement.get("u")] as const,
+    ),
   ];
-  return listed.length > 0
-    ? listed
-    : [[body.get("filter") ?? body.get("query") ?? body.get("pipeline"), body.get("update")]];
+  if (listed.length > 0) return listed;
+  const filter = body.get("filter") ?? body.get("query") ?? body.get("pipeline");
+  return [[filter, body.get("update")]];
 }
 
 function accessOf(name: string, verb: Access["verb"], [filter, change]: ReturnType<typeof partsOf>[number]): Access {
   const access = { store: "table", name, verb, where: Array.isArray(filter) ? {} : equalitiesIn(filter) } as const;
   if (verb !== "set" || !isDocument(change)) return access;
+
+  // An operator such as `$inc` depends on the stored value.
   const operators = [...change.keys()].filter((key) => key.startsWith("$") && key !== "$setOnInsert");
   if (operators.some((key) => key !== "$set")) return { ...access, verb: "change" };
   return { ...access, values: equalitiesIn(change.get("$set") ?? change) };
@@ -82,10 +96,11 @@ function operationOf({ opcode, flags, body }: Message): Operation {
   if (opcode === OP.compressed) return message("mongodb", "a compressed command", "compressed", { isUndecoded: true });
   const [name = "", first] = [...body][0] ?? [];
   if (HOUSEKEEPING.test(name)) return message("mongodb", name || "hello", undefined, { isSetup: true, isOneWay: true });
-  const collection = [first, body.get("collection")].find((one) => typeof one === "string") ?? "";
+
+  const collection = [first, body.get("collection")].find((value) => typeof value === "string") ?? "";
   const verb = Object.hasOwn(VERBS, name) ? VERBS[name] : undefined;
   const parts = verb === undefined ? [] : partsOf(body);
-  const data = parts.flat().filter((one) => typeof one === "object" && one !== null);
+  const data = parts.flat().filter((value) => typeof value === "object" && value !== null);
   const text = [name, collection, ...data.map(formatValue)].join(" ");
   return message("mongodb", text, `${name} ${withoutIds(collection)}`, {
     accesses: verb === undefined ? [] : parts.map((part) => accessOf(collection, verb, part)),
@@ -98,12 +113,17 @@ function replyOf({ opcode, body }: Message): Reply {
   const failures = [body.get("ok") === 0 ? body : [], body.get("writeErrors"), body.get("writeConcernError")];
   const [failure] = failures.flatMap(documentsIn);
   if (failure !== undefined) return { type: "error", message: String(failure.get("errmsg") ?? "") };
+
   const [cursor] = documentsIn(body.get("cursor"));
-  const [found, count] = [cursor?.get("firstBatch") ?? cursor?.get("nextBatch") ?? body.get("value"), body.get("n")];
+
+  const batch = cursor?.get("firstBatch") ?? cursor?.get("nextBatch");
+  const found = batch ?? body.get("value");
+  const count = body.get("n");
   if (found === undefined) {
     if (opcode === OP.compressed) return { type: "value", value: "a compressed reply" };
     return typeof count === "number" ? { type: "done", count } : { type: "done" };
   }
+
   const documents = documentsIn(found);
   const shown = documents.slice(0, MAX_DOCUMENTS).map(formatValue).join(" ");
   const value = documents.length === 1 ? shown : `${countOf(documents.length, "document")}: ${shown}`;
@@ -119,8 +139,9 @@ export class MongoDecoder implements Decoder {
     return this.#requests.read(bytes).map((frame) => {
       const request = messageOf(frame);
       const operation = operationOf(request);
-      if (operation.isOneWay !== true)
+      if (operation.isOneWay !== true) {
         this.#pending.set(request.id, { operation, isInTransaction: request.body.has("autocommit") });
+      }
       return operation;
     });
   }
@@ -131,11 +152,11 @@ export class MongoDecoder implements Decoder {
       const request = this.#pending.get(id);
       if (request === undefined) return [];
       this.#pending.delete(id);
-      // A transaction may commit on another connection, so it is unknown when its writes become visible.
+
       const reply = replyOf(messageOf(frame));
-      return request.isInTransaction
-        ? answer(request.operation, reply.type === "done" ? { type: "done" } : reply, at, false)
-        : answer(request.operation, reply, at);
+      if (!request.isInTransaction) return answer(request.operation, reply, at);
+      // A transaction may commit on another connection, so it is unknown when its writes become visible.
+      return answer(request.operation, reply.type === "done" ? { type: "done" } : reply, at, false);
     });
   }
 }

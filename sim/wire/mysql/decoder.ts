@@ -42,11 +42,15 @@ export class MysqlDecoder implements Decoder {
     if (statement === undefined) return undefined;
     statement.replySummary ??= describeResult(result);
     // A procedure's result sets come before its own OK.
-    if (result.type === "rows" && result.hasMore && statement.shape.startsWith("call "))
-      return void (statement.reply ??= replyOf(result, statement));
+    if (result.type === "rows" && result.hasMore && statement.shape.startsWith("call ")) {
+      statement.reply ??= replyOf(result, statement);
+      return undefined;
+    }
+
     pending.shift();
     if (result.type === "error") statement.reply = replyOf(result, statement);
     Object.assign(statement, { reply: statement.reply ?? replyOf(result, statement), replied: at });
+
     // BEGIN commits an open transaction.
     if (BEGIN.test(statement.shape)) this.#transaction.end(at);
     this.#transaction.add(statement);

@@ -1,4 +1,9 @@
-/** The client protocol of MySQL and MariaDB: its packets, and the values in them. */
+/**
+ * The client protocol of MySQL and MariaDB: its packets, and the values in them. Compression is not decoded.
+ *
+ * A packet is a length (3 bytes), a sequence number (1 byte) and the payload. Rows come in the text protocol, where
+ * every cell is a string, or for prepared statements in the binary protocol, where a column's type decides.
+ */
 import { hexOf, isBinary, utf8 } from "../bytes.ts";
 
 export const MYSQL_PORT = 3306;
@@ -72,7 +77,9 @@ export class Reader {
   /** A length-encoded integer. */
   length(): number {
     const first = this.int(1);
-    return first < 0xfc ? first : this.int(first === 0xfc ? 2 : first === 0xfd ? 3 : 8);
+    if (first < 0xfc) return first;
+    if (first === 0xfc) return this.int(2);
+    return this.int(first === 0xfd ? 3 : 8);
   }
 
   /** A length-encoded string. */
@@ -83,8 +90,11 @@ export class Reader {
   /** The cells of a row in the text protocol. */
   textRow(): (string | null)[] {
     const cells: (string | null)[] = [];
-    while (this.left > 0)
-      cells.push(this.#bytes.charCodeAt(this.#at) === NULL_CELL ? (this.take(1), null) : this.text());
+    while (this.left > 0) {
+      const isNull = this.#bytes.charCodeAt(this.#at) === NULL_CELL;
+      if (isNull) this.take(1);
+      cells.push(isNull ? null : this.text());
+    }
     return cells;
   }
 
@@ -104,12 +114,22 @@ export class Reader {
     if (type === TYPES.double) return String(this.#view(8).getFloat64(0, true));
     if (type === TYPES.null) return null;
     if (![TYPES.timestamp, TYPES.date, TYPES.time, TYPES.dateTime].includes(type)) return this.text();
+
+    // A date or time is a length and its fields. Trailing fields that are zero may be left out.
     const fields = new Reader(this.take(this.int(1)));
-    if (type === TYPES.time) return `${fields.int(1) === 1 ? "-" : ""}${fields.#clock(24 * fields.int(4))}`;
-    const date = `${String(fields.int(2)).padStart(4, "0")}-${twoDigits(fields.int(1))}-${twoDigits(fields.int(1))}`;
+    if (type === TYPES.time) {
+      const sign = fields.int(1) === 1 ? "-" : "";
+      const days = fields.int(4);
+      return `${sign}${fields.#clock(24 * days)}`;
+    }
+    const year = String(fields.int(2)).padStart(4, "0");
+    const month = twoDigits(fields.int(1));
+    const day = twoDigits(fields.int(1));
+    const date = `${year}-${month}-${day}`;
     return type === TYPES.date ? date : `${date} ${fields.#clock(0)}`;
   }
 
+  /** Reads hours, minutes, seconds and microseconds, and adds `hours` to the first. */
   #clock(hours: number): string {
     const time = [hours + this.int(1), this.int(1), this.int(1)].map(twoDigits).join(":");
     const micros = this.int(4);
@@ -121,13 +141,16 @@ export class Reader {
   }
 }
 
-/** `count` is how many rows the statement affected. */
+/** Reads an OK packet. `count` is how many rows the statement affected. */
 export function okOf(payload: string): { readonly count: number; readonly flags: number } {
   const reader = new Reader(payload.slice(1));
-  const [count, _insertId, flags] = [reader.length(), reader.length(), reader.int(2)];
+  const count = reader.length();
+  reader.length(); // The last insert id.
+  const flags = reader.int(2);
   return { count, flags };
 }
 
+/** Reads an ERR packet. A `#` introduces a SQLSTATE of five characters, which is skipped. */
 export const errorOf = (payload: string): { readonly code: number; readonly message: string } => ({
   code: new Reader(payload.slice(1)).int(2),
   message: utf8(payload.slice(payload[3] === "#" ? 9 : 3)),
@@ -139,18 +162,23 @@ const ESCAPES: { readonly [letter: string]: string } = { n: "\n", r: "\r", t: "\
 /** A longer statement is a bulk load, whose start names its table. */
 const MAX_SQL = 100_000;
 
-/** With the quoting of standard SQL, `$1` for the first `?`, and no comments. */
+/** Rewrites a statement with standard quotes for strings, `$1` for the first `?`, and no comments. */
 export function standardSql(bytes: string): { readonly sql: string; readonly parameters: number } {
   let parameters = 0;
   const sql = utf8(bytes.slice(0, MAX_SQL)).replace(TOKEN, (token) => {
     const [quote = ""] = token;
-    if (quote === "?") return `$${(parameters += 1)}`;
-    if (quote !== "'" && quote !== '"') return quote === "`" ? token : " ";
-    const content = token
-      .slice(1, -1)
-      .replace(/\\([^])|''|""/g, (pair, letter?: string) =>
-        letter === undefined ? (pair[0] === quote ? quote : pair) : (ESCAPES[letter] ?? letter),
-      );
+    if (quote === "?") {
+      parameters += 1;
+      return `$${parameters}`;
+    }
+    if (quote === "`") return token;
+    const isComment = quote !== "'" && quote !== '"';
+    if (isComment) return " ";
+
+    const content = token.slice(1, -1).replace(/\\([^])|''|""/g, (pair, letter?: string) => {
+      if (letter !== undefined) return ESCAPES[letter] ?? letter;
+      return pair[0] === quote ? quote : pair;
+    });
     return `'${content.replaceAll("'", "''")}'`;
   });
   return { sql, parameters };

@@ -25,8 +25,9 @@ const doneText = (count: number): string => (count === 0 ? "OK" : `OK, ${countOf
 
 function describeCommand({ sequence, payload }: Packet): string {
   if (sequence !== 0) return sequence === 1 ? "log in" : countOf(payload.length, "byte");
+  const code = payload.charCodeAt(0);
   // Without attributes, a query to MySQL 8 starts with two counts.
-  const [code, text] = [payload.charCodeAt(0), utf8(payload.slice(1, 8 * MAX_TEXT).replace("\0\x01", ""))];
+  const text = utf8(payload.slice(1, 8 * MAX_TEXT).replace("\0\x01", ""));
   if (code !== COM.query && code !== COM.prepare) return COMMANDS[code] ?? `command ${code}`;
   return `${code === COM.prepare ? "prepare " : ""}${isBinary(text) ? "a query" : describeStatement(text)}`;
 }
@@ -42,8 +43,9 @@ export function describeMysqlReply(bytes: string): string | undefined {
   if (sequence === 0 && payload[0] === GREETING) return abridge(`server ${payload.slice(1).split("\0")[0]}`, MAX_TEXT);
   if (payload[0] === MARKERS.ERR) return abridge(errorText(errorOf(payload)), MAX_TEXT);
   const hasColumns = second?.payload.startsWith(COLUMN) === true;
-  if (payload[0] === MARKERS.OK)
+  if (payload[0] === MARKERS.OK) {
     return hasColumns || payload.length === 12 ? "prepared" : doneText(okOf(payload).count);
+  }
   if (sequence !== 1) return countOf(bytes.length, "byte");
   return `a result with ${countOf(payload.charCodeAt(0), "column")}`;
 }

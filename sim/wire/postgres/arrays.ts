@@ -18,8 +18,9 @@ export function readArray(bytes: string): BinaryArray | undefined {
   const rank = cursor.unsigned(4);
   const flags = cursor.unsigned(4);
   const elementType = cursor.unsigned(4);
-  if (rank > MAX_DIMENSIONS || flags > 1 || elementType === 0 || bytes.length < HEADER_BYTES + 8 * rank)
+  if (rank > MAX_DIMENSIONS || flags > 1 || elementType === 0 || bytes.length < HEADER_BYTES + 8 * rank) {
     return undefined;
+  }
   const dimensions = cursor.repeat(rank, () => ({ length: cursor.unsigned(4), first: cursor.signed(4) }));
   const count = rank === 0 ? 0 : dimensions.reduce((product, { length }) => product * length, 1);
   const elements: (string | null)[] = [];

@@ -1,4 +1,7 @@
-/** Decodes PostgreSQL's binary values into the text that the server would write for them. */
+/**
+ * Decodes PostgreSQL's binary values into the text that the server would write for them. Numbers are big-endian, and
+ * dates and timestamps count from the year 2000. A type without a decoder is shown as text if it is readable.
+ */
 import { hexOf, isBinary, utf8 } from "../bytes.ts";
 import { Cursor } from "../cursor.ts";
 import { arrayText, readArray } from "./arrays.ts";
@@ -14,16 +17,16 @@ const MAX_HEX_BYTES = 16;
 const MAX_DIGIT_GROUPS = 50;
 const BYTEA = 17;
 
-const viewOf = (bytes: string) => new DataView(Uint8Array.from(bytes, (one) => one.charCodeAt(0)).buffer);
+const viewOf = (bytes: string) => new DataView(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)).buffer);
 const integer = (bytes: string): bigint => BigInt.asIntN(8 * bytes.length, BigInt(`0x${hexOf(bytes)}`));
 const uuid = (bytes: string): string => hexOf(bytes).replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
 const hex = (bytes: string): string => `\\x${hexOf(bytes.slice(0, MAX_HEX_BYTES))}`;
 
+/** The first rounding, to 6 to 9 digits, that gives the same 32-bit float. */
 function float4(bytes: string): number {
   const value = viewOf(bytes).getFloat32(0);
-  return (
-    [6, 7, 8, 9].map((digits) => Number(value.toPrecision(digits))).find((one) => Math.fround(one) === value) ?? value
-  );
+  const roundings = [6, 7, 8, 9].map((digits) => Number(value.toPrecision(digits)));
+  return roundings.find((rounded) => Math.fround(rounded) === value) ?? value;
 }
 
 /** Formats a number of microseconds since 2000 as a timestamp. */
@@ -51,15 +54,25 @@ function interval(bytes: string): string {
     count === 0n ? [] : `${count} ${unit}${count === 1n ? "" : "s"}`,
   );
   if (micros !== 0n || parts.length === 0) parts.push(clock(micros));
-  return parts.map((part, at) => (parts[at - 1]?.[0] === "-" && part[0] !== "-" ? `+${part}` : part)).join(" ");
+
+  const signed = parts.map((part, at) => {
+    const followsNegative = parts[at - 1]?.[0] === "-";
+    return followsNegative && part[0] !== "-" ? `+${part}` : part;
+  });
+  return signed.join(" ");
 }
 
 /** Decodes a `numeric`. Its digits are in base 10,000, and `weight` is the exponent of the first. */
 function numeric(bytes: string): string {
   const cursor = new Cursor(bytes);
-  const [count, weight, sign, scale] = [cursor.unsigned(2), cursor.signed(2), cursor.unsigned(2), cursor.unsigned(2)];
-  if (sign >= 0xc000) return sign === 0xc000 ? "NaN" : sign === 0xd000 ? "Infinity" : "-Infinity";
+  const count = cursor.unsigned(2);
+  const weight = cursor.signed(2);
+  const sign = cursor.unsigned(2);
+  const scale = cursor.unsigned(2);
+  if (sign === 0xc000) return "NaN";
+  if (sign > 0xc000) return sign === 0xd000 ? "Infinity" : "-Infinity";
   if (Math.max(weight, scale / 4) > MAX_DIGIT_GROUPS) return hex(bytes);
+
   const digits = cursor.repeat(count, () => cursor.unsigned(2));
   const groups = (from: number, length: number): string =>
     Array.from({ length }, (_, at) => String(digits[from + at] ?? 0).padStart(4, "0")).join("");
@@ -70,27 +83,28 @@ function numeric(bytes: string): string {
 
 /** Each type's decoder by OID, with the value's length if that is fixed. */
 const TYPES: { readonly [oid: number]: readonly [decode: (bytes: string) => unknown, length?: number] } = {
-  16: [(bytes) => (bytes === "\0" ? "f" : "t"), 1],
+  16: [(bytes) => (bytes === "\0" ? "f" : "t"), 1], // bool
   20: [integer, 8],
   21: [integer, 2],
   23: [integer, 4],
-  26: [(bytes) => viewOf(bytes).getUint32(0), 4],
+  26: [(bytes) => viewOf(bytes).getUint32(0), 4], // oid
   700: [float4, 4],
   701: [(bytes) => viewOf(bytes).getFloat64(0), 8],
-  1082: [(bytes) => timestamp(integer(bytes) * 86_400_000_000n).split(" ")[0], 4],
-  1083: [(bytes) => clock(integer(bytes)), 8],
+  1082: [(bytes) => timestamp(integer(bytes) * 86_400_000_000n).split(" ")[0], 4], // date
+  1083: [(bytes) => clock(integer(bytes)), 8], // time
   1114: [(bytes) => timestamp(integer(bytes)), 8],
-  1184: [(bytes) => timestamp(integer(bytes), "+00"), 8],
+  1184: [(bytes) => timestamp(integer(bytes), "+00"), 8], // timestamptz
   1186: [interval, 16],
   1700: [numeric],
   2950: [uuid, 16],
-  3802: [(bytes) => utf8(bytes.slice(1))],
+  3802: [(bytes) => utf8(bytes.slice(1))], // jsonb, after its version byte
 };
 
 /** Decodes a value that is not an array. Returns undefined if it cannot be decoded. */
 function decodeScalar(bytes: string, type: number): string | undefined {
   const [decode, length = bytes.length] = TYPES[type] ?? [];
   if (decode !== undefined && length === bytes.length) return String(decode(bytes));
+
   const text = utf8(bytes);
   if (!isBinary(text)) return text;
   if (type !== 0) return undefined;
@@ -108,8 +122,9 @@ export function decodeValue(bytes: string, encoding: Encoding, onUndecoded?: () 
     if (text === undefined) onUndecoded?.();
     return text ?? hex(value);
   };
+
   const array = type === BYTEA || type in TYPES ? undefined : readArray(bytes);
   if (array === undefined) return scalar(bytes, type);
-  const texts = array.elements.map((one) => (one === null ? null : scalar(one, array.elementType)));
+  const texts = array.elements.map((element) => (element === null ? null : scalar(element, array.elementType)));
   return arrayText(array, texts);
 }

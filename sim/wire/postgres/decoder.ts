@@ -1,4 +1,11 @@
-/** Pairs the statements of a PostgreSQL connection with their results, and follows its transactions. */
+/**
+ * Pairs the statements of a PostgreSQL connection with their results, and follows its transactions.
+ *
+ * The server answers in order, so statements wait in a queue, with a `SYNC` marker for each ReadyForQuery that is due.
+ * A message's type is one letter. From the client: Q Query, P Parse, B Bind, D Describe and S Sync. From the server:
+ * K BackendKeyData, t ParameterDescription, T RowDescription, D DataRow, C CommandComplete, E ErrorResponse,
+ * I EmptyQueryResponse, s PortalSuspended and Z ReadyForQuery. A Bind counts as the execution of its statement.
+ */
 import {
   columnsOf,
   describeParameters,
@@ -22,7 +29,7 @@ import { MAX_ROWS, Transaction } from "../sql/transaction.ts";
 
 interface Prepared {
   readonly sql: string;
-  /** Those that Parse names, until the server describes them all. */
+  /** The parameters' types: those that Parse names, until the server describes them all. */
   types: readonly number[];
   columns?: Columns;
 }
@@ -74,9 +81,11 @@ export class PostgresDecoder implements Decoder {
       const statements = this.#statementsIn(frame);
       this.#pending.push(...statements);
       this.#batch.push(...statements);
-      if (frame.type === "B" && this.#lastType !== "P") this.#listener?.onExecute(statements[0] as Operation);
+      const reusesPrepared = frame.type === "B" && this.#lastType !== "P";
+      if (reusesPrepared) this.#listener?.onExecute(statements[0] as Operation);
       this.#lastType = frame.type;
       if (frame.type !== "Q" && frame.type !== "S") return statements;
+
       this.#pending.push(SYNC);
       this.#undescribed.push(SYNC);
       this.batches.push(this.#batch.splice(0));
@@ -84,17 +93,24 @@ export class PostgresDecoder implements Decoder {
     });
   }
 
+  /** Records what a client's message changes in the session, and returns the statements that it executes. */
   #statementsIn({ type, body }: Frame): Operation[] {
-    if (type === "" && int32(body, 0) >> 16 === PROTOCOL_3 >> 16) {
+    const isStartup = type === "" && int32(body, 0) >> 16 === PROTOCOL_3 >> 16;
+    if (isStartup) {
       const parameters = startupParameters(body);
       this.database = parameters.get("database") || (parameters.get("user") ?? "");
     }
-    if (type === "D" && body.startsWith("S"))
-      this.#undescribed.push(this.#prepared.get(stringsOf(body.slice(1), 1)[0] ?? ""));
+    if (type === "D" && body.startsWith("S")) {
+      const [name = ""] = stringsOf(body.slice(1), 1);
+      this.#undescribed.push(this.#prepared.get(name));
+    }
     if (type !== "P" && type !== "Q" && type !== "B") return [];
+
+    // Query starts with its SQL, Bind with a portal and a statement's name, and Parse with a name and its SQL.
     const [first = "", second = ""] = stringsOf(body, 2);
-    if (type === "Q")
+    if (type === "Q") {
       return splitStatements(first).map((sql) => ({ ...sqlOperation(sql), summary: describeStatement(sql) }));
+    }
     if (type === "B") return [this.#bind(this.#prepared.get(second) ?? { sql: "", types: [] }, body)];
     this.#lastParsed = second;
     this.#prepared.set(first, { sql: second, types: typesOfParse(body) });
@@ -114,24 +130,30 @@ export class PostgresDecoder implements Decoder {
     return operation;
   }
 
+  /** Records the types of parameters and columns. `statement` is the oldest one without a result. */
   #onDescription({ type, body }: Frame, statement: Operation | undefined): void {
     const described = this.#described;
     this.#described = undefined;
     if (type === "Z") this.#undescribed.splice(0, this.#undescribed.indexOf(SYNC) + 1);
-    if (type === "t" && this.#undescribed[0] !== SYNC)
+    if (type === "t" && this.#undescribed[0] !== SYNC) {
       this.#described = this.#undescribed.shift() as Prepared | undefined;
+    }
     if (this.#described !== undefined) this.#described.types = numbersAt(body, 0, 4);
     if (type !== "T") return;
+
     const columns = columnsOf(body);
     const prepared = described ?? (statement && this.#bound.get(statement)?.prepared);
     if (prepared !== undefined) prepared.columns = columns;
+
+    // The columns belong to the statement just described, or else to the running one, or else to the last parsed.
     const { shape } = described ? sqlOperation(described.sql) : (statement ?? sqlOperation(this.#lastParsed));
     this.#columns.set(shape.replace(/\$\d+/g, "?"), columns);
   }
 
   #rowOf(body: string, statement: Operation | undefined): (string | null)[] {
     const bound = statement && this.#bound.get(statement);
-    const { types = [], formats = [] } = bound?.prepared.columns ?? this.#columns.get(statement?.shape ?? "") ?? {};
+    const columns = bound?.prepared.columns ?? this.#columns.get(statement?.shape ?? "");
+    const { types = [], formats = [] } = columns ?? {};
     return valuesOf(body, { types, formats: bound?.formats ?? formats });
   }
 
@@ -155,22 +177,28 @@ export class PostgresDecoder implements Decoder {
 
   /** The server has committed, although its reply may never be sent. */
   onCommit(at: Moment): void {
-    for (const one of this.#pending) if (one !== SYNC) this.#transaction.add(one);
+    for (const statement of this.#pending) if (statement !== SYNC) this.#transaction.add(statement);
     this.#transaction.end(at);
   }
 
+  /** Handles a message from the server. Returns the statement that it completes, if any. */
   #onFrame({ type, body }: Frame, at: Moment): Operation | undefined {
     const statement = this.#pending[0] === SYNC ? undefined : this.#pending[0];
     if (type === "K") this.process = int32(body, 0);
     this.#onDescription({ type, body }, statement);
     if (type === "D" && this.#rows.length < MAX_ALL_ROWS) this.#rows.push(this.#rowOf(body, statement));
     if (type === "E" || (type === "C" && body.startsWith("ROLLBACK"))) this.#transaction.hasFailed = true;
-    if (type === "Z") this.#pending.splice(0, this.#pending.indexOf(SYNC) + 1);
-    if (type === "Z" && body === "I") this.#transaction.end(at);
-    if (statement === undefined || type === "" || !"CEIs".includes(type)) return undefined;
+    if (type === "Z") {
+      this.#pending.splice(0, this.#pending.indexOf(SYNC) + 1);
+      if (body === "I") this.#transaction.end(at);
+    }
+
+    const endsStatement = type !== "" && "CEIs".includes(type);
+    if (statement === undefined || !endsStatement) return undefined;
     if (statement.shape.startsWith("rollback to")) this.#transaction.hasFailed = false;
     this.#pending.shift();
     this.#transaction.add(statement);
+
     const reply: Reply =
       type === "E" ? { type: "error", message: fieldsOf(body)["M"] ?? "" } : this.#resultOf(statement, body);
     if (this.#rows.length > MAX_ROWS) statement.allRows = this.#rows;
@@ -180,9 +208,11 @@ export class PostgresDecoder implements Decoder {
 
   #resultOf({ shape }: Operation, tag: string): Reply {
     const counted = / (\d+)\0$/.exec(tag)?.[1];
-    const [rows, columns] = [this.#rows.slice(0, MAX_ROWS), this.#columns.get(shape)?.names];
-    if (columns !== undefined || rows.length > 0)
+    const rows = this.#rows.slice(0, MAX_ROWS);
+    const columns = this.#columns.get(shape)?.names;
+    if (columns !== undefined || rows.length > 0) {
       return { type: "rows", columns: columns ?? [], rows, count: Number(counted ?? rows.length) };
+    }
     return counted === undefined ? { type: "done" } : { type: "done", count: Number(counted) };
   }
 }

@@ -1,4 +1,9 @@
-/** PostgreSQL's frontend/backend protocol, version 3: its framing, and its messages in words. */
+/**
+ * PostgreSQL's frontend/backend protocol, version 3: its framing, and descriptions of its messages.
+ *
+ * A frame is a type letter, a length of 4 bytes that includes itself, and a body. The descriptions look at one segment
+ * without its session, so they cannot show the SQL of a statement that was prepared in an earlier segment.
+ */
 import { countOf } from "../../text/units.ts";
 import { abridge, isBinary, utf8 } from "../bytes.ts";
 import { abbreviateWith } from "../sql/statements.ts";
@@ -36,7 +41,8 @@ export function readFrames(bytes: string): { frames: Frame[]; rest: string } {
   let at = 0;
   while (bytes.length - at >= 5) {
     const type = bytes[at] === "\0" ? "" : (bytes[at] as string);
-    const [start, length] = [at + type.length, int32(bytes, at + type.length)];
+    const start = at + type.length;
+    const length = int32(bytes, start);
     if (length < 4 || start + length > bytes.length) break;
     frames.push({ type, body: bytes.slice(start + 4, start + length) });
     at = start + length;
@@ -64,7 +70,7 @@ const afterNames = (body: string): number => body.indexOf("\0", body.indexOf("\0
 
 export const typesOfParse = (body: string): number[] => numbersAt(body, afterNames(body), 4);
 
-/** Without `mayGuess`, a binary value of an unknown type stays as it is. */
+/** Reads a Bind's parameters and result formats. Without `mayGuess`, a binary value of unknown type is not decoded. */
 export function readBind(body: string, types: readonly number[], mayGuess = true) {
   const formats = numbersAt(body, afterNames(body), 2);
   const { end, ...read } = readValues(body, afterNames(body) + 2 + 2 * formats.length, { types, formats }, mayGuess);
@@ -80,10 +86,14 @@ function readValues(body: string, at: number, { types, formats }: Layout, mayGue
   const count = int16(body, at);
   let next = at + 2;
   let isUndecoded = false;
-  const onUndecoded = (): void => void (isUndecoded = true);
+  const onUndecoded = (): void => {
+    isUndecoded = true;
+  };
+
   while (values.length < count && next < body.length) {
     const type = types[values.length] ?? 0;
-    const encoding = { type, isBinary: (formats[values.length] ?? formats[0]) === 1 && (mayGuess || type !== 0) };
+    const format = formats[values.length] ?? formats[0];
+    const encoding = { type, isBinary: format === 1 && (mayGuess || type !== 0) };
     const length = int32(body, next);
     values.push(length < 0 ? null : decodeValue(body.slice(next + 4, next + 4 + length), encoding, onUndecoded));
     next += 4 + Math.max(0, length);
@@ -101,11 +111,17 @@ export interface Columns extends Layout {
 
 /** Each name in a RowDescription is followed by 18 bytes about its type. */
 export function columnsOf(body: string): Columns {
-  const [names, types, formats]: [string[], number[], number[]] = [[], [], []];
-  for (let at = 2, end; (end = body.indexOf("\0", at)) >= 0; at = end + 19) {
+  const names: string[] = [];
+  const types: number[] = [];
+  const formats: number[] = [];
+  let at = 2;
+  for (;;) {
+    const end = body.indexOf("\0", at);
+    if (end < 0) break;
     names.push(utf8(body.slice(at, end)));
     types.push(int32(body, end + 7));
     formats.push(int16(body, end + 17));
+    at = end + 19;
   }
   return { names, types, formats };
 }
@@ -116,7 +132,10 @@ export function startupParameters(body: string): Map<string, string> {
 }
 
 export function describeValues(values: readonly (string | null)[]): string {
-  const shown = values.map((one) => (one === null ? "NULL" : isBinary(one) ? "binary" : abridge(one, MAX_VALUE)));
+  const shown = values.map((value) => {
+    if (value === null) return "NULL";
+    return isBinary(value) ? "binary" : abridge(value, MAX_VALUE);
+  });
   return abridge(shown.join(", "), 3 * MAX_VALUE);
 }
 
@@ -128,7 +147,7 @@ export function describeParameters(values: readonly (string | null)[]): string {
   return values.length === 0 ? "" : ` [${describeValues(values)}]`;
 }
 
-function describeOpening(body: string): string {
+function describeStartup(body: string): string {
   const parameters = startupParameters(body);
   const user = parameters.get("user");
   return requestCodes[int32(body, 0)] ?? `connect as ${user} to ${parameters.get("database") ?? user}`;
@@ -141,21 +160,30 @@ export function describePostgresRequest(bytes: string): string | undefined {
   let parsed: string | undefined;
   let types: number[] = [];
   for (const { type, body } of frames) {
-    if (type === "") parts.push(describeOpening(body));
+    if (type === "") parts.push(describeStartup(body));
     if (type === "Q") parts.push(describeStatement(utf8(body.slice(0, -1))));
     if (type === "X") parts.push("disconnect");
     if (type === "d") parts.push("COPY data");
-    if (type === "P") parts.push(`prepare ${(parsed = describeStatement(stringsOf(body, 2)[1] ?? ""))}`);
-    if (type === "P") types = typesOfParse(body);
+    if (type === "P") {
+      parsed = describeStatement(stringsOf(body, 2)[1] ?? "");
+      types = typesOfParse(body);
+      parts.push(`prepare ${parsed}`);
+    }
     if (type !== "B") continue;
+
+    // A Parse and its Bind are shown as one statement.
     if (parsed !== undefined) parts.pop();
-    parts.push(`${parsed ?? "execute a prepared statement"}${describeParameters(readBind(body, types, false).values)}`);
-    [parsed, types] = [undefined, []];
+    const parameters = describeParameters(readBind(body, types, false).values);
+    parts.push(`${parsed ?? "execute a prepared statement"}${parameters}`);
+    parsed = undefined;
+    types = [];
   }
-  return frames.length === 0 ? undefined : abridge(parts.join("; "), 2 * MAX_STATEMENT) || "sync";
+  if (frames.length === 0) return undefined;
+  return abridge(parts.join("; "), 2 * MAX_STATEMENT) || "sync";
 }
 
 function describeRow(body: string, columns: Columns): string {
+  // The server names a column without a name `?column?`.
   const label = (at: number): string => (/^[^?]/.test(columns.names[at] ?? "") ? `${columns.names[at]} = ` : "");
   const cells = valuesOf(body, columns).map((value, at) => label(at) + describeValues([value]));
   return `(${abridge(cells.join(", "), 3 * MAX_VALUE)})`;
@@ -177,20 +205,25 @@ export function describePostgresReply(bytes: string): string | undefined {
   for (const { type, body } of frames) {
     if (type === "T") columns = columnsOf(body);
     if (type === "D" && rows.length <= MAX_ROWS) rows.push(rows.length < MAX_ROWS ? describeRow(body, columns) : "…");
-    if (type === "C") parts.push(describeResult(stringsOf(body, 1)[0] ?? "", rows));
-    if (type === "C") rows = [];
+    if (type === "C") {
+      parts.push(describeResult(stringsOf(body, 1)[0] ?? "", rows));
+      rows = [];
+    }
     if (type === "K") parts.push(`connected, process ${int32(body, 0)}`);
     if (type === "A") parts.push(`notification ${stringsOf(body.slice(4), 2).join(" ").trim()}`);
     if (type !== "E" && type !== "N") continue;
     const { V: severity, C: code, M: message } = fieldsOf(body);
     parts.push(`${severity} ${code} ${message}`);
   }
-  return frames.length === 0 ? undefined : abridge([...parts, ...rows].join("; "), MAX_STATEMENT) || "ready";
+  if (frames.length === 0) return undefined;
+  return abridge([...parts, ...rows].join("; "), MAX_STATEMENT) || "ready";
 }
 
+/** Whether a segment only opens or closes the connection, and whether it contains an error. */
 export function postgresFacts(bytes: string) {
   const { frames } = readFrames(bytes);
   const [first] = frames;
-  const isSetup = first?.type === "X" || (first?.type === "" && int32(first.body, 0) !== CANCEL_REQUEST);
+  const isOpening = first?.type === "" && int32(first.body, 0) !== CANCEL_REQUEST;
+  const isSetup = isOpening || first?.type === "X";
   return { isSetup, isError: frames.some(({ type }) => type === "E") };
 }

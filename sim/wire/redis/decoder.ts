@@ -1,4 +1,10 @@
-/** Pairs the commands of a Redis connection with their replies, and finds the keys that they read and write. */
+/**
+ * Pairs the commands of a Redis connection with their replies, and finds the keys that they read and write.
+ *
+ * Replies come in the order of the commands. Between MULTI and EXEC each reply is `QUEUED`, and EXEC returns the real
+ * ones. Scripts are not interpreted: one counts as changing every key that it declares, unless it is read-only.
+ * Below, `name` is a command's name in upper case, and `words` are its arguments.
+ */
 import { abridge, isBinary, MAX_STATEMENT, utf8, withoutIds } from "../bytes.ts";
 import { streamFacts } from "./streams.ts";
 import { Subscriptions } from "./subscriptions.ts";
@@ -28,6 +34,7 @@ const WITH_MEMBER = /^(H(GET|EXISTS|SETNX|INCRBY\w*)|SISMEMBER|ZSCORE)$/;
 const COUNTING = /^(H?SETNX|SADD|DEL|UNLINK|[HX]DEL|[LSZ]REM|XACK|P?EXPIRE)$/;
 const SCRIPT = /^(EVAL|FCALL)/;
 
+/** The arguments that are keys. By default, that is the first. */
 function keysOf(name: string, words: readonly string[]): readonly string[] {
   const streams = words.findIndex((word) => word.toUpperCase() === "STREAMS") + 1;
   if (WITHOUT_KEY.test(name)) return [];
@@ -39,7 +46,7 @@ function keysOf(name: string, words: readonly string[]): readonly string[] {
   return words.slice(0, /MOVE$|POPLPUSH$|^RENAME/.test(name) ? 2 : 1);
 }
 
-/** `SET key token NX PX 500` */
+/** The expiry of a lock that is taken as in `SET key token NX PX 500`. Undefined for any other command. */
 function lockNsOf(name: string, words: readonly string[]): number | undefined {
   const options = words.slice(2).map((word) => word.toUpperCase());
   const at = options.findIndex((option) => option === "PX" || option === "EX");
@@ -63,7 +70,7 @@ function isAbridged({ content }: RedisValue): boolean {
 
 const HOUSEKEEPING = /^(HELLO|INFO|CLIENT|AUTH|SELECT|PING|QUIT|COMMAND|SCRIPT|CONFIG|CLUSTER|READONLY|)$/;
 
-/** A command with its first key. Scripts are told apart by their first two keys. */
+/** A command with its first key, without ids. Scripts are distinguished by their first two keys. */
 function maskedOf(name: string, words: readonly string[]): string | undefined {
   if (HOUSEKEEPING.test(name)) return undefined;
   const keys = SCRIPT.test(name) ? words.slice(2, 2 + Math.min(2, Number(words[1]))) : words.slice(0, 1);
@@ -76,25 +83,36 @@ function scriptOf(name: string, [first = "", second = ""]: readonly string[]): P
   return name === "SCRIPT" && first.toUpperCase() === "LOAD" ? { script: { text: second } } : {};
 }
 
-/** The source of a script is no data. */
-const hasHiddenData = (name: string, { content }: RedisValue): boolean =>
-  !HOUSEKEEPING.test(name) && Array.isArray(content) && content.slice(SCRIPT.test(name) ? 2 : 1).some(isAbridged);
+/** Whether `textOf` leaves out some of a command's data. The source of a script does not count as data. */
+function hasHiddenData(name: string, { content }: RedisValue): boolean {
+  if (HOUSEKEEPING.test(name) || !Array.isArray(content)) return false;
+  return content.slice(SCRIPT.test(name) ? 2 : 1).some(isAbridged);
+}
+
+function verbOf(name: string, words: readonly string[]): Access["verb"] {
+  const isConditional = name === "SET" && words.slice(2).some((word) => word.toUpperCase() === "NX");
+  if (isConditional) return "insert";
+  return VERBS.find(([, names]) => names.test(name))?.[0] ?? "change";
+}
 
 function operationOf(command: RedisValue): Operation {
   const [first = "", ...words] = Array.isArray(command.content)
     ? command.content.map(textOf)
     : textOf(command).split(" ");
   const name = first.toUpperCase();
-  const isConditional = name === "SET" && words.slice(2).some((word) => word.toUpperCase() === "NX");
-  const verb = isConditional ? "insert" : (VERBS.find(([, names]) => names.test(name))?.[0] ?? "change");
+  const verb = verbOf(name, words);
+
+  // HSET, SADD, SREM and HDEL can name several members, and select a part only if they name one.
   const hasMember = WITH_MEMBER.test(name) || /^(HSET 3|(SADD|SREM|HDEL) 2)$/.test(`${name} ${words.length}`);
   const where: Access["where"] = hasMember ? { member: words[1] ?? "" } : {};
   const value = words[/^(P?SETEX|HM?SET|LSET)$/.test(name) ? 2 : 1] ?? "";
+
   const keys = keysOf(name, words);
   const values = SCRIPT.test(name) ? words.slice(2) : words;
   // A library's script has many keys, of which the first few say enough.
   const shown = SCRIPT.test(name) ? ["…", ...keys.slice(0, 2), ...values.slice(keys.length)] : words;
   const lockNs = lockNsOf(name, words);
+
   return {
     protocol: "redis",
     text: [name, ...shown.slice(0, 20).map((word) => abridge(word, 200) || '""')].join(" "),
@@ -117,17 +135,23 @@ function operationOf(command: RedisValue): Operation {
 
 const nameOf = ({ shape }: Operation): string => shape.slice(0, shape.indexOf(" "));
 
+/** Records a command's reply, and whether it changed anything. */
 function complete(command: Operation, value: RedisValue, at: Moment): Operation {
   const isNil = value.content === null || (typeof value.content !== "string" && value.content.length === 0);
   const reply: Reply = "-!".includes(value.type)
     ? { type: "error", message: textOf(value) }
     : { type: "value", value: value.content === null ? null : textOf(value) };
+
   const name = nameOf(command);
-  const isIdle = (isNil && !SCRIPT.test(name) && name !== "GETSET") || (value.content === "0" && COUNTING.test(name));
-  if (reply.type === "value" && !isIdle && command.accesses.some(({ verb }) => verb !== "read")) command.applied = at;
+  const foundNothing = isNil && !SCRIPT.test(name) && name !== "GETSET";
+  const changedNothing = foundNothing || (value.content === "0" && COUNTING.test(name));
+  const isWrite = command.accesses.some(({ verb }) => verb !== "read");
+  if (reply.type === "value" && isWrite && !changedNothing) command.applied = at;
+
   const { content } = value;
-  if (Array.isArray(content) && content.length <= MAX_ALL_ROWS && command.accesses[0]?.verb === "read")
-    command.allRows = content.map((one) => [textOf(one)]);
+  if (Array.isArray(content) && content.length <= MAX_ALL_ROWS && command.accesses[0]?.verb === "read") {
+    command.allRows = content.map((element) => [textOf(element)]);
+  }
   if (reply.type === "value" && name.startsWith("X")) Object.assign(command, streamFacts(name, command.values, value));
   return Object.assign(command, { reply, replied: at });
 }
@@ -156,13 +180,17 @@ export class RedisDecoder implements Decoder {
       const isReply = this.#subscriptions.isReply(value, oldest && nameOf(oldest), oldest?.values.length);
       const command = isReply ? this.#pending.shift() : undefined;
       if (command === undefined) return [];
-      if (value.type === "+" && value.content === "QUEUED") return (this.#queued.push(command), []);
+      if (value.type === "+" && value.content === "QUEUED") {
+        this.#queued.push(command);
+        return [];
+      }
+
       const queued = /^(EXEC|DISCARD)$/.test(nameOf(command)) ? this.#queued.splice(0) : [];
       const results = Array.isArray(value.content) ? (value.content as readonly RedisValue[]) : [];
-      for (const [index, one] of queued.entries()) {
+      for (const [index, queuedCommand] of queued.entries()) {
         const result = results[index];
-        if (result === undefined) Object.assign(one, { isRolledBack: true, replied: at });
-        else complete(one, result, at);
+        if (result === undefined) Object.assign(queuedCommand, { isRolledBack: true, replied: at });
+        else complete(queuedCommand, result, at);
       }
       return [...queued, complete(command, value, at)];
     });

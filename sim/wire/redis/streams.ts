@@ -16,7 +16,7 @@ function deliveriesIn(entries: RedisValue | undefined, queue: string, group: str
     const [id, fields] = partsOf(entry);
     if (partsOf(fields).length === 0) return [];
     const receipt = needsAck ? receiptOf(queue, group, textOf(id)) : undefined;
-    const values = partsOf(fields).map((one) => utf8(textOf(one).slice(0, MAX_FIELD)));
+    const values = partsOf(fields).map((field) => utf8(textOf(field).slice(0, MAX_FIELD)));
     return [{ queue, group, body: "", values, id: `${queue} ${textOf(id)}`, receipt }];
   });
 }
@@ -24,8 +24,9 @@ function deliveriesIn(entries: RedisValue | undefined, queue: string, group: str
 /** `words` are the command's arguments. */
 export function streamFacts(name: string, words: readonly string[], reply: RedisValue): Partial<Operation> {
   const [key = "", group = "", ...rest] = words;
-  if (name === "XADD" && textOf(reply) !== "")
+  if (name === "XADD" && textOf(reply) !== "") {
     return { publications: [{ queue: key, body: "", id: `${key} ${textOf(reply)}` }] };
+  }
   if (name === "XACK") return { acks: rest.map((id) => ({ receipt: receiptOf(key, group, id) })) };
   if (name === "XCLAIM") return { deliveries: deliveriesIn(reply, key, group) };
   if (name === "XAUTOCLAIM") return { deliveries: deliveriesIn(partsOf(reply)[1], key, group) };
@@ -33,7 +34,7 @@ export function streamFacts(name: string, words: readonly string[], reply: Redis
   // RESP2 has a pair for each stream, and RESP3 a map.
   const flat = reply.type === "%" ? partsOf(reply) : partsOf(reply).flatMap(partsOf);
   const needsAck = !rest.some((word) => word.toUpperCase() === "NOACK");
-  const read = (one: RedisValue, at: number): Delivery[] =>
-    at % 2 === 0 ? deliveriesIn(flat[at + 1], textOf(one), group, needsAck) : [];
+  const read = (stream: RedisValue, at: number): Delivery[] =>
+    at % 2 === 0 ? deliveriesIn(flat[at + 1], textOf(stream), group, needsAck) : [];
   return { deliveries: flat.flatMap(read) };
 }

@@ -1,4 +1,4 @@
-/** Tells the messages of Pub/Sub from replies. A subscription is confirmed once for each of its channels. */
+/** Distinguishes Pub/Sub messages from replies. A subscription is confirmed once for each of its channels. */
 import type { RedisValue } from "./values.ts";
 
 export class Subscriptions {
@@ -14,17 +14,24 @@ export class Subscriptions {
       if (name === "RESET") this.#channels.clear();
       return true;
     }
+
     this.#hasPushes ||= type === ">";
     const first = content[0]?.content;
     const kind = typeof first === "string" ? first : "";
     const [isConfirmation, prefix = "", isLeaving] = /^([ps]?)(un)?subscribe$/.exec(kind) ?? [];
-    if (isConfirmation === undefined || kind !== name.toLowerCase())
-      return type !== ">" && (this.#hasPushes || !/^[ps]?message$/.test(kind) || !this.#isSubscribed);
+    if (isConfirmation === undefined || kind !== name.toLowerCase()) {
+      if (type === ">") return false;
+      const isResp2Message = !this.#hasPushes && /^[ps]?message$/.test(kind) && this.#isSubscribed;
+      return !isResp2Message;
+    }
+
     const channels = this.#channels.get(prefix) ?? new Set();
     this.#channels.set(prefix, channels);
     channels[isLeaving ? "delete" : "add"](content[1]?.content);
     this.#confirmed += 1;
-    if (count === 0 ? channels.size > 0 : this.#confirmed < count) return false;
+    // An UNSUBSCRIBE without arguments is confirmed once for each channel that it leaves.
+    const expectsMore = count === 0 ? channels.size > 0 : this.#confirmed < count;
+    if (expectsMore) return false;
     this.#confirmed = 0;
     return true;
   }

@@ -1,4 +1,9 @@
-/** RESP2 and RESP3, the protocols of Redis: their framing, and their values in words. */
+/**
+ * RESP2 and RESP3, the protocols of Redis: their framing, and descriptions of their values.
+ *
+ * A value starts with a line whose first byte is its type. The rest of the line is the value (`+OK`), the length of a
+ * string that follows (`$5`), or the number of elements that follow (`*2`, or `%2` for two pairs of a map).
+ */
 import { abridge, isBinary, utf8 } from "../bytes.ts";
 
 export interface RedisValue {
@@ -17,16 +22,24 @@ const MAX_TEXT = 200;
 export function readValue(bytes: string, at = 0, depth = 0): RedisValue | undefined {
   const lineEnd = bytes.indexOf("\r\n", at);
   if (lineEnd < 0 || depth > MAX_DEPTH) return undefined;
-  const [type, line] = [bytes.charAt(at), bytes.slice(at + 1, lineEnd)];
+  const type = bytes.charAt(at);
+  const line = bytes.slice(at + 1, lineEnd);
   let end = lineEnd + 2;
   if (type === "_" || ("$*".includes(type) && line === "-1")) return { type, content: null, end };
+
   const count = /^\d+$/.test(line) ? Number(line) : undefined;
-  if (count === undefined || !"$=!*~>%".includes(type))
+  if (count === undefined || !"$=!*~>%".includes(type)) {
+    // A line with an unknown type, such as an inline command, is kept whole.
     return { type, content: "+-:,#(".includes(type) ? line : type + line, end };
-  if ("$=!".includes(type))
-    return end + count + 2 > bytes.length
-      ? undefined
-      : { type, content: bytes.slice(end, end + count), end: end + count + 2 };
+  }
+
+  const isString = "$=!".includes(type);
+  if (isString) {
+    const stringEnd = end + count + 2;
+    if (stringEnd > bytes.length) return undefined;
+    return { type, content: bytes.slice(end, end + count), end: stringEnd };
+  }
+
   const content: RedisValue[] = [];
   while (content.length < (type === "%" ? 2 * count : count)) {
     const element = readValue(bytes, end, depth + 1);
@@ -40,8 +53,12 @@ export function readValue(bytes: string, at = 0, depth = 0): RedisValue | undefi
 /** The complete values at the start of `bytes`, and what follows them. */
 export function readValues(bytes: string): { values: RedisValue[]; rest: string } {
   const values: RedisValue[] = [];
-  for (let value; (value = readValue(bytes, values.at(-1)?.end)) !== undefined;) values.push(value);
-  return { values, rest: bytes.slice(values.at(-1)?.end) };
+  let end = 0;
+  for (let value = readValue(bytes); value !== undefined; value = readValue(bytes, end)) {
+    values.push(value);
+    end = value.end;
+  }
+  return { values, rest: bytes.slice(end) };
 }
 
 function describeValue({ type, content }: RedisValue): string {
@@ -49,7 +66,8 @@ function describeValue({ type, content }: RedisValue): string {
   if (typeof content !== "string") return `[${content.slice(0, 20).map(describeValue).join(", ")}]`;
   // A verbatim string starts with its format, `txt:`.
   const text = utf8(content.slice(type === "=" ? 4 : 0, 8 * MAX_VALUE));
-  return isBinary(text) ? `(${content.length} bytes)` : abridge(text, type === "-" ? MAX_TEXT : MAX_VALUE) || '""';
+  if (isBinary(text)) return `(${content.length} bytes)`;
+  return abridge(text, type === "-" ? MAX_TEXT : MAX_VALUE) || '""';
 }
 
 export function describeCommand(command: RedisValue): string {
@@ -77,6 +95,7 @@ export function isRedisReply(bytes: string): boolean {
   return rest === "" && values.every(({ type }) => "+-:$*%>=_,#~".includes(type));
 }
 
+/** Whether a segment starts with a command that only sets up the connection, or with an error. */
 export function redisFacts(bytes: string) {
   const first = readValue(bytes);
   const isSetup =

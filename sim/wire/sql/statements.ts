@@ -1,4 +1,10 @@
-/** The tables and rows that a SQL statement reads and writes. It reads tokens, and skips syntax that it does not know. */
+/**
+ * Finds the tables and rows that a SQL statement reads and writes. It scans tokens without a grammar, and skips syntax
+ * that it does not know. `UPDATE accounts SET balance = 70 WHERE id = 7` gives one access: the table `accounts`, the
+ * verb `set`, `where: { id: "7" }` and `values: { balance: "70" }`.
+ *
+ * Only conditions that are joined by AND narrow an access. An empty `where` means that any row may be meant.
+ */
 import { abridge, MAX_STATEMENT } from "../bytes.ts";
 import type { Access, Operation } from "../operation.ts";
 
@@ -8,32 +14,37 @@ interface Token {
   readonly text: string;
 }
 
+/** A comment, a quoted string or name, a parameter, a number, a word, or an operator. */
 const TOKEN =
   /--[^\n]*|\/\*[^]*?\*\/|\$(\w*)\$[^]*?\$\1\$|'(?:[^']|'')*'|"[^"]*"|`[^`]*`|\$\d+|\d+(?:\.\d+)?|[\p{L}_][\p{L}\w$]*|::|[<>!]=|<>|\S/gu;
 const isComment = (text: string): boolean => text.startsWith("--") || text.startsWith("/*");
 
 function literalOf(value: string | null): string {
-  return value === null ? "NULL" : /^-?\d+(\.\d+)?$/.test(value) ? value : `'${value.replaceAll("'", "''")}'`;
+  if (value === null) return "NULL";
+  return /^-?\d+(\.\d+)?$/.test(value) ? value : `'${value.replaceAll("'", "''")}'`;
 }
 
 /** The statements of a query, without comments. */
 export function splitStatements(sql: string): string[] {
-  const marked = sql
-    .slice(0, 25 * MAX_LENGTH)
-    .replace(TOKEN, (text) => (isComment(text) ? " " : text === ";" ? "\0" : text));
-  return marked.split("\0").filter((one) => one.trim() !== "");
+  const marked = sql.slice(0, 25 * MAX_LENGTH).replace(TOKEN, (text) => {
+    if (isComment(text)) return " ";
+    return text === ";" ? "\0" : text;
+  });
+  return marked.split("\0").filter((statement) => statement.trim() !== "");
 }
 
 function tokensOf(sql: string): Token[] {
   const tokens: Token[] = [];
   for (const [text] of sql.matchAll(TOKEN)) {
     const last = tokens.at(-1);
-    const isQualified = last?.type === "symbol" && last.text === "." && /^[\p{L}_"`]/u.test(text);
+    const lastSymbol = last?.type === "symbol" ? last.text : undefined;
+    const isQualified = lastSymbol === "." && /^[\p{L}_"`]/u.test(text);
+    const isNegative = last?.text === "-" && /^\d/.test(text) && /^[=(,]$/.test(tokens.at(-2)?.text ?? "");
+
     // Neither a cast nor the qualifier in `public.accounts` changes which row is meant.
-    if (last?.type === "symbol" && last.text === "::") tokens.pop();
+    if (lastSymbol === "::") tokens.pop();
     else if (isQualified) tokens.splice(-2, 2, tokenOf(text));
-    else if (last?.text === "-" && /^\d/.test(text) && /^[=(,]$/.test(tokens.at(-2)?.text ?? ""))
-      tokens.splice(-1, 1, { type: "value", text: `-${text}` });
+    else if (isNegative) tokens.splice(-1, 1, { type: "value", text: `-${text}` });
     else tokens.push(tokenOf(text));
   }
   return tokens;
@@ -46,28 +57,36 @@ function tokenOf(text: string): Token {
   return /^[\p{L}_]/u.test(text) ? { type: "word", text: text.toLowerCase() } : { type: "symbol", text };
 }
 
+/** Whether a token is one of these words or symbols. */
 const is = (token: Token | undefined, ...texts: string[]): boolean =>
   token !== undefined && token.type !== "value" && texts.includes(token.text);
 
-/** The tokens from `start` to the first of `ends` outside parentheses, or to the parenthesis that closes around them. */
+/** The tokens from `start` to the first of `ends` outside parentheses, or to the enclosing `)`. */
 function clause(tokens: readonly Token[], start: number, ...ends: string[]): Token[] {
-  let [at, depth] = [start, 0];
+  let at = start;
+  let depth = 0;
   for (; at < tokens.length; at += 1) {
     if (depth === 0 && is(tokens[at], ")", ...ends)) break;
-    depth += is(tokens[at], "(") ? 1 : is(tokens[at], ")") ? -1 : 0;
+    if (is(tokens[at], "(")) depth += 1;
+    else if (is(tokens[at], ")")) depth -= 1;
   }
   return tokens.slice(start, at);
 }
 
+/** Splits at the separators outside parentheses. */
 function split(tokens: readonly Token[], separator: string): Token[][] {
   const parts: Token[][] = [];
-  for (let at = 0; at < tokens.length; at += (parts.at(-1) as Token[]).length + 1)
-    parts.push(clause(tokens, at, separator));
+  let at = 0;
+  while (at < tokens.length) {
+    const part = clause(tokens, at, separator);
+    parts.push(part);
+    at += part.length + 1;
+  }
   return parts;
 }
 
 /** The clause that `keyword` starts, in the query that continues at `start`. */
-function after(tokens: readonly Token[], start: number, keyword: string, ...ends: string[]): Token[] {
+function clauseAfter(tokens: readonly Token[], start: number, keyword: string, ...ends: string[]): Token[] {
   const at = start + clause(tokens, start, keyword).length;
   return is(tokens[at], keyword) ? clause(tokens, at + 1, ...ends) : [];
 }
@@ -75,76 +94,98 @@ function after(tokens: readonly Token[], start: number, keyword: string, ...ends
 /** The 7 in `ANY('{7}'::int[])`. */
 function onlyElement(tokens: readonly Token[]): string | undefined {
   const [any, , array, ...rest] = tokens;
-  const isAny = is(any, "any") && array?.type === "value" && rest.every((one) => is(one, "[", "]", ")"));
+  const isAny = is(any, "any") && array?.type === "value" && rest.every((token) => is(token, "[", "]", ")"));
   return isAny ? /^\{([^{}",]+)\}$/.exec(array.text)?.[1] : undefined;
+}
+
+/** The parts of a condition that AND joins. There are none if it has an OR outside parentheses. */
+function conjunctsOf(condition: readonly Token[]): Token[][] {
+  const hasOr = clause(condition, 0, "or").length < condition.length;
+  return hasOr ? [] : split(condition, "and");
 }
 
 /** The conjuncts of the form `column = value`. */
 function equalities(condition: readonly Token[]): Access["where"] {
-  if (clause(condition, 0, "or").length < condition.length) return {};
-  const pairs = split(condition, "and").flatMap((part): [string, string][] => {
+  const pairs = conjunctsOf(condition).flatMap((part): [string, string][] => {
     if (is(part[0], "(") && is(part.at(-1), ")")) return Object.entries(equalities(clause(part, 1)));
     const [column, sign, value] = part;
-    const only = column?.type === "word" && is(sign, "=") ? onlyElement(part.slice(2)) : undefined;
-    if (only !== undefined) return [[(column as Token).text, only]];
-    const isEquality = part.length === 3 && column?.type === "word" && is(sign, "=") && value?.type === "value";
-    return isEquality ? [[column.text, value.text]] : [];
+    if (column?.type !== "word" || !is(sign, "=")) return [];
+
+    const element = onlyElement(part.slice(2));
+    if (element !== undefined) return [[column.text, element]];
+    return part.length === 3 && value?.type === "value" ? [[column.text, value.text]] : [];
   });
   return Object.fromEntries(pairs);
 }
 
 const CLAUSES = ["group", "order", "limit", "for", "returning", "union", "having"];
 const whereOf = (tokens: readonly Token[], start: number): Access["where"] =>
-  equalities(after(tokens, start, "where", ...CLAUSES));
+  equalities(clauseAfter(tokens, start, "where", ...CLAUSES));
 
 /** The conjuncts of the form `column > number`. */
 function boundsOf(tokens: readonly Token[], start: number): Pick<Access, "bounds"> {
-  const condition = after(tokens, start, "where", ...CLAUSES);
-  if (clause(condition, 0, "or").length < condition.length) return {};
-  const bounds = split(condition, "and").flatMap(([column, sign, value, more]) =>
-    column?.type === "word" && is(sign, "<", "<=", ">", ">=") && /^\d+(\.\d+)?$/.test(value?.text ?? "") && !more
-      ? [[column.text, (sign as Token).text, Number(value?.text)] as const]
-      : [],
-  );
+  const condition = clauseAfter(tokens, start, "where", ...CLAUSES);
+  const bounds = conjunctsOf(condition).flatMap(([column, sign, value, more]) => {
+    if (column?.type !== "word" || !is(sign, "<", "<=", ">", ">=")) return [];
+    const isLoneNumber = more === undefined && /^\d+(\.\d+)?$/.test(value?.text ?? "");
+    return isLoneNumber ? [[column.text, (sign as Token).text, Number(value?.text)] as const] : [];
+  });
   return bounds.length === 0 ? {} : { bounds };
 }
 
+/** The constants that a SET clause assigns. With none, an assignment such as `n = n + 1` makes it a `change`. */
 function assignmentsOf(tokens: readonly Token[], start: number): Pick<Access, "verb" | "values"> {
-  const parts = split(after(tokens, start, "set", "where", "from", "returning"), ",");
+  const parts = split(clauseAfter(tokens, start, "set", "where", "from", "returning"), ",");
   const isRelative = ([column, ...rest]: Token[]): boolean =>
-    rest.some((one, at) => is(one, column?.text ?? "") && !is(rest[at - 1], "excluded"));
+    rest.some((token, at) => is(token, column?.text ?? "") && !is(rest[at - 1], "excluded"));
   const constants = parts.filter((part) => part.length === 3 && part[2]?.type === "value");
   const values = Object.fromEntries(constants.map(([column, , value]) => [column?.text, value?.text]));
   return { verb: constants.length === 0 && parts.some(isRelative) ? "change" : "set", values };
 }
 
+/** The access of an INSERT. With `ON CONFLICT … DO UPDATE`, it is an update of the row with the conflict's keys. */
 function insertOf(tokens: readonly Token[], start: number, name: string): Access {
   const columns = is(tokens[start], "(") ? split(clause(tokens, start + 1), ",") : [];
-  const rows = split(after(tokens, start, "values", "on", "returning"), ",");
+  const rows = split(clauseAfter(tokens, start, "values", "on", "returning"), ",");
   const cells = rows.length === 1 ? split(clause(rows[0] as Token[], 1), ",") : [];
   const pairs = columns.flatMap(([column], at) => {
     const [value, more] = cells[at] ?? [];
-    return column !== undefined && value?.type === "value" && more === undefined ? [[column.text, value.text]] : [];
+    const isConstant = value?.type === "value" && more === undefined;
+    return column !== undefined && isConstant ? [[column.text, value.text]] : [];
   });
   const row = Object.fromEntries(pairs) as Access["where"];
-  const conflict = after(tokens, start, "conflict", "returning");
-  if (!conflict.some((one) => is(one, "update"))) return { store: "table", name, verb: "insert", where: row };
+
+  const conflict = clauseAfter(tokens, start, "conflict", "returning");
+  if (!conflict.some((token) => is(token, "update"))) return { store: "table", name, verb: "insert", where: row };
+
   const keys = clause(conflict, 1).map(({ text }) => text);
-  const part = (isKey: boolean): Access["where"] =>
+  const columnsOfRow = (isKey: boolean): Access["where"] =>
     Object.fromEntries(Object.entries(row).filter(([column]) => keys.includes(column) === isKey));
-  const isRelative = conflict.some((one) => is(one, "+", "-", "|"));
-  return { store: "table", name, verb: isRelative ? "change" : "set", where: part(true), values: part(false) };
+  const isRelative = conflict.some((token) => is(token, "+", "-", "|"));
+  return {
+    store: "table",
+    name,
+    verb: isRelative ? "change" : "set",
+    where: columnsOfRow(true),
+    values: columnsOfRow(false),
+  };
 }
 
+/** One access for each table that follows INTO, UPDATE, FROM or JOIN. */
 function accessesOf(tokens: readonly Token[]): Access[] {
   return tokens.flatMap((token, at): Access[] => {
-    const [before, next] = [tokens[at - 1], tokens[at + 1]];
+    const before = tokens[at - 1];
+    const next = tokens[at + 1];
     if (next?.type !== "word") return [];
     const table = { store: "table", name: next.text } as const;
-    if (is(token, "into") && is(before, "insert", "ignore", "replace", "merge"))
+    if (is(token, "into") && is(before, "insert", "ignore", "replace", "merge")) {
       return [insertOf(tokens, at + 2, next.text)];
-    if (is(token, "update") && !is(before, "for", "do", "key", "on"))
+    }
+    if (is(token, "update") && !is(before, "for", "do", "key", "on")) {
       return [{ ...table, ...assignmentsOf(tokens, at), where: whereOf(tokens, at) }];
+    }
+
+    // Neither `IS DISTINCT FROM x` nor `FROM f(…)` names a table.
     if (!is(token, "from", "join") || is(before, "distinct") || is(tokens[at + 2], "(")) return [];
     if (is(before, "delete")) return [{ ...table, verb: "delete", where: whereOf(tokens, at) }];
     return [{ ...table, verb: "read", where: whereOf(tokens, at), ...boundsOf(tokens, at) }];
@@ -159,9 +200,10 @@ const WITH = /^\s*(?:(?:--.*\n|\/\*(?:(?!\*\/)[^])*\*\/)\s*)*WITH\s/i;
 /** Its rows follow in other messages. */
 const COPY = /^\s*COPY\b[^]*\bFROM\s+STDIN\b/i;
 
-/** Only the parts of a WITH statement that write, as in `WITH … UPDATE jobs SET taken = true …`. Any other stays. */
+/** Keeps only the writes of a WITH statement: `WITH … UPDATE jobs SET taken = true`. Other SQL is unchanged. */
 export function abbreviateWith(sql: string): string {
   if (!WITH.test(sql.slice(0, MAX_LENGTH))) return sql;
+
   const parts: string[] = [];
   let write: { readonly from: number; readonly depth: number } | undefined;
   let depth = 0;
@@ -171,19 +213,21 @@ export function abbreviateWith(sql: string): string {
     // Unlike the UPDATE of `FOR UPDATE`, a write starts a query of the WITH clause, or follows the last one.
     const isStart = (previous === "(" && depth === 1) || (previous === ")" && depth === 0);
     if (isStart && /^(INSERT|UPDATE|DELETE|MERGE)$/i.test(text)) write ??= { from: index, depth };
-    depth += text === "(" ? 1 : text === ")" ? -1 : 0;
+    if (text === "(") depth += 1;
+    else if (text === ")") depth -= 1;
     previous = text;
     if (write === undefined || depth >= write.depth) continue;
     parts.push(sql.slice(write.from, index).trim());
     write = undefined;
   }
+
   if (parts.length === 0 && write === undefined) return sql;
   return ["WITH", ...parts, write ? sql.slice(write.from) : ""].join(" … ").trim();
 }
 
 const HOUSEKEEPING = /^(SET|SHOW|RESET|DISCARD|DEALLOCATE)\b|^;?$/i;
 
-/** Without the values that differ from one execution to the next. */
+/** The statement with `?` for the values that differ between executions. Undefined for housekeeping. */
 function maskedOf(sql: string): string | undefined {
   const plain = sql
     .slice(0, 20 * MAX_STATEMENT)
@@ -195,12 +239,15 @@ function maskedOf(sql: string): string | undefined {
   return HOUSEKEEPING.test(statement) ? undefined : statement;
 }
 
+/** Decodes one statement, with its parameters filled in. */
 export function sqlOperation(sql: string, parameters: readonly (string | null)[] = []): Operation {
-  const read = sql.slice(0, WITH.test(sql.slice(0, MAX_LENGTH)) ? MAX_WITH_LENGTH : MAX_LENGTH);
-  const filled = read.replace(TOKEN, (text) => {
+  const prefix = sql.slice(0, WITH.test(sql.slice(0, MAX_LENGTH)) ? MAX_WITH_LENGTH : MAX_LENGTH);
+  const filled = prefix.replace(TOKEN, (text) => {
+    if (isComment(text)) return " ";
     const value = /^\$\d+$/.test(text) ? parameters[Number(text.slice(1)) - 1] : undefined;
-    return isComment(text) ? " " : value === undefined ? text : literalOf(value);
+    return value === undefined ? text : literalOf(value);
   });
+
   const tokens = tokensOf(filled);
   return {
     protocol: "sql",
@@ -209,6 +256,6 @@ export function sqlOperation(sql: string, parameters: readonly (string | null)[]
     statement: maskedOf(sql),
     accesses: accessesOf(tokens),
     values: tokens.filter(({ type }) => type === "value").map(({ text }) => text),
-    ...((read.length < sql.length || COPY.test(read)) && { isUndecoded: true }),
+    ...((prefix.length < sql.length || COPY.test(prefix)) && { isUndecoded: true }),
   };
 }

@@ -25,7 +25,7 @@ export class Transaction {
   #rollBackTo(savepoint: string | undefined): void {
     const at = this.#statements.findLastIndex(({ shape }) => shape === `savepoint ${savepoint}`);
     if (at < 0) return;
-    for (const one of this.#statements.slice(at)) if (hasChanged(one)) one.isRolledBack = true;
+    for (const statement of this.#statements.slice(at)) if (hasChanged(statement)) statement.isRolledBack = true;
   }
 
   end(at: Moment): void {
@@ -36,6 +36,7 @@ export class Transaction {
       if (this.hasFailed) statement.isRolledBack = true;
       else statement.applied = at;
     }
-    [this.#statements, this.hasFailed] = [[], false];
+    this.#statements = [];
+    this.hasFailed = false;
   }
 }

@@ -33,15 +33,23 @@ class WebSocketReader {
   read(bytes: string): Content[] {
     const complete: Content[] = [];
     this.#rest += bytes;
-    for (let frame; (frame = this.#frame ??= this.#readHeader()) !== undefined; this.#frame = undefined) {
+    for (;;) {
+      this.#frame ??= this.#readHeader();
+      const frame = this.#frame;
+      if (frame === undefined) break;
+
       const { content, mask } = frame;
       const count = Math.min(this.#rest.length, frame.length - frame.read);
-      for (let at = 0; at < count && content.payload.length < MAX_KEPT; at += 1)
+      for (let at = 0; at < count && content.payload.length < MAX_KEPT; at += 1) {
         content.payload += String.fromCharCode(this.#rest.charCodeAt(at) ^ mask.charCodeAt((frame.read + at) % 4));
+      }
       this.#rest = this.#rest.slice(count);
       content.length += count;
-      if ((frame.read += count) < frame.length) break;
+      frame.read += count;
+      if (frame.read < frame.length) break;
+
       if (frame.isFinal) complete.push(content);
+      this.#frame = undefined;
     }
     return complete;
   }
@@ -50,13 +58,18 @@ class WebSocketReader {
     const first = this.#rest.charCodeAt(0);
     const second = this.#rest.charCodeAt(1);
     const short = second & 0x7f;
-    const maskAt = short === 127 ? 10 : short === 126 ? 4 : 2;
+    // The lengths 126 and 127 mean that the real one follows, in 2 or 8 bytes.
+    let maskAt = 2;
+    if (short === 126) maskAt = 4;
+    if (short === 127) maskAt = 10;
     const end = maskAt + (second & 0x80 ? 4 : 0);
     if (this.#rest.length < end) return undefined;
+
     let length = maskAt === 2 ? short : 0;
     for (let at = 2; at < maskAt; at += 1) length = 256 * length + this.#rest.charCodeAt(at);
     const mask = this.#rest.slice(maskAt, end).padEnd(4, "\0");
     this.#rest = this.#rest.slice(end);
+
     const opcode = first & 0x0f;
     const isFinal = (first & 0x80) !== 0;
     const continued = opcode === OPCODES.continuation ? this.#fragmented : undefined;
@@ -76,11 +89,12 @@ function textOf({ opcode, isCompressed, payload, length }: Content): string {
 function operationOf(content: Content, isPushed: boolean): Operation {
   const { opcode, payload } = content;
   const facts = { isOneWay: true, isPushed };
-  if (opcode > OPCODES.close)
+  if (opcode > OPCODES.close) {
     return message("websocket", opcode === OPCODES.ping ? "WS ping" : "WS pong", undefined, {
       ...facts,
       isSetup: true,
     });
+  }
   if (opcode === OPCODES.close) {
     const code = payload.length < 2 ? "" : 256 * payload.charCodeAt(0) + payload.charCodeAt(1);
     return message("websocket", `WS close ${code} ${printable(payload.slice(2))}`, undefined, facts);
