@@ -22,7 +22,7 @@ function sampleKey(sample: (attempt: number) => string, fits: (key: string) => b
   return otherwise;
 }
 
-/** Moves all steps to the first one's shard, or the last step to another. A single step gets a second one to cross with. */
+/** Moves all steps to the first one's shard, or the last to another. To cross shards, a lone step gets a second. */
 export function placeSteps(
   steps: readonly Step[],
   { share, shardOf }: Sharding,
@@ -31,8 +31,9 @@ export function placeSteps(
 ): readonly Step[] {
   const first = steps[0] as Step;
   const isLocal = (key: string): boolean => shardOf(key) === shardOf(first[1]);
-  if (stream.double() >= share)
+  if (stream.double() >= share) {
     return steps.map(([f, key]) => [f, isLocal(key) ? key : sampleKey(sample, isLocal, first[1])]);
+  }
   if (steps.some(([, key]) => !isLocal(key))) return steps;
   const [f, key] = steps.at(-1) as Step;
   return [first, ...steps.slice(1, -1), [f, sampleKey(sample, (other) => !isLocal(other), key)]];

@@ -7,7 +7,8 @@ const generators = new WeakMap<Topology, Generator | undefined>();
 
 export function generatorOf(topology: Topology, keys: number): Generator | undefined {
   const { client } = topology.protocol;
-  if (isProgram(client) && !generators.has(topology))
+  if (isProgram(client) && !generators.has(topology)) {
     generators.set(topology, client.generator?.(topology.options, keys));
+  }
   return generators.get(topology);
 }

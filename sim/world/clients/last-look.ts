@@ -1,11 +1,16 @@
-/** Chooses the operations of a final reader: it reads each key once, and drains each queue. */
+/**
+ * Chooses the operations of a final reader: it reads each key once, and drains each queue.
+ *
+ * A "look" is one such operation. `begin` queues the first few, and `goOn` queues at most one more for each that
+ * completes, which bounds the concurrency. The client removes them from the queue with `take`.
+ */
 import { ms } from "../../kernel/time.ts";
 import type { FinalConfig, ScriptedOperation } from "../config.ts";
 import type { PendingOperation } from "../../runtime/requests/pending.ts";
 import type { Value } from "../../protocol.ts";
 
 /** The number of concurrent operations. One at a time would be slow, and all at once would flood the node. */
-const AT_A_TIME = 20;
+const CONCURRENCY = 20;
 
 /** Reads that overflow a listen queue time out together, so their retries are spaced out. */
 const RETRY_GAP_NS = ms(5);
@@ -20,7 +25,7 @@ export class LastLook {
   /** The index of the next key to read. */
   #next = 0;
   #due: readonly Look[] = [];
-  readonly #atATime: number;
+  readonly #concurrency: number;
   /** The highest offset that this session has polled from each log. */
   #offsets = new Map<string, number>();
   /** The keys in reading order. Each worker starts with a different one. */
@@ -31,8 +36,8 @@ export class LastLook {
   /** A worker (`isWorker`) processes the jobs that it dequeues, one at a time. */
   constructor(config: FinalConfig, node: number, isWorker: boolean) {
     this.#config = config;
-    this.#atATime = isWorker && config.drains ? 1 : AT_A_TIME;
-    const first = this.#atATime === 1 ? node % Math.max(1, config.keys.length) : 0;
+    this.#concurrency = isWorker && config.drains ? 1 : CONCURRENCY;
+    const first = this.#concurrency === 1 ? node % Math.max(1, config.keys.length) : 0;
     this.#keys = [...config.keys.slice(first), ...config.keys.slice(0, first)];
     this.node = node;
   }
@@ -41,10 +46,13 @@ export class LastLook {
   begin(): number {
     const { f, drains } = this.#config;
     const keys = this.#keys;
-    while (this.#due.length < this.#atATime && this.#addNext());
+    while (this.#due.length < this.#concurrency) if (!this.#addNext()) break;
+    if (!drains || keys.length === 0) return this.#due.length;
+
     // If there are few queues, several operations drain each concurrently.
-    for (let at = 0; drains && keys.length > 0 && this.#due.length < this.#atATime; at += 1)
+    for (let at = 0; this.#due.length < this.#concurrency; at += 1) {
       this.#add({ f, key: keys[at % keys.length] as string });
+    }
     return this.#due.length;
   }
 
@@ -57,10 +65,14 @@ export class LastLook {
   /** Queues the operation that follows a completed one. Returns false if there is none. */
   goOn({ f, key }: PendingOperation, kind: "ok" | "fail" | "info", value: Value): boolean {
     const { drains, acknowledgedBy } = this.#config;
-    const found = kind === "ok" && f !== acknowledgedBy && value !== null;
-    if (drains && found && acknowledgedBy !== undefined) return this.#add({ f: acknowledgedBy, key });
-    // A dequeue without a response may have taken a message, and more may be behind it.
-    if (drains && (found || kind === "info" || f === acknowledgedBy)) return this.#add({ f: this.#config.f, key });
+    if (drains) {
+      const isAcknowledgement = f === acknowledgedBy;
+      const gotMessage = kind === "ok" && !isAcknowledgement && value !== null;
+      if (gotMessage && acknowledgedBy !== undefined) return this.#add({ f: acknowledgedBy, key });
+      // A dequeue without a response may have taken a message, and more may be behind it.
+      if (gotMessage || kind === "info" || isAcknowledgement) return this.#add({ f: this.#config.f, key });
+    }
+
     if (f === "poll" && kind === "ok" && this.#advance(key, value)) return this.#add({ f, key });
     return this.#addNext();
   }
@@ -87,6 +99,7 @@ export class LastLook {
     return true;
   }
 
+  /** Queues the read of the next key. Returns false if none is left. */
   #addNext(): boolean {
     const key = this.#keys[this.#next++];
     return key !== undefined && this.#addRead(key);
@@ -104,7 +117,7 @@ export class LastLook {
   }
 
   copy(): LastLook {
-    const copy = new LastLook(this.#config, this.node, this.#atATime === 1);
+    const copy = new LastLook(this.#config, this.node, this.#concurrency === 1);
     copy.#next = this.#next;
     copy.#due = this.#due;
     copy.#offsets = new Map(this.#offsets);

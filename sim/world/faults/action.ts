@@ -19,14 +19,15 @@ export const action: FaultDefinition = {
     return { nodes, did: nodes.length > 0 };
   },
   begin(world, { params, stream }, { nodes }) {
-    const [leader] = select(world, { type: "leader" }, stream).map((one) => world.nameOf(one));
+    const [leader] = select(world, { type: "leader" }, stream).map((index) => world.nameOf(index));
     const isOptional = params["optional"] === true;
-    for (const node of nodes.map((one) => world.nameOf(one)))
+    for (const node of nodes.map((index) => world.nameOf(index))) {
       world.supervisor.act(
         TEST_MACHINE,
         { type: "action", name: params["run"], node, leader, isOptional },
         world.cause,
       );
+    }
   },
   end() {},
 };

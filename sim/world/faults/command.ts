@@ -23,7 +23,7 @@ export const command: FaultDefinition = {
     const [node] =
       to === undefined
         ? world.operator.candidates(fault.kind, fault.stream)
-        : select(world, to, fault.stream).filter((one) => world.operator.serves(one, fault.kind));
+        : select(world, to, fault.stream).filter((index) => world.operator.serves(index, fault.kind));
     return value === undefined || node === undefined ? NOBODY : { nodes: [node], did: true, data: { command: value } };
   },
   begin(world, fault, { nodes: [node], data }) {
@@ -56,15 +56,17 @@ export function shapeOfCommand(declared: Shape | { readonly [parameter: string]:
  */
 export function commandValue(shape: Shape, value: any, namesOf: (selector: Selector) => string[]): Value | undefined {
   if (value === undefined) return null;
-  if (shape.type === "either")
+  if (shape.type === "either") {
     return commandValue(typeof value === "object" && !("type" in value) ? shape.map : shape.scalar, value, namesOf);
+  }
   if (shape.type === "selector" || shape.type === "node") {
     const names = namesOf(value as Selector);
-    return names.length === 0 ? undefined : shape.type === "node" ? names[0] : names;
+    if (names.length === 0) return undefined;
+    return shape.type === "node" ? names[0] : names;
   }
   if (shape.type !== "fields") return value as Value;
   const fields = Object.entries(shape.fields).flatMap(([name, field]) =>
     value[name] === undefined ? [] : [[name, commandValue(field, value[name], namesOf)] as const],
   );
-  return fields.some(([, one]) => one === undefined) ? undefined : (Object.fromEntries(fields) as Value);
+  return fields.some(([, fieldValue]) => fieldValue === undefined) ? undefined : (Object.fromEntries(fields) as Value);
 }

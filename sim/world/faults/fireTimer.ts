@@ -18,12 +18,12 @@ export const fireTimer: FaultDefinition = {
   choose(world, { params: { value }, stream }) {
     const { timer, key = "" } = value;
     const selected = selectNodes(world, value.nodes, stream);
-    const set = selected.filter(
+    const withTimer = selected.filter(
       ({ index, isRunning }) =>
-        isRunning && world.simulated(index).timers.some((one) => one.name === timer && one.key === key),
+        isRunning && world.simulated(index).timers.some((pending) => pending.name === timer && pending.key === key),
     );
-    const did = set.length > 0;
-    return { nodes: (did ? set : selected).map(({ index }) => index), did, data: { timer } };
+    const did = withTimer.length > 0;
+    return { nodes: (did ? withTimer : selected).map(({ index }) => index), did, data: { timer } };
   },
   begin(world, { params: { value } }, { nodes, did }) {
     if (did) for (const index of nodes) world.simulated(index).fireNow(value.timer, value.key ?? "");

@@ -14,14 +14,16 @@ const fields: { readonly [name: string]: Shape } = {
 };
 
 function choose(world: FaultWorld, { kind, params: { value }, stream }: ActiveFault): Struck {
-  const [from, to] = [select(world, value.from, stream), select(world, value.to, stream)];
+  const from = select(world, value.from, stream);
+  const to = select(world, value.to, stream);
   const matching = messagesInFlight(world.pendingEvents())
     .filter(({ isOrdered }) => !isOrdered || kind === "delayMessage")
     .map(({ flight }) => flight)
-    .filter((one) => from.includes(one.from) && to.includes(one.to) && one.name === (value.message ?? one.name));
+    .filter((flight) => from.includes(flight.from) && to.includes(flight.to))
+    .filter(({ name }) => name === (value.message ?? name));
   const chosen = value.nth === undefined ? matching : matching.slice(value.nth - 1, value.nth);
   const did = chosen.length > 0;
-  const nodes = did ? [...new Set(chosen.map((one) => one.to))] : to;
+  const nodes = did ? [...new Set(chosen.map((flight) => flight.to))] : to;
   return { nodes, did, data: { messages: chosen.map(({ id }) => id), count: chosen.length } };
 }
 

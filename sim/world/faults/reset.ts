@@ -4,12 +4,14 @@ import { NOBODY, type FaultDefinition, type FaultWorld, type Struck } from "./fa
 import { chooseLinks, linkFields } from "./links.ts";
 import { select } from "./select.ts";
 
+/** The open connections between two groups, or all those of `nodes`, whose ends are both up. */
 function connectionsOf(world: FaultWorld, { nodes, groups }: Pick<Struck, "nodes" | "groups">): Direction[] {
   const [near = nodes, far] = groups ?? [];
-  const joins = (one: number, other: number): boolean => near.includes(one) && far?.includes(other) !== false;
+  const joins = (a: number, b: number): boolean => near.includes(a) && far?.includes(b) !== false;
   const isLive = ({ from, to }: Direction): boolean => world.isUp(from) && world.isUp(to);
   return (world.post.tcp?.open ?? []).filter(
-    (one) => isLive(one) && (joins(one.from, one.to) || joins(one.to, one.from)),
+    (connection) =>
+      isLive(connection) && (joins(connection.from, connection.to) || joins(connection.to, connection.from)),
   );
 }
 

@@ -10,8 +10,9 @@ export const silentClient: FaultDefinition = {
   instant: true,
   choose: choosePrograms,
   begin(world, _, { nodes }) {
-    for (const node of nodes)
+    for (const node of nodes) {
       world.supervisor.act(TEST_MACHINE, { type: "silentClient", node: world.nameOf(node) }, world.cause);
+    }
   },
   end() {},
 };

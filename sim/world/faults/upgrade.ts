@@ -25,8 +25,9 @@ export const upgrade: FaultDefinition = {
     return { nodes: nodes.map((node) => node.index), did: nodes.length > 0 };
   },
   begin(world, fault, struck) {
-    for (const node of struck.nodes)
+    for (const node of struck.nodes) {
       world.simulated(node).install(fault.params["to"] as number, fault.id, fault.streamName);
+    }
   },
   end(world, fault, struck) {
     for (const index of struck.nodes) world.node(index).releaseDown(fault.id);

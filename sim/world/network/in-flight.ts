@@ -13,7 +13,8 @@ export function messagesInFlight(pending: readonly PendingEvent<WorldEvent>[]): 
   const found = pending.flatMap((event) => {
     const { payload } = event;
     const isOrdered = payload.type === "connection";
-    const flight = isOrdered ? payload.flight : payload.type === "deliver" ? payload : undefined;
+    if (payload.type !== "connection" && payload.type !== "deliver") return [];
+    const flight = isOrdered ? payload.flight : payload;
     return flight === undefined || flight.from === flight.to ? [] : [{ ...event, flight, isOrdered }];
   });
   return found.toSorted((a, b) => a.flight.id - b.flight.id);

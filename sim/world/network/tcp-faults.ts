@@ -77,6 +77,7 @@ export class TcpFaults {
   intercepts(flight: Flight): boolean {
     const segment = this.#broken.size + this.#holds.size === 0 ? undefined : segmentOf(flight);
     if (segment === undefined) return false;
+
     const direction = { from: flight.from, to: flight.to, segment };
     const key = keyOf(direction);
     const fault = this.#broken.get(key);
@@ -86,11 +87,12 @@ export class TcpFaults {
       if (segment.seq !== undefined) this.#sendReset(reversed(direction), flight.sentBy);
       return true;
     }
+
     const holds = [...this.#holds.values()];
     const hasData = segment.seq !== undefined && !WITHOUT_DATA.includes(segment.type);
     const hold =
-      holds.find((one) => one.key === key) ??
-      holds.find((one) => hasData && one.key === undefined && one.senders.includes(flight.from));
+      holds.find((candidate) => candidate.key === key) ??
+      holds.find((candidate) => hasData && candidate.key === undefined && candidate.senders.includes(flight.from));
     if (hold === undefined) return false;
     hold.key = key;
     hold.flights.push(flight);

@@ -19,7 +19,7 @@ export class Postponement {
   delayNs = 0;
   readonly #queue: Queue;
   readonly #toleratedNs: number;
-  /** What the scenario has given a time. Undefined once the run has started. */
+  /** The events that the scenario scheduled, with their times. Undefined once the run has started. */
   #planned: Map<WorldEvent, { readonly atNs: number; readonly handle: number }> | undefined;
   #overdue: WorldEvent[] = [];
   #allowanceNs = 0;
@@ -67,12 +67,16 @@ export class Postponement {
     this.#planned = undefined;
     const mayBeLate = this.#allowanceNs > 0;
     if (mayBeLate) this.#queue.interrupt();
+
     // With nothing planned, a start after the scenario's duration must still leave the test its time.
-    const waitNs =
-      now - Math.min(mayBeLate && planned.size === 0 ? 0 : now, ...[...planned.values()].map(({ atNs }) => atNs));
+    const latestStartNs = mayBeLate && planned.size === 0 ? 0 : now;
+    const plannedStartNs = Math.min(latestStartNs, ...[...planned.values()].map(({ atNs }) => atNs));
+    const waitNs = now - plannedStartNs;
     if (waitNs > this.#toleratedNs) this.delayNs = Math.ceil(waitNs / ms(1)) * ms(1);
-    for (const event of this.#overdue.splice(0))
+
+    for (const event of this.#overdue.splice(0)) {
       if (this.delayNs === 0 || !planned.has(event as never)) this.#queue.scheduleAt(now, event);
+    }
     if (this.delayNs === 0) return;
     for (const [event, { atNs, handle }] of planned) {
       this.#queue.cancel(handle);

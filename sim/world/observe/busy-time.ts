@@ -24,7 +24,9 @@ export class BusyTime {
       const busyNs = this.#overlap(Math.max(fromNs, this.#startOf(step)), Math.min(untilNs, this.#startOf(step + 1)));
       this.#steps.set(step, (this.#steps.get(step) ?? 0) + weight * busyNs);
     }
-    if (this.#open.push([fromNs, untilNs, weight]) < this.#pruneAt) return;
+
+    this.#open.push([fromNs, untilNs, weight]);
+    if (this.#open.length < this.#pruneAt) return;
     this.#open = this.#open.filter((booking) => booking[1] > nowNs);
     this.#pruneAt = 64 + 2 * this.#open.length;
   }
@@ -34,8 +36,9 @@ export class BusyTime {
     const lengthNs = this.#overlap(0, nowNs);
     if (lengthNs === 0) return undefined;
     let busyNs = this.#totalNs;
-    for (const [fromNs, untilNs, weight] of this.#open)
+    for (const [fromNs, untilNs, weight] of this.#open) {
       busyNs -= weight * this.#overlap(Math.max(fromNs, nowNs), untilNs);
+    }
     return Math.min(1, Math.max(0, busyNs / lengthNs));
   }
 

@@ -19,6 +19,7 @@ interface Place {
   isGone: boolean;
 }
 
+/** A direction is encoded as `from * ENDPOINTS + to`. */
 const ENDPOINTS = 2 ** 20;
 
 export class Order {
@@ -33,9 +34,16 @@ export class Order {
 
   add({ id, from, to }: Flight, name: string, nowNs: number): void {
     let lanes = this.#lanes.get(name);
-    if (lanes === undefined) this.#lanes.set(name, (lanes = new Map()));
+    if (lanes === undefined) {
+      lanes = new Map();
+      this.#lanes.set(name, lanes);
+    }
     let lane = lanes.get(from * ENDPOINTS + to);
-    if (lane === undefined) lanes.set(from * ENDPOINTS + to, (lane = { first: -1, last: -1 }));
+    if (lane === undefined) {
+      lane = { first: -1, last: -1 };
+      lanes.set(from * ENDPOINTS + to, lane);
+    }
+
     if (lane.first < 0) lane.first = id;
     else this.#places.get(lane.last)!.next = id;
     lane.last = id;
@@ -78,10 +86,13 @@ export class Order {
   }
 
   onCrash(endpoint: number): void {
-    for (const lanes of this.#lanes.values())
-      for (const direction of lanes.keys())
-        if (direction % ENDPOINTS === endpoint || Math.floor(direction / ENDPOINTS) === endpoint)
+    for (const lanes of this.#lanes.values()) {
+      for (const direction of lanes.keys()) {
+        if (direction % ENDPOINTS === endpoint || Math.floor(direction / ENDPOINTS) === endpoint) {
           lanes.delete(direction);
+        }
+      }
+    }
   }
 
   copy(): Order {
@@ -89,8 +100,9 @@ export class Order {
     const copies = new Map<Lane, Lane>();
     const copyOf = (lane: Lane): Lane => copies.get(lane) ?? copies.set(lane, { ...lane }).get(lane)!;
     for (const [id, place] of this.#places) copy.#places.set(id, { ...place, lane: copyOf(place.lane) });
-    for (const [name, lanes] of this.#lanes)
+    for (const [name, lanes] of this.#lanes) {
       copy.#lanes.set(name, new Map(Array.from(lanes, ([direction, lane]) => [direction, copyOf(lane)])));
+    }
     return copy;
   }
 }
