@@ -1,4 +1,10 @@
-/** Progress of each key. Operations on the other keys must not hide one that is blocked permanently. */
+/**
+ * Progress of each key. Operations on the other keys must not hide one that is blocked permanently.
+ *
+ * A key is waiting from an invocation until the next response on that key. Any operation may time out, so a series of
+ * timeouts is evidence only if it is improbable: `n` timeouts in a row have the probability `p ** n`, where `p` is the
+ * share of operations that time out. Multiplied by the number of keys, that must be below `MAX_FALSE_ALARMS`.
+ */
 import type { TraceEvent } from "../trace/event.ts";
 import { MAX_FALSE_ALARMS, MIN_ATTEMPTS } from "./progress-stalls.ts";
 
@@ -24,11 +30,11 @@ export interface BlockedKeys {
   readonly first: BlockedKey;
   readonly keys: number;
   readonly timeouts: number;
-  /** So many of them timed out again after the limit that independent timeouts do not explain it. */
+  /** Whether so many of them timed out again after the limit that independent timeouts do not explain it. */
   readonly isProven: boolean;
 }
 
-/** Without proof, so many keys and such a share of the operations are worth a warning. */
+/** Without proof, a warning needs at least this many keys, and timeouts in this share of the attempts. */
 const MANY_KEYS = 10;
 const LARGE_SHARE = 0.25;
 
@@ -36,6 +42,7 @@ const LARGE_SHARE = 0.25;
 export class ProgressByKey {
   readonly #waiting = new Map<string, BlockedKey>();
   readonly #pending = new Map<number, Omit<Timeout, "key">>();
+  /** The timeouts on waiting keys, in the order in which they occurred. */
   #log: Timeout[] = [];
   /** When the last attempt started that timed out on a key that responded later. */
   #recoveredNs = -1;
@@ -76,13 +83,15 @@ export class ProgressByKey {
 
     const waiting = this.#waiting.get(key);
     if (kind !== "info") {
-      if (waiting?.timeouts) this.#recoveredNs = Math.max(this.#recoveredNs, waiting.lastAttemptNs);
+      const hadTimedOut = waiting !== undefined && waiting.timeouts > 0;
+      if (hadTimedOut) this.#recoveredNs = Math.max(this.#recoveredNs, waiting.lastAttemptNs);
       this.#respondedNs = Math.max(this.#respondedNs, startNs);
       this.#waiting.delete(key);
       return;
     }
 
     this.#timeouts += 1;
+    // If the key has responded since this attempt started, the timeout was temporary.
     if (waiting === undefined || operation < waiting.firstOperation) {
       this.#recoveredNs = Math.max(this.#recoveredNs, startNs);
       return;
@@ -99,10 +108,11 @@ export class ProgressByKey {
       ({ timeouts, fromNs, lastAttemptNs }) => timeouts >= MIN_ATTEMPTS && lastAttemptNs - fromNs > withinNs,
     );
     return suspects.find(({ timeouts }) => {
+      // The share of timeouts among all other operations, smoothed so that it is neither 0 nor 1.
       const usualShare = (this.#timeouts - timeouts + 1) / (this.#ended - timeouts + 2);
-      let expected = this.#waiting.size;
-      for (let attempt = 0; attempt < timeouts; attempt += 1) expected *= usualShare;
-      return expected < MAX_FALSE_ALARMS;
+      let expectedFalseAlarms = this.#waiting.size;
+      for (let attempt = 0; attempt < timeouts; attempt += 1) expectedFalseAlarms *= usualShare;
+      return expectedFalseAlarms < MAX_FALSE_ALARMS;
     });
   }
 
@@ -117,14 +127,19 @@ export class ProgressByKey {
     const [first] = late;
     if (first === undefined || keys.size < MIN_ATTEMPTS) return undefined;
 
-    const share = (late.length + 1) / (late.at(-1)!.attempt - first.attempt + 3);
+    // The share of timeouts among the attempts from the first late timeout to the last, smoothed as in `blocked`.
+    const attemptCount = late.at(-1)!.attempt - first.attempt + 1;
+    const timeoutShare = (late.length + 1) / (attemptCount + 2);
+
+    // A repeat is a timeout on a key that had already been waiting for longer than the limit.
     const repeats = late.filter(
       ({ key, startNs }) => key.fromNs > this.#recoveredNs && startNs - key.fromNs > withinNs,
     );
-    const probability = repeats.reduce((product) => product * share, keys.size);
-    const isProven = new Set(repeats.map(({ key }) => key)).size >= MIN_ATTEMPTS && probability < MAX_FALSE_ALARMS;
+    const repeatedKeys = new Set(repeats.map(({ key }) => key));
+    const expectedFalseAlarms = repeats.reduce((product) => product * timeoutShare, keys.size);
+    const isProven = repeatedKeys.size >= MIN_ATTEMPTS && expectedFalseAlarms < MAX_FALSE_ALARMS;
 
-    const isSuspicious = this.#recoveredNs <= deadlineNs && keys.size >= MANY_KEYS && share >= LARGE_SHARE;
+    const isSuspicious = this.#recoveredNs <= deadlineNs && keys.size >= MANY_KEYS && timeoutShare >= LARGE_SHARE;
     if (!isProven && !isSuspicious) return undefined;
     return { first: (repeats[0] ?? first).key, keys: keys.size, timeouts: late.length, isProven };
   }

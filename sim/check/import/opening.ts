@@ -30,6 +30,7 @@ const matchAt = (pattern: RegExp, text: string, at: number): number => {
 /** The opening of an EDN history, or undefined if the text starts with neither an operation nor a list of them. */
 export function ednOpening(head: string): Opening | undefined {
   let at = 0;
+  // The offset after the last opening bracket so far.
   let inside = 0;
   let closers = "";
   let isWrapped = false;
@@ -45,7 +46,8 @@ export function ednOpening(head: string): Opening | undefined {
     }
     if (next === "(" || next === "[") {
       closers = CLOSERS[next]! + closers;
-      inside = ++at;
+      at += 1;
+      inside = at;
       continue;
     }
 
@@ -58,6 +60,7 @@ export function ednOpening(head: string): Opening | undefined {
   }
 }
 
+/** The offset after the form that the `#_` at `at` discards, or -1 if that form is malformed. */
 function afterDiscarded(head: string, at: number): number {
   try {
     return readNext(head, at + 2).end;
@@ -67,7 +70,9 @@ function afterDiscarded(head: string, at: number): number {
   }
 }
 
+/** The start of a list, which may be assigned, exported or returned: `const h = [`. */
 const ASSIGNED = /\s*(?:(?:const|let|var|export default|return)\s+)?(?:[\w.$]+\s*=\s*)?\[/y;
+/** An object's next member, with its name. Its value is a scalar, or the `[` that starts a list of objects. */
 const MEMBER = /\s*[{,]\s*"([^"\\]*)"\s*:\s*(?:(\[)(?=\s*\{)|"[^"\\]*"|[-\w.+]+)/y;
 /** The fields of an event. An object with one of these is an event, not a wrapper around a history. */
 const EVENT_FIELDS: readonly string[] = ["process", "type", "f", "value", "key", "client", "time", "index", "error"];
@@ -78,6 +83,8 @@ export function jsonOpening(head: string): Opening | undefined {
   if (list !== -1) {
     return { at: list, first: firstIn(head, list), closers: "]", isWrapped: head.slice(0, list).trim() !== "[" };
   }
+
+  // Otherwise look for the first member of an object that is a list of objects.
   for (let at = 0; ; at = MEMBER.lastIndex) {
     MEMBER.lastIndex = at;
     const [, name, isList] = MEMBER.exec(head) ?? [];
@@ -88,6 +95,7 @@ export function jsonOpening(head: string): Opening | undefined {
   }
 }
 
+/** The offset of the `{` that follows `at` after white space, if there is one. */
 function firstIn(head: string, at: number): number | undefined {
   const begin = at + head.slice(at).search(/\S|$/);
   return head[begin] === "{" ? begin : undefined;

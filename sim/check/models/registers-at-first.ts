@@ -10,9 +10,10 @@ const MAX_CANDIDATES = 16;
  * so the candidates are the values that processes saw in their first operation.
  */
 export function registersAtFirst(part: readonly Operation[], isTimed: boolean): Beginnings {
-  const written = new Set(
-    part.flatMap(({ f, input }) => (f === "read" ? [] : [valueText(f === "cas" ? pairOf(input)[1] : (input ?? null))])),
-  );
+  const writes = part.filter(({ f }) => f !== "read");
+  const written = new Set(writes.map(({ f, input }) => valueText(f === "cas" ? pairOf(input)[1] : (input ?? null))));
+
+  // The value that each read returned, and that each compare-and-set found if it succeeded.
   const observations = part.flatMap((operation): { operation: Operation; value: unknown }[] => {
     const { f, outcome, input, output } = operation;
     if (f === "read") return outcome === "ok" ? [{ operation, value: output ?? null }] : [];
@@ -27,12 +28,13 @@ export function registersAtFirst(part: readonly Operation[], isTimed: boolean): 
     .sort((a, b) => a.operation.returned - b.operation.returned)[0];
   if (unwritten !== undefined) return { values: [unwritten.value], isAll: true };
 
-  const overwrittenAt = isTimed
-    ? part.reduce(
-        (first, { f, outcome, returned }) => (f !== "read" && outcome === "ok" ? Math.min(first, returned) : first),
-        Infinity,
-      )
-    : Infinity;
+  // With real time, an operation that began after the first write had completed cannot see the initial value.
+  const firstCompletion = writes.reduce(
+    (first, { outcome, returned }) => (outcome === "ok" ? Math.min(first, returned) : first),
+    Infinity,
+  );
+  const overwrittenAt = isTimed ? firstCompletion : Infinity;
+
   const startedProcesses = new Set<number>();
   const firstSeen = new Map<string, unknown>();
   const values = new Map(observations.map(({ operation, value }) => [operation, value]));

@@ -16,9 +16,12 @@ export const refuteManyValues: NonNullable<Model["refute"]> = (until, culprit, w
   const changes = until.filter(({ f }) => f !== "read");
   const found = new Set((culprit.output as readonly unknown[]).map(valueText));
   const done = changes.filter(({ outcome, returned }) => outcome === "ok" && returned < culprit.invoked);
+  // A write, or a delete without a list, replaces values without naming them.
   const mayBeCleared = changes.some(({ f, input }) => f === "write" || (f === "delete" && !Array.isArray(input)));
   const replacersOf = (value: unknown): readonly Operation[] =>
     changes.filter((operation) => pairOf(operation)[0].some((seen) => valueText(seen) === valueText(value)));
+  const writersOf = (value: unknown): readonly Operation[] =>
+    changes.filter((operation) => valueText(pairOf(operation)[1]) === valueText(value));
 
   // A value that the read lacks, although nothing replaced it.
   for (const change of done.filter(({ f }) => f !== "delete")) {
@@ -32,23 +35,15 @@ export const refuteManyValues: NonNullable<Model["refute"]> = (until, culprit, w
 
   // A value that the read returned, although it had been replaced.
   for (const replacer of done) {
-    const resurrected = pairOf(replacer)[0].find(
-      (seen) =>
-        found.has(valueText(seen)) &&
-        changes
-          .filter((operation) => valueText(pairOf(operation)[1]) === valueText(seen))
-          .every((operation) => operation.returned < replacer.invoked),
+    const [replacedValues] = pairOf(replacer);
+    const resurrected = replacedValues.find(
+      (value) => found.has(valueText(value)) && writersOf(value).every(({ returned }) => returned < replacer.invoked),
     );
-    if (resurrected !== undefined) {
-      return {
-        detail: say`${words.did(culprit)}, although ${words.hadDone(replacer)}`,
-        operations: [
-          ...changes.filter((operation) => valueText(pairOf(operation)[1]) === valueText(resurrected)),
-          replacer,
-          culprit,
-        ],
-      };
-    }
+    if (resurrected === undefined) continue;
+    return {
+      detail: say`${words.did(culprit)}, although ${words.hadDone(replacer)}`,
+      operations: [...writersOf(resurrected), replacer, culprit],
+    };
   }
   return undefined;
 };

@@ -1,6 +1,9 @@
 /**
- * Session guarantees for one counter. A sum does not identify its updates, so this tracks the least total of increments
- * and of decrements that each read saw.
+ * Session guarantees for one counter. A sum does not identify its updates, so this tracks bounds on the totals of the
+ * increments (`up`) and of the decrements (`down`) that each read saw.
+ *
+ * A read's sum is `up - down`. Its obligations give the least of each total, and the updates that it can have seen
+ * give the most. So the sum must be at least `least up - most down`, and at most `most up - least down`.
  */
 import type { Operation } from "../history.ts";
 import { addTo } from "../lists.ts";
@@ -47,6 +50,7 @@ export class CounterReads implements ReadChecker {
       const obligations = this.#obligations.on(read);
       const up = this.#least(obligations, "up");
       const down = this.#least(obligations, "down");
+      // A bound in terms of the value that the read returned, which may be offset from the sum.
       const limit = (total: bigint): bigint => total + BigInt((read.output ?? 0) as number) - sum;
       if (sum < up.total - most.down) {
         return { problem: `less than ${limit(up.total - most.down)}, the least possible`, obligation: up.obligation };
@@ -55,10 +59,12 @@ export class CounterReads implements ReadChecker {
         return { problem: `more than ${limit(most.up - down.total)}, the most possible`, obligation: down.obligation };
       }
 
-      const seen = larger(up.total, sum + down.total);
-      this.#totals.set(read, { up: seen, down: seen - sum });
-      const missed = { up: most.up - seen, down: most.down - (seen - sum) };
-      if (!sessions.map((updates) => this.#inherits(read, updates, missed)).includes(true)) break;
+      // The sum is possible. Record the least totals that produce it, and the most that the read can have missed.
+      const seenUp = larger(up.total, sum + down.total);
+      this.#totals.set(read, { up: seenUp, down: seenUp - sum });
+      const missed = { up: most.up - seenUp, down: most.down - (seenUp - sum) };
+      const hasInherited = sessions.map((updates) => this.#inherits(read, updates, missed));
+      if (!hasInherited.includes(true)) break;
     }
     this.#obligations.onSeen(read, { type: "sum", of: read });
     return undefined;
@@ -74,7 +80,9 @@ export class CounterReads implements ReadChecker {
   #least(obligations: readonly Obligation[], direction: keyof Totals): { total: bigint; obligation?: Obligation } {
     let least: { total: bigint; obligation?: Obligation } = { total: 0n };
     for (const obligation of obligations) {
-      const total = this.#totals.get(obligation.of)![direction] + (obligation.type === "sum" ? 0n : least.total);
+      // An earlier read's total is a bound by itself, whereas an update adds to the bound so far.
+      const base = obligation.type === "sum" ? 0n : least.total;
+      const total = this.#totals.get(obligation.of)![direction] + base;
       if (total > least.total) least = { total, obligation };
     }
     return least;
@@ -83,12 +91,12 @@ export class CounterReads implements ReadChecker {
   /** If a session's last updates add up to more than the read can have missed, it saw one of them. */
   #inherits(read: Operation, updates: readonly Operation[], missed: Totals): boolean {
     const left = { ...missed };
-    const seen = updates.findLast((update) =>
+    const seenUpdate = updates.findLast((update) =>
       DIRECTIONS.some((direction) => {
         left[direction] -= this.#mostOf(update, direction);
         return left[direction] < 0n;
       }),
     );
-    return seen !== undefined && this.#obligations.inherit(read, seen).length > 0;
+    return seenUpdate !== undefined && this.#obligations.inherit(read, seenUpdate).length > 0;
   }
 }

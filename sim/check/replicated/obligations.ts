@@ -1,4 +1,10 @@
-/** What the reads of one session must reflect under a session guarantee, and what its updates pass on. */
+/**
+ * Tracks what the reads of each session must reflect under a session guarantee.
+ *
+ * An obligation is a fact that a read must reflect, such as "this add is visible". The guarantee's `marks` says what
+ * creates one: the session's completed updates (`writes`), or what its reads saw (`sights`). Without `isPassedOn`, it
+ * binds the session's own later reads. With it, it binds any session that sees a later update of this session.
+ */
 import type { Operation } from "../history.ts";
 import type { Guarantee } from "../session/duties.ts";
 
@@ -16,6 +22,7 @@ export interface Obligation extends Fact {
   readonly via?: { readonly read: Operation; readonly update: Operation };
 }
 
+/** Identifies a fact by its operation, and by whether it is a removal. */
 const idOf = ({ type, of }: Fact): number => 2 * of.index + Number(type === "removed");
 
 class Session {
@@ -71,11 +78,13 @@ export class Obligations {
   /** The obligations on a read. A session may have concurrent operations, which do not bind each other. */
   on(read: Operation): Obligation[] {
     const binding = this.#sessionOf(read).binding.get(read.key)?.values() ?? [];
-    return [...binding].filter(
-      ({ source, via }) => via?.read === read || (via?.read ?? source).returned < read.invoked,
-    );
+    return [...binding].filter(({ source, via }) => {
+      const incurredBy = via?.read ?? source;
+      return via?.read === read || incurredBy.returned < read.invoked;
+    });
   }
 
+  /** Records a new obligation: for the session's own reads, or to be passed on with its later updates. */
   #mark(operation: Operation, obligation: Obligation): void {
     const session = this.#sessionOf(operation);
     if (!this.#guarantee.isPassedOn) return this.#bind(session, obligation);

@@ -16,9 +16,12 @@ export function overwritten(
   const value = foundBy(model.access!(read));
   const writes = part.filter((operation) => writtenBy(model.access!(operation)) !== undefined);
   const sources = writes.filter((write) => writtenBy(model.access!(write)) === value);
+
+  // A read shows that its session saw a particular write only if nothing else can have produced the value.
   const isUnique = sources.length === 1 && value !== model.initial;
   const sightings = isUnique ? part.filter((operation) => foundBy(model.access!(operation)) === value) : [];
 
+  // Each source needs a session that wrote or saw it, and then completed another write before the read.
   let proof: readonly [source: Operation, sight: Operation, write: Operation] | undefined;
   for (const source of sources) {
     const sightingBefore = (write: Operation) =>
@@ -32,6 +35,7 @@ export function overwritten(
   }
 
   if (proof === undefined) return undefined;
-  const detail = say`${words.did(read)}, although ${words.hadDone(proof[2])}, after ${words.hadDone(proof[1])}`;
+  const [, sighting, laterWrite] = proof;
+  const detail = say`${words.did(read)}, although ${words.hadDone(laterWrite)}, after ${words.hadDone(sighting)}`;
   return { symptom: "resurrected", detail, operations: [...proof, read] };
 }

@@ -5,18 +5,22 @@ import type { Verdict } from "../verdict.ts";
 import type { Verification } from "./verify.ts";
 
 export function verifySetAnomaly({ anomalies = [], failure }: Verdict, operations: readonly Operation[]): Verification {
-  const named = (failure?.operations ?? []).flatMap(
+  // The counterexample is one read with a duplicate, or a read with an element and a later read without it.
+  const reads = (failure?.operations ?? []).flatMap(
     (index) => operations.find((operation) => operation.index === index) ?? [],
   );
-  const [first = [], last = []] = named.map(({ output }) => (Array.isArray(output) ? output.map(valueText) : []));
-  const [before, after] = named;
-  const removed = operations.filter(({ f, key }) => f === "remove" && key === before?.key);
+  const [earlier, later] = reads;
+  const [earlierElements = [], laterElements = []] = reads.map(({ output }) =>
+    Array.isArray(output) ? output.map(valueText) : [],
+  );
+
+  const removals = operations.filter(({ f, key }) => f === "remove" && key === earlier?.key);
   const isLost = (text: string): boolean =>
-    !last.includes(text) && !removed.some(({ input }) => valueText(input) === text);
-  const isShown =
-    anomalies[0] === "lost"
-      ? before !== undefined && after !== undefined && before.returned < after.invoked && first.some(isLost)
-      : new Set(first).size < first.length;
+    !laterElements.includes(text) && !removals.some(({ input }) => valueText(input) === text);
+  const areInOrder = earlier !== undefined && later !== undefined && earlier.returned < later.invoked;
+  const hasDuplicate = new Set(earlierElements).size < earlierElements.length;
+
+  const isShown = anomalies[0] === "lost" ? areInOrder && earlierElements.some(isLost) : hasDuplicate;
   return isShown
     ? { outcome: "verified", why: "the reads in the counterexample show the anomaly" }
     : { outcome: "wrong", why: "the reads in the counterexample do not show the anomaly" };

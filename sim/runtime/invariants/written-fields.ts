@@ -1,6 +1,13 @@
-/** The fields that an invariant's source reads. A value that has no proxy, such as a number, cannot report them. */
+/**
+ * Finds the fields that an invariant reads, by matching patterns in its source text. A value that has no proxy, such
+ * as a number, cannot report them at run time.
+ *
+ * Each field is recorded under its owner. In `node.leader.term`, `leader` owns `term`. In `node.values[key].sum`, and
+ * in a loop over `node.values`, the entries of `values` own `sum`.
+ */
 import { ANY, type Path } from "../../data/readable/path.ts";
 
+/** A comment, a string, a template or a number. */
 const LITERAL = /\/\/.*|\/\*[^]*?\*\/|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`(?:\\.|[^`\\])*`|\b\d\w*/g;
 
 /** The source without comments and literals, except for the expressions in templates. */
@@ -24,6 +31,7 @@ const COLLECTION = [
 /** `value`, `{ field }`, or either as the second of a pair. */
 const ENTRY = String.raw`(?:\[[\w$]*,\s*)?(?<entry>[\w$]+|\{[\w$,\s]*})]?`;
 const METHODS = "every|some|find|filter|map|flatMap|forEach";
+/** A callback or a `for…of` over a collection whose name the source shows. */
 const LOOPS = [
   new RegExp(String.raw`(?:${COLLECTION})\??\.(?:${METHODS})\(\s*\(?${ENTRY}[\w$,\s]*\)?\s*=>`, "g"),
   new RegExp(String.raw`for\s*\((?:const|let)\s*${ENTRY}\s*of\s+(?:${COLLECTION})\)`, "g"),
@@ -44,8 +52,10 @@ export class WrittenFields {
     const code = codeOf(source);
     for (const [, key, field] of source.matchAll(FIELD_OF_FIELD)) this.#add(key!, field!);
     for (const [, key, field] of code.matchAll(FIELD_OF_ENTRY)) this.#add(`${key},${ANY}`, field!);
+
     const loops = loopsIn(code, LOOPS);
     for (const { owner, fields } of loops) for (const field of fields) this.#add(`${owner},${ANY}`, field);
+
     const opaque = loopsIn(code, OPAQUE_LOOPS).filter(({ start }) => !loops.some((loop) => loop.start === start));
     this.ofUnknownEntries = opaque.flatMap(({ fields }) => fields);
   }
@@ -54,8 +64,11 @@ export class WrittenFields {
     this.#fields.set(owner, (this.#fields.get(owner) ?? new Set<string>()).add(field));
   }
 
+  /** The fields that the source reads of the value at this path. */
   of({ steps }: Path): string[] {
-    return [...(this.#fields.get(steps.slice(steps.at(-1) === ANY ? -2 : -1).join()) ?? [])];
+    const isEntry = steps.at(-1) === ANY;
+    const owner = steps.slice(isEntry ? -2 : -1).join();
+    return [...(this.#fields.get(owner) ?? [])];
   }
 }
 
@@ -77,12 +90,15 @@ function loopsIn(
 function bodyOf(code: string): string {
   let depth = 0;
   for (const { 0: sign, index } of code.matchAll(/[(){};]/g)) {
-    depth += Number("({".includes(sign)) - Number(")}".includes(sign));
-    if (depth < 0 || (depth === 0 && sign !== ")")) return code.slice(0, index);
+    if ("({".includes(sign)) depth += 1;
+    if (")}".includes(sign)) depth -= 1;
+    const endsStatement = depth === 0 && sign !== ")";
+    if (depth < 0 || endsStatement) return code.slice(0, index);
   }
   return code;
 }
 
+/** The fields that a loop reads of its entry: those that it destructures, or each `entry.field` that is not a call. */
 function fieldsOf(entry: string, body: string): string[] {
   if (entry.startsWith("{")) return entry.match(/[\w$]+/g) ?? [];
   const reads = [...body.matchAll(/(?<![\w$]|[^.]\.)([\w$]+)\??\.([A-Za-z_$][\w$]*)\b(?!\()/g)];

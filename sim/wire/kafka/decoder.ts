@@ -238,7 +238,7 @@ function learnNames(fields: Fields, names: TopicNames): Partition[] {
     if (error === 0) names.set(id, name);
     fields.skip(1); // Whether the topic is internal.
     fields.list(() => [fields.take(14), fields.numbers(), fields.numbers(), fields.numbers()]); // The partitions.
-    fields.skip(4); // The authorized operations.
+    fields.skip(4);
   });
   return [];
 }

@@ -80,7 +80,7 @@ export function recordsIn(bytes: string): KafkaRecord[] {
     batch.take(4); // The checksum.
     const attributes = batch.unsigned(2);
     if (magic !== 2) return [{ offset: base, text: "(a message in an old format)" }];
-    batch.take(34); // The last offset, the timestamps, and the producer's id, epoch and sequence number.
+    batch.take(34); // The last offset's delta, two timestamps, and the producer's id, epoch and sequence number.
     const count = batch.signed(4);
     if ((attributes & ATTRIBUTE.control) !== 0) return [];
     if ((attributes & ATTRIBUTE.compression) !== 0) {
@@ -90,7 +90,7 @@ export function recordsIn(bytes: string): KafkaRecord[] {
     const records = batch.repeat(Math.min(count, MAX_RECORDS), (): KafkaRecord => {
       const record = new Cursor(batch.take(zigzag(batch)));
       record.take(1); // The attributes.
-      zigzag(record); // The timestamp.
+      zigzag(record); // The timestamp's delta.
       const delta = zigzag(record);
       const key = printable(record.take(zigzag(record)));
       const bytes = record.take(zigzag(record));

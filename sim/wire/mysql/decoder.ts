@@ -36,6 +36,7 @@ export class MysqlDecoder implements Decoder {
     return this.#session.onReply(bytes).flatMap((result) => this.#onResult(result, at) ?? []);
   }
 
+  /** Gives a result to the first unanswered statement of its query. Returns the statement if that completes it. */
   #onResult(result: Result, at: Moment): Operation | undefined {
     const pending = this.#pending.get(result.query) ?? [];
     const [statement] = pending;
@@ -51,14 +52,23 @@ export class MysqlDecoder implements Decoder {
     if (result.type === "error") statement.reply = replyOf(result, statement);
     Object.assign(statement, { reply: statement.reply ?? replyOf(result, statement), replied: at });
 
+    this.#followTransaction(statement, result, at);
+    return statement;
+  }
+
+  /** Adds a completed statement to the transaction, and ends the transaction if it committed or rolled back. */
+  #followTransaction(statement: Operation, result: Result, at: Moment): void {
     // BEGIN commits an open transaction.
     if (BEGIN.test(statement.shape)) this.#transaction.end(at);
     this.#transaction.add(statement);
+
     const isAborted = result.type === "error" && ABORTING_ERRORS.includes(result.code);
-    this.#transaction.hasFailed = isAborted || /^rollback\b(?!.* to )/.test(statement.shape);
+    const isFullRollback = /^rollback\b(?!.* to )/.test(statement.shape);
+    this.#transaction.hasFailed = isAborted || isFullRollback;
+
+    // An error does not report whether a transaction is open.
     if (result.type !== "error") this.#isInTransaction = result.isInTransaction;
     if (isAborted) this.#isInTransaction = false;
     if (!this.#isInTransaction || this.#transaction.hasFailed) this.#transaction.end(at);
-    return statement;
   }
 }

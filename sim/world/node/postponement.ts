@@ -1,4 +1,9 @@
-/** Holds back the workload and the faults until a test's setup has ended, and postpones them if that was late. */
+/**
+ * Holds back the workload and the faults until a test's setup has ended, and postpones them if that was late.
+ *
+ * If the first event is planned for 1 s and the setup ends at 3 s, every planned event happens 2 s later. After a
+ * short wait, only the overdue events move.
+ */
 import { ms } from "../../kernel/time.ts";
 import type { WorkloadConfig } from "../config.ts";
 import type { WorldEvent } from "../event.ts";
@@ -7,7 +12,7 @@ interface Queue {
   readonly now: number;
   scheduleAt(time: number, event: WorldEvent): number;
   cancel(handle: number): void;
-  /** Makes the loop look again at when the run ends. */
+  /** Makes the event loop recompute when the run ends. */
   interrupt(): void;
 }
 
@@ -61,6 +66,7 @@ export class Postponement {
     return this.isWaiting;
   }
 
+  /** Ends the wait: chooses the delay, and reschedules the events that were held back or postponed. */
   start(): void {
     const { now } = this.#queue;
     const planned = this.#planned ?? new Map<never, never>();
@@ -74,10 +80,12 @@ export class Postponement {
     const waitNs = now - plannedStartNs;
     if (waitNs > this.#toleratedNs) this.delayNs = Math.ceil(waitNs / ms(1)) * ms(1);
 
+    // A planned event that is postponed is rescheduled below instead.
     for (const event of this.#overdue.splice(0)) {
       if (this.delayNs === 0 || !planned.has(event as never)) this.#queue.scheduleAt(now, event);
     }
     if (this.delayNs === 0) return;
+
     for (const [event, { atNs, handle }] of planned) {
       this.#queue.cancel(handle);
       this.plan(atNs, event);
