@@ -1,4 +1,7 @@
-/** "At least this much": the value of something that had not finished when it was measured. */
+/**
+ * Lower bounds: the values of things that had not finished when they were measured. An operation that is still pending
+ * after 3 s has a latency of at least 3 s, and a statistic that depends on it is a lower bound too.
+ */
 import { Histogram, type HistogramJson } from "./histogram.ts";
 import { rankOf } from "./percentiles.ts";
 
@@ -56,12 +59,16 @@ export class Sample {
   statistics(): Record<Statistic, Measurement> | undefined {
     const { finished, unfinished, count } = this;
     if (count === 0) return undefined;
+
     const isLowerBound = unfinished.count > 0;
     const combined = isLowerBound ? finished.copy() : finished;
     combined.merge(unfinished);
+
+    // A percentile is exact if its rank falls among the finished measurements. The ranks are in ascending order.
     const ranks = Object.values(PER_MILLE).map((perMille) => Math.ceil((perMille * count) / 1000));
     const exact = finished.atRanks(ranks.filter((rank) => rank <= finished.count));
     const values = [...exact, ...combined.atRanks(ranks.slice(exact.length))];
+
     const at = (index: number): Measurement => ({ value: values[index]!, isLowerBound: index >= exact.length });
     const max = { value: combined.max!, isLowerBound };
     return {

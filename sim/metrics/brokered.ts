@@ -29,10 +29,16 @@ function largestBacklog(messages: readonly BrokeredMessage[]): number {
     { atNs: publishedNs, by: 1 },
     { atNs: acknowledgedNs, by: -1 },
   ]);
+  // At equal times, publishes come before acknowledgements.
+  changes.sort((a, b) => a.atNs - b.atNs || b.by - a.by);
+
   let backlog = 0;
-  let most = 0;
-  for (const { by } of changes.sort((a, b) => a.atNs - b.atNs || b.by - a.by)) most = Math.max(most, (backlog += by));
-  return most;
+  let largest = 0;
+  for (const { by } of changes) {
+    backlog += by;
+    largest = Math.max(largest, backlog);
+  }
+  return largest;
 }
 
 export interface Measured {
@@ -44,16 +50,20 @@ export interface Measured {
 /** A run without such messages measures nothing. A message that is still open counts with its age. */
 export function measureBrokered(messages: readonly BrokeredMessage[], endNs: number): Required<Measured> {
   if (messages.length === 0) return { values: {}, lowerBounds: {} };
+
   const times = new Sample();
   for (const { publishedNs, acknowledgedNs } of messages) {
-    (acknowledgedNs === undefined ? times.unfinished : times.finished).add((acknowledgedNs ?? endNs) - publishedNs);
+    if (acknowledgedNs === undefined) times.unfinished.add(endNs - publishedNs);
+    else times.finished.add(acknowledgedNs - publishedNs);
   }
+
   const values: MetricValues = {
     "brokered.messages": messages.length,
     "brokered.redeliveries": messages.reduce((sum, { deliveries }) => sum + Math.max(0, deliveries - 1), 0),
     "brokered.backlog.max": largestBacklog(messages),
     "brokered.backlog.last": times.unfinished.count,
   };
+
   const lowerBounds: Record<string, string> = {};
   for (const statistic of ["p50", "p99", "max"] as const) {
     const { value = null, isLowerBound } = times.statistic(statistic) ?? {};

@@ -1,6 +1,9 @@
 /**
  * Estimates which operations hang at the end of a run, and which are merely in flight. It is needed only if the
  * simulation cannot go on to find out, as with services. Times are nanoseconds.
+ *
+ * If the interrupted operations form a backlog, all that are late count as hung. Otherwise an operation hangs if it has
+ * waited longer than a limit, which comes from the latencies of the completed operations with its name.
  */
 import { Histogram } from "./histogram.ts";
 import { MIN_OUTAGE_NS, MIN_PARTIAL_NS } from "./outages/outage.ts";
@@ -22,10 +25,14 @@ const MIN_OPERATIONS = 10;
 const BACKLOG_SHARE = 0.01;
 
 export class HungOperations {
-  /** By name of operation, as are the next two. */
+  /** The latencies of completed operations. This map and the next two are keyed by the operation's name. */
   #latencies = new Map<string, Histogram>();
+  /** The highest latency before the first fault. Undefined until that fault. */
   #slowestBeforeFaults: ReadonlyMap<string, number> | undefined;
-  /** The slowest at the last two powers of two. The earlier one covers a quarter to a half of the operations. */
+  /**
+   * The highest latency as of the last two times that the count reached a power of two. The earlier one covers a
+   * quarter to a half of the operations.
+   */
   #slowestSoFar = new Map<string, readonly [earlier: number, later: number]>();
   #interrupted: Interrupted[] = [];
 
@@ -62,10 +69,11 @@ export class HungOperations {
     return this.#interrupted;
   }
 
-  /** Call it once, when the run has ended. */
+  /** Returns the operations that hang. Call it once, when the run has ended. */
   finish(): Interrupted[] {
     const waiting = this.#interrupted.filter(({ lateNs }) => lateNs > 0);
     if (this.#isBacklog(waiting, [...this.#latencies.values()])) return waiting;
+
     const limits = new Map<string, number>();
     for (const { name } of waiting) if (!limits.has(name)) limits.set(name, this.#limitNs(name, waiting));
     return waiting.filter(({ name, lateNs }) => lateNs > limits.get(name)!);
@@ -82,27 +90,32 @@ export class HungOperations {
 
   /** In a growing queue, no operation has waited much longer than the last one served, but all of them will. */
   #isBacklog(interrupted: readonly Interrupted[], completed: readonly Histogram[]): boolean {
-    const least = Math.max(MIN_OPERATIONS, BACKLOG_SHARE * completed.reduce((sum, { count }) => sum + count, 0));
-    if (interrupted.length < least) return false;
+    const completedCount = completed.reduce((sum, { count }) => sum + count, 0);
+    const minBacklog = Math.max(MIN_OPERATIONS, BACKLOG_SHARE * completedCount);
+    if (interrupted.length < minBacklog) return false;
+
     // The early operations show which waits are usual, such as those of a few distant clients.
     const usual = new Map<string, number>();
     for (const [name, latencies] of this.#latencies) {
       usual.set(name, Math.max(latencies.percentile(900)!, this.slowestEarlyNs(name)));
     }
     const queued = interrupted.filter(({ name, lateNs }) => lateNs > Math.max(MIN_OUTAGE_NS, usual.get(name) ?? 0));
-    return queued.length >= least;
+    return queued.length >= minBacklog;
   }
 
   /** The longest wait of an operation that is merely in flight. */
   #limitNs(name: string, interrupted: readonly Interrupted[]): number {
     const late = interrupted.filter((operation) => operation.name === name && operation.lateNs > MIN_OUTAGE_NS);
     if (late.length === 0) return MIN_OUTAGE_NS;
+
     const latencies = this.#latencies.get(name) ?? new Histogram();
     if (this.#isBacklog(late, [latencies])) return 0;
     if (latencies.count < MIN_OPERATIONS) return Math.max(MIN_PARTIAL_NS, 2 * (latencies.max ?? 0));
+
     const p90 = latencies.percentile(900)!;
     // Without a fault, a short wait is more probably the tail of the distribution.
     const leastNs = this.#slowestBeforeFaults === undefined ? MIN_PARTIAL_NS : MIN_OUTAGE_NS;
-    return Math.max(leastNs, 2 * p90, 2 * (this.#slowestBeforeFaults?.get(name) ?? latencies.max!));
+    const slowestUsualNs = this.#slowestBeforeFaults?.get(name) ?? latencies.max!;
+    return Math.max(leastNs, 2 * p90, 2 * slowestUsualNs);
   }
 }

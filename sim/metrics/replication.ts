@@ -35,27 +35,32 @@ export class ReplicationSampler {
   readonly #lag = new Histogram();
   readonly #cadence = new Cadence();
   #mostEntries: number | null = null;
-  /** By part and node: the last commit index seen. */
+  /** The last commit index seen, by a part's field prefix and then by node. */
   readonly #committed = new Map<string, Map<string, number>>();
 
   /** `nodes`: what each running node shows. Returns the time of the next sample. */
   sample(nowNs: number, nodes: ReadonlyMap<string, Shown>): number {
     for (const [node, shown] of nodes) {
-      for (const field in shown) if (field.endsWith(COMMIT_INDEX)) this.#note(field, node, shown);
+      for (const field in shown) if (field.endsWith(COMMIT_INDEX)) this.#recordProgress(field, node, shown);
     }
+    // Sampling stops if nodes are running, and none has shown a replicated log.
     if (this.#committed.size === 0 && nodes.size > 0) return Infinity;
+
     const before = this.#lag.count;
     for (const [prefix, committed] of this.#committed) this.#measureLag(prefix, committed, nodes);
     if (this.#lag.count > before) this.#cadence.sample(nowNs, 0);
     return nowNs - (nowNs % INTERVAL_NS) + INTERVAL_NS;
   }
 
-  #note(field: string, node: string, shown: Shown): void {
+  #recordProgress(field: string, node: string, shown: Shown): void {
     const prefix = field.slice(0, -COMMIT_INDEX.length);
     const index = shown[field];
     const log = shown[`${prefix}log`];
     if (typeof index !== "number" || !(log instanceof Log)) return;
-    this.#committed.set(prefix, (this.#committed.get(prefix) ?? new Map<string, number>()).set(node, index));
+
+    const byNode = this.#committed.get(prefix) ?? new Map<string, number>();
+    byNode.set(node, index);
+    this.#committed.set(prefix, byNode);
     this.#mostEntries = Math.max(this.#mostEntries ?? 0, log.length - log.base);
   }
 
@@ -65,10 +70,15 @@ export class ReplicationSampler {
       .filter(([node]) => nodes.get(node)?.[`${prefix}role`] === "leader")
       .sort(([, a], [, b]) => b - a);
     if (leader === undefined) return;
-    const [name, index] = leader;
-    const progress = nodes.get(name)?.[`${prefix}matchIndex`];
-    const followers = typeof progress === "object" && progress !== null ? Object.keys(progress) : committed.keys();
-    for (const node of followers) if (node !== name) this.#lag.add(Math.max(0, index - (committed.get(node) ?? 0)));
+
+    const [leaderName, leaderIndex] = leader;
+    // The leader's `matchIndex` names its followers, if it shows one.
+    const matchIndex = nodes.get(leaderName)?.[`${prefix}matchIndex`];
+    const followers =
+      typeof matchIndex === "object" && matchIndex !== null ? Object.keys(matchIndex) : committed.keys();
+    for (const node of followers) {
+      if (node !== leaderName) this.#lag.add(Math.max(0, leaderIndex - (committed.get(node) ?? 0)));
+    }
   }
 
   /** Lag is sampled only while there is a leader. Undefined for a claim about another metric. */

@@ -8,7 +8,10 @@ import { discard, systemReason } from "../../app/files/output.node.ts";
 import { viewerFolder } from "../../platform/package.node.ts";
 import { withRun } from "./page.ts";
 
-/** Builds the site in a temporary folder, and renames it. It replaces an earlier site, but no other folder. Returns its path. */
+/**
+ * Builds the site in a temporary folder, and renames it. It replaces an earlier site, but no other folder. Returns its
+ * path.
+ */
 export function writeSite(folder: string, run: CarriedRun, trace?: string): string {
   if (existsSync(folder) && !existsSync(join(folder, "index.html"))) {
     throw new UsageError(`${folder} already exists and is not an exported site`, "Choose another folder with --out.");

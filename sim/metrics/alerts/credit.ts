@@ -1,9 +1,10 @@
 /**
  * Decides which alerts a fault or an outage caused.
  *
- * An *episode* is one activation of an alert: it becomes pending, may fire, and may resolve. Its *twins* are the episodes
- * with the same rule and labels in the control, which is the same run without faults. An alert gets credit only for a
- * time at which no twin that fires is active. Episodes have times in milliseconds, and spans in nanoseconds.
+ * An *episode* is one activation of an alert: it becomes pending, may fire, and may resolve. Its *twins* are the
+ * episodes with the same rule and labels in the control, which is the same run without faults. An alert gets no credit
+ * while a twin that fires is active, unless the control has the outage too. Episodes have times in milliseconds, and
+ * spans in nanoseconds.
  */
 import { seriesKey } from "../series/labels.ts";
 import type { Episode, Rule } from "./rules.ts";

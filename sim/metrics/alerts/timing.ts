@@ -30,10 +30,14 @@ export function timingsOf(rules: readonly Rule[], scrapeMs: number): (rule: Rule
       return plus(ofExpr(expr.operand), expr.offsetMs + (expr.stepMs ?? scrapeMs), expr.rangeMs);
     }
     if (expr.kind !== "selector") return longest(operandsOf(expr).map(ofExpr));
+
+    // The selector may read what other rules produce: a recorded series, or `ALERTS`.
     const writers = rules.filter(({ type, name }) => (type === "record" ? name : "ALERTS") === expr.name);
-    const inputs = writers.map((writer) => plus(ofRule(writer), writer.forMs));
-    return plus(longest([plus(NONE, scrapeMs), ...inputs]), expr.offsetMs, expr.rangeMs);
+    const throughRules = writers.map((writer) => plus(ofRule(writer), writer.forMs));
+    const throughScrape = plus(NONE, scrapeMs);
+    return plus(longest([throughScrape, ...throughRules]), expr.offsetMs, expr.rangeMs);
   };
+
   const ofRule = (rule: Rule): Timing => {
     if (!known.has(rule)) {
       known.set(rule, NONE); // A rule may read its own result.

@@ -1,4 +1,7 @@
-/** When a metric was sampled, and so when it was not. Times are nanoseconds. */
+/**
+ * Tracks the intervals between a metric's samples, to distinguish a gap in its reporting from its usual rhythm.
+ * Percentiles are per mille, and times are nanoseconds.
+ */
 import { Histogram } from "../histogram.ts";
 
 export interface Gap {
@@ -38,14 +41,15 @@ export class Cadence {
 
   /** Whether a timer drives the samples. Otherwise silence may only mean that the value has not changed. */
   get isPeriodic(): boolean {
-    const [low, high] = this.#intervals.percentiles(250, 750);
-    return this.#intervals.count >= 2 && high! <= 1.25 * low!;
+    const [lowerQuartile, upperQuartile] = this.#intervals.percentiles(250, 750);
+    return this.#intervals.count >= 2 && upperQuartile! <= 1.25 * lowerQuartile!;
   }
 
-  /** A longer silence is a gap. */
+  /** The longest silence that does not count as a gap. */
   get toleranceNs(): number {
-    const [median, usual] = this.#intervals.percentiles(500, 900);
-    return Math.max(MIN_GAP_NS, MISSED_SAMPLES * (this.isPeriodic ? median! : Math.min(usual ?? 0, 4 * (median ?? 0))));
+    const [median, p90] = this.#intervals.percentiles(500, 900);
+    const usualIntervalNs = this.isPeriodic ? median! : Math.min(p90 ?? 0, 4 * (median ?? 0));
+    return Math.max(MIN_GAP_NS, MISSED_SAMPLES * usualIntervalNs);
   }
 
   copy(): Cadence {

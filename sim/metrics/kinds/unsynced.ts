@@ -29,10 +29,16 @@ export class UnsyncedEvents {
   release({ kind, node, cause, name }: TraceEvent): readonly TraceEvent[] {
     if (this.#names.size === 0) return NONE;
     if (kind === "end") return [...this.#held.values()].flatMap((held) => held.splice(0));
+
     if (kind === "persist" && !this.#held.has(node)) this.#held.set(node, []);
     const held = this.#held.get(node);
     if (held === undefined || kind === "persist") return NONE;
-    if (kind === "crash") return held.splice(0).filter(() => name === "nothing");
+    if (kind === "crash") {
+      // A crash event's name says what the disk lost.
+      const events = held.splice(0);
+      return name === "nothing" ? events : NONE;
+    }
+
     // A sync covers the handlers that had run when it started.
     const later = held.findIndex((event) => event.cause > cause);
     return held.splice(0, later < 0 ? held.length : later);

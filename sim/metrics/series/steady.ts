@@ -1,4 +1,9 @@
-/** Treats the time before a run as healthy and steady: it extends a healthy period's levels and rates into the past. */
+/**
+ * Treats the time before a run as healthy and steady, so that a range such as `[1h]` finds samples in a short run.
+ *
+ * Each series gets a baseline, which is a straight line measured in a period without outages. A series that rises there
+ * keeps its rate, a counter that does not is constant, and any other gauge stays at its median.
+ */
 import type { Labels } from "./labels.ts";
 import type { Past } from "./past.ts";
 import { countUpTo, type SeriesStore, type StoredSeries } from "./store.ts";
@@ -12,7 +17,9 @@ export interface Baseline {
   readonly labels: Labels;
   /** It only rises: a counter, or a gauge such as an offset. */
   readonly isCumulative: boolean;
+  /** The value at time 0. */
   readonly value: number;
+  /** The increase per millisecond. */
   readonly slope: number;
 }
 
@@ -51,13 +58,15 @@ function baselineOf({ labels, times, values }: StoredSeries, period: Period, isC
 
   const seen = values.slice(first, last + 1);
   const middle = seen[seen.length >> 1]!;
-  const isRising =
-    seen[0]! < middle && middle < seen.at(-1)! && seen.every((value, at) => value >= (seen[at - 1] ?? value));
+  const risesInBothHalves = seen[0]! < middle && middle < seen.at(-1)!;
+  const isRising = risesInBothHalves && seen.every((value, index) => value >= (seen[index - 1] ?? value));
   if (!isRising && !isCounter) {
-    return { labels, isCumulative: false, value: seen.toSorted((a, b) => a - b)[seen.length >> 1]!, slope: 0 };
+    const median = seen.toSorted((a, b) => a - b)[seen.length >> 1]!;
+    return { labels, isCumulative: false, value: median, slope: 0 };
   }
 
   const slope = isRising ? (values[last]! - values[first]!) / (times[last]! - times[first]!) : 0;
+  // The line passes through the first sample after time 0.
   const earliest = countUpTo(times, 0);
   const value = values[earliest]! - slope * times[earliest]!;
   return { labels, isCumulative: true, value: Math.max(0, value), slope };
@@ -68,8 +77,8 @@ export function extendBack(store: SeriesStore, baselines: readonly Baseline[], u
   for (const { labels, isCumulative, value, slope } of baselines) {
     const { times = [], values = [] } = store.find(labels) ?? {};
     // A higher value than the run's first would look like a counter reset.
-    const most = isCumulative ? (values[countUpTo(times, untilMs)] ?? Infinity) : Infinity;
-    const past: Past = { untilMs, stepMs: store.intervalMs, value: Math.min(value, most), slope };
+    const ceiling = isCumulative ? (values[countUpTo(times, untilMs)] ?? Infinity) : Infinity;
+    const past: Past = { untilMs, stepMs: store.intervalMs, value: Math.min(value, ceiling), slope };
     store.setPast(labels, past);
   }
 }

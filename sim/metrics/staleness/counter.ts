@@ -33,6 +33,7 @@ export class CounterHistory implements KeyHistory {
     return this.#up.started > 0 && this.#down.started > 0;
   }
 
+  /** Returns the update's signed amount. */
   begin(name: string, argument: unknown): number {
     const amount = (typeof argument === "number" ? argument : 1) * (name === "decrement" ? -1 : 1);
     (amount < 0 ? this.#down : this.#up).started += Math.abs(amount);
@@ -62,7 +63,8 @@ export class CounterHistory implements KeyHistory {
 
     const up = this.#up;
     const down = this.#down;
-    // The sum includes at most `sum` plus all decrements of the increments, and likewise for the decrements.
+    // sum = increments - decrements. So the read includes at most `sum + down.started` in increments, and at most
+    // `up.started - sum` in decrements.
     const lag = missed(up, down.started + sum, read) ?? missed(down, up.started - sum, read);
     if (lag === undefined) {
       if (node >= 0) this.#freshNs.set(node, read.timeNs);
@@ -92,9 +94,12 @@ export class CounterHistory implements KeyHistory {
   }
 }
 
-/** `seen`: the most of this direction's total that the read can include. */
-function missed({ events, times, totals }: Direction, seen: number, read: Invocation): Lag | undefined {
-  const first = countBelow(totals, seen + 1);
+/**
+ * The updates of one direction that were acknowledged before the read began, and that do not fit into `maxIncluded`,
+ * the most of that direction's total that the read can include. Undefined if there are none.
+ */
+function missed({ events, times, totals }: Direction, maxIncluded: number, read: Invocation): Lag | undefined {
+  const first = countBelow(totals, maxIncluded + 1);
   const versions = countBelow(events, read.event) - first;
   return versions > 0 ? { versions, ns: read.timeNs - times[first]!, missedAck: events[first] } : undefined;
 }

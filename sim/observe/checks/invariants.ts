@@ -1,7 +1,7 @@
 /**
  * Runs the invariants that check the end of a run (`onEnd`), and reports all violations and what the user's invariants
- * examined. `onEnd` needs a quiet period without operations or faults. If the run ends too soon for that, a copy of its
- * world continues past the end, and the check is made there.
+ * examined. `onEnd` needs a quiet period without operations or faults. If the run ends too soon for that, the check is
+ * made in a copy of its world that continues past the end, or is skipped if that is not possible.
  */
 import { formatTime } from "../../explain/index.ts";
 import { remark, type Remark } from "../../explain/remarks/remark.ts";

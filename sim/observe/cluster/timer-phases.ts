@@ -1,4 +1,7 @@
-/** Where in their periods the slow, repeating timers are when the first fault starts. A sweep compares that over seeds. */
+/**
+ * Records how far each slow, repeating timer is into its period when the first fault starts. A sweep compares that over
+ * seeds. A timer counts as repeating if it was set at boot or by its own handler.
+ */
 import { median } from "../../kernel/distribution.ts";
 import { seconds } from "../../kernel/time.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
@@ -15,6 +18,7 @@ export class TimerPhases implements TraceSink {
   readonly #slowNs: number;
   /** By node and name. */
   readonly #running = new Map<string, { name: string; periodNs: number; sinceNs: number }>();
+  /** The input that is being handled, and so sets any timer. `timer` is its name if it is a timer. */
   readonly #input = { node: -1, timeNs: 0, isBoot: false, timer: "" };
 
   constructor({ scenario }: Run) {
@@ -27,11 +31,14 @@ export class TimerPhases implements TraceSink {
       Object.assign(this.#input, { node, timeNs: time, isBoot: kind === "boot", timer: kind === "timer" ? name : "" });
     }
     if (kind !== "fault" || time === 0) return;
+
     const phases = [...this.#running]
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([, { sinceNs, ...timer }]) => ({ ...timer, elapsedNs: time - sinceNs }))
       .filter(({ periodNs, elapsedNs }) => elapsedNs <= periodNs);
-    this.atFault = [...new Map(phases.map((phase) => [phase.name, phase])).values()];
+
+    const lastByName = new Map(phases.map((phase) => [phase.name, phase]));
+    this.atFault = [...lastByName.values()];
   }
 
   /** A timer that a message sets is a timeout, and has no period. */

@@ -39,19 +39,21 @@ const offsetsIn = (node: Syntax): Syntax[] => [
  * the text is parsed again with its offsets blanked out, and each is then put back on the selector before it.
  */
 function withOffsets(text: string, offsets: readonly Syntax[]): Syntax {
+  // The nodes of each `offset 1m`, by the position at which its operand ends.
   const modifiers = new Map(offsets.map(({ children: [operand, ...modifier] }) => [operand!.to, modifier]));
   const blanked = offsets.reduce((rest, { children, to }) => {
     const { from } = children[1] as Syntax;
     return rest.slice(0, from).padEnd(to) + rest.slice(to);
   }, text);
+
   const attach = (node: Syntax): Syntax => {
-    const modifier = /Selector$|^SubqueryExpr$|^StepInvariantExpr$/.test(node.type)
-      ? modifiers.get(node.to)
-      : undefined;
+    const takesOffset = /Selector$|^SubqueryExpr$|^StepInvariantExpr$/.test(node.type);
+    const modifier = takesOffset ? modifiers.get(node.to) : undefined;
     if (modifier === undefined) return { ...node, children: node.children.map(attach) };
     modifiers.delete(node.to);
     return { ...node, type: "OffsetExpr", children: [attach(node), ...modifier] };
   };
+
   const tree = attach(parse(blanked));
   const [stray] = [...modifiers.values()].flat();
   if (stray !== undefined) throw new PromQLError(stray, "an offset must follow a selector");
@@ -72,11 +74,14 @@ function parse(text: string): Syntax {
 }
 
 function syntaxError(text: string, at: number): PromQLError {
-  const [before, rest] = [text.slice(0, at).trimEnd(), text.slice(at).trimStart()];
+  const before = text.slice(0, at).trimEnd();
+  const rest = text.slice(at).trimStart();
   const end = { from: Math.max(0, before.length - 1), to: before.length };
   if (rest === "") {
     return new PromQLError(end, before === "" ? "the expression is empty" : "the expression ends too early");
   }
+
+  // If the error is at a `(` that follows a name, the grammar does not know that function.
   const name = rest.startsWith("(") ? /[A-Za-z_:][\w:]*$/.exec(before)?.[0] : undefined;
   if (name !== undefined) {
     const span = { from: before.length - name.length, to: before.length };
@@ -84,6 +89,7 @@ function syntaxError(text: string, at: number): PromQLError {
     if (name === "holt_winters") return new UnsupportedError(span, `the function \`${name}\` is not supported`);
     return new PromQLError(span, `unknown function \`${name}\``);
   }
+
   const [token] = /^(\w+|.)/su.exec(rest) as RegExpExecArray;
   const from = text.length - rest.length;
   return new PromQLError({ from, to: from + token.length }, `unexpected \`${token}\` in PromQL`);

@@ -1,4 +1,7 @@
-/** Reads the lag of an architecture's copies: the changes of each one's source that it has not applied. */
+/**
+ * Reads the lag of an architecture's copies. A copy is a store that follows another, its source. Its lag is the number
+ * of the source's changes that it has not applied. A change is identified by its key and its `cause`.
+ */
 import { equal } from "../../../data/equal.ts";
 import { partOf, withinPart } from "../../../record/leaders.ts";
 import type { CallWritten } from "../../../trace/architecture.ts";
@@ -40,13 +43,15 @@ class Copy {
     }
 
     const newest = this.#newest.get(key) ?? change;
+    // Applying a value also covers the earlier changes of its key. A write without a value covers only itself.
     const isKept = (missing: Change): boolean =>
       value === undefined ? missing !== change : missing.event > change.event;
     const stillMissing = (this.missing.get(key) ?? []).filter(isKept);
 
-    const overwrites = isWritten && value != null && equal(value, change.value) && !equal(value, newest.value);
+    const wroteChange = isWritten && value != null && equal(value, change.value);
+    const overwritesNewest = wroteChange && !equal(value, newest.value);
     if (newest.event <= change.event) this.#newest.set(key, change);
-    else if (overwrites && !stillMissing.includes(newest)) stillMissing.unshift(newest);
+    else if (overwritesNewest && !stillMissing.includes(newest)) stillMissing.unshift(newest);
 
     if (stillMissing.length > 0) this.missing.set(key, stillMissing);
     else this.missing.delete(key);
