@@ -4,7 +4,7 @@ import { ALL_SITES, idOf, type Shown, type Update } from "./state.ts";
 import { nodesIn, ownerOf, replicasOf, siteOf } from "./topology.ts";
 import { isNewer } from "./visibility.ts";
 
-/** By node: each node of its site, with each of that node's replicas. */
+/** By node: the replication streams into its site, each from a remote replica to a node of the site. */
 type Streams = { readonly [node: NodeId]: readonly (readonly [receiver: NodeId, sender: NodeId])[] };
 
 /** Finds a remote write that the node's stable time covers, but that has not reached the node's site. */
@@ -16,7 +16,10 @@ function missingBelowStable(streams: Streams, node: NodeId, view: View<Shown>): 
     const site = siteOf(sender);
     const firstMissing = (view.shown(receiver)?.received[site] ?? 0) + 1;
     const missing = view.shown(sender)?.outbox.get(firstMissing);
-    if (missing === undefined || missing.time > (stable[site] ?? stable[ALL_SITES] ?? 0)) continue;
+    if (missing === undefined) continue;
+
+    const stableTime = stable[site] ?? stable[ALL_SITES] ?? 0;
+    if (missing.time > stableTime) continue;
 
     const message = `${node}'s stable time has passed ${sender}'s write to ${missing.key}, which ${receiver} has not received`;
     return { message, nodes: [...new Set([node, receiver, sender])] };
@@ -36,6 +39,7 @@ const stableTimeIsSafe: Invariant<Shown, Streams> = {
     return Object.fromEntries(nodes.map((node) => [node, streamsOf(node)]));
   },
   onChange(streams, node, view) {
+    // A new write may fall below any node's stable time.
     const hasWritten = view.shown(node)?.outbox !== view.before(node)?.outbox;
     for (const affected of hasWritten ? view.nodes : [node]) {
       const breach = missingBelowStable(streams, affected, view);
@@ -58,12 +62,14 @@ const dependenciesFirst: Invariant<Shown, null> = {
     const site = siteOf(node);
     for (const { key, after: update } of changedValues(node, view)) {
       for (const dependency of update?.after ?? []) {
+        const origin = siteOf(dependency.origin);
+        if (origin === site) continue;
+
         const owner = ownerOf(dependency.key, nodesIn(site, view.nodes));
         const shown = view.shown(owner);
-        const origin = siteOf(dependency.origin);
         const hasArrived = dependency.sequence <= (shown?.received[origin] ?? 0);
-        if (origin === site) continue;
-        if (hasArrived && shown?.waiting.has(idOf(dependency)) === false) continue;
+        const isApplied = hasArrived && shown?.waiting.has(idOf(dependency)) === false;
+        if (isApplied) continue;
 
         const message = `${node} shows a write to ${key} before ${owner} has applied the write to ${dependency.key} that it depends on`;
         return { message, nodes: [...new Set([node, owner])] };

@@ -44,16 +44,17 @@ const updatePropagation: Invariant<Shown> = {
     if (at < 0) return undefined;
 
     const from = changedFrom(node, view);
-    for (const [before, after] of [
-      [current.chain[at - 1], node],
-      [node, current.chain[at + 1]],
-    ]) {
+    const incomingLink = [current.chain[at - 1], node];
+    const outgoingLink = [node, current.chain[at + 1]];
+    for (const [before, after] of [incomingLink, outgoingLink]) {
       const predecessor = before && view.shown(before);
       const successor = after && view.shown(after);
       if (!predecessor || !successor || predecessor.epoch !== successor.epoch) continue;
 
       const { length } = successor.history;
-      if (length > predecessor.history.length || !isSame(predecessor.history, successor.history, from, length)) {
+      const isPrefix =
+        length <= predecessor.history.length && isSame(predecessor.history, successor.history, from, length);
+      if (!isPrefix) {
         return {
           message: `${after} has updates that its predecessor ${before} lacks`,
           nodes: [before!, after!],
@@ -85,6 +86,7 @@ const nothingLost: Invariant<Shown, { answered: number[]; epoch: number }> = {
     }
     memory.epoch = Math.max(memory.epoch, current.epoch);
 
+    // If more updates are acknowledged, the other servers of the chain must have the newest of them too.
     const from = changedFrom(node, view);
     const servers = hasAdvanced ? current.chain : [node];
     return servers

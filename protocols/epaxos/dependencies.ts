@@ -12,6 +12,7 @@ export type Id = string;
 export const idOf = (coordinator: NodeId, number: number): Id => `${coordinator}.${number}`;
 export const coordinatorOf = (id: Id): NodeId => id.slice(0, id.lastIndexOf("."));
 export const numberOf = (id: Id): number => Number(id.slice(id.lastIndexOf(".") + 1));
+/** Sorts by instance number, and then by coordinator. */
 export const inOrder = (ids: readonly Id[]): Id[] =>
   [...ids].sort((a, b) => numberOf(a) - numberOf(b) || (a < b ? -1 : 1));
 
@@ -21,11 +22,16 @@ export type Deps = { readonly [coordinator: NodeId]: number };
 export const includes = (deps: Deps, id: Id): boolean => numberOf(id) <= (deps[coordinatorOf(id)] ?? 0);
 export const idsOf = (deps: Deps): Id[] => Object.entries(deps).map(([node, number]) => idOf(node, number));
 export const describeDeps = (deps: Deps): string => `{${inOrder(idsOf(deps)).join(", ")}}`;
+/** The set that has this instance and the earlier ones of its coordinator. */
 export const upTo = (id: Id): Deps => ({ [coordinatorOf(id)]: numberOf(id) });
 
+/** The higher number for each coordinator. It returns `a` itself if `b` adds nothing. */
 export function union(a: Deps, b: Deps): Deps {
   let merged = a;
-  for (const node in b) if (b[node]! > (a[node] ?? 0)) merged = { ...merged, [node]: b[node]! };
+  for (const node in b) {
+    const highest = b[node]!;
+    if (highest > (a[node] ?? 0)) merged = { ...merged, [node]: highest };
+  }
   return merged;
 }
 
@@ -33,7 +39,8 @@ export function union(a: Deps, b: Deps): Deps {
 export function difference(a: Deps, b: Deps): Id[] {
   const ids: Id[] = [];
   for (const node in a) {
-    for (let number = (b[node] ?? 0) + 1; number <= a[node]!; number += 1) ids.push(idOf(node, number));
+    const firstMissing = (b[node] ?? 0) + 1;
+    for (let number = firstMissing; number <= a[node]!; number += 1) ids.push(idOf(node, number));
   }
   return ids;
 }
@@ -44,7 +51,8 @@ export interface Command extends Batch {
 }
 
 export function accessesOf({ f, key, commands, accesses }: Command): readonly Access[] {
-  return commands?.flatMap(accessesOf) ?? accesses ?? [{ key, isWrite: f !== "read" }];
+  if (commands) return commands.flatMap(accessesOf);
+  return accesses ?? [{ key, isWrite: f !== "read" }];
 }
 
 export function conflict(a: Command, b: Command): boolean {
@@ -66,6 +74,7 @@ export function covers(a: Command, b: Command): boolean {
 // oxlint-disable-next-line id-denylist -- a field of the protocol's state
 export type KeyIndex = SortedMap<string, { readonly all: Deps; readonly writes: Deps }>;
 
+/** The index with this instance added under each key that its command accesses. */
 export function withCommand(index: KeyIndex, id: Id, command: Command): KeyIndex {
   let updated = index;
   for (const { key, isWrite } of accessesOf(command)) {
@@ -73,6 +82,7 @@ export function withCommand(index: KeyIndex, id: Id, command: Command): KeyIndex
     const uses = entry?.all ?? {};
     const writes = entry?.writes ?? {};
     if (includes(isWrite ? writes : uses, id)) continue;
+
     // oxlint-disable-next-line id-denylist -- a field of the protocol's state
     updated = updated.set(key, { all: union(uses, upTo(id)), writes: isWrite ? union(writes, upTo(id)) : writes });
   }

@@ -17,6 +17,7 @@ interface ServerSigns {
   readonly file?: RegExp;
 }
 
+/** Words in a container's name that suggest a job. */
 const JOB =
   /init|setup|create|seeder|migrat|backup|restore|load|export|proxy|client|(^|[-_])(cli|ui|fix|test|tools?)($|[-_])/i;
 const MEMBER_SUFFIX = /([-_]?(master|primary|slave|replica|secondary|node|seed|\d+))+$/;
@@ -42,7 +43,11 @@ function buildWords({ build = "" }: DeployedContainer): string[] {
 /** A container's name without its role or number: `redis` for `redis-replica-2`. */
 const stemOf = ({ name }: DeployedContainer): string => name.replace(MEMBER_SUFFIX, "");
 
-/** A command decides first, then a build folder, and then a name. Jobs that set a cluster up often have its image too. */
+/**
+ * Returns a function that picks the servers among containers. The first sign that applies decides: the command, the
+ * build folder, a job's name, the configuration, the image, and last the container's name. A job's name comes before
+ * the image, because setup jobs often use the server's image.
+ */
 export const serversBy =
   ({ image, program, tools, variable, file }: ServerSigns) =>
   (containers: readonly DeployedContainer[]): DeployedContainer[] => {
@@ -50,11 +55,12 @@ export const serversBy =
       Object.keys(container.environment).some((key) => variable?.test(key));
     const hasFile = ({ mounts = [] }: DeployedContainer): boolean =>
       mounts.some((name) => file?.test(name.replace(TEMPLATE, "")));
-    const isBuilt = (container: DeployedContainer): boolean =>
-      buildWords(container).length > 0 && buildWords(container).every((word) => image.test(word));
+    const isBuilt = (container: DeployedContainer): boolean => {
+      const words = buildWords(container);
+      return words.length > 0 && words.every((word) => image.test(word));
+    };
 
-    // Beside servers that variables configure, a name counts only if it is like theirs.
-    const stems = containers.filter(hasVariable).map(stemOf);
+    const configuredStems = containers.filter(hasVariable).map(stemOf);
     const built = containers.filter(isBuilt);
 
     return containers.filter((container) => {
@@ -62,30 +68,44 @@ export const serversBy =
       if (tools.test(container.command)) return false;
 
       const isConfigured = hasVariable(container) || hasFile(container);
-      // Beside servers that mount their configuration, one without any is only their template.
-      if (isBuilt(container) && (container.command === "" || !JOB.test(container.name))) {
-        return isConfigured || !built.some((other) => other.build === container.build && hasFile(other));
+      const isJob = JOB.test(container.name);
+      if (isBuilt(container) && (container.command === "" || !isJob)) {
+        if (isConfigured) return true;
+        // If another container of the same build mounts a configuration, this one is only a template.
+        return !built.some((other) => other.build === container.build && hasFile(other));
       }
 
-      if (JOB.test(container.name)) return false;
+      if (isJob) return false;
       if (isConfigured) return true;
-      if (container.image !== "") return image.test(container.image.split("/").at(-1)!.replace(PACKAGING, ""));
-      if (built.length > 0 && buildWords(container).length > 0) return false;
-      return image.test(stemOf(container)) && (stems.length === 0 || stems.includes(stemOf(container)));
+      if (container.image !== "") {
+        const imageName = container.image.split("/").at(-1)!;
+        return image.test(imageName.replace(PACKAGING, ""));
+      }
+
+      const buildsOtherProgram = built.length > 0 && buildWords(container).length > 0;
+      if (buildsOtherProgram) return false;
+
+      // Only the name is left. If variables configure other servers, it must also resemble one of theirs.
+      const stem = stemOf(container);
+      return image.test(stem) && (configuredStems.length === 0 || configuredStems.includes(stem));
     });
   };
 
 /** The length of etcd's `initial-cluster`, in which a member has one item for each of its URLs. */
 export function etcdMembersIn(list: string): number | undefined {
   const items = list.split(",").filter((item) => item.trim() !== "");
-  if (!items.every((item) => item.includes("=")) || /\{%|\{\{-? *range/.test(list)) return undefined;
-  return new Set(items.map((item) => item.split("=")[0]!.trim())).size;
+  const hasTemplateLogic = /\{%|\{\{-? *range/.test(list);
+  if (hasTemplateLogic || !items.every((item) => item.includes("="))) return undefined;
+
+  const names = items.map((item) => item.split("=")[0]!.trim());
+  return new Set(names).size;
 }
 
+/** The version at the start of the image's tag: `3.5.9` for `v3.5.9-alpine`. */
 export const versionOf = (container: DeployedContainer | undefined): string | undefined =>
   /^v?(\d+(\.\d+){0,2})/.exec(container?.tag ?? "")?.[1];
 
-/** A version without a minor number stands for its latest. */
+/** Whether `version` is older than `major.minor`. A missing version or minor number counts as the latest. */
 export function isBefore(version: string | undefined, major: number, minor = 0): boolean {
   const [first = Infinity, second = Infinity] = version?.split(".").map(Number) ?? [];
   return first < major || (first === major && second < minor);
@@ -94,6 +114,7 @@ export function isBefore(version: string | undefined, major: number, minor = 0):
 export const entryNamed = (entries: readonly FileEntry[], pattern: RegExp): FileEntry | undefined =>
   entries.find(({ name }) => pattern.test(name));
 
+/** The positive integer that the text spells, if any. */
 export const countIn = (text: string | undefined): number | undefined =>
   /^[1-9]\d*$/.test(text ?? "") ? Number(text) : undefined;
 
@@ -115,7 +136,7 @@ export const firstSave: Shape = {
   summary: "When a new server first saves its data, as an older one would have done. 0 means at the usual time.",
 };
 
-/** A clause, if the files state several names for their cluster. A name with a variable in it is not known. */
+/** The text of a note, if the files state several cluster names. Names that contain a variable are ignored. */
 export function severalClusters(noun: string, names: readonly string[]): string | false {
   const stated = [...new Set(names)].filter((name) => name !== "" && !/[${]/.test(name));
   if (stated.length < 2) return false;

@@ -16,9 +16,12 @@ export function onAlive(state: State, { report }: Of<"Alive">, database: NodeId,
 export function monitor(state: State, ctx: Context): void {
   if (state.isAsking) return;
   state.isAsking = true;
+
   const { config } = state;
   const next = config.primary === null ? choosePrimary(state, ctx) : checkPrimary(state, config.primary, ctx);
   if (next === undefined) return ctx.ask("config", { f: "read", key: "primary" });
+
+  // The first configuration is never stored, so the key is still empty.
   const stored = config.epoch === 1 ? null : config;
   ctx.ask("config", { f: "cas", key: "primary", value: [stored, next] as unknown as Value });
 }
@@ -27,9 +30,11 @@ export function monitor(state: State, ctx: Context): void {
 function checkPrimary({ config, reports, since }: State, primary: NodeId, ctx: Context): Config | undefined {
   const report = reports[primary];
   const epoch = config.epoch + 1;
-  if (ctx.now - Math.max(since, report?.at ?? 0) > ctx.options.deadAfter) {
+  const lastContact = Math.max(since, report?.at ?? 0);
+  if (ctx.now - lastContact > ctx.options.deadAfter) {
     return { ...config, epoch, primary: null, ...(usesStandby(ctx.options) && { formerPrimary: primary }) };
   }
+
   if (report?.epoch !== config.epoch || report.proposedStandby === undefined) return undefined;
   return { epoch, primary, ...(report.proposedStandby !== null && { standby: report.proposedStandby }) };
 }
@@ -37,12 +42,15 @@ function checkPrimary({ config, reports, since }: State, primary: NodeId, ctx: C
 /** The next configuration, once the old primary's lease has expired and enough databases have reported. */
 function choosePrimary({ config, reports, since }: State, ctx: Context): Config | undefined {
   const { deadAfter, heartbeat, fencing } = ctx.options;
-  if (ctx.now - since < Math.max(fencing ? ctx.rules.lease(ctx.options) : 0, 3 * heartbeat)) return undefined;
+  const leaseTime = fencing ? ctx.rules.lease(ctx.options) : 0;
+  if (ctx.now - since < Math.max(leaseTime, 3 * heartbeat)) return undefined;
 
   const candidates = Object.entries(reports)
     .filter(([, report]) => report.epoch === config.epoch && ctx.now - report.at < deadAfter)
     .filter(([database, report]) => !usesStandby(ctx.options) || ctx.rules.isInSync(database, report, config));
-  if (candidates.length < ctx.rules.reportsNeeded(ctx.nodesOf("database").length, ctx.options)) return undefined;
+  const reportsNeeded = ctx.rules.reportsNeeded(ctx.nodesOf("database").length, ctx.options);
+  if (candidates.length < reportsNeeded) return undefined;
+
   const [primary] = candidates.reduce((best, other) => (ctx.rules.isBetter(other[1], best[1]) ? other : best));
   return { epoch: config.epoch + 1, primary };
 }
@@ -51,10 +59,15 @@ function choosePrimary({ config, reports, since }: State, ctx: Context): Config 
 export function onAnswer(state: State, { question, about, reply }: Answer, ctx: Context): void {
   state.isAsking = false;
   if (reply.type !== "ok") return;
+
   const stored = question.f === "cas" ? (question.value as Value[])[1] : reply.value;
   const config = (stored ?? null) as unknown as Config | null;
 
-  if (!state.isController) return renewLease(state, config, (about as { readonly askedAt: number }).askedAt, ctx);
+  if (!state.isController) {
+    const { askedAt } = about as { readonly askedAt: number };
+    return renewLease(state, config, askedAt, ctx);
+  }
+
   if (config === null) return;
   if (question.f === "cas" && config.primary === null) ctx.emit("primary.lost", { epoch: config.epoch });
   onConfig(state, config, ctx);

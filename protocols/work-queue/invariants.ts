@@ -75,19 +75,20 @@ const noLostJob = invariant(
   "no job vanishes",
   "A job leaves the queue only when it has completed or the dead-letter queue has stored it.",
   ({ jobs, settled }, before, store) => {
-    const gone = jobs
-      .changes(before.jobs)
-      .find(
-        ({ key, after }) => after === undefined && (settled.get(key)?.isDead ?? true) && store?.dead.has(key) !== true,
-      );
-    return gone && `job ${gone.key} left the queue without completing and is not in the dead-letter queue`;
+    const lost = jobs.changes(before.jobs).find(({ key, after }) => {
+      if (after !== undefined) return false;
+      const hasCompleted = settled.get(key)?.isDead === false;
+      return !hasCompleted && store?.dead.has(key) !== true;
+    });
+    return lost && `job ${lost.key} left the queue without completing and is not in the dead-letter queue`;
   },
 );
 
 /** Whether the queue has dead-lettered the job with this token and has not taken it back. */
 function isDeadLettered(queue: State, name: string, token: number): boolean {
   if (queue.deadLettering.includes(name)) return queue.leases[name]?.token === token;
-  return queue.settled.get(name)?.isDead === true && queue.settled.get(name)?.token === token;
+  const settlement = queue.settled.get(name);
+  return settlement?.isDead === true && settlement.token === token;
 }
 
 const noLostRedrive = invariant(
@@ -183,7 +184,8 @@ function jobInvariant(
       incarnations[node] = incarnation(node);
       const queue = shown(nodes[0] as NodeId);
       const store = shown(nodes.at(-1) as NodeId);
-      if (queue === undefined || store === undefined || (!isRestart && node !== nodes[0])) return undefined;
+      if (queue === undefined || store === undefined) return undefined;
+      if (!isRestart && node !== nodes[0]) return undefined;
 
       const jobs = isRestart
         ? [...queue.accepted.values(), ...store.effects.keys()]
@@ -197,10 +199,11 @@ function jobInvariant(
 const completedJobHasEffect = jobInvariant(
   "a completed job has its effect",
   "A job is deleted as completed only after the store has its result, and the store keeps that result.",
-  (job, { queue, store }) =>
-    queue.settled.get(job)?.isDead === false && !store.effects.has(job)
-      ? `job ${job} was deleted as completed, but the store does not have its result`
-      : undefined,
+  (job, { queue, store }) => {
+    const hasCompleted = queue.settled.get(job)?.isDead === false;
+    if (!hasCompleted || store.effects.has(job)) return undefined;
+    return `job ${job} was deleted as completed, but the store does not have its result`;
+  },
 );
 
 const restartKeepsJobs = jobInvariant(
@@ -232,7 +235,9 @@ const tokensIncrease = invariant(
     if (current.lastToken === before.lastToken && current.leases === before.leases) return undefined;
     for (const [name, { token, receive }] of Object.entries(current.leases)) {
       const previous = before.leases[name];
-      if (previous?.token === token && (previous.receive === receive || previous.ended === 0)) continue;
+      const isSameLease = previous?.token === token && (previous.receive === receive || previous.ended === 0);
+      if (isSameLease) continue;
+
       const used = Math.max(previous?.token ?? 0, store?.fences.get(fenceOf(name, current.isOrdered)) ?? 0);
       if (token <= used) return `job ${name} was leased with token ${token} after token ${used} had been used`;
     }
@@ -252,8 +257,12 @@ const attemptsAreCounted = invariant(
       if (job === undefined || earlier === undefined) continue;
 
       const isSameLease = previous?.token === token;
-      const wasUsed = (isSameLease && ended === 0 && until !== previous.until) || job.backoff !== earlier.backoff;
-      const expected = Number((isCounted || wasUsed) && !(isSameLease && previous.isCounted));
+      const wasRenewed = isSameLease && ended === 0 && until !== previous.until;
+      const hasFailed = job.backoff !== earlier.backoff;
+      const wasAlreadyCounted = isSameLease && previous.isCounted;
+      const mustCount = isCounted || wasRenewed || hasFailed;
+
+      const expected = mustCount && !wasAlreadyCounted ? 1 : 0;
       const used = earlier.attemptsLeft - job.attemptsLeft;
       if (used !== expected) return `lease ${token} used up ${used} attempts of job ${name} instead of ${expected}`;
     }

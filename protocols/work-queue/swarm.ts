@@ -7,10 +7,17 @@ const LIGHT_LOAD = { rate: "6/s", operations: { enqueue: 1 }, final: { after: "6
 /** More attempts than faults and occasional failures can use up. */
 const MANY_ATTEMPTS = 50;
 
-const redrive: SwarmAction<Options> = ({ faultsEndMs }, random) =>
-  Array.from({ length: random.whole(2, 6) }, () => random.whole(Math.floor(faultsEndMs / 4), faultsEndMs - 20)).map(
-    (start) => ({ at: `${start}ms`, for: `${faultsEndMs - start}ms`, redrive: random.pick(["all", "all", "k1"]) }),
-  );
+/** Two to six redrives of the dead-letter queue, at random times while the faults last. */
+const redrive: SwarmAction<Options> = ({ faultsEndMs }, random) => {
+  const count = random.whole(2, 6);
+  const earliestMs = Math.floor(faultsEndMs / 4);
+  const starts = Array.from({ length: count }, () => random.whole(earliestMs, faultsEndMs - 20));
+  return starts.map((start) => ({
+    at: `${start}ms`,
+    for: `${faultsEndMs - start}ms`,
+    redrive: random.pick(["all", "all", "k1"]),
+  }));
+};
 
 /** Acknowledgements of moves between the two queues arrive late, twice or not at all. */
 const redriveOverBadLink: SwarmAction<Options> = (setup, random) => {
@@ -18,7 +25,8 @@ const redriveOverBadLink: SwarmAction<Options> = (setup, random) => {
   const link = [nodes[0] as string, nodes.at(-1) as string];
   const faults: Settings[] = [{ slow: { link, by: "0ms..300ms" } }, { flaky: { link, loss: "50%" } }];
   const during = { at: "0ms", for: `${Math.max(1, faultsEndMs - 300)}ms` };
-  return [...(nodes.length > 1 ? [{ ...during, ...random.pick(faults) }] : []), ...redrive(setup, random)];
+  const linkFaults = nodes.length > 1 ? [{ ...during, ...random.pick(faults) }] : [];
+  return [...linkFaults, ...redrive(setup, random)];
 };
 
 /** A worker stalls for longer than its lease, and then continues with a job that another worker has taken over. */
@@ -41,16 +49,23 @@ function lightLoad(random: Parameters<SwarmAction>[1]): SwarmPlan {
   };
 }
 
+/** Whether the run is easy enough that the queue must be empty at its end. */
 function mustDrain({ options, workload, uses, faultsEndMs }: SwarmRun<Options>): boolean {
-  const { workers, work, failures, poison, limit, backoff, lease } = options;
-  const isLight =
-    workload["rate"] === LIGHT_LOAD.rate && JSON.stringify(workload["final"]) === JSON.stringify(LIGHT_LOAD.final);
-  const isQuick =
-    work[1] <= ms(30) && lease >= ms(100) && lease <= ms(1000) && backoff <= ms(50) && faultsEndMs <= 5_000;
-  const retriesEnd = failures <= 0.1 && (limit <= 5 || (failures === 0 && poison === 0));
   // A job that waits in a client may outlast its lease every time.
   if (pollerOptions(options).length > 0) return false;
-  return isLight && isQuick && retriesEnd && workers > 0 && !uses("skew") && !uses("upgrade");
+
+  const { workers, work, failures, poison, limit, backoff, lease } = options;
+  const hasLightRate = workload["rate"] === LIGHT_LOAD.rate;
+  const hasTimeToDrain = JSON.stringify(workload["final"]) === JSON.stringify(LIGHT_LOAD.final);
+  if (!hasLightRate || !hasTimeToDrain) return false;
+
+  const hasModerateLease = lease >= ms(100) && lease <= ms(1000);
+  const isQuick = work[1] <= ms(30) && backoff <= ms(50) && faultsEndMs <= 5_000;
+  if (!hasModerateLease || !isQuick) return false;
+
+  const neverFails = failures === 0 && poison === 0;
+  const retriesEnd = failures <= 0.1 && (limit <= 5 || neverFails);
+  return retriesEnd && workers > 0 && !uses("skew") && !uses("upgrade");
 }
 
 export const swarm: Swarm<Options> = {

@@ -1,4 +1,8 @@
-/** SWIM's safety properties. Agreement on the member list is eventual, and is checked by `converged`. */
+/**
+ * SWIM's safety properties. A node's entry for a member has a status and an *incarnation number*. Only the member
+ * itself raises that number, and an entry never returns to a lower one. Agreement on the member list is eventual, and
+ * is checked by `converged`.
+ */
 import type { Invariant, MapChange, NodeId, SortedMap, View } from "../../../sim/protocol.ts";
 import { FIRST_INCARNATION, type Member } from "./state.ts";
 
@@ -21,7 +25,9 @@ const onlyMembersRaiseIncarnations: Invariant<Shown, Record<NodeId, number>> = {
   onChange(highest, node, view) {
     const { incarnation, members } = view.shown(node)!;
     highest[node] = Math.max(highest[node] ?? FIRST_INCARNATION, incarnation);
-    for (const { key, after } of members.changes(view.before(node)?.members ?? members)) {
+
+    const previousMembers = view.before(node)?.members ?? members;
+    for (const { key, after } of members.changes(previousMembers)) {
       const used = highest[key] ?? FIRST_INCARNATION;
       if (after === undefined || after.incarnation <= used) continue;
       return {
@@ -50,7 +56,9 @@ function memberChanges(
   view: View<Shown>,
 ): readonly MapChange<NodeId, Member>[] {
   const previous = previousState(incarnations, node, view);
-  const changes = previous === undefined ? [] : view.shown(node)!.members.changes(previous.members);
+  if (previous === undefined) return [];
+
+  const changes = view.shown(node)!.members.changes(previous.members);
   return changes.filter(({ before, after }) => !(before?.status === "dead" && after?.status === "forgotten"));
 }
 
@@ -78,10 +86,10 @@ const deathIsFinal: Invariant<Shown, Incarnations> = {
   summary: "A member that a node lists as dead becomes alive again only with a higher incarnation number.",
   begin: () => ({}),
   onChange(incarnations, node, view) {
-    const revived = memberChanges(incarnations, node, view).find(
-      ({ before, after }) =>
-        before?.status === "dead" && after?.status !== "dead" && (after?.incarnation ?? 0) <= before.incarnation,
-    );
+    const revived = memberChanges(incarnations, node, view).find(({ before, after }) => {
+      const isRevived = before?.status === "dead" && after?.status !== "dead";
+      return isRevived && (after?.incarnation ?? 0) <= before.incarnation;
+    });
     return revived && { message: changeText(node, revived), nodes: [node, revived.key] };
   },
 };
@@ -93,9 +101,11 @@ const refutationsRaiseIncarnation: Invariant<Shown, Incarnations> = {
   onChange(incarnations, node, view) {
     const previous = previousState(incarnations, node, view);
     const { incarnation, refutations } = view.shown(node)!;
-    if (previous === undefined || refutations - previous.refutations <= incarnation - previous.incarnation) {
-      return undefined;
-    }
+    if (previous === undefined) return undefined;
+
+    const newRefutations = refutations - previous.refutations;
+    const newIncarnations = incarnation - previous.incarnation;
+    if (newRefutations <= newIncarnations) return undefined;
     return {
       message: `${node} refuted an accusation with incarnation ${incarnation}, which it had already used`,
       nodes: [node],

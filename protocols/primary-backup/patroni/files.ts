@@ -26,6 +26,7 @@ const RENAMED = new Map([
   ["syncPeriodSeconds", "loop_wait"],
 ]);
 
+/** A setting under its bare name, without the sections around it. Of a URL, only `connect_timeout` is read. */
 export function expand(written: string, value: string): RealSetting[] {
   if (/^(jdbc:)?postgres(ql)?:\/\//.test(value)) {
     return [...value.matchAll(/[?&](connect_timeout)=(\d+)/g)].map(([, name, time]) => [name!, time!]);
@@ -36,6 +37,7 @@ export function expand(written: string, value: string): RealSetting[] {
   return [[RENAMED.get(name) ?? name, value]];
 }
 
+/** The meaning of a member's tag. A `failover_priority` of 0 or less is `nofailover`. */
 export function memberTag(path: string, text: string): FileMeaning | undefined {
   const name = path.replace(/^tags\./, "");
   if (name === "failover_priority" && text !== "" && Number(text) <= 0) {
@@ -54,8 +56,12 @@ function sectionsOf(name: string, isLocal: boolean): readonly [valid: RegExp, ad
 }
 
 /** A setting's keys in the dynamic configuration. */
-export const keysOf = (name: string): string[] => [...sectionsOf(name, false)![1].split(".").filter(Boolean), name];
+export function keysOf(name: string): string[] {
+  const [, advised] = sectionsOf(name, false)!;
+  return [...advised.split(".").filter(Boolean), name];
+}
 
+/** The meaning of a YAML key: the cluster's size, a tag, a setting, or a setting in the wrong place. */
 function interpretKey({ name: written, keys, text, beside }: FileEntry): FileMeaning[] {
   if (written === "spec.numberOfInstances" || written === "replicaCount") return [sizeOf(text)];
   if (/^spec\.instances\.\d+\.replicas$/.test(written)) {
@@ -72,7 +78,9 @@ function interpretKey({ name: written, keys, text, beside }: FileEntry): FileMea
 
   const [valid, advised] = sectionsOf(name, isLocal) ?? [];
   if (valid === undefined) return asSettings(expand(path, text));
-  const isDotted = keys?.slice(-path.split(".").length).some((key) => key.includes(".") && path.includes(key));
+
+  const pathKeys = keys?.slice(-path.split(".").length);
+  const isDotted = pathKeys?.some((key) => key.includes(".") && path.includes(key));
   if (isDotted && valid.test(section) && (isLocal || keys![0] === "bootstrap")) {
     return [{ type: "ignored", name, remedy: "Patroni does not split a key at its dots, so nest the keys" }];
   }
@@ -82,6 +90,7 @@ function interpretKey({ name: written, keys, text, beside }: FileEntry): FileMea
     const rank = Number(isLocal && section.startsWith("postgresql"));
     return asSettings([[name, text]], rank);
   }
+
   if (written === name && !isLocal && !TAG.test(name)) return asListed([[name, text]]);
   if (section !== "" && !SECTION.test(section)) return [];
 
@@ -98,7 +107,8 @@ function interpret(entry: FileEntry): FileMeaning[] {
   if (syntax === "key") return interpretKey(entry);
 
   // PostgreSQL ignores the case of its parameters.
-  const name = !entry.isEmbedded && PARAMETER.test(lowerCase(entry.name)) ? lowerCase(entry.name) : entry.name;
+  const isParameter = !entry.isEmbedded && PARAMETER.test(lowerCase(entry.name));
+  const name = isParameter ? lowerCase(entry.name) : entry.name;
   const isServerFile = /postgres[^/\\]*\.conf/.test(file) || SERVER_KEYS.some((key) => beside(key) !== undefined);
   if (syntax === "line" && /^include(_if_exists|_dir)?$/.test(name)) return [{ type: "include", path: text }];
   if (name === "PGCONNECT_TIMEOUT") return asSettings([["connect_timeout", text]]);
@@ -109,8 +119,9 @@ function interpret(entry: FileEntry): FileMeaning[] {
     return isServerFile ? [{ type: "ignored", name, remedy }] : asListed([[name, text]]);
   }
 
-  const isOwnName = !/[A-Z]/.test(name) || text.includes("://");
-  if (!isOwnName) return [];
+  const mayBeSetting = !/[A-Z]/.test(name) || text.includes("://");
+  if (!mayBeSetting) return [];
+
   const value = syntax === "flag" && !text.includes("(") ? firstWord(text) : text;
   return asSettings(expand(name, value));
 }

@@ -6,6 +6,7 @@
 import type { FileEntry, FileMeaning, PresetFiles, RealSetting } from "../../../sim/protocol.ts";
 import { asSettings, sizeOf } from "../../presets/index.ts";
 
+/** The prefixes that may enclose a setting's name. */
 const SECTIONS =
   /^(config\.|replSet(Initiate|Reconfig)\.)?(settings\.|setParameter\.|(defaultW|w)riteConcern\.|replicaSetConfigurationSettings\.configuration\.)?/;
 
@@ -21,23 +22,23 @@ const RENAMED = new Map(
 );
 
 export function expand(written: string, value: string): RealSetting[] {
-  if (/^mongodb(\+srv)?:\/\//.test(value)) {
-    return [...value.slice(value.lastIndexOf("@") + 1).matchAll(/[?&;](\w+)=([^&;\s]*)/g)].flatMap(([, name, text]) =>
-      expand(name!, text!),
-    );
+  const isConnectionString = /^mongodb(\+srv)?:\/\//.test(value);
+  if (isConnectionString) {
+    const afterCredentials = value.slice(value.lastIndexOf("@") + 1);
+    const parameters = [...afterCredentials.matchAll(/[?&;](\w+)=([^&;\s]*)/g)];
+    return parameters.flatMap(([, name, text]) => expand(name!, text!));
   }
 
   const name = written.replace(SECTIONS, "");
   const [, member, field = ""] = /^(members\.\d+)(?:\.(.+))?$/.exec(name) ?? [];
   const [, unmodelled] = /^members\.[^.]+\.(hidden|secondaryDelaySecs|slaveDelay)$/.exec(name) ?? [];
   if (member === undefined) return [[unmodelled ?? RENAMED.get(name) ?? name, value]];
+
   if (field === "priority" || field === "arbiterOnly" || field === "votes") return [[name, value]];
-  return field === "" || field === "_id"
-    ? [[member, ""]]
-    : [
-        [member, ""],
-        [field, value],
-      ];
+
+  const memberExists: RealSetting = [member, ""];
+  if (field === "" || field === "_id") return [memberExists];
+  return [memberExists, [field, value]];
 }
 
 /** Bitnami's chart adds an arbiter unless its values say otherwise. */
@@ -46,7 +47,9 @@ function membersOfChart({ name, text, beside }: FileEntry): FileMeaning[] {
   const architecture = beside(`${prefix}architecture`);
   if (architecture === "standalone") return [sizeOf(1)];
   if (architecture !== "replicaset") return [{ type: "size", count: Number(text), isComplete: false }];
-  if (beside(`${prefix}arbiter.enabled`) === "false" || !/^[1-6]$/.test(text)) return [sizeOf(text)];
+
+  const hasArbiter = beside(`${prefix}arbiter.enabled`) !== "false";
+  if (!hasArbiter || !/^[1-6]$/.test(text)) return [sizeOf(text)];
 
   const replicas = Array.from({ length: Number(text) }, (_, at): RealSetting => [`members.${at}`, ""]);
   return asSettings([...replicas, [`members.${text}.arbiterOnly`, "true"]]);
@@ -55,13 +58,16 @@ function membersOfChart({ name, text, beside }: FileEntry): FileMeaning[] {
 function interpret(entry: FileEntry): FileMeaning[] {
   const { syntax, name, text } = entry;
   if (name === "otherMembers") return [{ type: "unread", name: "members" }];
+  // The size of the set, in Helm values and in operators' resources.
   if (/^(mongodb\.)?replicaCount$/.test(name)) return membersOfChart(entry);
   if (name === "spec.members") return [{ type: "size", count: Number(text), isComplete: true, name: "members" }];
   if (name === "spec.replsets.0.size") return [sizeOf(text)];
   if (name === "spec.arbiters" && text !== "0") return [{ type: "unread", name: "arbiterOnly" }];
+
   if (/^(electionTimeout|heartbeatInterval)Millis$/.test(name) && entry.beside("members.0.host") !== undefined) {
     return [{ type: "ignored", name, remedy: "MongoDB refuses it beside `members`, so put it under `settings`" }];
   }
+
   // The server's journal is not the write concern's.
   if (name.startsWith("storage.journal.") || (syntax === "flag" && name === "journal")) {
     return [{ type: "unrelated", name: "journal" }];
@@ -75,8 +81,8 @@ function interpret(entry: FileEntry): FileMeaning[] {
     return [...asSettings(expand(name, text)), { type: "size", count: 1, isComplete: true, name: "members" }];
   }
 
-  const isOwnName = syntax === "key" || name.length > 1 || !entry.isEmbedded;
-  return isOwnName ? asSettings(expand(name, text)) : [];
+  const isEmbeddedShortName = syntax !== "key" && name.length <= 1 && entry.isEmbedded;
+  return isEmbeddedShortName ? [] : asSettings(expand(name, text));
 }
 
 export const files: PresetFiles = {
