@@ -205,8 +205,8 @@ export class Branches {
 
     for (const message of order) {
       const isBetweenHosts = Math.max(message.from, message.to) < hosts.length;
-      const leavesGroup = isBetweenHosts && group.includes(message.from) !== group.includes(message.to);
-      if (!leavesGroup && !dice.chance(holdShare)) queue.push(message);
+      const entersOrLeavesGroup = isBetweenHosts && group.includes(message.from) !== group.includes(message.to);
+      if (!entersOrLeavesGroup && !dice.chance(holdShare)) queue.push(message);
     }
     this.#walk.sent = [];
   }

@@ -46,18 +46,20 @@ export function candidatesOf(setup: Setup, client: number, earlier: readonly Ear
   if (script !== undefined) {
     const next = script.filter((operation) => operation.client === client)[earlier.length];
     if (next === undefined) return [];
+
     const value = scriptedValue(next, () => fresh);
     if (value !== undefined) return [{ f: next.f, key: next.key, value, to: next.to }];
+
     const candidates = next.steps === undefined ? candidatesOnKey(next.f, next.key) : [transaction(next.steps, fresh)];
     return candidates.map((candidate) => ({ ...candidate, to: next.to }));
   }
 
-  const allowed = (members?.[client]?.operations ?? operations).filter(({ weight }) => weight > 0);
-  return allowed.flatMap(({ f }) =>
-    f === TXN && transactions !== undefined
-      ? shortTransactions(setup.keys, transactions.write).map((steps) => transaction(steps, fresh))
-      : setup.keys.flatMap((key) => candidatesOnKey(f, key)),
-  );
+  const mix = members?.[client]?.operations ?? operations;
+  const allowed = mix.filter(({ weight }) => weight > 0);
+  return allowed.flatMap(({ f }) => {
+    if (f !== TXN || transactions === undefined) return setup.keys.flatMap((key) => candidatesOnKey(f, key));
+    return shortTransactions(setup.keys, transactions.write).map((steps) => transaction(steps, fresh));
+  });
 }
 
 /**
@@ -81,6 +83,7 @@ export function argumentsOf(
   const last = earlier.findLast(
     (operation) => operation.result !== undefined && ["read", "write", "delete", "cas"].includes(operation.f),
   );
+  // The result of a `cas` is the pair of the old and the new value.
   const seen = last?.f === "cas" ? (last.result as readonly Value[])[1] : last?.result;
   return [[seen ?? null, fresh]];
 }

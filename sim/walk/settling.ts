@@ -59,6 +59,7 @@ function settleOrThrow(walk: Walk, maxSteps: number): Settled {
   const actors = () => members.map((node) => walk.hosts[node]!.runtime.actor);
   const hasAgreed = (): boolean => replicaGroups(protocol, actors()).every(agree);
 
+  // Whether the messages now being sent stem from a timer.
   let isFromTimer = false;
   walk.endMoves(losesMessages, newDice());
   while (progress() < 1 && walk.invariants.violations.length === 0) {
@@ -91,7 +92,8 @@ function settleOrThrow(walk: Walk, maxSteps: number): Settled {
 /** Repeats the walk's first write, and returns whether it succeeds. */
 function acceptsWrite(walk: Walk, maxSteps: number): boolean {
   const { agenda, history, clients, serving, setup } = walk;
-  const write = history.find(({ type, f }) => type === "invoke" && !setup.limits.settling!.isReadOnly(f));
+  const isReadOnly = (f: string): boolean => setup.limits.settling!.isReadOnly(f);
+  const write = history.find(({ type, f }) => type === "invoke" && !isReadOnly(f));
   const client = clients.find(({ current }) => current === undefined);
   if (write === undefined || client === undefined) return false;
 

@@ -1,4 +1,4 @@
-/** The timers, operations and commands that start rounds. */
+/** Picks and plays the *triggers* that start a round of a walk: a timer, a client's operation or an operator's command. */
 import { insideOf } from "../protocol/parts.ts";
 import type { Dice } from "../scenario/random/dice.ts";
 import { TXN } from "../world/clients/steps.ts";
@@ -6,11 +6,14 @@ import type { Pending } from "./agenda.ts";
 import type { Invocation, WalkCommand } from "./moves.ts";
 import type { Walk } from "./walk.ts";
 
-const MAX_TRANSACTION = 3;
+const MAX_TRANSACTION_STEPS = 3;
 /** Including those that were refused or redirected. */
 export const MAX_COMMANDS = 10;
 
+/** The probability of picking among the timers that can fire next, rather than among all. */
 const IN_TURN_SHARE = 0.8;
+/** The probability of picking among the preferred operations, if the mix has any. */
+const PREFERRED_SHARE = 0.9;
 
 /**
  * Picks one of the timers with the same name, usually the next due. Waiting for a later one would make the others fire
@@ -22,7 +25,10 @@ export function timerAmong(timers: readonly Pending[], dice: Dice): Pending {
   return dice.pick(dice.chance(IN_TURN_SHARE) ? inTurn : timers);
 }
 
-/** A random operation of the client's mix, usually `wanted`. The first avoids a read, which would observe nothing. */
+/**
+ * A random operation of the client's mix, usually `wanted`. The walk's first operation is usually not a read, because
+ * a read would observe nothing yet.
+ */
 export function invocationOf(
   walk: Walk,
   dice: Dice,
@@ -30,15 +36,19 @@ export function invocationOf(
   wanted: string | undefined,
 ): Invocation | undefined {
   const { workload, keys } = walk.setup;
-  const allowed = (workload.members?.[client]?.operations ?? workload.operations).flatMap(({ f, weight }) =>
-    weight > 0 ? f : [],
-  );
+  const mix = workload.members?.[client]?.operations ?? workload.operations;
+  const allowed = mix.filter(({ weight }) => weight > 0).map(({ f }) => f);
   if (allowed.length === 0) return undefined;
-  const preferred = allowed.filter((f) => (walk.invocations === 0 ? f !== "read" : f === wanted));
-  const f = dice.pick(preferred.length > 0 && dice.chance(0.9) ? preferred : allowed);
+
+  const isFirst = walk.invocations === 0;
+  const preferred = allowed.filter((f) => (isFirst ? f !== "read" : f === wanted));
+  const usesPreferred = preferred.length > 0 && dice.chance(PREFERRED_SHARE);
+  const f = dice.pick(usesPreferred ? preferred : allowed);
   if (f !== TXN || workload.transactions === undefined) return { f, key: dice.pick(keys) };
+
   const { length, write } = workload.transactions;
-  const count = Math.max(length[0], dice.whole(1, Math.min(length[1], MAX_TRANSACTION)));
+  const [minSteps, maxSteps] = length;
+  const count = Math.max(minSteps, dice.whole(1, Math.min(maxSteps, MAX_TRANSACTION_STEPS)));
   return { f, key: "", steps: Array.from({ length: count }, () => [dice.pick(["r", write]), dice.pick(keys)]) };
 }
 
@@ -53,7 +63,10 @@ export function giveCommand(walk: Walk, command: WalkCommand, node: number): num
   walk.play({ type: "command", command, node, picks: [] });
   const reply = walk.operatorReply;
   if (reply?.type !== "redirect") return node;
-  const other = receiversOf(walk, command).find((receiver) => walk.hosts[receiver]!.id === reply.to);
-  if (other !== undefined) walk.play({ type: "command", command, node: other, picks: [] });
-  return other ?? node;
+
+  const redirectTarget = receiversOf(walk, command).find((receiver) => walk.hosts[receiver]!.id === reply.to);
+  if (redirectTarget === undefined) return node;
+
+  walk.play({ type: "command", command, node: redirectTarget, picks: [] });
+  return redirectTarget;
 }

@@ -132,9 +132,10 @@ export class ArrivalTracker {
     this.copy = copy;
     this.isCache = copy.model.store!.isCache === true;
 
+    if (this.isCache) return;
     for (const { name, handlers } of Object.values(wiring.services)) {
       for (const [method, handler] of Object.entries(handlers)) {
-        if (!this.isCache && reachOf(wiring, handler).has(copy.name)) {
+        if (reachOf(wiring, handler).has(copy.name)) {
           this.#copiers.set(`${name}.${method}`, mayCall(handler, copy.name));
         }
       }
@@ -160,8 +161,11 @@ export class ArrivalTracker {
       },
       "call.started": ({ tasks, reads, count }, call: CallStarted) => {
         const use = call.target === this.copy.name ? this.copy : this.source;
-        const isRead = use.model.store!.contents ? READS.includes(call.method) : call.method === "read";
-        if (isRead && call.target === use.name && tasks.has(call.task)) reads.set(call.call, { call, before: count });
+        if (call.target !== use.name || !tasks.has(call.task)) return;
+
+        const isBundled = use.model.store!.contents !== undefined;
+        const isRead = isBundled ? READS.includes(call.method) : call.method === "read";
+        if (isRead) reads.set(call.call, { call, before: count });
       },
       "call.ended": (arrivals, ended: CallEnded) => this.#onRead(arrivals, ended),
       "handler.returned": (...args) => this.#onReturned(...args),
@@ -190,7 +194,8 @@ export class ArrivalTracker {
     const { pending, byCause, early } = arrivals;
     const { changes, first } = this.#rowOf(arrivals, write.key);
     const id = arrivals.count++;
-    const result = valueAfter(write, changes.length === 0 ? first : changes.at(-1)!.result);
+    const previousValue = changes.length === 0 ? first : changes.at(-1)!.result;
+    const result = valueAfter(write, previousValue);
     const change = { ...write, id, order: write.order ?? id, timeNs: listener.timeNs, result, made: 1, applied: 0 };
 
     changes.push(change);
@@ -248,10 +253,11 @@ export class ArrivalTracker {
       return;
     }
 
-    // An invalidation does no harm. A request that never read the source may be about to write this value there.
-    const isOld =
-      change.cause === write.cause || (arrivals.readers.has(write.cause) && !equal(previousValue, row.held));
-    const overwritesNewer = isOld && write.value != null && !equal(write.value, row.newest.result);
+    // A request that never read the source may be about to write this value there.
+    const mayCopyOldRead = arrivals.readers.has(write.cause) && !equal(previousValue, row.held);
+    const isOld = change.cause === write.cause || mayCopyOldRead;
+    const writesValue = write.value != null; // An invalidation does no harm.
+    const overwritesNewer = isOld && writesValue && !equal(write.value!, row.newest.result);
     if (overwritesNewer) listener.notify("late", change);
   }
 
@@ -273,10 +279,11 @@ export class ArrivalTracker {
 
     const readsOf = ({ name }: Use) => reads.filter(({ call }) => call.target === name);
     // The copy may hold a write that it never acknowledged.
-    const copyHas = (key: string, value: Value): boolean =>
-      [this.#rowOf(arrivals, key).held, ...readsOf(this.copy).map((read) => valueIn(read, key))].some(
-        (held) => held !== undefined && equal(held, value),
-      );
+    const copyHas = (key: string, value: Value): boolean => {
+      const acknowledged = this.#rowOf(arrivals, key).held;
+      const readValues = readsOf(this.copy).map((read) => valueIn(read, key));
+      return [acknowledged, ...readValues].some((held) => held !== undefined && equal(held, value));
+    };
 
     // The changes of the handler's own request.
     const requestChanges = callsCopy ? (arrivals.byCause.get(cause) ?? []) : [];
@@ -311,7 +318,8 @@ export class ArrivalTracker {
     const { changes, first } = this.#rowOf(arrivals, key);
     const seen = changes.findLast((change) => change.id < changesBeforeRead && equal(change.result, value));
     // An unacknowledged write leaves an unknown value, and makes all later sums unknown.
-    const isKnown = (seen !== undefined || equal(first, value)) && changes.at(-1)?.value !== undefined;
+    const isKnownValue = seen !== undefined || equal(first, value);
+    const isKnown = isKnownValue && changes.at(-1)?.value !== undefined;
     const seenOrder = seen?.order ?? -1;
     const isCovered = (change: Change): boolean =>
       change.id < changesBeforeRead && (!isKnown || change.order <= seenOrder);

@@ -80,8 +80,11 @@ function causesOf(key: string, { source, copy }: { source: Writes; copy: Writes 
   const uneven = [...source.adds, ...copy.adds].find(
     ([change, adds]) => adds.key === key && source.adds.get(change)?.count !== copy.adds.get(change)?.count,
   );
-  if (uneven !== undefined && source.adds.size > 0 && copy.adds.size > 0) return [uneven[1].cause];
-  return [...new Set([source, copy].flatMap(({ last }) => last.get(key)?.call.cause ?? []))];
+  const bothHaveAdds = source.adds.size > 0 && copy.adds.size > 0;
+  if (uneven !== undefined && bothHaveAdds) return [uneven[1].cause];
+
+  const lastWriters = [source, copy].flatMap(({ last }) => last.get(key)?.call.cause ?? []);
+  return [...new Set(lastWriters)];
 }
 
 /** Skips the keys that have a write without a response, and those that a cache does not hold. */

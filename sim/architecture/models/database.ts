@@ -72,16 +72,20 @@ function onUpdate(state: State, request: CallRequest, ctx: Context): void {
 function resumeAt({ log }: State, { cursor, epoch = 0 }: FeedPosition): number {
   if (epochBefore(log, cursor) === epoch) return cursor;
   const end = endOfEpoch(log, epoch);
-  return end < cursor && epochBefore(log, end) === epoch ? end : 0;
+  const divergesAtEnd = end < cursor && epochBefore(log, end) === epoch;
+  return divergesAtEnd ? end : 0;
 }
 
 /** Up to `limit` committed changes after `position`. The log starts with `initial` rows, which are not changes. */
 function changesIn(state: State, position: FeedPosition, limit: number, initial: number): FeedChange[] {
-  if (!isPrimary(state) || (position.epoch ?? 0) > state.config.epoch) return [];
+  const hasSeenLaterEpoch = (position.epoch ?? 0) > state.config.epoch;
+  if (!isPrimary(state) || hasSeenLaterEpoch) return [];
 
   const from = Math.max(initial, resumeAt(state, position));
   if (from >= state.committed) return [];
-  return state.log.slice(from, Math.min(state.committed, from + limit)).flatMap((entry, offset) => {
+
+  const entries = state.log.slice(from, Math.min(state.committed, from + limit));
+  return entries.flatMap((entry, offset) => {
     if (!isWrite(entry)) return [];
     const next = from + offset + 1;
     const { key, value, cause, parent } = entry as MarkedWrite;
@@ -94,8 +98,9 @@ function* contents(nodes: readonly Shown[]): Iterable<readonly [string, StoredVa
   const databases = nodes.filter(({ role }) => role !== "controller");
   const rank = ({ config, role }: Shown): number => 2 * config.epoch + Number(role === "primary");
   const [current] = databases.sort((a, b) => rank(b) - rank(a) || b.log.length - a.log.length);
+  if (current === undefined) return;
 
-  for (const [version, entry] of (current?.log.slice() ?? []).entries()) {
+  for (const [version, entry] of current.log.slice().entries()) {
     if (isWrite(entry)) yield [entry.key, { value: entry.value, version }];
   }
 }

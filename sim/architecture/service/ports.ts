@@ -49,8 +49,8 @@ export function builtInIntent(name: string, args: readonly unknown[]): Intent {
 /** The caller keeps its value, so the call gets a frozen copy. */
 export function plainCopy(value: unknown, what: string): Value {
   const type = typeof value;
-  const isJsonScalar = type !== "object" && type !== "function" && type !== "bigint" && type !== "symbol";
-  if (isJsonScalar) return (value ?? null) as Value;
+  const isScalar = type !== "object" && type !== "function" && type !== "bigint" && type !== "symbol";
+  if (isScalar) return (value ?? null) as Value;
 
   try {
     return freeze(copyOf(value)) as Value;
@@ -99,8 +99,11 @@ function settingsOf(given: unknown, allowed: readonly string[], call: string): T
     if (!allowed.includes(name)) {
       throw new MisuseError(`\`${call}\` has no option \`${name}\`${didYouMean(name, allowed)}`, hint);
     }
+
+    // A known option must have its type. Any other, such as `ifValue`, must only be defined.
     const type = OPTION_TYPES[name];
-    const isInvalid = name in OPTION_TYPES ? typeof value !== type || Number.isNaN(value) : value === undefined;
+    const hasWrongType = typeof value !== type || Number.isNaN(value);
+    const isInvalid = name in OPTION_TYPES ? hasWrongType : value === undefined;
     if (isInvalid) {
       throw new MisuseError(`\`${name}\` of \`${call}\` must be a ${type ?? "value"}, not ${show(value)}`, hint);
     }
@@ -174,7 +177,9 @@ function singleIntent(
   }
 
   const isWrite = isBundled && WRITES.includes(method);
-  const conditions = settingsOf(deletes ? second : third, (isWrite && store.conditions) || [], call);
+  const allowedConditions = isWrite ? (store.conditions ?? []) : [];
+  const lastArgument = deletes ? second : third;
+  const conditions = settingsOf(lastArgument, allowedConditions, call);
   if (isWrite && method === "add" && !Number.isFinite(value)) {
     throw new MisuseError(
       `the amount of \`${call}\` must be a number, not ${show(second)}`,
@@ -204,7 +209,10 @@ function singleIntent(
 export function argumentsOf({ method, f, key, value }: Intent): Table<Value> {
   if (f === BATCH) return { key, ...(value as Table<Value>) };
   if (f === "update" && method === "next") return { key };
-  if (f !== "update") return value === null && method !== "write" ? { key } : { key, value };
+  if (f !== "update") {
+    const hasNoValue = value === null && method !== "write";
+    return hasNoValue ? { key } : { key, value };
+  }
 
   const { value: written, add, ...conditions } = value as Table<Value>;
   return {

@@ -89,12 +89,15 @@ export class FaultFreeSteps {
     const steps = this.#localSteps(state, "sync");
     for (const [at, message] of state.messages.entries()) {
       const previous = state.messages[at - 1];
+      if (this.#isPersistent) {
+        steps.push(() => this.#deliver(state, message));
+        continue;
+      }
+
       // A second copy has the same steps as the first, and an ordered link delivers only its oldest message.
       const isBlocked = message === previous || (message.isOrdered && message.link === previous?.link);
-      if (this.#isPersistent) steps.push(() => this.#deliver(state, message));
-      else if (!isBlocked) {
-        steps.push(() => this.#deliver({ ...state, messages: state.messages.toSpliced(at, 1) }, message));
-      }
+      if (isBlocked) continue;
+      steps.push(() => this.#deliver({ ...state, messages: state.messages.toSpliced(at, 1) }, message));
     }
     return steps;
   }
@@ -121,6 +124,7 @@ export class FaultFreeSteps {
     return steps;
   }
 
+  /** A reply to a client without a program changes only the history. */
   #deliver(state: ClusterState, message: Message): ClusterState[] {
     if (message.to < state.locals.length) return this.#run(state, message.to, message);
     return [{ ...state, history: this.#cluster.histories.afterReply(state.history, message) }];

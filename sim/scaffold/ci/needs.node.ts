@@ -62,7 +62,9 @@ function scenariosIn(root: string, folder: readonly string[] = []): [string, Fie
     // A workflow would take `${{` in a name for an expression.
     if (SKIPPED.test(name) || name === KEPT_FOLDER || name.includes("${{")) return [];
     if (isFolder(join(root, path))) return folder.length < MAX_DEPTH ? scenariosIn(root, [...folder, name]) : [];
-    const data = /(?<!\.failure)\.ya?ml$/.test(name) ? scenarioAt(join(root, path)) : undefined;
+
+    const isCandidate = /(?<!\.failure)\.ya?ml$/.test(name);
+    const data = isCandidate ? scenarioAt(join(root, path)) : undefined;
     return data === undefined ? [] : [[path, data]];
   });
 }
@@ -83,9 +85,11 @@ function commandsOf({ services, test, compose }: Fields): unknown[] {
   const declared = compose === undefined ? Object.values(fieldsOf(services)).map(fieldsOf) : [];
   const commands = declared.filter((service) => !hasImage(service)).map((service) => service["command"]);
 
+  // A test that is based on a service has that service's image, if it has one.
   const base = textOf(fieldsOf(test)["service"]);
   const inheritsImage = base !== undefined && (compose !== undefined || hasImage(fieldsOf(fieldsOf(services)[base])));
-  if (isMap(test) && !hasImage(test) && !inheritsImage) commands.push(test["setup"], test["client"], test["check"]);
+  const runsOnMachine = isMap(test) && !hasImage(test) && !inheritsImage;
+  if (runsOnMachine) commands.push(test["setup"], test["client"], test["check"]);
   return commands.filter((command) => command !== undefined);
 }
 

@@ -17,9 +17,9 @@ const TOOLS = new Map([
   ["django-admin", "django"],
 ]);
 const INTERPRETER = /^python[\d.]*$/;
-/** A program in a virtual environment, whose folder is the group. */
+/** The path of a program in a virtual environment. It captures the environment's folder. */
 const IN_VENV = /^(?:\/app\/|\.\/)?((?:[\w.-]+\/)*[\w.-]*env)\/bin\//;
-/** As in `python -m pytest`, with the module as its group. */
+/** Captures the module in `python -m pytest`. */
 const RUNS_MODULE = /\bpython[\d.]* (?:-\w+ )*-m (\w+)/g;
 const REQUIREMENTS = /^((dev|tests?)[-_]requirements|requirements([-_.](dev|tests?|e2e))?)\.txt$/;
 const TEST_FOLDERS = ["tests", "test", "e2e", "tests/e2e"];
@@ -44,9 +44,10 @@ function requirementsIn(root: string, folders: readonly string[]): string[] {
   const candidates = new Set(
     folders.flatMap((folder) => [".", ...TEST_FOLDERS].map((name) => posix.join(folder, name))),
   );
-  return [...candidates].flatMap((folder) =>
-    namesIn(join(root, folder)).flatMap((name) => (REQUIREMENTS.test(name) ? posix.join(folder, name) : [])),
-  );
+  return [...candidates].flatMap((folder) => {
+    const files = namesIn(join(root, folder)).filter((name) => REQUIREMENTS.test(name));
+    return files.map((name) => posix.join(folder, name));
+  });
 }
 
 /** The version in `.python-version`, without the patch number, because runners lack old ones. */
@@ -68,6 +69,7 @@ export function pythonOf(
   const started = [...programs.map((program) => basename(program)), ...modules];
   const tools = started.flatMap((name) => TOOLS.get(name ?? "") ?? []);
   const packages = [...requirements.map((path) => `-r ${posixQuoted(path)}`), ...new Set(tools)].join(" ");
+
   const venv = programs.map((program) => IN_VENV.exec(program)?.[1]).find((folder) => folder !== undefined);
   const needsPython = packages !== "" || venv !== undefined || programs.some(isPythonProgram);
   if (!needsPython) return undefined;
