@@ -12,6 +12,7 @@ import { recordedOutages, Waits } from "./wait.ts";
 import { type Broken, type ReadRun, type Told, wayTo } from "./way.ts";
 import type { WorkloadOptions } from "./workload.ts";
 
+/** An indexed trace. `moments` are the main steps of the run's timeline, without single operations. */
 export interface Reading extends ReadRun {
   readonly header: TraceHeader;
   readonly events: EventLookup;
@@ -20,6 +21,7 @@ export interface Reading extends ReadRun {
   readonly moments: readonly Moment[];
 }
 
+/** The protocol's declarations that affect how its trace is described. */
 type Declared = Pick<WorkloadOptions, "refusals"> & {
   readonly timeline?: Timeline | undefined;
   readonly words?: object | undefined;
@@ -31,12 +33,14 @@ export function readThrough(trace: Trace, { words = {}, refusals, timeline }: De
   const waits = new Waits(workload);
   const list = new RunSteps(header, { timeline }, { hasDetails: false });
   const readers: readonly TraceSink[] = [waits, list];
+
   trace.forEach({
     event: (event) => {
       for (const sink of readers) sink.event(event);
     },
     annotation: (annotation) => list.annotation(annotation),
   });
+
   const events = new EventLookup(trace);
   const steps = list.soFar(outageMoments(waits.outages)).filter(({ effect }) => effect !== "operation");
   const { moments } = withinLimit(steps, MOST_MOMENTS);
@@ -44,22 +48,25 @@ export function readThrough(trace: Trace, { words = {}, refusals, timeline }: De
 }
 
 /** How many causes are followed back. Beyond that, nearly every event is a cause. */
-const CAUSES = 12;
+const MOST_CAUSES = 12;
 
 /**
  * The events that may have decided a failure, in time order: the run's main steps, the path from a fault, and the last
  * causes.
  */
 export function turnsBefore(broken: Broken, run: Reading): readonly Told[] {
-  const turns = new Map<number, Told>();
-  const take = (describedStep: Told): unknown =>
-    turns.has(describedStep.event) || turns.set(describedStep.event, describedStep);
-  for (const { event, timeNs, text, kind } of run.moments) if (kind !== "violation") take({ event, timeNs, text });
-  for (const describedStep of wayTo(broken, run).slice(0, -1)) take(describedStep);
-  // A timer's setter may have decided it too.
-  const causes = pathTo(run.events, broken.event ?? -1, CAUSES + 1, () => false).slice(1);
+  const stepsByEvent = new Map<number, Told>();
+  const addIfNew = (step: Told): void => {
+    if (!stepsByEvent.has(step.event)) stepsByEvent.set(step.event, step);
+  };
+
+  for (const { event, timeNs, text, kind } of run.moments) if (kind !== "violation") addIfNew({ event, timeNs, text });
+  for (const step of wayTo(broken, run).slice(0, -1)) addIfNew(step);
+
+  // This path continues past timers, because the event that set a timer may have decided the failure too.
+  const causes = pathTo(run.events, broken.event ?? -1, MOST_CAUSES + 1, () => false).slice(1);
   for (const event of causes) {
-    take({ event: event.id, timeNs: event.time, text: describeEvent(event, run.header, run.words) });
+    addIfNew({ event: event.id, timeNs: event.time, text: describeEvent(event, run.header, run.words) });
   }
-  return [...turns.values()].sort((a, b) => a.event - b.event);
+  return [...stepsByEvent.values()].sort((a, b) => a.event - b.event);
 }

@@ -57,6 +57,7 @@ export function wayTo({ kind, event, name, atNs }: Broken, { causes, events, wai
 
 /** For an outage: a fault, the first operation that lost a message to a fault, that loss, and the outage's end. */
 function pathThroughLoss(trace: CausalTrace, { fromNs, event: end }: Wait): number[] | undefined {
+  // Go back to the outage's first event.
   let first = end;
   while ((trace.at(first - 1)?.time ?? -1) >= fromNs) first -= 1;
 

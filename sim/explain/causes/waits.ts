@@ -56,8 +56,8 @@ export function causeAt(trace: CausalTrace, id: number): FoundCause | undefined 
   if (event === undefined) return undefined;
   if (event.kind === "invoke") return causeOfOperation(trace, event) ?? causeOfDeadline(trace, event);
 
-  const election = trace.elections.findIndex((election) => election.id === id && !election.isWon);
-  const failure = election < 0 ? undefined : causeOfElection(trace, election);
+  const index = trace.elections.findIndex((election) => election.id === id && !election.isWon);
+  const failure = index < 0 ? undefined : causeOfElection(trace, index);
   const wait = causeOfEvent(trace, event);
   if (failure?.cause.type === "splitVote") return { ...wait, ...failure, earlier: wait?.cause };
   return failure ?? wait;
@@ -167,8 +167,11 @@ function causeOfElection(trace: CausalTrace, index: number): FoundCause | undefi
   // Candidates that never answer each other, as in a partition or with stalled disks, have not split a vote.
   const repliedInTime = ({ node }: CausalEvent): boolean =>
     trace.effectsOf(start.cause).some((request) => {
-      const end = request.kind === "send" && request.peer === node ? trace.endOf(request) : undefined;
-      const reply = end && trace.effectsOf(end.id).find(({ kind, peer }) => kind === "send" && peer === start.node);
+      if (request.kind !== "send" || request.peer !== node) return false;
+      const end = trace.endOf(request);
+      if (end === undefined) return false;
+
+      const reply = trace.effectsOf(end.id).find(({ kind, peer }) => kind === "send" && peer === start.node);
       return reply !== undefined && fateOf(trace, reply, next?.id ?? Infinity) === undefined;
     });
   if (!rivals.some((rival) => rival.node !== start.node && repliedInTime(rival))) return undefined;
@@ -255,9 +258,8 @@ function causeOfOperation(trace: CausalTrace, invoke: CausalEvent): (FoundCause 
   const hasEnded = end.operation === invoke.operation && end.node === invoke.node;
   const parts = partsOf(trace, invoke, attempts, hasEnded ? end : { ...end, id: trace.last + 1 });
 
-  const main = [...groupBy(parts, ({ key }) => key).values()].find(
-    (alike) => 2 * sum(alike.map((part) => part.ns)) > ns,
-  );
+  const partsByCause = [...groupBy(parts, ({ key }) => key).values()];
+  const main = partsByCause.find((sameCause) => 2 * sum(sameCause.map((part) => part.ns)) > ns);
   const [longest, ...others] = main?.sort((a, b) => b.ns - a.ns) ?? [];
   if (longest === undefined || longest.key === "") return undefined;
   // The round trip of a quick refusal is not a wait.
@@ -308,5 +310,8 @@ export function causeOfElections(trace: CausalTrace, fromNs: number, untilNs: nu
   const [first] = commonest(failed, (at) => elections[at]!.node);
   const cause = first === undefined ? undefined : causeOfElection(trace, first)?.cause;
   if (cause?.type !== "lateElection" && cause?.type !== "splitVote") return undefined;
-  return { ...cause, failed: new Set(failed.map((at) => elections[at]!.term ?? elections[at])).size };
+
+  // The failed elections of one term count once.
+  const distinctFailures = new Set(failed.map((index) => elections[index]!.term ?? elections[index]));
+  return { ...cause, failed: distinctFailures.size };
 }

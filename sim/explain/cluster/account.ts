@@ -105,7 +105,7 @@ const MAX_STEPS = 10;
 const FEW_CALLS = 5;
 /** A fault may have caused what happens this long after its end. */
 const AFTERMATH_NS = 3_000_000_000;
-/** Up to this many actions and bursts keep their weight, because a shrunk run has no more and needs each of them. */
+/** Up to this many actions, bursts and slow links keep their weight: a shrunk run has few, and needs each of them. */
 const FEW_ACTIONS = 3;
 const MAX_VALUE = 200;
 /** How much each kind of step matters. A `distant` step is not kept for its weight. */
@@ -129,9 +129,11 @@ const brief = (value: unknown): unknown =>
 
 /** Whether a node was the leader at an event, or had been the leader just before. */
 function roleOf(node: string, event: number, { elections, resignations }: ClusterRecorder): CallStep["role"] {
-  const [last, previous] = elections.filter((change) => change.event < event).reverse();
-  if (last?.node !== node) return previous?.node === node ? "former leader" : undefined;
-  return resignations.some((change) => last.event < change.event && change.event < event) ? "former leader" : "leader";
+  const [latest, previous] = elections.filter((election) => election.event < event).reverse();
+  if (latest?.node !== node) return previous?.node === node ? "former leader" : undefined;
+
+  const hasResigned = resignations.some((resignation) => latest.event < resignation.event && resignation.event < event);
+  return hasResigned ? "former leader" : "leader";
 }
 
 function callStep(call: RecordedCall, facts: CallFacts, recorder: ClusterRecorder): Omit<CallStep, "isSuspect"> {
@@ -185,9 +187,9 @@ function faultSteps(
   return faults.flatMap(({ name, data, from, until }): Weighed[] => {
     const untilNs = until?.timeNs ?? Infinity;
     const isActive = (call: CallStep): boolean => from.timeNs <= call.timeNs && call.timeNs <= untilNs;
-    const isDirect = calls.some(
-      (call) => isActive(call) && call.instances.some((instance) => data.nodes?.includes(instance)),
-    );
+    const affectsInstance = (call: CallStep): boolean =>
+      call.instances.some((instance) => data.nodes?.includes(instance));
+    const isDirect = calls.some((call) => isActive(call) && affectsInstance(call));
     const isNear = faults.length <= 3 || untilNs + AFTERMATH_NS >= firstNs;
 
     let weight = WEIGHT.distant;
@@ -198,7 +200,8 @@ function faultSteps(
 
     const endsBeforeFailure = until !== undefined && untilNs !== from.timeNs && untilNs <= atNs;
     if (!endsBeforeFailure) return [start];
-    return [start, [{ type: "faultEnd", name, ...until }, Math.min(weight - 1, WEIGHT.faultEnd + Number(isDirect))]];
+    const endWeight = Math.min(weight - 1, WEIGHT.faultEnd + Number(isDirect));
+    return [start, [{ type: "faultEnd", name, ...until }, endWeight]];
   });
 }
 
@@ -278,8 +281,8 @@ export function accountOf(
   facts: CallFacts,
   reported: ReportedCourse = { leaders: [], steps: [] },
 ): ClusterAccount {
-  const allCalls = [...recorder.calls.values()];
   // Choose the operations: the suspects, and others as context.
+  const allCalls = [...recorder.calls.values()];
   const candidates =
     failure.message === undefined ? allCalls : allCalls.filter(({ start }) => start.timeNs <= failure.atNs);
   const suspects = suspectsOf(candidates, failure);
@@ -304,8 +307,10 @@ export function accountOf(
     ...stateSteps(states, firstNs, failure),
   ];
 
-  // Reported state has many more leaders, and its own weights for them.
-  const steps = withEvidence(chosenSteps(weighed, reported.leaders.length === 0 ? firstNs : Infinity), recorder, atNs);
+  // If instances report their state, there are many more leaders, so only their weights select them.
+  const leadersFromNs = reported.leaders.length === 0 ? firstNs : Infinity;
+  const steps = withEvidence(chosenSteps(weighed, leadersFromNs), recorder, atNs);
+
   const countOmitted = (matches: (step: ClusterStep) => boolean): number =>
     weighed.filter(([step]) => matches(step) && !steps.includes(step)).length;
   const omitted = {

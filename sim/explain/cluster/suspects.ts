@@ -89,11 +89,14 @@ export function suspectsOf(calls: readonly RecordedCall[], failure: ClusterFailu
   );
 
   // A stale read's counterexample lacks the write that it returned.
-  const sources = named.flatMap(({ f, end }) =>
-    f === "read" ? onKey.filter(({ input }) => input !== null && input === end?.output).slice(-1) : [],
-  );
+  const lastWriterOf = (value: unknown): RecordedCall[] =>
+    onKey.filter(({ input }) => input !== null && input === value).slice(-1);
+  const sources = named.flatMap(({ f, end }) => (f === "read" ? lastWriterOf(end?.output) : []));
   const others = name === "converged" ? divergence(onKey, finalReadsOf(calls, key)) : sources;
-  return new Map([...[...named, ...others].map((call) => [call, undefined] as const), ...mentioned(calls, message)]);
+
+  // A mention comes last, so that it is kept for a call that is also suspect for another reason.
+  const withoutMention = [...named, ...others].map((call) => [call, undefined] as const);
+  return new Map([...withoutMention, ...mentioned(calls, message)]);
 }
 
 /**

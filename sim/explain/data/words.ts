@@ -81,8 +81,11 @@ const FAULTS: { readonly [name: string]: string } = {
 function faultText(step: DataStep & { type: "fault" }): string {
   const { name, nodes, data, timeNs, untilNs = timeNs, losesData, lostFiles } = step;
   const length = untilNs > timeNs && losesData === undefined ? ` for ${roughly(untilNs - timeNs)}` : "";
-  const lost = lostFiles === undefined ? "all that it has not synced" : describeLostFiles(lostFiles);
-  const loss = losesData === true ? `, and loses its memory${lostFiles?.length === 0 ? "" : ` and ${lost}`}` : "";
+
+  let loss = losesData === true ? ", and loses its memory" : "";
+  if (losesData === true && lostFiles?.length !== 0) {
+    loss += ` and ${lostFiles === undefined ? "all that it has not synced" : describeLostFiles(lostFiles)}`;
+  }
 
   if (Object.hasOwn(FAULTS, name) && nodes.length === 1) return `${nodes[0]} ${FAULTS[name]}${length}${loss}`;
   if (data !== undefined && !Object.hasOwn(FAULTS, name)) return describeFault(name, data) + (length && `,${length}`);
@@ -172,7 +175,9 @@ const fileOf = (frame: string | undefined): string | undefined => frame?.replace
 /** The site and a neighbour. Behind a shared helper, the site is often a small wrapper, so its caller in that file follows. */
 function briefFrames(frames: readonly string[], helpers: number): readonly string[] {
   const hasCaller = helpers > 0 && fileOf(frames[helpers + 1]) === fileOf(frames[helpers]);
-  return frames.slice(Math.max(0, helpers - 1), Math.max(2, helpers + (hasCaller ? 2 : 1)));
+  const start = Math.max(0, helpers - 1);
+  const end = Math.max(2, helpers + (hasCaller ? 2 : 1));
+  return frames.slice(start, end);
 }
 
 /** `db.js:4 ← api.js:15 ← api.js:28`: each line is called from the next. A folder is not repeated. */

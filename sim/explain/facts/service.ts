@@ -1,4 +1,7 @@
-/** The facts about operations and work that were not served, or served late: their figures and their wording. */
+/**
+ * The facts about operations and work that were not served, or served late: their figures and their wording. A
+ * `…Clause` function gives the bare finding, and a `…Text` function the full wording with its context.
+ */
 import type { Utilization } from "../../metrics/utilization.ts";
 import { formatInstant } from "../../text/times.ts";
 import { byCount, countOf, formatCount, formatDuration } from "../../text/units.ts";
@@ -14,23 +17,26 @@ export interface Outages {
   /** Traces of 0.16 lack it. */
   readonly fromNs?: number;
   readonly lengthNs: number;
-  /** None succeeded after it. */
+  /** The outage never ended. */
   readonly isOpen?: true;
-  /** That of its first moments. It starts at the last success, which may be just before a fault. */
+  /** The cluster's state early in the outage, which starts at the last success and so may start just before a fault. */
   readonly state?: ClusterState;
 }
 
-export const outageClause = ({ scope, lengthNs, isOpen }: Outages): string =>
+export function outageClause({ scope, lengthNs, isOpen }: Outages): string {
   // oxlint-disable-next-line id-denylist -- `all` is the stored name of a scope.
-  `no ${{ all: "operation", writes: "write", reads: "read" }[scope]} succeeded for ${isOpen ? "the last " : ""}${formatDuration(lengthNs)}`;
+  const noun = { all: "operation", writes: "write", reads: "read" }[scope];
+  return `no ${noun} succeeded for ${isOpen ? "the last " : ""}${formatDuration(lengthNs)}`;
+}
 
-export const outagesText = (fact: Outages): string =>
-  outageClause(fact) +
-  (fact.count > 1 ? ` (the longest of ${fact.count} ${fact.scope === "all" ? "outages" : "such periods"})` : "") +
-  stateText(fact.state, "initially");
+export function outagesText(fact: Outages): string {
+  const periods = fact.scope === "all" ? "outages" : "such periods";
+  const among = fact.count > 1 ? ` (the longest of ${fact.count} ${periods})` : "";
+  return outageClause(fact) + among + stateText(fact.state, "initially");
+}
 
 export interface Operations extends Share {
-  /** Their name, if they have only one. `of` then counts only that name. */
+  /** The operations' name, if they all have the same. `of` then counts only the operations with that name. */
   readonly operation?: string;
   readonly state?: ClusterState;
   readonly qualifier?: Qualifier;
@@ -64,8 +70,10 @@ export interface Refusals extends Operations {
   readonly meaning?: string;
 }
 
-export const refusedText = (fact: Refusals): string =>
-  `${shareText(fact)} ${were(fact.count)} refused (${fact.error})${fact.meaning ? `. ${fact.meaning.replace(/\.$/, "")}` : ""}`;
+export function refusedText(fact: Refusals): string {
+  const meaning = fact.meaning ? `. ${fact.meaning.replace(/\.$/, "")}` : "";
+  return `${shareText(fact)} ${were(fact.count)} refused (${fact.error})${meaning}`;
+}
 
 export interface SlowOperations extends Operations {
   readonly slowestNs: number;
@@ -76,6 +84,7 @@ export const slowClause = (fact: SlowOperations): string => `${shareText(fact)} 
 export const slowText = (fact: SlowOperations): string =>
   `${slowClause(fact)} (up to ${formatDuration(fact.slowestNs)})${contextText(fact)}`;
 
+/** A period in which one operation's median latency was `ns` instead of `beforeNs`. */
 export interface Slowdown {
   /** The operations of this name in that period. */
   readonly count: number;
@@ -99,7 +108,7 @@ export const lateText = ({ count, noun, verb, slowestNs }: LateWork): string =>
   `${countOf(count, noun)} ${verb.replace(/^were\b/, were(count))} late, after up to ${formatDuration(slowestNs)}`;
 
 export interface Saturation extends Pick<Utilization, "resource" | "of"> {
-  /** The periods. The times are those of the longest. */
+  /** The number of saturated periods. The times are those of the longest. */
   readonly count: number;
   readonly fromNs: number;
   readonly untilNs: number;

@@ -125,6 +125,7 @@ export function drawLanes(canvas: Canvas, frame: Frame, figure: RunFigure, lanes
   for (const lane of lanes) {
     const y = canvas.y + height / 2;
     const labelLine = new LabelLine(frame.left - STEP_WIDTH, frame.right);
+    // `take` reserves a number's place, so a step whose place is taken is left out.
     const steps = [...figure.steps.entries()]
       .filter(([, { node = "", kind, timeNs }]) => kind === "event" && lane.nodes.includes(node) && frame.shows(timeNs))
       .filter(([, { timeNs, event }]) => labelLine.take(frame.x(timeNs, event) - STEP_WIDTH / 2, STEP_WIDTH));
@@ -167,7 +168,10 @@ function peakText({ impact }: RunFigure, { nodes }: Lane, peak: number, peakNs: 
 /** The SVG path of the area under the lag's samples. Empty if it has no height. */
 function lagArea(frame: Frame, behind: readonly number[], stepNs: number, baseline: number, scale: number): string {
   const ys = behind.map((count) => baseline - Math.round(scale * count));
-  const edges = ys.map((y, at) => (y === (ys[at - 1] ?? baseline) ? "" : `H${Math.round(frame.x(at * stepNs))}V${y}`));
+  const edges = ys.map((y, sample) => {
+    const previousY = ys[sample - 1] ?? baseline;
+    return y === previousY ? "" : `H${Math.round(frame.x(sample * stepNs))}V${y}`;
+  });
   const end = Math.round(frame.x(behind.length * stepNs));
   return edges.some(Boolean) ? `M${frame.left} ${baseline}${edges.join("")}H${end}V${baseline}z` : "";
 }

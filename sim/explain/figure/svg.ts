@@ -194,7 +194,7 @@ function examplesOf(figure: RunFigure, operations: readonly FigureOperation[]): 
   const areUnserved = ["failed", ...unansweredMarks, "delayed", "refused"].includes(operations[0]!.mark);
   if (!areUnserved) return [bestOf(operations)];
 
-  // A long outage may have several causes, so each reason that explains a tenth of the operations gets an example.
+  // A long outage may have several causes. After the commonest, a reason needs a tenth of the operations to be shown.
   return groupsBy(operations, (operation) => reasonOf(figure, operation))
     .sort((a, b) => b[1].length - a[1].length)
     .slice(0, MOST_EXAMPLES)

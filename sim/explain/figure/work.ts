@@ -9,7 +9,10 @@ import type { FigureFacts, FigureOperation, Mark } from "./model.ts";
 
 const MARKS = { completed: "served", failed: "failed", canceled: "refused", lost: "lost" } as const;
 
-/** The items get ids from `firstId` on, which follows the ids of all operations. Undefined if there is nothing to plot. */
+/**
+ * The items get ids from `firstId` on, which follows the ids of all operations. Undefined if there are no items, they
+ * come in batches, or their watch reports a problem.
+ */
 export function workOf(
   record: WorkItems,
   endpoints: readonly string[],

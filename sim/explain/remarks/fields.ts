@@ -9,19 +9,20 @@ export interface RemarkFields {
   readonly notes?: readonly string[] | undefined;
 }
 
+/** The fields of a result for these remarks. Empty lists are left out. */
 export function remarkFields(given: readonly Remark[]): RemarkFields {
   const remarks = given.toSorted(bySeverity);
-  const of = (severity: Severity): Remark[] => remarks.filter((remark) => remark.severity === severity);
+  const withSeverity = (severity: Severity): Remark[] => remarks.filter((remark) => remark.severity === severity);
   const fields = {
     remarks,
-    unchecked: of("harm").map(({ subject, text }) => ({ name: subject, text })),
-    warnings: of("warning").map(({ text }) => text),
-    notes: of("note").map(({ text }) => text),
+    unchecked: withSeverity("harm").map(({ subject, text }) => ({ name: subject, text })),
+    warnings: withSeverity("warning").map(({ text }) => text),
+    notes: withSeverity("note").map(({ text }) => text),
   };
   return Object.fromEntries(Object.entries(fields).filter(([, list]) => list.length > 0));
 }
 
-/** The most serious first. The results of earlier releases have only the texts. */
+/** A result's remarks, the most serious first. For a result of an earlier release, they are rebuilt from its texts. */
 export function remarksOf({ remarks, unchecked = [], warnings = [], notes = [] }: RemarkFields): readonly Remark[] {
   return (
     remarks ?? [

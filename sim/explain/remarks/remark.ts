@@ -1,4 +1,7 @@
-/** A remark qualifies a verdict without changing it. */
+/**
+ * A remark qualifies a verdict without changing it, as in "PASS, but …". Its kind selects a row of `remarkKinds`,
+ * which gives its severity and builds its text from its subject and figures.
+ */
 import {
   remarkKinds,
   SCOPES,
@@ -14,17 +17,17 @@ export interface Remark {
   /** What it is about, such as a fault's name. Remarks of one kind and subject count as the same in different runs. */
   readonly subject: string;
   readonly figures?: object;
-  /** These two follow from the table of kinds. They are stored for readers that lack it. */
+  /** The severity and the text follow from the table of kinds. They are stored for readers that lack the table. */
   readonly severity: Severity;
   readonly text: string;
 }
 
-/** From a source that words its own remarks. The subject has no counts or times. */
+/** A remark whose source supplies the text. The subject must have no counts or times. */
 export type Worded = Pick<Remark, "subject" | "text">;
 
-/** A remark in the report of many runs. One that is about them all has no count. */
+/** A remark in the report of many runs. It has no count if it is about the runs as a whole. */
 export interface CountedRemark extends Remark {
-  /** How many runs had it, and the first of them. */
+  /** How many runs had it, and the seed of the first. */
   readonly runs?: number;
   readonly seed?: number;
   /** Only a hunt's run of the scenario as written had it. */
@@ -33,6 +36,7 @@ export interface CountedRemark extends Remark {
 
 type FiguresOf<Kind extends RemarkKind> = Parameters<(typeof remarkKinds)[Kind]["wording"]>[1];
 
+/** Creates a remark. The third argument is required exactly if the kind's wording takes figures. */
 export function remark<Kind extends RemarkKind>(
   kind: Kind,
   subject: string,
@@ -41,10 +45,11 @@ export function remark<Kind extends RemarkKind>(
   const figures: unknown = given[0];
   const { severity, wording } = remarkKinds[kind] as RemarkRow<unknown>;
   const text = wording(subject, figures);
-  return { kind, subject, ...(typeof figures === "object" && figures !== null && { figures }), severity, text };
+  const hasFigures = typeof figures === "object" && figures !== null;
+  return { kind, subject, ...(hasFigures && { figures }), severity, text };
 }
 
-/** A file from another release may have kinds that the table lacks. */
+/** The remark's row in the table of kinds. An unknown kind, from another release's file, counts as a warning. */
 export const rowOf = ({ kind }: Remark): RemarkRow<never> => remarkKinds[kind] ?? remarkKinds["stored.warning"];
 
 export const remarkKey = ({ kind, subject }: Remark): string => `${kind} ${subject}`;
@@ -55,6 +60,7 @@ export const appliesTo = (scope: RemarkScope, remark: Remark): boolean =>
 export const bySeverity = (remark: Pick<Remark, "severity">, other: Pick<Remark, "severity">): number =>
   SEVERITIES.indexOf(remark.severity) - SEVERITIES.indexOf(other.severity);
 
+/** Sorts by severity, and then by the priority of the kind, the highest first. */
 export const bySeriousness = (remark: Remark, other: Remark): number =>
   bySeverity(remark, other) || (rowOf(other).priority ?? 0) - (rowOf(remark).priority ?? 0);
 

@@ -1,4 +1,4 @@
-/** The wording of what a configuration's readers have found. */
+/** Words for the remarks on a real system's configuration files, such as settings that were ignored or not read. */
 import { countOf } from "../../text/units.ts";
 import { listOf } from "../value.ts";
 
@@ -11,6 +11,7 @@ const MOST_NAMED = 5;
 /** Keys of a manifest that correspond to `nodes`, and not to an option. */
 const LAYOUTS = ["racks", "datacenters"];
 
+/** `file:line`, or the name of the flag for a setting from the command line. */
 export const placeText = ({ file, line }: Place): string =>
   file.startsWith("--") ? file.split(" ")[0]! : `${file}:${line}`;
 
@@ -20,11 +21,11 @@ export const ignoredText = (name: string, { remedy, ...place }: Place & { readon
 export function unreadText(file: string, { names }: { names: readonly { name: string; line: number }[] }): string {
   const named = names.slice(0, MOST_NAMED).map(({ name, line }) => `\`${name}\` (line ${line})`);
   const more = names.length > MOST_NAMED ? [`${names.length - MOST_NAMED} more`] : [];
+
   const layouts = names.filter(({ name }) => LAYOUTS.includes(name));
-  const remedies = [
-    ...(layouts.length < names.length ? ["if your system uses such a value, set it in the scenario"] : []),
-    ...(layouts.length > 0 ? ["place the nodes as in `nodes: { dc1-rack1: 2, dc1-rack2: 2, dc2-rack1: 3 }`"] : []),
-  ];
+  const remedies: string[] = [];
+  if (layouts.length < names.length) remedies.push("if your system uses such a value, set it in the scenario");
+  if (layouts.length > 0) remedies.push("place the nodes as in `nodes: { dc1-rack1: 2, dc1-rack2: 2, dc2-rack1: 3 }`");
   return `not read from ${file}: ${listOf([...named, ...more])}; ${remedies.join("; ")}`;
 }
 
@@ -51,12 +52,13 @@ export function sizeText(
   return `\`${name}\` at ${placeText(place)} means ${countOf(count, role ?? "node")}, and this run has ${simulated}; to match it, write \`${line}\``;
 }
 
-export const zonesText = (_: string, { zones }: { zones: readonly string[] }): string =>
-  `${listOf(zones)} are separate data centres, each with its own replicas; for racks of one data centre, ` +
-  `name the zones ${zones
-    .slice(0, 2)
-    .map((zone) => `dc1-${zone}`)
-    .join(", ")} and so on`;
+export function zonesText(_: string, { zones }: { zones: readonly string[] }): string {
+  const examples = zones.slice(0, 2).map((zone) => `dc1-${zone}`);
+  return (
+    `${listOf(zones)} are separate data centres, each with its own replicas; for racks of one data centre, ` +
+    `name the zones ${examples.join(", ")} and so on`
+  );
+}
 
 export const listedText = (name: string, { file, line, remedy }: Place & { remedy?: string }): string =>
   `\`${name}\` at ${file}:${line} is used here, but the real system does not read it from that place` +

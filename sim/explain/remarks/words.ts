@@ -1,4 +1,7 @@
-/** How reports word a list of remarks: the most serious in the verdict line, and the others below it. */
+/**
+ * How reports word a list of remarks: the most serious in the verdict line, and the others below it. With `hasKeys`,
+ * the text of a harm also says what to add to `expect`.
+ */
 import { uncheckedText } from "../unchecked.ts";
 import { countOf, formatCount } from "../../text/units.ts";
 import { listOf } from "../value.ts";
@@ -28,20 +31,22 @@ export function remarkText(remark: CountedRemark, hasKeys = true): string {
   return `in ${countOf(runs, "run")} (${runs === 1 ? "" : "first with "}seed ${seed}), ${text}`;
 }
 
-/** What follows "PASS, but". Undefined if nothing does. `hasKeys`: it says what to add to `expect`. */
+/** What follows "PASS, but". Undefined if nothing does. */
 export function reservationOf(remarks: readonly CountedRemark[] = [], hasKeys = true): string | undefined {
   const unmet = remarks.flatMap(({ severity, text }) => (severity === "unmet" ? text : []));
   const harms = remarks.filter(({ severity }) => severity === "harm");
-  const more = unmet.length > MOST_REMARKS ? ` (and ${unmet.length - MOST_REMARKS} more)` : "";
-  const clauses = [
-    ...(unmet.length === 0 ? [] : [`in the scenario as written, ${listOf(unmet.slice(0, MOST_REMARKS))}${more}`]),
-    ...(harms.length === 0 ? [] : [harmsText(harms, hasKeys)]),
-    ...remarks.filter(({ severity }) => severity === "reservation").map((remark) => remarkText(remark)),
-  ];
+
+  const clauses: string[] = [];
+  if (unmet.length > 0) {
+    const more = unmet.length > MOST_REMARKS ? ` (and ${unmet.length - MOST_REMARKS} more)` : "";
+    clauses.push(`in the scenario as written, ${listOf(unmet.slice(0, MOST_REMARKS))}${more}`);
+  }
+  if (harms.length > 0) clauses.push(harmsText(harms, hasKeys));
+  for (const remark of remarks) if (remark.severity === "reservation") clauses.push(remarkText(remark));
   return clauses.join("; also, ") || undefined;
 }
 
-/** What follows a verdict other than a pass, with its separator. */
+/** The remarks that may explain a failure, to append to a verdict other than a pass. Each starts with "; also,". */
 export const possibleCauses = (remarks: readonly CountedRemark[] = []): string =>
   remarks.flatMap((remark) => (rowOf(remark).mayCauseFailure ? `; also, ${remarkText(remark)}` : [])).join("");
 
@@ -56,11 +61,11 @@ export const remarkLines = (remarks: readonly CountedRemark[] = [], hasKeys = tr
     .toSorted(bySeriousness)
     .map((remark) => ({ label: remark.severity === "note" ? "note" : "warning", text: remarkText(remark, hasKeys) }));
 
-/** Those that `reservationOf` leaves out. */
+/** The lines of the remarks that `reservationOf` leaves out. */
 export const linesBelowVerdict = (remarks: readonly CountedRemark[] = []): RemarkLine[] =>
   remarkLines(remarks.filter((remark) => !isInVerdictLine(remark)));
 
-/** Those that a report's other sentences do not already contain. */
+/** The lines of the remarks whose text is not already in one of the `shown` sentences. */
 export const linesBesides = (
   remarks: readonly CountedRemark[],
   shown: readonly string[],

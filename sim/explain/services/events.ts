@@ -5,6 +5,12 @@ type Fields = { readonly [name: string]: string | number | undefined };
 
 const session = ({ client, process }: Fields): string => `${client} (process ${process})`;
 
+function processErrorText(node: string, fields: Fields): string {
+  const { kind, message = kind === "assertion" ? "a failed assertion" : "an exception", place } = fields;
+  const subject = kind === "thread" ? `a thread of ${node} dies of` : `${node} logs`;
+  return `${subject} ${message}${place ? ` (${place})` : ""}`;
+}
+
 /** For each event, a field that distinguishes it from a protocol's event of the same name, and its sentence. */
 const sentences: { readonly [event: string]: readonly [string, (server: string, fields: Fields) => string] } = {
   "test.setup": ["passed", (_, { passed }) => `the test's setup ${passed ? "completes" : "fails"}`],
@@ -17,11 +23,7 @@ const sentences: { readonly [event: string]: readonly [string, (server: string, 
         : `${client}'s dequeue returns ${JSON.stringify(value)} after its timeout`,
   ],
   "process.killed": ["signal", (node, { process, signal }) => `${node}: ${signal} kills the process ${process}`],
-  "process.error": [
-    "kind",
-    (node, { kind, message = kind === "assertion" ? "a failed assertion" : "an exception", place }) =>
-      `${kind === "thread" ? `a thread of ${node} dies of` : `${node} logs`} ${message}${place ? ` (${place})` : ""}`,
-  ],
+  "process.error": ["kind", processErrorText],
   "process.exited": ["ending", (node, { reason }) => `${node}'s process ends: ${reason}`],
   "server.started": ["version", (server, { version }) => `${server} starts ${version}`],
   "postgres.commit": [
@@ -50,6 +52,8 @@ const sentences: { readonly [event: string]: readonly [string, (server: string, 
 
 /** Describes an event of a server or of the test. Returns undefined for any other event. */
 export function describeServerEvent(server: string, event: string, data: unknown): string | undefined {
-  const [field, sentence] = (Object.hasOwn(sentences, event) && sentences[event]) || [];
-  return field !== undefined && field in Object(data) ? sentence?.(server, data as Fields) : undefined;
+  if (!Object.hasOwn(sentences, event)) return undefined;
+
+  const [distinguishingField, sentence] = sentences[event]!;
+  return distinguishingField in Object(data) ? sentence(server, data as Fields) : undefined;
 }

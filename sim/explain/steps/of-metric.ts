@@ -49,9 +49,12 @@ function firstCounted({ facts: { metric, metrics }, survey }: Sources): Report |
 
   if (metrics.declared !== undefined) {
     const { event = "", detects = "" } = metrics.declared[family] ?? {};
+    const reports = emitted.get(event);
+    if (metric?.name.endsWith(".count")) return reports?.[0];
+
+    // A false alarm names a node that no fault affected.
     const faultedNodes = [...faults.values()].flatMap(({ start }) => Object(start.data).nodes ?? []);
-    const isFalseAlarm = ({ data }: Report): boolean => !faultedNodes.includes(Object(data)[detects]);
-    return emitted.get(event)?.find((report) => metric?.name.endsWith(".count") || isFalseAlarm(report));
+    return reports?.find(({ data }) => !faultedNodes.includes(Object(data)[detects]));
   }
 
   // Without the protocol's declarations: an event of that name, or else the only one that occurred exactly that often.
