@@ -104,6 +104,7 @@ class DocumentWalk {
     }
   }
 
+  /** Adds a scalar as a variable, a flag or a key, depending on its parent's key. A key's value may be read as a text. */
   #leaf(node: unknown, path: readonly string[], at: number): void {
     const [key = "", parent = ""] = path.toReversed();
     const value = wordOf(node);
@@ -117,6 +118,7 @@ class DocumentWalk {
     if ((isText || isProcess) && value.text !== "") this.#text.embed(value.text, value.from, value.to);
   }
 
+  /** A list of scalars is one entry, joined by commas. The items of any other list are visited by position. */
   #list(list: YAMLSeq, path: readonly string[], at: number, depth: number): void {
     const text = this.#text;
     const key = path.at(-1) ?? "";
@@ -137,9 +139,9 @@ class DocumentWalk {
     for (const [position, item] of items.entries()) {
       const name = isMap(item) ? this.#resolve(item.get("name", true)) : undefined;
       const value = isMap(item) ? this.#resolve(item.get("value", true)) : undefined;
-      if (isScalar(name) && isScalar(value) && (ENVIRONMENT_KEY.test(key) || ARGUMENTS_KEY.test(key))) {
-        this.#leaf(value, [...path, textOf(name)], startOf(name));
-      } else this.visit(item, [...path, String(position)], startOf(item), depth + 1);
+      const isNamedValue = isScalar(name) && isScalar(value) && (ENVIRONMENT_KEY.test(key) || ARGUMENTS_KEY.test(key));
+      if (isNamedValue) this.#leaf(value, [...path, textOf(name)], startOf(name));
+      else this.visit(item, [...path, String(position)], startOf(item), depth + 1);
     }
   }
 }

@@ -12,10 +12,7 @@ import { misspelt, someOf } from "../reading/diagnostics.ts";
 import type { Reader } from "../reading/reader.ts";
 import { quote } from "../values/quantities.ts";
 
-/**
- * The names under which a protocol's messages, requests and replies travel. Undefined if a guest's code chooses
- * them.
- */
+/** The names of a protocol's messages, requests and replies. Undefined if a guest's code chooses them. */
 export function messageNamesOf(protocol: AnyProtocol): string[] | undefined {
   if (acceptsAnyMessage(protocol)) return undefined;
   const clientMessages = isProgram(protocol.client) ? Object.keys(protocol.client.onMessage ?? {}) : [];

@@ -57,6 +57,7 @@ export function detailLines({ services, faults }: RunResult, name: string): stri
   const hasLogs = failure !== undefined && failure.story?.pattern === undefined && !isOfCluster;
 
   const omitsFaults = account !== undefined || (isOfCluster && faults.length <= 2);
+
   const sections = [
     ...section("Code", storyCode(story)),
     ...section("What happened", account === undefined ? [] : accountLines(account)),
@@ -87,10 +88,11 @@ export function describeFailure(result: RunResult, command: string, folder: stri
   const faults = faultLines(result.faults);
   const story = (services?.stall ?? failure)?.story;
   const where = failure && `The test failed in ${failure.name} at ${formatInstant(failure.atNs)}.`;
+  const noFaultNote = faults.length === 0 ? "No fault was injected." : undefined;
 
   const parts = [
     failure?.message.trimEnd() ?? headline,
-    [where, origin, faults.length === 0 ? "No fault was injected." : undefined].filter(Boolean).join(" "),
+    [where, origin, noFaultNote].filter(Boolean).join(" "),
     ...(story === undefined ? [] : [storyLines(story).join("\n")]),
     ...longerRunLines(services),
     ...section("What happened", services?.account === undefined ? [] : accountLines(services.account)),
@@ -108,10 +110,16 @@ export function describeFailure(result: RunResult, command: string, folder: stri
     ...section("Repeat it with", [`  ${command}`]),
   ];
 
-  const frames = (failure?.stack.split("\n") ?? []).filter((frame) => frame !== "" && !frame.includes("node_modules/"));
-  const withAbsolutePath = (frame: string): string =>
-    frame.replace(/^( *at (?:.*? \()?)/, (start) => `${start}${folder}/`);
-  return { message: parts.filter((part) => part !== "").join("\n\n"), frames: frames.map(withAbsolutePath) };
+  const message = parts.filter((part) => part !== "").join("\n\n");
+  return { message, frames: userFrames(failure?.stack ?? "", folder) };
+}
+
+/** The frames of a stack that are outside `node_modules`, with `folder` before their paths. */
+function userFrames(stack: string, folder: string): string[] {
+  return stack
+    .split("\n")
+    .filter((frame) => frame !== "" && !frame.includes("node_modules/"))
+    .map((frame) => frame.replace(/^( *at (?:.*? \()?)/, (start) => `${start}${folder}/`));
 }
 
 interface UndecidedHunt {

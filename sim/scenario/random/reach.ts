@@ -39,10 +39,7 @@ export function reachOf(
   };
 }
 
-/**
- * The scene of a schedule that has this reach. Client programs are targeted only if `nodes` is left out or names
- * them.
- */
+/** The scene of a schedule with this reach. Client programs are targets only if `nodes` is absent or names them. */
 export function sceneWithin(scene: Scene, reach: Reach | undefined, { nodes }: RandomParams): Scene {
   if (nodes === undefined) return { ...scene, reach };
 

@@ -21,15 +21,13 @@ export const wordsOf = (name: string): string[] =>
     .toLowerCase()
     .match(/[a-z\d]+/g) ?? [];
 
-/**
- * 1 if the name is one of the kind's phrases, and otherwise the largest share of words that it has in common with
- * one.
- */
+/** A score from 0 to 1: the largest share of words that the name has in common with one of the kind's phrases. */
 function similarity(name: string, kind: string): number {
   const given = wordsOf(name);
   const shares = [kind, ...wordsForFault(kind)].map(wordsOf).map((phrase) => {
     if (phrase.join("") === given.join("")) return 1;
 
+    // Only a word of more than four letters may be misspelt.
     const common = phrase.filter((word) => (word.length > 4 ? closest(word, given) : given.includes(word)));
     const exact = common.filter((word) => given.includes(word)).length;
     return (exact + MISSPELT_WEIGHT * (common.length - exact)) / Math.max(phrase.length, given.length);

@@ -19,22 +19,29 @@ const OF_ZONE = /\.zones\.regions$/;
 
 export const isInline = (value: string): boolean => value.includes("\n");
 
-/** Returns what was wrong with the files. */
+/** Replaces each file name at one of the `PATHS` with its table, as CSV text. Returns the errors. */
 export function embedRegions(document: ScenarioDocument, files: Files | undefined): Diagnostic[] {
-  const visit = (item: unknown, path: string, outer: Source): readonly Diagnostic[] => {
+  const embedBelow = (item: unknown, path: string, parentSource: Source): readonly Diagnostic[] => {
     if (path !== "" && !SECTION.test(path)) return [];
-    const source = document.originOf(item) ?? outer;
-    const below = (name: unknown): string => (path === "" ? String(name) : `${path}.${String(name)}`);
-    if (isSeq(item)) return item.items.flatMap((child, at) => visit(child, below(at), source));
+    const source = document.originOf(item) ?? parentSource;
+    const childPath = (name: unknown): string => (path === "" ? String(name) : `${path}.${String(name)}`);
+
+    if (isSeq(item)) return item.items.flatMap((child, at) => embedBelow(child, childPath(at), source));
     if (isMap(item)) {
-      return item.items.flatMap(({ key, value }) => visit(value, below(key), document.originOf(key) ?? source));
+      return item.items.flatMap(({ key, value }) =>
+        embedBelow(value, childPath(key), document.originOf(key) ?? source),
+      );
     }
-    if (!isScalar(item) || typeof item.value !== "string" || isCloud(item.value) || isInline(item.value)) return [];
-    if (!PATHS.some((pattern) => pattern.test(path)) || OF_ZONE.test(path)) return [];
+
+    if (!isScalar(item) || typeof item.value !== "string") return [];
+    const isFileName = !isCloud(item.value) && !isInline(item.value);
+    const isRegionsSetting = PATHS.some((pattern) => pattern.test(path)) && !OF_ZONE.test(path);
+    if (!isFileName || !isRegionsSetting) return [];
+
     document.isOverridden = true;
     return embed(item as Scalar<string>, source, files);
   };
-  return [...visit(document.root, "", document.source)];
+  return [...embedBelow(document.root, "", document.source)];
 }
 
 function embed(scalar: Scalar<string>, source: Source, files: Files | undefined): readonly Diagnostic[] {
@@ -50,9 +57,12 @@ function embed(scalar: Scalar<string>, source: Source, files: Files | undefined)
     if (error instanceof InputError) return error.diagnostics;
     throw error;
   }
+
+  // There is no such file. A name without a dot or a slash was probably meant as a bundled table.
   const [from = 0, to = 1] = scalar.range ?? [];
+  const whyMissing = files === undefined ? "cannot be read here" : "was not found next to the scenario";
   const message = /[./\\]/.test(name)
-    ? `the file ${quote(name)} ${files === undefined ? "cannot be read here" : "was not found next to the scenario"}`
+    ? `the file ${quote(name)} ${whyMissing}`
     : misspelt(`there is no bundled table of regions called ${quote(name)}`, name, Object.keys(CLOUDS));
   return [source.diagnostic(from, to, message, "use aws, gcp, or a CSV file of round trips such as ./rtt.csv")];
 }

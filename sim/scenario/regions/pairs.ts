@@ -22,28 +22,26 @@ export const occupiedZones = ({ workload }: ScenarioFile, reader: Reader): strin
 /** Returns a test of whether `network.zones` sets the latency between two of these zones. */
 export function hasLatency({ network }: ScenarioFile, zones: readonly string[]): (a: string, b: string) => boolean {
   const known = withRegions(zones);
-  const stated = Object.entries(network?.zones ?? {})
+  const latencyPairs = Object.entries(network?.zones ?? {})
     .filter(([, link]) => link === undefined || "type" in link || link.latency !== undefined)
     .flatMap(([key]) => sidesOf(key, known));
 
-  return (zone, other) =>
-    stated.some(([a, b]) => (isWithin(zone, a) && isWithin(other, b)) || (isWithin(zone, b) && isWithin(other, a)));
+  return (zone, other) => {
+    const connects = (from: string, to: string): boolean => isWithin(zone, from) && isWithin(other, to);
+    return latencyPairs.some(([a, b]) => connects(a, b) || connects(b, a));
+  };
 }
 
 /** `between a and b or between a and c` */
 export function pairsText(pairs: readonly Pair[]): string {
   const phrases = [...new Set(pairs.map(([a, b]) => `between ${a} and ${b}`))];
-  const named =
-    phrases.length > MOST_NAMED + 1
-      ? [...phrases.slice(0, MOST_NAMED), `for ${phrases.length - MOST_NAMED} more pairs`]
-      : phrases;
-  return oneOf(named, "or");
+  if (phrases.length <= MOST_NAMED + 1) return oneOf(phrases, "or");
+  return oneOf([...phrases.slice(0, MOST_NAMED), `for ${phrases.length - MOST_NAMED} more pairs`], "or");
 }
 
 /**
- * Zones that this placement leaves empty, so that one `network.zones` serves every placement of a sweep. A misspelt
- * name does not qualify: an empty zone has a latency to every zone with nodes, and those have latencies to each
- * other.
+ * The zones that this placement leaves empty, so that one `network.zones` serves every placement of a sweep. To rule
+ * out a misspelt name, there must be a latency between every two of that zone and the zones with nodes.
  */
 export function emptyZones(file: ScenarioFile, reader: Reader): string[] {
   const zones = occupiedZones(file, reader);

@@ -8,16 +8,19 @@ import { imageNameProblem, isImagePath } from "./image-names.ts";
 
 type Fault = NonNullable<ScenarioFile["faults"]>[number];
 
-/** The kind of each target; undefined for one that is not a program. */
+/** The name of the instance or service that a selector names. Empty for any other selector. */
+function targetName(selector: Selector): string {
+  if (selector.type === "node") return selector.node;
+  return selector.type === "role" ? selector.role : "";
+}
+
+/** For each target of a `deploy`: `run`, `command` or `image`, or undefined if it is not a program. */
 function kindsOf(fault: Fault, services: readonly ServiceConfig[]): (string | undefined)[] {
   const selector = fault?.kind === "deploy" ? (fault.params.value as Selector | undefined) : undefined;
   if (selector === undefined) return [];
 
-  const targets = selector?.type === "list" ? selector.of : [selector];
-  return targets.map((member) => {
-    let target = "";
-    if (member.type === "node") target = member.node;
-    else if (member.type === "role") target = member.role;
+  const targets = (selector.type === "list" ? selector.of : [selector]).map(targetName);
+  return targets.map((target) => {
     const service = programsOf(services).find(({ name, instances }) => name === target || instances.includes(target));
     return service?.container === undefined ? service?.kind : "image";
   });
@@ -26,28 +29,28 @@ function kindsOf(fault: Fault, services: readonly ServiceConfig[]): (string | un
 const programsOf = (services: readonly ServiceConfig[]): ServiceConfig[] =>
   services.filter(({ kind }) => kind === "run" || kind === "command");
 
-/** Entry files for `run`, commands or images. */
+/** What the deploys to one kind of program install: entry files for `run`, commands, or images. */
 export function releasesOf({ faults = [] }: ScenarioFile, services: readonly ServiceConfig[], kind: string): string[] {
   const deploys = faults.filter((fault) => kindsOf(fault, services).includes(kind));
   return deploys.map((fault) => fault?.params["to"]).filter((release) => typeof release === "string");
 }
 
+/** Checks that each `deploy` targets programs of a single kind, and that an image's name is valid. */
 export function checkDeploys({ faults = [] }: ScenarioFile, services: readonly ServiceConfig[], reader: Reader): void {
   for (const [at, fault] of faults.entries()) {
     const kinds = new Set(kindsOf(fault, services));
-    const names = [...new Set(programsOf(services).flatMap(({ name, instances }) => [name, ...instances]))];
-    const hint = `services and instances with \`run\`, \`command\` or \`image\`: ${names.join(", ")}`;
-    const both = ["run", "command", "image"]
-      .filter((kind) => kinds.has(kind))
-      .map(quote)
-      .slice(0, 2);
     if (kinds.has(undefined)) {
+      const names = [...new Set(programsOf(services).flatMap(({ name, instances }) => [name, ...instances]))];
+      const hint = `services and instances with \`run\`, \`command\` or \`image\`: ${names.join(", ")}`;
       reader.report(reader.spotOf(`faults.${at}.deploy`), "`deploy` takes the name of a program", hint);
     } else if (kinds.size > 1) {
-      reader.report(reader.spotOf(`faults.${at}.deploy`), `one \`deploy\` cannot target both ${both.join(" and ")}`);
+      const [first, second] = ["run", "command", "image"].filter((kind) => kinds.has(kind)).map(quote);
+      reader.report(reader.spotOf(`faults.${at}.deploy`), `one \`deploy\` cannot target both ${first} and ${second}`);
     }
-    const to = fault?.params["to"];
-    const problem = kinds.has("image") && typeof to === "string" && !isImagePath(to) ? imageNameProblem(to) : undefined;
+
+    const release = fault?.params["to"];
+    const isImageName = kinds.has("image") && typeof release === "string" && !isImagePath(release);
+    const problem = isImageName ? imageNameProblem(release) : undefined;
     if (problem !== undefined) reader.report(reader.spotOf(`faults.${at}.to`), ...problem);
   }
 }

@@ -1,6 +1,6 @@
 /**
  * Formats a test's failures and the exits of processes as lines of text, for the command line and for the library's
- * errors. Each `…Lines` function returns the body of one section, which is empty if there is nothing to report.
+ * errors. A `…Lines` function returns no lines if it has nothing to report.
  */
 import { withoutLogStamps } from "../../explain/free-text.ts";
 import { accountLines } from "../../explain/cluster/words.ts";
@@ -117,7 +117,8 @@ export function programErrorLines({ programErrors = [], failures }: ServicesResu
   const errors = programErrors.filter(({ kind, isExit }) => !(isExit && kind === "exception"));
   const lines = errors.slice(0, limit).flatMap(({ node, atNs, kind, message, place, stack, count, defects }, at) => {
     const times = count === 1 ? "" : ` and ${countOf(count - 1, "more time")}`;
-    const hasStack = defects > 0 || kind === "bug" || (at === 0 && failures.length > 0);
+    const mayExplainFailure = at === 0 && failures.length > 0;
+    const hasStack = defects > 0 || kind === "bug" || mayExplainFailure;
     const prefix = kind === "thread" ? "a thread died of " : "";
     const what = prefix + (hasStack ? message : errorText({ message, ...(place && { place }) }));
     return [
@@ -128,7 +129,7 @@ export function programErrorLines({ programErrors = [], failures }: ServicesResu
   return errors.length > limit ? [...lines, `  … and ${formatCount(errors.length - limit)} more`] : lines;
 }
 
-/** A test that fails because a service never recovered has the story of both. */
+/** The story of the failure or stall with this name. `recovers` falls back to the story of the first failure. */
 export function storyFor({ failures, stall }: ServicesResult, name: string): DataStory | undefined {
   const candidates = stall ? [...failures, stall] : failures;
   const named = candidates.find((failure) => failure.name === name);

@@ -37,7 +37,10 @@ function replicasIn(services: readonly ServiceConfig[]): readonly ServiceConfig[
   return new Set(repeated.map(programOf)).size === 1 ? repeated : [];
 }
 
-/** `workload.service` may be left out if only one service can be meant, or, with templates, only one program. */
+/**
+ * The services that may form the cluster: those in `workload.service`, or else the only service, or else those with
+ * several instances.
+ */
 export function meantBy({ deployment, workload }: ScenarioFile): readonly ServiceConfig[] {
   const services = deployment?.services ?? [];
   const names = workload?.service;
@@ -124,8 +127,8 @@ export function withPeers(file: ScenarioFile, cluster: readonly string[], reader
     const isShared = members.length > 1 && members.includes(service);
     const instances = isShared ? cluster : service.instances;
     const ownFormat = formatOf(service);
-    const format =
-      ownFormat ?? (isShared ? members.map(formatOf).find((candidate) => candidate !== undefined) : undefined);
+    const sharedFormat = isShared ? members.map(formatOf).find((candidate) => candidate !== undefined) : undefined;
+    const format = ownFormat ?? sharedFormat;
     if (format === undefined) return isShared ? { ...service, peers: { instances } } : service;
 
     const path = `services.${service.name}.peers`;

@@ -152,16 +152,10 @@ function faultPointFaults([from, until]: Window, kinds: readonly string[], scene
     const nth = dice.whole(1, 4);
     const trigger = { when: dice.pick(faultPoints), ...(nth > 1 && { nth }) };
     const item = atFaultPoint(trigger.when, dice.pick(usable), scene.services as ServicesScene, nth);
-    return item
-      ? [
-          {
-            ...trigger,
-            between: [durationText(start), durationText(until)] as const,
-            for: durationText(lasts),
-            ...item,
-          },
-        ]
-      : [];
+    if (item === undefined) return [];
+
+    const between = [durationText(start), durationText(until)] as const;
+    return [{ ...trigger, between, for: durationText(lasts), ...item }];
   }).flat();
 }
 

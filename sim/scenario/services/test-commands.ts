@@ -69,7 +69,8 @@ function checkTest(test: TestFile, reader: Reader): void {
   }
 
   for (const stage of STAGES) {
-    const text = test[stage] === undefined ? "." : [test[stage]].flat().join("");
+    if (test[stage] === undefined) continue;
+    const text = [test[stage]].flat().join("");
     if (text.trim() === "") refuse(`test.${stage}`, `\`${stage}\` is empty`);
     if (text.includes("\0")) refuse(`test.${stage}`, `\`${stage}\` contains a zero byte`);
   }
@@ -149,7 +150,8 @@ export function workloadFileOf({ test, workload }: ScenarioFile, reader: Reader)
   if (typeof test === "string" || reader.keyAt("workload.clients") !== undefined) return {};
 
   // There are at least as many clients as the script's highest client number.
-  const scripted = (workload?.script ?? []).map((call) => Number(/^c(\d{1,2})$/.exec(call?.client ?? "")?.[1] ?? 0));
+  const clientNumberOf = (name = ""): number => Number(/^c(\d{1,2})$/.exec(name)?.[1] ?? 0);
+  const scripted = (workload?.script ?? []).map((call) => clientNumberOf(call?.client));
   const defaultClients = test.template === undefined ? Number(test.client !== undefined) : TEMPLATE_CLIENTS;
   return { clients: scripted.reduce((most, client) => Math.max(most, client), defaultClients) };
 }

@@ -25,7 +25,8 @@ function serviceNamed(name: string, services: readonly ServiceConfig[], reader: 
   return reader.report(spot, `${name} is an installed server, which has no image or variables for the test`);
 }
 
-function merged(base: Container, testContainer: Container): Container {
+/** The service's container, with the settings that the test overrides and the mounts of both. */
+function withOverrides(base: Container, testContainer: Container): Container {
   const { image, build } = (testContainer.image ?? testContainer.build) === undefined ? base : testContainer;
   const { entrypoint = base.entrypoint, user = base.user, workdir = base.workdir } = testContainer;
   const mounts = [...base.mounts, ...testContainer.mounts];
@@ -40,11 +41,11 @@ export function surroundingsOf(
 ): Pick<TestCommands, "container" | "inherited"> {
   const service = test.service === undefined ? undefined : serviceNamed(test.service, services, reader);
   const base = service?.container;
-  const testContainer = containerOf("test", test, reader, service ? base !== undefined : test.service !== undefined);
-  return {
-    container:
-      testContainer &&
-      (base ? merged(base, testContainer) : { ...testContainer, entrypoint: testContainer.entrypoint ?? [] }),
-    ...(service && { inherited: { env: service.env, envFile: service.envFile } }),
-  };
+  // After an unknown service, the test counts as inheriting an image, so that no further errors follow.
+  const inheritsImage = service ? base !== undefined : test.service !== undefined;
+  let container = containerOf("test", test, reader, inheritsImage);
+  if (container && base) container = withOverrides(base, container);
+  else if (container) container = { ...container, entrypoint: container.entrypoint ?? [] };
+
+  return { container, ...(service && { inherited: { env: service.env, envFile: service.envFile } }) };
 }

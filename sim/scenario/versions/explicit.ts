@@ -24,7 +24,7 @@ export function withSettings(text: string, settings: readonly Override[]): strin
   return text.startsWith('{"') ? JSON.stringify(document.yaml.toJS()) : document.text;
 }
 
-/** The default times depend on the faults, which a hunt adds and shrinking removes. */
+/** The default duration and start of the workload, as settings. They depend on the faults, which a hunt changes. */
 export function explicitTimes(file: ScenarioFile, reader: Reader): Override[] {
   const { outlastsFaults, waitsForCluster } = reader.defaults;
   const times = {
@@ -72,11 +72,10 @@ function asPartition(file: ScenarioFile, fault: FaultItem, path: string, reader:
   const groups: unknown[] = [isolate].flat(Infinity);
 
   // A zone that has only clients, and is not isolated, is listed explicitly beside `rest`.
-  const isApart = (zone: string): boolean =>
-    !reader.zones.some((other) => isWithin(other, zone)) &&
-    !isolatedZones(fault).some((other) => isWithin(zone, other));
+  const hasNodes = (zone: string): boolean => reader.zones.some((nodeZone) => isWithin(nodeZone, zone));
+  const isIsolated = (zone: string): boolean => isolatedZones(fault).some((isolated) => isWithin(zone, isolated));
   const clientZones = Object.entries(file.workload?.at ?? {}).flatMap(([zone, count]) => (count ? zone : []));
-  const otherZones = clientZones.filter(isApart).map((zone) => `zone(${zone})`);
+  const otherZones = clientZones.filter((zone) => !hasNodes(zone) && !isIsolated(zone)).map((zone) => `zone(${zone})`);
 
   // `heal: isolate` ends the faults with that kind or name.
   const isHealed = file.faults!.some((other) => other?.kind === "heal" && other.params.value === "isolate");
@@ -99,6 +98,7 @@ export function withoutNewDefaults(document: ScenarioDocument, scenario: Scenari
   const isExplicit = written === undefined || olderSettings.some((added) => withSettings(written, added) === source);
   if (isExplicit && defaults?.waitsForCluster !== true) return;
 
+  // Replace each listed fault with its explicit form from `source`. The `random` items stay.
   const faultsIn = ({ yaml }: ScenarioDocument): object[] => yaml.toJS().faults ?? [];
   const listed = faultsIn(new ScenarioDocument(source, "-")).filter((_, at) => random?.isGenerated[at] !== true);
   const positions = faultsIn(document).flatMap((fault, at) => ("random" in fault ? [] : at));

@@ -34,10 +34,7 @@ export function clientsShape(protocol: AnyProtocol | undefined, count: FileShape
   return either({ type: "fields", noun: "kind of client", fields });
 }
 
-/**
- * A plain number counts the first kind and leaves the others at their defaults, except that 0 means no clients at
- * all.
- */
+/** A plain number counts the first kind, and the others keep their defaults. But 0 means no clients of any kind. */
 function countsOf(given: unknown, protocol: AnyProtocol | undefined): Counts {
   const kinds = countedKinds(protocol);
   if (typeof given === "object") return given as Counts;
@@ -95,10 +92,7 @@ export function kindConfig(
   return { members, driven: Math.max(1, driven) };
 }
 
-/**
- * A client's position, from 0, or Infinity if there is none of that name. With kinds, `c2` also means the second
- * client.
- */
+/** A client's position, from 0, or Infinity for an unknown name. With kinds, `c2` also means the second client. */
 export function clientIndex(name: string, names: readonly string[] = []): number {
   if (names.includes(name)) return names.indexOf(name);
   const match = /^c([1-9]\d*)$/.exec(name);
