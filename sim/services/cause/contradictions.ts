@@ -1,4 +1,8 @@
-/** Checks what a story is about to claim against all of the run's traffic. A claim that may be false is not made. */
+/**
+ * Checks what a story is about to claim against all of the run's traffic. A claim that may be false is not made.
+ * There are two checks: a pattern must include a write that produced the wrong value, and a statement about an
+ * unfinished job ("no worker received it", "this was its last write") must not be contradicted by other requests.
+ */
 import { readsOf, writesOf, type Exchange } from "../../explain/data/exchange.ts";
 import { isOpaque, mayHideWrite } from "../../wire/opaque.ts";
 import { isRead, isReceive } from "../../wire/operation.ts";
@@ -17,31 +21,42 @@ const sends = ({ values }: Exchange, value: string): boolean => includesValue(ne
 /** The writes that added a surplus member, or that replaced the right value. None if a missing write may be to blame. */
 export function producersOf({ fact, ids, number, source }: WrongValue): Exchange[] {
   if (fact.type === "missing") return [];
+
   const stored = source.accesses.filter(({ store }) => store !== "service");
+  const readAccesses = stored.length > 0 ? stored : source.accesses;
   const writes = source.failed.writes
-    .filter((one) => one.order < source.read.order && !isOfBroker(one))
-    .filter((one) => writeTo(stored.length > 0 ? stored : source.accesses, one) !== undefined)
+    .filter((write) => write.order < source.read.order && !isOfBroker(write))
+    .filter((write) => writeTo(readAccesses, write) !== undefined)
     .sort((a, b) => (isBefore(a, b) ? -1 : 1));
-  if (fact.type !== "changed")
-    return ids.flatMap((id) => writes.filter((one) => sends(one, id)).slice(fact.type === "repeated" ? 1 : 0));
-  const ofRow = writes.filter((one) => ids.every((id) => !/\d/.test(id) || sends(one, id)));
-  const last = ofRow.pop();
-  if (last === undefined || !sends(last, fact.value) || writesOf(last).some(({ verb }) => verb !== "set")) return [];
+
+  if (fact.type !== "changed") {
+    // The first write of a repeated member was correct.
+    const correctWrites = fact.type === "repeated" ? 1 : 0;
+    return ids.flatMap((id) => writes.filter((write) => sends(write, id)).slice(correctWrites));
+  }
+
+  const rowWrites = writes.filter((write) => ids.every((id) => !/\d/.test(id) || sends(write, id)));
+  const last = rowWrites.pop();
+  if (last === undefined || !sends(last, fact.value)) return [];
+  if (writesOf(last).some(({ verb }) => verb !== "set")) return [];
+
   // A write that adds to a number only passes an earlier error on.
-  const isComputed = number !== undefined && last.work.exchanges.some((one) => meet(readsOf(one), writesOf(last)));
-  return !isComputed && ofRow.some((one) => sends(one, fact.rerunValue)) ? [last] : [];
+  const isComputed = number !== undefined && last.work.exchanges.some((step) => meet(readsOf(step), writesOf(last)));
+  const replacedRightValue = !isComputed && rowWrites.some((write) => sends(write, fact.rerunValue));
+  return replacedRightValue ? [last] : [];
 }
 
 /** A pattern cannot explain a value without the write that produced it. */
 export function omitsProducer({ works }: Match, producers: readonly Exchange[]): boolean {
-  const own = works.flatMap(treeOf);
-  const isOwn = (write: Exchange): boolean => own.some((work) => work === write.work || work === write.handler);
-  return producers.length > 0 && !producers.some(isOwn);
+  const matched = works.flatMap(treeOf);
+  const isInMatch = (write: Exchange): boolean => matched.some((work) => work === write.work || work === write.handler);
+  return producers.length > 0 && !producers.some(isInMatch);
 }
 
 /** Redis commands that remove a key's members without naming or returning them. */
 const BULK_REMOVAL = /^(DEL|UNLINK|RENAME|[LX]TRIM|ZREMRANGEBY\w+)\b/;
 
+/** Whether `step` may have removed what `write` stored, without naming it. */
 export function mayRemove(step: Exchange, write: Exchange): boolean {
   return BULK_REMOVAL.test(step.shape) && hasWritten(step) && meet(writesOf(step), writesOf(write));
 }
@@ -58,45 +73,62 @@ export interface Contradictions {
   readonly elsewhere: readonly Exchange[];
 }
 
-function undecodedAmong(later: readonly Exchange[], { trail, all }: Unfinished): Exchange[] {
-  const undecoded = later.filter((one) => one.isUndecoded === true && (!isRead(one) || isOpaque(one)));
+/** The requests in `later` whose undecoded data may hide the job's id. */
+function undecodedAmong(later: readonly Exchange[], { trail, steps: exchanges }: Unfinished): Exchange[] {
+  const undecoded = later.filter(
+    (exchange) => exchange.isUndecoded === true && (!isRead(exchange) || isOpaque(exchange)),
+  );
   if (undecoded.length === 0) return [];
+
   // If a statement shows some job's id, it would show this one's too. In an unknown protocol, we see no writes at all.
-  const ids = new Set([trail.id, ...peersOf(trail, all)]);
-  const named = all.filter((one) => one.protocol !== "tcp" && tokensOf(one).some((token) => ids.has(token)));
-  const legible = new Set(named.map(kindOf));
-  return undecoded.filter((one) => !legible.has(kindOf(one)));
+  const ids = new Set([trail.id, ...peersOf(trail, exchanges)]);
+  const withJobId = exchanges.filter(
+    (exchange) => exchange.protocol !== "tcp" && tokensOf(exchange).some((token) => ids.has(token)),
+  );
+  const decodedKinds = new Set(withJobId.map(kindOf));
+  return undecoded.filter((exchange) => !decodedKinds.has(kindOf(exchange)));
 }
 
+/** `lastWrite` is the write that the story would call the job's last. */
 export function contradictionsOf(job: Unfinished, lastWrite: Exchange): Contradictions {
-  const { trail, all } = job;
-  const hasId = (one: Exchange): boolean =>
-    hasAny([...one.values, ...replyValues(one), ...(one.allRows ?? []).flat().map(String)], trail.ids);
-  const later = all.filter(({ order }) => order > lastWrite.order);
-  const inner = (lastWrite.handler ? treeOf(lastWrite.handler) : []).flatMap(({ exchanges }) => exchanges);
-  const servers = new Set([lastWrite, ...inner].map(({ server }) => server));
+  const { trail, steps: exchanges } = job;
+  const hasId = (exchange: Exchange): boolean =>
+    hasAny([...exchange.values, ...replyValues(exchange), ...(exchange.allRows ?? []).flat().map(String)], trail.ids);
+
+  const later = exchanges.filter(({ order }) => order > lastWrite.order);
+  const handlerSteps = (lastWrite.handler ? treeOf(lastWrite.handler) : []).flatMap(({ exchanges }) => exchanges);
+  const servers = new Set([lastWrite, ...handlerSteps].map(({ server }) => server));
   const tables = writesOf(lastWrite).flatMap(({ store, name }) => (store === "table" ? name : []));
+
   // Such as a sweep of expired leases, which neither selects nor returns its rows by an id.
-  const isBulkWrite = (one: Exchange): boolean =>
-    one.reply?.type === "done" &&
-    one.applied !== undefined &&
-    writesOf(one).some(
-      ({ name, verb, where }) => tables.includes(name) && verb !== "insert" && !/\d/.test(Object.values(where).join()),
-    );
-  const mayHaveWritten = (one: Exchange): boolean => {
-    if (!servers.has(one.server) || one.arrived === undefined || one.reply?.type === "error") return false;
-    if (mayHideWrite(one) || isBulkWrite(one) || mayRemove(one, lastWrite)) return true;
-    if (isReceive(one) || trail.takes.includes(one) || one.shape.startsWith("PUBLISH ")) return false;
-    const isInDoubt = writesOf(one).length > 0 && one.replied === undefined;
-    return (hasWritten(one) || isInDoubt) && (inner.includes(one) || trail.steps.includes(one) || hasId(one));
+  const isBulkWrite = (exchange: Exchange): boolean => {
+    if (exchange.reply?.type !== "done" || exchange.applied === undefined) return false;
+    return writesOf(exchange).some(({ name, verb, where }) => {
+      const changesRows = tables.includes(name) && verb !== "insert";
+      return changesRows && !/\d/.test(Object.values(where).join());
+    });
   };
+
+  const mayHaveWritten = (step: Exchange): boolean => {
+    const reachedStore = servers.has(step.server) && step.arrived !== undefined;
+    if (!reachedStore || step.reply?.type === "error") return false;
+    if (mayHideWrite(step) || isBulkWrite(step) || mayRemove(step, lastWrite)) return true;
+
+    const onlyDelivers = isReceive(step) || trail.takes.includes(step) || step.shape.startsWith("PUBLISH ");
+    if (onlyDelivers) return false;
+
+    const isInDoubt = writesOf(step).length > 0 && step.replied === undefined;
+    if (!hasWritten(step) && !isInDoubt) return false;
+    return handlerSteps.includes(step) || trail.steps.includes(step) || hasId(step);
+  };
+
   const { enqueue } = trail;
   return {
-    sightings: all
-      .slice(all.indexOf(enqueue))
-      .filter((one) => one.work !== enqueue.work && isBackground(one) && hasId(one)),
+    sightings: exchanges
+      .slice(exchanges.indexOf(enqueue))
+      .filter((exchange) => exchange.work !== enqueue.work && isBackground(exchange) && hasId(exchange)),
     undecoded: undecodedAmong(later, job),
     possibleWrites: later.filter(mayHaveWritten),
-    elsewhere: later.filter((one) => !servers.has(one.server) && hasWritten(one) && hasId(one)),
+    elsewhere: later.filter((exchange) => !servers.has(exchange.server) && hasWritten(exchange) && hasId(exchange)),
   };
 }

@@ -26,8 +26,9 @@ export function storyIn(
 
 function stepOf(step: DataStep, story: DataStory): Step {
   const [action, outcome] = actionOf(step, story);
-  const [lane, site] = [step.lane === undefined ? "" : `${laneLetter(step.lane)}:`, siteOf(step)];
-  const actions = shownSteps(story).map((one) => actionOf(one, story)[0]);
+  const lane = step.lane === undefined ? "" : `${laneLetter(step.lane)}:`;
+  const site = siteOf(step);
+  const actions = shownSteps(story).map((other) => actionOf(other, story)[0]);
   const text = [lane, shortenAmong(action, actions, 90), outcome, site && `at ${site}`].filter(Boolean).join(" ");
   const kind = step.type === "fault" ? "fault" : "event";
   return { event: step.event, timeNs: step.timeNs, kind, text: withSeen(text, step, shownSteps(story)) };
@@ -37,16 +38,11 @@ function stepOf(step: DataStep, story: DataStory): Step {
 export function stepsOfStory(story: DataStory, failure: Step): Steps & Pick<Summary, "definitions" | "story"> {
   const shown = shownSteps(story);
   const blamed = shown.findLastIndex((step) => step.type === "missing" || ("role" in step && step.role !== undefined));
+  const lastInLane = shown.findLastIndex(({ lane }) => lane !== undefined);
   const notes = { Cause: headlineOf(story), Experiment: experimentOf(story), "Usual fix": fixOf(story) };
   return {
     steps: [...shown.map((step) => stepOf(step, story)), failure],
-    focus:
-      blamed >= 0
-        ? blamed
-        : Math.max(
-            0,
-            shown.findLastIndex(({ lane }) => lane !== undefined),
-          ),
+    focus: blamed >= 0 ? blamed : Math.max(0, lastInLane),
     course: undefined,
     story,
     definitions: Object.entries(notes).flatMap(([term, text]) => (text === undefined ? [] : { term, text })),

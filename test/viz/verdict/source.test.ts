@@ -9,7 +9,7 @@ const numbered = (count: number, word = "line"): string[] =>
   Array.from({ length: count }, (_, at) => `${word} ${at + 1}`);
 const own = (line: number, source?: string[]): StackFrame => ({ file: "a.py", line, name: "f", isOwn: true, source });
 const library = (name: string): StackFrame => ({ file: "/usr/lib/x.py", line: 1, name, isOwn: false, source: ["x"] });
-const rangesOf = ({ all }: Excerpts) => all.map(({ firstLine, lines }) => [firstLine, lines[0], lines.at(-1)]);
+const rangesOf = ({ list }: Excerpts) => list.map(({ firstLine, lines }) => [firstLine, lines[0], lines.at(-1)]);
 
 test("excerpts have six lines before and ten after a frame, are joined where they touch, and end with the file", () => {
   const source = [...numbered(100), ""];
@@ -22,7 +22,7 @@ test("excerpts have six lines before and ten after a frame, are joined where the
 test("two files at one path stay apart, and a frame outside its file has no excerpt", () => {
   const stack = [own(1, numbered(3)), own(1, numbered(3, "other")), own(9, numbered(3)), own(1)];
   const excerpts = new Excerpts([stack]);
-  expect(excerpts.all.map(({ lines }) => lines[0])).toEqual(["line 1", "other 1"]);
+  expect(excerpts.list.map(({ lines }) => lines[0])).toEqual(["line 1", "other 1"]);
   expect(excerpts.stackOf(stack).map((frame) => Object(frame).excerpt)).toEqual([0, 1, undefined, undefined]);
 });
 
@@ -34,7 +34,7 @@ test("library frames are counted and never quoted, and a minified line or a recu
     { file: "a.py", line: 1, name: "f", excerpt: 0 },
     { count: 2, name: "handle" },
   ]);
-  expect(excerpts.all).toEqual([{ file: "a.py", firstLine: 1, lines: [`${"x".repeat(200)}…`] }]);
+  expect(excerpts.list).toEqual([{ file: "a.py", firstLine: 1, lines: [`${"x".repeat(200)}…`] }]);
   const deep = numbered(50).map((_, at) => own(at + 1));
   expect(new Excerpts([deep]).stackOf(deep)).toHaveLength(8);
 });

@@ -23,7 +23,8 @@ export class Attempts {
   onMark(mark: Mark, work: Work | undefined, at: Moment): void {
     const unreached = this.#names.nodes.indexOf(mark.peer ?? "");
     if (work === undefined || (work.end ?? work.abandoned) !== undefined || unreached < 0) return;
-    if (work.waits.filter((one) => one.unreached !== undefined).length >= MAX_FAILURES) return;
+    if (work.waits.filter((wait) => wait.unreached !== undefined).length >= MAX_FAILURES) return;
+
     const wait = { from: at, until: at, frames: [], mark, unreached };
     work.waits.push(wait);
     this.#open.set(`${work.node} ${mark.port}`, [work, wait]);

@@ -1,4 +1,10 @@
-/** Finds the story of a failure: by a pattern, by the requests that hang, or by the data that the assertion read. */
+/**
+ * Finds the story of a failure: a diagram with one lane for each request or job, and the steps that it took.
+ *
+ * `chooseMatch` looks for a known bug pattern, which is named only if an experiment (a rerun) supports it. Without
+ * one, the story shows a job that never finished, the requests that hang, or the work that wrote what the assertion
+ * read. `buildStory` then merges the steps of the chosen work in time order.
+ */
 import type { Work } from "../../../explain/data/exchange.ts";
 import { testOverlap, type Finding, type Rerun } from "./experiments.ts";
 import { ancestryOf, Focus, type FailedAssertion } from "./focus.ts";
@@ -39,59 +45,85 @@ function refocused(focus: Focus, { finding, wrong }: Choice): Focus {
   return isNeeded ? new Focus(focus.recording, focus.failure, ids) : focus;
 }
 
+/** For two patterns that both fit: one story with the steps of both. */
 function storyOfRivals(first: Match, second: Match, focus: Focus): DataStory | undefined {
-  const [one, other] = [first, second].map((match): PatternStory | undefined => {
+  const [firstStory, secondStory] = [first, second].map((match): PatternStory | undefined => {
     const teller = new Teller(focus, suspectsOf(focus, match, true), match.name);
     const story = buildStory(teller, focus);
     return story && { pattern: match.name, story, works: teller.works };
   });
-  return one && other && jointStory([one, other]);
+  return firstStory && secondStory && jointStory([firstStory, secondStory]);
 }
 
-function storyOfChoice(choice: Choice, given: Focus, faultFree: FaultFree, rerun?: Rerun): DataStory | undefined {
+/** Decides between the story of the chosen match and that of a job that never finished. */
+function storyOfChoice(
+  choice: Choice,
+  originalFocus: Focus,
+  faultFree: FaultFree,
+  rerun?: Rerun,
+): DataStory | undefined {
   const { finding, rival, wrong } = choice;
-  const { recording } = given;
-  if (finding !== undefined && rival !== undefined) return storyOfRivals(finding.match, rival, given);
-  const focus = refocused(given, choice);
-  // A job that never finished explains no surplus.
-  const hasSurplus = wrong.some(({ fact }) => fact.type === "extra" || fact.type === "repeated");
+  const { recording } = originalFocus;
+  if (finding !== undefined && rival !== undefined) return storyOfRivals(finding.match, rival, originalFocus);
+
+  const focus = refocused(originalFocus, choice);
   const pattern = finding?.experiment && finding.match.name;
   const isRepeat = pattern === "duplicate" || pattern === "retry";
-  const mayBeStuck = isRepeat || pattern === "partial-write" || (pattern === undefined && hangOf(focus) === undefined);
-  const found = mayBeStuck ? unfinishedJob(hasSurplus ? given : focus, () => faultFree().passed) : undefined;
-  // Its sentences would blame faults that make no difference.
-  const job = found && faultFree().outcome !== "same" ? found : undefined;
-  if (job && !(pattern && concernsJob(finding.match, job, focus)))
-    return stuckStory(focus, job, lastingError(focus, true));
+  const mayBeStuck = pattern === undefined ? hangOf(focus) === undefined : isRepeat || pattern === "partial-write";
+
+  // A job that never finished explains no surplus.
+  const hasSurplus = wrong.some(({ fact }) => fact.type === "extra" || fact.type === "repeated");
+  const jobFocus = hasSurplus ? originalFocus : focus;
+  const unfinished = mayBeStuck ? unfinishedJob(jobFocus, () => faultFree().passed) : undefined;
+  // If the test fails the same way without faults, the job's story would blame faults that make no difference.
+  const job = unfinished && faultFree().outcome !== "same" ? unfinished : undefined;
+  if (job) {
+    const keepsPattern = pattern && concernsJob(finding.match, job, focus);
+    if (!keepsPattern) return stuckStory(focus, job, lastingError(focus, true));
+  }
+
   const story = storyFrom(focus, finding, rerun);
-  if (story && job && !isRepeat) return { ...story, job: followJob(job, focus).facts };
-  if (story === undefined || story.experiment !== undefined) return story;
+  if (story === undefined) return undefined;
+  if (job && !isRepeat) return { ...story, job: followJob(job, focus).facts };
+  if (story.experiment !== undefined) return story;
+
   const error = story.hang === undefined ? lastingError(focus, false) : undefined;
   return withoutBystanders({ ...(error && { lastingError: error.facts }), ...story }, recording, faultFree);
 }
 
-/** Moving a fault also cures stuck work, so that experiment alone does not support a repeat or a partial write. */
+/**
+ * Whether the pattern is still worth naming, given an unfinished job. Postponing a fault also lets stuck work finish,
+ * so that experiment alone does not support a repeat or a partial write.
+ */
 function concernsJob({ name, roles, missing }: Match, job: Unfinished, focus: Focus): boolean {
   if (name !== "partial-write") return !focus.writes(job.missing);
-  const lost = roles.failed ?? missing;
-  return lost !== undefined && !isReceive(lost) && (focus.writes(lost) || roles.write?.work.kind !== "job");
+
+  const lostStep = roles.failed ?? missing;
+  if (lostStep === undefined || isReceive(lostStep)) return false;
+  return focus.writes(lostStep) || roles.write?.work.kind !== "job";
 }
 
+/** The outcome of a rerun without faults, and its recording if it passed. */
 type FaultFree = () => { readonly outcome: ReturnType<Rerun>; readonly passed?: Recording | undefined };
 
 /** The rerun without faults, which is made when it is first needed. */
 function faultFreeOnce({ faults }: Recording, rerun: Rerun | undefined): FaultFree {
-  let known: ReturnType<FaultFree> | undefined;
+  let cached: ReturnType<FaultFree> | undefined;
   return () => {
     if (rerun === undefined || faults.every(({ fault }) => fault < 0)) return { outcome: "unknown" };
-    if (known !== undefined) return known;
+    if (cached !== undefined) return cached;
+
     let recorded: Recording | undefined;
-    const outcome = rerun({ delayNs: 0, isFaultFree: true, onRecorded: (one) => void (recorded = one) });
-    return (known = { outcome, passed: outcome === "passed" ? recorded : undefined });
+    const onRecorded = (recording: Recording): void => {
+      recorded = recording;
+    };
+    const outcome = rerun({ delayNs: 0, isFaultFree: true, onRecorded });
+    cached = { outcome, passed: outcome === "passed" ? recorded : undefined };
+    return cached;
   };
 }
 
-/** Faults are no part of the cause if the test fails in the same words without them. A crash by itself still is. */
+/** Hides the injected faults if the test fails with the same message without them. A program's own crash stays. */
 function withoutBystanders(story: DataStory, { faults }: Recording, faultFree: FaultFree): DataStory {
   const isInjected = ({ type, event }: DataStep): boolean =>
     type === "fault" && faults.some(({ fault, from }) => fault >= 0 && from.event === event);
@@ -99,41 +131,59 @@ function withoutBystanders(story: DataStory, { faults }: Recording, faultFree: F
   return { ...story, steps: story.steps.filter((step) => !isInjected(step)) };
 }
 
+/** The story of a match. Without a named pattern it may be that of a hang, or of the likeliest writers. */
 export function storyFrom(focus: Focus, finding: Finding | undefined, rerun?: Rerun): DataStory | undefined {
   const pattern = finding?.experiment && finding.match.name;
   const hang = pattern === undefined ? hangOf(focus) : undefined;
   // If the test's request is the only one that hangs, other requests' data may say why.
   if (hang !== undefined && hang.requests.length !== 1) return storyOfHang(hang, focus);
+
   const isNarrow = pattern !== undefined || finding?.repeats !== undefined;
   const suspects = suspectsOf(focus, finding?.match, isNarrow);
   const teller = new Teller(focus, suspects, pattern);
   const story = buildStory(teller, focus, hang);
   const { experiment, repeats } = finding ?? {};
   if (story && pattern && experiment) return { pattern, experiment, ...story };
-  const tested = story && rerun && finding === undefined ? withOverlap(story, teller.works, focus, rerun) : story;
-  const linked = (tested?.experiment ?? hang ?? repeats) ? suspects : linkedSuspects(suspects, focus);
-  const shown = linked === suspects ? tested : linked && buildStory(new Teller(focus, linked), focus);
+
+  const shouldTestOverlap = story && rerun && finding === undefined;
+  const tested = shouldTestOverlap ? withOverlap(story, teller.works, focus, rerun) : story;
+
+  // Without other evidence, the suspects must be linked to the failure by their data.
+  const evidence = tested?.experiment ?? hang ?? repeats;
+  const linked = evidence ? suspects : linkedSuspects(suspects, focus);
+  if (linked === undefined) return undefined;
+  const shown = linked === suspects ? tested : buildStory(new Teller(focus, linked), focus);
   return shown && withoutEmptyLanes({ ...shown, ...(repeats && { repeats }) });
 }
 
-/** Tests the first two requests that overlap. */
+/** Reruns with the first two overlapping requests in sequence. If the failure needs the overlap, marks their lanes. */
 function withOverlap(story: DataStory, works: readonly Work[], focus: Focus, rerun: Rerun): DataStory {
-  const requests = works.filter(({ kind }, at) => kind === "request" && story.steps.some(({ lane }) => lane === at));
+  const requests = works.filter(
+    ({ kind }, index) => kind === "request" && story.steps.some(({ lane }) => lane === index),
+  );
   const areRivals = (a: Work, b: Work): boolean => areConcurrent(a, b) && ancestryOf(a).at(-1) !== ancestryOf(b).at(-1);
-  const pairs = requests.flatMap((a, at) => requests.slice(at + 1).flatMap((b) => (areRivals(a, b) ? [[a, b]] : [])));
-  const experiment = pairs[0] && testOverlap(pairs[0], focus, rerun);
+  const [pair] = requests.flatMap((earlier, index) => {
+    const rivals = requests.slice(index + 1).filter((later) => areRivals(earlier, later));
+    return rivals.map((later) => [earlier, later]);
+  });
+  if (pair === undefined) return story;
+
+  const experiment = testOverlap(pair, focus, rerun);
   if (experiment === undefined) return story;
-  const isRacing = (at: number): boolean => pairs[0]?.includes(works[at] as Work) === true;
+
+  const isRacing = (lane: number): boolean => pair.includes(works[lane] as Work);
   return {
     ...story,
     experiment,
-    lanes: story.lanes.map((lane, at) => ({ ...lane, ...(isRacing(at) && { isRacing: true }) })),
+    lanes: story.lanes.map((lane, index) => ({ ...lane, ...(isRacing(index) && { isRacing: true }) })),
   };
 }
 
 function storyOfHang(hang: Hang, focus: Focus): DataStory | undefined {
   const story = buildStory(new Teller(focus, suspectsOfHang(hang, focus)), focus, hang);
-  if (story?.hang === undefined || story.lanes.length > 0) return story && withoutEmptyLanes(story);
+  if (story === undefined) return undefined;
+  if (story.hang === undefined || story.lanes.length > 0) return withoutEmptyLanes(story);
+
   // A process that has done nothing since its start still needs a column.
   const steps = story.steps.map((step) => (step.type === "stuck" ? { ...step, lane: 0 } : step));
   return { ...story, steps, lanes: [{ kind: "job", node: story.hang.node }] };
@@ -145,51 +195,73 @@ export function storyOfStall(recording: Recording, endNs: number, errorsFromNs?:
   const hang = hangOf(focus);
   if (hang !== undefined) return storyOfHang(hang, focus);
   if (errorsFromNs === undefined) return undefined;
+
   const error = lastingError(focus, true);
   // If a service makes up the error itself, its own steps say more than the test's requests.
   if (error?.steps.some(({ handler }) => handler === undefined)) return stuckStory(focus, undefined, error);
+
   const story = buildStory(new Teller(focus, suspectsOfErrors(errorsFromNs, focus)), focus);
   return story && { ...(error && { lastingError: error.facts }), ...story };
 }
 
-/** A request that hangs may be in a loop, of which the first rounds say enough. */
+/** Keeps each step `MAX_REPEATS` times in a lane. A request that hangs may be in a loop, whose first rounds suffice. */
 function withoutRepeats(steps: readonly DataStep[]): DataStep[] {
   const counts = new Map<string, number>();
   return steps.filter((step) => {
     const key = `${step.lane} ${"text" in step ? step.text : step.type}`;
-    return (counts.set(key, (counts.get(key) ?? 0) + 1).get(key) as number) <= MAX_REPEATS;
+    const count = (counts.get(key) ?? 0) + 1;
+    counts.set(key, count);
+    return count <= MAX_REPEATS;
   });
 }
 
+/** Orders steps by time, and those of one instant by what is known about their causal order. */
+function compareSteps(a: DataStep, b: DataStep): number {
+  return a.timeNs - b.timeNs || blockedReadsLast(a, b) || byMark(a, b) || a.event - b.event || orderOf(a) - orderOf(b);
+}
+
+/** Redis replies to a blocked read just before it replies to the write that ended the wait. */
+function blockedReadsLast(a: DataStep, b: DataStep): number {
+  const shareServer = "server" in a && "server" in b && a.server === b.server;
+  if (!shareServer || a.lane === b.lane) return 0;
+  return Number(isBlockingRead(a)) - Number(isBlockingRead(b));
+}
+
+const isBlockingRead = (step: DataStep): boolean =>
+  step.type === "exchange" && step.protocol === "redis" && /^B[LRZ]|\bBLOCK \d/.test(step.text);
+
+/** Orders a wait and another step of the same real program by the sequence of its marks. */
+function byMark(a: DataStep, b: DataStep): number {
+  if (!a.mark || a.mark.node !== b.mark?.node) return 0;
+  return a.type === "wait" || b.type === "wait" ? a.mark.index - b.mark.index : 0;
+}
+
+/** Orders the steps of one event. A real program's file operation has the id of the last event before it. */
+function orderOf(step: DataStep): number {
+  if (step.type === "exchange") return step.order;
+  return step.type === "response" && step.mark ? -1 : Number.MAX_SAFE_INTEGER;
+}
+
+/** Merges the lanes' steps with faults, errors and the assertion's reads. Undefined if the lanes have no steps. */
 function buildStory(teller: Teller, focus: Focus, hang?: Hang): DataStory | undefined {
-  const [{ failure }, { works }] = [focus, teller];
+  const { failure } = focus;
+  const { works } = teller;
   const stuck = hang === undefined ? [] : teller.stuckSteps(hang);
   const taken = works.flatMap((work, lane) => teller.laneSteps(work, lane));
-  const own = [...(hang === undefined ? taken : withoutRepeats(taken)), ...stuck].filter(
-    ({ weight, timeNs }) => weight > 0 && timeNs <= failure.atNs,
-  );
-  if (own.length === 0) return undefined;
+  const laneSteps = [...(hang === undefined ? taken : withoutRepeats(taken)), ...stuck];
+  const ownSteps = laneSteps.filter(({ weight, timeNs }) => weight > 0 && timeNs <= failure.atNs);
+  if (ownSteps.length === 0) return undefined;
+
   const steps = [
-    ...own,
+    ...ownSteps,
     ...teller.faultSteps(),
     ...teller.leaderSteps(),
     ...teller.errorSteps(),
-    ...teller.missingSteps(own),
+    ...teller.missingSteps(ownSteps),
     ...teller.readSteps(),
   ];
-  // A real program's file operation has the last event before it.
-  const orderOf = (step: DataStep): number =>
-    step.type === "exchange" ? step.order : step.type === "response" && step.mark ? -1 : Number.MAX_SAFE_INTEGER;
-  const byMark = (a: DataStep, b: DataStep): number =>
-    a.mark && a.mark.node === b.mark?.node && [a.type, b.type].includes("wait") ? a.mark.index - b.mark.index : 0;
-  // Redis answers a blocked read just before the write that ends its wait.
-  const waited = (step: DataStep): number =>
-    Number(step.type === "exchange" && step.protocol === "redis" && /^B[LRZ]|\bBLOCK \d/.test(step.text));
-  const byWait = (a: DataStep, b: DataStep): number =>
-    "server" in a && "server" in b && a.server === b.server && a.lane !== b.lane ? waited(a) - waited(b) : 0;
-  steps.sort(
-    (a, b) => a.timeNs - b.timeNs || byWait(a, b) || byMark(a, b) || a.event - b.event || orderOf(a) - orderOf(b),
-  );
+  steps.sort(compareSteps);
+
   const lanes = works.map((work) => teller.laneOf(work));
   const story = { items: focus.namedItems.slice(0, 4), lanes, steps: heaviest(steps, MAX_STEPS) };
   if (hang === undefined || stuck.length === 0) return story;

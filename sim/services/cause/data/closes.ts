@@ -6,7 +6,7 @@ import { isSegment } from "../../../wire/segments.ts";
 export type ConnectionEnd = Moment & { readonly isByServer: boolean };
 
 export class Closes {
-  readonly all = new Map<number, ConnectionEnd>();
+  readonly byConnection = new Map<number, ConnectionEnd>();
   readonly #clients = new Map<number, number>();
   /** By message: the connection that it closes. */
   readonly #inFlight = new Map<number, number>();
@@ -15,6 +15,7 @@ export class Closes {
     const { kind, name, node, data, message } = event;
     if (kind === "deliver") this.#close(this.#inFlight.get(message), event, true);
     if (kind !== "send" || !isSegment(data)) return;
+
     if (name === "SYN") this.#clients.set(data.id, node);
     if (name !== "FIN" && name !== "RST") return;
     if (this.#clients.get(data.id) === node) this.#close(data.id, event, false);
@@ -22,7 +23,8 @@ export class Closes {
   }
 
   #close(connection: number | undefined, event: TraceEvent, isByServer: boolean): void {
-    if (connection !== undefined && !this.all.has(connection))
-      this.all.set(connection, { ...momentOf(event), isByServer });
+    if (connection !== undefined && !this.byConnection.has(connection)) {
+      this.byConnection.set(connection, { ...momentOf(event), isByServer });
+    }
   }
 }

@@ -1,4 +1,10 @@
-/** The reruns that test a pattern. It is named only if the run passes without it, and a control still fails. */
+/**
+ * The reruns that test a pattern. A pattern is named only if the run passes without it, and a control still fails.
+ *
+ * A trial is a rerun with one change that removes the pattern's condition: for a race, it holds back the later request
+ * until the earlier has ended. Any delay can hide a failure by accident, so the control applies the same delay to an
+ * unrelated request. `DESIGNS` gives the trials of each pattern, and `Trials` runs them within a budget.
+ */
 import type { PatternName, Experiment } from "../../../explain/data/story.ts";
 import { endpointName } from "../../../explain/names.ts";
 import { itemOf, overlaps, writesOf, type Exchange, type Work, type Fault } from "../../../explain/data/exchange.ts";
@@ -18,7 +24,7 @@ export interface Hold {
   readonly untilNs: number;
 }
 
-/** How a rerun differs. Each lasts `delayNs` longer. Faults are given by the `fault` of their events. */
+/** How a rerun differs from the run. It lasts `delayNs` longer. Faults are given by the `fault` of their events. */
 export interface Change {
   readonly delayNs: number;
   readonly hold?: Hold;
@@ -47,33 +53,37 @@ export interface Finding {
 
 /** Real programs make each rerun expensive. Controls come on top of these. */
 const MAX_TRIALS = 3;
+/** How long a held message stays back after the moment that it waits for. */
 const MARGIN_NS = 50e6;
-/** A message that is sent this long before some work begins has not yet left. */
+/** How long before some work begins an advanced crash comes. */
 const LEAD_NS = 2e6;
 /** How long work may take to finish, if no work of its kind ever did. */
 const USUAL_LENGTH_NS = 1e9;
 
-const endOf = (work: Work): number => Math.max(...treeOf(work).map((one) => spanOf(one)[1]));
+/** When the work and all the requests that it made had ended. */
+const endOf = (work: Work): number => Math.max(...treeOf(work).map((member) => spanOf(member)[1]));
 
-/** A pushed message was sent by its server, when it was `applied`. */
+/** Holds back the exchange until `untilNs`. A pushed message was sent by its server, when it was `applied`. */
 function holdOf({ client, server, connection, sent, applied, isPushed }: Exchange, untilNs: number): Hold {
   if (isPushed === true) return { from: server, to: client, connection, event: (applied ?? sent).event, untilNs };
   return { from: client, to: server, connection, event: sent.event, untilNs };
 }
 
-const isSent = ({ protocol }: Exchange): boolean => protocol !== "file";
+const usesNetwork = ({ protocol }: Exchange): boolean => protocol !== "file";
 
 /** The work that began later waits until the other has ended. */
 function inSequence({ works }: Pick<Match, "works">): Trial[] {
-  const firsts = works.flatMap((work) => work.request ?? work.exchanges.find(isSent) ?? []);
-  const [early, late] = firsts.toSorted((a, b) => (a.arrived ?? a.sent).event - (b.arrived ?? b.sent).event);
+  const firstRequests = works.flatMap((work) => work.request ?? work.exchanges.find(usesNetwork) ?? []);
+  const [early, late] = firstRequests.toSorted((a, b) => (a.arrived ?? a.sent).event - (b.arrived ?? b.sent).event);
   if (early === undefined || late === undefined) return [];
+
   const endNs = endOf(works.find(({ request }) => request === early) ?? early.work);
   const delayNs = endNs + MARGIN_NS - late.sent.timeNs;
   if (delayNs <= MARGIN_NS) return [];
   return [{ type: "sequence", delayNs, hold: holdOf(late, endNs + MARGIN_NS) }];
 }
 
+/** The time to allow for the work: twice that of the fastest similar work that got further, up to a limit. */
 function usualLengthOf(work: Work, focus: Focus): number {
   const shapeOf = ({ request, exchanges }: Work): string | undefined => (request ?? exchanges[0])?.shape;
   const isPeer = (other: Work): boolean =>
@@ -82,7 +92,7 @@ function usualLengthOf(work: Work, focus: Focus): number {
   return lengths.length === 0 ? USUAL_LENGTH_NS : Math.min(USUAL_LENGTH_NS, 2 * Math.min(...lengths) + MARGIN_NS);
 }
 
-/** The faults that interrupted the steps come after them. They may then meet other work, so a second trial waits for all. */
+/** Postpones the injected faults that interrupted the match's steps until after them. */
 function withLaterFaults({ name, works, roles }: Match, focus: Focus): Trial[] {
   const [work] = works as [Work];
   const isRepeat = name === "retry" || name === "duplicate";
@@ -91,54 +101,72 @@ function withLaterFaults({ name, works, roles }: Match, focus: Focus): Trial[] {
   return postponing(faults, work, focus);
 }
 
+/**
+ * The first trial postpones the faults just past `work`. They may then interrupt other work, so a second postpones
+ * them past the last writer.
+ */
 function postponing(faults: readonly Fault[], work: Work, focus: Focus): Trial[] {
   if (faults.length === 0) return [];
+
   const firstNs = Math.min(...faults.map(({ from }) => from.timeNs));
   const soonNs = Math.max(0, work.start.timeNs - firstNs) + usualLengthOf(work, focus);
-  const lateNs = focus.writers.reduce((last, one) => Math.max(last, one.start.timeNs), 0) - firstNs + USUAL_LENGTH_NS;
+  const lastStartNs = focus.writers.reduce((last, writer) => Math.max(last, writer.start.timeNs), 0);
+  const lateNs = lastStartNs - firstNs + USUAL_LENGTH_NS;
+
+  const delaysNs = lateNs > soonNs ? [soonNs, lateNs] : [soonNs];
   const postponed = faults.map(({ fault }) => fault);
-  return [soonNs, ...(lateNs > soonNs ? [lateNs] : [])].map((delayNs) => ({ type: "postponed", delayNs, postponed }));
+  return delaysNs.map((delayNs) => ({ type: "postponed", delayNs, postponed }));
 }
 
-/** Any fault between the older message's publish and its write may have held it back, even if no job got it first. */
+/**
+ * Keeps the newer message from overtaking the older. Any fault between the older one's publish and its write may have
+ * held it back, even if no job received it first.
+ */
 function withoutOvertaking(match: Match, focus: Focus): Trial[] {
   const [older, newer] = match.works as [Work, Work];
   const fromNs = sourceOf(older, focus, match.roles.write)?.publish.sent.timeNs ?? 0;
   const untilNs = (match.roles.write as Exchange).sent.timeNs;
-  const faults = focus.recording.faults.filter(
-    ({ fault, from, until }) => fault >= 0 && from.timeNs <= untilNs && (until?.timeNs ?? Infinity) >= fromNs,
-  );
+  const isActiveMeanwhile = ({ from, until }: Fault): boolean =>
+    from.timeNs <= untilNs && (until?.timeNs ?? Infinity) >= fromNs;
+  const faults = focus.recording.faults.filter((fault) => fault.fault >= 0 && isActiveMeanwhile(fault));
+
   const inOrder = older.start.event < newer.start.event ? inSequence({ works: [older, newer] }) : [];
   return [...postponing(faults, newer, focus), ...inOrder];
 }
 
+/** The same crashes, but with disks that keep their unsynced writes. */
 function withLosslessCrashes({ works }: Match, focus: Focus): Trial[] {
   const lossless = faultsOn(works, focus).flatMap(({ fault, losesData }) => (losesData === true ? [fault] : []));
   return lossless.length === 0 ? [] : [{ type: "lossless", delayNs: 0, lossless }];
 }
 
+/** The write that a match of a lost write is about. */
 const writeOf = ({ works, roles }: Match): Exchange | undefined => roles.write ?? roles.otherWrite ?? works[0]?.request;
 
 /** The server gets none of the writes that it would lose until the fault has begun. */
-function withoutWrites(match: Match, focus: Focus, all: readonly Match[]): Trial[] {
-  const { server, sent } = writeOf(match) as Exchange;
-  const alike = all.flatMap((one) => (one.name === match.name && writeOf(one)) || []);
-  const first = alike.reduce((a, b) => (b.server === server && b.sent.event < a.sent.event ? b : a), writeOf(match)!);
+function withoutWrites(match: Match, focus: Focus, matches: readonly Match[]): Trial[] {
+  const write = writeOf(match) as Exchange;
+  const { server, sent } = write;
+  const lostWrites = matches.flatMap((other) => (other.name === match.name ? (writeOf(other) ?? []) : []));
+  let first = write;
+  for (const other of lostWrites) if (other.server === server && other.sent.event < first.sent.event) first = other;
+
   const isLater = ({ from, until }: Fault): boolean => (until ?? from).timeNs >= sent.timeNs;
   const fault = faultsOn(match.works, focus).find(isLater);
   if (fault === undefined) return [];
+
   const untilNs = Math.max(fault.from.timeNs, sent.timeNs) + MARGIN_NS;
   const hold = { to: server, event: first.sent.event, untilNs };
   return [{ type: "withheld", delayNs: untilNs - first.sent.timeNs, hold }];
 }
 
-/** The replica is asked later. */
+/** Delays the read, so that the replica has time to catch up. */
 function withLaterRead({ roles: { read } }: Match): Trial[] {
   const untilNs = (read as Exchange).sent.timeNs + USUAL_LENGTH_NS;
   return [{ type: "sequence", delayNs: USUAL_LENGTH_NS, hold: holdOf(read as Exchange, untilNs) }];
 }
 
-type Design = (match: Match, focus: Focus, all: readonly Match[]) => Trial[];
+type Design = (match: Match, focus: Focus, matches: readonly Match[]) => Trial[];
 
 const DESIGNS: { readonly [name in PatternName]: Design } = {
   "expired-lock": inSequence,
@@ -165,22 +193,31 @@ const DESIGNS: { readonly [name in PatternName]: Design } = {
   "replica-lag": withLaterRead,
 };
 
-/** The nearest call that has nothing to do with the steps; or else a request of `check`, or the test's last reply. */
+/**
+ * The control: the same delay, applied to a message that should not matter. That is the first request of the nearest
+ * unrelated call; or else a request of `check`; or else the reply to the test's last request.
+ */
 function controlOf({ works }: Pick<Match, "works">, delayNs: number, focus: Focus): Change | undefined {
   const roots = works.map((work) => ancestryOf(work).at(-1) as Work);
-  const used = works.flatMap(({ exchanges }) => exchanges.flatMap(({ accesses }) => accesses));
-  const read = new Set(focus.items.map(itemOf));
-  const matters = (one: Exchange): boolean =>
-    writesOf(one).some((write) => read.has(itemOf(write)) || used.some((other) => overlaps(write, other)));
-  const isUnrelated = (call: Work): boolean =>
-    !roots.includes(call) && call !== focus.failed && !treeOf(call).some(({ exchanges }) => exchanges.some(matters));
-  const distanceOf = ({ sent }: Exchange): number => Math.abs(sent.timeNs - (works[0] as Work).start.timeNs);
-  const [nearest] = focus.works
-    .flatMap((work) => (work.kind === "call" && isUnrelated(work) ? work.exchanges.slice(0, 1) : []))
-    .sort((a, b) => distanceOf(a) - distanceOf(b));
-  const request = nearest ?? focus.recording.works.find(({ kind }) => kind === "check")?.exchanges.find(isSent);
-  if (request !== undefined) return { delayNs, hold: holdOf(request, request.sent.timeNs + delayNs) };
+  const accesses = works.flatMap(({ exchanges }) => exchanges.flatMap(({ accesses }) => accesses));
+  const readItems = new Set(focus.items.map(itemOf));
+  const writesSharedData = (exchange: Exchange): boolean =>
+    writesOf(exchange).some(
+      (write) => readItems.has(itemOf(write)) || accesses.some((other) => overlaps(write, other)),
+    );
+  const isUnrelated = (call: Work): boolean => {
+    if (roots.includes(call) || call === focus.failed) return false;
+    return !treeOf(call).some(({ exchanges }) => exchanges.some(writesSharedData));
+  };
+
   const calls = focus.works.filter(({ kind }) => kind === "call");
+  const distanceOf = ({ sent }: Exchange): number => Math.abs(sent.timeNs - (works[0] as Work).start.timeNs);
+  const firstRequests = calls.filter(isUnrelated).flatMap(({ exchanges }) => exchanges.slice(0, 1));
+  const [nearest] = firstRequests.sort((a, b) => distanceOf(a) - distanceOf(b));
+
+  const request = nearest ?? focus.recording.works.find(({ kind }) => kind === "check")?.exchanges.find(usesNetwork);
+  if (request !== undefined) return { delayNs, hold: holdOf(request, request.sent.timeNs + delayNs) };
+
   const last = [...calls, ...(focus.failed ? [focus.failed] : [])].flatMap(({ exchanges }) => exchanges).at(-1);
   if (last?.replied === undefined) return undefined;
   const { client, server, connection, replied } = last;
@@ -193,42 +230,54 @@ function controlOf({ works }: Pick<Match, "works">, delayNs: number, focus: Focu
 /** A crash between two steps is not the cause if the same failure follows a crash before both. */
 function failsWithoutSteps({ name, works }: Match, focus: Focus, rerun: Rerun): boolean {
   const { start, node, exchanges } = works[0] as Work;
-  const used = [node, ...exchanges.map(({ server }) => server)].map((one) => endpointName(one, focus.recording.names));
-  const crash = faultsOn(works, focus).find(
-    ({ fault, losesData, from, nodes }) =>
-      fault >= 0 && losesData !== undefined && from.timeNs >= start.timeNs && used.includes(nodes.join()),
+  const machines = [node, ...exchanges.map(({ server }) => server)].map((endpoint) =>
+    endpointName(endpoint, focus.recording.names),
   );
-  if (crash === undefined || (name !== "partial-write" && name !== "duplicate")) return false;
+  const isCrashOfMachine = ({ fault, losesData, from, nodes }: Fault): boolean => {
+    const isInjectedCrash = fault >= 0 && losesData !== undefined;
+    return isInjectedCrash && from.timeNs >= start.timeNs && machines.includes(nodes.join());
+  };
+  const crash = faultsOn(works, focus).find(isCrashOfMachine);
+  if (crash === undefined) return false;
+  if (name !== "partial-write" && name !== "duplicate") return false;
+
   const advanced = { fault: crash.fault, node: crash.nodes.join(), atNs: start.timeNs - LEAD_NS };
   return rerun({ delayNs: 0, advanced }) === "same";
 }
 
-/** Whether its steps use what the assertion read. The write that one of two writes lacks may only lead to that. */
+/** Whether its steps use what the assertion read. Assumed where a write is missing, as that may only lead there. */
 function touchesAssertion({ name, works }: Match, focus: Focus): boolean {
   const steps = works
     .flatMap(treeOf)
     .flatMap(({ exchanges, request }) => [...exchanges, ...(request ? [request] : [])]);
-  return name === "partial-write" || name === "early-ack" || steps.some((one) => focus.touches(one));
+  return name === "partial-write" || name === "early-ack" || steps.some((step) => focus.touches(step));
 }
 
 /** For two requests that fit no pattern: whether the failure needs them to overlap. */
 export function testOverlap(works: readonly Work[], focus: Focus, rerun: Rerun): Experiment | undefined {
   const [trial] = inSequence({ works });
   if (trial === undefined) return undefined;
+
   const { type, ...change } = trial;
-  const control = rerun(change) === "passed" ? controlOf({ works }, change.delayNs, focus) : undefined;
-  return control && ["same", "other"].includes(rerun(control)) ? { type, delayNs: change.delayNs } : undefined;
+  if (rerun(change) !== "passed") return undefined;
+
+  const control = controlOf({ works }, change.delayNs, focus);
+  if (control === undefined) return undefined;
+  const stillFails = ["same", "other"].includes(rerun(control));
+  return stillFails ? { type, delayNs: change.delayNs } : undefined;
 }
 
-/** How much other work lost an update of what the assertion read. Each such loss is wrong, whatever a rerun shows. */
-function repeatsOf({ name, works }: Match, all: readonly Match[], focus: Focus): number {
-  const losses = all.filter((one) => one.name === "lost-update" && focus.touches(one.roles.write as Exchange));
-  const others = losses.flatMap(({ works: [late] }) => (works.includes(late as Work) ? [] : [late]));
-  return name === "lost-update" ? new Set(others).size : 0;
+/** How many other works lost an update of what the assertion read. Each such loss is wrong, whatever a rerun shows. */
+function repeatsOf({ name, works }: Match, matches: readonly Match[], focus: Focus): number {
+  if (name !== "lost-update") return 0;
+
+  const losses = matches.filter((match) => match.name === name && focus.touches(match.roles.write as Exchange));
+  const overwriters = losses.map((loss) => loss.works[0] as Work);
+  return new Set(overwriters.filter((work) => !works.includes(work))).size;
 }
 
 export const firstOfEachName = (matches: readonly Match[]): Match[] =>
-  matches.filter(({ name }, at) => matches.findIndex((one) => one.name === name) === at);
+  matches.filter(({ name }, index) => matches.findIndex((other) => other.name === name) === index);
 
 /** A rerun that passes without a match's steps. */
 export interface PassedTrial {
@@ -253,23 +302,31 @@ export class Trials {
     this.#rerun = rerun;
   }
 
-  /** For the matches that remain once the wrong values are known. */
+  /** Renews the budget, for the matches that remain once the wrong values are known. */
   allowMore(): void {
     this.#maxTrials = this.#reruns.size + MAX_TRIALS;
   }
 
+  /** The result of a rerun, which is cached. Undefined if it is new and the budget is spent. */
   #resultOf(change: Change, rerun: Rerun) {
     const key = JSON.stringify(change);
     if (this.#reruns.has(key) || this.#reruns.size >= this.#maxTrials) return this.#reruns.get(key);
+
     let recording: Recording | undefined;
-    const outcome = rerun({ ...change, onRecorded: (one) => void (recording = one) });
-    return this.#reruns.set(key, { outcome, recording: outcome === "passed" ? recording : undefined }).get(key);
+    const onRecorded = (recorded: Recording): void => {
+      recording = recorded;
+    };
+    const outcome = rerun({ ...change, onRecorded });
+    this.#reruns.set(key, { outcome, recording: outcome === "passed" ? recording : undefined });
+    return this.#reruns.get(key);
   }
 
+  /** Runs the match's trials until one passes. If none does, the last one decides between refuted and open. */
   #test(match: Match): PassedTrial | "refuted" | "open" {
     const focus = this.#focus;
     const rerun = this.#rerun;
     if (rerun === undefined || !touchesAssertion(match, focus)) return "open";
+
     let isRefuted = false;
     for (const { type, ...change } of DESIGNS[match.name](match, focus, this.#matches)) {
       const result = this.#resultOf(change, rerun);
@@ -281,7 +338,7 @@ export class Trials {
     return isRefuted ? "refuted" : "open";
   }
 
-  /** It makes only the reruns that it needs. */
+  /** The first candidate for which a trial passes. Later ones are not tested. */
   firstPassed(candidates: readonly Match[]): PassedTrial | undefined {
     for (const match of candidates) {
       const verdict = this.#verdicts.get(match) ?? this.#test(match);
@@ -291,12 +348,12 @@ export class Trials {
     return undefined;
   }
 
-  /** Whether the test has failed in the same words in a rerun without its steps. */
+  /** Whether the test has failed with the same message in a rerun without the match's steps. */
   isRefuted(match: Match): boolean {
     return this.#verdicts.get(match) === "refuted";
   }
 
-  /** The first that no trial has decided. */
+  /** The first candidate that no trial has decided, or whose race recurs in other work. */
   firstOpen(candidates: readonly Match[]): Finding | undefined {
     for (const match of candidates) {
       const repeats = repeatsOf(match, this.#matches, this.#focus);
@@ -306,11 +363,12 @@ export class Trials {
     return undefined;
   }
 
-  /** It has the experiment only if the control still fails. */
+  /** Runs the control. The finding has the experiment only if that still fails. A lossless crash needs no control. */
   controlled({ match, experiment }: PassedTrial): Finding {
     if (experiment.type === "lossless") return { match, experiment };
     const control = controlOf(match, experiment.delayNs, this.#focus);
     const outcome = control && this.#rerun?.(control);
-    return { match, ...((outcome === "same" || outcome === "other") && { experiment }) };
+    const stillFails = outcome === "same" || outcome === "other";
+    return stillFails ? { match, experiment } : { match };
   }
 }

@@ -1,4 +1,10 @@
-/** What a failed assertion read, and the work that wrote it. */
+/**
+ * What a failed assertion read, and the work that wrote it. Every search for a cause starts from a `Focus`.
+ *
+ * An item is a table, key, queue or service. A clue is a token of the assertion's message that also occurs in the
+ * traffic, weighted by how specific it is. For "order-7 was charged 2 times", `order-7` is a strong clue and `2` a weak
+ * one. The first identifiers among the clues are the subjects. The relevance of work is the sum of its clues' weights.
+ */
 import { isWrite, itemOf, type Access, type Exchange, type Work } from "../../../explain/data/exchange.ts";
 import { payloadOf } from "./batches.ts";
 import { serviceOf, type Recording } from "./recorder.ts";
@@ -25,30 +31,38 @@ export const ancestryOf = (work: Work): Work[] => [work, ...(work.request ? ance
 
 export function replyValues({ reply }: Exchange): string[] {
   if (reply?.type === "rows") return reply.rows.flat().map(String);
-  return reply?.type === "value" ? [reply.value ?? ""] : reply?.type === "status" ? [reply.body] : [];
+  if (reply?.type === "value") return [reply.value ?? ""];
+  return reply?.type === "status" ? [reply.body] : [];
 }
 
 export const tokensOf = (exchange: Exchange): string[] => tokensIn([...exchange.values, ...replyValues(exchange)]);
 
+/** The work that was running the assertion when it failed. */
 function failedWork({ works, names }: Recording, { name, node, atNs }: FailedAssertion): Work | undefined {
   const index = [...names.nodes, ...names.clients].indexOf(node);
   const started = works.filter(({ start }) => start.timeNs <= atNs);
-  if (name === "check" || name === "setup")
+  if (name === "check" || name === "setup") {
     return started.findLast(({ kind, end }) => kind === name && end?.timeNs === atNs);
-  const own = started.filter((work) => work.node === index);
-  const isActive = ({ start, end, exchanges, waits }: Work): boolean =>
-    [start, end, ...exchanges.map(({ received }) => received), waits.at(-1)?.until].some((one) => one?.timeNs === atNs);
-  return own.findLast(isActive) ?? own.at(-1);
+  }
+
+  const onNode = started.filter((work) => work.node === index);
+  const isActive = ({ start, end, exchanges, waits }: Work): boolean => {
+    const moments = [start, end, ...exchanges.map(({ received }) => received), waits.at(-1)?.until];
+    return moments.some((moment) => moment?.timeNs === atNs);
+  };
+  return onNode.findLast(isActive) ?? onNode.at(-1);
 }
 
+/** The stem that `account`, `accounts` and `account_id` share. */
 const labelOf = (word: string): string => word.toLowerCase().replace(/(_?id|s)$/, "");
 
 /** How an access names its rows: `sku = 8`, `accounts.id = 3`, `lot:3` or `/lots/3`. */
 function labelsOf({ store, name, where }: Access): (readonly [label: string, value: string])[] {
-  if (store === "table")
+  if (store === "table") {
     return Object.entries(where).map(([column, value]) => [labelOf(column) || labelOf(name), value]);
+  }
   const parts = (where["path"] ?? name).split(/[:/]/);
-  return parts.slice(1).map((value, at) => [labelOf(parts[at] as string), value]);
+  return parts.slice(1).map((value, index) => [labelOf(parts[index] as string), value]);
 }
 
 export class Focus {
@@ -70,10 +84,11 @@ export class Focus {
   /** The first identifiers in the message, which usually say what is wrong. */
   readonly subjects: string[] = [];
   readonly #tokens = new Map<Work, ReadonlySet<string>>();
-  /** The assertion's message. */
+  /** The tokens of the assertion's message. */
   readonly #words: readonly string[];
   /** The words with which the message selects rows, such as `sku` in "SKU 8". */
   readonly #labels = new Set<string>();
+  /** These two are computed on first use. */
   #shapesOfSubjects: Set<string> | undefined;
   #authors: Map<string, Work | undefined> | undefined;
 
@@ -83,28 +98,34 @@ export class Focus {
     this.failure = failure;
     this.#words = tokensIn([failure.message.slice(0, 2_000)]);
     this.failed = failedWork(recording, failure);
+
     const isEarlier = ({ sent }: Exchange): boolean => sent.timeNs <= failure.atNs;
     this.reads = (this.failed ? treeOf(this.failed) : []).flatMap(({ exchanges }) => exchanges).filter(isEarlier);
     const isOfTest = (work: Work): boolean => ancestryOf(work).some(({ kind }) => kind === "check" || kind === "setup");
     this.works = recording.works.filter((work) => work.start.timeNs <= failure.atNs && !isOfTest(work));
-    const accesses = this.reads.flatMap((one) => this.#innermost(one));
+
+    const accesses = this.reads.flatMap((exchange) => this.#innermost(exchange));
     this.items = [...new Map(accesses.map(({ store, name }) => [itemOf({ store, name }), { store, name }])).values()];
     this.#items = new Set(this.items.map(itemOf));
+
     const writers = this.works.filter((work) => this.isWriter(work));
     // A test may assert on its own variables, which any request can have influenced.
     this.writers = writers.length > 0 ? writers : this.works.filter((work) => work.kind !== "call");
+
     this.#weighClues(wrongIds);
     this.#findLabels();
   }
 
+  /** A word is a label if the message follows it with a value by which some access selects its rows. */
   #findLabels(): void {
     const words = this.#words;
-    const named = new Set(words.slice(1).map((value, at) => `${labelOf(words[at] as string)} ${value}`));
+    const pairs = new Set(words.slice(1).map((value, index) => `${labelOf(words[index] as string)} ${value}`));
     const selections = [...this.works.flatMap(({ exchanges }) => exchanges), ...this.reads]
       .flatMap(({ accesses }) => accesses)
       .filter(({ verb, store }) => verb !== "insert" || store !== "table");
-    for (const [label, value] of selections.flatMap(labelsOf))
-      if (/\d/.test(value) && named.has(`${label} ${value}`)) this.#labels.add(label);
+    for (const [label, value] of selections.flatMap(labelsOf)) {
+      if (/\d/.test(value) && pairs.has(`${label} ${value}`)) this.#labels.add(label);
+    }
   }
 
   /** True if the message names a row, as in "account 3", and these exchanges name only other rows of that kind. */
@@ -115,9 +136,10 @@ export class Focus {
   }
 
   /** Whether the message has an id that is in the first exchange, and not in the second. */
-  namesOnly(one: Exchange, other: Exchange): boolean {
+  namesOnly(exchange: Exchange, other: Exchange): boolean {
     const shared = tokensOf(other);
-    return tokensOf(one).some((token) => isIdentifier(token) && this.#words.includes(token) && !shared.includes(token));
+    const isNamedId = (token: string): boolean => isIdentifier(token) && this.#words.includes(token);
+    return tokensOf(exchange).some((token) => isNamedId(token) && !shared.includes(token));
   }
 
   /** The work that sent a value before any other had it. Undefined if a server's reply had it first. */
@@ -125,44 +147,50 @@ export class Focus {
     if (this.#authors === undefined) {
       const uses = this.recording.works
         .flatMap(({ exchanges }) => exchanges)
-        .flatMap((one) => [
-          { event: one.sent.event, texts: one.values, work: one.work },
-          { event: one.replied?.event ?? Infinity, texts: replyValues(one), work: undefined },
+        .flatMap((exchange) => [
+          { event: exchange.sent.event, texts: exchange.values, work: exchange.work },
+          { event: exchange.replied?.event ?? Infinity, texts: replyValues(exchange), work: undefined },
         ])
         .sort((a, b) => b.event - a.event);
-      this.#authors = new Map(uses.flatMap(({ texts, work }) => tokensIn(texts).map((one) => [one, work] as const)));
+
+      // The latest use comes first, so the earliest is the one that stays in the map.
+      this.#authors = new Map();
+      for (const { texts, work } of uses) for (const used of tokensIn(texts)) this.#authors.set(used, work);
     }
     return this.#authors.get(token);
   }
 
-  /** A service that answers from a database is only the way to the data. */
+  /** Its accesses, or none if it is a request to a service that only passes it on to a database. */
   #innermost({ accesses, handler }: Exchange): readonly Access[] {
-    const isRelayed =
-      handler?.exchanges.some((one) => /^(sql|redis|mongodb)$/.test(one.protocol) && one.accesses.length > 0) === true;
-    return isRelayed ? [] : accesses;
+    const isQuery = (step: Exchange): boolean =>
+      /^(sql|redis|mongodb)$/.test(step.protocol) && step.accesses.length > 0;
+    return handler?.exchanges.some(isQuery) ? [] : accesses;
   }
 
-  /** A request to a service that keeps its state itself may change that, whatever its method. */
+  /** Whether it writes what the assertion read. Any work of a service that keeps that state itself may change it. */
   isWriter(work: Work): boolean {
     const isOwnState = work.kind !== "call" && this.#items.has(`service ${serviceOf(work.node, this.recording.names)}`);
-    return isOwnState || work.exchanges.some((one) => this.writes(one));
+    return isOwnState || work.exchanges.some((exchange) => this.writes(exchange));
   }
 
   /** Whether it accesses a table, key or service that the assertion read. */
   touches({ accesses, client }: Exchange): boolean {
+    // A file counts as the state of the service that owns it.
     const owner = `service ${serviceOf(client, this.recording.names)}`;
-    return accesses.some((one) => this.#items.has(one.store === "file" ? owner : itemOf(one)));
+    return accesses.some((access) => this.#items.has(access.store === "file" ? owner : itemOf(access)));
   }
 
+  /** Whether it is a write, and accesses an item that the assertion read. */
   writes(exchange: Exchange): boolean {
     return exchange.accesses.some(isWrite) && this.touches(exchange);
   }
 
+  /** The tokens that it sent or received. Of a batch of messages, only its own message counts. */
   #tokensOf(work: Work): ReadonlySet<string> {
     const { exchanges, request, message } = work;
     if (!this.#tokens.has(work)) {
-      const own = [...exchanges, ...(request ? [request] : [])].filter((one) => one !== message?.receive);
-      this.#tokens.set(work, new Set([...own.flatMap(tokensOf), ...(message ? payloadOf(message.delivery) : [])]));
+      const steps = [...exchanges, ...(request ? [request] : [])].filter((exchange) => exchange !== message?.receive);
+      this.#tokens.set(work, new Set([...steps.flatMap(tokensOf), ...(message ? payloadOf(message.delivery) : [])]));
     }
     return this.#tokens.get(work) as ReadonlySet<string>;
   }
@@ -174,16 +202,23 @@ export class Focus {
     );
   }
 
-  /** A number may be a count that only happens to equal an id, and a word may be part of a path. */
+  /**
+   * Fills in `#clues` and `subjects`. A clue weighs more if few works have it, and if it comes early in the
+   * message.
+   */
   #weighClues(wrongIds: readonly string[]): void {
     const works = this.works.filter(({ kind }) => kind !== "call");
-    for (const [at, token] of [...new Set([...wrongIds, ...this.#words])].entries()) {
-      const count = (wrongIds.includes(token) ? this.works : works).filter((work) =>
-        this.#tokensOf(work).has(token),
-      ).length;
-      const weight = wrongIds.includes(token) || isIdentifier(token) ? IDENTIFIER : /\d/.test(token) ? 1 : 0.5;
-      if (count > 0) this.#clues.set(token, weight * (1 + 1 / count + 1 / (10 + at)));
-      if (count > 0 && weight === IDENTIFIER && this.subjects.length < MAX_SUBJECTS) this.subjects.push(token);
+    for (const [index, token] of [...new Set([...wrongIds, ...this.#words])].entries()) {
+      const isWrongId = wrongIds.includes(token);
+      const searched = isWrongId ? this.works : works;
+      const count = searched.filter((work) => this.#tokensOf(work).has(token)).length;
+      if (count === 0) continue;
+
+      // A number may be a count that only happens to equal an id, and a word may be part of a path.
+      let weight = /\d/.test(token) ? 1 : 0.5;
+      if (isWrongId || isIdentifier(token)) weight = IDENTIFIER;
+      this.#clues.set(token, weight * (1 + 1 / count + 1 / (10 + index)));
+      if (weight === IDENTIFIER && this.subjects.length < MAX_SUBJECTS) this.subjects.push(token);
     }
   }
 
@@ -193,6 +228,7 @@ export class Focus {
     return [...this.#clues].reduce((sum, [token, weight]) => sum + (has(token) ? weight : 0), 0);
   }
 
+  /** Whether it sends or receives a clue, other than a weak one. */
   isMentioned(exchange: Exchange): boolean {
     return this.mentions(tokensOf(exchange));
   }
@@ -202,30 +238,34 @@ export class Focus {
     return tokensIn(values).some((token) => (this.#clues.get(token) ?? 0) >= IDENTIFIER);
   }
 
-  /** Those of the message's first identifiers that it sends or receives. */
+  /** The subjects that it sends or receives. */
   subjectsOf(exchange: Exchange): string[] {
     const tokens = this.subjects.length === 0 ? [] : tokensOf(exchange);
-    return this.subjects.filter((one) => tokens.includes(one));
+    return this.subjects.filter((subject) => tokens.includes(subject));
   }
 
-  /** True if steps of its kind send one of those identifiers, and it sends another. */
+  /** True if steps of its shape send a subject, but this one has none and sends another identifier. */
   isAboutOthers(exchange: Exchange): boolean {
-    const sends = ({ values }: Exchange): boolean => tokensIn(values).some((one) => this.subjects.includes(one));
+    const sends = ({ values }: Exchange): boolean => tokensIn(values).some((token) => this.subjects.includes(token));
     this.#shapesOfSubjects ??= new Set(
       this.works.flatMap(({ exchanges }) => exchanges.filter(sends).map(({ shape }) => shape)),
     );
-    const hasOwn = exchange.protocol !== "file" && tokensIn(exchange.values).some(isIdentifier);
-    return hasOwn && this.#shapesOfSubjects.has(exchange.shape) && this.subjectsOf(exchange).length === 0;
+
+    const hasIdentifier = exchange.protocol !== "file" && tokensIn(exchange.values).some(isIdentifier);
+    return hasIdentifier && this.#shapesOfSubjects.has(exchange.shape) && this.subjectsOf(exchange).length === 0;
   }
 
   /** The items that were read for the identifiers in the assertion's message, or all items if none were. */
   get namedItems(): Focus["items"] {
-    const named = this.reads.filter((one) => this.subjectsOf(one).length > 0).flatMap((one) => this.#innermost(one));
+    const named = this.reads
+      .filter((exchange) => this.subjectsOf(exchange).length > 0)
+      .flatMap((exchange) => this.#innermost(exchange));
     const isCatalog = ({ store, name }: Focus["items"][number]): boolean => store === "table" && name.startsWith("pg_");
-    const items = this.items.filter((item) => named.some((one) => itemOf(one) === itemOf(item)));
+    const items = this.items.filter((item) => named.some((access) => itemOf(access) === itemOf(item)));
     return (items.length > 0 ? items : this.items).filter((item) => !isCatalog(item));
   }
 
+  /** Whether the values have a clue that weighs at least 1, as every number and identifier does. */
   mentions(values: readonly string[]): boolean {
     return tokensIn(values).some((token) => (this.#clues.get(token) ?? 0) >= 1);
   }
@@ -233,10 +273,10 @@ export class Focus {
   /** False if the message names an identifier, and none of this work has any of those that it names. */
   mayConcern(...works: Work[]): boolean {
     const identifiers = [...this.#clues].filter(([, weight]) => weight >= IDENTIFIER);
+    if (identifiers.length === 0) return true;
+
     const family = works.flatMap(ancestryOf);
-    return (
-      identifiers.length === 0 || identifiers.some(([token]) => family.some((one) => this.#tokensOf(one).has(token)))
-    );
+    return identifiers.some(([token]) => family.some((work) => this.#tokensOf(work).has(token)));
   }
 }
 

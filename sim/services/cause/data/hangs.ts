@@ -1,4 +1,9 @@
-/** The requests that a running service leaves without a response, and the work that may have kept what they wait for. */
+/**
+ * Finds a service that runs but does not respond, and the work that may hold what it waits for. There are two kinds of
+ * hang: requests that have been open for as long as a timeout, and a restarted process that refuses connections.
+ * The suspects are the first waiting requests, and either the transactions that lock their rows or an earlier request
+ * that failed and may have leaked a lock.
+ */
 import { faultRecord } from "../../../faults/kinds.ts";
 import { endpointName } from "../../../explain/names.ts";
 import { overlaps, writesOf, type Exchange, type Work, type Fault } from "../../../explain/data/exchange.ts";
@@ -23,25 +28,29 @@ const MAX_PREDECESSORS = 3;
 const endOf = ({ end, abandoned, interruption }: Work): number =>
   Math.min(...[end, abandoned, interruption].map((moment) => moment?.timeNs ?? Infinity));
 
-/** For a fault that no event ends. */
-function lasts(name: string): boolean {
+/** Whether a fault that no event ends stays active. */
+function isPermanent(name: string): boolean {
   const { isMomentary, effect } = faultRecord(name) ?? {};
   return isMomentary !== true && effect !== "repair" && name !== "deploy";
 }
 
-/** A proxy only waits for the service behind it, so this follows the oldest request of each to the next. */
+/** The open requests of the service that hangs. A proxy only waits for the service behind it, so it is skipped. */
 function waitingRequests({ recording: { works }, failure: { atNs }, failed }: Focus): Hang | undefined {
   const isOpen = (work: Work): boolean => work.kind === "request" && work.start.timeNs < atNs && endOf(work) > atNs;
   const open = works.filter(isOpen);
   const oldestOn = (work: Work | undefined): Work | undefined => open.find(({ node }) => node === work?.node);
-  const outer = oldestOn(open.findLast((work) => failed === undefined || treeOf(failed).includes(work)));
+
+  const lastOfTest = open.findLast((work) => failed === undefined || treeOf(failed).includes(work));
+  const outer = oldestOn(lastOfTest);
   const oldest = oldestOn(outer && treeOf(outer).findLast(isOpen));
   if (oldest === undefined || !isTimeout(oldest.start.timeNs, atNs)) return undefined;
+
+  // The works of one process share its interruption, or have none.
   const { node, interruption } = oldest;
-  const first = works.find(
-    (work) => work.kind === "request" && work.node === node && work.interruption?.event === interruption?.event,
-  );
-  return { node, requests: open.filter((work) => work.node === node), idleNs: (first ?? oldest).start.timeNs };
+  const isOfSameProcess = (work: Work): boolean =>
+    work.node === node && work.interruption?.event === interruption?.event;
+  const first = works.find((work) => work.kind === "request" && isOfSameProcess(work)) ?? oldest;
+  return { node, requests: open.filter((work) => work.node === node), idleNs: first.start.timeNs };
 }
 
 /** An instance that served requests until a fault ended its process, and has refused connections ever since. */
@@ -49,39 +58,47 @@ function silentRestart({ recording, failure: { atNs }, failed, reads }: Focus): 
   const { works, faults, names, resets } = recording;
   const last = works.findLast(({ kind, start }) => kind === "request" && start.timeNs <= atNs);
   if (last?.interruption === undefined || reads.some(({ received }) => received !== undefined)) return undefined;
+
   const name = endpointName(last.node, names);
-  const { until } = faults.findLast(({ losesData, nodes }) => losesData !== undefined && nodes.includes(name)) ?? {};
-  const refusalsNs = resets?.get(last.node)?.filter((ns) => (failed?.start.timeNs ?? 0) <= ns && ns <= atNs);
-  if (until === undefined || !refusalsNs?.some((ns) => isTimeout(until.timeNs, ns))) return undefined;
-  return { node: last.node, requests: [], restartNs: until.timeNs };
+  const crash = faults.findLast(({ losesData, nodes }) => losesData !== undefined && nodes.includes(name));
+  const restartNs = crash?.until?.timeNs;
+  if (restartNs === undefined) return undefined;
+
+  const sinceNs = failed?.start.timeNs ?? 0;
+  const refusalsNs = resets?.get(last.node)?.filter((ns) => sinceNs <= ns && ns <= atNs);
+  if (!refusalsNs?.some((ns) => isTimeout(restartNs, ns))) return undefined;
+  return { node: last.node, requests: [], restartNs };
 }
 
 /** Undefined while a fault is active, which explains the wait. */
 export function hangOf(focus: Focus): Hang | undefined {
   const { atNs } = focus.failure;
   const isActive = ({ name, from, until }: Fault): boolean =>
-    from.timeNs <= atNs && (until === undefined ? lasts(name) : atNs < until.timeNs);
-  return focus.recording.faults.some(isActive) ? undefined : (waitingRequests(focus) ?? silentRestart(focus));
+    from.timeNs <= atNs && (until === undefined ? isPermanent(name) : atNs < until.timeNs);
+  if (focus.recording.faults.some(isActive)) return undefined;
+  return waitingRequests(focus) ?? silentRestart(focus);
 }
 
 /** Whether it locked rows in a transaction that never ended. */
-function keepsLock(one: Exchange): boolean {
-  if (one.protocol !== "sql" || one.replied === undefined || one.reply?.type === "error") return false;
-  if (writesOf(one).length > 0) return one.applied === undefined && one.isRolledBack !== true;
+function keepsLock(step: Exchange): boolean {
+  if (step.protocol !== "sql" || step.replied === undefined || step.reply?.type === "error") return false;
+  if (writesOf(step).length > 0) return step.applied === undefined && step.isRolledBack !== true;
+
   const isEnd = ({ order, shape, replied }: Exchange): boolean =>
-    order > one.order && replied !== undefined && /^(commit|rollback)\b/.test(shape);
-  return / for (no key )?update\b/.test(one.shape) && !one.work.exchanges.some(isEnd);
+    order > step.order && replied !== undefined && /^(commit|rollback)\b/.test(shape);
+  return / for (no key )?update\b/.test(step.shape) && !step.work.exchanges.some(isEnd);
 }
 
 /** The last statement that kept a lock on rows for which the request waits. */
 function blockerOf(request: Work, works: readonly Work[]): Exchange | undefined {
   const waiting = request.exchanges.find(({ arrived, replied }) => arrived !== undefined && replied === undefined);
   if (waiting === undefined) return undefined;
-  const blocks = (one: Exchange): boolean =>
-    one.server === waiting.server &&
-    one.order < waiting.order &&
-    keepsLock(one) &&
-    one.accesses.some((held) => waiting.accesses.some((wanted) => overlaps(held, wanted)));
+
+  const blocks = (step: Exchange): boolean => {
+    const isEarlierOnServer = step.server === waiting.server && step.order < waiting.order;
+    if (!isEarlierOnServer || !keepsLock(step)) return false;
+    return step.accesses.some((held) => waiting.accesses.some((wanted) => overlaps(held, wanted)));
+  };
   return works.flatMap((work) => (work === request ? [] : work.exchanges)).findLast(blocks);
 }
 
@@ -90,7 +107,7 @@ function hasFailed({ request, exchanges, abandoned }: Work): boolean {
   return isRefused || abandoned !== undefined || exchanges.some(hasGoneWrong);
 }
 
-/** An error path often forgets to release a lock, or to return a connection to its pool. */
+/** A recent request that failed: an error path often forgets to release a lock, or to return a pooled connection. */
 function leakerBefore({ node, start }: Work, works: readonly Work[]): Work | undefined {
   return works
     .filter((work) => work.kind === "request" && work.node === node && work.start.event < start.event)
@@ -102,28 +119,31 @@ function leakerBefore({ node, start }: Work, works: readonly Work[]): Work | und
 const asSuspects = (works: readonly Work[], focus: Focus, steps: readonly Exchange[] = []): Suspects => ({
   match: undefined,
   works,
-  landmarks: new Map(steps.map((one) => [one, one.work])),
+  landmarks: new Map(steps.map((step) => [step, step.work])),
   faults: faultsOn(works, focus),
 });
 
-/** What the last process left in its files, at its start and at its end, and what the next one did. */
+/** The first job and the last work with which the old process wrote files, and the first work of the new process. */
 function aroundRestart({ node, restartNs = 0 }: Hang, { works }: Focus): Work[] {
-  const own = works.filter((work) => work.node === node && work.exchanges.length > 0);
+  const nodeWorks = works.filter((work) => work.node === node && work.exchanges.length > 0);
   const isWrite = ({ protocol, applied }: Exchange): boolean => protocol === "file" && applied !== undefined;
-  const writers = own.filter(({ start, exchanges }) => start.timeNs < restartNs && exchanges.some(isWrite));
-  const start = writers.find(
-    ({ kind, interruption }) => kind === "job" && interruption?.event === writers.at(-1)?.interruption?.event,
-  );
-  const next = own.find((work) => work.start.timeNs >= restartNs);
-  return [...new Set([start, writers.at(-1), next].filter((one) => one !== undefined))];
+  const writers = nodeWorks.filter(({ start, exchanges }) => start.timeNs < restartNs && exchanges.some(isWrite));
+
+  const lastWriter = writers.at(-1);
+  const crashEvent = lastWriter?.interruption?.event;
+  const firstJob = writers.find(({ kind, interruption }) => kind === "job" && interruption?.event === crashEvent);
+  const next = nodeWorks.find((work) => work.start.timeNs >= restartNs);
+  return [...new Set([firstJob, lastWriter, next].filter((work) => work !== undefined))];
 }
 
-/** Later requests only queue behind the first ones. */
+/** Only the first waiting requests are shown, because later ones queue behind them. */
 export function suspectsOfHang(hang: Hang, focus: Focus): Suspects {
   const { requests } = hang;
   if (requests.length === 0) return asSuspects(aroundRestart(hang, focus), focus);
-  const isBegun = ({ exchanges, waits, thread }: Work): boolean => exchanges.length + waits.length > 0 || !!thread;
-  const waiters = requests.filter((work, at) => at === 0 || isBegun(work)).slice(0, MAX_WAITERS);
+
+  const hasBegun = ({ exchanges, waits, thread }: Work): boolean => exchanges.length + waits.length > 0 || !!thread;
+  const waiters = requests.filter((work, index) => index === 0 || hasBegun(work)).slice(0, MAX_WAITERS);
+
   const blockers = waiters.flatMap((request) => blockerOf(request, focus.works) ?? []);
   const holders = blockers.map(({ work }) => work);
   const leaker = holders.length > 0 ? undefined : leakerBefore(waiters[0] as Work, focus.works);
@@ -134,6 +154,7 @@ export function suspectsOfHang(hang: Hang, focus: Focus): Suspects {
 export function suspectsOfErrors(fromNs: number, focus: Focus): Suspects {
   const isFailure = (work: Work): boolean =>
     work.request !== undefined && endOf(work) >= fromNs && endOf(work) < Infinity && hasFailed(work);
+  // A request that only passes on the failure of another is left out.
   const failures = focus.works.filter((work) => isFailure(work) && !treeOf(work).slice(1).some(isFailure));
   return asSuspects([...new Set([...failures.slice(0, 1), ...failures.slice(-1)])], focus);
 }

@@ -6,22 +6,27 @@ const fileOf = (frame: string): string => frame.replace(/:\d+$/, "");
 /** The lines that send different things for different callers. */
 export function helpersIn({ works }: Recording): Set<string> {
   const uses = new Map<string, { shapes: Set<string>; callers: Set<string> }>();
-  for (const { shape, origin } of works.flatMap(({ exchanges }) => exchanges))
-    for (const [at, frame] of (origin?.frames ?? []).entries()) {
+  for (const { shape, origin } of works.flatMap(({ exchanges }) => exchanges)) {
+    for (const [depth, frame] of (origin?.frames ?? []).entries()) {
       const use = uses.get(frame) ?? { shapes: new Set(), callers: new Set() };
       uses.set(frame, use);
       use.shapes.add(shape);
-      use.callers.add(origin?.frames[at + 1] ?? "");
+      use.callers.add(origin?.frames[depth + 1] ?? "");
     }
+  }
+
   const helpers = new Set(
     [...uses].flatMap(([frame, { shapes, callers }]) => (shapes.size > 1 && callers.size > 1 ? [frame] : [])),
   );
+
   // In a short run, a helper that wraps another in its file may have only one caller.
-  for (const inner of helpers)
+  for (const inner of helpers) {
     for (const frame of uses.get(inner)?.callers ?? []) {
       const isSite = (caller: string): boolean =>
         fileOf(caller) !== fileOf(frame) && uses.get(caller)?.shapes.size === 1;
-      if (fileOf(frame) === fileOf(inner) && [...(uses.get(frame)?.callers ?? [""])].every(isSite)) helpers.add(frame);
+      const callers = [...(uses.get(frame)?.callers ?? [""])];
+      if (fileOf(frame) === fileOf(inner) && callers.every(isSite)) helpers.add(frame);
     }
+  }
   return helpers;
 }

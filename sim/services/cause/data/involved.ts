@@ -25,7 +25,8 @@ function callsBehind(works: readonly Work[], focus: Focus): Work[] {
   const roots = new Set(works.map((work) => ancestryOf(work).at(-1) as Work));
   const jobs = [...roots].filter(({ kind }) => kind === "job");
   const inputs = new Set(jobs.flatMap(({ exchanges }) => exchanges.flatMap(({ accesses }) => accesses.map(itemOf))));
-  const feeds = (work: Work): boolean => work.exchanges.flatMap(writesOf).some((one) => inputs.has(itemOf(one)));
+  const feeds = (work: Work): boolean => work.exchanges.flatMap(writesOf).some((write) => inputs.has(itemOf(write)));
+
   const lastNs = jobs.reduce((last, { start, end }) => Math.max(last, (end ?? start).timeNs), -1);
   const earlier = focus.works.filter(({ kind, start }) => kind === "call" && start.timeNs <= lastNs);
   const feeding = earlier.filter((call) => treeOf(call).some(feeds) && focus.mayConcern(...treeOf(call)));
@@ -48,9 +49,10 @@ export function involvedIn(recording: Recording, failure: FailedAssertion): { su
       })),
     faults: faultsOn(works, focus).flatMap(({ fault }) => (fault < 0 ? [] : [fault])),
   });
+
   const { works } = suspectsOf(focus, matchesIn(focus)[0], true);
   return {
     suspects: involved(works),
-    touching: involved([...works, ...focus.writers.filter((one) => focus.mayConcern(one))]),
+    touching: involved([...works, ...focus.writers.filter((writer) => focus.mayConcern(writer))]),
   };
 }

@@ -19,17 +19,24 @@ export function linkedSuspects(suspects: Suspects, focus: Focus): Suspects | und
   const { failed, reads, failure } = focus;
   const request = failedRequestOf(focus);
   const handlers = request?.handler === undefined ? [] : treeOf(request.handler);
+
   // A handler can fail on what it has read, unless it could not read at all.
-  const inner = handlers.flatMap(({ exchanges }) => exchanges).filter((one) => isStored(one) && one.replied);
+  const handlerQueries = handlers
+    .flatMap(({ exchanges }) => exchanges)
+    .filter((step) => isStored(step) && step.replied);
   const wroteInput = ({ exchanges }: Work): boolean =>
     exchanges
       .flatMap(writesOf)
-      .some((write) => inner.some(({ accesses }) => accesses.some((one) => overlaps(write, one))));
-  const own = failed === undefined || (reads.length === 0 && failure.name !== "always") ? [] : treeOf(failed);
-  const isLinked = (work: Work): boolean =>
-    focus.relevanceOf(work) >= IDENTIFIER ||
-    (request === undefined ? own.includes(work) || focus.isWriter(work) : !own.includes(work) && wroteInput(work));
+      .some((write) => handlerQueries.some(({ accesses }) => accesses.some((access) => overlaps(write, access))));
+
+  const testWorks = failed === undefined || (reads.length === 0 && failure.name !== "always") ? [] : treeOf(failed);
+  const isLinked = (work: Work): boolean => {
+    if (focus.relevanceOf(work) >= IDENTIFIER) return true;
+    if (request === undefined) return testWorks.includes(work) || focus.isWriter(work);
+    return !testWorks.includes(work) && wroteInput(work);
+  };
   if (suspects.works.some(isLinked)) return suspects;
+
   const works = handlers.filter((work) => work.request !== undefined && hasGoneWrong(work.request)).slice(-2);
   if (works.length === 0) return undefined;
   return { match: undefined, works, landmarks: new Map(), faults: faultsOn(works, focus) };

@@ -13,12 +13,15 @@ function isSameValue(write: Access, other: Access): boolean {
 
 function overwrittenBy(write: Exchange, focus: Focus): Work | undefined {
   const [access] = writesOf(write);
-  const read = write.work.exchanges.findLast((one) => one.order < write.order && meet(readsOf(one), writesOf(write)));
+  const read = write.work.exchanges.findLast(
+    (step) => step.order < write.order && meet(readsOf(step), writesOf(write)),
+  );
   if (access?.verb !== "set" || read === undefined || !focus.writes(write)) return undefined;
+
   const isBetween = (other: Exchange): boolean =>
     readAt(read) < appliedAt(other) &&
     appliedAt(other) < appliedAt(write) &&
-    writesOf(other).some((one) => isSameValue(access, one));
+    writesOf(other).some((otherAccess) => isSameValue(access, otherAccess));
   return focus.writers.findLast((work) => work !== write.work && applied(work).some(isBetween));
 }
 

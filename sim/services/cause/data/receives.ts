@@ -10,19 +10,24 @@ export function markReceives(works: readonly Work[]): void {
   const keyOf = ({ server, text }: Exchange): string => `${server} ${text}`;
   const isCandidate = ({ protocol, accesses }: Exchange): boolean =>
     protocol === "http" && accesses.every(({ verb }) => verb === "change");
+
   const idle = new Set<string>();
   const feeding = new Set<string>();
   for (const { loop, exchanges } of works) {
     const [head, ...rest] = exchanges;
     if (loop === undefined || head?.received === undefined || !isCandidate(head)) continue;
     if (rest.length === 0) idle.add(keyOf(head));
-    const own = tokensIn(head.values);
+
+    const sentTokens = tokensIn(head.values);
     const ids = tokensIn(head.reply?.type === "status" ? [head.reply.body] : []).filter(
-      (token) => /\d/.test(token) && !own.includes(token),
+      (token) => /\d/.test(token) && !sentTokens.includes(token),
     );
     if (rest.some(({ values }) => tokensIn(values).some((token) => ids.includes(token)))) feeding.add(keyOf(head));
   }
-  for (const one of works.flatMap(({ kind, exchanges }) => (kind === "job" ? exchanges : [])))
-    if (idle.has(keyOf(one)) && feeding.has(keyOf(one)))
-      one.accesses = one.accesses.map((access) => ({ ...access, verb: "take" }));
+
+  for (const step of works.flatMap(({ kind, exchanges }) => (kind === "job" ? exchanges : []))) {
+    if (idle.has(keyOf(step)) && feeding.has(keyOf(step))) {
+      step.accesses = step.accesses.map((access) => ({ ...access, verb: "take" }));
+    }
+  }
 }

@@ -1,4 +1,12 @@
-/** Follows a run of services, and records each statement, command, request and file operation with the work that sent it. */
+/**
+ * Follows a run of services, and records each statement, command, request and file operation with the work that
+ * sent it.
+ *
+ * `Traffic` decodes segments into operations. The recorder makes each an `Exchange`, notes when it was sent,
+ * arrived and was answered, and asks `Works` which call, request or job it belongs to. There are two sources for
+ * that: the simulated Node.js reports origins (a task and a stack), and a real program reports marks (a system call
+ * and its thread). `finish` splits background loops into rounds, and returns the `Recording`.
+ */
 import type { TraceEvent, TraceSink } from "../../../trace/event.ts";
 import { lostFileOf } from "../../../trace/lost-files.ts";
 import { ELECTED } from "../../../trace/service-names.ts";
@@ -61,21 +69,25 @@ export interface Recording {
 
 export { serviceOf } from "../../../explain/services/traffic.ts";
 
+/** The kinds of event that run a process's code. */
+const INPUT_KINDS: ReadonlySet<TraceEvent["kind"]> = new Set(["deliver", "timer", "invoke", "synced", "boot", "crash"]);
+
 const isShown = ({ isSetup }: Operation): boolean => isSetup !== true;
 
 /** Each request that is shown became an exchange when it was sent. */
 const exchangesIn = (operations: readonly Operation[]): Exchange[] => operations.filter(isShown) as Exchange[];
 
-/** Each message of SQS starts a job. A batch of Kafka, which is acknowledged as a whole, starts one. */
+/** The jobs that a poll's reply starts: one for each message of SQS, and one for a whole batch of Kafka. */
 function polledBy({ isPoll, reply, text, deliveries = [] }: Exchange): NonNullable<Work["delivery"]>[] {
   if (isPoll !== true) return [];
-  if (reply?.type === "value")
+  if (reply?.type === "value") {
     return reply.value ? [{ text: `${text.split(" ")[0]} ${reply.value}`, values: [reply.value], deliveries }] : [];
-  return deliveries.map((one) => ({
-    text: `${text} ${one.body}`,
-    values: [one.body],
-    receipt: one.receipt,
-    deliveries: [one],
+  }
+  return deliveries.map((delivery) => ({
+    text: `${text} ${delivery.body}`,
+    values: [delivery.body],
+    receipt: delivery.receipt,
+    deliveries: [delivery],
   }));
 }
 
@@ -91,11 +103,13 @@ export class DataRecorder implements TraceSink {
   readonly #programs = new Set<number>();
   readonly #traffic: Traffic;
   readonly #attempts: Attempts;
-  /** How many HTTP requests of each have reached the server. */
+  /** By conversation: how many of its HTTP requests have reached the server. */
   readonly #served = new WeakMap<object, number>();
+  /** By message: its direction, and the work that it continues. */
   readonly #inFlight = new Map<number, { readonly isRequest: boolean; readonly work: Work | undefined }>();
   readonly #paths = new FilePaths();
   readonly #origins = new WeakMap<object, Origin>();
+  /** By client: how many calls it has begun. */
   readonly #counts = new Map<string, number>();
   readonly #links = new Set<string>();
   readonly #resets = new Map<number, number[]>();
@@ -112,7 +126,7 @@ export class DataRecorder implements TraceSink {
   /** By node and connection: the requests that no thread has read yet, and the thread that sent the last request. */
   readonly #unread = new Map<string, Work[]>();
   readonly #senders = new Map<string, MarkId>();
-  /** The last of each conversation. */
+  /** By conversation: the work that serves its latest request. */
   readonly #handlers = new WeakMap<object, Work>();
   /** The last event of each instant. */
   readonly #instants: Moment[] = [];
@@ -142,14 +156,20 @@ export class DataRecorder implements TraceSink {
     this.#sends.set(segment, marks);
   }
 
-  /** Code that uses callbacks resumes nothing, so its next step shows that its timer has fired. */
+  /**
+   * Code has started something asynchronous. If it uses callbacks, only this shows that its previous timer has
+   * fired.
+   */
   onReach({ task, frames }: Origin): void {
     const { event } = this.#input ?? {};
     const work = event && this.#works.known(task, event.node);
     if (event === undefined || work === undefined) return;
+
     const { suspended } = work;
-    if (suspended !== undefined && event.kind === "timer" && suspended.at.timeNs < event.time && !work.end)
+    const hasSlept = suspended !== undefined && event.kind === "timer" && suspended.at.timeNs < event.time;
+    if (hasSlept && !work.end) {
       work.waits.push({ from: suspended.at, until: momentOf(event), frames: suspended.frames });
+    }
     work.suspended = { at: momentOf(event), frames };
   }
 
@@ -159,9 +179,12 @@ export class DataRecorder implements TraceSink {
     const work = event && this.#works.known(origin.task, event.node);
     // A wait that took no time is no step, but it is over.
     if (work !== undefined && work.suspended?.frames[0] === origin.frames[0]) work.suspended = undefined;
-    if (event === undefined || resumed === undefined || waitedNs === 0 || resumed.has(origin.task)) return;
+    if (event === undefined || resumed === undefined) return;
+    if (waitedNs === 0 || resumed.has(origin.task)) return;
+
     resumed.set(origin.task, origin);
     if (work !== undefined) work.suspended = undefined;
+
     const isRefusal = event.kind === "deliver" && event.name === "RST";
     if (origin.frames.length === 0 || !(event.kind === "timer" || isRefusal)) return;
     const from = { event: event.id, timeNs: event.time - waitedNs };
@@ -169,51 +192,55 @@ export class DataRecorder implements TraceSink {
     this.#works.named(origin.task, event).waits.push(wait);
   }
 
-  /** A pool or an offline queue sends a statement from another's callback, but the reply resumes the code that asked. */
+  /**
+   * Corrects the owners of the exchanges whose replies the last event brought. A pool or an offline queue sends a
+   * statement from another task's callback, but the reply resumes the task that asked for it.
+   */
   #attributeReplies(): void {
     if (this.#input === undefined) return;
     const { event, replies, resumed } = this.#input;
     const waiters = [...resumed.values()];
-    for (const [at, exchange] of replies.entries()) {
+    for (const [index, exchange] of replies.entries()) {
       const { origin, protocol } = exchange;
-      const own = resumed.get(origin?.task ?? "");
+      const senderTask = resumed.get(origin?.task ?? "");
       // One segment has one origin, but a client may batch the commands of several requests.
       const isBatch = replies.length > 1 && replies.length === waiters.length;
-      const waiter = isBatch ? waiters[at] : (own ?? (replies.length === 1 ? waiters[0] : undefined));
-      const isDoubtful = isBatch || origin?.isBorrowed === true || (protocol === "sql" && own === undefined);
+
+      let waiter = senderTask;
+      if (isBatch) waiter = waiters[index];
+      else if (replies.length === 1) waiter ??= waiters[0];
+
+      const isDoubtful = isBatch || origin?.isBorrowed === true || (protocol === "sql" && senderTask === undefined);
       if (waiter !== undefined && isDoubtful) this.#works.reassign(exchange, waiter, event);
     }
   }
 
   event(event: TraceEvent): void {
     const { kind, name } = event;
-    if (
-      kind === "deliver" ||
-      kind === "timer" ||
-      kind === "invoke" ||
-      kind === "synced" ||
-      kind === "boot" ||
-      kind === "crash"
-    ) {
+    if (INPUT_KINDS.has(kind)) {
+      // The previous input's handler is over.
       this.#takeMarks();
       this.#attributeReplies();
       this.#input = { event: { ...event }, replies: [], resumed: new Map() };
     }
+
     this.#traffic.event(event);
     this.#closes.event(event);
     if (kind === "send") this.#onSend(event);
     else if (kind === "deliver") this.#onDeliver(event);
-    else if (kind === "timer" && name === "execve" && event.node < this.#names.nodes.length)
+    else if (kind === "timer" && name === "execve" && event.node < this.#names.nodes.length) {
       this.#programs.add(event.node);
-    else if (kind === "write") this.#onFile(event);
+    } else if (kind === "write") this.#onFile(event);
     else if (kind === "emit") this.#onEmit(event);
     else if (kind === "crash") this.#onCrash(event);
     else if (kind === "damage") this.#onDamage(event);
     else if (kind === "fault" || kind === "faultEnd") this.#onFault(event);
     else if (kind === "timer" && name === "wake") this.#works.continues(event.id, this.#works.causeOf(event));
     else if (event.node >= this.#names.nodes.length) this.#onTest(event);
-    if (kind === "duplicate" && this.#inFlight.has(event.of))
+
+    if (kind === "duplicate" && this.#inFlight.has(event.of)) {
       this.#inFlight.set(event.message, this.#inFlight.get(event.of)!);
+    }
     this.#lastEvent = event.id;
     if (this.#instants.at(-1)?.timeNs === event.time) this.#instants.pop();
     this.#instants.push(momentOf(event));
@@ -222,11 +249,12 @@ export class DataRecorder implements TraceSink {
   finish(): Recording {
     if (this.#recording !== undefined) return this.#recording;
     this.#takeMarks();
+
     this.#works.threads.assign();
-    dropFilesOfServers(this.#works.all, this.#stockNodes);
-    const works = this.#works.all.flatMap(roundsOf);
+    dropFilesOfServers(this.#works.list, this.#stockNodes);
+    const works = this.#works.list.flatMap(roundsOf);
     markReceives(works);
-    return (this.#recording = {
+    this.#recording = {
       names: this.#names,
       works,
       messages: this.#traffic.conversations.messages,
@@ -236,51 +264,67 @@ export class DataRecorder implements TraceSink {
       links: this.#links,
       resets: this.#resets,
       processEnds: this.#processEnds,
-      closes: this.#closes.all,
+      closes: this.#closes.byConnection,
       lastEventAt: (ns) => this.#instants.findLast(({ timeNs }) => timeNs <= ns)?.event ?? 0,
-    });
+    };
+    return this.#recording;
   }
 
-  #next(name: string): string {
+  /** The task of a client's next call, such as `c1#3`. */
+  #nextTask(name: string): string {
     this.#counts.set(name, (this.#counts.get(name) ?? 0) + 1);
     return `${name}#${this.#counts.get(name)}`;
   }
 
+  /** Begins and ends the work of the test: its calls, `setup` and `check`. */
   #onTest(event: TraceEvent): void {
     const { kind, name, operation, node } = event;
     const open = [...this.#works.openOn(node)];
-    if (kind === "invoke")
-      this.#works.begin(this.#next(endpointName(node, this.#names)), event, { kind: "call", operation });
-    if (kind === "ok" || kind === "fail" || kind === "info")
+    if (kind === "invoke") {
+      this.#works.begin(this.#nextTask(endpointName(node, this.#names)), event, { kind: "call", operation });
+    }
+    if (kind === "ok" || kind === "fail" || kind === "info") {
       for (const work of open) if (work.operation === operation) this.#works.end(work, momentOf(event));
-    const stage = kind !== "timer" ? undefined : name === "check" ? "check" : name === "ready" ? "setup" : undefined;
-    if (stage === undefined) return;
+    }
+
+    if (kind !== "timer" || (name !== "check" && name !== "ready")) return;
+    const stage = name === "check" ? "check" : "setup";
     // The timer of `check` also fires while it has to wait.
-    for (const work of open)
+    for (const work of open) {
       if (work.kind === stage && work.exchanges.length === 0) this.#works.openOn(node).delete(work);
+    }
     this.#works.begin(stage, event, { kind: stage });
   }
 
   #onEmit(event: TraceEvent): void {
     const { name, node, data } = event;
     if (name === ELECTED) this.#elections.push({ ...momentOf(event), node });
+
     const { message, place } = Object(data);
-    if (name === "process.error" && typeof message === "string")
+    if (name === "process.error" && typeof message === "string") {
       this.#errors.push({ ...momentOf(event), node, message, place });
-    if (name === "test.check" || name === "test.setup")
-      for (const work of this.#works.openOn(node))
+    }
+
+    if (name === "test.check" || name === "test.setup") {
+      for (const work of this.#works.openOn(node)) {
         if (`test.${work.kind}` === name) this.#works.end(work, momentOf(event));
+      }
+    }
+
     if (name !== "postgres.commit") return;
-    for (const { server, decoder } of this.#traffic.conversations)
-      if (server === node && decoder instanceof PostgresDecoder && decoder.process === Object(data).process)
+    for (const { server, decoder } of this.#traffic.conversations) {
+      if (server === node && decoder instanceof PostgresDecoder && decoder.process === Object(data).process) {
         decoder.onCommit(momentOf(event));
+      }
+    }
   }
 
   #onFault(event: TraceEvent): void {
     const { nodes = [], did = true } = Object(event.data) as { nodes?: string[]; did?: boolean };
     const begun = this.#faults.findLast(({ fault }) => fault === event.fault);
     if (event.kind === "faultEnd" && begun !== undefined) begun.until = momentOf(event);
-    if (event.kind === "fault" && did)
+
+    if (event.kind === "fault" && did) {
       this.#faults.push({
         fault: event.fault,
         name: event.name,
@@ -288,17 +332,22 @@ export class DataRecorder implements TraceSink {
         data: event.data as FaultData,
         from: momentOf(event),
       });
+    }
   }
 
   #onCrash(event: TraceEvent): void {
-    const [node, from] = [endpointName(event.node, this.#names), momentOf(event)];
+    const node = endpointName(event.node, this.#names);
+    const from = momentOf(event);
     const hasWork = this.#works.hasWorkOn(event.node);
     this.#works.onCrash(event);
-    const fault = this.#faults.findLast((one) => one.fault === event.fault && event.fault >= 0);
+
+    const fault = this.#faults.findLast((known) => known.fault === event.fault && event.fault >= 0);
+    // A process that ended by itself gets a fault of its own, if it had work in progress.
     const exit = { fault: -1, name: "exit", nodes: [node], from, until: from };
     this.#processEnds.push({ ...from, node: event.node, fault: fault ?? exit });
     if (fault === undefined && hasWork) this.#faults.push(exit);
     if (fault === undefined) return;
+
     fault.losesData = event.name !== "nothing";
     // Each file that a real program loses has an event, unless the whole disk is gone.
     const isProgram = this.#programs.has(event.node) || this.#traffic.servers.has(event.node);
@@ -307,33 +356,43 @@ export class DataRecorder implements TraceSink {
 
   #onDamage(event: TraceEvent): void {
     const file = lostFileOf(event);
-    const fault = this.#faults.findLast((one) => one.fault === event.fault);
+    const fault = this.#faults.findLast((known) => known.fault === event.fault);
     if (file === undefined || fault === undefined) return;
-    if (!(fault.lostFiles ??= []).some(({ path }) => path === file.path)) fault.lostFiles.push(file);
+    fault.lostFiles ??= [];
+    if (!fault.lostFiles.some(({ path }) => path === file.path)) fault.lostFiles.push(file);
   }
 
+  /** Records the requests and replies that a segment completes. */
   #onSend(event: TraceEvent): void {
     const { node, peer, name, data: segment } = event;
     if (!isSegment(segment) || name === "ACK") return;
     if (name === "SYN-ACK") this.#attempts.onAccepted(event, segment.port);
     if (name === "RST" && !this.#resets.has(node)) this.#resets.set(node, []);
     if (name === "RST") this.#resets.get(node)?.push(event.time);
+
     const { servers, sent } = this.#traffic;
     if (servers.has(node) && servers.has(peer)) this.#links.add(`${node} ${peer}`);
     if (sent === undefined) return;
     const { conversation, isRequest, isRepeated, transmission } = sent;
+
     // The handshake continues the work that connects.
     const work = isRequest ? this.#works.causeOf(event) : this.#inFlight.get(this.#input?.event.message ?? -1)?.work;
     this.#inFlight.set(event.message, { isRequest, work });
-    const handler = !isRequest && (name === "FIN" || name === "RST") && this.#handlers.get(conversation);
+
+    const isClosedByServer = !isRequest && (name === "FIN" || name === "RST");
+    const handler = isClosedByServer ? this.#handlers.get(conversation) : undefined;
     if (handler && (handler.end ?? handler.interruption) === undefined) handler.abandoned ??= momentOf(event);
     if (transmission === undefined || isRepeated) return;
-    const [origin, marks = []] = [this.#origins.get(segment), this.#sends.get(segment)];
+
+    const origin = this.#origins.get(segment);
+    const marks = this.#sends.get(segment) ?? [];
     if (marks[0] !== undefined) this.#takeMarks(marks[0].index);
-    for (const one of exchangesIn(transmission.answered)) this.#onReply(one, origin, marks[0]);
+    for (const exchange of exchangesIn(transmission.answered)) this.#onReply(exchange, origin, marks[0]);
+
     const started = transmission.started.filter(isShown);
-    for (const [at, operation] of started.entries()) {
-      const mark = marks[marks.length === started.length ? at : 0];
+    for (const [index, operation] of started.entries()) {
+      // Unless each operation has its own mark, they share the first.
+      const mark = marks[marks.length === started.length ? index : 0];
       if (isRequest) this.#send({ event, operation, origin, mark, connection: conversation }, peer);
       else operation.applied = momentOf(event);
       Object.assign(operation, { connection: segment.id });
@@ -341,6 +400,7 @@ export class DataRecorder implements TraceSink {
     }
   }
 
+  /** Records an output as a step of the work that it belongs to. */
   #send(output: Output, server: number): Exchange {
     const { event, operation, mark } = output;
     const work = this.#works.ownerOf(output);
@@ -353,8 +413,10 @@ export class DataRecorder implements TraceSink {
     });
   }
 
+  /** Turns the operation into an exchange in place, so that its decoder can still fill in the reply. */
   #add(operation: Operation, event: TraceEvent, work: Work, server: number): Exchange {
-    const ends = { client: event.node, server, order: (this.#exchanges += 1) };
+    this.#exchanges += 1;
+    const ends = { client: event.node, server, order: this.#exchanges };
     const exchange = Object.assign(operation, ends, { sent: momentOf(event), work });
     work.exchanges.push(exchange);
     return exchange;
@@ -370,52 +432,60 @@ export class DataRecorder implements TraceSink {
 
   #onDeliver(event: TraceEvent): void {
     this.#attempts.onDeliver(event);
-    const seen = this.#inFlight.get(event.message);
-    if (seen === undefined) return;
+    const flight = this.#inFlight.get(event.message);
+    if (flight === undefined) return;
     const replies: Exchange[] = [];
     const jobs: Work[] = [];
     for (const transmission of this.#traffic.readable) {
       const { conversation, isRequest, started, answered } = transmission;
       replies.push(...exchangesIn(answered));
-      for (const one of started.filter(isShown))
-        if (isRequest) this.#onArrival(one as Exchange, conversation, event);
-        else jobs.push(this.#onPush(one, conversation, event));
+      for (const operation of started.filter(isShown)) {
+        if (isRequest) this.#onArrival(operation as Exchange, conversation, event);
+        else jobs.push(this.#onPush(operation, conversation, event));
+      }
     }
+
     for (const exchange of replies) {
       exchange.received = momentOf(event);
       if (exchange.client >= this.#names.nodes.length) continue;
-      const started = polledBy(exchange).map((one) => this.#works.deliver(one, event));
+      const started = polledBy(exchange).map((delivery) => this.#works.deliver(delivery, event));
       if (started[0] !== undefined) this.#works.move(exchange, started[0]);
       jobs.push(...started);
     }
-    if (seen.isRequest) return;
-    this.#works.continues(event.id, jobs[0] ?? replies.at(-1)?.work ?? seen.work);
+
+    if (flight.isRequest) return;
+    this.#works.continues(event.id, jobs[0] ?? replies.at(-1)?.work ?? flight.work);
     if (this.#input !== undefined) this.#input.replies = replies;
   }
 
+  /** A request has reached its server. One of HTTP or gRPC begins a work there. */
   #onArrival(exchange: Exchange, conversation: Conversation<number>, event: TraceEvent): void {
     exchange.arrived = momentOf(event);
     // A broker confirms no such message.
-    if (exchange.isOneWay === true && writesOf(exchange).some(({ store }) => store === "queue"))
+    if (exchange.isOneWay === true && writesOf(exchange).some(({ store }) => store === "queue")) {
       exchange.applied = exchange.arrived;
+    }
     if (exchange.protocol !== "http" && exchange.protocol !== "grpc") return;
     // The later messages of a stream.
     if (exchange.isOneWay === true) return;
+
     const count = (this.#served.get(conversation) ?? 0) + 1;
     this.#served.set(conversation, count);
     const task = `${conversation.clientPort}#${count}`;
     exchange.handler = this.#works.begin(task, event, { kind: "request", request: exchange });
     this.#handlers.set(conversation, exchange.handler);
+
     if (!this.#programs.has(event.node)) return;
     const key = `${event.node} ${exchange.connection}`;
     this.#unread.set(key, [...(this.#unread.get(key) ?? []).slice(-1), exchange.handler]);
   }
 
+  /** The server has sent something unasked, such as a broker's message. Returns the work that gets it. */
   #onPush(operation: Operation, { server }: Conversation<number>, event: TraceEvent): Work {
-    const at = momentOf(event);
+    const moment = momentOf(event);
     const work = operation.accesses.length > 0 ? this.#works.deliver(operation, event) : this.#works.named("", event);
     const exchange = this.#add(operation, event, work, server);
-    return Object.assign(exchange, { arrived: at, replied: at, received: at }).work;
+    return Object.assign(exchange, { arrived: moment, replied: moment, received: moment }).work;
   }
 
   #onFile(event: TraceEvent): void {
@@ -424,32 +494,39 @@ export class DataRecorder implements TraceSink {
     if (entry?.path === undefined) return;
     const content = entry.op === "write" ? describePayload(entry) : "";
     const operation = fileOperation({ ...entry, path: entry.path }, content, momentOf(event));
-    if (operation)
+    if (operation) {
       this.#useFile({ event, operation, origin: this.#origins.get(event.data as object), mark: undefined });
+    }
   }
 
   #useFile(output: Output): void {
     const exchange = this.#send(output, output.event.node);
-    exchange.arrived = exchange.received = exchange.sent;
+    exchange.received = exchange.sent;
+    exchange.arrived = exchange.sent;
     // Each machine has its own files.
     for (const { where } of exchange.accesses) Object.assign(where, { node: String(exchange.client) });
-    // A program reads and writes a file in pieces, of which the first stands for all.
+
+    // A real program reads and writes a file in pieces, of which the first stands for all.
     const { exchanges } = exchange.work;
     const previous = exchanges.at(-2);
-    const isPiece = previous?.shape === exchange.shape && previous.values[0] === exchange.values[0];
+    if (output.mark === undefined || previous === undefined || previous.values[0] !== exchange.values[0]) return;
+
     // The first write says as much as the creation.
-    const isFirst =
-      previous?.shape === "create" && exchange.shape === "write" && previous.values[0] === exchange.values[0];
-    if (isFirst && output.mark !== undefined) exchanges.splice(-2, 1);
-    if (isPiece && output.mark !== undefined && previous.sent.timeNs === exchange.sent.timeNs) exchanges.pop();
+    if (previous.shape === "create" && exchange.shape === "write") exchanges.splice(-2, 1);
+    const isPiece = previous.shape === exchange.shape && previous.sent.timeNs === exchange.sent.timeNs;
+    if (isPiece) exchanges.pop();
   }
 
-  /** Marks come before the events of their handler, so each waits for the sends that preceded it. */
+  /**
+   * Records the pending marks before `beforeIndex`. Marks are reported before the events of their handler, so each is
+   * kept until the sends that preceded it have been recorded.
+   */
   #takeMarks(beforeIndex = Infinity): void {
     const count = this.#marks.findIndex(({ index }) => index >= beforeIndex);
     for (const mark of this.#marks.splice(0, count < 0 ? Infinity : count)) {
       const node = this.#names.nodes.indexOf(mark.node);
       if (node < 0 || this.#input === undefined || this.#traffic.servers.has(node)) continue;
+
       if (mark.kind === "receive") this.#onReceive(node, mark);
       const event = { ...this.#input.event, id: this.#lastEvent, node, cause: this.#input.event.id };
       if (mark.kind === "connect") this.#attempts.onMark(mark, this.#works.threads.workOf(node, mark), momentOf(event));
@@ -462,10 +539,12 @@ export class DataRecorder implements TraceSink {
   #onWait(node: number, mark: Mark, until: Moment): void {
     const work = this.#works.threads.workOf(node, mark);
     if (work === undefined || (work.end ?? work.abandoned) !== undefined) return;
+    // For such a mark, `bytes` is the length of the wait in microseconds.
     const from = { ...until, timeNs: Math.max(work.start.timeNs, until.timeNs - 1_000 * mark.bytes) };
     work.waits.push({ from, until, frames: [], mark, isDescheduled: mark.kind === "descheduled" });
   }
 
+  /** A thread reads from a connection: either the requests that arrived on it, or the reply to one that was sent. */
   #onReceive(node: number, mark: Mark): void {
     const key = `${node} ${mark.connection}`;
     for (const work of this.#unread.get(key) ?? []) this.#works.threads.onRequest(mark, work);

@@ -1,18 +1,25 @@
-/** Corrects lanes once stacks are known. Goroutines share threads, so background work can look like a request's step. */
+/**
+ * Corrects lanes once stacks are known. Goroutines share threads, so background work can look like a request's step.
+ * The root of a step is the outermost frame of its stack. A request's step that has the root of a background job moves
+ * to that job's lane.
+ */
 import type { DataStep, DataStory, Lane } from "../../../explain/data/story.ts";
 
 /** The outermost line of the user's code, on its instance. */
 const rootOf = ({ mark, frames }: DataStep): string | undefined =>
   mark === undefined || frames.length === 0 ? undefined : `${mark.node} ${frames.at(-1)}`;
 
-/** The roots of background work on each instance whose requests are seen to have another. */
+/** The roots of jobs. An instance counts only if some request of it has another root, so that roots tell them apart. */
 function backgroundRoots({ steps, lanes }: DataStory): Set<string> {
   const stepsOf = (kind: Lane["kind"]): DataStep[] =>
     steps.filter((step) => lanes[step.lane ?? -1]?.kind === kind && rootOf(step) !== undefined);
+
   const roots = new Set(stepsOf("job").map(rootOf));
-  const own = stepsOf("request").filter((step) => !roots.has(rootOf(step)));
-  const known = stepsOf("job").filter((step) => own.some(({ mark }) => mark?.node === step.mark?.node));
-  return new Set(known.flatMap((step) => rootOf(step) ?? []));
+  const requestSteps = stepsOf("request").filter((step) => !roots.has(rootOf(step)));
+  const backgroundSteps = stepsOf("job").filter((step) =>
+    requestSteps.some(({ mark }) => mark?.node === step.mark?.node),
+  );
+  return new Set(backgroundSteps.flatMap((step) => rootOf(step) ?? []));
 }
 
 /** Leaves out the lanes without steps, and puts the others in the order of their first. */
@@ -30,23 +37,30 @@ export function renumbered(story: DataStory): DataStory {
 }
 
 export const withoutEmptyLanes = (story: DataStory): DataStory =>
-  story.lanes.every((_, at) => story.steps.some(({ lane }) => lane === at)) ? story : renumbered(story);
+  story.lanes.every((_, index) => story.steps.some(({ lane }) => lane === index)) ? story : renumbered(story);
 
-/** A pattern's sentence depends on its lanes, so those stay. */
+/** Moves misplaced steps to the lanes of their jobs. A pattern's sentence depends on its lanes, so those stay. */
 export function withTrueLanes(story: DataStory): DataStory {
   const roots = story.pattern === undefined ? backgroundRoots(story) : new Set();
   const isMisplaced = (step: DataStep): boolean =>
     step.type === "exchange" && story.lanes[step.lane ?? -1]?.kind === "request" && roots.has(rootOf(step));
   if (!story.steps.some(isMisplaced)) return story;
+
   const lanes = [...story.lanes];
   const keyOf = (step: DataStep): string => `${step.mark?.boot} ${rootOf(step)}`;
-  const jobs = new Map(
+  const jobLanes = new Map(
     story.steps.flatMap((step) => (lanes[step.lane ?? -1]?.kind === "job" ? [[keyOf(step), step.lane] as const] : [])),
   );
+
   const steps = story.steps.map((step) => {
     if (!isMisplaced(step)) return step;
-    if (!jobs.has(keyOf(step))) jobs.set(keyOf(step), lanes.push({ kind: "job", node: step.mark?.node ?? "" }) - 1);
-    return { ...step, lane: jobs.get(keyOf(step)) as number };
+
+    const key = keyOf(step);
+    if (!jobLanes.has(key)) {
+      jobLanes.set(key, lanes.length);
+      lanes.push({ kind: "job", node: step.mark?.node ?? "" });
+    }
+    return { ...step, lane: jobLanes.get(key) as number };
   });
   return renumbered({ ...story, steps, lanes });
 }

@@ -1,4 +1,8 @@
-/** Splits a background loop into its rounds, so that each job is compared with the others. */
+/**
+ * Splits a background loop into its rounds (iterations), so that each job is compared with the others. A round
+ * starts at each request for messages, or else at the loop's head: the first step that recurs. The steps `connect,
+ * poll, update, poll` become the rounds `connect`, `poll, update` and `poll`.
+ */
 import type { Exchange, Work } from "../../../explain/data/exchange.ts";
 import { isReceive } from "../../../wire/operation.ts";
 import { jobsOfBatch } from "./batches.ts";
@@ -6,15 +10,20 @@ import { jobsOfBatch } from "./batches.ts";
 /** A real program's steps have no lines yet, so the path tells its operations on files apart. */
 const placeOf = ({ origin, protocol, mark, values }: Exchange): string | undefined =>
   protocol === "file" && mark !== undefined ? values[0] : origin?.frames.join();
-/** A client may hold a loop's first receive until it has connected, and then send it with another stack. */
-const stepOf = (step: Exchange): string => `${step.shape} ${isReceive(step) ? "" : (placeOf(step) ?? "")}`;
+
+/**
+ * Identifies a step across rounds. A client may send a loop's first receive from another stack, once it has
+ * connected.
+ */
+const keyOf = (step: Exchange): string => `${step.shape} ${isReceive(step) ? "" : (placeOf(step) ?? "")}`;
+
 const isSetUp = ({ accesses, protocol }: Exchange): boolean => accesses.length === 0 && protocol !== "sql";
 
 /** The loop's head is the first step that recurs. */
-function headOf(exchanges: readonly Exchange[], least: number): string | undefined {
+function headOf(exchanges: readonly Exchange[], minCount: number): string | undefined {
   const counts = new Map<string, number>();
-  for (const one of exchanges) if (!isSetUp(one)) counts.set(stepOf(one), (counts.get(stepOf(one)) ?? 0) + 1);
-  return [...counts].find(([, count]) => count >= least)?.[0];
+  for (const step of exchanges) if (!isSetUp(step)) counts.set(keyOf(step), (counts.get(keyOf(step)) ?? 0) + 1);
+  return [...counts].find(([, count]) => count >= minCount)?.[0];
 }
 
 /** A round with a step this often has an inner loop, as a leader's does after it has taken its lock. */
@@ -29,20 +38,27 @@ export function roundsOf(work: Work): Work[] {
   return split(work, startsRound(work)).flatMap((round) => (hasMessages(round) ? jobsOfBatch(round) : roundsOf(round)));
 }
 
-/** A consumer may poll several sources before it handles what the first returned. */
+/**
+ * Tests whether a step starts a round. A consumer may poll several sources before it handles what the first
+ * returned.
+ */
 function startsRound({ exchanges }: Work): (step: Exchange) => boolean {
   const polls = new Set(exchanges.flatMap(({ deliveries, shape }) => (deliveries ? [shape] : [])));
-  const starts = new Set(
-    exchanges.filter((one, at) => polls.has(one.shape) && (one.deliveries?.[0] || !exchanges[at - 1]?.deliveries?.[0])),
-  );
+  const isStart = (step: Exchange, index: number): boolean => {
+    if (!polls.has(step.shape)) return false;
+    const followsDelivery = exchanges[index - 1]?.deliveries?.[0] !== undefined;
+    return step.deliveries?.[0] !== undefined || !followsDelivery;
+  };
+  const starts = new Set(exchanges.filter(isStart));
   return (step) => starts.has(step);
 }
 
-function byHead(work: Work, least: number): Work[] {
-  const head = headOf(work.exchanges, least);
-  return head === undefined ? [work] : split(work, (step) => stepOf(step) === head);
+function byHead(work: Work, minCount: number): Work[] {
+  const head = headOf(work.exchanges, minCount);
+  return head === undefined ? [work] : split(work, (step) => keyOf(step) === head);
 }
 
+/** Moves the steps and waits of `work` into new rounds. Each ends where the next begins, and the last as `work` did. */
 function split(work: Work, isHead: (step: Exchange) => boolean): Work[] {
   const rounds: Work[] = [];
   for (const exchange of work.exchanges) {
@@ -55,13 +71,16 @@ function split(work: Work, isHead: (step: Exchange) => boolean): Work[] {
     exchange.work = rounds.at(-1) as Work;
     exchange.work.exchanges.push(exchange);
   }
-  let at = 0;
+
+  let roundIndex = 0;
   for (const wait of work.waits) {
-    while ((rounds[at]?.end?.event ?? Infinity) < wait.until.event) at += 1;
-    rounds[at]?.waits.push(wait);
+    while ((rounds[roundIndex]?.end?.event ?? Infinity) < wait.until.event) roundIndex += 1;
+    rounds[roundIndex]?.waits.push(wait);
   }
-  if (work.interruption !== undefined) (rounds.at(-1) as Work).interruption = work.interruption;
-  if (work.end !== undefined) (rounds.at(-1) as Work).end = work.end;
-  (rounds.at(-1) as Work).suspended = work.suspended;
+
+  const lastRound = rounds.at(-1) as Work;
+  if (work.interruption !== undefined) lastRound.interruption = work.interruption;
+  if (work.end !== undefined) lastRound.end = work.end;
+  lastRound.suspended = work.suspended;
   return rounds;
 }

@@ -9,9 +9,10 @@ const MAX_LENGTH = 1_000;
 /** For EVALSHA: the script that was loaded with that digest, or else the only one that was sent for such keys. */
 function textOf({ script, shape }: Exchange, { works }: Recording): string | undefined {
   if (script?.digest === undefined) return script?.text;
-  const sent = works.flatMap(({ exchanges }) => exchanges.filter((one) => one.script?.text !== undefined));
-  const loaded = sent.find((one) => replyValues(one).join() === script.digest);
-  const alike = new Set(sent.flatMap((one) => (one.shape === shape ? [one.script?.text] : [])));
+
+  const sent = works.flatMap(({ exchanges }) => exchanges.filter((step) => step.script?.text !== undefined));
+  const loaded = sent.find((step) => replyValues(step).join() === script.digest);
+  const alike = new Set(sent.flatMap((step) => (step.shape === shape ? [step.script?.text] : [])));
   return loaded?.script?.text ?? (alike.size === 1 ? [...alike][0] : undefined);
 }
 

@@ -1,4 +1,8 @@
-/** Where the message of a job came from: its receive, its publish, and the earlier jobs that got it too. */
+/**
+ * Where the message of a job came from: its receive, its publish, and the earlier jobs that got it too. For a
+ * broker whose deliveries are decoded, the message ledger knows the publish. For any other queue it is found by the
+ * message's content.
+ */
 import { writesOf, type Exchange, type Work } from "../../../explain/data/exchange.ts";
 import { isReceive, type Delivery } from "../../../wire/operation.ts";
 import { closestTo, payloadOf } from "./batches.ts";
@@ -16,7 +20,7 @@ export const isEmptyPoll = (step: Exchange): boolean =>
   isReceive(step) && (step.deliveries?.length === 0 || (step.reply?.type === "value" && step.reply.value === null));
 
 export const receiveOf = ({ exchanges, message }: Work): Exchange | undefined =>
-  message?.receive ?? exchanges.find((one) => isReceive(one) && !isEmptyPoll(one));
+  message?.receive ?? exchanges.find((step) => isReceive(step) && !isEmptyPoll(step));
 
 /** The words and numbers in its message. */
 export function tokensOfMessage(work: Work): string[] {
@@ -34,24 +38,31 @@ const earlierJobs = (work: Work, { works }: Focus): Work[] =>
 /** Without ids of messages, the publish is the last write to the same server whose whole payload the job received. */
 function sourceByContent(work: Work, receive: Exchange, focus: Focus): Source | undefined {
   const contentOf = ({ values }: Exchange): string[] => tokensIn(values.slice(-1));
-  const has = (job: Work, payload: readonly string[]): boolean => {
+  const hasPayload = (job: Work, payload: readonly string[]): boolean => {
     const tokens = tokensOfMessage(job);
     return payload.some(isIdentifier) && payload.every((token) => tokens.includes(token));
   };
+  const mayBePublish = (step: Exchange): boolean => {
+    const isFromOtherNode = step.server === receive.server && step.client !== work.node;
+    if (!isFromOtherNode || writesOf(step).length === 0 || isReceive(step)) return false;
+    return step.sent.event < (receive.replied?.event ?? -1) && hasPayload(work, contentOf(step));
+  };
+
+  // The longest payload wins, and then the latest.
   const publish = focus.recording.works
     .flatMap(({ exchanges }) => exchanges)
-    .filter((one) => one.server === receive.server && one.client !== work.node && writesOf(one).length > 0)
-    .filter((one) => one.sent.event < (receive.replied?.event ?? -1) && !isReceive(one) && has(work, contentOf(one)))
+    .filter(mayBePublish)
     .sort((a, b) => contentOf(a).length - contentOf(b).length || a.order - b.order)
     .at(-1);
   if (publish === undefined) return undefined;
+
   const isRepeat = (job: Work): boolean =>
-    (receiveOf(job)?.replied?.event ?? -1) > publish.sent.event && has(job, contentOf(publish));
+    (receiveOf(job)?.replied?.event ?? -1) > publish.sent.event && hasPayload(job, contentOf(publish));
   const earlier = earlierJobs(work, focus).filter((job) => job.node === work.node && isRepeat(job));
   return { publish, attempt: earlier.length + 1, earlier };
 }
 
-/** One thread may receive the messages that others handle. */
+/** All that its node had received before the step was sent. One thread may receive the messages that others handle. */
 const deliveriesBefore = ({ client, sent }: Exchange, { works }: Focus): Delivery[] =>
   works
     .flatMap(({ exchanges, node }) => (node === client ? exchanges : []))
@@ -62,27 +73,35 @@ const deliveriesBefore = ({ client, sent }: Exchange, { works }: Focus): Deliver
 /** The last delivery of the message that has the write's values. Undefined if several messages fit equally well. */
 function deliveryBehind(write: Exchange, candidates: readonly Delivery[], { recording }: Focus): Delivery | undefined {
   const tokens = tokensIn(write.values);
-  const related = candidates.filter((one) => tokens.some((token) => /\d/.test(token) && payloadOf(one).has(token)));
+  const related = candidates.filter((delivery) =>
+    tokens.some((token) => /\d/.test(token) && payloadOf(delivery).has(token)),
+  );
   const closest = closestTo(tokens, related);
-  const messages = new Set(closest.map((one) => recording.messages?.historyOf(one)?.message));
+  const messages = new Set(closest.map((delivery) => recording.messages?.historyOf(delivery)?.message));
   return messages.size === 1 ? closest.at(-1) : undefined;
 }
 
 /** Undefined if the publish was not seen. Unless the work has exactly one message, it takes `write` to select one. */
 export function sourceOf(work: Work, focus: Focus, write?: Exchange): Source | undefined {
   if (work.kind !== "job") return undefined;
-  const own = deliveriesOf(work);
+  const deliveries = deliveriesOf(work);
   const receive = receiveOf(work);
-  // A round that ends with a receive has got the next round's message.
-  if (own === undefined && receive !== undefined)
-    return write !== undefined && write.order < receive.order ? undefined : sourceByContent(work, receive, focus);
-  const delivery =
-    own?.length === 1 ? own[0] : write && deliveryBehind(write, own ?? deliveriesBefore(write, focus), focus);
+  if (deliveries === undefined && receive !== undefined) {
+    // A round that ends with a receive has got the next round's message.
+    if (write !== undefined && write.order < receive.order) return undefined;
+    return sourceByContent(work, receive, focus);
+  }
+
+  let delivery: Delivery | undefined;
+  if (deliveries?.length === 1) delivery = deliveries[0];
+  else if (write !== undefined) delivery = deliveryBehind(write, deliveries ?? deliveriesBefore(write, focus), focus);
+
   const { messages } = focus.recording;
   const history = delivery && messages?.historyOf(delivery);
   if (history?.message.publish === undefined) return undefined;
-  const isSame = (one: Delivery): boolean =>
-    one.group === delivery?.group && messages?.historyOf(one)?.message === history.message;
+
+  const isSame = (other: Delivery): boolean =>
+    other.group === delivery?.group && messages?.historyOf(other)?.message === history.message;
   const earlier = earlierJobs(work, focus).filter((job) => deliveriesOf(job)?.some(isSame));
   return { publish: history.message.publish.operation as Exchange, attempt: history.attempt, earlier };
 }

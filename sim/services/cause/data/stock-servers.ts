@@ -23,6 +23,9 @@ export function dropFilesOfServers(works: readonly Work[], stockNodes: readonly 
     .flatMap(({ exchanges }) => exchanges)
     .filter(({ protocol }) => protocol === "sql" || protocol === "mongodb");
   const servers = new Set([...stockNodes, ...queries.map(({ server }) => server)]);
-  for (const { exchanges } of works)
-    for (const one of exchanges.splice(0)) if (one.protocol !== "file" || !servers.has(one.client)) exchanges.push(one);
+  for (const { exchanges } of works) {
+    for (const step of exchanges.splice(0)) {
+      if (step.protocol !== "file" || !servers.has(step.client)) exchanges.push(step);
+    }
+  }
 }

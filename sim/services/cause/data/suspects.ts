@@ -1,4 +1,10 @@
-/** The few requests and jobs that a failure is about, and the faults that affected them. */
+/**
+ * Chooses the suspects: the few requests and jobs that a failure's story shows, and the faults that affected them.
+ *
+ * They start as the works of a pattern's match or, without one, as the writers that score best against the assertion.
+ * Unless the match suffices, other work that overwrote or overtook their data is added. Landmarks are single steps of
+ * any work that are shown too, such as the first read after a restart.
+ */
 import { endpointName } from "../../../explain/names.ts";
 import {
   isWrite,
@@ -11,7 +17,7 @@ import {
   type Fault,
 } from "../../../explain/data/exchange.ts";
 import { isOpaque } from "../../../wire/opaque.ts";
-import { ancestryOf, replyValues, treeOf, type Focus } from "./focus.ts";
+import { ancestryOf, IDENTIFIER, replyValues, treeOf, type Focus } from "./focus.ts";
 import { overwrittenIn } from "./overwritten.ts";
 import type { Match } from "./patterns/match.ts";
 import type { LoggedError } from "./recorder.ts";
@@ -35,6 +41,7 @@ const MAX_CANDIDATES = 200;
 
 const spans = new WeakMap<Work, readonly [number, number]>();
 
+/** The times of its start and of its last activity. */
 export function spanOf(work: Work): readonly [number, number] {
   const { start, end, exchanges, abandoned, interruption } = work;
   if (!spans.has(work)) {
@@ -42,7 +49,10 @@ export function spanOf(work: Work): readonly [number, number] {
       end ?? abandoned ?? interruption,
       ...exchanges.flatMap(({ sent, replied, received }) => [sent, replied, received]),
     ];
-    spans.set(work, [start.timeNs, moments.reduce((last, one) => Math.max(last, one?.timeNs ?? 0), start.timeNs)]);
+    spans.set(work, [
+      start.timeNs,
+      moments.reduce((last, moment) => Math.max(last, moment?.timeNs ?? 0), start.timeNs),
+    ]);
   }
   return spans.get(work) as readonly [number, number];
 }
@@ -56,42 +66,49 @@ export function isDuring({ node, timeNs }: LoggedError, work: Work): boolean {
 }
 
 export function areConcurrent(a: Work, b: Work): boolean {
-  const [[fromA, untilA], [fromB, untilB]] = [spanOf(a), spanOf(b)];
+  const [fromA, untilA] = spanOf(a);
+  const [fromB, untilB] = spanOf(b);
   return fromA <= untilB && fromB <= untilA;
 }
 
-export const hasGoneWrong = ({ reply, received, isOneWay }: Exchange): boolean =>
-  (received === undefined && isOneWay !== true) ||
-  reply?.type === "error" ||
-  (reply?.type === "status" && reply.status >= 500);
+/** Whether it got no reply, an error, or a status of 5xx. */
+export function hasGoneWrong({ reply, received, isOneWay }: Exchange): boolean {
+  if (received === undefined && isOneWay !== true) return true;
+  return reply?.type === "error" || (reply?.type === "status" && reply.status >= 500);
+}
 
 /** Whether it found rows of a table while a write to that was still uncommitted. */
-export const hasMissed = ({ accesses, reply, arrived, replied }: Exchange, writer: Work): boolean =>
-  reply?.type === "rows" &&
-  reply.count > 0 &&
-  writer.exchanges.some(
-    (write) =>
-      (write.replied?.event ?? Infinity) < (arrived?.event ?? -1) &&
-      (replied?.event ?? Infinity) < (write.applied?.event ?? -1) &&
-      writesOf(write).some((one) => accesses.some((two) => !isWrite(two) && overlaps(one, two))),
-  );
+export function hasMissed({ accesses, reply, arrived, replied }: Exchange, writer: Work): boolean {
+  if (reply?.type !== "rows" || reply.count <= 0) return false;
 
-/** If an assertion failed in a call: its last request, or the call itself if that made none. */
+  const isRead = (written: Access): boolean => accesses.some((access) => !isWrite(access) && overlaps(written, access));
+  return writer.exchanges.some((write) => {
+    const ranEarlier = (write.replied?.event ?? Infinity) < (arrived?.event ?? -1);
+    const committedLater = (replied?.event ?? Infinity) < (write.applied?.event ?? -1);
+    return ranEarlier && committedLater && writesOf(write).some(isRead);
+  });
+}
+
+/**
+ * The work whose result failed the assertion. In a call, that is its last request, or the call itself if it made
+ * none.
+ */
 function readerOf({ failed, failure }: Focus): Work | undefined {
   if (failure.name !== "client") return failure.name === "always" ? failed : undefined;
   return failed?.exchanges.findLast(({ handler }) => handler !== undefined)?.handler ?? failed;
 }
 
-/** How well some work fits the assertion, and the work that has been chosen so far. */
+/** Returns a function that scores how well some work fits the assertion and the work that has been chosen so far. */
 function scorerOf(focus: Focus): (work: Work, chosen: readonly Work[]) => number {
   const { failed, reads, failure } = focus;
-  const own = failed === undefined || failure.name === "check" ? [] : treeOf(failed);
+  const failedWorks = failed === undefined || failure.name === "check" ? [] : treeOf(failed);
   const reader = readerOf(focus);
   const answer = reader?.request && replyValues(reader.request).join();
-  const read = reads.flatMap(({ accesses }) => accesses);
-  const isOverwrite = (one: Exchange): boolean =>
-    one.applied !== undefined &&
-    writesOf(one).some((write) => write.verb === "set" && read.some((two) => overlaps(write, two)));
+  const readAccesses = reads.flatMap(({ accesses }) => accesses);
+  const wasRead = (write: Access): boolean => readAccesses.some((read) => overlaps(write, read));
+
+  const isOverwrite = (step: Exchange): boolean =>
+    step.applied !== undefined && writesOf(step).some((write) => write.verb === "set" && wasRead(write));
   // The last write decided what the assertion saw, and the one before it may have been lost.
   const overwriters = focus.writers
     .flatMap(({ exchanges }) => exchanges.filter(isOverwrite))
@@ -99,76 +116,101 @@ function scorerOf(focus: Focus): (work: Work, chosen: readonly Work[]) => number
     .sort((a, b) => (a.applied?.event ?? 0) - (b.applied?.event ?? 0))
     .slice(-2)
     .map(({ work }) => work);
-  return (work, chosen) =>
-    focus.relevanceOf(work) +
-    (own.includes(work) ? 3 : 0) +
-    (answer && work.request && replyValues(work.request).join() === answer ? 3 : 0) +
-    (work.exchanges.some((one) => writesOf(one).some((write) => read.some((two) => overlaps(write, two)))) ? 1 : 0) +
-    (work.exchanges.some(hasGoneWrong) || (work.request && hasGoneWrong(work.request)) ? 1.5 : 0) +
-    (overwriters.includes(work) ? 1.5 : 0) +
-    (work.interruption === undefined ? 0 : 0.5) +
-    (work.exchanges.length + work.waits.length > 0 ? 0.5 : 0) +
-    (chosen.some((one) => areConcurrent(one, work)) ? 1 : 0) +
-    (chosen.some((one) => work.exchanges.some((read) => hasMissed(read, one))) ? 2 : 0) +
-    work.start.timeNs / (failure.atNs + 1) / 10;
+
+  return (work, chosen) => {
+    const { request, exchanges, waits } = work;
+    const gaveSameAnswer = answer && request && replyValues(request).join() === answer;
+    const wroteReadData = exchanges.some((step) => writesOf(step).some(wasRead));
+    const hadError = exchanges.some(hasGoneWrong) || (request && hasGoneWrong(request));
+    const overlapsChosen = chosen.some((other) => areConcurrent(other, work));
+    const missedChosenWrite = chosen.some((other) => exchanges.some((read) => hasMissed(read, other)));
+
+    let score = focus.relevanceOf(work);
+    if (failedWorks.includes(work)) score += 3;
+    if (gaveSameAnswer) score += 3;
+    if (wroteReadData) score += 1;
+    if (hadError) score += 1.5;
+    if (overwriters.includes(work)) score += 1.5;
+    if (work.interruption !== undefined) score += 0.5;
+    if (exchanges.length + waits.length > 0) score += 0.5;
+    if (overlapsChosen) score += 1;
+    if (missedChosenWrite) score += 2;
+    // Later work wins a tie.
+    return score + work.start.timeNs / (failure.atNs + 1) / 10;
+  };
 }
 
 /** Two requests for different items can affect each other through shared data, or through their process's memory. */
 function mayInterfere(a: Work, b: Work): boolean {
   const stored = ({ exchanges }: Work): Access[] =>
     exchanges.flatMap(({ accesses }) => accesses.filter(({ store }) => store !== "service"));
-  const isShared = stored(a).some((one) =>
-    stored(b).some((two) => overlaps(one, two) && (isWrite(one) || isWrite(two))),
-  );
-  return isShared || (a.node === b.node && [a, b].every(({ exchanges }) => !exchanges.some((one) => one.handler)));
+  const conflict = (access: Access, other: Access): boolean =>
+    overlaps(access, other) && (isWrite(access) || isWrite(other));
+  if (stored(a).some((access) => stored(b).some((other) => conflict(access, other)))) return true;
+
+  const callsService = ({ exchanges }: Work): boolean => exchanges.some(({ handler }) => handler);
+  return a.node === b.node && !callsService(a) && !callsService(b);
 }
 
 /** What wrote the very item that the message names, even if it got no reply. None if there are too many to show. */
 function directWriters(focus: Focus): Work[] {
   const works = focus.writers.filter(
-    ({ kind, exchanges }) => kind !== "call" && exchanges.some((one) => focus.writes(one) && focus.names(one)),
+    ({ kind, exchanges }) => kind !== "call" && exchanges.some((step) => focus.writes(step) && focus.names(step)),
   );
   return works.length < MAX_WORKS ? works : [];
 }
 
+/** A request that does nothing but respond is shown as its caller's step, unless the caller is the test. */
+function shownAs(work: Work): Work {
+  const caller = work.request?.work;
+  const onlyResponds = work.exchanges.length + work.waits.length === 0;
+  return onlyResponds && caller !== undefined && caller.kind !== "call" ? caller : work;
+}
+
 /** Without a pattern: the request whose response failed the assertion, and the writers that fit it best. */
-function likeliest(focus: Focus): Work[] {
-  const [reader, scoreOf] = [readerOf(focus), scorerOf(focus)];
+function likeliestWorks(focus: Focus): Work[] {
+  const reader = readerOf(focus);
+  const scoreOf = scorerOf(focus);
   const chosen = [...new Set([...(reader ? [reader] : []), ...directWriters(focus)])];
-  const fitting = [...new Set([...focus.writers, ...focus.works.filter((work) => focus.relevanceOf(work) >= 4)])];
+
+  // The candidates: work that may concern the message's identifiers, and work that ran at the same time.
+  const withIdentifier = focus.works.filter((work) => focus.relevanceOf(work) >= IDENTIFIER);
+  const fitting = [...new Set([...focus.writers, ...withIdentifier])];
   const inServices = fitting.filter(({ kind }) => kind !== "call");
-  const candidates = inServices.length > 0 ? inServices : fitting;
-  // A request that does nothing but respond is shown as its caller's step.
-  const shown = candidates.map((work) =>
-    work.exchanges.length + work.waits.length === 0 && work.request && work.request.work.kind !== "call"
-      ? work.request.work
-      : work,
-  );
+  const shown = (inServices.length > 0 ? inServices : fitting).map(shownAs);
   const named = shown
     .filter((work) => focus.mayConcern(work) && !focus.areOtherRows(work.exchanges))
     .slice(-MAX_CANDIDATES);
-  const near = shown.filter((work) => named.some((one) => areConcurrent(one, work))).slice(-MAX_CANDIDATES);
+  const near = shown.filter((work) => named.some((other) => areConcurrent(other, work))).slice(-MAX_CANDIDATES);
   const recent = [...new Set([...named, ...near])];
   const overlapping = new Set(
     chosen.length > 0 ? [] : recent.filter((a) => recent.some((b) => a !== b && areConcurrent(a, b))),
   );
-  // A third one must fit nearly as well as the second.
-  for (let least = -Infinity; chosen.length < MAX_WORKS;) {
-    const isRelated = (work: Work): boolean =>
-      focus.mayConcern(work) ||
-      (chosen.length < 2 && chosen.some((one) => areConcurrent(one, work) && mayInterfere(one, work)));
+
+  // Each round adds the best remaining candidate.
+  const interferes = (work: Work): boolean =>
+    chosen.some((other) => areConcurrent(other, work) && mayInterfere(other, work));
+  const isRelated = (work: Work): boolean => focus.mayConcern(work) || (chosen.length < 2 && interferes(work));
+  let minScore = -Infinity;
+  while (chosen.length < MAX_WORKS) {
     const rest = recent.filter((work) => !chosen.includes(work) && isRelated(work));
     const scored = rest.map((work) => ({ work, score: scoreOf(work, chosen) + (overlapping.has(work) ? 1 : 0) }));
     const [best] = scored.sort((a, b) => b.score - a.score);
-    if (best === undefined || best.score < least) break;
-    if (chosen.push(best.work) > 1) least = best.score - 0.5;
+    if (best === undefined || best.score < minScore) break;
+
+    chosen.push(best.work);
+    // A third one must fit nearly as well as the second.
+    if (chosen.length > 1) minScore = best.score - 0.5;
   }
   return chosen;
 }
 
 const ENDS_PROCESS = new Set(["crash", "kill", "stop", "deploy", "exit"]);
 
-/** Those that were active on their machines while they ran, and later ones that may have erased what they wrote. */
+/**
+ * The faults that were active on the works' machines while they ran, and later ones that may have erased their
+ * writes.
+ */
 export function faultsOn(works: readonly Work[], { recording: { faults, names }, failure, reads }: Focus): Fault[] {
   return faults.filter(({ name, nodes, from, until }) =>
     works.some((work) => {
@@ -177,6 +219,7 @@ export function faultsOn(works: readonly Work[], { recording: { faults, names },
       const refusers = work.waits.flatMap(({ refusedBy }) => refusedBy ?? []);
       const involved = [...ancestryOf(work).map(({ node }) => node), ...servers, ...refusers];
       const isTarget = nodes.length === 0 || involved.some((node) => nodes.includes(endpointName(node, names)));
+
       const lastNs = ENDS_PROCESS.has(name) ? failure.atNs : untilNs;
       return isTarget && from.timeNs <= lastNs && (until?.timeNs ?? Infinity) >= fromNs;
     }),
@@ -186,12 +229,16 @@ export function faultsOn(works: readonly Work[], { recording: { faults, names },
 /** The first steps with which a restarted process came back to the data of work that it had done or begun. */
 function recoveryOf({ node, interruption, exchanges }: Work, focus: Focus): Exchange[] {
   if (interruption === undefined) return [];
+
   const items = new Set(exchanges.flatMap(writesOf).map(itemOf));
   const isOnItems = ({ accesses, replied }: Exchange): boolean =>
-    replied !== undefined && accesses.some((one) => items.has(itemOf(one)));
-  const isRestarted = (work: Work): boolean =>
-    work.kind === "job" && work.delivery === undefined && work.node === node && work.start.event > interruption.event;
+    replied !== undefined && accesses.some((step) => items.has(itemOf(step)));
+  const isRestarted = (work: Work): boolean => {
+    const isBackgroundJob = work.kind === "job" && work.delivery === undefined;
+    return isBackgroundJob && work.node === node && work.start.event > interruption.event;
+  };
   const steps = focus.works.find((work) => isRestarted(work) && work.exchanges.some(isOnItems))?.exchanges ?? [];
+
   // The usual poll says nothing about the restart.
   const isUsual = exchanges.some(({ text }) => text === steps.find(isOnItems)?.text);
   return isUsual ? [] : steps.filter(isOnItems).slice(0, MAX_LANDMARKS);
@@ -210,29 +257,33 @@ function lastWriteBefore({ node, start, exchanges }: Work, focus: Focus): Exchan
 
 /** Other work that changed what these wrote: the last that a crash interrupted, and the last that replaced or removed it. */
 function disturbersOf(works: readonly Work[], focus: Focus): Work[] {
-  const all = works.flatMap(({ exchanges }) => exchanges.filter((one) => one.applied !== undefined));
-  const written = all.some((one) => focus.names(one)) ? all.filter((one) => focus.names(one)) : all;
+  const writes = works.flatMap(({ exchanges }) => exchanges.filter((step) => step.applied !== undefined));
+  const named = writes.filter((write) => focus.names(write));
+  const written = named.length > 0 ? named : writes;
+  const changesWritten = (access: Access, later: Exchange): boolean =>
+    written.some((write) => write.order < later.order && writesOf(write).some((other) => overlaps(access, other)));
   const changesOf = (work: Work): Access[] =>
     work.exchanges.flatMap((later) =>
-      (later.applied === undefined ? [] : writesOf(later)).filter((access) =>
-        written.some((one) => one.order < later.order && writesOf(one).some((two) => overlaps(access, two))),
-      ),
+      later.applied === undefined ? [] : writesOf(later).filter((access) => changesWritten(access, later)),
     );
+
   const others = focus.writers.filter((work) => !works.includes(work)).slice(-MAX_CANDIDATES);
   const interrupted = others.findLast((work) => work.interruption && !work.end && changesOf(work).length > 0);
   const replacing = others.findLast((work) => changesOf(work).some(({ verb }) => verb === "set" || verb === "delete"));
   // A test that read nothing cannot have seen a later change.
-  return [interrupted, focus.items.length > 0 ? replacing : undefined].filter((one) => one !== undefined);
+  return [interrupted, focus.items.length > 0 ? replacing : undefined].filter((work) => work !== undefined);
 }
 
 /** The last other work that changed an item at a server while a reply about it was in flight from there to these. */
 function overtakerOf(works: readonly Work[], focus: Focus): Work[] {
   const idsOf = ({ values }: Exchange): string[] => tokensIn(values).filter((token) => /\d/.test(token));
-  const overtakes = (write: Exchange, { server, text, replied, received }: Exchange): boolean =>
-    write.server === server &&
-    write.text !== text &&
-    (replied?.event ?? Infinity) < (write.applied?.event ?? -1) &&
-    (write.received?.event ?? Infinity) < (received?.event ?? -1);
+  const overtakes = (write: Exchange, read: Exchange): boolean => {
+    if (write.server !== read.server || write.text === read.text) return false;
+    const ranLater = (read.replied?.event ?? Infinity) < (write.applied?.event ?? -1);
+    const returnedFirst = (write.received?.event ?? Infinity) < (read.received?.event ?? -1);
+    return ranLater && returnedFirst;
+  };
+
   const reads = works.flatMap(({ exchanges }) => exchanges).slice(-MAX_CANDIDATES);
   const isOvertaking = (write: Exchange): boolean =>
     reads.some((read) => overtakes(write, read) && idsOf(write).some((id) => idsOf(read).includes(id)));
@@ -240,31 +291,37 @@ function overtakerOf(works: readonly Work[], focus: Focus): Work[] {
   return others.filter(({ exchanges }) => exchanges.some(isOvertaking)).slice(-1);
 }
 
+/** The works of the match, and the one whose result failed the assertion unless one of them serves it. */
+function withReader({ works }: Match, focus: Focus): readonly Work[] {
+  const reader = readerOf(focus);
+  const isShown = reader === undefined || works.some((work) => ancestryOf(work).includes(reader));
+  return isShown ? works : [...works, reader];
+}
+
+/** Other work that affected the data of the first suspects. */
+function worksAround(first: readonly Work[], match: Match | undefined, focus: Focus): Work[] {
+  if (match !== undefined) return [...disturbersOf(first, focus), ...directWriters(focus)];
+  return [...overwrittenIn(first, focus), ...disturbersOf(first, focus), ...overtakerOf(first, focus)];
+}
+
 /** `isNarrow` leaves out the work around them, which matters only while the bug has no name. */
 export function suspectsOf(focus: Focus, match: Match | undefined, isNarrow = false): Suspects {
-  const reader = readerOf(focus);
-  const isShown = reader === undefined || match?.works.some((work) => ancestryOf(work).includes(reader)) === true;
-  const first = match === undefined ? likeliest(focus) : isShown ? match.works : [...match.works, reader];
-  const others = isNarrow
-    ? []
-    : [
-        ...(match ? [] : overwrittenIn(first, focus)),
-        ...disturbersOf(first, focus),
-        ...(match ? directWriters(focus) : overtakerOf(first, focus)),
-      ];
+  const first = match === undefined ? likeliestWorks(focus) : withReader(match, focus);
+  const others = isNarrow ? [] : worksAround(first, match, focus);
   const works = [...new Set([...first, ...others])].slice(0, MAX_WORKS + 1);
-  const ofRestart =
-    works
-      .map((work) => {
-        if (!isNarrow) return [...recoveryOf(work, focus), lastWriteBefore(work, focus) ?? []].flat();
-        if (match?.name === "stale-message") return [];
-        const isOfFiles = match?.roles.write?.protocol === "file";
-        // A library's scripts all name the queue's keys, so the first after a restart need not concern this job.
-        const steps = work.kind === "job" ? recoveryOf(work, focus).filter((one) => !isOpaque(one)) : [];
-        return steps.filter((one) => isOfFiles || one.protocol !== "file");
-      })
-      .find(({ length }) => length > 0) ?? [];
-  const landmarks = withLanes([...(isNarrow ? [] : trailOf(works, focus)), ...ofRestart], works);
+
+  const stepsAroundRestart = (work: Work): Exchange[] => {
+    if (!isNarrow) return [...recoveryOf(work, focus), lastWriteBefore(work, focus) ?? []].flat();
+    if (match?.name === "stale-message" || work.kind !== "job") return [];
+
+    const isOfFiles = match?.roles.write?.protocol === "file";
+    // A library's scripts all name the queue's keys, so the first after a restart need not concern this job.
+    const steps = recoveryOf(work, focus).filter((step) => !isOpaque(step));
+    return steps.filter((step) => isOfFiles || step.protocol !== "file");
+  };
+  const restartSteps = works.map(stepsAroundRestart).find(({ length }) => length > 0) ?? [];
+
+  const landmarks = withLanes([...(isNarrow ? [] : trailOf(works, focus)), ...restartSteps], works);
   return {
     match,
     works,
@@ -274,9 +331,10 @@ export function suspectsOf(focus: Focus, match: Match | undefined, isNarrow = fa
   };
 }
 
-/** The rounds of one loop share a lane. Steps that would need too many lanes are left out. */
+/** Gives each step a lane. The rounds of one loop share one. Steps that would need too many lanes are left out. */
 function withLanes(steps: readonly Exchange[], works: readonly Work[]): Map<Exchange, Work> {
-  const [lanes, placed] = [[...works], new Map<Exchange, Work>()];
+  const lanes = [...works];
+  const placed = new Map<Exchange, Work>();
   for (const step of steps) {
     const { work } = step;
     const lane = lanes.includes(work) ? work : (lanes.find(({ loop }) => loop && loop === work.loop) ?? work);

@@ -1,4 +1,8 @@
-/** Turns the requests and jobs that a failure is about into lanes and steps, and weighs each step. */
+/**
+ * Turns the requests and jobs that a failure is about into the lanes and steps of its story. A lane is the column
+ * of one work. Each step gets a weight, by which a long story is shortened: the heaviest steps stay, and those of
+ * weight 0 are never shown. A step's role is its part in the pattern, such as the stale `read` of a lost update.
+ */
 import { endpointName, isClient } from "../../../explain/names.ts";
 import { shortenAmong } from "../../../text/shorten.ts";
 import { abridge } from "../../../wire/bytes.ts";
@@ -42,31 +46,42 @@ const WEIGHT = { role: 100, fault: ESSENTIAL, related: 55, context: 35, routine:
 /** A batch is shown from the element that the assertion names. */
 function fromSubject(list: string, { subjects }: Focus): string {
   const elements = list.split(", [");
-  const at = elements.findIndex((one) => tokensIn([one]).some((token) => subjects.includes(token)));
+  const index = elements.findIndex((element) => tokensIn([element]).some((token) => subjects.includes(token)));
   // A stream's name and an entry's id precede its fields.
-  return at > 2 ? ["[…", ...elements.slice(at - 1)].join(", [") : list;
+  return index > 2 ? ["[…", ...elements.slice(index - 1)].join(", [") : list;
 }
 
-/** A framework's error page says nothing in its first line. */
+/** Shortens a reply for display, preferring rows that the assertion names. An HTML error page is left out. */
 function shortReply(reply: Reply, focus: Focus): Reply {
-  if (reply.type === "value")
+  if (reply.type === "value") {
     return { ...reply, value: reply.value && abridge(fromSubject(reply.value, focus), MAX_TEXT) };
+  }
   if (reply.type === "status") return { ...reply, body: /^\s*</.test(reply.body) ? "" : abridge(reply.body, MAX_TEXT) };
   if (reply.type !== "rows") return reply;
+
   const named = reply.rows.filter((row) => focus.mentions(row.map(String)));
   const rows = (named.length > 0 ? named : reply.rows).slice(0, 3);
   return { ...reply, rows: rows.map((row) => row.slice(0, 12).map((cell) => cell && abridge(cell, 60))) };
 }
 
+/** What went wrong with the exchange. Undefined if it completed. */
 function fateOf(exchange: Exchange): ExchangeStep["fate"] {
   const { arrived, replied, received, applied, isRolledBack, reply, isOneWay } = exchange;
   if (arrived === undefined) return "undelivered";
   if (isRolledBack === true) return "rolledBack";
   if (replied === undefined && isOneWay === true) return undefined;
   if (replied === undefined) return applied === undefined ? "unanswered" : "unconfirmed";
+
   const hasChanged = writesOf(exchange).length > 0 && reply !== undefined && "count" in reply && reply.count !== 0;
   if (hasChanged && applied === undefined) return "uncommitted";
   return received === undefined ? "replyLost" : undefined;
+}
+
+/** The moment at which the step is shown: when its server executed it, as far as that is known. */
+function executionOf({ protocol, sent, arrived, replied, isOneWay }: Exchange): Moment {
+  if (/^(http|grpc|tcp)$/.test(protocol)) return arrived ?? sent;
+  if (replied !== undefined) return replied;
+  return isOneWay === true ? sent : (arrived ?? sent);
 }
 
 /** A step that was sent before the failure, and executed after it, is shown where it was sent. */
@@ -97,10 +112,14 @@ export class Teller {
     this.pattern = pattern;
     this.#suspects = suspects;
     this.#helpers = helpersIn(focus.recording);
-    this.#roles = new Map(Object.entries(this.#suspects.match?.roles ?? {}).map(([role, one]) => [one, role as Role]));
+    this.#roles = new Map(
+      Object.entries(this.#suspects.match?.roles ?? {}).map(([role, step]) => [step, role as Role]),
+    );
+
+    // Lanes are ordered by their first step in the pattern, or else by their start, unless a landmark is earlier.
     const firstOf = (work: Work): number =>
       Math.min(
-        (work.exchanges.find((one) => this.#roles.has(one))?.replied ?? work.start).event,
+        (work.exchanges.find((step) => this.#roles.has(step))?.replied ?? work.start).event,
         ...this.#landmarksIn(work).map(({ sent }) => sent.event),
       );
     const { works, landmarks } = this.#suspects;
@@ -124,12 +143,14 @@ export class Teller {
     };
   }
 
+  /** Who published the job's message, and when. It matters only for a redelivery, or for messages out of order. */
   #published(work: Work): Pick<Lane, "published"> {
     const source = sourceOf(
       work,
       this.#focus,
-      work.exchanges.find((one) => this.#roles.has(one)),
+      work.exchanges.find((step) => this.#roles.has(step)),
     );
+
     if (source === undefined || (source.attempt === 1 && this.pattern !== "stale-message")) return {};
     const { publish, attempt } = source;
     // The test's clients can share a connection, which belongs to the one that opened it.
@@ -141,55 +162,60 @@ export class Teller {
     return endpointName(node, this.#focus.recording.names);
   }
 
+  /** Where the step is in the code. `helpers` counts the innermost frames that are in shared helpers. */
   #place({ origin, mark }: Exchange): Pick<StepBase, "frames" | "helpers" | "mark"> {
     const frames = origin?.frames ?? [];
-    return {
-      frames,
-      ...markOf(mark),
-      helpers: Math.max(
-        0,
-        frames.findIndex((frame) => !this.#helpers.has(frame)),
-      ),
-    };
+    const firstCaller = frames.findIndex((frame) => !this.#helpers.has(frame));
+    return { frames, ...markOf(mark), helpers: Math.max(0, firstCaller) };
   }
 
+  /** The lane whose uncommitted write this query missed, or -1. */
   #unseenLane(exchange: Exchange): number {
     return this.works.findIndex((work) => work !== exchange.work && hasMissed(exchange, work));
   }
 
   /** A query that missed a write, or a row that both sides of a write skew read, and so could have locked. */
-  #isTelling(exchange: Exchange): boolean {
+  #isRevealingQuery(exchange: Exchange): boolean {
     const { work, order, reply, text, protocol } = exchange;
     if (protocol !== "sql" || reply?.type !== "rows") return false;
-    const isEarly = work.exchanges.some((one) => one.order > order && this.#roles.has(one));
-    const isShared = this.works.some((other) => other !== work && other.exchanges.some((one) => one.text === text));
-    return (
-      this.#unseenLane(exchange) >= 0 || (this.pattern === "write-skew" && isEarly && isShared && reply.count === 1)
-    );
+    if (this.#unseenLane(exchange) >= 0) return true;
+    if (this.pattern !== "write-skew" || reply.count !== 1) return false;
+
+    const precedesPattern = work.exchanges.some((step) => step.order > order && this.#roles.has(step));
+    const isShared = this.works.some((other) => other !== work && other.exchanges.some((step) => step.text === text));
+    return precedesPattern && isShared;
   }
 
-  /** A job has handled the item that the assertion names, and goes on to another. */
+  /** Whether its job has finished with the item that the assertion names, and has gone on to another. */
   #isPastSubject({ work, order }: Exchange): boolean {
-    const last = work.kind === "job" && work.exchanges.findLast((one) => this.#focus.subjectsOf(one).length > 0);
-    const next = last && work.exchanges.find((one) => one.order > last.order && this.#focus.isAboutOthers(one));
-    return next ? order >= next.order : false;
+    if (work.kind !== "job") return false;
+    const last = work.exchanges.findLast((step) => this.#focus.subjectsOf(step).length > 0);
+    if (last === undefined) return false;
+
+    const next = work.exchanges.find((step) => step.order > last.order && this.#focus.isAboutOthers(step));
+    return next !== undefined && order >= next.order;
   }
 
   #weightOf(exchange: Exchange): number {
     const { accesses, protocol, work, reply, receipt, isPoll } = exchange;
     const focus = this.#focus;
     if (this.#roles.has(exchange)) return WEIGHT.role;
-    if (this.#suspects.landmarks.has(exchange) || this.#isTelling(exchange)) return WEIGHT.fault;
+    if (this.#suspects.landmarks.has(exchange) || this.#isRevealingQuery(exchange)) return WEIGHT.fault;
     if (focus.writes(exchange) && (focus.names(exchange) || hasGoneWrong(exchange))) return WEIGHT.fault;
+
     // When a message is acknowledged decides whether it is lost or repeated.
     const isDelivery = protocol === "http" && exchange.deliveries?.[0] !== undefined;
     if (receipt !== undefined || isDelivery || exchange.shape.startsWith("OffsetCommit")) return WEIGHT.fault;
+
     if (this.#isPastSubject(exchange)) return WEIGHT.routine;
-    if (accesses.length === 0 && (protocol !== "sql" || work.exchanges.length === 1)) return 0;
+    const isHousekeeping = accesses.length === 0 && (protocol !== "sql" || work.exchanges.length === 1);
+    if (isHousekeeping) return 0;
     if (hasGoneWrong(exchange) && isPoll !== true) return WEIGHT.related;
-    const isEmpty = reply?.type !== "rows" && replyValues(exchange).every((one) => /^(\[\])?$/.test(one));
+
+    const isEmpty = reply?.type !== "rows" && replyValues(exchange).every((value) => /^(\[\])?$/.test(value));
     const isTake = reply?.type === "value" && accesses.some(({ verb }) => verb === "take" || verb === "change");
-    if (isEmpty && (isTake || isPoll === true) && !focus.isMentioned(exchange)) return WEIGHT.routine;
+    const isEmptyPoll = isEmpty && (isTake || isPoll === true);
+    if (isEmptyPoll && !focus.isMentioned(exchange)) return WEIGHT.routine;
     return focus.touches(exchange) || focus.isMentioned(exchange) ? WEIGHT.related : WEIGHT.context;
   }
 
@@ -197,25 +223,27 @@ export class Teller {
     const fullText = ({ text }: Exchange): string => abridge(abbreviateWith(text), Infinity);
     const text = fullText(exchange);
     if (text.length <= MAX_TEXT) return text;
-    const all = [...this.#suspects.landmarks.keys(), ...this.works.flatMap(({ exchanges }) => exchanges)];
-    const alike = all.filter(({ shape }) => shape === exchange.shape).slice(0, MAX_ALIKE);
+    const exchanges = [...this.#suspects.landmarks.keys(), ...this.works.flatMap(({ exchanges }) => exchanges)];
+    const alike = exchanges.filter(({ shape }) => shape === exchange.shape).slice(0, MAX_ALIKE);
     return shortenAmong(text, alike.map(fullText), MAX_TEXT);
   }
 
   #exchangeStep(exchange: Exchange, lane: number | undefined, weight: number): ExchangeStep {
-    const { protocol, accesses, reply, sent, arrived, replied, received, lockNs, idempotencyKey, replyOrigin } =
-      exchange;
-    const [role, fate, access] = [this.#roles.get(exchange), fateOf(exchange), writesOf(exchange)[0] ?? accesses[0]];
-    const [servedAt, unseenLane] = [replyOrigin?.frames[0], this.#unseenLane(exchange)];
-    const isSentAndForgotten = exchange.isOneWay === true && replied === undefined;
-    const executed = /^(http|grpc|tcp)$/.test(protocol) ? arrived : isSentAndForgotten ? sent : (replied ?? arrived);
+    const { protocol, accesses, reply, sent, received, lockNs, idempotencyKey, replyOrigin } = exchange;
+    const role = this.#roles.get(exchange);
+    const fate = fateOf(exchange);
+    const access = writesOf(exchange)[0] ?? accesses[0];
+    const servedAt = replyOrigin?.frames[0];
+    const unseenLane = this.#unseenLane(exchange);
+
     // A request that wakes a flusher looks like the author of its sync, unless threads tell them apart.
     const isOfOtherGoroutine = role === "sync" && exchange.origin === undefined && exchange.work.kind === "request";
     const isRepeat = role === "write" && (this.pattern === "retry" || this.pattern === "duplicate");
     const isVariant = isRepeat && exchange.values.join() !== this.#suspects.match?.roles.otherWrite?.values.join();
+
     return {
       type: "exchange",
-      ...(executed ?? sent),
+      ...executionOf(exchange),
       ...(lane !== undefined && { lane }),
       ...this.#place(exchange),
       weight,
@@ -244,7 +272,8 @@ export class Teller {
 
   #waitStep(wait: Wait, lane: number, weight: number): DataStep {
     const { from, until, frames, mark, isDescheduled, refusedBy, unreached } = wait;
-    const [place, server] = [{ lane, frames, ...markOf(mark) }, refusedBy ?? unreached];
+    const place = { lane, frames, ...markOf(mark) };
+    const server = refusedBy ?? unreached;
     if (server !== undefined) {
       const facts = { server: this.name(server), ...(unreached !== undefined && { isAttempt: true }) };
       return { type: "refused", ...until, ...place, weight: WEIGHT.fault, ...facts };
@@ -253,14 +282,16 @@ export class Teller {
     return { type: "wait", ...span, ...place, ...(isDescheduled && { isDescheduled }), weight };
   }
 
+  /** A suspect's lane has all its exchanges and waits, and its response. Any other lane has only its landmarks. */
   laneSteps(work: Work, lane: number): DataStep[] {
     const { exchanges, waits, request } = work;
-    const isWhole = this.#suspects.works.includes(work);
-    const shown = new Set([...(isWhole ? exchanges : []), ...this.#landmarksIn(work)]);
-    const steps: DataStep[] = [...shown].map((one) =>
-      asOfFailure(this.#exchangeStep(one, lane, this.#weightOf(one)), one, this.#focus.failure.atNs),
+    const isSuspect = this.#suspects.works.includes(work);
+    const shown = new Set([...(isSuspect ? exchanges : []), ...this.#landmarksIn(work)]);
+    const steps: DataStep[] = [...shown].map((step) =>
+      asOfFailure(this.#exchangeStep(step, lane, this.#weightOf(step)), step, this.#focus.failure.atNs),
     );
-    if (!isWhole) return steps;
+    if (!isSuspect) return steps;
+
     const hasData = exchanges.some(({ protocol }) => protocol !== "file");
     // A timeout ends the wait for a reply, which the exchange shows already.
     const sleeps = waits.filter(
@@ -269,18 +300,25 @@ export class Teller {
     );
     const waitWeight = hasData || work.kind === "job" ? WEIGHT.context : WEIGHT.related;
     steps.push(...sleeps.map((wait) => this.#waitStep(wait, lane, waitWeight)));
+
     const { suspended } = work;
     const isAtExchange = exchanges.at(-1)?.origin?.frames[0] === suspended?.frames[0];
-    if (suspended !== undefined && work.end === undefined && !isAtExchange)
+    if (suspended !== undefined && work.end === undefined && !isAtExchange) {
       steps.push({ type: "suspended", ...suspended.at, lane, frames: suspended.frames, weight: WEIGHT.related });
+    }
+
     if (request?.replied === undefined || request.reply === undefined) return steps;
     const isBlamed =
       /^(memory-only|unsynced-response|unsynced-rename)$/.test(this.pattern ?? "") && work === this.#suspects.works[0];
     // Its caller's step shows the response.
     if (this.works.includes(request.work) && !isBlamed) return steps;
-    const isTelling = !hasData || hasGoneWrong(request) || this.pattern === "partial-write";
-    const weight = isBlamed ? WEIGHT.role : isTelling ? WEIGHT.related : WEIGHT.context;
-    const [reply, frames] = [shortReply(request.reply, this.#focus), request.replyOrigin?.frames ?? []];
+
+    let weight: number = WEIGHT.context;
+    if (isBlamed) weight = WEIGHT.role;
+    else if (!hasData || hasGoneWrong(request) || this.pattern === "partial-write") weight = WEIGHT.related;
+
+    const reply = shortReply(request.reply, this.#focus);
+    const frames = request.replyOrigin?.frames ?? [];
     const place = { ...request.replied, lane, frames, ...markOf(request.replyMark) };
     return [...steps, { type: "response", ...place, weight, reply, isLost: !request.received }];
   }
@@ -297,53 +335,69 @@ export class Teller {
     });
   }
 
-  /** It follows all that its lane did, and the crash that kept it from happening. */
+  /**
+   * The step that the pattern's first work never took. It follows that lane's last step, or the crash that
+   * prevented it.
+   */
   missingSteps(steps: readonly DataStep[]): DataStep[] {
     const { missing, roles, works: [work] = [] } = this.#suspects.match ?? {};
     if (missing === undefined || work === undefined) return [];
     if (this.pattern === undefined && work.exchanges.some(({ shape }) => shape === missing.shape)) return [];
+
     const lane = this.works.indexOf(work);
+    const earliest = this.pattern === "early-ack" ? (roles?.end?.sent ?? work.start) : work.start;
     const last = steps
       .filter((step) => step.lane === lane)
-      .reduce(
-        (a: Moment, b) => (b.timeNs > a.timeNs ? b : a),
-        this.pattern === "early-ack" ? (roles?.end?.sent ?? work.start) : work.start,
-      );
-    const { event, timeNs } =
-      work.interruption !== undefined && (work.kind === "job" || !work.end || work.exchanges.length === 0)
-        ? work.interruption
-        : last;
-    const [text, server] = [abridge(abbreviateWith(missing.text), MAX_TEXT), this.name(missing.server)];
+      .reduce((latest: Moment, step) => (step.timeNs > latest.timeNs ? step : latest), earliest);
+    const mayBeCutShort = work.kind === "job" || !work.end || work.exchanges.length === 0;
+    const { event, timeNs } = mayBeCutShort ? (work.interruption ?? last) : last;
+
+    const text = abridge(abbreviateWith(missing.text), MAX_TEXT);
+    const server = this.name(missing.server);
     return [{ type: "missing", event, timeNs, lane, ...this.#place(missing), weight: WEIGHT.role, text, server }];
   }
 
   /** The last changes of leader before the failure. */
   get #failovers(): Recording["elections"] {
     const { recording, failure } = this.#focus;
-    const changes = recording.elections.filter(({ node }, at, all) => at > 0 && all[at - 1]?.node !== node);
+    const changes = recording.elections.filter(
+      ({ node }, index, elections) => index > 0 && elections[index - 1]?.node !== node,
+    );
     return changes.filter(({ timeNs }) => timeNs <= failure.atNs).slice(-2);
   }
 
   leaderSteps(): DataStep[] {
     const weight = WEIGHT.fault;
-    return this.#failovers.map((one) => ({ type: "leader", ...one, node: this.name(one.node), frames: [], weight }));
+    return this.#failovers.map((election) => ({
+      type: "leader",
+      ...election,
+      node: this.name(election.node),
+      frames: [],
+      weight,
+    }));
   }
 
+  /** The last four of the faults that may matter. */
   faultSteps(): DataStep[] {
     const { recording, failure } = this.#focus;
     const earlier = recording.faults.filter(({ from }) => from.timeNs <= failure.atNs);
+
     // The fault that caused a failover need not have met any request.
+    const isActiveAt = ({ from, until }: Fault, timeNs: number): boolean =>
+      from.timeNs <= timeNs && timeNs <= (until?.timeNs ?? Infinity);
     const isOfFailover = (fault: Fault): boolean =>
-      this.#failovers.some(
-        ({ timeNs }) =>
-          earlier.length <= 2 || (fault.from.timeNs <= timeNs && timeNs <= (fault.until?.timeNs ?? Infinity)),
-      );
+      this.#failovers.some(({ timeNs }) => earlier.length <= 2 || isActiveAt(fault, timeNs));
+
     // After shrinking, each of a few faults is needed.
     const areFew = this.#suspects.isNarrow !== true && earlier.length <= 3;
-    const faults = recording.faults.filter(
-      (one) => this.#suspects.faults.includes(one) || (earlier.includes(one) && (areFew || isOfFailover(one))),
-    );
-    return faults.slice(-4).map(({ name, nodes, data, from, until, losesData, lostFiles }, at, { length }) => {
+    const mayMatter = (fault: Fault): boolean => {
+      if (this.#suspects.faults.includes(fault)) return true;
+      return earlier.includes(fault) && (areFew || isOfFailover(fault));
+    };
+    const faults = recording.faults.filter(mayMatter);
+
+    return faults.slice(-4).map(({ name, nodes, data, from, until, losesData, lostFiles }, index, { length }) => {
+      const isEssential = areFew || index >= length - 2 || Boolean(lostFiles?.length);
       const optional = {
         ...(until && { untilNs: until.timeNs }),
         ...(losesData !== undefined && { losesData }),
@@ -353,7 +407,7 @@ export class Teller {
         type: "fault",
         ...from,
         frames: [],
-        weight: areFew || at >= length - 2 || lostFiles?.length ? WEIGHT.fault : WEIGHT.context,
+        weight: isEssential ? WEIGHT.fault : WEIGHT.context,
         name,
         nodes,
         ...(data && { data }),
@@ -373,6 +427,7 @@ export class Teller {
         error.timeNs <= failure.atNs + LOG_DELAY_NS &&
         this.works.some((work) => isDuring(error, work) || mayEnd(error, work)),
     );
+
     const distinct = new Map(during.toReversed().map((error) => [`${error.place} ${error.message}`, error]));
     return [...distinct.values()].slice(-MAX_ERRORS).map(({ node, message, place, ...at }) => ({
       type: "error",
@@ -389,18 +444,21 @@ export class Teller {
     const { failed, reads } = this.#focus;
     if (failed === undefined || treeOf(failed).some((work) => this.works.includes(work))) return [];
     const answered = reads.filter(
-      (one) => one.reply !== undefined && one.accesses.length > 0 && this.#focus.touches(one),
+      (step) => step.reply !== undefined && step.accesses.length > 0 && this.#focus.touches(step),
     );
-    const named = answered.filter((one) => this.#focus.subjectsOf(one).length > 0);
-    const mentioned = answered.filter((one) => this.#focus.isMentioned(one));
+
+    const named = answered.filter((step) => this.#focus.subjectsOf(step).length > 0);
+    const mentioned = answered.filter((step) => this.#focus.isMentioned(step));
     const shown = [named, mentioned].find(({ length }) => length > 0) ?? answered;
-    const isRelay = ({ handler }: Exchange): boolean => handler?.exchanges.some((one) => shown.includes(one)) === true;
+
+    const isRelay = ({ handler }: Exchange): boolean =>
+      handler?.exchanges.some((step) => shown.includes(step)) === true;
+    const isLastOfItsText = (read: Exchange, index: number, steps: Exchange[]): boolean =>
+      !steps.slice(index + 1).some(({ text, server }) => text === read.text && server === read.server);
     return shown
-      .filter((one) => !isRelay(one))
-      .filter(
-        (one, at, all) => !all.slice(at + 1).some(({ text, server }) => text === one.text && server === one.server),
-      )
+      .filter((step) => !isRelay(step))
+      .filter(isLastOfItsText)
       .slice(-2)
-      .map((one) => this.#exchangeStep(one, undefined, WEIGHT.related));
+      .map((step) => this.#exchangeStep(step, undefined, WEIGHT.related));
   }
 }

@@ -17,8 +17,8 @@ export class Threads {
     const requests = this.#requests.get(work.node) ?? new Map<string, Work>();
     const previous = requests.get(threadOf(mark));
     // A handler that threw has ended without a response, and its thread takes the next request.
-    if (previous !== undefined && previous.end === undefined && previous.abandoned === undefined)
-      this.#multiplexed.add(work.node);
+    const isPreviousOpen = previous !== undefined && previous.end === undefined && previous.abandoned === undefined;
+    if (isPreviousOpen) this.#multiplexed.add(work.node);
     this.#requests.set(work.node, requests.set(threadOf(mark), work));
   }
 
@@ -31,10 +31,11 @@ export class Threads {
     if (threadOf(sender) !== threadOf(receiver)) this.#multiplexed.add(node);
   }
 
-  /** Gives each request the thread that has read none after it. */
+  /** Gives each thread's id to the last request that it read. */
   assign(): void {
-    for (const [node, requests] of this.#requests)
+    for (const [node, requests] of this.#requests) {
       for (const [key, work] of this.#multiplexed.has(node) ? [] : requests) work.thread = Number(key.split("/")[1]);
+    }
   }
 
   onCrash(node: number): void {

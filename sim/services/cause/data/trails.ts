@@ -1,4 +1,7 @@
-/** Steps of any work that show what became of the failure's data: its identifiers, its files and its locks. */
+/**
+ * The trail of a failure: steps of any work that show what became of its data. They are shown beside the suspects' own
+ * steps, and follow the identifiers in the assertion's message and the suspects' files, locks and idempotency keys.
+ */
 import type { Exchange, Work } from "../../../explain/data/exchange.ts";
 import { replyValues, type Focus } from "./focus.ts";
 
@@ -13,53 +16,58 @@ const byOrder = (a: Exchange, b: Exchange): number => a.order - b.order;
 /** Tells the processes of one node apart. */
 const processOf = ({ client, work }: Exchange): string => `${client} ${(work.loop ?? work).interruption?.event}`;
 
-function firstOfEach(exchanges: readonly Exchange[], keyOf: (one: Exchange) => string): Exchange[] {
-  return [...new Map(exchanges.toReversed().map((one) => [keyOf(one), one])).values()].sort(byOrder);
+function firstOfEach(exchanges: readonly Exchange[], keyOf: (step: Exchange) => string): Exchange[] {
+  return [...new Map(exchanges.toReversed().map((step) => [keyOf(step), step])).values()].sort(byOrder);
 }
 
 /** The steps that sent or received an identifier from the assertion's message. A repeat with the same answer is left out. */
-function ofIdentifiers(steps: readonly Exchange[], focus: Focus): Exchange[] {
-  const keyOf = (one: Exchange): string => {
+function identifierSteps(steps: readonly Exchange[], focus: Focus): Exchange[] {
+  const keyOf = (step: Exchange): string => {
     // A program that saves all of its state writes each identifier again and again.
-    if (one.protocol === "file") return [one.client, focus.subjectsOf(one)].join(" ");
-    const answer = replyValues(one).join();
-    const gist = answer.length > MAX_ANSWER ? "" : answer;
-    return [processOf(one), one.server, one.text, focus.subjectsOf(one), one.reply?.type, gist].join(" ");
+    if (step.protocol === "file") return [step.client, focus.subjectsOf(step)].join(" ");
+    const answer = replyValues(step).join();
+    const shortAnswer = answer.length > MAX_ANSWER ? "" : answer;
+    return [processOf(step), step.server, step.text, focus.subjectsOf(step), step.reply?.type, shortAnswer].join(" ");
   };
+
   // A database's own files only repeat its statements.
-  const stores = new Set(
+  const databases = new Set(
     steps.flatMap(({ protocol, server }) => (/^(http|grpc|tcp|file)$/.test(protocol) ? [] : server)),
   );
-  const all = firstOfEach(
-    steps.filter((one) => focus.subjectsOf(one).length > 0 && !(one.protocol === "file" && stores.has(one.client))),
-    keyOf,
-  );
-  return all.filter((_, at) => at < KEPT.first || at >= all.length - KEPT.last);
+  const isDatabaseFile = ({ protocol, client }: Exchange): boolean => protocol === "file" && databases.has(client);
+  const named = steps.filter((step) => focus.subjectsOf(step).length > 0 && !isDatabaseFile(step));
+  const trail = firstOfEach(named, keyOf);
+  return trail.filter((_, index) => index < KEPT.first || index >= trail.length - KEPT.last);
 }
 
 /** What later processes did with the files that these wrote. It follows a file through renames. */
-function ofFiles(works: readonly Work[], steps: readonly Exchange[], focus: Focus): Exchange[] {
-  const writes = works.flatMap(({ exchanges }) => exchanges).filter((one) => one.protocol === "file" && one.applied);
-  const named = writes.filter((one) => focus.subjectsOf(one).length > 0 || focus.relevanceOf(one.work) >= 1);
+function fileSteps(works: readonly Work[], steps: readonly Exchange[], focus: Focus): Exchange[] {
+  const writes = works.flatMap(({ exchanges }) => exchanges).filter((step) => step.protocol === "file" && step.applied);
+  const named = writes.filter((step) => focus.subjectsOf(step).length > 0 || focus.relevanceOf(step.work) >= 1);
   const [first] = (named.length > 0 ? named : writes).toSorted(byOrder);
   if (first === undefined || (first.work.loop ?? first.work).interruption === undefined) return [];
+
   const paths = new Set([first.values[0]]);
   const later: Exchange[] = [];
-  for (const one of steps.filter(({ protocol, client }) => protocol === "file" && client === first.client)) {
-    const [path, to] = [one.values[0], one.shape === "rename" ? one.values[1] : undefined];
-    if (one.order < first.order || !(paths.has(path) || paths.has(to))) continue;
-    if (to !== undefined) paths.add(to);
-    const isReplacement = /^(rename|remove|truncate)$/.test(one.shape);
-    if (processOf(one) === processOf(first) ? isReplacement : isReplacement || one.shape === "read") later.push(one);
+  for (const step of steps.filter(({ protocol, client }) => protocol === "file" && client === first.client)) {
+    const path = step.values[0];
+    const newPath = step.shape === "rename" ? step.values[1] : undefined;
+    const isOnFile = paths.has(path) || paths.has(newPath);
+    if (step.order < first.order || !isOnFile) continue;
+    if (newPath !== undefined) paths.add(newPath);
+
+    const isReplacement = /^(rename|remove|truncate)$/.test(step.shape);
+    const isReadAfterRestart = step.shape === "read" && processOf(step) !== processOf(first);
+    if (isReplacement || isReadAfterRestart) later.push(step);
   }
-  return firstOfEach(later, (one) => `${processOf(one)} ${one.text}`).slice(0, MAX_FILE_STEPS);
+  return firstOfEach(later, (step) => `${processOf(step)} ${step.text}`).slice(0, MAX_FILE_STEPS);
 }
 
 const takesLock = ({ lockNs, protocol, shape }: Exchange): boolean =>
   lockNs !== undefined || (protocol === "sql" && /\b(pg_(try_)?advisory_lock|get_lock)\b/.test(shape));
 
 /** A lock can outlive the job that took it, as a leader's does. These are the last attempts before each job. */
-function ofLocks(works: readonly Work[], steps: readonly Exchange[]): Exchange[] {
+function lockSteps(works: readonly Work[], steps: readonly Exchange[]): Exchange[] {
   const locks = steps.filter(takesLock);
   return works.flatMap(({ kind, node, start }) =>
     kind === "job" ? locks.filter(({ client, sent }) => client === node && sent.event <= start.event).slice(-1) : [],
@@ -67,7 +75,7 @@ function ofLocks(works: readonly Work[], steps: readonly Exchange[]): Exchange[]
 }
 
 /** The first request with each idempotency key that these sent. It decides what a repeat does. */
-function ofKeys(works: readonly Work[], steps: readonly Exchange[]): Exchange[] {
+function idempotencyKeySteps(works: readonly Work[], steps: readonly Exchange[]): Exchange[] {
   const keys = new Set(
     works.flatMap(({ exchanges }) => exchanges.flatMap(({ idempotencyKey }) => idempotencyKey || [])),
   );
@@ -75,15 +83,22 @@ function ofKeys(works: readonly Work[], steps: readonly Exchange[]): Exchange[] 
   return firstOfEach(keyed, ({ idempotencyKey = "" }) => idempotencyKey).slice(-KEPT.first);
 }
 
-/** The most telling come first. */
+/** The most informative steps come first. */
 export function trailOf(works: readonly Work[], focus: Focus): Exchange[] {
   const steps = focus.works
     .flatMap(({ kind, exchanges }) => (kind === "call" ? [] : exchanges))
     .filter(({ sent }) => sent.timeNs <= focus.failure.atNs)
     .sort(byOrder);
-  const named = ofIdentifiers(steps, focus);
+  const named = identifierSteps(steps, focus);
   const sent = named.filter(({ protocol }) => protocol !== "file");
+
   return [
-    ...new Set([...ofLocks(works, steps), ...ofKeys(works, steps), ...sent, ...ofFiles(works, steps, focus), ...named]),
+    ...new Set([
+      ...lockSteps(works, steps),
+      ...idempotencyKeySteps(works, steps),
+      ...sent,
+      ...fileSteps(works, steps, focus),
+      ...named,
+    ]),
   ];
 }

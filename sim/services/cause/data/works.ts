@@ -21,10 +21,12 @@ const TEST = -1;
 /** Each output is compared with the inputs of so many requests and messages. */
 const MAX_RIVALS = 50;
 
+/** Whether it is waiting for a reply. */
 const isBusy = ({ exchanges }: Work): boolean => {
   const last = exchanges.at(-1);
   return last !== undefined && last.received === undefined && last.isOneWay !== true;
 };
+
 const lastActive = ({ exchanges, start }: Work): number => (exchanges.at(-1)?.received ?? start).event;
 
 const inputs = new WeakMap<readonly string[], readonly string[]>();
@@ -33,15 +35,16 @@ const inputs = new WeakMap<readonly string[], readonly string[]>();
 function inputOf({ request, delivery }: Work): readonly string[] {
   const { values } = request ?? delivery ?? {};
   if (values === undefined) return [];
-  if (!inputs.has(values))
+  if (!inputs.has(values)) {
     inputs.set(
       values,
       tokensIn(values).filter((token) => /\d/.test(token)),
     );
+  }
   return inputs.get(values) as readonly string[];
 }
 
-/** The only work whose input has most of these tokens. */
+/** The work whose input has the most of these tokens. Undefined for a tie, or if none has any. */
 function soleOwner(tokens: readonly string[], works: readonly Work[]): Work | undefined {
   const counts = works.map((work) => inputOf(work).filter((token) => tokens.includes(token)).length);
   const most = Math.max(1, ...counts);
@@ -51,22 +54,28 @@ function soleOwner(tokens: readonly string[], works: readonly Work[]): Work | un
 /** A lookup of a name, or a switch between threads, takes no longer than this. */
 const BRIEF_PAUSE_NS = 5e6;
 
-/** Requests run the same code: one that has not taken this step goes on, and the one that has slept for longest. */
+/**
+ * Guesses which idle request takes the step. Requests run the same code, so it is one of those that have taken it least
+ * often: one that has just arrived, or else the one that has waited longest.
+ */
 function nextToStep(idle: readonly Work[], { shape }: Operation, nowNs: number): Work | undefined {
-  const countOf = ({ exchanges }: Work): number => exchanges.filter((one) => one.shape === shape).length;
-  const least = Math.min(...idle.map(countOf));
-  const behind = idle.filter((work) => countOf(work) === least);
+  const countOf = ({ exchanges }: Work): number => exchanges.filter((step) => step.shape === shape).length;
+  const fewest = Math.min(...idle.map(countOf));
+  const behind = idle.filter((work) => countOf(work) === fewest);
   const isNew = ({ exchanges, start }: Work): boolean =>
     exchanges.length === 0 && nowNs - start.timeNs <= BRIEF_PAUSE_NS;
   return behind.find(isNew) ?? behind[0];
 }
 
+/** What is known about a connection. */
 interface Session {
+  /** The work that used it last. */
   last: Work;
   /** The statements of its open transaction. */
   transaction: Operation[] | undefined;
 }
 
+/** An operation that a process sends, with all that is known about its sender. */
 export interface Output {
   readonly event: TraceEvent;
   readonly operation: Operation;
@@ -77,13 +86,14 @@ export interface Output {
 }
 
 export class Works {
-  readonly all: Work[] = [];
+  readonly list: Work[] = [];
   readonly threads = new Threads();
-  /** The steps that several requests could have taken, for all that the run shows. */
+  /** The steps that several requests could have taken, as far as the run shows. */
   readonly guessed = new WeakSet<Operation>();
   readonly #nodeCount: number;
   /** By process, and then by `Origin.task`. */
   readonly #tasks = new Map<number, Map<string, Work>>();
+  /** By process: the calls and requests that have not ended. */
   readonly #open = new Map<number, Set<Work>>();
   readonly #deliveries = new Map<number, Deliveries>();
   /** The work that each event continues. */
@@ -112,7 +122,7 @@ export class Works {
 
   begin(task: string, event: TraceEvent, facts: Pick<Work, "kind" | "operation" | "request">): Work {
     const work: Work = { ...facts, node: event.node, start: momentOf(event), exchanges: [], waits: [] };
-    this.all.push(work);
+    this.list.push(work);
     this.#tasksOn(event.node).set(task, work);
     if (work.kind !== "job") this.openOn(event.node).add(work);
     this.#owners.set(event.id, work);
@@ -123,10 +133,11 @@ export class Works {
   deliver(delivery: NonNullable<Work["delivery"]>, event: TraceEvent): Work {
     const { node } = event;
     if (node >= this.#nodeCount) return this.#idleOn(node)[0] ?? [...this.openOn(node)][0] ?? this.named("", event);
+
     const work: Work = { kind: "job", delivery, node, start: momentOf(event), exchanges: [], waits: [] };
     if (!this.#deliveries.has(node)) this.#deliveries.set(node, new Deliveries());
     this.#deliveries.get(node)?.add(work);
-    this.all.push(work);
+    this.list.push(work);
     return work;
   }
 
@@ -149,6 +160,7 @@ export class Works {
     this.threads.onCrash(node);
   }
 
+  /** Notes that the event is a continuation of `work`. */
   continues(event: number, work: Work | undefined): void {
     if (work !== undefined) this.#owners.set(event, work);
   }
@@ -159,11 +171,13 @@ export class Works {
     return work !== undefined && this.#processOf(work.node) === this.#processOf(node) ? work : undefined;
   }
 
+  /** Finds the work of an output, and records the step for later guesses. */
   ownerOf(output: Output): Work {
     const { event, operation, connection } = output;
     const session = connection && this.#sessions.get(connection);
     const work = this.#find(output, session);
     if (work.delivery !== undefined) this.#deliveries.get(event.node)?.onStep(work, operation);
+
     if (connection === undefined) return work;
     const { shape } = operation;
     const transaction = /^(begin|start transaction)\b/.test(shape) ? [] : session?.transaction;
@@ -173,30 +187,43 @@ export class Works {
     return work;
   }
 
+  /** Tries the evidence from the strongest to the weakest: task or thread, receipt, values, and then cause or order. */
   #find(output: Output, session: Session | undefined): Work {
     const { event, operation, origin, mark } = output;
     const deliveries = this.#deliveries.get(event.node);
     const known = origin === undefined ? this.#ownerByThread(output) : this.known(origin.task, event.node);
     if (known !== undefined && known.kind !== "job") return known;
+
     const acknowledged = deliveries?.acknowledgedBy(operation);
     if (acknowledged !== undefined) return acknowledged;
+
     const isInService = event.node < this.#nodeCount;
-    const task =
-      origin?.task ?? (isInService && this.threads.isBackground(event.node, mark) ? threadOf(mark) : undefined);
+    let task = origin?.task;
+    if (task === undefined && isInService && this.threads.isBackground(event.node, mark)) task = threadOf(mark);
     if (operation.isPoll === true && isInService) return this.named(task ?? "", event);
-    const named = this.#ownerByValues(output, origin !== undefined);
-    if (named !== undefined && origin === undefined)
-      for (const one of session?.transaction ?? []) this.move(one as Exchange, named);
-    if (named !== undefined) return named;
+
+    const byValues = this.#ownerByValues(output, origin !== undefined);
+    if (byValues !== undefined) {
+      // The earlier statements of its transaction belong to the same work.
+      if (origin === undefined) {
+        for (const statement of session?.transaction ?? []) this.move(statement as Exchange, byValues);
+      }
+      return byValues;
+    }
+
     const guess = task === undefined ? this.#guess(output, session) : this.#continued(output, session);
-    return (deliveries === undefined ? guess : deliveries.ownerOf(operation, guess)) ?? this.named(task ?? "", event);
+    const owner = deliveries === undefined ? guess : deliveries.ownerOf(operation, guess);
+    return owner ?? this.named(task ?? "", event);
   }
 
+  /** For a real program: the request that the sending thread serves. */
   #ownerByThread(output: Output): Work | undefined {
     const { event, mark } = output;
     const work = this.threads.workOf(event.node, mark);
     if (work === undefined || mark === undefined) return undefined;
-    if (work.end !== undefined && work.end.timeNs < event.time && isMainThread(mark)) return undefined;
+    const hasEndedEarlier = work.end !== undefined && work.end.timeNs < event.time;
+    if (hasEndedEarlier && isMainThread(mark)) return undefined;
+
     // Until two requests meet in one thread, goroutines look like threads.
     const cause = this.causeOf(event);
     if (cause?.kind !== "request" || cause === work) return work;
@@ -210,55 +237,78 @@ export class Works {
     return isForRequest || work?.delivery !== undefined ? work : undefined;
   }
 
+  /** The work of a task, if it has begun. */
   known(task: string, node: number): Work | undefined {
     return this.#tasksOn(node).get(task);
   }
 
+  /** The work of a task. An unknown task begins a job. */
   named(task: string, event: TraceEvent): Work {
     return this.known(task, event.node) ?? this.begin(task, event, { kind: "job" });
   }
 
-  /** Those that have waited for longest come first. Each of a test's commands has its own machine. */
+  /**
+   * The open works that await no reply. Those on this node come first, since each of a test's commands has its own
+   * machine, and then those that have waited longest.
+   */
   #idleOn(node: number): Work[] {
     const idle = [...this.openOn(node)].filter((work) => !isBusy(work) && work.abandoned === undefined);
     return idle.sort((a, b) => Number(b.node === node) - Number(a.node === node) || lastActive(a) - lastActive(b));
   }
 
-  /** A pool or a lock lets one request's event continue another. `isBackground`: it is no step of a request. */
+  /**
+   * The work whose request or message has the output's identifiers. The cause alone can mislead: a pool or a lock lets
+   * one request's event continue another. `isBackground`: the output is known to be no step of a request.
+   */
   #ownerByValues({ event, operation }: Output, isBackground: boolean): Work | undefined {
     const identifiers = tokensIn(operation.values).filter(isIdentifier);
     if (identifiers.length === 0) return undefined;
+
     const cause = this.causeOf(event);
-    if (cause !== undefined && this.#deliveries.get(event.node)?.isPast(cause, operation) === true)
-      return soleOwner(identifiers, this.#deliveries.get(event.node)?.recent.slice(0, MAX_RIVALS) ?? []);
-    const isActive = cause !== undefined && cause.end === undefined && (!isBackground || cause.delivery !== undefined);
-    const own = isActive ? inputOf(cause).filter(isIdentifier) : undefined;
-    if (own?.length === 0) return undefined;
-    const jobs = this.#deliveries.get(event.node)?.recent ?? [];
+    const deliveries = this.#deliveries.get(event.node);
+    if (cause !== undefined && deliveries?.isPast(cause, operation) === true) {
+      return soleOwner(identifiers, deliveries.recent.slice(0, MAX_RIVALS));
+    }
+
+    const isCauseOpen = cause !== undefined && cause.end === undefined;
+    const mayBeCause = isCauseOpen && (!isBackground || cause.delivery !== undefined);
+    if (mayBeCause) {
+      const causeIds = inputOf(cause).filter(isIdentifier);
+      if (causeIds.length === 0) return undefined;
+      if (causeIds.some((id) => identifiers.includes(id))) return cause;
+    }
+
     // A request that awaits a reply takes its next step only at a timeout.
-    const requests = isBackground ? [] : isActive ? this.#idleOn(event.node) : [...this.openOn(event.node)];
-    const rivals = [...requests, ...jobs].slice(0, MAX_RIVALS);
-    return own?.some((one) => identifiers.includes(one)) === true ? cause : soleOwner(identifiers, rivals);
+    let requests: Work[] = [];
+    if (!isBackground) requests = mayBeCause ? this.#idleOn(event.node) : [...this.openOn(event.node)];
+    const rivals = [...requests, ...(deliveries?.recent ?? [])];
+    return soleOwner(identifiers, rivals.slice(0, MAX_RIVALS));
   }
 
+  /** The last resort, for an output whose thread and identifiers say nothing. */
   #guess({ event, operation }: Output, session: Session | undefined): Work | undefined {
-    const [cause, open] = [this.causeOf(event), this.openOn(event.node)];
+    const cause = this.causeOf(event);
+    const open = this.openOn(event.node);
     const idle = this.#idleOn(event.node).slice(0, MAX_RIVALS);
     const { last, transaction } = session ?? {};
-    if (transaction !== undefined && last !== undefined && (open.has(last) || last.delivery)) return last;
+    const isInTransaction = transaction !== undefined && last !== undefined;
+    if (isInTransaction && (open.has(last) || last.delivery)) return last;
+
     // A request that has responded passes its lock or its pooled connection on to one that waits.
     if (cause !== undefined) return cause.end === undefined ? cause : (idle[0] ?? cause);
-    const numbered = soleOwner(tokensIn(operation.values), idle);
-    if (numbered !== undefined) return numbered;
+    const byNumbers = soleOwner(tokensIn(operation.values), idle);
+    if (byNumbers !== undefined) return byNumbers;
+
     // After a sleep, the loop that used this connection goes on.
     const isLoop = last?.kind === "job" && last.delivery === undefined && last.interruption === undefined;
     if (isLoop && this.#deliveries.get(event.node)?.hasWaiting !== true) return last;
+
     const rivals = idle.filter(({ node }) => node === idle[0]?.node);
     if (rivals.length > 1) this.guessed.add(operation);
     return nextToStep(rivals, operation, event.time) ?? [...open][0];
   }
 
-  /** For an acknowledgement whose receipt came in a later segment than its start. */
+  /** Moves an acknowledgement to its message's job, if its receipt came in a later segment than its start. */
   settle(exchange: Exchange): void {
     const deliveries = this.#deliveries.get(exchange.client);
     const work = deliveries?.acknowledgedBy(exchange);

@@ -1,4 +1,8 @@
-/** Decides whether a failed run of services gets the account of a cluster, in place of that of its statements. */
+/**
+ * Decides how a failed run of services is explained. A story shows statements and requests, which says little if
+ * the test talks directly to a cluster's replicas or if the failure is about their reported state. Such a run gets
+ * the account of a cluster instead.
+ */
 import { accountOf, type ClusterAccount } from "../../../explain/cluster/account.ts";
 import type { ClusterRecorder } from "../../../explain/cluster/recorder.ts";
 import type { Verdicts } from "../../../observe/judge.ts";
@@ -11,24 +15,32 @@ import type { ServicesFacts } from "../../verdict/facts.ts";
 
 const ABOUT_DATA = ["client", "check", "always", "converged", "writes.lost"];
 
-export const mayHaveAccount = ({ deployment }: Scenario): boolean =>
-  reportsState(deployment) ||
-  (deployment?.test !== undefined &&
-    (deployment.cluster !== undefined || deployment.services.some(({ kind }) => kind === "command")));
+export function mayHaveAccount({ deployment }: Scenario): boolean {
+  if (reportsState(deployment)) return true;
+  if (deployment?.test === undefined) return false;
+  return deployment.cluster !== undefined || deployment.services.some(({ kind }) => kind === "command");
+}
 
-/** Whether the test talks only to real programs, and its traffic would explain nothing. A cluster's own requests do not. */
+/**
+ * Whether the traffic would explain nothing: the test talks only to real programs, in unknown protocols or as a
+ * cluster.
+ */
 function isOpaque({ calls, protocols }: ClusterRecorder, { deployment }: Scenario): boolean {
   const { cluster, services = [] } = deployment ?? {};
   if (cluster?.hasOperations === true) return true;
+
   const programs = services.flatMap(({ kind, instances }) => (kind === "command" ? instances : []));
   const peers = [...calls.values()].flatMap((call) => call.peers);
-  if (peers.length === 0 || protocols.has("database") || !peers.every((one) => programs.includes(one))) return false;
+  if (peers.length === 0 || protocols.has("database")) return false;
+  if (!peers.every((peer) => programs.includes(peer))) return false;
+
   // With no application in front of a broker's replicas, the failure is their own.
-  const isLegible =
-    protocols.has("http") || (protocols.has("decoded") && (services.length > 1 || programs.length === 1));
-  return !isLegible || peers.every((one) => cluster?.instances.includes(one));
+  const isOnlyReplicas = services.length <= 1 && programs.length !== 1;
+  const isReadable = protocols.has("http") || (protocols.has("decoded") && !isOnlyReplicas);
+  return !isReadable || peers.every((peer) => cluster?.instances.includes(peer));
 }
 
+/** The account of the first failed expectation about data or state. Undefined if a story explains it better. */
 export function clusterAccount(
   recorder: ClusterRecorder,
   run: ServicesFacts,
@@ -38,8 +50,10 @@ export function clusterAccount(
   const failed = expectations.filter(({ verdict, symptom }) => verdict === "fail" && symptom !== "absent");
   const first = failed.find(({ name }) => isLevel(name) || [...ABOUT_DATA, ...ABOUT_STATE].includes(name));
   if (first === undefined) return undefined;
+
   const isOfState = ABOUT_STATE.includes(first.name);
   if (!isOfState && !isOpaque(recorder, scenario)) return undefined;
+
   const { name, atNs = endNs, event, key } = first;
   const calls = notes.filter((note) => note.type === "call");
   const thrown = notes.findLast((note) => note.type === "failed" && note.stage === name && note.atNs === atNs);

@@ -1,4 +1,8 @@
-/** Shows where the threads of a stuck cluster wait, in a rerun that also takes their stacks while it was healthy. */
+/**
+ * Shows where the threads of a stuck cluster wait. A rerun takes all stacks twice: when the workload starts, and
+ * when the cluster is stuck. Places that occur both times are idle threads. The other threads are grouped by their
+ * place.
+ */
 import { rerun, type Run } from "../../../run/run.ts";
 import { EXPLAINING } from "../../../run/snapshots.ts";
 import type { ThreadFrames } from "../../../runtime/marks.ts";
@@ -11,54 +15,71 @@ import { NO_RESTART } from "../../verdict/recovery/verdict.ts";
 import { callOf, placeOf } from "./stuck-threads.ts";
 import { OBSERVERS } from "../../../observe/index.ts";
 
-const SLICE = 200;
+const STEPS_PER_SLICE = 200;
 const MAX_GROUPS = 4;
 const MAX_FRAMES = 3;
 
 /** A moment at which the cluster was stuck; undefined if it was not. */
 function stuckAtNs({ services, expectations, verdict }: RunResult, facts: ServicesFacts): number | undefined {
-  const failed = expectations.filter((one) => one.verdict === "fail");
+  const failed = expectations.filter((expectation) => expectation.verdict === "fail");
   const isUnrecovered = failed.some(({ name, symptom }) => name === RECOVERS && symptom !== NO_RESTART);
-  const unserved = facts.notesOf("noFirstWrite").find(({ f }) => f === "write");
   if (isUnrecovered) return services?.hangAtNs ?? facts.traffic.waits.stalled.at(-1)?.untilNs;
-  return unserved?.atNs ?? (verdict === "unknown" ? services?.hangAtNs : undefined);
+
+  const noFirstWrite = facts.notesOf("noFirstWrite").find(({ f }) => f === "write");
+  return noFirstWrite?.atNs ?? (verdict === "unknown" ? services?.hangAtNs : undefined);
 }
 
 /** The threads in the user's code, without those at a place where one waited before the workload. */
 function waitingThreads(original: Run, instances: readonly string[], atNs: number): Map<string, ThreadFrames[]> {
   const readers = new Map<string, () => readonly ThreadFrames[]>();
-  const tracer: CodeTracer = { onOutput() {}, onMark() {}, onBoot: (node, stacks) => void readers.set(node, stacks) };
+  const tracer: CodeTracer = {
+    onOutput() {},
+    onMark() {},
+    onBoot(node, stacks) {
+      readers.set(node, stacks);
+    },
+  };
   const threadsOf = (node: string): ThreadFrames[] =>
-    (readers.get(node)?.() ?? []).filter((one) => placeOf(one) !== "");
+    (readers.get(node)?.() ?? []).filter((thread) => placeOf(thread) !== "");
+
   return rerun(original.scenario, OBSERVERS, { tracer, programs: EXPLAINING }, (run) => {
-    const advanceUntil = (isThere: () => boolean, steps: number): void => {
-      while (!isThere() && run.world.now < atNs - 1) if (!run.advance(steps, atNs - 1)) return;
+    const advanceUntil = (isDone: () => boolean, steps: number): void => {
+      while (!isDone() && run.world.now < atNs - 1) if (!run.advance(steps, atNs - 1)) return;
     };
+
     advanceUntil(() => run.world.supervisor.hasStarted, 1);
     const idle = new Set(run.world.supervisor.hasStarted ? instances.flatMap(threadsOf).map(placeOf) : []);
-    advanceUntil(() => false, SLICE);
-    return new Map(instances.map((node) => [node, threadsOf(node).filter((one) => !idle.has(placeOf(one)))]));
+
+    advanceUntil(() => false, STEPS_PER_SLICE);
+    return new Map(instances.map((node) => [node, threadsOf(node).filter((thread) => !idle.has(placeOf(thread)))]));
   }).seen;
 }
 
+/** The smallest groups of threads that wait at one place, and the largest. */
 function groupsOf(node: string, threads: readonly ThreadFrames[], atNs: number): WaitingThreads[] {
   const byPlace = new Map<string, ThreadFrames[]>();
-  for (const one of threads) byPlace.set(placeOf(one), [...(byPlace.get(placeOf(one)) ?? []), one]);
+  for (const thread of threads) byPlace.set(placeOf(thread), [...(byPlace.get(placeOf(thread)) ?? []), thread]);
+
   // The few threads that hold something say more than the many that queue for it.
   const groups = [...byPlace.values()].toSorted((a, b) => a.length - b.length);
   return [...new Set([...groups.slice(0, MAX_GROUPS - 1), ...groups.slice(-1)])].map((group) => {
     const first = group[0] as ThreadFrames;
-    const own = first.frames.filter(({ isOwn }) => isOwn).slice(0, MAX_FRAMES);
-    const stack = own.map(({ name, file, line }) => `at ${name} (${file}:${line})`).join("\n");
+    const userFrames = first.frames.filter(({ isOwn }) => isOwn).slice(0, MAX_FRAMES);
+    const stack = userFrames.map(({ name, file, line }) => `at ${name} (${file}:${line})`).join("\n");
     return { node, atNs, count: group.length, ...callOf(first), stack };
   });
 }
 
 export function withClusterStacks(result: RunResult, original: Run, facts: ServicesFacts): RunResult {
   const { services } = result;
-  const real = facts.scenario.deployment?.cluster?.instances.filter((one) => services?.realInstances?.includes(one));
-  const atNs = facts.hasOperations && facts.isComplete && real?.[0] !== undefined && stuckAtNs(result, facts);
-  if (!atNs || services === undefined) return result;
+  const real = facts.scenario.deployment?.cluster?.instances.filter((instance) =>
+    services?.realInstances?.includes(instance),
+  );
+  if (services === undefined || real?.[0] === undefined) return result;
+  if (!facts.hasOperations || !facts.isComplete) return result;
+  const atNs = stuckAtNs(result, facts);
+  if (!atNs) return result;
+
   const stacks = [...waitingThreads(original, real, atNs)].flatMap(([node, threads]) => groupsOf(node, threads, atNs));
   return stacks.length === 0 ? result : { ...result, services: { ...services, stacks } };
 }

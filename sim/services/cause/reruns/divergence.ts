@@ -21,8 +21,8 @@ const STEPS_PER_CHUNK = 4096;
 /** Runs the scenario, and reports each system call and line of output. */
 function record(scenario: Scenario, onStep: (step: Step) => void): void {
   const names = [...scenario.world.nodes, ...outsiders(scenario.world)];
-  const annotation = (one: Annotation): void => {
-    if (one.type === "log") onStep({ instance: names[one.node] ?? "", line: one.text });
+  const annotation = (note: Annotation): void => {
+    if (note.type === "log") onStep({ instance: names[note.node] ?? "", line: note.text });
   };
   const programs = { traceCalls: (instance: string) => (call: TracedCall) => onStep({ instance, call }) };
   driveToEnd(scenario, OBSERVERS, {
@@ -44,15 +44,17 @@ class LineQueue {
   }
 
   shift(): string | undefined {
-    if (this.#oldest.length === 0)
+    if (this.#oldest.length === 0) {
       this.#oldest = (this.#chunks.shift()?.split("\n") ?? this.#newest.splice(0)).toReversed();
+    }
     return this.#oldest.pop();
   }
 }
 
 export function findDivergence(scenario: Scenario): Divergence {
   const expected = new LineQueue();
-  let [kept, compared] = [0, 0];
+  let kept = 0;
+  let compared = 0;
   record(scenario, (step) => {
     kept += 1;
     if (kept <= MAX_STEPS) expected.push(JSON.stringify(step));

@@ -1,4 +1,8 @@
-/** Reruns a failed scenario of services with one change, to test an explanation of its failure. */
+/**
+ * Reruns a failed scenario of services with one `Change`, to test an explanation of its failure. A change names
+ * faults by the numbers that the run gave them. `schedules.positions` maps those to their positions in the
+ * scenario's `faults`.
+ */
 import { rerun, type Run } from "../../../run/run.ts";
 import type { Change, Rerun } from "../data/experiments.ts";
 import { DataRecorder } from "../data/recorder.ts";
@@ -12,7 +16,7 @@ import { EXPLAINING } from "../../../run/snapshots.ts";
 import { advanceToEnd, withoutFaults } from "../../../run/rerun.ts";
 import { OBSERVERS } from "../../../observe/index.ts";
 
-/** A rerun that takes this many steps more than four times the original's events is given up. */
+/** A rerun is abandoned after four times the original's events, plus this many steps. */
 const EXTRA_STEPS = 100_000;
 
 type Range = readonly [number, number];
@@ -27,53 +31,74 @@ function postponed(fault: FaultConfig, ns: number): FaultConfig {
   return { ...fault, start: { ...start, after: shifted(start.after, ns), between } };
 }
 
+/** The same fault on one node, at a fixed time. */
 function advanced(fault: FaultConfig, node: string, atNs: number): FaultConfig {
   const params = { ...fault.params, value: { type: "node", node }, amid: undefined };
   return { ...fault, params, start: { type: "at", at: [atNs, atNs] } };
 }
 
-/** `check` and the end wait as long as the change delays anything, and the end `extraNs` longer. */
-function changed({ scenario, world: { schedules, postponement } }: Run, change: Change, extraNs: number): Scenario {
+/** The scenario with the change. `check` and the end move back by the change's delay, and the end by `extraNs` more. */
+function changedScenario(
+  { scenario, world: { schedules, postponement } }: Run,
+  change: Change,
+  extraNs: number,
+): Scenario {
   if (change.isFaultFree) return withoutFaults(scenario);
+
   const { positions } = schedules;
   const { world } = scenario;
   const { delayNs, hold } = change;
-  const has = (faults: readonly number[] = [], position = -1): boolean =>
+  const includes = (faults: readonly number[] = [], position = -1): boolean =>
     faults.some((fault) => positions[fault] === position);
-  const faults = world.faults.map((fault, at) => {
-    if (has(change.lossless, at)) return { ...fault, params: { ...fault.params, lose: "nothing" } };
-    if (change.advanced !== undefined && has([change.advanced.fault], at))
+
+  const faults = world.faults.map((fault, index) => {
+    if (includes(change.lossless, index)) return { ...fault, params: { ...fault.params, lose: "nothing" } };
+    if (change.advanced !== undefined && includes([change.advanced.fault], index)) {
       return advanced(fault, change.advanced.node, Math.max(0, change.advanced.atNs - postponement.delayNs));
-    return has(change.postponed, at) ? postponed(fault, delayNs) : fault;
+    }
+    return includes(change.postponed, index) ? postponed(fault, delayNs) : fault;
   });
+
   const old = world.options as unknown as DeploymentOptions;
   const addedNs = delayNs + extraNs;
   const options = { ...lengthenedBy(old, addedNs), checkFromNs: old.checkFromNs + delayNs };
   return { ...scenario, world: { ...world, faults, options, withheld: hold, duration: world.duration + addedNs } };
 }
 
+/** A function that reruns `original` with a change, and compares the outcome with `failure`. */
 export function rerunOf(failure: Pick<TestFailure, "name" | "message">, original: Run): Rerun {
   let extraNs = 0;
   const { positions } = original.world.schedules;
   const attempt: Rerun = (change) => {
     const { world } = original.scenario;
     let recorder: DataRecorder | undefined;
-    const sinks = change.onRecorded && [{ takesAnnotations: false, event: (one: TraceEvent) => recorder?.event(one) }];
+    const sinks = change.onRecorded && [
+      { takesAnnotations: false, event: (event: TraceEvent) => recorder?.event(event) },
+    ];
     const options = { isSearching: true, programs: EXPLAINING, ...(sinks && { sinks }) };
-    const { result, seen } = rerun(changed(original, change, extraNs), OBSERVERS, options, (other) => {
-      // A run that diverges from its snapshot starts again.
-      recorder = sinks && new DataRecorder({ nodes: world.nodes, clients: outsiders(world) });
-      return advanceToEnd(other, EXTRA_STEPS + 4 * original.events) ? undefined : other.world.schedules.positions;
-    });
-    if (seen === undefined) return "unknown";
+    const { result, seen: rerunPositions } = rerun(
+      changedScenario(original, change, extraNs),
+      OBSERVERS,
+      options,
+      (run) => {
+        // A run that diverges from its snapshot starts again.
+        recorder = sinks && new DataRecorder({ nodes: world.nodes, clients: outsiders(world) });
+        return advanceToEnd(run, EXTRA_STEPS + 4 * original.events) ? undefined : run.world.schedules.positions;
+      },
+    );
+    if (rerunPositions === undefined) return "unknown";
+
     if (recorder !== undefined) change.onRecorded?.(recorder.finish());
     const failures = result.services?.failures ?? [];
     if (failures.length > 0) return failures.some(({ message }) => message === failure.message) ? "same" : "other";
+
     // A pass shows nothing if the faults that were changed never came.
     const needed = [...(change.postponed ?? []), ...(change.lossless ?? [])].map((fault) => positions[fault]);
-    const hasFaults = needed.length === 0 || needed.some((position) => seen.includes(position as number));
-    const isDecided = result.expectations.every(({ name, verdict }) => name !== failure.name || verdict === "pass");
-    if (isDecided || extraNs > 0 || change.isFaultFree) return hasFaults && isDecided ? "passed" : "unknown";
+    const hasFaults = needed.length === 0 || needed.some((position) => rerunPositions.includes(position as number));
+    const hasPassed = result.expectations.every(({ name, verdict }) => name !== failure.name || verdict === "pass");
+    if (hasPassed) return hasFaults ? "passed" : "unknown";
+    if (extraNs > 0 || change.isFaultFree) return "unknown";
+
     // A shrunk run ends just after its failure, and a test that passes may need longer. The control gets as long.
     extraNs = original.scenario.world.duration;
     return attempt(change);

@@ -36,11 +36,15 @@ function capture(original: Run, tracerOptions: MarkTracer, isDone: (seen: Captur
   const tracer: CodeTracer = {
     ...tracerOptions,
     onOutput() {},
-    onMark: (mark) => void seen.marks.set(keyOf(mark), mark),
-    onStack: (mark, stack) => void seen.stacks.set(keyOf(mark), stack),
+    onMark(mark) {
+      seen.marks.set(keyOf(mark), mark);
+    },
+    onStack(mark, stack) {
+      seen.stacks.set(keyOf(mark), stack);
+    },
   };
   rerun(original.scenario, OBSERVERS, { tracer, programs: EXPLAINING }, (run) => {
-    while (!isDone(seen) && run.events <= 2 * original.events && run.advance(EVENTS_PER_CHECK));
+    while (!isDone(seen) && run.events <= 2 * original.events) if (!run.advance(EVENTS_PER_CHECK)) break;
   });
   return seen;
 }
@@ -51,8 +55,8 @@ function capture(original: Run, tracerOptions: MarkTracer, isDone: (seen: Captur
  */
 function hookedStack(mark: Mark, exact: Capture, hooked: Capture): Stack | undefined {
   const withSameContent = ({ marks }: Capture): Mark[] =>
-    [...marks.values()].filter((one) => contentOf(one) === contentOf(mark));
-  const stacks = withSameContent(hooked).map((one) => hooked.stacks.get(keyOf(one)));
+    [...marks.values()].filter((other) => contentOf(other) === contentOf(mark));
+  const stacks = withSameContent(hooked).map((other) => hooked.stacks.get(keyOf(other)));
   const lines = new Set(stacks.map((stack) => linesOf(stack)[0]));
   return lines.size === 1 && !lines.has(undefined) ? stacks[withSameContent(exact).indexOf(mark)] : undefined;
 }
@@ -62,16 +66,20 @@ function stacksOf({ steps }: DataStory, original: Run): Map<DataStep, Stack | "d
   const marked = steps.flatMap((step) => (step.mark && step.frames.length === 0 ? { step, mark: step.mark } : []));
   const wanted = marked.map(({ mark }) => mark);
   if (wanted.length === 0) return new Map();
+
   const stacksWanted = (node: string, boot: number): MarkId[] =>
     wanted.filter((mark) => mark.node === node && mark.boot === boot);
   const exact = capture(original, { stacksWanted }, ({ marks }) => wanted.every((mark) => marks.has(keyOf(mark))));
+
   const nodeJsMarks = wanted.filter((mark) => exact.stacks.get(keyOf(mark))?.runtime === "node");
   const hooksNode = (node: string): boolean => nodeJsMarks.some((mark) => mark.node === node);
   const hooked = nodeJsMarks.length === 0 ? undefined : capture(original, { hooksNode }, () => false);
+
   const stackAt = (mark: MarkId): Stack | "diverged" | undefined => {
     const rerunMark = exact.marks.get(keyOf(mark));
-    if (rerunMark?.thread !== mark.thread || rerunMark.call !== mark.call || rerunMark.atNs !== mark.atNs)
-      return "diverged";
+    const isSameCall =
+      rerunMark?.thread === mark.thread && rerunMark.call === mark.call && rerunMark.atNs === mark.atNs;
+    if (!isSameCall) return "diverged";
     return (hooked && hookedStack(rerunMark, exact, hooked)) ?? exact.stacks.get(keyOf(rerunMark));
   };
   return new Map(marked.map(({ step, mark }) => [step, stackAt(mark)]));
@@ -86,12 +94,16 @@ function located(step: DataStep, stack: Stack | "diverged" | undefined): DataSte
 
 /** Counts the innermost frames that a step shares with other kinds of operation: these are helper functions. */
 function withHelpers(step: DataStep, steps: readonly DataStep[]): DataStep {
-  const kindOf = (one: DataStep): string | undefined =>
-    (one.type === "exchange" || one.type === "missing") && one.mark ? one.text.split(" ", 1)[0] : undefined;
+  // The first word of a real program's operation, such as its SQL verb.
+  const kindOf = (other: DataStep): string | undefined => {
+    const isOperation = other.type === "exchange" || other.type === "missing";
+    return isOperation && other.mark ? other.text.split(" ", 1)[0] : undefined;
+  };
   if (kindOf(step) === undefined) return step;
+
   const shared = steps
     .filter((other) => "access" in other && kindOf(other) !== undefined && kindOf(other) !== kindOf(step))
-    .map(({ frames }) => step.frames.findIndex((frame, at) => at < frames.length && frame !== frames[at]));
+    .map(({ frames }) => step.frames.findIndex((frame, index) => index < frames.length && frame !== frames[index]));
   return { ...step, helpers: Math.max(0, ...shared) };
 }
 
@@ -110,6 +122,7 @@ export function withLines(given: DataStory, original: Run, assertionStack = ""):
   const { story, stacks: ofThreads } = withStuckThreads(given, original);
   const { deployment, protocol } = original.scenario;
   const stacks = new Map([...stacksOf(story, original), ...ofThreads]);
+
   const capturedFrames = (step: DataStep): readonly StackFrame[] | undefined => {
     const stack = stacks.get(step);
     return stack === "diverged" ? undefined : stack?.frames;
@@ -118,23 +131,29 @@ export function withLines(given: DataStory, original: Run, assertionStack = ""):
   // A log line can name any file, so a real program's traceback gets only the files that were on its stacks.
   const sourcesFor = (step: DataStep): SourceOf => {
     if (step.type !== "error" || !realInstances(deployment).includes(step.node)) return bundled;
-    const seen = story.steps.flatMap((one) => (one.mark?.node === step.node && capturedFrames(one)) || []);
+    const seen = story.steps.flatMap((other) => (other.mark?.node === step.node ? (capturedFrames(other) ?? []) : []));
     return (file) => seen.find((frame) => frame.isOwn && frame.file === file)?.source;
   };
+
   const frames = story.steps.map((step) => capturedFrames(step) ?? framesAt(step.frames, sourcesFor(step)));
   const places = placesIn(assertionStack).filter((place) => !place.includes("node_modules/"));
   const asserted = framesAt([...new Set(places)], typeof deployment?.test === "string" ? bundled : () => undefined);
   const excerpts = new Excerpts([...frames, asserted]);
+
   const steps = story.steps
     .map((step) => (stacks.has(step) ? located(step, stacks.get(step)) : step))
-    .map((step, at, all) => ({ ...withHelpers(step, all), stack: excerpts.stackOf(frames[at] ?? []) }));
+    .map((step, index, locatedSteps) => ({
+      ...withHelpers(step, locatedSteps),
+      stack: excerpts.stackOf(frames[index] ?? []),
+    }));
+
   // Drop waits without user code: a runtime's own threads wait all the time.
   const kept = steps.filter(({ type, noLine }) => type !== "wait" || noLine !== "library");
   const complete = withTrueLanes({
     ...story,
     steps: kept,
     assertion: excerpts.stackOf(asserted),
-    excerpts: excerpts.all,
+    excerpts: excerpts.list,
   });
   return kept.length < steps.length ? withoutEmptyLanes(complete) : complete;
 }

@@ -1,4 +1,9 @@
-/** The programs' output that a failure's report shows: what was logged during its steps, and the last lines. */
+/**
+ * The programs' output that a failure's report shows. `LogLines` keeps three views of it: the first distinct lines
+ * since the test's first call, the last lines before each failure, and (only if a failure is to be explained) all
+ * lines, from which it selects those that were logged during a story's steps. Lines are distinct if they differ in
+ * more than digits.
+ */
 import type { DataStory } from "../../../explain/data/story.ts";
 import type { StuckJob } from "../../../explain/data/stuck.ts";
 import { LOG_DELAY_NS } from "../data/suspects.ts";
@@ -10,27 +15,27 @@ const FIRST_LINES = 12;
 const MAX_RELATED_LINES = 8;
 const MAX_KEPT_LINES = 100_000;
 /** A part of a traceback, which the report shows in its own form. */
-const OF_TRACEBACK = /^(\s|-{10}|Traceback \(|During handling of|The above exception|goroutine \d|Caused by: |$)/;
-const OWN_FRAME = /^\s+File "(?!.*\/lib\/python)/;
+const TRACEBACK_LINE = /^(\s|-{10}|Traceback \(|During handling of|The above exception|goroutine \d|Caused by: |$)/;
+/** A line of a Python traceback that is outside Python's library folder. */
+const USER_FRAME_LINE = /^\s+File "(?!.*\/lib\/python)/;
+/** How many characters of a worker's line are compared. */
 const DISTINCT_LENGTH = 80;
 /** The story shows each response already. */
-const OF_ACCESS_LOG = /"[A-Z]+ \S+ HTTP\/\d\.\d" [1-4]\d\d\b/;
+const ACCESS_LOG_LINE = /"[A-Z]+ \S+ HTTP\/\d\.\d" [1-4]\d\d\b/;
 /** The retries of `check` would fill the last lines with these. */
-const OF_SUCCESS = /"GET \S+ HTTP\/\d\.\d" 2\d\d\b/;
+const SUCCESSFUL_GET_LINE = /"GET \S+ HTTP\/\d\.\d" 2\d\d\b/;
 
 const isDuring = ({ node, atNs }: Pick<LogLine, "node" | "atNs">, { lanes }: DataStory): boolean =>
-  lanes.some(
-    (lane) =>
-      lane.node === node &&
-      lane.spanNs !== undefined &&
-      lane.spanNs[0] <= atNs &&
-      atNs <= lane.spanNs[1] + LOG_DELAY_NS,
-  );
+  lanes.some((lane) => {
+    if (lane.node !== node || lane.spanNs === undefined) return false;
+    const [fromNs, untilNs] = lane.spanNs;
+    return fromNs <= atNs && atNs <= untilNs + LOG_DELAY_NS;
+  });
 
 export class LogLines {
   /** Older lines are dropped, except those that precede a failure. */
   #last: LogLine[] = [];
-  readonly #all: LogLine[] | undefined;
+  readonly #kept: LogLine[] | undefined;
   readonly #before = new Map<TimedNote, readonly LogLine[]>();
   #seenNotes = 0;
   /** By their text without numbers. Undefined until the first call. */
@@ -38,7 +43,7 @@ export class LogLines {
 
   /** `keepsAll`: a failure is to be explained. */
   constructor(keepsAll: boolean) {
-    this.#all = keepsAll ? [] : undefined;
+    this.#kept = keepsAll ? [] : undefined;
   }
 
   onCall(): void {
@@ -51,13 +56,16 @@ export class LogLines {
   }
 
   add(line: LogLine): void {
-    if (this.#first !== undefined && this.#first.size < FIRST_LINES && !OF_SUCCESS.test(line.text)) {
+    if (this.#kept !== undefined && this.#kept.length < MAX_KEPT_LINES) this.#kept.push(line);
+    if (SUCCESSFUL_GET_LINE.test(line.text)) return;
+
+    if (this.#first !== undefined && this.#first.size < FIRST_LINES) {
       const key = line.text.replace(/\d+/g, "");
       if (!this.#first.has(key)) this.#first.set(key, line);
     }
-    if (!OF_SUCCESS.test(line.text)) this.#last.push(line);
+
+    this.#last.push(line);
     if (this.#last.length > 2 * LAST_LINES) this.#last = this.#last.slice(-LAST_LINES);
-    if (this.#all !== undefined && this.#all.length < MAX_KEPT_LINES) this.#all.push(line);
   }
 
   /** Keeps the last lines for each failure that is new among the notes. */
@@ -75,10 +83,11 @@ export class LogLines {
   /** What the instances of a story's requests logged while those ran. */
   during(story: DataStory, failedNs: number): LogLine[] {
     if (story.job !== undefined && story.pattern === undefined) return this.#ofWorkers(story.job, failedNs);
+
     const errors = story.steps.flatMap((step) => (step.type === "error" ? [step.message] : []));
-    return (this.#all ?? [])
+    return (this.#kept ?? [])
       .filter((line) => line.atNs <= failedNs && isDuring(line, story))
-      .filter(({ text }) => !OF_TRACEBACK.test(text) && !OF_ACCESS_LOG.test(text) && !errors.includes(text))
+      .filter(({ text }) => !TRACEBACK_LINE.test(text) && !ACCESS_LOG_LINE.test(text) && !errors.includes(text))
       .slice(-MAX_RELATED_LINES);
   }
 
@@ -87,24 +96,30 @@ export class LogLines {
     const nodes = holder === undefined ? (consumers?.nodes ?? []) : [holder.node];
     const fromNs = Math.min(lastWrite.atNs, consumers?.fault?.atNs ?? Infinity);
     const untilNs = holder?.end?.atNs ?? failedNs;
+
     const distinct = new Map<string, LogLine>();
-    for (const line of this.#all ?? []) {
+    for (const line of this.#kept ?? []) {
       const { node, atNs, text } = line;
-      if (!nodes.includes(node) || atNs < fromNs || atNs > untilNs || OF_ACCESS_LOG.test(text)) continue;
+      if (!nodes.includes(node) || atNs < fromNs || atNs > untilNs) continue;
+      const isLibraryTraceback = TRACEBACK_LINE.test(text) && !USER_FRAME_LINE.test(text);
+      if (isLibraryTraceback || ACCESS_LOG_LINE.test(text)) continue;
+
       const key = text.replace(/\d+/g, "").slice(0, DISTINCT_LENGTH);
-      if (!distinct.has(key) && (!OF_TRACEBACK.test(text) || OWN_FRAME.test(text))) distinct.set(key, line);
+      if (!distinct.has(key)) distinct.set(key, line);
     }
     return [...distinct.values()].slice(0, LAST_LINES);
   }
 }
 
-/** Those that a story has as steps come first, after the defects. */
+/** Defects come first, and then the errors that the story has as steps. */
 export function byRelevance(
   errors: readonly ProgramErrorResult[],
   story: DataStory | undefined,
 ): readonly ProgramErrorResult[] {
   const places = story?.steps.flatMap(({ type, frames }) => (type === "error" ? frames : [])) ?? [];
-  const rankOf = ({ defects, place = "" }: ProgramErrorResult): number =>
-    defects > 0 ? 0 : places.includes(place) ? 1 : 2;
+  const rankOf = ({ defects, place = "" }: ProgramErrorResult): number => {
+    if (defects > 0) return 0;
+    return places.includes(place) ? 1 : 2;
+  };
   return errors.toSorted((a, b) => rankOf(a) - rankOf(b));
 }

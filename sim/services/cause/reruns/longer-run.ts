@@ -32,9 +32,11 @@ function prolonged(scenario: Scenario, name: LongerRun["name"]): Scenario {
 
 /** Undefined if the note is of no attempt or call. */
 function isSuccess(note: TimedNote, name: LongerRun["name"]): boolean | undefined {
-  if (name === "recovers")
+  if (name === "recovers") {
     return note.type === "call" && !note.node.startsWith(FINAL) ? note.outcome === "ok" : undefined;
-  return (note.type === "passed" || note.type === "failed") && note.stage === name ? note.type === "passed" : undefined;
+  }
+  const isAttempt = (note.type === "passed" || note.type === "failed") && note.stage === name;
+  return isAttempt ? note.type === "passed" : undefined;
 }
 
 /** `lastNs` is when the original failed for the last time. Undefined if the rerun has no later outcome. */
@@ -50,6 +52,7 @@ export function longerRunOf(
     let failedNs = lastNs;
     let seen = 0;
     let eventsBefore = 0;
+
     for (let goesOn = true; goesOn;) {
       if (original.options.isOutOfTime?.() === true) return { name, failedNs, isCutShort: true };
       goesOn = run.advance(SLICE);
@@ -58,11 +61,13 @@ export function longerRunOf(
         if (isSuccess(note, name) === false) failedNs = note.atNs;
       }
       seen = notes.length;
+
       if (run.world.now <= lastNs) eventsBefore = Math.min(run.events, 2 * original.events);
       // An attempt that hangs has no outcome to wait for.
       const coveredNs = Math.max(failedNs - lastNs, (run.world.now - lastNs) / 2);
       goesOn &&= run.events - eventsBefore < (coveredNs >= enough.ns ? enough.events : MAX_EXTRA_EVENTS);
     }
+
     // Calls that hang have failed too.
     if (name === "recovers") failedNs = run.world.now;
     return failedNs > lastNs ? { name, failedNs } : undefined;

@@ -1,4 +1,8 @@
-/** Finds where the threads of a service that hangs are waiting, in a rerun that takes all their stacks twice. */
+/**
+ * Finds where the threads of a service that hangs are waiting. A rerun takes all their stacks twice: while the
+ * process is idle, and at the failure. A thread that has moved is either the one that serves a stuck request, or is
+ * reported in a group with the others at its place.
+ */
 import { ESSENTIAL, type DataStep, type DataStory } from "../../../explain/data/story.ts";
 import { rerun, type Run } from "../../../run/run.ts";
 import type { ThreadFrames } from "../../../runtime/marks.ts";
@@ -9,9 +13,10 @@ import { OBSERVERS } from "../../../observe/index.ts";
 type StuckStep = DataStep & { type: "stuck" };
 type Hang = NonNullable<DataStory["hang"]>;
 
-const SLICE = 200;
+const STEPS_PER_SLICE = 200;
 const MAX_GROUPS = 3;
 
+/** The user's frames of a thread as one string. Empty if it has none. */
 export const placeOf = ({ frames }: ThreadFrames): string =>
   frames.flatMap(({ file, line, isOwn }) => (isOwn ? `${file}:${line}` : [])).join(" ");
 
@@ -25,14 +30,16 @@ function movedThreads(original: Run, { node, idleNs }: Hang, atNs: number): Thre
       if (name === node) takeStacks = stacks;
     },
   };
-  const before = (run: Run, ns: number): readonly ThreadFrames[] => {
-    while (run.world.now < ns - 1) if (!run.advance(SLICE, ns - 1)) return [];
-    return takeStacks().filter((one) => placeOf(one) !== "");
+
+  const threadsBefore = (run: Run, ns: number): readonly ThreadFrames[] => {
+    while (run.world.now < ns - 1) if (!run.advance(STEPS_PER_SLICE, ns - 1)) return [];
+    return takeStacks().filter((thread) => placeOf(thread) !== "");
   };
-  const keyOf = (one: ThreadFrames): string => `${one.process} ${one.thread} ${placeOf(one)}`;
+  const keyOf = (thread: ThreadFrames): string => `${thread.process} ${thread.thread} ${placeOf(thread)}`;
+
   return rerun(original.scenario, OBSERVERS, { tracer, programs: EXPLAINING }, (run) => {
-    const idle = new Set(idleNs === undefined ? [] : before(run, idleNs).map(keyOf));
-    return before(run, atNs).filter((one) => !idle.has(keyOf(one)));
+    const idle = new Set(idleNs === undefined ? [] : threadsBefore(run, idleNs).map(keyOf));
+    return threadsBefore(run, atNs).filter((thread) => !idle.has(keyOf(thread)));
   }).seen;
 }
 
@@ -49,27 +56,33 @@ export function withStuckThreads(story: DataStory, original: Run) {
   const stacks = new Map<DataStep, ThreadFrames>();
   const last = story.steps.findLast((step) => step.type === "stuck");
   if (story.hang === undefined || last === undefined) return { story, stacks };
+
   const { hang } = story;
-  const others = new Set(movedThreads(original, hang, last.timeNs));
+  const unassigned = new Set(movedThreads(original, hang, last.timeNs));
   const located = (step: StuckStep, thread: ThreadFrames): DataStep => {
     const copy = { ...step, ...callOf(thread) };
     stacks.set(copy, thread);
     return copy;
   };
+
   const steps = story.steps.map((step) => {
     if (step.type !== "stuck" || step.thread === undefined) return step;
     // A goroutine's id is not that of a thread.
-    const own = [...others].find(({ thread, runtime }) => thread === step.thread && runtime !== "go");
-    return own !== undefined && others.delete(own) ? located(step, own) : step;
+    const servingThread = [...unassigned].find(({ thread, runtime }) => thread === step.thread && runtime !== "go");
+    if (servingThread === undefined) return step;
+    unassigned.delete(servingThread);
+    return located(step, servingThread);
   });
+
   const groups = new Map<string, ThreadFrames[]>();
-  for (const one of others) groups.set(placeOf(one), [...(groups.get(placeOf(one)) ?? []), one]);
+  for (const thread of unassigned) groups.set(placeOf(thread), [...(groups.get(placeOf(thread)) ?? []), thread]);
   // The few threads that hold something say more than the many that queue for it.
   const added = [...groups.values()]
     .toSorted((a, b) => a.length - b.length)
     .slice(0, MAX_GROUPS)
     .map((group) => {
-      const [{ event, timeNs }, first] = [last, group[0] as ThreadFrames];
+      const { event, timeNs } = last;
+      const first = group[0] as ThreadFrames;
       const threads = { count: group.length, areGoroutines: first.runtime === "go" };
       const lane = last.sinceNs === undefined && last.lane !== undefined && { lane: last.lane };
       return located(
@@ -77,8 +90,9 @@ export function withStuckThreads(story: DataStory, original: Run) {
         first,
       );
     });
-  // Its threads say more than the instance's own step.
-  const replaced = Number(last.sinceNs === undefined && added.length > 0);
-  const at = story.steps.indexOf(last) + 1 - replaced;
-  return { story: { ...story, steps: steps.toSpliced(at, replaced, ...added) }, stacks };
+
+  // A stuck step without `sinceNs` stands for the whole instance. The groups say more, so they replace it.
+  const replaced = last.sinceNs === undefined && added.length > 0 ? 1 : 0;
+  const index = story.steps.indexOf(last) + 1 - replaced;
+  return { story: { ...story, steps: steps.toSpliced(index, replaced, ...added) }, stacks };
 }

@@ -1,4 +1,8 @@
-/** The jobs of a queue that were taken and never finished. With ordering or a limit, they keep later jobs waiting. */
+/**
+ * Finds the blockers of a job that no worker took: other jobs of its queue that were taken and never finished. If the
+ * queue keeps an order or limits the jobs in progress, they keep later jobs waiting. A take is the step that hands
+ * a job to a worker, and a job is unfinished if it lacks a write that a finished one has.
+ */
 import type { Exchange } from "../../../explain/data/exchange.ts";
 import type { Focus } from "../data/focus.ts";
 import { tokensIn } from "../data/tokens.ts";
@@ -13,22 +17,26 @@ export interface TakenJob {
   readonly missing: Exchange | undefined;
 }
 
-/** Each takes a pass over all steps. */
+/** How many other jobs are examined. Each needs a pass over all steps. */
 const MAX_PEERS = 200;
 
 /** The writes to the queue's server, other than those that queued the job or handed it out. */
 const bookkeepingOf = ({ steps, takes, enqueue }: Trail): Exchange[] =>
-  steps.filter((one) => one.server === enqueue.server && one !== enqueue && hasWritten(one) && !takes.includes(one));
+  steps.filter((step) => {
+    const queuesOrHandsOut = step === enqueue || takes.includes(step);
+    return step.server === enqueue.server && !queuesOrHandsOut && hasWritten(step);
+  });
 
-/** A job may have had its effect, and still lack the write that releases it. */
+/** The finished job's write that this one lacks: its effect, or else the release, which is the last bookkeeping. */
 function lackingWrite(trail: Trail, finished: Trail, focus: Focus): Exchange | undefined {
   const release = bookkeepingOf(finished).findLast(({ order }) => order > (finished.takes[0]?.order ?? Infinity));
-  const countIn = (one: Trail): number =>
-    bookkeepingOf(one).filter((step) => kindOf(step) === kindOf(release as Exchange)).length;
+  const countIn = (job: Trail): number =>
+    bookkeepingOf(job).filter((step) => kindOf(step) === kindOf(release as Exchange)).length;
   if (release !== undefined && countIn(trail) >= countIn(finished)) return undefined;
+
   const effect = missingWrite(trail, finished, focus);
   // The finished job may have been retried, and so have had its effect twice.
-  const hasEffect = trail.steps.some((one) => effect && kindOf(one) === kindOf(effect) && hasWritten(one));
+  const hasEffect = trail.steps.some((step) => effect && kindOf(step) === kindOf(effect) && hasWritten(step));
   return hasEffect ? release : (effect ?? release);
 }
 
@@ -38,19 +46,22 @@ export function asTaken(trail: Trail, finished: Trail | undefined, focus: Focus)
   if (take === undefined) return undefined;
   const end = endOfSender(take, focus.recording);
   if (end === undefined && focus.failure.atNs - executedAt(take).timeNs < MIN_AGE_NS) return undefined;
+
   const missing = finished && lackingWrite(trail, finished, focus);
   // With no finished job to compare, only the end of its process shows that a job was abandoned.
   const isAbandoned = end !== undefined && bookkeepingOf(trail).every(({ order }) => order < take.order);
-  return (finished ? missing !== undefined : isAbandoned) ? { trail, take, missing } : undefined;
+  const isUnfinished = finished ? missing !== undefined : isAbandoned;
+  return isUnfinished ? { trail, take, missing } : undefined;
 }
 
-/** Those that were queued closest to the job or to a fault, if there are too many. */
-function nearestPeers({ trail, all }: NamedJob, { recording }: Focus): string[] {
-  const peers = peersOf(trail, all);
+/** The ids of the queue's other jobs. If there are too many, those that were sent closest to the job or to a fault. */
+function nearestPeers({ trail, steps }: NamedJob, { recording }: Focus): string[] {
+  const peers = peersOf(trail, steps);
   if (peers.length <= MAX_PEERS) return peers;
+
   const times = [trail.enqueue.sent, ...recording.faults.map(({ from }) => from)].map(({ timeNs }) => timeNs);
   const distances = new Map<string, number>();
-  for (const { values, sent } of all) {
+  for (const { values, sent } of steps) {
     const distance = Math.min(...times.map((ns) => Math.abs(ns - sent.timeNs)));
     for (const token of tokensIn(values)) distances.set(token, Math.min(distance, distances.get(token) ?? Infinity));
   }
@@ -59,13 +70,14 @@ function nearestPeers({ trail, all }: NamedJob, { recording }: Focus): string[] 
 
 /** Those that have the most values in common with the job, such as its type or group, come first. */
 export function blockersOf(job: NamedJob & { readonly finished?: Trail }, focus: Focus): TakenJob[] {
-  const { trail, finished, all } = job;
-  if (trail.takes.length > 0 || !all.some(isBackground)) return [];
-  const own = new Set(tokensIn(trail.enqueue.values));
+  const { trail, finished, steps } = job;
+  if (trail.takes.length > 0 || !steps.some(isBackground)) return [];
+
+  const jobTokens = new Set(tokensIn(trail.enqueue.values));
   const likeness = ({ trail: { enqueue } }: TakenJob): number =>
-    new Set(tokensIn(enqueue.values).filter((token) => own.has(token))).size;
+    new Set(tokensIn(enqueue.values).filter((token) => jobTokens.has(token))).size;
   return nearestPeers(job, focus)
-    .flatMap((id) => trailOf(id, all) ?? [])
+    .flatMap((id) => trailOf(id, steps) ?? [])
     .filter(({ enqueue }) => enqueue.server === trail.enqueue.server)
     .flatMap((peer) => asTaken(peer, finished, focus) ?? [])
     .sort((a, b) => likeness(b) - likeness(a) || a.take.order - b.take.order);

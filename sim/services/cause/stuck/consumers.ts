@@ -18,34 +18,40 @@ const isSubscription = ({ protocol, text }: Exchange): boolean =>
   /^(nats|amqp)$/.test(protocol) && /^(SUB|basic\.consume) /i.test(text);
 
 const lastOfEach = (steps: readonly Exchange[]): Exchange[] =>
-  [...new Map(steps.map((one) => [one.client, one])).values()].sort((a, b) => a.order - b.order);
+  [...new Map(steps.map((step) => [step.client, step])).values()].sort((a, b) => a.order - b.order);
 
 /** The requests for work of the service that took the finished job. */
-function pollsOf({ finished: { takes }, all }: Unfinished, { recording: { names } }: Focus): Exchange[] {
+function pollsOf({ finished: { takes }, steps }: Unfinished, { recording: { names } }: Focus): Exchange[] {
   const linkOf = ({ client, server }: Exchange): string => `${serviceOf(client, names)} ${serviceOf(server, names)}`;
   const links = new Set(takes.map(linkOf));
   const kinds = new Set(takes.map(kindOf));
-  const isPoll = (one: Exchange): boolean => isReceive(one) || isSubscription(one) || kinds.has(kindOf(one));
-  return all.filter((one) => one.isPushed !== true && isPoll(one) && links.has(linkOf(one)));
+  const isPoll = (step: Exchange): boolean => isReceive(step) || isSubscription(step) || kinds.has(kindOf(step));
+  return steps.filter((step) => step.isPushed !== true && isPoll(step) && links.has(linkOf(step)));
 }
 
 export function pollingFor(job: Unfinished, focus: Focus): Polling | undefined {
   const { recording, failure } = focus;
   const polls = pollsOf(job, focus);
-  const isWaiting = (one: Exchange): boolean =>
-    one.received === undefined && !endOfSender(one, recording) && !recording.closes?.has(one.connection ?? -1);
+  const isWaiting = (step: Exchange): boolean =>
+    step.received === undefined && !endOfSender(step, recording) && !recording.closes?.has(step.connection ?? -1);
   const lossOf = ({ server, sent }: Exchange): Fault | undefined =>
     recording.processEnds?.find(({ node, event }) => node === server && event > sent.event)?.fault;
+
   const last = lastOfEach(polls);
   const newest = last.at(-1);
   if (newest === undefined) return undefined;
-  const deaf = last.filter((one) => isWaiting(one) && lossOf(one) !== undefined);
-  if (deaf.length > 0) return { state: "halfOpen", requests: deaf, fault: lossOf(deaf.at(-1) as Exchange) };
+
+  // These wait on a connection to a server process that has ended.
+  const halfOpen = last.filter((step) => isWaiting(step) && lossOf(step) !== undefined);
+  if (halfOpen.length > 0) return { state: "halfOpen", requests: halfOpen, fault: lossOf(halfOpen.at(-1) as Exchange) };
+
   const halfwayNs = (executedAt(job.trail.enqueue).timeNs + failure.atNs) / 2;
-  const asking = last.filter((one) => isWaiting(one) || one.sent.timeNs > halfwayNs);
+  const asking = last.filter((step) => isWaiting(step) || step.sent.timeNs > halfwayNs);
   if (asking.length > 0) return { state: "asking", requests: asking };
+
   const fault = recording.faults.find(
-    (one) => one.from.event > newest.sent.event && affects(one, [newest.client, newest.server], recording),
+    (candidate) =>
+      candidate.from.event > newest.sent.event && affects(candidate, [newest.client, newest.server], recording),
   );
   return { state: "stopped", requests: last, fault };
 }

@@ -1,4 +1,8 @@
-/** Finds the error that requests keep getting after the faults have ended. */
+/**
+ * Finds the error that requests keep getting after the faults have ended. For each client, server and kind of
+ * request it takes the errors since the last success. These are grouped by server and message, ignoring numbers and
+ * ids. A group counts if at least `MIN_ERRORS` of its requests were sent after the last injected fault.
+ */
 import type { Exchange } from "../../../explain/data/exchange.ts";
 import type { LastingError } from "../../../explain/data/stuck.ts";
 import { endpointName } from "../../../explain/names.ts";
@@ -25,35 +29,49 @@ function grouped(steps: readonly Exchange[], keyOf: (step: Exchange) => string):
 
 const endpointOf = (step: Exchange): string => `${step.client} ${step.server} ${kindOf(step)}`;
 const hasError = (step: Exchange): boolean => errorOf(step) !== undefined;
+/** Whether the request's handler got an error itself, which is then the one to report. */
 const isPassedOn = ({ handler }: Exchange): boolean => handler?.exchanges.some(hasError) === true;
+/** Whether an error in this step was passed up, through each request, to a call of the test. */
 const failsCall = ({ work }: Exchange): boolean =>
   work.request === undefined ? work.kind === "call" : hasError(work.request) && failsCall(work.request);
 
-/** It is the innermost error of the test's calls. With `ofWorkers`, it may be that of a request which used to work. */
+/**
+ * The innermost error that fails the test's calls. With `ofWorkers`, it may be that of any request that used to
+ * work.
+ */
 export function lastingError({ works, recording, failure }: Focus, ofWorkers: boolean): FoundError | undefined {
   const answered = stepsIn(works).filter(({ replied }) => replied !== undefined && replied.timeNs <= failure.atNs);
-  const calmNs = Math.max(
+  const faultsEndNs = Math.max(
     0,
     ...recording.faults.map(({ fault, from, until }) => (fault < 0 ? 0 : (until ?? from).timeNs)),
   );
+
   const lasting = grouped(answered, endpointOf).flatMap((steps) => {
-    const errors = steps.slice(steps.findLastIndex((one) => !hasError(one)) + 1);
+    const errors = steps.slice(steps.findLastIndex((step) => !hasError(step)) + 1);
     const hasWorked = errors.length < steps.length;
-    return errors.filter((one) => one.statement !== undefined && !isPassedOn(one) && (hasWorked || failsCall(one)));
+    const innermost = errors.filter((step) => step.statement !== undefined && !isPassedOn(step));
+    return hasWorked ? innermost : innermost.filter(failsCall);
   });
-  const groups = grouped(lasting, (one) => `${one.server} ${errorOf(one)?.replace(/[\w-]*\d[\w-]*/g, "")}`)
-    .filter((errors) => errors.filter(({ sent }) => sent.timeNs >= calmNs).length >= MIN_ERRORS)
+
+  const groups = grouped(lasting, (step) => `${step.server} ${errorOf(step)?.replace(/[\w-]*\d[\w-]*/g, "")}`)
+    .filter((errors) => errors.filter(({ sent }) => sent.timeNs >= faultsEndNs).length >= MIN_ERRORS)
     .sort((a, b) => b.length - a.length);
   const errors = groups.find((group) => group.some(failsCall)) ?? (ofWorkers ? groups[0] : undefined);
   const first = errors?.sort((a, b) => a.order - b.order)[0];
   if (errors === undefined || first === undefined) return undefined;
-  const own = answered.filter((one) => one.client === first.client && one.order < first.order && !hasError(one));
-  const success = own.findLast((one) => endpointOf(one) === endpointOf(first));
-  const load = own.findLast((one) => replyValues(one).join() === first.script?.digest);
+
+  const earlierSuccesses = answered.filter(
+    (step) => step.client === first.client && step.order < first.order && !hasError(step),
+  );
+  const success = earlierSuccesses.findLast((step) => endpointOf(step) === endpointOf(first));
+  const scriptLoad = earlierSuccesses.findLast((step) => replyValues(step).join() === first.script?.digest);
+
+  // The fault to blame was active between the last success and the first error.
   const faults = recording.faults.filter(
     ({ from, until }) => from.event < (first.replied?.event ?? 0) && (until ?? from).event > (success?.sent.event ?? 0),
   );
-  const fault = faults.findLast((one) => affects(one, [first.server], recording)) ?? faults.at(-1);
+  const fault = faults.findLast((candidate) => affects(candidate, [first.server], recording)) ?? faults.at(-1);
+
   const facts = {
     error: errorOf(first) as string,
     clients: [...new Set(errors.map(({ client }) => endpointName(client, recording.names)))].sort(),
@@ -62,5 +80,5 @@ export function lastingError({ works, recording, failure }: Focus, ofWorkers: bo
     ...(success && { lastSuccessNs: stepFact(success, recording).atNs }),
     ...(fault && { fault: faultFact(fault) }),
   };
-  return { facts, steps: [load, success, first, errors.at(-1)].filter((one) => one !== undefined) };
+  return { facts, steps: [scriptLoad, success, first, errors.at(-1)].filter((step) => step !== undefined) };
 }

@@ -24,19 +24,24 @@ export function stuckOutline(recording: Recording, failure: FailedAssertion): St
   const focus = new Focus(recording, failure);
   const named = namedJob(focus);
   if (named === undefined) return undefined;
+
   const finished = unfinishedJob(focus, () => undefined, named)?.finished;
   const held =
     asTaken(named.trail, finished, focus) ?? blockersOf({ ...named, ...(finished && { finished }) }, focus)[0];
   if (held === undefined) return undefined;
+
   const { end, fault } = faultsOnHolder(held.take, held, focus);
-  const faults = [fault, end].filter((one): one is Fault => one !== undefined && one.fault >= 0);
+  const faults = [fault, end].filter(
+    (candidate): candidate is Fault => candidate !== undefined && candidate.fault >= 0,
+  );
   if (faults.length === 0) return undefined;
+
   const { statement, server = -1 } = held.missing ?? {};
   const interruption = end !== undefined &&
     statement !== undefined && { fault: end.fault, statement, server: endpointName(server, recording.names) };
   return {
     calls: [held.trail, named.trail].flatMap(({ enqueue }) => callOf(enqueue) ?? []),
-    faults: faults.map((one) => one.fault),
+    faults: faults.map((candidate) => candidate.fault),
     ...(interruption && { interruption }),
   };
 }

@@ -1,4 +1,8 @@
-/** Follows an unfinished job: who took it last, what became of that process or connection, and its last write. */
+/**
+ * Collects the facts about an unfinished job: which worker took it last, what became of that process or connection, and
+ * its last write. A take is the step that hands the job to a worker, and the holder is the process that then has it.
+ * If no worker took it, the facts say what the consumers were doing, and which other jobs may block it.
+ */
 import type { Exchange, Fault } from "../../../explain/data/exchange.ts";
 import type { Blocker, Consumers, Holder, StuckJob, Take } from "../../../explain/data/stuck.ts";
 import { replyText } from "../../../explain/data/words.ts";
@@ -23,14 +27,19 @@ export interface FollowedJob {
   readonly steps: readonly Exchange[];
 }
 
-/** Some queues hand out a key, such as a group, and the worker then asks for that key's next job. */
-function sharedTake({ trail, all }: Unfinished, focus: Focus): { step: Exchange; sharedKey: string } | undefined {
-  const keys = tokensIn(trail.enqueue.values).filter((one) => isName(one) && focus.authorOf(one)?.kind === "call");
-  const peers = new Set(peersOf(trail, all));
-  for (const step of all.slice(all.indexOf(trail.enqueue)).filter(isReceive).reverse()) {
+/**
+ * A take that names only a key of the job. Some queues hand out a key, such as a group, and then that key's next
+ * job.
+ */
+function sharedTake({ trail, steps }: Unfinished, focus: Focus): { step: Exchange; sharedKey: string } | undefined {
+  const keys = tokensIn(trail.enqueue.values).filter(
+    (token) => isName(token) && focus.authorOf(token)?.kind === "call",
+  );
+  const peers = new Set(peersOf(trail, steps));
+  for (const step of steps.slice(steps.indexOf(trail.enqueue)).filter(isReceive).reverse()) {
     const returned = tokensIn(replyValues(step));
     const sharedKey = keys.find((key) => returned.includes(key) && !tokensIn(step.values).includes(key));
-    if (sharedKey !== undefined && !returned.some((one) => peers.has(one))) return { step, sharedKey };
+    if (sharedKey !== undefined && !returned.some((token) => peers.has(token))) return { step, sharedKey };
   }
   return undefined;
 }
@@ -41,17 +50,22 @@ type Held = Pick<TakenJob, "trail" | "missing">;
 export function faultsOnHolder(held: Exchange, { trail, missing }: Held, { recording, failure }: Focus) {
   const ended = endOfSender(held, recording);
   const end = ended !== undefined && ended.timeNs <= failure.atNs ? ended : undefined;
-  const own = trail.steps.filter((one) => one.client === held.client && endOfSender(one, recording) === ended);
-  const last =
-    own.findLast(
-      (one) =>
-        one.order > held.order && !trail.takes.includes(one) && (one.server === held.server || hasGoneWrong(one)),
-    ) ?? held;
+
+  // The steps of the same process: a restart gives the node another end.
+  const holderSteps = trail.steps.filter(
+    (step) => step.client === held.client && endOfSender(step, recording) === ended,
+  );
+  const isProgress = (step: Exchange): boolean => {
+    if (step.order <= held.order || trail.takes.includes(step)) return false;
+    return step.server === held.server || hasGoneWrong(step);
+  };
+  const last = holderSteps.findLast(isProgress) ?? held;
+
   const untilNs = end?.timeNs ?? failure.atNs;
-  const isDuring = (one: Fault): boolean =>
-    one !== end?.fault && one.from.timeNs < untilNs && (one.until ?? one.from).timeNs >= last.sent.timeNs;
+  const isDuring = (fault: Fault): boolean =>
+    fault !== end?.fault && fault.from.timeNs < untilNs && (fault.until ?? fault.from).timeNs >= last.sent.timeNs;
   const nodes = [held.client, last.server, (missing ?? last).server];
-  const fault = recording.faults.find((one) => isDuring(one) && affects(one, nodes, recording));
+  const fault = recording.faults.find((candidate) => isDuring(candidate) && affects(candidate, nodes, recording));
   return { end: end?.fault, fault, last, untilNs };
 }
 
@@ -60,12 +74,15 @@ function holderOf(held: Exchange, job: Held, focus: Focus): Holder {
   const { recording } = focus;
   const { names, closes, errors } = recording;
   const { end, fault, last, untilNs } = faultsOnHolder(held, job, focus);
+
   const close = closes?.get(last.connection ?? -1);
-  const isClosed = fault && close?.isByServer === true && fault.from.timeNs <= close.timeNs && close.timeNs < untilNs;
+  const isClosedByServer = close?.isByServer === true;
+  const isClosed = fault && isClosedByServer && fault.from.timeNs <= close.timeNs && close.timeNs < untilNs;
   const logged = errors.find(
     ({ node, timeNs }) => node === held.client && last.sent.timeNs <= timeNs && timeNs <= untilNs,
   );
   const error = errorOf(last);
+
   return {
     node: endpointName(held.client, names),
     ...(end && { end: faultFact(end) }),
@@ -76,12 +93,13 @@ function holderOf(held: Exchange, job: Held, focus: Focus): Holder {
   };
 }
 
-/** Workers may see a job and skip it, for example because a dead process still has its lease. */
+/** Set if a poll returned the job. Workers may see a job and skip it, as when a dead process still has its lease. */
 function listingOf({ state, requests }: Polling, { steps, ids }: Trail, recording: Recording): Consumers["listed"] {
   // A request may have the id as its cursor, so only the reply counts.
-  const poll = requests.find((one) => hasAny(replyValues(one), ids) && one.received !== undefined);
+  const poll = requests.find((step) => hasAny(replyValues(step), ids) && step.received !== undefined);
   if (state !== "asking" || poll === undefined) return undefined;
-  const next = steps.find((one) => one.client === poll.client && one.order > poll.order);
+
+  const next = steps.find((step) => step.client === poll.client && step.order > poll.order);
   return next?.reply === undefined ? {} : { attempt: { ...stepFact(next, recording), reply: replyText(next.reply) } };
 }
 
@@ -98,11 +116,12 @@ function consumersOf(polling: Polling, trail: Trail, recording: Recording): Cons
 }
 
 function takeOf(step: Exchange, { trail }: Held, recording: Recording): Take {
-  const lostBefore = trail.takes.filter((one) => one !== step && one.received === undefined).length;
+  const lostBefore = trail.takes.filter((take) => take !== step && take.received === undefined).length;
   return { ...stepFact(step, recording), isReceived: step.received !== undefined, lostBefore };
 }
 
 const MAX_BLOCKERS = 3;
+/** How many steps of a worker are shown from its first sighting of the job. */
 const MAX_SEQUEL = 3;
 
 const blockerOf = (job: TakenJob, focus: Focus): Blocker => ({
@@ -112,17 +131,19 @@ const blockerOf = (job: TakenJob, focus: Focus): Blocker => ({
   ...(job.missing && { missing: stepFact(job.missing, focus.recording) }),
 });
 
-/** The last one that is known at the queue's server, and the last to what the test read. */
+/** The job's last known write at the queue's server, and the last there to the data that the test read. */
 function lastWritesOf({ trail, missing }: Unfinished, take: Exchange | undefined, focus: Focus) {
   // A Redis channel stores nothing.
-  const writes = trail.steps.filter((one) => hasWritten(one) && !one.shape.startsWith("PUBLISH "));
+  const writes = trail.steps.filter((step) => hasWritten(step) && !step.shape.startsWith("PUBLISH "));
   const { server } = take ?? trail.enqueue;
   const stored = writes.filter(
-    (one) => one.server === server && (one.protocol === "sql" || !trail.takes.includes(one)),
+    (step) => step.server === server && (step.protocol === "sql" || !trail.takes.includes(step)),
   );
   const lastWrite = stored.at(-1) ?? trail.enqueue;
-  const read = stored.filter((one) => focus.writes(one));
-  const visible = read.findLast((one) => meet(one.accesses, missing.accesses)) ?? read.at(-1) ?? lastWrite;
+
+  const toReadData = stored.filter((step) => focus.writes(step));
+  const visible =
+    toReadData.findLast((step) => meet(step.accesses, missing.accesses)) ?? toReadData.at(-1) ?? lastWrite;
   return { lastWrite, visible };
 }
 
@@ -134,25 +155,30 @@ export function followJob(job: Unfinished, focus: Focus): FollowedJob {
   const { lastWrite, visible } = lastWritesOf(job, take, focus);
   // Without a queue, the process that accepted the job runs it.
   const accepted = finished.takes.length === 0 && lastWrite.client === missing.client ? lastWrite : undefined;
+
   const polling = pollingFor(job, focus);
   const { sightings, undecoded, possibleWrites, elsewhere } = contradictionsOf(job, lastWrite);
-  const seen = trail.takes.length === 0 ? sightings : [];
+  const sighted = trail.takes.length === 0 ? sightings : [];
   // A reader of a log gets each entry once, whereas a listing returns it again and again.
-  const delivered = seen.length === 1 ? seen.find((one) => one.received && one.client === missing.client) : undefined;
+  const delivered =
+    sighted.length === 1 ? sighted.find((step) => step.received && step.client === missing.client) : undefined;
   const held = take ?? accepted ?? delivered;
   // If even the finished job shows no take, the lack of one proves nothing.
-  const isTakeUnknown = trail.takes.length === 0 && (seen.length > 0 || finished.takes.length === 0);
-  const possibleWrite = possibleWrites.findLast((one) => trail.steps.includes(one)) ?? possibleWrites[0];
-  const taken = blockersOf(job, focus);
-  const blockers = taken.slice(0, MAX_BLOCKERS);
+  const isTakeUnknown = trail.takes.length === 0 && (sighted.length > 0 || finished.takes.length === 0);
+  const possibleWrite = possibleWrites.findLast((step) => trail.steps.includes(step)) ?? possibleWrites[0];
+  const allBlockers = blockersOf(job, focus);
+  const blockers = allBlockers.slice(0, MAX_BLOCKERS);
+
   const facts: StuckJob = {
     id: trail.id,
     ...(take && { take: { ...takeOf(take, job, recording), ...(shared && { sharedKey: shared.sharedKey }) } }),
     ...(held && { holder: holderOf(held, job, focus) }),
-    ...(taken.length > 0 && { blockers: { count: taken.length, first: blockers.map((one) => blockerOf(one, focus)) } }),
+    ...(allBlockers.length > 0 && {
+      blockers: { count: allBlockers.length, first: blockers.map((blocker) => blockerOf(blocker, focus)) },
+    }),
     ...(polling && { consumers: consumersOf(polling, trail, recording) }),
     ...(isTakeUnknown && { isTakeUnknown }),
-    ...(seen[0] && { sighting: stepFact(seen[0], recording) }),
+    ...(sighted[0] && { sighting: stepFact(sighted[0], recording) }),
     lastWrite: stepFact(lastWrite, recording),
     ...(isOpaque(lastWrite) && { isLastWriteOpaque: true }),
     ...(possibleWrite && { possibleWrite: stepFact(possibleWrite, recording) }),
@@ -161,11 +187,19 @@ export function followJob(job: Unfinished, focus: Focus): FollowedJob {
     ...(visible !== lastWrite && { visibleWrite: stepFact(visible, recording) }),
     missing: { ...stepFact(missing, recording), source: finished.id === trail.id ? "rerun" : "peer" },
   };
+
   const polls = polling === undefined || polling.state === "asking" ? [] : polling.requests.slice(-2);
-  const ofBlockers = blockers.flatMap((one) => [one.take, one.trail.steps.findLast(hasWritten) ?? one.take]);
+  const ofBlockers = blockers.flatMap((blocker) => [
+    blocker.take,
+    blocker.trail.steps.findLast(hasWritten) ?? blocker.take,
+  ]);
   // What a worker did right after it saw the job, such as saving its offset, may be why it never came back to it.
-  const sequel = seen[0]?.work.exchanges.filter((one) => one.order >= seen[0]!.order).slice(0, MAX_SEQUEL) ?? [];
-  const removal = possibleWrites.filter((one) => mayRemove(one, lastWrite)).slice(0, 1);
-  const known = [trail.enqueue, ...(take ? [take] : []), visible, lastWrite, ...removal];
-  return { facts, steps: [...known, ...sequel, ...seen.slice(-1), ...elsewhere.slice(-1), ...polls, ...ofBlockers] };
+  const [sighting] = sighted;
+  const sequel = sighting?.work.exchanges.filter(({ order }) => order >= sighting.order).slice(0, MAX_SEQUEL) ?? [];
+  const removal = possibleWrites.filter((step) => mayRemove(step, lastWrite)).slice(0, 1);
+  const mainSteps = [trail.enqueue, ...(take ? [take] : []), visible, lastWrite, ...removal];
+  return {
+    facts,
+    steps: [...mainSteps, ...sequel, ...sighted.slice(-1), ...elsewhere.slice(-1), ...polls, ...ofBlockers],
+  };
 }

@@ -1,5 +1,8 @@
-/** The steps of a stuck job or a lasting error, with a lane for each process. */
-import type { Exchange, Work } from "../../../explain/data/exchange.ts";
+/**
+ * Builds the story of a stuck job or a lasting error. It shows the steps and faults that the report's sentences
+ * mention, and the job's last takes and writes. All background work of one process shares a lane.
+ */
+import type { Exchange, Fault, Work } from "../../../explain/data/exchange.ts";
 import { ESSENTIAL, type DataStep, type DataStory } from "../../../explain/data/story.ts";
 import type { Focus } from "../data/focus.ts";
 import { renumbered } from "../data/roots.ts";
@@ -15,6 +18,7 @@ const MAX_WRITES = 6;
 /** The weight of the steps and faults that the sentences mention. */
 const MENTIONED = ESSENTIAL + 10;
 
+/** The work whose lane shows each step. Jobs are replaced by one stand-in for each process. */
 function lanesOf(steps: readonly Exchange[], { recording }: Focus): Map<Exchange, Work> {
   const lanes = new Map<string, Work>();
   const laneOf = (step: Exchange): Work => {
@@ -29,8 +33,8 @@ function lanesOf(steps: readonly Exchange[], { recording }: Focus): Map<Exchange
 
 /** The job's last takes and writes. */
 function contextOf({ trail: { steps, takes } }: Unfinished): Exchange[] {
-  const writes = steps.filter((one) => (hasWritten(one) || hasGoneWrong(one)) && !takes.includes(one));
-  const distinct = new Map(writes.map((one) => [`${one.client} ${one.text}`, one]));
+  const writes = steps.filter((step) => (hasWritten(step) || hasGoneWrong(step)) && !takes.includes(step));
+  const distinct = new Map(writes.map((step) => [`${step.client} ${step.text}`, step]));
   return [...takes.slice(-MAX_TAKES), ...inOrder([...distinct.values()]).slice(-MAX_WRITES)];
 }
 
@@ -44,19 +48,21 @@ export function stuckStory(focus: Focus, job: Unfinished | undefined, error: Fou
   const { holder, consumers, blockers } = followed?.facts ?? {};
   const mentioned = [...(followed?.steps ?? []), ...(error?.steps ?? [])];
   const shown = inOrder([...new Set([...mentioned, ...(job ? contextOf(job) : [])])]);
-  const holders = [holder, ...(blockers?.first ?? []).map((one) => one.holder)];
-  const blamed = [...holders.flatMap((one) => [one?.end, one?.fault]), consumers?.fault, error?.facts.fault];
-  const isBlamed = (name: string, ns: number): boolean => blamed.some((one) => one?.name === name && one.atNs === ns);
+
+  const holders = [holder, ...(blockers?.first ?? []).map((blocker) => blocker.holder)];
+  const blamed = [...holders.flatMap((other) => [other?.end, other?.fault]), consumers?.fault, error?.facts.fault];
+  const isBlamed = (name: string, ns: number): boolean =>
+    blamed.some((fault) => fault?.name === name && fault.atNs === ns);
+
   // The queue's server may have lost the job.
   const { enqueue } = job?.trail ?? {};
-  const restart = recording.faults.find(
-    (one) =>
-      enqueue &&
-      one.losesData !== undefined &&
-      one.from.event > executedAt(enqueue).event &&
-      affects(one, [enqueue.server], recording),
-  );
-  const faults = recording.faults.filter((one) => one === restart || isBlamed(one.name, one.from.timeNs));
+  const mayHaveLostJob = (fault: Fault): boolean => {
+    if (enqueue === undefined || fault.losesData === undefined) return false;
+    return fault.from.event > executedAt(enqueue).event && affects(fault, [enqueue.server], recording);
+  };
+  const restart = recording.faults.find(mayHaveLostJob);
+  const faults = recording.faults.filter((fault) => fault === restart || isBlamed(fault.name, fault.from.timeNs));
+
   const teller = new Teller(focus, { match: undefined, works: [], landmarks: lanesOf(shown, focus), faults });
   const isMentioned = (step: DataStep): boolean =>
     step.type === "fault"
@@ -64,6 +70,7 @@ export function stuckStory(focus: Focus, job: Unfinished | undefined, error: Fou
       : mentioned.some(({ order }) => "order" in step && order === step.order);
   const rankOf = (step: DataStep): number =>
     step.type === "exchange" ? shown.findIndex(({ order }) => order === step.order) : shown.length;
+
   const steps = [
     ...teller.works.flatMap((work, lane) => teller.laneSteps(work, lane)),
     ...teller.faultSteps(),

@@ -1,4 +1,8 @@
-/** The steps of one job, from the write that queued it. They have its id, or an id that the queue gave it. */
+/**
+ * The trail of a job: all its steps, from the write that queued it. A step belongs to the job if it has the job's
+ * id, or something that the queue gave the job: another id (an alias), the serial number of its row, or a
+ * delivery's receipt. The takes are those of its steps that handed it to a worker.
+ */
 import type { Exchange } from "../../../explain/data/exchange.ts";
 import { isOpaque } from "../../../wire/opaque.ts";
 import { isReceive } from "../../../wire/operation.ts";
@@ -19,8 +23,10 @@ export interface Trail {
 /** Such as `job-7` or a UUID, but no amount or time. */
 export const isName = (token: string): boolean => isIdentifier(token) && !/^[\d.]+Z?$|^\d{4}-\d\d-\d\d/.test(token);
 
+/** Whether a job sent it, directly or through requests, rather than the test. */
 export const isBackground = ({ work }: Exchange): boolean => ancestryOf(work).at(-1)?.kind === "job";
 
+/** Whether one of the ids is a token of the texts. The search for a substring comes first because it is cheaper. */
 export const hasAny = (texts: readonly string[], ids: readonly string[]): boolean =>
   ids.some((id) => texts.some((text) => text.includes(id)) && tokensIn(texts).includes(id));
 
@@ -35,15 +41,16 @@ function siblingsIn({ values }: Exchange, id: string): string[] {
 }
 
 /** The ids that first appear when the job is queued, that no other job has, and by which workers select it. */
-function aliasesOf(enqueue: Exchange, id: string, all: readonly Exchange[]): string[] {
+function aliasesOf(enqueue: Exchange, id: string, allSteps: readonly Exchange[]): string[] {
   const kind = kindOf(enqueue);
-  const others = all.filter(
-    (one) =>
-      (one.work !== enqueue.work && (one.replied?.timeNs ?? Infinity) < enqueue.sent.timeNs) ||
-      (one.client === enqueue.client && kindOf(one) === kind && !hasAny(one.values, [id])),
-  );
+  const isEarlier = ({ work, replied }: Exchange): boolean =>
+    work !== enqueue.work && (replied?.timeNs ?? Infinity) < enqueue.sent.timeNs;
+  const queuesOtherJob = (step: Exchange): boolean =>
+    step.client === enqueue.client && kindOf(step) === kind && !hasAny(step.values, [id]);
+  const others = allSteps.filter((step) => isEarlier(step) || queuesOtherJob(step));
+
   const isKey = (token: string): boolean =>
-    keysOf(enqueue).includes(token) || all.some((one) => one.values.includes(token) && isBackground(one));
+    keysOf(enqueue).includes(token) || allSteps.some((step) => step.values.includes(token) && isBackground(step));
   const siblings = new Set(siblingsIn(enqueue, id));
   return [...new Set(tokensOf(enqueue))]
     .filter((token) => isName(token) && !siblings.has(token))
@@ -53,86 +60,110 @@ function aliasesOf(enqueue: Exchange, id: string, all: readonly Exchange[]): str
 /** `TABLE ID` for each returned row of the job. A serial number means the job only in its table. */
 function rowsOf({ reply, accesses, values }: Exchange, ids: readonly string[]): string[] {
   if (reply?.type !== "rows" || !reply.columns.includes("id")) return [];
-  const own = reply.rows.filter((row) => hasAny([...row.map(String), ...(reply.count === 1 ? values : [])], ids));
-  return own.map((row) => `${accesses[0]?.name} ${row[reply.columns.indexOf("id")]}`);
+  const jobRows = reply.rows.filter((row) => hasAny([...row.map(String), ...(reply.count === 1 ? values : [])], ids));
+  return jobRows.map((row) => `${accesses[0]?.name} ${row[reply.columns.indexOf("id")]}`);
 }
 
 /** The calls of SQL functions to which a worker passes the serial number that `take` returned with the job. */
-function callsWithRowOf(take: Exchange, ids: readonly string[], all: readonly Exchange[]): Exchange[] {
+function callsWithRowOf(take: Exchange, ids: readonly string[], allSteps: readonly Exchange[]): Exchange[] {
   const { reply, client, server, order } = take;
   if (reply?.type !== "rows" || !isBackground(take)) return [];
+
   const column = reply.columns.includes("id")
     ? reply.columns.indexOf("id")
     : reply.columns.findIndex((name) => name.endsWith("_id"));
   const serial = reply.rows.find((row) => hasAny(row.map(String), ids))?.[column];
   if (serial == null) return [];
-  const calls = all.filter(
-    (one) => one.client === client && one.server === server && one.values.includes(serial) && isOpaque(one),
+
+  const calls = allSteps.filter(
+    (step) => step.client === client && step.server === server && step.values.includes(serial) && isOpaque(step),
   );
+
   // The number may also be a constant, such as the id with which the worker asks for jobs.
-  const isPoll = (one: Exchange): boolean => one.shape === take.shape;
-  if (!calls.some((one) => one.order < order || isPoll(one))) return calls;
-  const constants = new Set(all.filter(isPoll).flatMap((one) => one.values.map((value) => `${one.client} ${value}`)));
+  const isPoll = (step: Exchange): boolean => step.shape === take.shape;
+  if (!calls.some((step) => step.order < order || isPoll(step))) return calls;
+
+  // It is ambiguous, so a call counts only if the same parameter has other values elsewhere that no poll sends.
+  const constants = new Set(
+    allSteps.filter(isPoll).flatMap((step) => step.values.map((value) => `${step.client} ${value}`)),
+  );
   const takesOtherJobs = (call: Exchange): boolean => {
-    const at = call.values.indexOf(serial);
-    return all.some(
-      (one) =>
-        one.shape === call.shape && one.values[at] !== serial && !constants.has(`${one.client} ${one.values[at]}`),
-    );
+    const position = call.values.indexOf(serial);
+    return allSteps.some(({ shape, values, client: caller }) => {
+      if (shape !== call.shape || values[position] === serial) return false;
+      return !constants.has(`${caller} ${values[position]}`);
+    });
   };
-  return calls.filter((one) => one.order > order && !isPoll(one) && takesOtherJobs(one));
+  return calls.filter((step) => step.order > order && !isPoll(step) && takesOtherJobs(step));
 }
 
-/** A query or a script that returns the job may only list it, unless it is a claim or a write follows. */
+/**
+ * The steps that handed the job to a worker. A receive does. So may a background step that returns the job without
+ * asking for it (`sends` tells), but that may only list it. It counts if it is a claim, or if its client writes next.
+ */
 function takesIn(steps: readonly Exchange[], sends: (step: Exchange) => boolean): Exchange[] {
+  // The kinds of request that have returned the job on each connection, since the last write that named it.
   const listed = new Set<string>();
-  return steps.filter((step, at) => {
+  return steps.filter((step, index) => {
     if (isReceive(step)) return step.replied !== undefined;
     if (sends(step) && hasWritten(step)) listed.clear();
     if (sends(step) || !isBackground(step)) return false;
+
     const key = `${step.connection} ${kindOf(step)}`;
     const isRepeat = listed.has(key) && step.protocol !== "sql";
     listed.add(key);
     if (hasWritten(step) || step.protocol === "http") return !isRepeat;
-    const next = steps.find((one, later) => later > at && (hasWritten(one) || !sends(one)));
+
+    const next = steps.find((other, later) => later > index && (hasWritten(other) || !sends(other)));
     return next?.client === step.client && hasWritten(next);
   });
 }
 
-/** `all` are in the order of their execution. Undefined if nothing stored the id. */
-export function trailOf(id: string, all: readonly Exchange[]): Trail | undefined {
-  const stores = (one: Exchange): boolean =>
-    hasWritten(one) && (hasAny(one.values, [id]) || (!isBackground(one) && hasAny(replyValues(one), [id])));
-  const enqueue = all.find(stores);
+/** `allSteps` are in the order of their execution. Undefined if nothing stored the id. */
+export function trailOf(id: string, allSteps: readonly Exchange[]): Trail | undefined {
+  // A request's write may get the id from the server, in its reply.
+  const stores = (step: Exchange): boolean => {
+    if (!hasWritten(step)) return false;
+    return hasAny(step.values, [id]) || (!isBackground(step) && hasAny(replyValues(step), [id]));
+  };
+  const enqueue = allSteps.find(stores);
   if (enqueue === undefined) return undefined;
-  const ids = [id, ...aliasesOf(enqueue, id, all)];
-  const named = new Set(all.filter((one) => hasAny([...one.values, ...replyValues(one)], ids)));
-  const rows = new Set([...named].flatMap((one) => rowsOf(one, ids)));
+
+  const ids = [id, ...aliasesOf(enqueue, id, allSteps)];
+  const named = new Set(allSteps.filter((step) => hasAny([...step.values, ...replyValues(step)], ids)));
+  const rows = new Set([...named].flatMap((step) => rowsOf(step, ids)));
   const receipts = new Set(
-    [...named].flatMap(({ deliveries = [] }) =>
-      deliveries.flatMap(({ receipt, body }) =>
-        deliveries.length === 1 || hasAny([body], ids) ? (receipt ?? []) : [],
-      ),
-    ),
+    [...named].flatMap(({ deliveries = [] }) => {
+      const ofJob = deliveries.length === 1 ? deliveries : deliveries.filter(({ body }) => hasAny([body], ids));
+      return ofJob.flatMap(({ receipt }) => receipt ?? []);
+    }),
   );
-  const calls = new Set([...named].flatMap((one) => callsWithRowOf(one, ids, all)));
+  const calls = new Set([...named].flatMap((step) => callsWithRowOf(step, ids, allSteps)));
+
   const selects = (step: Exchange): boolean =>
     calls.has(step) ||
     step.accesses.some(({ name, where }) => rows.has(`${name} ${where["id"]}`)) ||
     (step.acks ?? []).some(({ receipt }) => receipts.has(receipt));
+
   // If the job's row has the id as a value, a row that only quotes it belongs to another job, such as a child.
-  const isExact = (one: Exchange): boolean => [...one.values, ...replyValues(one)].some((text) => ids.includes(text));
+  const isExact = (step: Exchange): boolean =>
+    [...step.values, ...replyValues(step)].some((text) => ids.includes(text));
   const isKeyed = enqueue.protocol === "sql" && enqueue.values.includes(id);
-  const isOwn = (one: Exchange): boolean =>
-    named.has(one) && (!isKeyed || one.server !== enqueue.server || isExact(one));
-  const steps = all.filter((one) => (isOwn(one) || selects(one)) && (one === enqueue || one.work.kind !== "call"));
-  return { id, ids, enqueue, steps, takes: takesIn(steps, (one) => hasAny(one.values, ids) || selects(one)) };
+  const isOfJob = (step: Exchange): boolean => {
+    const needsExactId = isKeyed && step.server === enqueue.server;
+    const hasId = named.has(step) && (!needsExactId || isExact(step));
+    return hasId || selects(step);
+  };
+
+  const steps = allSteps.filter((step) => isOfJob(step) && (step === enqueue || step.work.kind !== "call"));
+  const takes = takesIn(steps, (step) => hasAny(step.values, ids) || selects(step));
+  return { id, ids, enqueue, steps, takes };
 }
 
 /** The ids of the other jobs that the same statement queued. */
-export function peersOf({ id, enqueue }: Trail, all: readonly Exchange[]): string[] {
+export function peersOf({ id, enqueue }: Trail, allSteps: readonly Exchange[]): string[] {
   const position = tokensOf(enqueue).indexOf(id);
-  const alike = all.filter((one) => kindOf(one) === kindOf(enqueue) && hasWritten(one));
-  const ids = [...alike.flatMap((one) => tokensOf(one)[position] ?? []), ...siblingsIn(enqueue, id)];
-  return [...new Set(ids)].filter((one) => one !== id && isName(one));
+  const alike = allSteps.filter((step) => kindOf(step) === kindOf(enqueue) && hasWritten(step));
+  const ids = [...alike.flatMap((step) => tokensOf(step)[position] ?? []), ...siblingsIn(enqueue, id)];
+  return [...new Set(ids)].filter((token) => token !== id && isName(token));
 }

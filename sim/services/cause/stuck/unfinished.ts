@@ -1,4 +1,7 @@
-/** Whether the job that an assertion names is unfinished: it lacks a write that background work makes otherwise. */
+/**
+ * Decides whether the job that an assertion names is unfinished: it lacks a write that background work makes otherwise.
+ * For comparison it takes the same job in a rerun without faults, or else another job of the same queue.
+ */
 import type { Exchange, Work } from "../../../explain/data/exchange.ts";
 import { isRead } from "../../../wire/operation.ts";
 import { ancestryOf, type Focus } from "../data/focus.ts";
@@ -10,7 +13,7 @@ import { isBackground, isName, peersOf, trailOf, type Trail } from "./trail.ts";
 export interface NamedJob {
   readonly trail: Trail;
   /** All steps before the failure. */
-  readonly all: readonly Exchange[];
+  readonly steps: readonly Exchange[];
   /** Set if no service has handled the job while the workload ran, so that only the test's own steps have its id. */
   readonly isOfTest?: boolean;
 }
@@ -30,21 +33,28 @@ export const MIN_AGE_NS = 2e9;
 /** A real program's reads for the test can look like background work, so those are left out by their text. */
 function stepsBefore(works: readonly Work[], { reads, failure }: Focus): Exchange[] {
   const ofTest = new Set(reads.filter(isRead).map(({ text }) => text));
-  return stepsIn(works).filter((one) => executedAt(one).timeNs <= failure.atNs && !ofTest.has(one.text));
+  return stepsIn(works).filter((step) => executedAt(step).timeNs <= failure.atNs && !ofTest.has(step.text));
 }
 
-export function missingWrite(trail: Trail, { steps, takes, enqueue }: Trail, focus: Focus): Exchange | undefined {
-  const keyOf = (one: Exchange): string => `${one.shape} ${one.statement} ${statesOf(one).join()}`;
-  const isDeferred = (one: Exchange): boolean =>
-    isBackground(one) || one.sent.timeNs > (one.work.request?.replied?.timeNs ?? Infinity);
-  const writes = steps.filter((one) => hasWritten(one) && !takes.includes(one));
-  const done = trail.steps.filter((one) => hasWritten(one) && !trail.takes.includes(one));
+/** A background write of the finished job (the second trail) that `trail` lacks. It prefers data that the test read. */
+export function missingWrite(
+  trail: Trail,
+  { steps: finishedSteps, takes, enqueue }: Trail,
+  focus: Focus,
+): Exchange | undefined {
+  const keyOf = (step: Exchange): string => `${step.shape} ${step.statement} ${statesOf(step).join()}`;
+  const isDeferred = (step: Exchange): boolean =>
+    isBackground(step) || step.sent.timeNs > (step.work.request?.replied?.timeNs ?? Infinity);
+  const writes = finishedSteps.filter((step) => hasWritten(step) && !takes.includes(step));
+  const done = trail.steps.filter((step) => hasWritten(step) && !trail.takes.includes(step));
+  // The nth write of its kind is lacking if the job has made fewer than n.
   const isLacking = (write: Exchange): boolean => {
-    const isAlike = (one: Exchange): boolean => keyOf(one) === keyOf(write);
+    const isAlike = (step: Exchange): boolean => keyOf(step) === keyOf(write);
     return done.filter(isAlike).length <= writes.filter(isAlike).indexOf(write);
   };
-  const deferred = writes.filter((one) => one !== enqueue && isDeferred(one));
-  const visible = deferred.filter((one) => focus.writes(one));
+
+  const deferred = writes.filter((step) => step !== enqueue && isDeferred(step));
+  const visible = deferred.filter((step) => focus.writes(step));
   const lacking = (visible.length > 0 ? visible : deferred.slice(-1)).filter(isLacking);
   // The job's effect says more than the queue's bookkeeping.
   return lacking.find(({ server }) => server !== enqueue.server) ?? lacking.at(-1);
@@ -59,14 +69,17 @@ export function namedJob(focus: Focus): NamedJob | undefined {
   const subject = subjects.find(isName);
   const id = subject ?? tokensIn([failure.message.slice(0, MAX_MESSAGE)]).find(isName);
   if (id === undefined) return undefined;
-  const among = (some: readonly Work[]): NamedJob | undefined => {
-    const all = stepsBefore(some, focus);
-    const trail = trailOf(id, all);
-    return trail && { trail, all };
+
+  const findIn = (searched: readonly Work[]): NamedJob | undefined => {
+    const steps = stepsBefore(searched, focus);
+    const trail = trailOf(id, steps);
+    return trail && { trail, steps };
   };
-  const usual = subject === undefined ? undefined : among(works);
-  const ofTest = usual === undefined ? among(withoutChecks(recording.works)) : undefined;
-  return usual ?? (ofTest && { ...ofTest, isOfTest: true });
+
+  const inWorkload = subject === undefined ? undefined : findIn(works);
+  if (inWorkload !== undefined) return inWorkload;
+  const ofTest = findIn(withoutChecks(recording.works));
+  return ofTest && { ...ofTest, isOfTest: true };
 }
 
 /** `faultFree` gives the recording of a rerun without faults, if that passes. */
@@ -76,20 +89,22 @@ export function unfinishedJob(
   named = namedJob(focus),
 ): Unfinished | undefined {
   if (named === undefined) return undefined;
-  const { trail, all, isOfTest } = named;
+  const { trail, steps, isOfTest } = named;
   const { name, atNs } = focus.failure;
   if (name !== "check" && atNs - trail.enqueue.sent.timeNs < MIN_AGE_NS) return undefined;
+
   const faultFreeRun = faultFree();
-  const others = faultFreeRun === undefined ? all : stepsIn(withoutChecks(faultFreeRun.works));
-  const same = faultFreeRun && trailOf(trail.id, others);
-  const peers = same ? [] : peersOf(trail, others).slice(0, MAX_PEERS);
-  // Another job may rightly take another path, so it counts only if it went through a queue.
+  const baseline = faultFreeRun === undefined ? steps : stepsIn(withoutChecks(faultFreeRun.works));
+  const same = faultFreeRun && trailOf(trail.id, baseline);
+  const peers = same ? [] : peersOf(trail, baseline).slice(0, MAX_PEERS);
+  // In the failed run, another job may rightly take another path, so it counts only if a worker took it.
   const queued = peers
-    .flatMap((one) => trailOf(one, others) ?? [])
-    .filter(({ takes }) => faultFreeRun ?? takes.length > 0);
+    .flatMap((id) => trailOf(id, baseline) ?? [])
+    .filter(({ takes }) => faultFreeRun !== undefined || takes.length > 0);
   const finished = same ?? queued.sort((a, b) => b.steps.length - a.steps.length)[0];
+
   // What the test stored is a job only if workers take such things.
   if (isOfTest === true && finished?.takes.length === 0) return undefined;
   const missing = finished && missingWrite(trail, finished, focus);
-  return finished && missing && { trail, finished, missing, all };
+  return finished && missing && { trail, finished, missing, steps };
 }

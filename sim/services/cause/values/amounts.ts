@@ -1,4 +1,8 @@
-/** How much a write adds to a number that the test read. */
+/**
+ * How much a write adds to a number that the test read. `INCRBY k 5` adds 5 to `GET k`, an INSERT adds 1 to a
+ * count, and `SET n = n - 2` adds -2 to `sum(n)`. The sign tells whether repeating or losing the write can explain
+ * a wrong number.
+ */
 import { itemOf, writesOf, type Access, type Exchange } from "../../../explain/data/exchange.ts";
 
 /** A number in the result of a read. */
@@ -16,27 +20,34 @@ export interface Quantity {
 
 export const isNumber = (text: string | null | undefined): boolean => /^-?\d+(\.\d+)?$/.test(text ?? "");
 
+/** The write's access to one of these tables, keys or services. */
 export const writeTo = (accesses: readonly Access[], write: Exchange): Access | undefined =>
-  writesOf(write).find((one) => accesses.some((other) => itemOf(one) === itemOf(other)));
+  writesOf(write).find((access) => accesses.some((other) => itemOf(access) === itemOf(other)));
 
-const isCount = ({ read: { protocol, shape }, column, isLength }: Quantity): boolean =>
-  isLength === true ||
-  (protocol === "redis" && /^([LHX]LEN|[SZ]CARD|ZCOUNT|H?EXISTS|SISMEMBER) /.test(shape)) ||
-  (protocol === "sql" && /\bcount \(/.test(shape) && (column === "count" || !/\bsum \(/.test(shape)));
-
-function ofRedis({ shape, values }: Exchange): number | undefined {
-  const [, direction, by] = /^[HZ]?(INCR|DECR)(BY)?/.exec(shape) ?? [];
-  const size = by === undefined ? 1 : Number(values[shape.startsWith("H") ? 2 : 1]);
-  return direction === undefined ? undefined : direction === "INCR" ? size : -size;
+/** Whether it counts rows or members. */
+function isCount({ read: { protocol, shape }, column, isLength }: Quantity): boolean {
+  if (isLength === true) return true;
+  if (protocol === "redis") return /^([LHX]LEN|[SZ]CARD|ZCOUNT|H?EXISTS|SISMEMBER) /.test(shape);
+  if (protocol !== "sql" || !/\bcount \(/.test(shape)) return false;
+  return column === "count" || !/\bsum \(/.test(shape);
 }
 
+function redisAmount({ shape, values }: Exchange): number | undefined {
+  const [, direction, by] = /^[HZ]?(INCR|DECR)(BY)?/.exec(shape) ?? [];
+  if (direction === undefined) return undefined;
+
+  const size = by === undefined ? 1 : Number(values[shape.startsWith("H") ? 2 : 1]);
+  return direction === "INCR" ? size : -size;
+}
+
+/** The column of a query's `sum`. */
 const summedIn = ({ shape }: Exchange): string | undefined => /\bsum \( (\w+) \)/.exec(shape)?.[1];
 
 /** Whether the query uses none of the columns that the statement's SET assigns. */
 function assignsUnread({ shape }: Exchange, read: Exchange): boolean {
   const assigned = / set (.*?)(?: where | returning |$)/.exec(shape)?.[1]?.match(/(?<=^|, )\w+(?= =)/g) ?? [];
   const used = read.shape.replaceAll("count ( * )", "").split(/[ .]/);
-  return read.protocol === "sql" && assigned.length > 0 && ![...assigned, "*"].some((one) => used.includes(one));
+  return read.protocol === "sql" && assigned.length > 0 && ![...assigned, "*"].some((column) => used.includes(column));
 }
 
 /** Whether it is an upsert whose repeat finds the first attempt's row, and changes nothing that the query uses. */
@@ -50,16 +61,22 @@ export function isIdempotentFor(write: Exchange, read: Exchange): boolean {
 export function isOfOtherColumns(write: Exchange, quantity: Quantity): boolean {
   const { read, column } = quantity;
   const { shape } = write;
-  const isPlain = read.protocol === "sql" && !/^select .*(\b(as|count|min|max|avg)\b|[-+]).* from /.test(read.shape);
-  const isUsed = shape.split(" ").includes(summedIn(read) ?? column);
-  return shape.startsWith("update ") && ((isPlain && column !== "" && !isUsed) || assignsUnread(write, read));
+  if (!shape.startsWith("update ")) return false;
+
+  const isPlainQuery =
+    read.protocol === "sql" && !/^select .*(\b(as|count|min|max|avg)\b|[-+]).* from /.test(read.shape);
+  const isColumnKnown = isPlainQuery && column !== "";
+  const hasColumn = shape.split(" ").includes(summedIn(read) ?? column);
+  return (isColumnKnown && !hasColumn) || assignsUnread(write, read);
 }
 
-function ofSql({ text }: Exchange, { verb, where }: Access, { read, column }: Quantity): number | undefined {
+function sqlAmount({ text }: Exchange, { verb, where }: Access, { read, column }: Quantity): number | undefined {
   // A difference, such as `100 - sum(n)`, may turn the direction around.
   if (/ - .* from /.test(read.shape)) return undefined;
   const summed = summedIn(read);
   if (verb === "insert") return summed === undefined ? undefined : Number(where[summed]);
+
+  // Assignments of the form `n = n + 5`, with nothing after the number.
   const increments = text.matchAll(/\b(\w+)"? ?= ?(?:"?\w+"?\.)?"?\1"? ?([-+]) ?(-?[\d.]+)(?! ?[\d.*/+-])/g);
   const [, , sign, size] = [...increments].find(([, name]) => name === (summed ?? column)) ?? [];
   return sign === "-" ? -Number(size) : Number(size);
@@ -67,18 +84,23 @@ function ofSql({ text }: Exchange, { verb, where }: Access, { read, column }: Qu
 
 const numbersIn = ({ values }: Exchange): number[] => (values.join(" ").match(/\d+(\.\d+)?/g) ?? []).map(Number);
 
-/** We cannot see what a service does with a request, but its number may be the count or a sum of such requests. */
-function ofTally(write: Exchange, { rerunValue, rerunWrites }: Quantity): number | undefined {
+/**
+ * We cannot see what a service does with a request. But if the rerun's number is the count of such requests, or the sum
+ * of one of their numbers, each request presumably adds that.
+ */
+function inferredAmount(write: Exchange, { rerunValue, rerunWrites }: Quantity): number | undefined {
   const alike = rerunWrites.filter(({ shape }) => shape === write.shape).map(numbersIn);
   if (alike.length === rerunValue) return 1;
-  return numbersIn(write).find((_, at) => alike.reduce((sum, numbers) => sum + (numbers[at] ?? NaN), 0) === rerunValue);
+
+  const totalAt = (index: number): number => alike.reduce((sum, numbers) => sum + (numbers[index] ?? NaN), 0);
+  return numbersIn(write).find((_, index) => totalAt(index) === rerunValue);
 }
 
 function knownAmount(write: Exchange, access: Access, quantity: Quantity): number | undefined {
-  if (write.protocol !== quantity.read.protocol || access.store === "service") return ofTally(write, quantity);
+  if (write.protocol !== quantity.read.protocol || access.store === "service") return inferredAmount(write, quantity);
   if (isCount(quantity)) return { insert: 1, delete: -1, take: -1 }[access.verb as string];
-  if (write.protocol === "sql") return ofSql(write, access, quantity);
-  return write.protocol === "redis" ? ofRedis(write) : undefined;
+  if (write.protocol === "sql") return sqlAmount(write, access, quantity);
+  return write.protocol === "redis" ? redisAmount(write) : undefined;
 }
 
 /** Undefined if that is not known, or if it writes other data. */
@@ -94,10 +116,11 @@ export function computedAmountOf(read: Exchange, write: Exchange, quantity: Quan
   const { values = {} } = writeTo(quantity.accesses, write) ?? {};
   if (isCount(quantity) || write.protocol !== quantity.read.protocol) return undefined;
   const { column } = quantity;
-  const before =
-    reply?.type === "rows"
-      ? reply.rows[0]?.[reply.columns.indexOf(column)]
-      : reply?.type === "value" && (reply.value ?? "0");
+
+  // A missing key counts as 0.
+  let before: string | null | undefined;
+  if (reply?.type === "rows") before = reply.rows[0]?.[reply.columns.indexOf(column)];
+  else if (reply?.type === "value") before = reply.value ?? "0";
   const after = values[reply?.type === "rows" ? column : "value"];
-  return isNumber(String(before)) && isNumber(after) ? Number(after) - Number(before) : undefined;
+  return isNumber(before) && isNumber(after) ? Number(after) - Number(before) : undefined;
 }

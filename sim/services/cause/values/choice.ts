@@ -1,4 +1,9 @@
-/** Chooses among the matches that an experiment supports. Moving a fault removes all its effects, harmless or not. */
+/**
+ * Chooses among the matches that an experiment supports. Moving a fault removes all its effects, harmless or not, so a
+ * rerun that passes may support several. The choice therefore also compares the assertion's reads with those of a
+ * passing run, and takes the likeliest match that can explain the wrong values. A rival is a second match that does
+ * so too.
+ */
 import type { Exchange } from "../../../explain/data/exchange.ts";
 import { omitsProducer, producersOf } from "../contradictions.ts";
 import { firstOfEachName, Trials, type Finding, type Rerun } from "../data/experiments.ts";
@@ -29,36 +34,43 @@ type FaultFree = () => Recording | undefined;
 /** How many matches of one pattern are compared with the values. */
 const MAX_MATCHES = 200;
 
+/** Whether its steps have the very effect that some wrong value shows. */
 const isExact = ({ fits }: Fitted): boolean => fits.includes("yes");
 
 /** For each pattern, the likeliest match that the values do not contradict. */
 function fitting(matches: readonly Match[], wrong: readonly WrongValue[]): Fitted[] {
   const producers = wrong.map(producersOf);
-  const all = firstOfEachName(matches).flatMap(({ name }) => {
+  const best = firstOfEachName(matches).flatMap(({ name }) => {
     const possible = matches
       .filter((match) => match.name === name)
       .slice(0, MAX_MATCHES)
-      .map((match) => ({ match, fits: wrong.map((one) => fitOf(match, one)) }))
-      .filter(({ match, fits }) => producers.some((writes, at) => fits[at] !== "no" && !omitsProducer(match, writes)));
+      .map((match) => ({ match, fits: wrong.map((value) => fitOf(match, value)) }))
+      .filter(({ match, fits }) =>
+        producers.some((writes, index) => fits[index] !== "no" && !omitsProducer(match, writes)),
+      );
     return possible.find(isExact) ?? possible[0] ?? [];
   });
-  return all.sort((a, b) => matches.indexOf(a.match) - matches.indexOf(b.match));
+  return best.sort((a, b) => matches.indexOf(a.match) - matches.indexOf(b.match));
 }
 
 /** Whether the second is another explanation, and not the same steps under another name or a result of the first. */
 function isRival(first: Fitted, second: Fitted): boolean {
   // How the first fits the values that the second explains.
-  const fits = first.fits.filter((_, at) => second.fits[at] === "yes");
+  const fits = first.fits.filter((_, index) => second.fits[index] === "yes");
   if (fits.includes("no")) return true;
+
   const family = FAMILIES[first.match.name];
   const otherFamily = FAMILIES[second.match.name];
   const steps = Object.values(first.match.roles);
-  if (!isExact(second) || Object.values(second.match.roles).some((one) => steps.includes(one))) return false;
+  const sharesStep = Object.values(second.match.roles).some((step) => steps.includes(step));
+  if (!isExact(second) || sharesStep) return false;
   if (family === otherFamily) return family === "race" && fits.includes("maybe");
+
   const sharesWork = second.match.works.some((work) => first.match.works.includes(work));
   return !sharesWork || (family === "race" && otherFamily !== "repeat");
 }
 
+/** Identifies a match across runs. */
 const textOf = ({ name, roles }: Match): string =>
   JSON.stringify([
     name,
@@ -85,26 +97,36 @@ export function chooseMatch(focus: Focus, rerun: Rerun | undefined, faultFree: F
   const matches = matchesIn(focus);
   const trials = new Trials(matches, focus, rerun);
   const likeliest = trials.firstPassed(firstOfEachName(matches));
-  if (likeliest === undefined)
-    return withoutPattern(matches, trials, isComparable(focus) ? wrongValuesOf(focus, faultFree()) : []);
+  if (likeliest === undefined) {
+    const unexplained = isComparable(focus) ? wrongValuesOf(focus, faultFree()) : [];
+    return withoutPattern(matches, trials, unexplained);
+  }
+
   // A fault that was only moved may have hit other calls, so a run without any is the better baseline.
   const { recording } = likeliest;
   const wrong = recording && isComparable(focus) ? wrongValuesOf(focus, faultFree() ?? recording) : [];
   if (wrong.length === 0) return { finding: trials.controlled(likeliest), wrong };
+
   trials.allowMore();
-  const isHarmless = (one: Fitted): boolean => FAMILIES[one.match.name] === "race" && occursIn(faultFree(), one.match);
-  const isSupported = (one: Fitted): boolean => trials.firstPassed([one.match]) !== undefined && !isHarmless(one);
+  const isHarmless = (candidate: Fitted): boolean =>
+    FAMILIES[candidate.match.name] === "race" && occursIn(faultFree(), candidate.match);
+  const isSupported = (candidate: Fitted): boolean =>
+    trials.firstPassed([candidate.match]) !== undefined && !isHarmless(candidate);
   const candidates = fitting(matches, wrong);
   const first = candidates.find(isSupported);
   const trial = first && trials.firstPassed([first.match]);
   if (first === undefined || trial === undefined) return withoutPattern(matches, trials, wrong);
+
   const later = candidates.slice(candidates.indexOf(first) + 1);
-  const rival = later.find((one) => isRival(first, one) && isSupported(one));
+  const rival = later.find((candidate) => isRival(first, candidate) && isSupported(candidate));
+
   // A value that the pattern cannot explain may have failed the test, unless that fails without its cause too.
-  const isTolerated = (at: number): boolean =>
-    candidates.some(({ match, fits }) => fits[at] === "yes" && trials.isRefuted(match));
-  const isPartial = first.fits.some((fit, at) => fit === "no" && !isTolerated(at));
-  if (rival === undefined && trial.experiment.type !== "sequence" && isPartial) return { wrong };
+  const isTolerated = (index: number): boolean =>
+    candidates.some(({ match, fits }) => fits[index] === "yes" && trials.isRefuted(match));
+  const isPartial = first.fits.some((fit, index) => fit === "no" && !isTolerated(index));
+  const leavesValueUnexplained = isPartial && rival === undefined;
+  if (leavesValueUnexplained && trial.experiment.type !== "sequence") return { wrong };
+
   const finding = trials.controlled(trial);
   return { finding, ...(rival && finding.experiment && { rival: rival.match }), wrong };
 }

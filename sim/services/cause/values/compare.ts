@@ -1,4 +1,8 @@
-/** Finds the values that were wrong: those that a failed assertion read, and does not read in a rerun that passes. */
+/**
+ * Finds the values that were wrong: those that a failed assertion read, and does not read in a rerun that passes.
+ * Each of its reads is paired with the rerun's read of the same text, and their results are compared. The two runs
+ * may have made different calls, so a difference that those could account for is marked as doubtful.
+ */
 import type { Difference } from "../../../explain/data/differences.ts";
 import type { Exchange, Work } from "../../../explain/data/exchange.ts";
 import { isRead } from "../../../wire/operation.ts";
@@ -13,21 +17,25 @@ import { tablesOf } from "./tables.ts";
 
 /** The test's last reads are the closest to its assertion. */
 const MAX_READS = 200;
-/** Each is compared with each match. */
+/** How many wrong values are kept. Each is compared with each match. */
 const MAX_WRONG = 12;
 const MAX_FACTS = 4;
 
-const isQuery = (one: Exchange): boolean => one.accesses.length > 0 && isRead(one);
+const isQuery = (step: Exchange): boolean => step.accesses.length > 0 && isRead(step);
+
+/** The last execution of each read. */
 const lastOfEach = (reads: readonly Exchange[]): Exchange[] => [
-  ...new Map(reads.map((one) => [`${one.server} ${one.text}`, one])).values(),
+  ...new Map(reads.map((step) => [`${step.server} ${step.text}`, step])).values(),
 ];
+
+/** The reads with which a service answered the request. */
 const innerReadsOf = ({ handler }: Exchange): Exchange[] =>
   lastOfEach((handler ? treeOf(handler) : []).flatMap(({ exchanges }) => exchanges).filter(isQuery));
 
 export const lastCheckOf = ({ works }: Recording): Work | undefined =>
   works.findLast(({ kind, exchanges }) => kind === "check" && exchanges.length > 0);
 
-/** Its result is undefined if the read cannot be compared. */
+/** Returns a function that compares one read with the rerun's. That gives undefined if the read cannot be compared. */
 function comparerOf(focus: Focus, rerun: Recording): (read: Exchange) => WrongValue[] | undefined {
   const isFinal = focus.failure.name === "check";
   const fromEvent = isFinal ? (lastCheckOf(rerun)?.start.event ?? Infinity) : 0;
@@ -36,81 +44,91 @@ function comparerOf(focus: Focus, rerun: Recording): (read: Exchange) => WrongVa
   const passed = new ComparedRun(rerun.works);
   const fewerCalls = passed.callsBeyond(failed);
   const moreCalls = failed.callsBeyond(passed);
+
   return (read) => {
     const alike = rerunReads.filter(({ text }) => text === read.text);
     // After a failover, another server answers.
     const last = alike.findLast(({ server }) => server === read.server) ?? alike.at(-1);
-    const twin = isFinal ? last : (alike.find(({ sent }) => sent.timeNs >= read.sent.timeNs) ?? last);
+    const rerunRead = isFinal ? last : (alike.find(({ sent }) => sent.timeNs >= read.sent.timeNs) ?? last);
     const tables = tablesOf(read);
-    const rerunTables = twin && tablesOf(twin);
-    if (tables === undefined || twin === undefined || rerunTables === undefined) return undefined;
-    const accesses = [read, ...innerReadsOf(read)].flatMap((one) => one.accesses);
+    const rerunTables = rerunRead && tablesOf(rerunRead);
+    if (tables === undefined || rerunRead === undefined || rerunTables === undefined) return undefined;
+
+    const accesses = [read, ...innerReadsOf(read)].flatMap((step) => step.accesses);
     // The rerun ends once `check` passes, which may be before background work is done.
-    const late = failed.writes.filter((one) => one.sent.timeNs > twin.sent.timeNs && writeTo(accesses, one));
+    const late = failed.writes.filter((step) => step.sent.timeNs > rerunRead.sent.timeNs && writeTo(accesses, step));
     const source = { read, accesses, failed, passed, fewerCalls, moreCalls: moreCalls + late.length };
     const paths = new Set([...tables.keys(), ...rerunTables.keys()]);
     return [...paths].flatMap((path) => differencesIn(source, tables.get(path), rerunTables.get(path)));
   };
 }
 
-/** A message that also has members which are right may be a dump of the result, and selects nothing. */
-function namedIn(message: string, all: readonly WrongValue[]): readonly WrongValue[] {
+/**
+ * The wrong values that the assertion's message names, with the named ids first; or all, if it names none. A message
+ * that also has members which are right may be a dump of the result, and then selects only missing ones.
+ */
+function namedIn(message: string, wrong: readonly WrongValue[]): readonly WrongValue[] {
   const words = new Set(tokensIn([message]));
   // A small number may be a count that only happens to equal an id.
   const isNamed = (id: string): boolean =>
-    includesValue(words, id) && keyTokensOf(id).some((one) => !/^\d{1,3}$/.test(one));
+    includesValue(words, id) && keyTokensOf(id).some((token) => !/^\d{1,3}$/.test(token));
   const isSelective = ({ ids, otherIds, fact }: WrongValue): boolean =>
     ids.some(isNamed) && (fact.type === "missing" || !otherIds.some(isNamed));
-  const named = all.filter(isSelective).map((one): WrongValue => {
-    const ids = [...one.ids.filter(isNamed), ...one.ids.filter((id) => !isNamed(id))];
+  const named = wrong.filter(isSelective).map((value): WrongValue => {
+    const ids = [...value.ids.filter(isNamed), ...value.ids.filter((id) => !isNamed(id))];
     const values = ids.slice(0, MAX_VALUES).map(shortValue);
-    return { ...one, ids, fact: one.fact.type === "changed" ? one.fact : { ...one.fact, values } };
+    return { ...value, ids, fact: value.fact.type === "changed" ? value.fact : { ...value.fact, values } };
   });
-  return named.length > 0 ? named : all;
+  return named.length > 0 ? named : wrong;
 }
 
-/** One of each type comes first, so that many differences of one type hide no other. */
-function firstOf(wrong: readonly WrongValue[], count: number): WrongValue[] {
+/** At most `count` values. One of each type comes first, so that many differences of one type hide no other. */
+function varied(wrong: readonly WrongValue[], count: number): WrongValue[] {
   const kindOf = ({ fact, isDoubtful = false }: WrongValue): string => `${fact.type} ${isDoubtful}`;
-  const firsts = wrong.filter((one, at) => wrong.findIndex((other) => kindOf(other) === kindOf(one)) === at);
+  const firsts = wrong.filter((value, index) => wrong.findIndex((other) => kindOf(other) === kindOf(value)) === index);
   return [...new Set([...firsts, ...wrong])].slice(0, count);
 }
 
 export const isComparable = ({ failed, failure }: Focus): boolean =>
-  failure.name !== "setup" && failed?.exchanges.some((one) => isQuery(one) && tablesOf(one) !== undefined) === true;
+  failure.name !== "setup" && failed?.exchanges.some((step) => isQuery(step) && tablesOf(step) !== undefined) === true;
 
 /** Empty if nothing can be compared, or if nothing differs beyond doubt. */
 export function wrongValuesOf(focus: Focus, rerun: Recording | undefined): readonly WrongValue[] {
   const { failed, failure } = focus;
   if (rerun === undefined || failed === undefined || !isComparable(focus)) return [];
+
   const compare = comparerOf(focus, rerun);
   const reads = lastOfEach(failed.exchanges.filter(isQuery)).slice(-MAX_READS);
   const found = reads.flatMap((read) => {
     const outer = compare(read);
     if (outer?.every(({ fact }) => fact.type !== "changed")) return outer;
     // The data behind a service's count or sum says more than that number.
-    const inner = innerReadsOf(read).flatMap((one) => compare(one) ?? []);
+    const inner = innerReadsOf(read).flatMap((step) => compare(step) ?? []);
     return inner.some(({ isDoubtful }) => !isDoubtful) ? inner : (outer ?? []);
   });
-  const withPeers = found.map((one) => {
+
+  // A lookup's result has no other members, so the keys of the test's other lookups of that shape stand in.
+  const withPeers = found.map((value) => {
     const peers = reads
-      .filter((read) => read !== one.source.read && read.shape === one.source.read.shape)
+      .filter((read) => read !== value.source.read && read.shape === value.source.read.shape)
       .flatMap(selectorOf);
-    return one.otherIds.length > 0 ? one : { ...one, otherIds: peers };
+    return value.otherIds.length > 0 ? value : { ...value, otherIds: peers };
   });
+
   const named = namedIn(failure.message, withPeers);
-  const wrong = firstOf(failure.name === "check" ? named : lostSoFar(named, failure.atNs), MAX_WRONG);
+  const wrong = varied(failure.name === "check" ? named : lostSoFar(named, failure.atNs), MAX_WRONG);
   return wrong.some(({ isDoubtful }) => !isDoubtful) ? wrong : [];
 }
 
 export const factsOf = (wrong: readonly WrongValue[]): Difference[] =>
-  firstOf(
+  varied(
     wrong.filter(({ isDoubtful }) => !isDoubtful),
     MAX_FACTS,
   ).map(({ fact }) => fact);
 
 /** The first id of each, as a word of a request. The name of a changed value may be a field, which any request has. */
 export const subjectsOf = (wrong: readonly WrongValue[]): string[] =>
-  wrong.flatMap(({ ids: [id = ""], isDoubtful, fact }) =>
-    isDoubtful || (fact.type === "changed" && !/\d/.test(id)) ? [] : keyTokensOf(id).slice(0, 1),
-  );
+  wrong.flatMap(({ ids: [id = ""], isDoubtful, fact }) => {
+    const mayBeField = fact.type === "changed" && !/\d/.test(id);
+    return isDoubtful || mayBeField ? [] : keyTokensOf(id).slice(0, 1);
+  });

@@ -1,4 +1,8 @@
-/** Whether a match of a pattern explains a wrong value. A repeated insert cannot explain a missing member. */
+/**
+ * Whether a match of a pattern explains a wrong value. A repeated insert cannot explain a missing member, and a lost
+ * increment cannot explain a number that is too high. Each family of patterns has a function that asks two things:
+ * do the match's steps concern the wrong row or member, and does their effect point in the right direction?
+ */
 import { writesOf, type Exchange, type Work } from "../../../explain/data/exchange.ts";
 import type { PatternName } from "../../../explain/data/story.ts";
 import { treeOf } from "../data/focus.ts";
@@ -61,25 +65,28 @@ function subjectOf(steps: readonly Exchange[], { ids, otherIds, source }: WrongV
 /** The steps that write the wrong value's key or table. For a number, they must not be about another row or column. */
 function writersOf(steps: readonly Exchange[], wrong: WrongValue): Exchange[] {
   const { source, number } = wrong;
-  const isElsewhere = (one: Exchange): boolean =>
-    number !== undefined && (isOfOtherColumns(one, number.quantity) || subjectOf([one], wrong) === "other");
-  return steps.filter((one) => writeTo(source.accesses, one) !== undefined && !isElsewhere(one));
+  const isElsewhere = (step: Exchange): boolean =>
+    number !== undefined && (isOfOtherColumns(step, number.quantity) || subjectOf([step], wrong) === "other");
+  return steps.filter((step) => writeTo(source.accesses, step) !== undefined && !isElsewhere(step));
 }
 
 const areInserts = (steps: readonly Exchange[]): boolean =>
-  steps.length > 0 && steps.every((one) => writesOf(one).every(({ verb }) => verb === "insert"));
+  steps.length > 0 && steps.every((step) => writesOf(step).every(({ verb }) => verb === "insert"));
 
-/** `sign` is 1 for writes that were made once too often, and -1 for writes that are lost. */
+/**
+ * Whether the writes move the number in the direction of its error. `sign` is 1 for surplus writes, and -1 for lost
+ * ones.
+ */
 function byAmounts(steps: readonly Exchange[], sign: number, { number }: WrongValue): Fit {
   if (number === undefined) return "maybe";
-  const known = steps.flatMap((one) => amountOf(one, number.quantity) ?? []);
-  if (known.length === 0) return "maybe";
-  return known.some((amount) => sign * amount * number.excess > 0) ? "yes" : "no";
+  const amounts = steps.flatMap((step) => amountOf(step, number.quantity) ?? []);
+  if (amounts.length === 0) return "maybe";
+  return amounts.some((amount) => sign * amount * number.excess > 0) ? "yes" : "no";
 }
 
 /** Whether the failed run has fewer such writes than the rerun, although it repeated one. */
 function isOutnumbered({ shape }: Exchange, { source: { failed, passed, fewerCalls } }: WrongValue): boolean {
-  const countIn = (writes: readonly Exchange[]): number => writes.filter((one) => one.shape === shape).length;
+  const countIn = (writes: readonly Exchange[]): number => writes.filter((step) => step.shape === shape).length;
   return fewerCalls === 0 && countIn(failed.writes) < countIn(passed.writes);
 }
 
@@ -88,26 +95,33 @@ function fitOfRepeat({ name, roles }: Match, wrong: WrongValue): Fit {
   const attempts = [write, roles.otherWrite as Exchange].flatMap(withInner);
   // Duplicate work repeats its other steps too.
   const steps = name === "retry" ? attempts : [...attempts, ...stepsOf([write.work])];
-  const isHarmless = (one: Exchange): boolean =>
-    isIdempotentFor(one, wrong.source.read) && attempts.filter(({ text }) => text === one.text).length > 1;
-  const writers = writersOf(steps, wrong).filter((one) => !isHarmless(one));
+
+  const isHarmless = (step: Exchange): boolean =>
+    isIdempotentFor(step, wrong.source.read) && attempts.filter(({ text }) => text === step.text).length > 1;
+  const writers = writersOf(steps, wrong).filter((step) => !isHarmless(step));
   const subject = subjectOf(wrong.fact.type === "changed" ? steps : attempts, wrong);
   if (subject === "other") return "no";
-  const stored = attempts.filter((one) => writesOf(one).length > 0 && !one.handler?.exchanges.length);
+
+  const stored = attempts.filter((step) => writesOf(step).length > 0 && !step.handler?.exchanges.length);
   if (wrong.fact.type === "missing") return areInserts(stored) || writers.length === 0 ? "no" : "maybe";
   if (wrong.fact.type !== "changed") return subject === "wrong" ? "yes" : "maybe";
+
   // Other work may have acted on what was inserted twice.
   if (writers.length === 0) return subject === "wrong" && areInserts(stored) ? "maybe" : "no";
   const fit = byAmounts(writers, 1, wrong);
-  return fit === "maybe" && wrong.number && writers.every((one) => isOutnumbered(one, wrong)) ? "no" : fit;
+  if (fit !== "maybe" || !wrong.number) return fit;
+  return writers.every((step) => isOutnumbered(step, wrong)) ? "no" : "maybe";
 }
 
 function fitOfLoss({ name, works, roles, missing }: Match, wrong: WrongValue): Fit {
   const isOmission = FAMILIES[name] === "omission";
   const write = isOmission ? (roles.failed ?? missing) : (roles.otherWrite ?? roles.write);
-  const own = write === undefined || isOmission || write.protocol === "file" ? stepsOf(works) : [write];
-  const lost = writersOf([...(write ? withInner(write) : []), ...(isOmission ? [] : own)], wrong);
-  const subject = subjectOf(own, wrong);
+  const affectsWholeWork = write === undefined || isOmission || write.protocol === "file";
+  const affected = affectsWholeWork ? stepsOf(works) : [write];
+  const lostSteps = [...(write ? withInner(write) : []), ...(isOmission ? [] : affected)];
+  const lost = writersOf(lostSteps, wrong);
+
+  const subject = subjectOf(affected, wrong);
   if (subject === "other") return "no";
   if (wrong.fact.type === "missing") return subject === "wrong" ? "yes" : "maybe";
   if (wrong.fact.type !== "changed") return areInserts(lost) ? "no" : "maybe";
@@ -118,20 +132,24 @@ function fitOfLostUpdate({ roles: { read, otherRead = read, otherWrite } }: Matc
   const { number, fact } = wrong;
   const lost = otherWrite as Exchange;
   if (fact.type === "missing") return subjectOf([lost], wrong) === "wrong" ? "yes" : "maybe";
+
   const amount = number && computedAmountOf(otherRead as Exchange, lost, number.quantity);
   if (number === undefined || !amount) return "maybe";
   return amount * number.excess < 0 ? "yes" : "no";
 }
 
+/** For the families `race` and `order`. */
 function fitOfRace(match: Match, wrong: WrongValue): Fit {
   const { name, works, roles } = match;
   const subject = subjectOf(stepsOf(works), wrong);
   if (subject === "other") return "no";
-  const racing = [roles.write, roles.otherWrite].filter((one) => one !== undefined);
-  const writers = writersOf(racing, wrong).filter((one) => meet(writesOf(one), wrong.source.accesses));
+
+  const racing = [roles.write, roles.otherWrite].filter((step) => step !== undefined);
+  const writers = writersOf(racing, wrong).filter((step) => meet(writesOf(step), wrong.source.accesses));
   if (writers.length === 0) return "maybe";
   if (name === "lost-update") return fitOfLostUpdate(match, wrong);
   if (FAMILIES[name] !== "race") return "maybe";
+
   // Both requests went ahead, where one would have held back.
   if (wrong.fact.type === "changed") return byAmounts(writers, 1, wrong);
   if (wrong.fact.type === "missing") return areInserts(writers) ? "no" : "maybe";

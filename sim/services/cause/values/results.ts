@@ -1,4 +1,10 @@
-/** Compares the results of one read in the failed run and in a passing rerun. */
+/**
+ * Compares the results of one read in the failed run and in a passing rerun. Single records are compared cell by cell.
+ * Lists are joined on a key column, which gives members that are missing, extra or repeated, and cells that changed.
+ *
+ * The rerun may have completed other calls, and so may rightly differ. A difference counts only if it is larger than
+ * those calls can account for (`fewerCalls`, `moreCalls`). Otherwise it is left out, or marked as doubtful.
+ */
 import type { Difference } from "../../../explain/data/differences.ts";
 import type { Access, Exchange } from "../../../explain/data/exchange.ts";
 import { abridge } from "../../../wire/bytes.ts";
@@ -33,7 +39,7 @@ export interface WrongValue {
 export const MAX_VALUES = 4;
 const MAX_TEXT = 200;
 const MAX_VALUE = 40;
-/** Each needs a pass over the run's writes. */
+/** How many changed rows are compared. Each needs a pass over the run's writes. */
 const MAX_CHANGES = 20;
 const TIME = /^"?\d{4}-\d\d-\d\d|^\d{10,}(\.\d+)?$/;
 const RANDOM = /^[\da-f-]{16,}$/i;
@@ -53,27 +59,34 @@ function isBeyondCalls(excess: number, quantity: Quantity, { passed, fewerCalls,
   if (fewerCalls + moreCalls === 0) return true;
   const amounts = passed.writes.flatMap((write) => amountOf(write, quantity) ?? []);
   if (amounts.length === 0) return false;
+
+  // The most that one write can move the number, in the direction of the excess and against it.
   const perCall = Math.ceil(amounts.length / Math.max(1, passed.succeededCalls));
-  const along = amounts.reduce((most, one) => Math.max(most, one * Math.sign(excess)), 0);
-  const against = amounts.reduce((most, one) => Math.max(most, -one * Math.sign(excess)), 0);
+  const along = amounts.reduce((most, amount) => Math.max(most, amount * Math.sign(excess)), 0);
+  const against = amounts.reduce((most, amount) => Math.max(most, -amount * Math.sign(excess)), 0);
   return Math.abs(excess) > perCall * (moreCalls * along + fewerCalls * against);
 }
 
+/** Where a value is in the result. `field` is how the report names it. */
 type Place = Pick<Quantity, "column" | "isLength"> & Pick<WrongValue, "ids" | "otherIds"> & { readonly field: string };
 
-function changed(source: ComparedRead, place: Place, value: string, rerunValue: string): WrongValue[] {
+/** The difference between two values, as a list of none or one. Two times or random ids do not count as different. */
+function changedValue(source: ComparedRead, place: Place, value: string, rerunValue: string): WrongValue[] {
   const isGenerated = (text: string): boolean => TIME.test(text) || RANDOM.test(text);
   if (value === rerunValue || (isGenerated(value) && isGenerated(rerunValue))) return [];
+
   const { field, ids, otherIds, ...where } = place;
   const values = { field: abridge(field, 2 * MAX_VALUE), value: shortValue(value), rerunValue: shortValue(rerunValue) };
   const wrong = { fact: { type: "changed", read: readText(source), ...values }, source, ids, otherIds } as const;
   const { read, accesses, passed, fewerCalls, moreCalls } = source;
   if (!isNumber(value) || !isNumber(rerunValue)) return [{ ...wrong, isDoubtful: fewerCalls + moreCalls > 0 }];
+
   const quantity = { read, accesses, ...where, rerunValue: Number(rerunValue), rerunWrites: passed.writes };
   const excess = Number(value) - Number(rerunValue);
   return [{ ...wrong, number: { quantity, excess }, isDoubtful: !isBeyondCalls(excess, quantity, source) }];
 }
 
+/** Compares two rows. `otherIds` is set for a row of a list, whose first cell is then its key. */
 function changedCells(
   source: ComparedRead,
   { columns }: Table,
@@ -83,34 +96,43 @@ function changedCells(
 ): WrongValue[] {
   const isKeyed = otherIds !== undefined;
   const ids = isKeyed ? row.slice(0, 1) : selectorOf(source.read);
-  return row.flatMap((value, at) => {
-    const column = columns[at] ?? "";
-    const field = isKeyed ? [column, row[0]].filter(Boolean).join(" of ") : row.length > 1 ? column : "";
-    return changed(source, { column, field, ids, otherIds: otherIds ?? [] }, value, rerunRow[at] ?? "");
+  return row.flatMap((value, index) => {
+    const column = columns[index] ?? "";
+    let field = row.length > 1 ? column : "";
+    if (isKeyed) field = [column, row[0]].filter(Boolean).join(" of ");
+    return changedValue(source, { column, field, ids, otherIds: otherIds ?? [] }, value, rerunRow[index] ?? "");
   });
 }
 
-/** The order of the columns with the key first. A serial `id` says only when a row was inserted, so it is left out. */
+/**
+ * The indexes of the columns, the likeliest key first. A serial `id` says only when a row was inserted, so it is
+ * left out.
+ */
 function columnOrder(
   { columns, rows, form }: Table,
   others: readonly Row[],
   { accesses, passed }: ComparedRead,
 ): number[] {
-  const inserts = passed.writes.flatMap((one) => writeTo(accesses, one) ?? []).filter(({ verb }) => verb === "insert");
+  const inserts = passed.writes
+    .flatMap((write) => writeTo(accesses, write) ?? [])
+    .filter(({ verb }) => verb === "insert");
   const isSerial =
     columns.length > 1 && inserts.length > 0 && inserts.every(({ where }) => !Object.hasOwn(where, "id"));
-  const kept = [...columns.keys()].filter((at) => !(isSerial && columns[at] === "id"));
-  const scoreOf = (at: number): number => {
-    const values = new Set(rows.map((row) => row[at] ?? ""));
-    const isName = [...values].every((one) => /\d/.test(one) && !isNumber(one));
-    const isShared = others.length === 0 || others.some((row) => values.has(row[at] ?? ""));
-    if (!isShared || [...values].some((one) => TIME.test(one))) return 0;
-    return values.size * (isName ? 4 : /id$/i.test(columns[at] ?? "") ? 3 : 1);
+  const kept = [...columns.keys()].filter((index) => !(isSerial && columns[index] === "id"));
+
+  // A key has many distinct values, some of which the other run has too, and is no time.
+  const scoreOf = (index: number): number => {
+    const values = new Set(rows.map((row) => row[index] ?? ""));
+    const isName = [...values].every((value) => /\d/.test(value) && !isNumber(value));
+    const isShared = others.length === 0 || others.some((row) => values.has(row[index] ?? ""));
+    if (!isShared || [...values].some((value) => TIME.test(value))) return 0;
+    if (isName) return 4 * values.size;
+    return /id$/i.test(columns[index] ?? "") ? 3 * values.size : values.size;
   };
   return form === "map" ? kept : kept.sort((a, b) => scoreOf(b) - scoreOf(a));
 }
 
-function members(
+function memberDifference(
   source: ComparedRead,
   type: "missing" | "extra" | "repeated",
   ids: string[],
@@ -122,68 +144,77 @@ function members(
   return ids.length === 0 ? [] : [{ fact, source, ids, otherIds }];
 }
 
-/** A value that the other run never wrote may come from a call that failed there, or be random. */
+/** The keys that are missing, extra or repeated. If the keys are no reliable ids, the lengths are compared too. */
 function differentMembers(source: ComparedRead, keys: readonly string[], rerunKeys: readonly string[]): WrongValue[] {
   const { failed, passed } = source;
   const counts = countsOf(keys);
   const rerunCounts = countsOf(rerunKeys);
   const absent = [...rerunCounts.keys()].filter((key) => !counts.has(key));
   const added = [...counts.keys()].filter((key) => !rerunCounts.has(key));
-  const unsent = absent.filter((key) => !failed.hasWritten(key));
-  const novel = added.filter((key) => !passed.hasWritten(key));
-  const isUnsentWrong = novel.length === 0 && unsent.length > source.fewerCalls;
-  const isNovelWrong = unsent.length === 0 && novel.length > source.moreCalls;
-  const missing = isUnsentWrong ? absent : absent.filter((key) => failed.hasWritten(key));
-  const extra = isNovelWrong ? added : added.filter((key) => passed.hasWritten(key));
+
+  // A key that a run never wrote may be random, or come from a call that failed there. Such keys count only if they
+  // are all on one side, and more than the differing calls explain.
+  const failedUnsent = absent.filter((key) => !failed.hasWritten(key));
+  const rerunUnsent = added.filter((key) => !passed.hasWritten(key));
+  const areAllAbsentWrong = rerunUnsent.length === 0 && failedUnsent.length > source.fewerCalls;
+  const areAllAddedWrong = failedUnsent.length === 0 && rerunUnsent.length > source.moreCalls;
+  const missing = areAllAbsentWrong ? absent : absent.filter((key) => failed.hasWritten(key));
+  const extra = areAllAddedWrong ? added : added.filter((key) => passed.hasWritten(key));
   const repeated = [...counts].flatMap(([key, count]) => (count > 1 && (rerunCounts.get(key) ?? 1) === 1 ? key : []));
+  const extraOnce = extra.filter((key) => !repeated.includes(key));
+
   const present = [...counts.keys()];
   const found = [
-    ...members(source, "missing", missing, present),
-    ...members(source, "repeated", repeated, present),
-    ...members(
-      source,
-      "extra",
-      extra.filter((key) => !repeated.includes(key)),
-      present,
-    ),
+    ...memberDifference(source, "missing", missing, present),
+    ...memberDifference(source, "repeated", repeated, present),
+    ...memberDifference(source, "extra", extraOnce, present),
   ];
-  const areIds = rerunCounts.size > rerunKeys.length / 2 && (unsent.length === 0 || novel.length === 0);
+
+  const areIds = rerunCounts.size > rerunKeys.length / 2 && (failedUnsent.length === 0 || rerunUnsent.length === 0);
   return areIds && found.length > 0 ? found : [...found, ...differentLength(source, keys.length, rerunKeys.length)];
 }
 
 function differentLength(source: ComparedRead, length: number, rerunLength: number): WrongValue[] {
   const place = { column: "", isLength: true, field: "length", ids: selectorOf(source.read), otherIds: [] };
-  return changed(source, place, String(length), String(rerunLength));
+  return changedValue(source, place, String(length), String(rerunLength));
 }
 
 function differentRows(source: ComparedRead, table: Table, rerunTable: Table): WrongValue[] {
-  const [model, other] = rerunTable.length > 0 ? [rerunTable, table] : [table, rerunTable];
+  // The rerun's table supplies the columns, unless it is empty.
+  const model = rerunTable.length > 0 ? rerunTable : table;
+  const other = model === rerunTable ? table : rerunTable;
   const order = columnOrder(model, other.rows, source);
-  const arranged = (row: Row): Row => order.map((at) => row[at] ?? "");
+  const arranged = (row: Row): Row => order.map((index) => row[index] ?? "");
   const rows = table.rows.map(arranged);
   const rerunRows = rerunTable.rows.map(arranged);
   const keyOf = ([key = ""]: Row): string => key;
+
   const keys = rows.map(keyOf);
   const counts = countsOf([...keys, ...rerunRows.map(keyOf)]);
-  const twins = new Map(rerunRows.map((row) => [keyOf(row), row]));
-  const pairs = rows.filter((row) => counts.get(keyOf(row)) === 2 && twins.has(keyOf(row)));
-  const isSame = (row: Row): boolean => row.join() === twins.get(keyOf(row))?.join();
+  const rerunByKey = new Map(rerunRows.map((row) => [keyOf(row), row]));
+  // Only a key that occurs once in each result pairs two rows.
+  const pairs = rows.filter((row) => counts.get(keyOf(row)) === 2 && rerunByKey.has(keyOf(row)));
+
+  const isSame = (row: Row): boolean => row.join() === rerunByKey.get(keyOf(row))?.join();
   const othersOf = (row: Row): string[] => keys.filter((key) => key !== keyOf(row));
   const header = { ...model, columns: arranged(model.columns) };
   const changes = pairs
     .filter((row) => !isSame(row))
     .slice(0, MAX_CHANGES)
-    .flatMap((row) => changedCells(source, header, row, twins.get(keyOf(row)) as Row, othersOf(row)));
+    .flatMap((row) => changedCells(source, header, row, rerunByKey.get(keyOf(row)) as Row, othersOf(row)));
   return [...differentMembers(source, keys, rerunRows.map(keyOf)), ...changes];
 }
 
 /** For a lookup that finds something in only one run. What it finds may be a word such as `paid`, and no id. */
 function differentPresence(source: ComparedRead, ids: string[], isMissing: boolean): WrongValue[] {
   const lacking = isMissing ? source.failed : source.passed;
-  const isDoubtful =
-    !ids.some((id) => lacking.hasWritten(id)) && (isMissing ? source.fewerCalls : source.moreCalls) > 0;
+  const differingCalls = isMissing ? source.fewerCalls : source.moreCalls;
+  const isDoubtful = !ids.some((id) => lacking.hasWritten(id)) && differingCalls > 0;
   const names = ids.map((id) => keyTokensOf(id).join(" "));
-  return members(source, isMissing ? "missing" : "extra", names, []).map((one) => ({ ...one, isDoubtful }));
+  return memberDifference(source, isMissing ? "missing" : "extra", names, []).map((value) => ({
+    ...value,
+    isDoubtful,
+  }));
 }
 
 /** A table is undefined if the result has nothing at its path. */
@@ -197,17 +228,23 @@ export function differencesIn(
   const empty = isCounter ? { ...model, rows: [["0"]] } : { ...model, rows: [], length: 0 };
   const table = given ?? empty;
   const rerunTable = rerunGiven ?? empty;
-  if ([table, rerunTable].some(({ rows, length }) => rows.length < length))
-    return differentLength(source, table.length, rerunTable.length);
-  const [row, rerunRow] = [table.rows[0], rerunTable.rows[0]];
-  if (row && rerunRow && table.form === "record" && rerunTable.form === "record")
-    return changedCells(source, table, row, rerunRow).map((one) => ({
-      ...one,
+
+  const isTruncated = [table, rerunTable].some(({ rows, length }) => rows.length < length);
+  if (isTruncated) return differentLength(source, table.length, rerunTable.length);
+
+  const [row] = table.rows;
+  const [rerunRow] = rerunTable.rows;
+  const areRecords = table.form === "record" && rerunTable.form === "record";
+  if (row && rerunRow && areRecords) {
+    return changedCells(source, table, row, rerunRow).map((value) => ({
+      ...value,
       // A missing counter is compared as 0, but reported as Redis returned it.
-      fact: { ...one.fact, ...(!given && { value: "nil" }), ...(!rerunGiven && { rerunValue: "nil" }) },
+      fact: { ...value.fact, ...(!given && { value: "nil" }), ...(!rerunGiven && { rerunValue: "nil" }) },
     }));
+  }
+
   const selector = selectorOf(source.read);
-  if (selector.length > 0 && (row === undefined) !== (rerunRow === undefined))
-    return differentPresence(source, selector, row === undefined);
+  const isFoundInOnlyOne = (row === undefined) !== (rerunRow === undefined);
+  if (selector.length > 0 && isFoundInOnlyOne) return differentPresence(source, selector, row === undefined);
   return differentRows(source, table, rerunTable);
 }

@@ -7,7 +7,7 @@ import { tokensIn } from "../data/tokens.ts";
 /** The words by which a value is recognized in a request: those with a digit, if it has any. */
 export function keyTokensOf(value: string): string[] {
   const tokens = tokensIn([value]);
-  return /\d/.test(value) ? tokens.filter((one) => /\d/.test(one)) : tokens;
+  return /\d/.test(value) ? tokens.filter((token) => /\d/.test(token)) : tokens;
 }
 
 /** Redis answers most writes with a count, which may happen to equal an id. */
@@ -18,7 +18,7 @@ export function dataOf(step: Exchange): string[] {
 
 export function includesValue(tokens: ReadonlySet<string>, value: string): boolean {
   const wanted = keyTokensOf(value);
-  return wanted.length > 0 && wanted.every((one) => tokens.has(one));
+  return wanted.length > 0 && wanted.every((token) => tokens.has(token));
 }
 
 export function countsOf(values: readonly string[]): Map<string, number> {
@@ -43,7 +43,7 @@ export class ComparedRun {
     const calls = works.filter(({ kind, exchanges }) => kind === "call" && exchanges.length > 0);
     const succeeded = calls.filter(({ exchanges }) => !hasGoneWrong(exchanges.at(-1) as Exchange));
     const textOf = ({ exchanges }: Work): string =>
-      [...new Set(exchanges.flatMap((one) => (one.accesses[0] ? one.text.replace(GENERATED, "") : [])))].join();
+      [...new Set(exchanges.flatMap((step) => (step.accesses[0] ? step.text.replace(GENERATED, "") : [])))].join();
     this.writes = steps.filter(({ applied }) => applied !== undefined);
     this.succeededCalls = succeeded.length;
     this.#succeeded = countsOf(succeeded.map(textOf));

@@ -1,4 +1,8 @@
-/** The result of a read as tables of text, whatever its protocol, so that two runs can be compared. */
+/**
+ * The result of a read as tables of text, whatever its protocol, so that two runs can be compared. SQL rows and a Redis
+ * list give one table. The document `{"total": 3, "ids": [1, 2]}` gives two: the list `ids`, and a map of the other
+ * fields.
+ */
 import type { Exchange } from "../../../explain/data/exchange.ts";
 import { isRecord } from "../../../data/is-record.ts";
 
@@ -27,7 +31,7 @@ const tableOf = (form: Table["form"], columns: readonly string[], rows: readonly
   length: rows.length,
 });
 
-const only = (table: Table): Tables => new Map([["", table]]);
+const asResult = (table: Table): Tables => new Map([["", table]]);
 const NOTHING: Tables = new Map();
 const isDocument = (text: string): boolean => /^\s*[[{]/.test(text);
 
@@ -40,11 +44,12 @@ function documentIn(text: string): unknown {
   }
 }
 
+/** Objects get a column for each field of the first. Any other members share one unnamed column. */
 function listOf(members: readonly unknown[]): Table {
   const objects = members.filter(isRecord);
   const columns = objects.length === members.length ? Object.keys(objects[0] ?? {}) : [];
-  const rows = members.map((one, at) =>
-    columns.length === 0 ? [cellOf(one)] : columns.map((column) => cellOf(objects[at]?.[column])),
+  const rows = members.map((member, index) =>
+    columns.length === 0 ? [cellOf(member)] : columns.map((column) => cellOf(objects[index]?.[column])),
   );
   return tableOf("list", columns.length === 0 ? [""] : columns, rows);
 }
@@ -63,23 +68,29 @@ function tablesOfDocument(document: unknown): Tables {
 }
 
 function tablesOfText(text: string): Tables | undefined {
-  if (isDocument(text)) return documentIn(text) === undefined ? undefined : tablesOfDocument(documentIn(text));
+  if (isDocument(text)) {
+    const document = documentIn(text);
+    return document === undefined ? undefined : tablesOfDocument(document);
+  }
+
   const lines = text.trim().split(/\r?\n/);
-  return only(lines.length > 1 ? listOf(lines) : tableOf("record", [""], [lines]));
+  return asResult(lines.length > 1 ? listOf(lines) : tableOf("record", [""], [lines]));
 }
 
 function tableOfRedis({ shape, values }: Exchange, elements: readonly string[]): Table {
-  const pairs = (names: readonly string[], valueAt: (at: number) => string | undefined): Table => {
-    const rows = names.map((name, at) => [name, valueAt(at) ?? "nil"]).filter(([, value]) => value !== "nil");
+  const mapOf = (names: readonly string[], valueAt: (index: number) => string | undefined): Table => {
+    const rows = names.map((name, index) => [name, valueAt(index) ?? "nil"]).filter(([, value]) => value !== "nil");
     return tableOf("map", ["", ""], rows);
   };
-  if (/^H?MGET /.test(shape)) return pairs(values.slice(-elements.length), (at) => elements[at]);
-  const isPaired =
-    shape.startsWith("HGETALL ") || (/^withscores$/i.test(values.at(-1) ?? "") && !documentIn(elements[0] ?? ""));
-  const names = elements.filter((_, at) => at % 2 === 0);
-  if (isPaired) return pairs(names, (at) => elements[2 * at + 1]);
-  // The id of a stream's entry is a time.
-  return listOf(elements.map((one) => documentIn(one) ?? one.replace(/^\[\d+-\d+, (.*)\]$/s, "$1")));
+  if (/^H?MGET /.test(shape)) return mapOf(values.slice(-elements.length), (index) => elements[index]);
+
+  const mayHaveScores = /^withscores$/i.test(values.at(-1) ?? "");
+  const isPaired = shape.startsWith("HGETALL ") || (mayHaveScores && !documentIn(elements[0] ?? ""));
+  const names = elements.filter((_, index) => index % 2 === 0);
+  if (isPaired) return mapOf(names, (index) => elements[2 * index + 1]);
+
+  // The id of a stream's entry is a time, so it is removed.
+  return listOf(elements.map((member) => documentIn(member) ?? member.replace(/^\[\d+-\d+, (.*)\]$/s, "$1")));
 }
 
 /** Undefined if the read failed, or its result is not known in full. */
@@ -87,14 +98,19 @@ export function tablesOf(read: Exchange): Tables | undefined {
   const { reply, protocol, allRows } = read;
   if (reply?.type === "rows") {
     const rows = (allRows ?? reply.rows).map((row) => row.map((cell) => cell ?? "NULL"));
-    return only({ form: reply.count === 1 ? "record" : "list", columns: reply.columns, rows, length: reply.count });
+    return asResult({ form: reply.count === 1 ? "record" : "list", columns: reply.columns, rows, length: reply.count });
   }
-  if (reply?.type === "status")
-    return reply.status === 404 ? NOTHING : reply.status < 300 ? tablesOfText(reply.body) : undefined;
+  if (reply?.type === "status") {
+    if (reply.status === 404) return NOTHING;
+    return reply.status < 300 ? tablesOfText(reply.body) : undefined;
+  }
   if (reply?.type !== "value" || protocol === "tcp") return undefined;
-  if (protocol === "redis" && allRows !== undefined) return only(tableOfRedis(read, allRows.flat().map(String)));
-  // The text of a longer list has only its first elements.
-  if (protocol === "redis" && /^\[.*, /s.test(reply.value ?? "") && !/^(H?GET|JSON\.GET) /.test(read.shape))
-    return undefined;
+
+  if (protocol === "redis") {
+    if (allRows !== undefined) return asResult(tableOfRedis(read, allRows.flat().map(String)));
+    // The text of a longer list has only its first elements.
+    const isList = /^\[.*, /s.test(reply.value ?? "") && !/^(H?GET|JSON\.GET) /.test(read.shape);
+    if (isList) return undefined;
+  }
   return reply.value === null ? NOTHING : tablesOfText(reply.value);
 }

@@ -1,4 +1,7 @@
-/** Known kinds of bugs. A match has all the conditions of one, and an experiment decides whether it is named. */
+/**
+ * Searches a run for known kinds of bugs. A match has all the conditions of one pattern, and an experiment later
+ * decides whether it is named. Matches about other data than the assertion's are dropped, and the rest are ranked.
+ */
 import type { Exchange, Work } from "../../../../explain/data/exchange.ts";
 import type { PatternName } from "../../../../explain/data/story.ts";
 import { ancestryOf, type Focus } from "../focus.ts";
@@ -10,6 +13,7 @@ import { expiredLocks, races, staleFills } from "./races.ts";
 import { duplicates, retries } from "./repeats.ts";
 import { outsideTransactions, sharedTransactions, skippedRows } from "./transactions.ts";
 
+/** The event at which its last write took effect. */
 const endOf = (work: Work): number => Math.max(work.start.event, ...applied(work).map(appliedAt));
 
 /** Breaks ties between matches that fit the assertion equally well. A pattern precedes those that it explains. */
@@ -40,22 +44,31 @@ const PRECEDENCE: readonly PatternName[] = [
 /** Pairs are compared, so a long run is searched only in the work that fits the assertion best. */
 const MAX_WORKS = 600;
 
-/** The likeliest comes first. */
-export function matchesIn(focus: Focus): Match[] {
-  const ranked = (works: readonly Work[]): Work[] =>
-    works
-      .map((work) => ({ work, relevance: focus.relevanceOf(work) }))
-      .sort((a, b) => b.relevance - a.relevance)
-      .slice(0, MAX_WORKS)
-      .map(({ work }) => work);
-  const family = [...new Set(focus.writers.flatMap(ancestryOf))].filter(({ exchanges }) => exchanges.length > 0);
-  const writers = ranked(family.filter((work) => applied(work).length > 0));
+/** The `MAX_WORKS` that fit the assertion best, in that order. */
+const mostRelevant = (works: readonly Work[], focus: Focus): Work[] =>
+  works
+    .map((work) => ({ work, relevance: focus.relevanceOf(work) }))
+    .sort((a, b) => b.relevance - a.relevance)
+    .slice(0, MAX_WORKS)
+    .map(({ work }) => work);
+
+/** The matches of every pattern, unfiltered. */
+function candidatesIn(focus: Focus): Match[] {
+  const withCallers = [...new Set(focus.writers.flatMap(ancestryOf))].filter(({ exchanges }) => exchanges.length > 0);
+  const senders = mostRelevant(withCallers, focus);
+  const writers = mostRelevant(
+    withCallers.filter((work) => applied(work).length > 0),
+    focus,
+  );
+  const inServices = focus.works.filter(
+    ({ kind, exchanges, request }) => kind !== "call" && (exchanges.length > 0 || request),
+  );
+
   const ends = new Map(writers.map((work) => [work, endOf(work)]));
-  const rivals = (late: Work): Work[] =>
-    writers.filter((one) => one !== late && one.start.event < ends.get(late)! && late.start.event < ends.get(one)!);
-  const isInTime = ({ sent, arrived, replied }: Exchange): boolean =>
-    (replied ?? arrived ?? sent).timeNs <= focus.failure.atNs;
-  const matches = [
+  const overlap = (a: Work, b: Work): boolean => a.start.event < ends.get(b)! && b.start.event < ends.get(a)!;
+  const rivals = (late: Work): Work[] => writers.filter((other) => other !== late && overlap(other, late));
+
+  return [
     ...writers.flatMap((late) =>
       rivals(late).flatMap((early) => [
         ...expiredLocks(late, early, focus),
@@ -63,31 +76,47 @@ export function matchesIn(focus: Focus): Match[] {
         ...staleFills(late, early),
       ]),
     ),
-    ...ranked(family).flatMap((work) => [...retries(work, focus)]),
-    ...ranked(family).flatMap((work) => [...sharedTransactions(work, focus), ...outsideTransactions(work, focus)]),
+    ...senders.flatMap((work) => [...retries(work, focus)]),
+    ...senders.flatMap((work) => [...sharedTransactions(work, focus), ...outsideTransactions(work, focus)]),
     ...skippedRows(focus),
     ...staleMessages(writers, focus),
     ...duplicates(writers, focus),
     ...writers.flatMap((work) => [...missedWrites(work, focus)]),
-    ...ranked(
-      focus.works.filter(({ kind, exchanges, request }) => kind !== "call" && (exchanges.length > 0 || request)),
-    ).flatMap((work) => [
+    ...mostRelevant(inServices, focus).flatMap((work) => [
       ...earlyAcks(work, focus),
       ...partialWrites(work, focus),
       ...unsyncedWrites(work, focus),
       ...unsyncedResponses(work, focus),
       ...memoryOnly(work, focus),
     ]),
-  ].filter(({ works, roles }) => {
-    const exchanges = Object.values(roles);
-    if (exchanges.length > 0 && exchanges.every((one) => focus.isAboutOthers(one))) return false;
-    return focus.mayConcern(...works) && exchanges.every(isInTime) && !focus.areOtherRows(exchanges);
-  });
-  const scoreOf = ({ name, works, roles }: Match): number =>
+  ];
+}
+
+/** Whether its steps came before the failure, and may be about the data that the assertion names. */
+function mayExplainFailure({ works, roles }: Match, focus: Focus): boolean {
+  const steps = Object.values(roles);
+  if (steps.length > 0 && steps.every((step) => focus.isAboutOthers(step))) return false;
+
+  const isInTime = ({ sent, arrived, replied }: Exchange): boolean =>
+    (replied ?? arrived ?? sent).timeNs <= focus.failure.atNs;
+  return focus.mayConcern(...works) && steps.every(isInTime) && !focus.areOtherRows(steps);
+}
+
+function scoreOf({ name, works, roles }: Match, focus: Focus): number {
+  const { failed } = focus;
+  const servesFailedWork = failed !== undefined && works.some((work) => ancestryOf(work).includes(failed));
+  const writesReadItem = roles.write !== undefined && focus.touches(roles.write);
+  return (
     focus.relevanceOf(...works) +
-    (works.some((work) => focus.failed !== undefined && ancestryOf(work).includes(focus.failed)) ? 2 : 0) +
-    (roles.write !== undefined && focus.touches(roles.write) ? 0.05 : 0) -
-    PRECEDENCE.indexOf(name) / 4;
-  const scores = new Map(matches.map((match) => [match, scoreOf(match)]));
+    (servesFailedWork ? 2 : 0) +
+    (writesReadItem ? 0.05 : 0) -
+    PRECEDENCE.indexOf(name) / 4
+  );
+}
+
+/** The likeliest comes first. */
+export function matchesIn(focus: Focus): Match[] {
+  const matches = candidatesIn(focus).filter((match) => mayExplainFailure(match, focus));
+  const scores = new Map(matches.map((match) => [match, scoreOf(match, focus)]));
   return matches.sort((a, b) => scores.get(b)! - scores.get(a)!);
 }

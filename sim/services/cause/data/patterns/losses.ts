@@ -1,4 +1,11 @@
-/** Patterns in which a confirmed write is missing afterwards. */
+/**
+ * Patterns in which a confirmed write is missing afterwards.
+ *
+ * - unsynced-write, unsynced-rename, unsynced-response: a crash lost a change to a file that was not synced.
+ * - overwrite: a crash came between the truncation of a file and the sync of its new contents.
+ * - memory-only: the change was only in the memory of a process that died.
+ * - lost-write, failover-loss, replica-lag: a read missed the write after its server crashed, or on another server.
+ */
 import type { LostFile } from "../../../../trace/lost-files.ts";
 import { endpointName } from "../../../../explain/names.ts";
 import { writesOf, type Exchange, type Work } from "../../../../explain/data/exchange.ts";
@@ -19,62 +26,72 @@ import {
 } from "./match.ts";
 
 const filesOn = (node: number, { recording }: Focus): Exchange[] =>
-  recording.works.flatMap(({ exchanges }) => exchanges).filter((one) => one.protocol === "file" && one.client === node);
+  recording.works
+    .flatMap(({ exchanges }) => exchanges)
+    .filter((step) => step.protocol === "file" && step.client === node);
 
-/** An fsync makes that file's data durable, and all earlier changes of names. */
+/** Tests whether a change was durable at `event`. An fsync covers its file's data, and all earlier changes of names. */
 function syncedBefore(event: number, steps: readonly Exchange[]): (change: Exchange) => boolean {
   const syncs = steps.filter(({ shape, sent }) => shape === "fsync" && sent.event <= event);
   return ({ shape, values: [path], order }) =>
-    syncs.some((one) => one.order > order && (shape !== "write" || one.values[0] === path));
+    syncs.some((sync) => sync.order > order && (shape !== "write" || sync.values[0] === path));
 }
 
 /** A file was written and never synced before a crash that lost such writes. */
 export function* unsyncedWrites(work: Work, focus: Focus): Generator<Match> {
   const crash = focus.recording.faults.findLast(({ from }) => from.event <= (work.interruption?.event ?? -1));
   if (crash?.losesData !== true) return;
+
   const isSynced = syncedBefore(crash.from.event, filesOn(work.node, focus));
-  const files = applied(work).filter((one) => one.protocol === "file" && focus.touches(one));
+  const files = applied(work).filter((step) => step.protocol === "file" && focus.touches(step));
   const renamed = new Set(files.filter(({ shape }) => shape === "rename").map(({ values }) => values[0]));
+
   // For a real program, the files that the crash changed are known, possibly under the name that a rename gave them.
   const lost = crash.lostFiles?.map(({ path }) => shortPath(path));
   const namesOf = ({ values: [path], order }: Exchange): (string | undefined)[] => [
     path,
-    files.find((one) => one.shape === "rename" && one.order >= order && one.values[0] === path)?.values[1],
+    files.find((step) => step.shape === "rename" && step.order >= order && step.values[0] === path)?.values[1],
   ];
-  const isLost = (one: Exchange): boolean => lost === undefined || lost.some((path) => namesOf(one).includes(path));
-  const unsynced = files.filter((one) => !isSynced(one) && isLost(one));
+  const isLost = (step: Exchange): boolean => lost === undefined || lost.some((path) => namesOf(step).includes(path));
+  const unsynced = files.filter((step) => !isSynced(step) && isLost(step));
   const write = unsynced.findLast(({ shape }) => shape === "write") ?? unsynced.at(-1);
+  const truncation = files.findLast(({ shape, values: [path], order }) => {
+    // A file that is renamed afterwards is a temporary one.
+    if (shape !== "truncate" || renamed.has(path)) return false;
+    return unsynced.some((step) => step.values[0] === path && step.order >= order);
+  });
+
+  // Only a real program's steps have marks.
   const hasResponded = work.request?.replied !== undefined;
-  const truncation = files.findLast(
-    ({ shape, values: [path], order }) =>
-      shape === "truncate" &&
-      !renamed.has(path) &&
-      unsynced.some((one) => one.values[0] === path && one.order >= order),
-  );
-  if (truncation?.mark !== undefined && !hasResponded)
+  if (truncation?.mark !== undefined && !hasResponded) {
     yield { name: "overwrite", works: [work], roles: { write: truncation } };
-  else if (write?.shape === "rename" && write.mark !== undefined && hasResponded)
-    yield { name: "unsynced-rename", works: [work], roles: { write } };
-  else if (write !== undefined && (hasResponded || work.kind === "job" || renamed.size > 0))
-    yield withLastSync(write, focus);
+    return;
+  }
+
+  if (write === undefined) return;
+  const isMarkedRename = write.shape === "rename" && write.mark !== undefined;
+  if (isMarkedRename && hasResponded) yield { name: "unsynced-rename", works: [work], roles: { write } };
+  else if (hasResponded || work.kind === "job" || renamed.size > 0) yield withLastSync(write, focus);
 }
 
 /** An fsync this long before a write may have been taken to cover it. */
 const RECENT_SYNC_NS = 100e6;
 
+/** The match for an unsynced write. It includes the file's last fsync, if that came shortly before. */
 function withLastSync(write: Exchange, focus: Focus): Match {
   const { work, values, order, sent } = write;
   const sync = filesOn(work.node, focus)
-    .filter((one) => one.shape === "fsync" && one.values[0] === values[0] && one.order < order)
+    .filter((step) => step.shape === "fsync" && step.values[0] === values[0] && step.order < order)
     .sort((a, b) => a.order - b.order)
     .at(-1);
+
   // A service syncs its file at its start, whether or not it syncs its writes.
-  const isOfWrites = (one: Exchange): boolean =>
+  const followsRequest = (step: Exchange): boolean =>
     focus.works.some(
-      (other) => other.kind === "request" && other.node === work.node && other.start.event <= one.sent.event,
+      (other) => other.kind === "request" && other.node === work.node && other.start.event <= step.sent.event,
     );
-  if (sync === undefined || sent.timeNs - sync.sent.timeNs > RECENT_SYNC_NS || !isOfWrites(sync))
-    return { name: "unsynced-write", works: [work], roles: { write } };
+  const isRecent = sync !== undefined && sent.timeNs - sync.sent.timeNs <= RECENT_SYNC_NS;
+  if (!isRecent || !followsRequest(sync)) return { name: "unsynced-write", works: [work], roles: { write } };
   return { name: "unsynced-write", works: [...new Set([work, sync.work])], roles: { write, sync } };
 }
 
@@ -84,14 +101,17 @@ export function* unsyncedResponses(work: Work, focus: Focus): Generator<Match> {
   if (request?.applied === undefined || interruption === undefined || !focus.touches(request)) return;
   const { lostFiles = [] } = focus.recording.faults.findLast(({ from }) => from.event <= interruption.event) ?? {};
   if (lostFiles.length === 0 || interruption.timeNs > focus.failure.atNs) return;
+
   // The crash may have undone only a later request's changes. Those through a mapping are not recorded.
   const steps = filesOn(work.node, focus);
   const isSynced = syncedBefore(interruption.event, steps);
-  const mayBeOwn = ({ path }: LostFile): boolean => {
-    const changes = steps.filter((one) => one.applied && one.values.includes(shortPath(path)));
-    return changes.length === 0 || changes.some((one) => appliedAt(one) <= appliedAt(request) && !isSynced(one));
+  const mayHoldChange = ({ path }: LostFile): boolean => {
+    const changes = steps.filter((step) => step.applied && step.values.includes(shortPath(path)));
+    if (changes.length === 0) return true;
+    return changes.some((change) => appliedAt(change) <= appliedAt(request) && !isSynced(change));
   };
-  const isDurable = applied(work).some(({ protocol }) => protocol === "file") && !lostFiles.some(mayBeOwn);
+
+  const isDurable = applied(work).some(({ protocol }) => protocol === "file") && !lostFiles.some(mayHoldChange);
   if (isDurable) return;
   const isRename = lostFiles[0]?.lost === "replacement";
   yield { name: isRename ? "unsynced-rename" : "unsynced-response", works: [work], roles: {} };
@@ -101,17 +121,21 @@ export function* unsyncedResponses(work: Work, focus: Focus): Generator<Match> {
 export function* memoryOnly(work: Work, focus: Focus): Generator<Match> {
   const { request, interruption } = work;
   if (request?.applied === undefined || interruption === undefined) return;
-  if (interruption.timeNs > focus.failure.atNs || applied(work).length > 0 || !focus.touches(request)) return;
+  if (interruption.timeNs > focus.failure.atNs) return;
+  if (applied(work).length > 0 || !focus.touches(request)) return;
+
   // It may have stored the change by a protocol whose effects are not known, or have found it stored already.
-  const isAnswered = (one: Exchange): boolean => (one.received?.event ?? Infinity) < appliedAt(request);
-  if (work.exchanges.some((one) => (writesOf(one).length > 0 || mayHaveWrittenUnseen(one)) && isAnswered(one))) return;
+  const mayWrite = (step: Exchange): boolean => writesOf(step).length > 0 || mayHaveWrittenUnseen(step);
+  const isAnswered = (step: Exchange): boolean => (step.received?.event ?? Infinity) < appliedAt(request);
+  if (work.exchanges.some((step) => mayWrite(step) && isAnswered(step))) return;
   if (request.replyOrigin === undefined && request.replyMark === undefined) return;
+
   // Another thread may have written the change.
   const sinceOf = ({ mark }: Exchange): number => (mark === undefined ? appliedAt(request) : work.start.event - 1);
-  const isStored = (one: Exchange): boolean =>
-    one.client === work.node && appliedAt(one) > sinceOf(one) && appliedAt(one) < interruption.event;
+  const isStored = (step: Exchange): boolean =>
+    step.client === work.node && appliedAt(step) > sinceOf(step) && appliedAt(step) < interruption.event;
   const isFlushed = focus.works.some(({ kind, exchanges }) =>
-    exchanges.some((one) => isStored(one) && (kind === "job" || one.protocol === "file")),
+    exchanges.some((step) => isStored(step) && (kind === "job" || step.protocol === "file")),
   );
   if (!isFlushed) yield { name: "memory-only", works: [work], roles: {} };
 }
@@ -120,63 +144,70 @@ export function* memoryOnly(work: Work, focus: Focus): Generator<Match> {
 function wouldList(read: Exchange, write: Exchange): boolean {
   const { reply, shape } = read;
   if (reply?.type !== "rows") return !/^\w*(LEN|CARD|COUNT|EXISTS|MEMBER|TTL|TYPE|SCORE|RANK) /.test(shape);
+
   const columns = writesOf(write).flatMap(({ where, values }) => Object.keys({ ...where, ...values }));
   const hasColumn = columns.length === 0 || columns.some((column) => reply.columns.includes(column));
-  return hasColumn && reply.count === reply.rows.length && !/\b(count|sum) \(| limit /.test(shape);
+  const hasAllRows = reply.count === reply.rows.length;
+  return hasColumn && hasAllRows && !/\b(count|sum) \(| limit /.test(shape);
 }
 
 /** Whether a read's result shows none of the write's distinctive values. */
 function misses(read: Exchange, write: Exchange): boolean {
   const seen = new Set(tokensIn(replyValues(read)));
-  const asked = new Set(tokensIn([...read.values, ...write.accesses.map(({ name }) => name)]));
-  const written = tokensIn(write.values).filter((token) => !asked.has(token));
-  // The tokens of a member such as `1/9` may all occur in other members.
+  const queried = new Set(tokensIn([...read.values, ...write.accesses.map(({ name }) => name)]));
+  const written = tokensIn(write.values).filter((token) => !queried.has(token));
+
+  // The tokens of a member such as `1/9` may all occur in other members, so a complete list is searched as text.
   const [member = "", ...more] = /^(SADD|[LR]PUSH) /.test(write.shape) ? write.values.slice(1) : [];
-  const isWhole = /^SMEMBERS |^LRANGE \S+ 0 -1$/.test(read.text) && member !== "" && more.length === 0;
+  const addsSingleMember = member !== "" && more.length === 0;
+  const listsAllMembers = /^SMEMBERS |^LRANGE \S+ 0 -1$/.test(read.text);
   const [list = ""] = replyValues(read);
-  if (isWhole && list.split(", ").length < MAX_ELEMENTS && member.length < 100)
-    return !`, ${list.slice(1, -1)}, `.includes(`, ${member}, `);
+  if (addsSingleMember && listsAllMembers) {
+    const isUnabridged = list.split(", ").length < MAX_ELEMENTS && member.length < 100;
+    if (isUnabridged) return !`, ${list.slice(1, -1)}, `.includes(`, ${member}, `);
+  }
+
   const isAddition = writesOf(write).every(({ verb }) => verb === "insert" || verb === "set");
-  return (
-    isAddition &&
-    (isEmpty(read) || (wouldList(read, write) && written.length > 0 && !written.some((token) => seen.has(token))))
-  );
+  if (!isAddition) return false;
+  if (isEmpty(read)) return true;
+  return wouldList(read, write) && written.length > 0 && !written.some((token) => seen.has(token));
 }
 
 /** The assertion's read came after a confirmed write and lacks it, because of a crash or because it asked a replica. */
 export function* missedWrites(work: Work, focus: Focus): Generator<Match> {
   const { faults, names, links, elections } = focus.recording;
-  for (const write of applied(work).filter(
-    (one) => one.received !== undefined && /^(sql|redis|mongodb)$/.test(one.protocol),
-  )) {
-    const read = focus.reads.findLast((one) => one.sent.event > appliedAt(write) && selects(one, write));
-    if (read?.reply === undefined || isRange(read) || read.reply.type === "error" || !misses(read, write)) continue;
-    const isRemoved = focus.writers.flatMap(applied).some(
-      (one) =>
-        appliedAt(one) > appliedAt(write) &&
-        meet(
-          writesOf(one).filter(({ verb }) => verb !== "insert"),
-          writesOf(write),
-        ),
-    );
-    const hasCrashed = faults.some(
-      ({ nodes, from, losesData }) =>
-        losesData !== undefined &&
-        nodes.includes(endpointName(write.server, names)) &&
-        from.event > appliedAt(write) &&
-        from.event < readAt(read),
-    );
+  const isConfirmedByDatabase = ({ received, protocol }: Exchange): boolean =>
+    received !== undefined && /^(sql|redis|mongodb)$/.test(protocol);
+
+  for (const write of applied(work).filter(isConfirmedByDatabase)) {
+    const read = focus.reads.findLast((step) => step.sent.event > appliedAt(write) && selects(step, write));
+    if (read?.reply === undefined || read.reply.type === "error") continue;
+    if (isRange(read) || !misses(read, write)) continue;
+
+    // A later update or delete explains the absence.
+    const laterWrites = focus.writers.flatMap(applied).filter((step) => appliedAt(step) > appliedAt(write));
+    const isRemoved = laterWrites.some((step) => {
+      const changes = writesOf(step).filter(({ verb }) => verb !== "insert");
+      return meet(changes, writesOf(write));
+    });
     if (isRemoved) continue;
-    if (hasCrashed) yield { name: "lost-write", works: [work], roles: { write } };
-    if (hasCrashed || !links.has(`${write.server} ${read.server}`)) continue;
+
+    const hasCrashed = faults.some(({ nodes, from, losesData }) => {
+      const isCrashOfServer = losesData !== undefined && nodes.includes(endpointName(write.server, names));
+      return isCrashOfServer && from.event > appliedAt(write) && from.event < readAt(read);
+    });
+    if (hasCrashed) {
+      yield { name: "lost-write", works: [work], roles: { write } };
+      continue;
+    }
+
+    const mayBeReplica = links.has(`${write.server} ${read.server}`);
+    if (!mayBeReplica) continue;
     // A server that takes writes is no replica any more.
+    const leader = elections.findLast(({ event }) => event < readAt(read))?.node;
     const isPromoted =
-      elections.findLast(({ event }) => event < readAt(read))?.node === read.server ||
-      focus.writers
-        .flatMap(applied)
-        .some(
-          (one) => one.server === read.server && appliedAt(one) > appliedAt(write) && appliedAt(one) < readAt(read),
-        );
+      leader === read.server ||
+      laterWrites.some((step) => step.server === read.server && appliedAt(step) < readAt(read));
     const works = [...new Set([read.work, work])];
     yield { name: isPromoted ? "failover-loss" : "replica-lag", works, roles: { read, otherWrite: write } };
   }

@@ -1,4 +1,10 @@
-/** What a match of a pattern is, and the terms in which patterns state their conditions. */
+/**
+ * What a match of a pattern is, and the terms in which patterns state their conditions.
+ *
+ * Patterns order steps by event id. A write takes effect at `appliedAt`, and a read at `readAt`. Both are Infinity for
+ * what never happened, so `readAt(read) < appliedAt(write)` says that the read was answered and cannot have seen the
+ * write.
+ */
 import {
   overlaps,
   readsOf,
@@ -21,33 +27,43 @@ export interface Match {
   readonly missing?: Exchange;
 }
 
-export const applied = (work: Work): Exchange[] => work.exchanges.filter((one) => one.applied !== undefined);
+/** Its writes that took effect. */
+export const applied = (work: Work): Exchange[] => work.exchanges.filter((exchange) => exchange.applied !== undefined);
+
 /** The server may have run a script or a function, whose writes the traffic does not show. */
-export const mayHaveWrittenUnseen = (one: Exchange): boolean =>
-  one.arrived !== undefined && one.reply?.type !== "error" && mayHideWrite(one);
+export const mayHaveWrittenUnseen = (exchange: Exchange): boolean =>
+  exchange.arrived !== undefined && exchange.reply?.type !== "error" && mayHideWrite(exchange);
+
 /** A receive or an acknowledgement. An XACK has its `acks` only once Redis has replied. */
-export const isOfBroker = (one: Exchange): boolean =>
-  isReceive(one) || isAcknowledgement(one) || one.shape.startsWith("XACK ");
-export const appliedAt = (one: Exchange): number => one.applied?.event ?? Infinity;
-/** One segment can carry the replies to several requests. */
+export const isOfBroker = (exchange: Exchange): boolean =>
+  isReceive(exchange) || isAcknowledgement(exchange) || exchange.shape.startsWith("XACK ");
+
+export const appliedAt = (exchange: Exchange): number => exchange.applied?.event ?? Infinity;
+
+/** Whether `a` took effect first. One segment can carry several replies, so the order of sending breaks ties. */
 export const isBefore = (a: Exchange, b: Exchange): boolean => (appliedAt(a) - appliedAt(b) || a.order - b.order) < 0;
-export const readAt = (one: Exchange): number => one.replied?.event ?? Infinity;
+
+export const readAt = (exchange: Exchange): number => exchange.replied?.event ?? Infinity;
+
+/** Whether the two lists may touch the same data. */
 export const meet = (a: readonly Access[], b: readonly Access[]): boolean =>
-  a.some((one) => b.some((two) => overlaps(one, two)));
+  a.some((access) => b.some((other) => overlaps(access, other)));
 
 /** Whether the read asks for what the write changes. An INSERT that names no columns must have or return the values. */
 export const selects = (read: Exchange, write: Exchange): boolean =>
   writesOf(write).some((written) => {
-    const isBare = written.store === "table" && written.verb === "insert" && Object.keys(written.where).length === 0;
+    const isInsert = written.store === "table" && written.verb === "insert";
+    const namesNoColumns = isInsert && Object.keys(written.where).length === 0;
     const hasValues = ({ where }: Access): boolean =>
-      Object.values(where).every((one) => [...write.values, ...replyValues(write)].includes(one));
-    return readsOf(read).some((asked) => overlaps(asked, written) && (!isBare || hasValues(asked)));
+      Object.values(where).every((value) => [...write.values, ...replyValues(write)].includes(value));
+    return readsOf(read).some((asked) => overlaps(asked, written) && (!namesNoColumns || hasValues(asked)));
   });
 
 /** Whether a query selects by more than equality, so that no unique constraint can stand in for it. */
 export const isRange = ({ protocol, shape }: Exchange): boolean =>
   protocol === "sql" && / where .* (<=?|(?<![->] )>=?|between|overlaps|& &|like) /.test(shape);
 
+/** Whether a read found nothing: no rows, a count of zero, a 404, or an empty value. */
 export function isEmpty({ reply, shape }: Exchange): boolean {
   const isCount = /^select (count|exists) /.test(shape);
   if (reply?.type === "rows") return reply.count === 0 || (isCount && /^[0f]$/.test(reply.rows.join()));

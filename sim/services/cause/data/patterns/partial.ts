@@ -1,4 +1,7 @@
-/** Patterns in which a request or job takes only some of its steps. */
+/**
+ * The pattern partial-write: a request or job makes one write, or responds with success, and its next write never takes
+ * effect. That second write either failed, or was never sent and is known only from other work of the same kind.
+ */
 import { endpointName } from "../../../../explain/names.ts";
 import { writesOf, type Exchange, type Work } from "../../../../explain/data/exchange.ts";
 import { treeOf, type Focus } from "../focus.ts";
@@ -9,83 +12,109 @@ import { applied, isOfBroker, meet, type Match } from "./match.ts";
 export function missingStep(work: Work, done: Exchange | undefined, focus: Focus): Exchange | undefined {
   const isPeer = (other: Work): boolean =>
     other !== work && other.kind === work.kind && other.request?.shape === work.request?.shape;
+  const hasSucceeded = (step: Exchange): boolean =>
+    step.replied !== undefined && step.reply?.type !== "error" && !isLost(step);
   const hasTaken = ({ shape }: Exchange): boolean =>
-    work.exchanges.some((one) => one.shape === shape && one.replied && one.reply?.type !== "error" && !isLost(one));
+    work.exchanges.some((step) => step.shape === shape && hasSucceeded(step));
+
   for (const other of focus.recording.works.filter(isPeer)) {
-    const steps = applied(other).filter((one) => !isEmptyPoll(one));
-    const at = steps.findIndex(({ shape }) => shape === done?.shape);
-    const rest = done !== undefined && at < 0 ? [] : steps.slice(at + 1).filter((one) => !hasTaken(one));
-    const next = rest.find((one) => focus.writes(one)) ?? rest[0];
+    const steps = applied(other).filter((step) => !isEmptyPoll(step));
+    const doneIndex = steps.findIndex(({ shape }) => shape === done?.shape);
+    if (done !== undefined && doneIndex < 0) continue;
+
+    const rest = steps.slice(doneIndex + 1).filter((step) => !hasTaken(step));
+    const next = rest.find((step) => focus.writes(step)) ?? rest[0];
     if (next !== undefined) return next;
   }
   return undefined;
 }
 
 /** A write that was refused, or whose transaction never committed. */
-const isLost = (one: Exchange): boolean =>
-  one.applied === undefined &&
-  (one.reply?.type === "status" ? one.reply.status >= 500 : one.reply?.type === "done" && (one.reply.count ?? 0) > 0);
+function isLost({ applied: appliedMoment, reply }: Exchange): boolean {
+  if (appliedMoment !== undefined) return false;
+  if (reply?.type === "status") return reply.status >= 500;
+  return reply?.type === "done" && (reply.count ?? 0) > 0;
+}
 
-export const hasFailed = (one: Exchange): boolean =>
-  writesOf(one).length > 0 &&
-  one.applied === undefined &&
-  (!one.replied || one.reply?.type === "error" || isLost(one)) &&
+/** Whether it is a write that did not take effect, and got an error, no reply or no commit. */
+export function hasFailed(step: Exchange): boolean {
+  if (writesOf(step).length === 0 || step.applied !== undefined) return false;
+  const looksFailed = !step.replied || step.reply?.type === "error" || isLost(step);
+  if (!looksFailed) return false;
+
   // A request may take effect although its response is an error, or never comes.
-  (one.handler === undefined || treeOf(one.handler).flatMap(applied).length === 0);
+  return step.handler === undefined || treeOf(step.handler).flatMap(applied).length === 0;
+}
+
+/** Whether any work later sent the same write with success, so that it is not missing. */
+function isRepeatedLater(failed: Exchange, focus: Focus): boolean {
+  const isRepeat = (step: Exchange): boolean => {
+    if (step.text !== failed.text || step.order <= failed.order) return false;
+    return step.reply !== undefined && step.reply.type !== "error" && !isLost(step);
+  };
+  return failed.protocol !== "file" && focus.works.some(({ exchanges }) => exchanges.some(isRepeat));
+}
 
 /** It made one write, or responded with success, and then died or failed before its next write. */
 export function* partialWrites(work: Work, focus: Focus): Generator<Match> {
   const { request } = work;
   const status = request?.reply?.type === "status" ? request.reply.status : undefined;
-  const write = applied(work).findLast((one) => one.lockNs === undefined && !isEmptyPoll(one));
-  if (write === undefined && !(status !== undefined && status < 300)) return;
-  const isRepaired = (one: Exchange): boolean =>
-    applied(work).some(({ shape, sent }) => shape === one.shape && sent.event > one.sent.event);
+  const write = applied(work).findLast((step) => step.lockNs === undefined && !isEmptyPoll(step));
+  const hasReportedSuccess = status !== undefined && status < 300;
+  if (write === undefined && !hasReportedSuccess) return;
+
+  const isRepaired = (step: Exchange): boolean =>
+    applied(work).some(({ shape, sent }) => shape === step.shape && sent.event > step.sent.event);
   const failed = work.exchanges.find(
-    (one) => hasFailed(one) && !isRepaired(one) && one.sent.event >= (write?.sent.event ?? 0),
+    (step) => hasFailed(step) && !isRepaired(step) && step.sent.event >= (write?.sent.event ?? 0),
   );
-  // A write that another attempt has repeated is not missing.
-  const isRepeat = ({ text, order, reply }: Exchange): boolean =>
-    text === failed?.text && order > failed.order && reply !== undefined && reply.type !== "error";
-  if (
-    failed?.protocol !== "file" &&
-    focus.works.some(({ exchanges }) => exchanges.some((one) => isRepeat(one) && !isLost(one)))
-  )
-    return;
-  const isUnconfirmed = write !== undefined && ((write.commit ?? write) as Exchange).received === undefined;
+  if (failed !== undefined && isRepeatedLater(failed, focus)) return;
+
   const missing = failed === undefined ? missingStep(work, write, focus) : undefined;
-  const isCutShort = isUnconfirmed || (status ?? 0) >= 500 || (missing !== undefined && wasKept(work, missing, focus));
-  if (failed === undefined && !isCutShort) return;
   const second = failed ?? missing;
+  if (second === undefined) return;
+
+  // A step that was never sent counts only if something cut the work short.
+  if (missing !== undefined) {
+    const isUnconfirmed = write !== undefined && ((write.commit ?? write) as Exchange).received === undefined;
+    const isCutShort = isUnconfirmed || (status ?? 0) >= 500 || wasPrevented(work, missing, focus);
+    if (!isCutShort) return;
+  }
+
   // A missing acknowledgement only makes the broker deliver the message again.
-  if (second !== undefined && work.kind === "job" && isOfBroker(second)) return;
+  if (work.kind === "job" && isOfBroker(second)) return;
   // Replacing a file by a rename is one atomic write.
-  if (write?.protocol === "file" && second?.shape === "rename" && second.values[0] === write.values[0]) return;
-  if (second === undefined || ![write, second].some((one) => one !== undefined && isAbout(one, focus))) return;
+  if (write?.protocol === "file" && second.shape === "rename" && second.values[0] === write.values[0]) return;
+  if (![write, second].some((step) => step !== undefined && isAbout(step, focus))) return;
+
   const end = work.exchanges.find(({ receipt, isPushed }) => receipt !== undefined && isPushed !== true);
   const roles = { ...(write && { write }), ...(end && { end }), ...(failed && { failed }) };
   yield { name: "partial-write", works: [work], roles, ...(missing && { missing }) };
 }
 
 /** Whether a fault kept the work from a step that other work took: its process died first, or the server was down. */
-function wasKept(work: Work, step: Exchange, { recording: { faults, names } }: Focus): boolean {
+function wasPrevented(work: Work, step: Exchange, { recording: { faults, names } }: Focus): boolean {
   const { start, end, interruption } = work;
+  // When this work would have taken the step, at the other's pace.
   const dueNs = start.timeNs + step.sent.timeNs - step.work.start.timeNs;
   const isAfterResponse = step.sent.event > (step.work.request?.replied?.event ?? Infinity);
-  if (interruption !== undefined && (end === undefined || (isAfterResponse && interruption.timeNs < dueNs + SLACK_NS)))
-    return true;
+  if (interruption !== undefined) {
+    const diedBeforeLateStep = isAfterResponse && interruption.timeNs < dueNs + SLACK_NS;
+    if (end === undefined || diedBeforeLateStep) return true;
+  }
+
   const server = endpointName(step.server, names);
-  return faults.some(
-    ({ nodes, from, until, losesData }) =>
-      losesData !== undefined && nodes.includes(server) && from.timeNs <= dueNs && dueNs <= (until?.timeNs ?? Infinity),
-  );
+  return faults.some(({ nodes, from, until, losesData }) => {
+    const isCrashOfServer = losesData !== undefined && nodes.includes(server);
+    return isCrashOfServer && from.timeNs <= dueNs && dueNs <= (until?.timeNs ?? Infinity);
+  });
 }
 
 /** How much longer than in other work a step may take to come up. */
 const SLACK_NS = 1e8;
 
-/** Also true for a queue from which the writers of the assertion's data take their work. */
+/** Whether it writes the assertion's data, or a queue from which the writers of that data take their work. */
 function isAbout(write: Exchange, focus: Focus): boolean {
-  const feeds = (work: Work): boolean => work.exchanges.some((one) => meet(one.accesses, writesOf(write)));
+  const feeds = (work: Work): boolean => work.exchanges.some((step) => meet(step.accesses, writesOf(write)));
   return focus.writes(write) || focus.writers.some((work) => work.kind === "job" && feeds(work));
 }

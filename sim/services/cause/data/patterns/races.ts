@@ -1,4 +1,12 @@
-/** Patterns of two requests or jobs that run at the same time. */
+/**
+ * Patterns of two requests or jobs that run at the same time. `late` is the one whose write took effect last, and
+ * `early` the other. A read is stale if it was answered before the other's write took effect. A lost update is:
+ *
+ *     late:   read x=1                write x=2
+ *     early:            write x=5
+ *
+ * If both read before the other wrote, it may also be a check-then-insert, a write skew or a check-then-act.
+ */
 import { readsOf, writesOf, type Exchange, type Work } from "../../../../explain/data/exchange.ts";
 import type { PatternName } from "../../../../explain/data/story.ts";
 import { replyValues, type Focus } from "../focus.ts";
@@ -7,13 +15,11 @@ import { applied, appliedAt, isBefore, isEmpty, isRange, meet, readAt, selects, 
 
 /** The last read before `write` of what `other` wrote, if it came too early to see that. */
 function staleRead(write: Exchange, other: Exchange): Exchange | undefined {
-  const read = write.work.exchanges.findLast(
-    (one) =>
-      (one.received?.event ?? Infinity) < write.sent.event &&
-      one.reply?.type !== "error" &&
-      !/^(fsync|lock)$/.test(one.shape) &&
-      selects(one, other),
-  );
+  const read = write.work.exchanges.findLast((step) => {
+    const returnedBeforeWrite = (step.received?.event ?? Infinity) < write.sent.event;
+    if (!returnedBeforeWrite || step.reply?.type === "error") return false;
+    return !/^(fsync|lock)$/.test(step.shape) && selects(step, other);
+  });
   return read !== undefined && readAt(read) < appliedAt(other) ? read : undefined;
 }
 
@@ -24,22 +30,28 @@ function overwrites(write: Exchange, { reply }: Exchange): boolean {
   return reply?.type !== "rows" || Object.keys(access.values ?? {}).some((column) => reply.columns.includes(column));
 }
 
-/** A flag or a status is decided by the read, and a number or a document is computed from it. */
+/**
+ * Whether it stores a number or a document, which is computed from the read. A flag or a status is only decided by
+ * it.
+ */
 const isComputed = (write: Exchange): boolean =>
   Object.values(writesOf(write)[0]?.values ?? {}).some((value) => /^(-?\d+(\.\d+)?$|[[{])/.test(value));
 
+/** The columns that an UPDATE assigns. */
 const assignedBy = ({ shape }: Exchange): string[] =>
   /^update .*? set (.*?)(?: where | returning |$)/.exec(shape)?.[1]?.match(/(?<=^|, )\S+(?= =)/g) ?? [];
 
 /** Two writes that may overlap need not: they may select by different columns, or assign different ones. */
 function isSameField(write: Exchange, other: Exchange): boolean {
   if (write.protocol !== "sql") return true;
+  // An empty list is unknown, and may have any column.
   const intersect = (a: string[], b: string[]): boolean =>
-    a.length === 0 || b.length === 0 || a.some((one) => b.includes(one));
-  const keysOf = (one: Exchange): string[] => Object.keys(writesOf(one)[0]?.where ?? {});
-  return intersect(keysOf(write), keysOf(other)) && intersect(assignedBy(write), assignedBy(other));
+    a.length === 0 || b.length === 0 || a.some((column) => b.includes(column));
+  const keyColumnsOf = (step: Exchange): string[] => Object.keys(writesOf(step)[0]?.where ?? {});
+  return intersect(keyColumnsOf(write), keyColumnsOf(other)) && intersect(assignedBy(write), assignedBy(other));
 }
 
+/** Classifies a race. `read` missed `other`, and `otherRead`, if there is one, missed `write`. */
 function raceName(
   read: Exchange,
   write: Exchange,
@@ -48,51 +60,62 @@ function raceName(
   focus: Focus,
 ): PatternName | undefined {
   const isSameRow = meet(writesOf(write), writesOf(other));
-  const isInsert = [write, other].every((one) => writesOf(one)[0]?.verb === "insert");
+  const isInsert = [write, other].every((step) => writesOf(step)[0]?.verb === "insert");
   if (isSameRow && !isInsert && !isSameField(write, other)) return undefined;
+
   // Text need not look computed, but the assertion may name the value that was overwritten.
   const isMissed = applied(write.work).length === 1 && focus.namesOnly(other, write) && !focus.namesOnly(write, other);
-  const isUpdate = isComputed(write) ? !(isEmpty(read) && isFlag(write)) : isMissed;
+  const setsNewFlag = isEmpty(read) && isFlag(write);
+  const isUpdate = isComputed(write) ? !setsNewFlag : isMissed;
   if (isSameRow && overwrites(write, read) && isUpdate) return "lost-update";
+
+  // The other patterns need a stale read on both sides.
   if (otherRead === undefined) return undefined;
-  if (isEmpty(read) && isEmpty(otherRead) && (isInsert || isSameRow))
-    return isRange(read) ? "write-skew" : "check-then-insert";
-  if (isInsert ? write.protocol === "sql" : !isSameRow) return "write-skew";
-  return "check-then-act";
+  const bothFoundNothing = isEmpty(read) && isEmpty(otherRead);
+  if (bothFoundNothing && (isInsert || isSameRow)) return isRange(read) ? "write-skew" : "check-then-insert";
+
+  const writeDifferentRows = isInsert ? write.protocol === "sql" : !isSameRow;
+  return writeDifferentRows ? "write-skew" : "check-then-act";
 }
 
 /** A marker such as `SET seen:7 1`, which guards another write. */
 const isFlag = (write: Exchange): boolean =>
   write.protocol === "redis" && write.values[1] === "1" && applied(write.work).length > 1;
 
-/** A WATCH protects only the reads that follow it. */
+/** A WATCH of the read's key that came between the read and the write. It protects only the reads that follow it. */
 const lateWatch = (read: Exchange, write: Exchange): Exchange | undefined =>
-  write.work.exchanges.findLast(
-    ({ shape, values, order }) =>
-      shape.startsWith("WATCH ") &&
-      read.order < order &&
-      order < write.order &&
-      read.accesses.some(({ name }) => values.includes(name)),
-  );
+  write.work.exchanges.findLast(({ shape, values, order }) => {
+    const isBetween = read.order < order && order < write.order;
+    return isBetween && shape.startsWith("WATCH ") && read.accesses.some(({ name }) => values.includes(name));
+  });
 
 /** `late` wrote after `early`, on the strength of a read from before that. */
 export function* races(late: Work, early: Work, focus: Focus): Generator<Match> {
   // A race that begins after the last write to the assertion's data cannot have affected that.
-  const lastOrder = applied(late).findLast((one) => focus.writes(one))?.order ?? Infinity;
-  for (const write of applied(late))
-    for (const otherWrite of applied(early).filter((one) => isBefore(one, write))) {
+  const lastOrder = applied(late).findLast((step) => focus.writes(step))?.order ?? Infinity;
+
+  for (const write of applied(late)) {
+    for (const otherWrite of applied(early).filter((step) => isBefore(step, write))) {
       const read = staleRead(write, otherWrite);
       if (read === undefined || read.order > lastOrder) continue;
+
       const otherRead = staleRead(otherWrite, write);
-      const isOwnRead = meet(readsOf(read), writesOf(write)) || otherRead !== undefined;
-      const name = isOwnRead ? raceName(read, write, otherRead, otherWrite, focus) : undefined;
+      const writesWhatItRead = meet(readsOf(read), writesOf(write));
+      if (!writesWhatItRead && otherRead === undefined) continue;
+      const name = raceName(read, write, otherRead, otherWrite, focus);
+      if (name === undefined) continue;
+
       const watch = lateWatch(read, write);
       const roles = { read, write, otherWrite, ...(otherRead && { otherRead }), ...(watch && { watch }) };
-      if (name !== undefined) yield { name, works: [late, early], roles };
+      yield { name, works: [late, early], roles };
     }
+  }
 }
 
-/** An HTTP server reads at some time before it responds, so the response must show that it came before the write. */
+/**
+ * Whether the read came too early to see the write. An HTTP server reads at some time before it responds, so a request
+ * that arrived earlier counts if its response lacks a value of the write.
+ */
 function predates(read: Exchange, write: Exchange): boolean {
   if (readAt(read) < appliedAt(write)) return true;
   const seen = tokensIn([...read.values, ...replyValues(read)]);
@@ -102,40 +125,49 @@ function predates(read: Exchange, write: Exchange): boolean {
 
 /** `late` put what it had read into Redis, after `early` had changed both the source and that key. */
 export function* staleFills(late: Work, early: Work): Generator<Match> {
-  for (const write of applied(late).filter((one) => one.protocol === "redis" && writesOf(one)[0]?.verb === "set")) {
+  const fills = applied(late).filter((step) => step.protocol === "redis" && writesOf(step)[0]?.verb === "set");
+  for (const write of fills) {
     const invalidation = early.exchanges.find(
-      (one) => meet(writesOf(one), writesOf(write)) && readAt(one) < readAt(write),
+      (step) => meet(writesOf(step), writesOf(write)) && readAt(step) < readAt(write),
     );
     if (invalidation === undefined) continue;
+
     const cached = tokensIn(write.values.slice(1));
-    for (const otherWrite of applied(early).filter((one) => one.protocol !== "redis" && isBefore(one, write))) {
+    const sourceWrites = applied(early).filter((step) => step.protocol !== "redis" && isBefore(step, write));
+    for (const otherWrite of sourceWrites) {
       const read = late.exchanges.findLast(
-        (one) => (one.received?.event ?? Infinity) < write.sent.event && selects(one, otherWrite),
+        (step) => (step.received?.event ?? Infinity) < write.sent.event && selects(step, otherWrite),
       );
       if (read === undefined || !predates(read, otherWrite)) continue;
-      if (isEmpty(read) || tokensIn(replyValues(read)).some((token) => cached.includes(token)))
+
+      const cachesThatRead = isEmpty(read) || tokensIn(replyValues(read)).some((token) => cached.includes(token));
+      if (cachesThatRead) {
         yield { name: "stale-cache", works: [late, early], roles: { read, write, otherWrite, invalidation } };
+      }
     }
   }
 }
 
+/** `late` took a lock with a time limit, and wrote after that had expired and `early` had taken the lock. */
 export function* expiredLocks(late: Work, early: Work, focus: Focus): Generator<Match> {
   for (const lock of applied(late).filter(({ lockNs }) => lockNs !== undefined)) {
     const expiryNs = (lock.applied?.timeNs ?? 0) + (lock.lockNs ?? 0);
-    const isLock = (one: Exchange): boolean => meet(one.accesses, lock.accesses);
+    const isLock = (step: Exchange): boolean => meet(step.accesses, lock.accesses);
     const otherLock = applied(early).find(
-      (one) => one.lockNs !== undefined && isLock(one) && appliedAt(one) > appliedAt(lock),
+      (step) => step.lockNs !== undefined && isLock(step) && appliedAt(step) > appliedAt(lock),
     );
     if (otherLock === undefined) continue;
+
     const isReleased = applied(late).some(
-      (one) => one !== lock && isLock(one) && appliedAt(one) < appliedAt(otherLock),
+      (step) => step !== lock && isLock(step) && appliedAt(step) < appliedAt(otherLock),
     );
-    const guarded = (work: Work): Exchange[] => applied(work).filter((one) => !isLock(one) && focus.writes(one));
+    const guarded = (work: Work): Exchange[] => applied(work).filter((step) => !isLock(step) && focus.writes(step));
     const write = guarded(late).find(
-      (one) => appliedAt(one) > appliedAt(otherLock) && (one.applied?.timeNs ?? 0) > expiryNs,
+      (step) => appliedAt(step) > appliedAt(otherLock) && (step.applied?.timeNs ?? 0) > expiryNs,
     );
     const [otherWrite] = guarded(early);
     if (isReleased || write === undefined) continue;
+
     const read = otherWrite && staleRead(write, otherWrite);
     const roles = { lock, otherLock, write, ...(otherWrite && { otherWrite }), ...(read && { read }) };
     yield { name: "expired-lock", works: [late, early], roles };

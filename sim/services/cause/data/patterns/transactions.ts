@@ -1,4 +1,10 @@
-/** Patterns that come from where a SQL transaction begins and ends. */
+/**
+ * Patterns that come from where a SQL transaction begins and ends.
+ *
+ * - shared-transaction: two requests use one connection, and one commits or rolls back the other's write.
+ * - outside-transaction: a write goes through another connection, and stays when its transaction is lost.
+ * - skipped-row: a poller's cursor moves past a row whose insert was not yet committed.
+ */
 import { writesOf, type Exchange, type Work } from "../../../../explain/data/exchange.ts";
 import type { Focus } from "../focus.ts";
 import { hasChanged } from "../../../../wire/sql/transaction.ts";
@@ -6,26 +12,33 @@ import { applied, appliedAt, isRange, readAt, selects, type Match } from "./matc
 
 /** Its statement ran in a transaction that other work ended. Without origins, that may only be a wrong guess of the work. */
 export function* sharedTransactions(work: Work, focus: Focus): Generator<Match> {
-  for (const write of work.exchanges.filter((one) => one.origin !== undefined && focus.writes(one))) {
+  for (const write of work.exchanges.filter((step) => step.origin !== undefined && focus.writes(step))) {
     const end = write.commit as Exchange | undefined;
-    if (end !== undefined && end.work !== work && end.work.kind === "request" && /^(commit|rollback)/.test(end.shape))
+    if (end === undefined || end.work === work) continue;
+    if (end.work.kind === "request" && /^(commit|rollback)/.test(end.shape)) {
       yield { name: "shared-transaction", works: [work, end.work], roles: { write, end } };
+    }
   }
 }
 
 /** While its transaction was open, it wrote to the same server on another connection, and only that write stayed. */
 export function* outsideTransactions(work: Work, focus: Focus): Generator<Match> {
   const statements = work.exchanges.filter(({ protocol, origin }) => protocol === "sql" && origin !== undefined);
-  const lost = statements.filter((one) => one.begin !== undefined && one.applied === undefined && hasChanged(one));
-  for (const write of statements.filter((one) => one.applied && one.begin === undefined && focus.writes(one))) {
-    const around = lost.filter((one) => {
-      const [begin, end] = [one.begin as Exchange, one.commit as Exchange | undefined];
+  const lost = statements.filter((step) => step.begin !== undefined && step.applied === undefined && hasChanged(step));
+  const autocommitted = statements.filter((step) => step.applied && step.begin === undefined && focus.writes(step));
+
+  for (const write of autocommitted) {
+    // The lost statements of the transactions that were open at the write.
+    const around = lost.filter((step) => {
+      const begin = step.begin as Exchange;
+      const end = step.commit as Exchange | undefined;
       // A transaction that was given up ends with its connection, some time after its last statement.
       const last = statements.findLast((other) => other.begin === begin) as Exchange;
       const isOpen = end ? write.order < end.order : write.order < last.order || isNext(last, write);
-      return begin.work === work && one.server === write.server && begin.order < write.order && isOpen;
+      const beganEarlier = begin.work === work && begin.order < write.order;
+      return beganEarlier && step.server === write.server && isOpen;
     });
-    const failed = around.findLast((one) => focus.writes(one)) ?? around.at(-1);
+    const failed = around.findLast((step) => focus.writes(step)) ?? around.at(-1);
     if (failed !== undefined) yield { name: "outside-transaction", works: [work], roles: { write, failed } };
   }
 }
@@ -34,7 +47,7 @@ export function* outsideTransactions(work: Work, focus: Focus): Generator<Match>
 const isNext = ({ work, order, received, reply }: Exchange, write: Exchange): boolean =>
   reply?.type !== "error" &&
   (received?.event ?? Infinity) < write.sent.event &&
-  work.exchanges.find((one) => one.order > order) === write;
+  work.exchanges.find((step) => step.order > order) === write;
 
 /** Whether a result has an inserted row: by the columns that both name, or else by its first value. */
 function shows({ reply }: Exchange, write: Exchange): boolean {
@@ -48,27 +61,38 @@ function shows({ reply }: Exchange, write: Exchange): boolean {
 }
 
 const countOf = ({ reply }: Exchange): number => (reply?.type === "rows" ? reply.count : 0);
-const isPartial = (read: Exchange): boolean => read.reply?.type === "rows" && read.reply.rows.length < countOf(read);
+const isTruncated = (read: Exchange): boolean => read.reply?.type === "rows" && read.reply.rows.length < countOf(read);
 
 /** A poll of a range ran while an insert was uncommitted, the next began further on, and none ever returned the row. */
 export function* skippedRows(focus: Focus): Generator<Match> {
   const exchanges = focus.works.flatMap((work) => work.exchanges).sort((a, b) => a.order - b.order);
-  const polls = exchanges.filter((one) => isRange(one) && one.reply?.type === "rows");
-  const inserts = exchanges.filter((one) => one.applied !== undefined && writesOf(one)[0]?.verb === "insert");
-  for (const read of polls.filter((one) => countOf(one) > 0 && applied(one.work).some((two) => focus.writes(two))))
+  const polls = exchanges.filter((step) => isRange(step) && step.reply?.type === "rows");
+  const inserts = exchanges.filter((step) => step.applied !== undefined && writesOf(step)[0]?.verb === "insert");
+  const feedsAssertion = (poll: Exchange): boolean =>
+    countOf(poll) > 0 && applied(poll.work).some((write) => focus.writes(write));
+
+  for (const read of polls.filter(feedsAssertion)) {
     for (const otherWrite of inserts) {
-      const isHidden = readAt(otherWrite) < readAt(read) && (read.arrived?.event ?? Infinity) < appliedAt(otherWrite);
-      if (!isHidden || otherWrite.work === read.work || !selects(read, otherWrite)) continue;
-      const series = polls.filter((one) => one.shape === read.shape && one.order >= read.order);
-      const next = series.find((one) => one.sent.event > appliedAt(otherWrite));
+      const wasUncommitted =
+        readAt(otherWrite) < readAt(read) && (read.arrived?.event ?? Infinity) < appliedAt(otherWrite);
+      if (!wasUncommitted || otherWrite.work === read.work || !selects(read, otherWrite)) continue;
+
+      // The cursor's position is a value that this poll returned, and that the first poll after the commit sends.
+      const series = polls.filter((poll) => poll.shape === read.shape && poll.order >= read.order);
+      const next = series.find((poll) => poll.sent.event > appliedAt(otherWrite));
       const returned = read.reply?.type === "rows" ? read.reply.rows.flat() : [];
-      const position = next?.values.find((value, at) => value !== read.values[at] && returned.includes(value));
-      // Only if such rows can be recognized in a result does this one's absence mean anything.
-      const isLegible = inserts.some((one) => one.shape === otherWrite.shape && shows(read, one));
-      if (position === undefined || !isLegible || series.some((one) => isPartial(one) || shows(one, otherWrite)))
-        continue;
-      const cursor = applied(read.work).findLast((one) => one.order > read.order && one.values.includes(position));
+      const position = next?.values.find((value, index) => value !== read.values[index] && returned.includes(value));
+      if (position === undefined) continue;
+
+      // The row's absence means something only if such rows can be recognized in a result.
+      const isRecognizable = inserts.some((insert) => insert.shape === otherWrite.shape && shows(read, insert));
+      if (!isRecognizable) continue;
+      const mayHaveBeenReturned = series.some((poll) => isTruncated(poll) || shows(poll, otherWrite));
+      if (mayHaveBeenReturned) continue;
+
+      const cursor = applied(read.work).findLast((step) => step.order > read.order && step.values.includes(position));
       const roles = { read, otherWrite, ...(cursor && { cursor }) };
       yield { name: "skipped-row", works: [read.work, otherWrite.work], roles };
     }
+  }
 }
