@@ -7,7 +7,9 @@ import type { ServicesResult } from "../../result/services.ts";
 import type { TimedNote } from "../../world/node/supervisor.ts";
 
 function unreadableText(notes: readonly TimedNote[], isInterrupted: boolean): string | undefined {
-  const lines = notes.filter((note) => note.type === "unreadable").filter((one) => one.isInterrupted === isInterrupted);
+  const lines = notes
+    .filter((note) => note.type === "unreadable")
+    .filter((note) => note.isInterrupted === isInterrupted);
   if (lines[0] === undefined) return undefined;
   const { node, atNs, line, reason } = lines[0];
   const first = `first, from ${node} at ${formatInstant(atNs)}, because ${plainText(reason)}: ${plainText(line)}`;

@@ -44,6 +44,7 @@ function withLaterCall(judgement: Judgement, original: Run, facts: ServicesFacts
   const isOpen = judgement.notAsked.length > 0 && verdictOf(judgement.expectations) !== "fail" && lacksLaterCall(facts);
   const found = isOpen ? withFurtherCalls(original, original.scenario) : undefined;
   if (found === undefined) return judgement;
+
   const detail = `${found.detail} The workload made no call after the last fault, so a second run did.`;
   const result = { name: RECOVERS, verdict: found.verdict, detail };
   const more = found.verdict === "fail" ? { symptom: "later calls" } : found.examined && { examined: found.examined };
@@ -56,11 +57,17 @@ export function withControls(judgement: Judgement, original: Run, facts: Service
   // A failure after faults shows nothing if repeating the suite is enough to cause one.
   const isInDoubt = isSuite(facts) && failed("check") && facts.calls.firstFaultNs !== Infinity;
   const repeat = isInDoubt && resultIn(original, withoutFaults(original.scenario), {}, REPEAT);
-  const all = repeat ? [repeat, ...expectations.filter(({ name }) => !/^(client|check)$/.test(name))] : expectations;
+  const results = repeat
+    ? [repeat, ...expectations.filter(({ name }) => !/^(client|check)$/.test(name))]
+    : expectations;
+
   const recovery = failed(RECOVERS);
-  if (recovery === undefined) return { expectations: all, notAsked };
-  const [others, reason] = [all.filter((one) => one !== recovery), "the last calls also fail in a run without faults"];
+  if (recovery === undefined) return { expectations: results, notAsked };
+
+  const others = results.filter((result) => result !== recovery);
+  const reason = "the last calls also fail in a run without faults";
   if (!succeedsWithoutFaults(original)) return { expectations: others, notAsked: [{ name: RECOVERS, reason }] };
+
   // A stuck service comes first, because it explains the other failures. Wrong replies or a wrong state say more.
   const known = others.filter(({ verdict }) => verdict !== "unknown");
   const isSecondary = recovery.symptom === WRONG_REPLIES || ABOUT_STATE.some(failed);

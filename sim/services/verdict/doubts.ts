@@ -18,12 +18,15 @@ const MIN_CALLS = 2;
 
 export function doubtfulSuccesses(run: ServicesFacts): { name: string; text: string }[] {
   const { doubt, command } = run.notesOf("commandEnded").findLast(({ stage }) => stage === "check") ?? {};
-  if (doubt !== undefined)
+  if (doubt !== undefined) {
     return [{ name: "check", text: `\`${command}\` exited with 0 although it ${doubtText(doubt)}` }];
+  }
+
   const doubts = run.hasOperations ? [] : run.calls.faultFree.filter(({ outcome }) => outcome === "ok").map(doubtOf);
   const last = doubts.slice(doubts.lastIndexOf(undefined) + 1);
-  const counted = last.length >= MIN_CALLS ? last : doubts.filter((one) => one?.type === "failed");
-  const [example, calls] = [counted.at(-1), countOf(counted.length, "doubtful call")];
+  const counted = last.length >= MIN_CALLS ? last : doubts.filter((candidate) => candidate?.type === "failed");
+  const example = counted.at(-1);
+  const calls = countOf(counted.length, "doubtful call");
   if (example === undefined) return [];
   return [{ name: "client", text: `${calls} of \`client\` counted as successful; the last ${doubtText(example)}` }];
 }

@@ -1,4 +1,8 @@
-/** What a run of services has shown. Every part of its verdict reads this record, and none starts another run. */
+/**
+ * What a run of services has shown. Every part of its verdict reads this record, and none starts another run. Its
+ * sources are the notes that processes and the test report, and the events that `traffic`, `lifetimes` and `logs`
+ * follow. `calls`, `requests`, `faults` and `errors` are empty until `finish`.
+ */
 import type { RequestRecord, UserError } from "../../runtime/process.ts";
 import { FINAL } from "../../runtime/program.ts";
 import type { FaultResult } from "../../result/result.ts";
@@ -53,6 +57,7 @@ export class ServicesFacts {
     this.lifetimes = new Lifetimes(scenario.world.nodes.length);
   }
 
+  /** Derives the calls and errors from the notes. Calls from `addedFromNs` on were added to wait for a recovery. */
   finish(faults: readonly FaultResult[], isComplete: boolean, addedFromNs = Infinity): void {
     // An operation is over at its timeout, whatever the test's code does after that.
     const timeoutNs = this.hasOperations ? this.scenario.world.workload.timeout : Infinity;
@@ -70,6 +75,7 @@ export class ServicesFacts {
         ? { ...call, untilNs: fromNs + timeoutNs, outcome: "error", error: { message: "a timeout", stack: "" } }
         : { ...call, untilNs: atNs, outcome, error, ignoredStatus, hasReturnedFalse, doubt };
     });
+
     this.calls = new TestCalls(calls, faults, this.lifetimes.downtimes, this.waitsForRecovery);
     this.requests = this.notesOf("requests")[0]?.requests ?? [];
     this.faults = faults;
@@ -84,12 +90,15 @@ export class ServicesFacts {
   /** Undefined for a machine of the test. */
   readonly serviceOf = (node: string) => this.services.find(({ instances }) => instances.includes(node));
 
-  /** The instances that were down at this time, without jobs. `exit` is set if the process had ended by itself. */
+  /**
+   * The instances that were down at this time, without jobs. `life` is the last uptime, and `exit` is set if it
+   * ended by itself.
+   */
   downAt(ns: number): { node: string; life: Span; exit: ProcessExitResult | undefined }[] {
     return this.scenario.world.nodes.flatMap((node, index) => {
       const life = this.serviceOf(node)?.isJob ? undefined : this.lifetimes.endedBefore(index, ns);
       if (life === undefined) return [];
-      return { node, life, exit: this.exits.find((one) => one.node === node && one.atNs === life.untilNs) };
+      return { node, life, exit: this.exits.find((exit) => exit.node === node && exit.atNs === life.untilNs) };
     });
   }
 
@@ -139,13 +148,17 @@ export class ServicesFacts {
     );
   }
 
+  /** The failure of a stage that counts for the verdict. For `check`, which is retried, only the last attempt can. */
   failure(stage: Failed["stage"]): Failed | undefined {
-    if (stage !== "check")
-      return this.notesOf("failed").find((one) => one.stage === stage && !this.excused.has(one) && failsRun(one, this));
+    if (stage !== "check") {
+      return this.notesOf("failed").find(
+        (note) => note.stage === stage && !this.excused.has(note) && failsRun(note, this),
+      );
+    }
+
     const last = this.checks.at(-1);
-    return last?.type === "failed" && this.isComplete && !this.hasRaced(last) && !this.excused.has(last)
-      ? last
-      : undefined;
+    if (last?.type !== "failed" || !this.isComplete) return undefined;
+    return this.hasRaced(last) || this.excused.has(last) ? undefined : last;
   }
 
   /**
@@ -158,6 +171,7 @@ export class ServicesFacts {
     return racing > 0 && !(isStable && this.calls.firstFaultNs !== Infinity);
   }
 
+  /** The failed assertions that the test caught. */
   get caught(): readonly UserError[] {
     return this.notesOf("asserted")[0]?.caught ?? [];
   }

@@ -1,4 +1,9 @@
-/** Requests that keep failing while the test's calls succeed, behind a retry, a fallback or an ignored error. */
+/**
+ * Requests that keep failing while the test's calls succeed, behind a retry, a fallback or an ignored error. It
+ * reports an endpoint that never worked or has stopped working, and an instance that fails what the others serve.
+ * Most conditions here rule out errors that a sound system also has: those that the test provokes, a follower's
+ * refusals, and flakiness.
+ */
 import { countOf, formatInstant } from "../../explain/index.ts";
 import type { RequestRecord } from "../../runtime/process.ts";
 import type { UncheckedHarm } from "../../result/result.ts";
@@ -17,13 +22,16 @@ const UNUSABLE = [
 
 const isQuery = ({ statements }: RequestRecord): boolean => /^(GET|HEAD|OPTIONS|DELETE) /.test(statements[0] ?? "");
 const isServerError = ({ status = 0, error }: RequestRecord): boolean =>
-  status >= 500 || (error !== undefined && UNUSABLE.some((one) => one.test(error)));
+  status >= 500 || (error !== undefined && UNUSABLE.some((pattern) => pattern.test(error)));
 /** A conflict, a rate limit, or a lookup that finds nothing, is an ordinary result. */
-const isRejected = (one: RequestRecord): boolean =>
-  [400, 401, 403, 405, 415, 422].includes(one.status ?? 0) || (one.status === 404 && !isQuery(one));
+const isRejected = (request: RequestRecord): boolean =>
+  [400, 401, 403, 405, 415, 422].includes(request.status ?? 0) || (request.status === 404 && !isQuery(request));
 const errorOf = ({ status, error = "" }: RequestRecord) => status ?? `\`${summaryOf({ message: error, stack: "" })}\``;
 
-/** By service, not by instance: a former leader may rightly refuse what it once served. */
+/**
+ * Groups the requests by sender, receiver and statement. By service, as a former leader may refuse what it once
+ * served.
+ */
 function byEndpoint({ requests, serviceOf }: ServicesFacts): RequestRecord[][] {
   const groups = new Map<string, RequestRecord[]>();
   for (const request of requests.filter(({ isReplyRead }) => isReplyRead)) {
@@ -37,31 +45,39 @@ function byEndpoint({ requests, serviceOf }: ServicesFacts): RequestRecord[][] {
 /** A test may provoke an error, which a proxy passes on. A load balancer finds the leader by the others' 503. */
 function mayBeIntended(request: RequestRecord, run: ServicesFacts): boolean {
   const { status, operation, sentNs, from, to } = request;
-  const isPassedOn = (one: RequestRecord): boolean =>
-    (one.status ?? 0) >= 400 &&
-    run.serviceOf(one.from) === undefined &&
-    ((operation >= 0 && one.operation === operation) ||
-      (one.status === status && Math.abs(one.sentNs - sentNs) < WAIT.hangNs));
+  const isPassedOn = (other: RequestRecord): boolean => {
+    const isErrorForTest = (other.status ?? 0) >= 400 && run.serviceOf(other.from) === undefined;
+    if (!isErrorForTest) return false;
+    if (operation >= 0 && other.operation === operation) return true;
+    return other.status === status && Math.abs(other.sentNs - sentNs) < WAIT.hangNs;
+  };
   const isProbe = status === 503 && isQuery(request) && mayFollow(to, run);
   return isProbe || run.serviceOf(from) === run.serviceOf(to) || run.requests.some(isPassedOn);
 }
 
-/** `redis-cli` and `psql -f` exit with 0 after an error. A script that is otherwise served may test access rights. */
+/**
+ * Whether a script of the test got an error that it cannot have meant. `redis-cli` and `psql -f` exit with 0 after an
+ * error. A script that is otherwise served may test access rights.
+ */
 function isUnwantedByScript(request: RequestRecord, { requests }: ServicesFacts): boolean {
   const { status, error, from, to } = request;
   if (error === undefined) return status === 500;
-  const isServed = (one: RequestRecord) => one.from === from && one.to === to && one.isReplyRead && !one.error;
+  const isServed = (other: RequestRecord) =>
+    other.from === from && other.to === to && other.isReplyRead && !other.error;
   return isServerError(request) && !(DENIED.test(error) && requests.some(isServed));
 }
 
-/** A test with assertions or a runner may expect the error. A script's exit code often just ignores it. */
+/** Whether all requests to an endpoint failed, enough of them while no fault was active. */
 function hasNeverWorked(requests: readonly RequestRecord[], run: ServicesFacts): boolean {
   const isOfTest = run.serviceOf(requests[0]?.from ?? "") === undefined;
-  const isError = (one: RequestRecord): boolean =>
-    isOfTest ? isUnwantedByScript(one, run) : isServerError(one) || isRejected(one);
+  const isError = (request: RequestRecord): boolean =>
+    isOfTest ? isUnwantedByScript(request, run) : isServerError(request) || isRejected(request);
   if (!requests.every(isError)) return false;
+
+  // A test with assertions or a runner may expect the error. A script's exit code often just ignores it.
   const commands = run.notesOf("commandEnded");
-  if (isOfTest && (commands.length === 0 || commands.some((one) => one.tests || one.hasSummary))) return false;
+  const mayExpectError = commands.length === 0 || commands.some((command) => command.tests || command.hasSummary);
+  if (isOfTest && mayExpectError) return false;
   return requests.filter(({ sentNs }) => run.calls.isCalmAt(sentNs)).length >= MIN_FAILURES;
 }
 
@@ -69,32 +85,39 @@ function hasNeverWorked(requests: readonly RequestRecord[], run: ServicesFacts):
 function lastingErrors(requests: readonly RequestRecord[], run: ServicesFacts): RequestRecord[] {
   const { calls, scenario } = run;
   // A service that has lost its session is refused from then on.
-  const hasFailed = (one: RequestRecord): boolean => isServerError(one) || one.status === 401;
-  const errors = requests.slice(requests.findLastIndex((one) => !hasFailed(one)) + 1);
-  const [first, lastNs = 0] = [errors[0], errors.at(-1)?.sentNs];
+  const hasFailed = (request: RequestRecord): boolean => isServerError(request) || request.status === 401;
+  const errors = requests.slice(requests.findLastIndex((request) => !hasFailed(request)) + 1);
+  const [first] = errors;
+  const lastNs = errors.at(-1)?.sentNs ?? 0;
   if (first === undefined || errors.length === requests.length) return [];
+
   // A request from just before the first fault may have met it.
-  const isEarly = ({ sentNs }: RequestRecord): boolean => sentNs < calls.firstFaultNs - WAIT.hangNs;
-  const isFlaky = requests.slice(0, -errors.length).some((one) => isEarly(one) && hasFailed(one));
+  const isBeforeFaults = ({ sentNs }: RequestRecord): boolean => sentNs < calls.firstFaultNs - WAIT.hangNs;
+  const isFlaky = requests.slice(0, -errors.length).some((request) => isBeforeFaults(request) && hasFailed(request));
   // Without a fault, the test's own errors are for the test to judge.
-  if (isFlaky || (isEarly(first) && run.serviceOf(first.from) === undefined)) return [];
+  if (isFlaky || (isBeforeFaults(first) && run.serviceOf(first.from) === undefined)) return [];
+
   // A circuit breaker may rightly stay open for a while.
   const allowedNs = Math.min(scenario.deployment?.recoversWithinNs ?? 0, WAIT.hopelessNs);
-  const limitNs = isEarly(first) ? first.sentNs + WAIT.hangNs : calls.lastFaultEndNs + allowedNs;
-  const counted = errors.filter((one) => isEarly(one) || one.sentNs >= calls.lastFaultEndNs);
+  const limitNs = isBeforeFaults(first) ? first.sentNs + WAIT.hangNs : calls.lastFaultEndNs + allowedNs;
+  const counted = errors.filter((request) => isBeforeFaults(request) || request.sentNs >= calls.lastFaultEndNs);
+  if (counted.length < MIN_FAILURES || lastNs < limitNs) return [];
+
   const firstNs = counted[0]?.sentNs ?? 0;
   const isHidden = calls.all.some(({ outcome, fromNs }) => outcome === "ok" && firstNs <= fromNs && fromNs < lastNs);
-  return counted.length >= MIN_FAILURES && isHidden && lastNs >= limitNs && calls.isCalmAt(lastNs) ? errors : [];
+  return isHidden && calls.isCalmAt(lastNs) ? errors : [];
 }
 
 /** One successful call is a recovery, so reads or a health check can hide that writes still fail. */
 export function failingEndpoints(run: ServicesFacts): UncheckedHarm[] {
   for (const requests of run.hasOperations ? [] : byEndpoint(run)) {
     const errors = hasNeverWorked(requests, run) ? requests : lastingErrors(requests, run);
-    const [first, last] = [errors[0], errors.at(-1)];
+    const [first] = errors;
+    const last = errors.at(-1);
     if (first === undefined || last === undefined) continue;
     const client = run.serviceOf(last.from)?.name;
-    if (client && errors.slice(-MIN_FAILURES).every((one) => mayBeIntended(one, run))) continue;
+    if (client && errors.slice(-MIN_FAILURES).every((request) => mayBeIntended(request, run))) continue;
+
     const endpoint = `\`${last.statements[0]}\` on ${run.serviceOf(last.to)?.name}`;
     const count = `all ${countOf(errors.length, "request")}${client ? ` from ${client}` : ""}`;
     const text = `${endpoint} returned errors such as ${errorOf(last)} to ${count} since ${formatInstant(first.sentNs)}`;
@@ -105,37 +128,46 @@ export function failingEndpoints(run: ServicesFacts): UncheckedHarm[] {
 
 /** Whether it may be a follower, which rightly refuses requests. It must talk to another machine to know that. */
 export function mayFollow(node: string, { traffic, requests, serviceOf, calls }: ServicesFacts): boolean {
-  const early = requests.filter((one) => one.status && one.sentNs < calls.firstFaultNs);
-  const own = early.filter(({ to }) => serviceOf(to) === serviceOf(node));
-  const areEqual = new Set(own.map(({ to }) => to)).size > 1 && !own.some(isServerError);
-  const asks = traffic.links.some(
+  const early = requests.filter((request) => request.status && request.sentNs < calls.firstFaultNs);
+  const toService = early.filter(({ to }) => serviceOf(to) === serviceOf(node));
+  // If several instances served requests without errors before any fault, none is special.
+  const areEqual = new Set(toService.map(({ to }) => to)).size > 1 && !toService.some(isServerError);
+  const talksToOthers = traffic.links.some(
     ({ from, to, openedNs }) => from === node && (openedNs !== Infinity || serviceOf(to) === serviceOf(node)),
   );
-  return asks && !areEqual;
+  return talksToOthers && !areEqual;
 }
 
 /** An instance that fails the HTTP requests which the other instances of its service still serve. */
 export function failingInstances(run: ServicesFacts): UncheckedHarm[] {
   const { requests, calls, lifetimes } = run;
   const isServed = ({ status = 500 }: RequestRecord): boolean => status < 500;
-  for (const { instances } of run.services.filter((one) => one.instances.length > 1 && !run.isCluster)) {
-    const due = requests.filter((one) => one.status || (!one.isAnswered && one.sentNs < lifetimes.nowNs - WAIT.hangNs));
+  for (const { instances } of run.services.filter((service) => service.instances.length > 1 && !run.isCluster)) {
+    // The HTTP requests that got a response, and those that have waited too long for one.
+    const due = requests.filter(
+      (request) => request.status || (!request.isAnswered && request.sentNs < lifetimes.nowNs - WAIT.hangNs),
+    );
     for (const node of instances) {
-      const others = due.filter((one) => one.to !== node && instances.includes(one.to) && isServed(one));
+      const others = due.filter(
+        (request) => request.to !== node && instances.includes(request.to) && isServed(request),
+      );
       const servedNs = new Map(others.map(({ statements, sentNs }) => [statements[0], sentNs]));
-      const own = due.filter(({ to }) => to === node);
+
+      const toNode = due.filter(({ to }) => to === node);
       // Its health check may still pass.
-      const ownNs = new Map(own.filter(isServed).map(({ statements, sentNs }) => [statements[0], sentNs]));
-      const failed = own.filter(({ statements: [one], sentNs }) => {
-        const isAlone = (ownNs.get(one) ?? 0) < sentNs && sentNs < (servedNs.get(one) ?? 0);
+      const nodeServedNs = new Map(toNode.filter(isServed).map(({ statements, sentNs }) => [statements[0], sentNs]));
+      const failed = toNode.filter(({ statements: [statement], sentNs }) => {
+        const isAlone = (nodeServedNs.get(statement) ?? 0) < sentNs && sentNs < (servedNs.get(statement) ?? 0);
         return isAlone && sentNs >= calls.lastFaultEndNs && calls.isCalmAt(sentNs);
       });
       const last = failed.at(-1);
       if (!last || failed.length < MIN_FAILURES || last.sentNs < run.settledNs) continue;
+
       // An endpoint that fails now and then can do so three times in a row.
-      const isFlaky = due.some(
-        (one) => one.to !== node && instances.includes(one.to) && !isServed(one) && calls.isCalmAt(one.sentNs),
-      );
+      const isFlaky = due.some((request) => {
+        const isToOther = request.to !== node && instances.includes(request.to);
+        return isToOther && !isServed(request) && calls.isCalmAt(request.sentNs);
+      });
       if (isFlaky || (last.status === 503 && mayFollow(node, run))) continue;
       const what = last.status === undefined ? "did not respond" : `returned ${last.status}`;
       const text = `${node} ${what} to its last requests for \`${last.statements[0]}\`, unlike the other instances`;

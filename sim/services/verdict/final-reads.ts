@@ -1,4 +1,8 @@
-/** Checks `converged` for a real cluster, whose state only its final reads show. */
+/**
+ * Checks `converged` for a real cluster, whose state only its final reads show. After the workload, one session for
+ * each instance reads every key. The check fails if two instances return different values for a key. Sets are
+ * compared sorted.
+ */
 import type { Verdict } from "../../check/verdict.ts";
 import { byCount, countOf, formatInstant, listOf } from "../../explain/index.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -35,12 +39,15 @@ export class FinalReads {
     if (kind !== "invoke" && kind !== "ok") return;
     const instance = this.#nodes[node - this.#firstReader];
     if (instance === undefined) return;
+
     const reads = this.#reads.get(instance) ?? new Map<string, Read>();
     this.#reads.set(instance, reads);
     if (kind === "invoke") return;
+
     // A final transaction has one step.
     const [, name, value] = key === "" && Array.isArray(data) ? (data[0] ?? []) : ["r", key, data];
-    const elements = this.#isSet && Array.isArray(value) ? value.map((one) => JSON.stringify(one)).sort() : undefined;
+    const elements =
+      this.#isSet && Array.isArray(value) ? value.map((element) => JSON.stringify(element)).sort() : undefined;
     reads.set(name, { text: elements ? `[${elements.join()}]` : JSON.stringify(value ?? null), event: id, time });
   }
 
@@ -71,18 +78,21 @@ export class FinalReads {
         evidence: { count: operations, noun: "final read", gap: this.#gap() },
       };
     }
+
     const reads = this.#readsOf(key);
-    const { event, time } = reads.reduce((last, one) => (one.event > last.event ? one : last));
+    const { event, time } = reads.reduce((last, read) => (read.event > last.event ? read : last));
     const keys = `${differing.length} of ${countOf(this.#keys.length, "key")}`;
     const detail = `the final reads at ${formatInstant(time)} differed for ${keys}. For ${key}, ${differences(reads)}`;
     return { ...base, verdict: "fail", detail, failure: { key, symptom: "diverged", operations: [], event, time } };
   }
 
+  /** Why a pass is weak evidence, if it is. */
   #gap(): string | undefined {
-    const silent = [...this.#reads].filter(([, reads]) => reads.size < this.#keys.length).map(([name]) => name);
+    const incomplete = [...this.#reads].filter(([, reads]) => reads.size < this.#keys.length).map(([name]) => name);
     const unread = this.#keys.filter((key) => this.#readsOf(key).length < this.#reads.size);
     const keys = unread.length > MAX_ELEMENTS ? `${unread[0]} and ${unread.length - 1} other keys` : listOf(unread);
-    if (silent.length > 0) return `final reads from ${listOf(silent)} failed or timed out for ${keys}`;
+
+    if (incomplete.length > 0) return `final reads from ${listOf(incomplete)} failed or timed out for ${keys}`;
     if (this.#reads.size === 1 && this.#instances.length > 1) return "the others were down, and may have diverged";
     const texts = this.#keys.flatMap((key) => this.#readsOf(key).map(({ text }) => text));
     return texts.length > 0 && texts.every((text) => text === "null" || text === "[]")
@@ -91,20 +101,22 @@ export class FinalReads {
   }
 }
 
-/** Long lists usually differ in a few elements, so only those are named. */
+/** Says what each instance returned. Long lists usually differ in a few elements, so only those are named. */
 function differences(reads: readonly (Read & { readonly instance: string })[]): string {
   const texts = [...new Set(reads.map(({ text }) => text))];
   const lists = texts.map((text) =>
-    text[0] === "[" ? (JSON.parse(text) as unknown[]).map((one) => JSON.stringify(one)) : [],
+    text[0] === "[" ? (JSON.parse(text) as unknown[]).map((element) => JSON.stringify(element)) : [],
   );
   const isLong = texts.some((text) => text.length > MAX_VALUE_LENGTH);
-  const clauses = texts.map((text, at) => {
-    const names = reads.filter((one) => one.text === text).map(({ instance }) => instance);
-    const own = new Set(lists[at]);
-    const missing = [...new Set(lists.flat())].filter((one) => !own.has(one));
+  const clauses = texts.map((text, index) => {
+    const names = reads.filter((read) => read.text === text).map(({ instance }) => instance);
+    const elements = new Set(lists[index]);
+    const missing = [...new Set(lists.flat())].filter((element) => !elements.has(element));
+
     const more = missing.length > MAX_ELEMENTS ? [`${missing.length - MAX_ELEMENTS} more`] : [];
-    if (isLong && missing.length > 0)
+    if (isLong && missing.length > 0) {
       return `${listOf(names)} ${byCount(names.length, "lacks", "lack")} ${listOf([...missing.slice(0, MAX_ELEMENTS), ...more])}`;
+    }
     return `${listOf(names)} returned ${text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}…` : text}`;
   });
   return clauses.join("; ");

@@ -23,16 +23,17 @@ export function findingsOf(result: ServicesResult): Finding[] {
   const errors = programErrors.filter(({ defects, kind, isExit }) => (defects > 0 || kind === "bug") && !isExit);
   const serviceOf = ({ node }: ProcessExitResult): string => node.replace(/-\d+$/, "");
   const keyOf = (exit: ProcessExitResult): string => `${serviceOf(exit)} ${masked(exit)}`;
-  const crashes = exits.filter((exit) => exit.isCrash && !failedRestarts.some((one) => keyOf(one) === keyOf(exit)));
+  const crashes = exits.filter((exit) => exit.isCrash && !failedRestarts.some((other) => keyOf(other) === keyOf(exit)));
   const plain = [
     ...unsettled.map((place) => `a promise created at ${place} never settled`),
     ...caught.map((place) => `the test caught a failed assertion at ${place}`),
   ];
-  const all = [
+
+  const findings = [
     ...failedRestarts.map((exit) => ({ key: `${keyOf(exit)}, at every start`, text: failedRestartText(exit) })),
     ...errors.map((error) => ({ key: errorKey(error), text: programErrorText(error) })),
     ...crashes.map((exit) => ({ key: keyOf(exit), text: `${exit.node} ${exitText(exit)}` })),
     ...plain.map((text) => ({ key: text, text })),
   ];
-  return all.filter(({ key }, at) => all.findIndex((one) => one.key === key) === at);
+  return findings.filter(({ key }, index) => findings.findIndex((other) => other.key === key) === index);
 }

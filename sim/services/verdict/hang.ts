@@ -1,4 +1,7 @@
-/** Finds a moment at which a run of services is stuck, so that `debug --stacks` can show where its threads wait. */
+/**
+ * Finds a moment at which a run of services is stuck, so that `debug --stacks` can show where its threads wait. That is
+ * a failure that ended a long wait, the last moment at which a call still waited, or the end of the run.
+ */
 import type { Verdicts } from "../../observe/judge.ts";
 import { RECOVERS } from "../../scenario/services/config.ts";
 import type { TimedNote } from "../../world/node/supervisor.ts";
@@ -46,16 +49,20 @@ export function hangOf(facts: HangFacts): number | undefined {
   const { expectations, endNs, notes, calls, traffic, failures } = facts;
   // A process that crashes in every boot explains what does not finish, and leaves no threads to look at.
   if (facts.failedRestarts.length > 0 || expectations.some(({ name }) => name === "startup")) return undefined;
+
   const timeout = failures.find(({ node, atNs }) => traffic.waits.isWaiting(node, atNs));
   if (timeout !== undefined) return timeout.atNs;
+
   const neverReturned = (call: Call): boolean => call.outcome === "pending" && !calls.isTooYoung(call);
-  const open = expectations.filter(({ verdict }) => verdict !== "pass");
-  if (open.length === 0) return lastWaitNs(calls.faultFree.filter(neverReturned));
+  const notPassed = expectations.filter(({ verdict }) => verdict !== "pass");
+  if (notPassed.length === 0) return lastWaitNs(calls.faultFree.filter(neverReturned));
   if (hasNeverListened(facts)) return endNs;
+
   const hasWaited = (call: Call): boolean => neverReturned(call) || timedOut(call);
-  if (open.some(({ name, symptom }) => name === RECOVERS && symptom === "stalled"))
-    return lastWaitNs(calls.all.filter((one) => hasWaited(one) && one.fromNs >= (open[0]?.atNs ?? 0))) ?? endNs;
-  if (open.some(({ verdict }) => verdict === "fail")) return lastWaitNs(calls.faultFree.filter(hasWaited));
+  if (notPassed.some(({ name, symptom }) => name === RECOVERS && symptom === "stalled")) {
+    return lastWaitNs(calls.all.filter((call) => hasWaited(call) && call.fromNs >= (notPassed[0]?.atNs ?? 0))) ?? endNs;
+  }
+  if (notPassed.some(({ verdict }) => verdict === "fail")) return lastWaitNs(calls.faultFree.filter(hasWaited));
   if (hasUnfinishedStage(notes) || calls.all.some(neverReturned)) return endNs;
   return lastWaitNs(calls.faultFree.filter(timedOut));
 }

@@ -1,4 +1,8 @@
-/** Parts of a system that are out of service while the test's calls succeed. Each of these qualifies a pass. */
+/**
+ * Parts of a system that are out of service while the test's calls succeed: a service that refuses connections, one
+ * that does not respond, an instance that no longer listens, or a program that keeps logging such errors. Each of
+ * these qualifies a pass.
+ */
 import { countOf, formatDuration, formatInstant, listOf } from "../../explain/index.ts";
 import type { UncheckedHarm } from "../../result/result.ts";
 import type { ServicesFacts } from "./facts.ts";
@@ -12,39 +16,49 @@ import { MIN_FAILURES } from "./test-calls.ts";
 export const MISCONFIGURED =
   /connection refused|ECONNREFUSED|authentication failed|no such (table|column)|(database|role) "\S+" does not exist|read-only file system|too many (open files|clients)/i;
 
-/** Only if they go on to the end of the workload. */
+/** An instance that keeps logging `MISCONFIGURED` lines until the end of the workload. */
 export function loggedOutages(run: ServicesFacts): UncheckedHarm[] {
   const { complaints, calls, serviceOf, settledNs } = run;
   const lastNs = Math.max(settledNs, (calls.all.at(-1)?.fromNs ?? run.lifetimes.nowNs) - WAIT.hangNs);
-  const own = complaints.filter(({ node, atNs }) => serviceOf(node) && atNs >= settledNs && calls.isCalmAt(atNs));
-  const last = own.at(-1);
-  const times = new Set(
-    own.filter(({ node }) => node === last?.node).map(({ atNs }) => Math.floor(atNs / WAIT.longNs)),
+  const recent = complaints.filter(({ node, atNs }) => serviceOf(node) && atNs >= settledNs && calls.isCalmAt(atNs));
+  const last = recent.at(-1);
+  const distinctTimes = new Set(
+    recent.filter(({ node }) => node === last?.node).map(({ atNs }) => Math.floor(atNs / WAIT.longNs)),
   );
+
   // A standby, or an instance that may not restart, explains refusals.
   const isOtherDown = run
     .notesOf("notListening")
-    .some(({ node }) => run.traffic.links.some((one) => one.to === node && one.openedNs !== Infinity));
-  if (last === undefined || last.atNs < lastNs || times.size < WAIT.calls || isOtherDown) return [];
+    .some(({ node }) => run.traffic.links.some((link) => link.to === node && link.openedNs !== Infinity));
+  if (last === undefined || last.atNs < lastNs) return [];
+  if (distinctTimes.size < WAIT.calls || isOtherDown) return [];
+
   const line = summaryOf({ message: last.text.trim(), stack: "" });
   return [{ name: "connections", text: `${last.node} kept logging \`${line}\` while no fault was active` }];
 }
 
 /** A wrong port, behind a fallback or an ignored error. Peers of one service may probe ports that are rarely open. */
 function unreachedServices(run: ServicesFacts): UncheckedHarm[] {
-  const [{ serviceOf, calls }, { links }] = [run, run.traffic];
+  const { serviceOf, calls } = run;
+  const { links } = run.traffic;
   for (const { from, to, refusalsNs } of links) {
-    const [client, server] = [serviceOf(from), serviceOf(to)];
+    const client = serviceOf(from);
+    const server = serviceOf(to);
     if (client === undefined || server === undefined || client === server) continue;
     if (refusalsNs.filter((ns) => calls.isCalmAt(ns)).length < WAIT.calls) continue;
-    const isSame = (one: Link): boolean => serviceOf(one.from) === client && serviceOf(one.to) === server;
-    if (!links.some((one) => isSame(one) && one.acceptedNs !== undefined))
+
+    const isSame = (link: Link): boolean => serviceOf(link.from) === client && serviceOf(link.to) === server;
+    if (!links.some((link) => isSame(link) && link.acceptedNs !== undefined)) {
       return [{ name: "connections", text: `${server.name} refused every connection from ${client.name}` }];
-    const [firstNs = 0, lastNs = 0] = [refusalsNs[0], refusalsNs.at(-1)];
-    const isBack = (one: Link): boolean => serviceOf(one.from) === server && serviceOf(one.to) === client;
+    }
+
+    const firstNs = refusalsNs[0] ?? 0;
+    const lastNs = refusalsNs.at(-1) ?? 0;
+    const isBack = (link: Link): boolean => serviceOf(link.from) === server && serviceOf(link.to) === client;
     const hasReplied = links.some(
-      (one) => (isBack(one) && one.lastNs > firstNs) || (isSame(one) && (one.acceptedNs ?? 0) > firstNs),
+      (link) => (isBack(link) && link.lastNs > firstNs) || (isSame(link) && (link.acceptedNs ?? 0) > firstNs),
     );
+
     // A closed port has its own report.
     const isClosed = run.notesOf("notListening").some(({ node }) => node === to);
     if (hasReplied || isClosed || run.isCluster || lastNs < run.settledNs) continue;
@@ -58,17 +72,21 @@ function unreachedServices(run: ServicesFacts): UncheckedHarm[] {
 function silentServices(run: ServicesFacts): UncheckedHarm[] {
   const { requests, serviceOf, traffic, calls, lifetimes } = run;
   const open = requests.filter(
-    (one) => !one.isAnswered && serviceOf(one.from) && one.sentNs < lifetimes.nowNs - WAIT.hangNs,
+    (request) => !request.isAnswered && serviceOf(request.from) && request.sentNs < lifetimes.nowNs - WAIT.hangNs,
   );
   for (const node of new Set(open.map(({ to }) => to))) {
-    const lastNs = Math.max(0, ...traffic.links.flatMap((one) => (one.from === node ? one.lastNs : [])));
-    const served = new Set(requests.flatMap((one) => (one.to === node && one.isAnswered ? one.statements : [])));
-    const own = open.filter(
+    const lastNs = Math.max(0, ...traffic.links.flatMap((link) => (link.from === node ? link.lastNs : [])));
+    const served = new Set(
+      requests.flatMap((request) => (request.to === node && request.isAnswered ? request.statements : [])),
+    );
+    // Requests since it last sent anything, of kinds that it used to answer.
+    const unanswered = open.filter(
       ({ to, sentNs, statements }) => to === node && sentNs > lastNs && served.has(statements[0] ?? ""),
     );
-    const late = own.filter(({ sentNs }) => sentNs >= run.settledNs && calls.isCalmAt(sentNs));
+    const late = unanswered.filter(({ sentNs }) => sentNs >= run.settledNs && calls.isCalmAt(sentNs));
     if (late.length < MIN_FAILURES || serviceOf(node)?.instances.length !== 1) continue;
-    const text = `${node} has responded to none of its ${countOf(own.length, "request")} since ${formatInstant(own[0]?.sentNs ?? 0)}`;
+
+    const text = `${node} has responded to none of its ${countOf(unanswered.length, "request")} since ${formatInstant(unanswered[0]?.sentNs ?? 0)}`;
     return [{ name: "connections", text }];
   }
   return [];
@@ -83,20 +101,25 @@ function unusedSinceRestart({ scenario, traffic: { links }, lifetimes }: Service
   });
 }
 
-/** A standby may listen only once it leads, so then one listening instance is enough. */
+/**
+ * An instance that runs but does not listen. A standby may listen only once it leads, so then one listener is
+ * enough.
+ */
 function closedInstances(run: ServicesFacts): UncheckedHarm[] {
-  const [{ traffic, lifetimes }, closed] = [run, run.notesOf("notListening")];
+  const { traffic, lifetimes } = run;
+  const closed = run.notesOf("notListening");
   const startupNs = run.notesOf("passed").find(({ stage }) => stage === "setup")?.atNs ?? 0;
   for (const { node, atNs, haveAllListened } of closed) {
-    const [instances, bootNs] = [
-      run.serviceOf(node)?.instances ?? [],
-      lifetimes.upSinceNs(traffic.names.indexOf(node)),
-    ];
+    const instances = run.serviceOf(node)?.instances ?? [];
+    const bootNs = lifetimes.upSinceNs(traffic.names.indexOf(node));
     if (atNs - Math.max(bootNs, run.calls.lastFaultEndNs) <= hangsAfterNs(startupNs)) continue;
-    const isStuck = instances.every((one) => closed.some((note) => note.node === one))
-      ? unusedSinceRestart(run).some((one) => one.node === node)
+
+    const areAllClosed = instances.every((instance) => closed.some((note) => note.node === instance));
+    const isStuck = areAllClosed
+      ? unusedSinceRestart(run).some((unused) => unused.node === node)
       : !run.isCluster && !mayFollow(node, run);
     if (!isStuck && (run.isCluster || !haveAllListened)) continue;
+
     const text =
       bootNs > startupNs
         ? `${node} was still not listening ${formatDuration(atNs - bootNs)} after its restart`

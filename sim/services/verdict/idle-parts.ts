@@ -1,4 +1,8 @@
-/** A part that does nothing may be broken, or only have nothing to do. A rerun tells which. */
+/**
+ * A part that does nothing may be broken, or only have nothing to do. A rerun tells which. A dependency that fell
+ * silent after a fault is broken if it stays in use without the faults. An unused instance is broken if calls fail
+ * once they are all sent to it.
+ */
 import { formatInstant } from "../../explain/index.ts";
 import { ms } from "../../kernel/time.ts";
 import { observeSubject } from "../../observe/checks/subject.ts";
@@ -21,6 +25,7 @@ const TICK_NS = ms(200);
 /** Each costs a run. */
 const MAX_INSTANCES = 3;
 
+/** Reruns a scenario without its expectations. `watch` advances the run, and reads its facts. */
 function watchRerun<Seen>(original: Run, scenario: Scenario, watch: (run: Run, facts: ServicesFacts) => Seen): Seen {
   const options: RunOptions = {
     purpose: "search",
@@ -37,8 +42,8 @@ function watchRerun<Seen>(original: Run, scenario: Scenario, watch: (run: Run, f
 type Dependency = { readonly name: string; readonly clients: readonly string[]; readonly server: string };
 
 function lastUseNs({ clients, server }: Dependency, { traffic, serviceOf }: ServicesFacts): number {
-  const isOwn = ({ from, to }: Link): boolean => clients.includes(from) && serviceOf(to)?.name === server;
-  return Math.max(0, ...traffic.links.filter(isOwn).map(({ lastNs }) => lastNs));
+  const isOfDependency = ({ from, to }: Link): boolean => clients.includes(from) && serviceOf(to)?.name === server;
+  return Math.max(0, ...traffic.links.filter(isOfDependency).map(({ lastNs }) => lastNs));
 }
 
 /** Those that were in use until a fault, and never once it was over. */
@@ -47,32 +52,32 @@ function silentDependencies(facts: ServicesFacts): Dependency[] {
   const opened = traffic.links.filter(({ openedNs }) => openedNs !== Infinity);
   return services.flatMap((service) => {
     const { name, instances } = service;
-    if (service.isJob || isServer(service) || facts.downAt(Infinity).some(({ node }) => instances.includes(node)))
-      return [];
-    const serversBefore = (ns: number): Set<string> =>
-      new Set(
-        opened.flatMap(
-          (one) => (serviceOf(one.from) === service && one.openedNs < ns && serviceOf(one.to)?.name) || [],
-        ),
-      );
+    if (service.isJob || isServer(service)) return [];
+    if (facts.downAt(Infinity).some(({ node }) => instances.includes(node))) return [];
+
+    const serversBefore = (ns: number): Set<string> => {
+      const links = opened.filter(({ from, openedNs }) => serviceOf(from) === service && openedNs < ns);
+      return new Set(links.flatMap(({ to }) => serviceOf(to)?.name || []));
+    };
     const servers = serversBefore(calls.firstFaultNs);
     // It has failed over to another service.
     if (serversBefore(Infinity).size > servers.size) return [];
     // Peers talk to whichever of them leads.
     for (const { from, to } of opened) if (serviceOf(to) === service) servers.delete(serviceOf(from)?.name ?? "");
+
     // A worker that has reconnected may wait for a job or a lock, which another one gets.
-    const workers = instances.filter((one) => traffic.isOnlyClient(one));
+    const workers = instances.filter((instance) => traffic.isOnlyClient(instance));
     const groups = [
       { name, clients: instances, limitNs: settledNs },
-      ...workers.map((one) => ({ name: one, clients: [one], limitNs: calls.lastFaultEndNs })),
+      ...workers.map((worker) => ({ name: worker, clients: [worker], limitNs: calls.lastFaultEndNs })),
     ];
-    const all = [...servers].flatMap((server) => groups.map((group) => ({ ...group, server })));
-    return all.filter((one) => {
-      const lastNs = lastUseNs(one, facts);
+    const dependencies = [...servers].flatMap((server) => groups.map((group) => ({ ...group, server })));
+    return dependencies.filter((dependency) => {
+      const lastNs = lastUseNs(dependency, facts);
       const isAffected =
-        one.name === name ||
-        facts.faults.some(({ nodes }) => nodes.some((node) => serviceOf(node)?.name === one.server));
-      return isAffected && calls.firstFaultNs - WAIT.hangNs <= lastNs && lastNs < one.limitNs;
+        dependency.name === name ||
+        facts.faults.some(({ nodes }) => nodes.some((node) => serviceOf(node)?.name === dependency.server));
+      return isAffected && calls.firstFaultNs - WAIT.hangNs <= lastNs && lastNs < dependency.limitNs;
     });
   });
 }
@@ -83,15 +88,21 @@ export function abandonedServices(original: Run, facts: ServicesFacts): Unchecke
   const later = calls.faultFree.filter(({ outcome, fromNs }) => outcome === "ok" && fromNs >= settledNs);
   const silent = later.length < MIN_FAILURES ? [] : silentDependencies(facts);
   if (silent.length === 0) return [];
-  const found = watchRerun(original, withoutFaults(original.scenario), (run, calm) => {
+
+  const found = watchRerun(original, withoutFaults(original.scenario), (run, faultFree) => {
     // A periodic job goes on after `check` has passed, and may have run only a few times by then.
     run.world.supervisor.isSearching = false;
     const uses = new Map<Dependency, number>();
-    for (let ns = settledNs; ns < facts.lifetimes.nowNs && run.advance(Infinity, ns); ns += TICK_NS)
-      for (const one of silent.filter((each) => lastUseNs(each, calm) > ns - TICK_NS))
-        if (uses.set(one, (uses.get(one) ?? 0) + 1).get(one) === Math.min(WAIT.calls, later.length)) return one;
+    for (let ns = settledNs; ns < facts.lifetimes.nowNs && run.advance(Infinity, ns); ns += TICK_NS) {
+      for (const dependency of silent.filter((each) => lastUseNs(each, faultFree) > ns - TICK_NS)) {
+        const count = (uses.get(dependency) ?? 0) + 1;
+        uses.set(dependency, count);
+        if (count === Math.min(WAIT.calls, later.length)) return dependency;
+      }
+    }
     return undefined;
   });
+
   if (found === undefined) return [];
   const since = `${found.name} has sent nothing to ${found.server} since ${formatInstant(lastUseNs(found, facts))}`;
   return [{ name: "connections", text: `${since}, although it keeps doing so without the faults` }];
@@ -106,25 +117,36 @@ function unusedInstances(facts: ServicesFacts): string[] {
       ({ to, acceptedNs = -1 }) => to === node && acceptedNs >= lifetimes.upSinceNs(traffic.names.indexOf(node)),
     );
   return services
-    .flatMap((one) => (!isServer(one) && one.instances.some(isUsed) ? one.instances : []))
+    .flatMap((service) => (!isServer(service) && service.instances.some(isUsed) ? service.instances : []))
     .filter((node) => !isUsed(node) && !closed.includes(node));
 }
 
-/** Clients keep their connections, so they may never reach an instance. In a rerun, its service's name is only its own. */
+/**
+ * Clients keep their connections, so they may never reach an instance. A rerun resolves the service's name to only that
+ * instance, to see whether it works.
+ */
 export function brokenSpares(original: Run, facts: ServicesFacts): UncheckedHarm[] {
   const { scenario } = original;
   const isBroken = (onlyInstance: string): boolean => {
     const world = { ...scenario.world, options: { ...scenario.world.options, onlyInstance } };
-    const other = watchRerun(original, { ...scenario, world }, (run, seen) => (advanceToEnd(run, Infinity), seen));
+    const other = watchRerun(original, { ...scenario, world }, (run, rerunFacts) => {
+      advanceToEnd(run, Infinity);
+      return rerunFacts;
+    });
+
     const last = other.requests.findLast(({ to }) => to === onlyInstance);
-    const status = last?.status ?? (last?.isAnswered ? 503 : 0);
-    if (last === undefined || (status >= 300 && status !== 500 && mayFollow(onlyInstance, other))) return false;
-    const calls = other.calls.all.filter((one) => one.fromNs >= facts.settledNs && !other.calls.isTooYoung(one));
+    if (last === undefined) return false;
+    const status = last.status ?? (last.isAnswered ? 503 : 0);
+    const mayBeRefusal = status >= 300 && status !== 500;
+    if (mayBeRefusal && mayFollow(onlyInstance, other)) return false;
+
+    const calls = other.calls.all.filter((call) => call.fromNs >= facts.settledNs && !other.calls.isTooYoung(call));
     return (
       other.failure("setup") !== undefined ||
       (calls.length >= MIN_FAILURES && calls.every(({ outcome }) => outcome !== "ok"))
     );
   };
+
   const isServing = facts.calls.stall === undefined && facts.calls.all.length > 0 && facts.settledNs !== Infinity;
   const node = isServing ? unusedInstances(facts).slice(0, MAX_INSTANCES).find(isBroken) : undefined;
   const text = `nothing connected to ${node} after its last start, and the calls fail in a rerun that sends them there`;

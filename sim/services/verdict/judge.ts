@@ -1,4 +1,8 @@
-/** Watches a run of services, and puts its verdict together. */
+/**
+ * Watches a run of services, and puts its verdict together. Events fill a `ServicesFacts`, which `finish` completes.
+ * `judge` derives the results from those facts alone. `control` then makes the reruns that confirm or excuse a result,
+ * and `explain` those that find a failure's cause.
+ */
 import { ClusterRecorder } from "../../explain/cluster/recorder.ts";
 import { formatDuration } from "../../explain/index.ts";
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
@@ -58,9 +62,12 @@ export function checksOnlyHistory({ expect, sometimes = [], stop, monitoring, wo
   const { final, servers } = world.workload;
   if (servers === undefined || final === undefined || final.drains || final.f === "poll") return false;
   const hasOthers = sometimes.length > 0 || (stop ?? monitoring) !== undefined;
+
   // A Raft cluster runs on until it is at rest, so a panic during its recovery is still seen.
   const isRaft = String(deployment?.invariants) === RAFT;
-  const others = expect.filter((one) => !(isRaft && one.type === "metric" && one.metric === DEFECTS));
+  const others = expect.filter(
+    (expectation) => !(isRaft && expectation.type === "metric" && expectation.metric === DEFECTS),
+  );
   return !hasOthers && others.every(({ type }) => type === "invariants" || type === "consistency");
 }
 
@@ -82,7 +89,7 @@ export class ServicesJudge implements Judge, TraceSink {
   readonly #cluster: ClusterRecorder | undefined;
   readonly #overtime: RecoveryOvertime | undefined;
   readonly #options: RunOptions;
-  /** The harm that controls have found. */
+  /** The harm that reruns have found in idle parts. */
   readonly #idle: UncheckedHarm[] = [];
   #nowNs = 0;
   #judged: RunFacts | undefined;
@@ -90,14 +97,18 @@ export class ServicesJudge implements Judge, TraceSink {
   constructor(run: Run, { explains = false, ...options }: RunOptions, faults: FaultLog) {
     const { scenario } = run;
     const names = { nodes: scenario.world.nodes, clients: outsiders(scenario.world) };
-    [this.#run, this.#faults, this.facts] = [run, faults, new ServicesFacts(scenario, explains)];
+    this.#run = run;
+    this.#faults = faults;
+    this.facts = new ServicesFacts(scenario, explains);
     this.#isSearching = options.isSearching === true && checksOnlyTest(scenario);
     this.#endsAfterReads = options.isSearching === true && options.purpose === "search" && checksOnlyHistory(scenario);
     this.#options = options;
+
     this.voters = scenario.deployment?.cluster?.instances;
     if (explains) this.tracer = new DataRecorder(names, stockInstances(scenario.deployment));
-    if ((options.purpose !== "search" || options.keepsAccount) && mayHaveAccount(scenario))
+    if ((options.purpose !== "search" || options.keepsAccount) && mayHaveAccount(scenario)) {
       this.#cluster = new ClusterRecorder(names, scenario.world.workload.clients);
+    }
     if (this.facts.hasOperations) this.#finalReads = new FinalReads(scenario);
     if (this.facts.waitsForRecovery) this.#overtime = new RecoveryOvertime(this.facts, faults, options.addsCalls);
   }
@@ -135,7 +146,8 @@ export class ServicesJudge implements Judge, TraceSink {
   }
 
   finish(isComplete: boolean): Measured {
-    const [facts, faults] = [this.facts, this.#faults.results()];
+    const { facts } = this;
+    const faults = this.#faults.results();
     facts.finish(faults, isComplete, this.#overtime?.added[0]?.fromNs);
     facts.logs.keepBefore(facts.notes);
     const crashes = facts.exits.filter(({ isCrash }) => isCrash);
@@ -146,27 +158,35 @@ export class ServicesJudge implements Judge, TraceSink {
 
   judge(given: RunFacts): Judgement {
     const {
-      own,
+      own: scenarioResults,
       facts: { metrics },
       tallies,
       operations,
     } = given;
     this.#judged = given;
+
     const { model, expect } = this.#run.scenario;
     const data = { model, operations, settledNs: this.#faults.lastEndNs };
-    const all = judgeServices(this.facts, withLossCount(own, data), metrics);
-    const judged = expect.map((one, index) => [one, own[index] as ExpectationResult] as const);
-    const unanswered = this.#finalReads && verdictOf(all) === "pass" && judgeAnswers(metrics, tallies, judged, true);
+    const results = judgeServices(this.facts, withLossCount(scenarioResults, data), metrics);
+    const judged = expect.map(
+      (expectation, index) => [expectation, scenarioResults[index] as ExpectationResult] as const,
+    );
+
+    const unanswered =
+      this.#finalReads && verdictOf(results) === "pass" && judgeAnswers(metrics, tallies, judged, true);
     const recovery = this.#overtime && judgeRecovery(this.facts, this.#overtime);
-    const expectations = [...all, ...(unanswered ? [unanswered] : []), ...(recovery?.expectations ?? [])];
+    const expectations = [...results, ...(unanswered ? [unanswered] : []), ...(recovery?.expectations ?? [])];
     return { expectations, notAsked: recovery?.notAsked ?? [] };
   }
 
   control(given: Judgement): Judgement {
-    const [run, { facts }, { purpose, findsHarm }] = [this.#run, this, this.#options];
+    const run = this.#run;
+    const { facts } = this;
+    const { purpose, findsHarm } = this.#options;
     const isSearch = purpose === "search";
-    const own = this.#judged && excuseOptionalActions(run, facts) ? this.judge(this.#judged) : given;
-    const judgement = withAdviceOnFakes(withControls(withLaterEnding(own, run, facts), run, facts), facts);
+    const current = this.#judged && excuseOptionalActions(run, facts) ? this.judge(this.#judged) : given;
+    const judgement = withAdviceOnFakes(withControls(withLaterEnding(current, run, facts), run, facts), facts);
+
     if (verdictOf(judgement.expectations) !== "pass" || !facts.isComplete || facts.isCluster) return judgement;
     if (!isSearch || findsHarm) this.#idle.push(...abandonedServices(run, facts));
     // Most runs leave some instance unused, and a hunt reaches it with other seeds.
@@ -176,13 +196,16 @@ export class ServicesJudge implements Judge, TraceSink {
 
   readonly convergence = () => this.#finalReads?.verdict();
   readonly harm = (endState: EndState) => harmToServices(this.facts, endState, this.#idle);
-  readonly explain = (all: RunResult) =>
-    this.tracer ? withClusterStacks(withCauses(all, this.#run, this.tracer, this.facts), this.#run, this.facts) : all;
+  readonly explain = (result: RunResult) =>
+    this.tracer
+      ? withClusterStacks(withCauses(result, this.#run, this.tracer, this.facts), this.#run, this.facts)
+      : result;
 
   remarks(): Remark[] {
     const { delayNs } = this.#run.world.postponement;
     const { hasLeader, client } = this.#run.scenario.deployment?.cluster ?? {};
-    const cause = client?.probes === true ? "the first write" : hasLeader === true ? "the first leader" : "`setup`";
+    let cause = hasLeader === true ? "the first leader" : "`setup`";
+    if (client?.probes === true) cause = "the first write";
     const what = `the workload, the faults and the end of the run were postponed by ${formatDuration(delayNs)}`;
     return [
       ...warningsOf(this.facts),
@@ -206,12 +229,14 @@ export class ServicesJudge implements Judge, TraceSink {
     const facts = this.facts;
     const { scenario, notes, calls, traffic, failedRestarts, errors } = facts;
     const account = this.#cluster && clusterAccount(this.#cluster, facts, verdicts);
-    const [last, programs] = [facts.checks.at(-1), realInstances(scenario.deployment)];
+    const last = facts.checks.at(-1);
+    const programs = realInstances(scenario.deployment);
     const failures = facts.failures.map((note) => {
       const { stage: name, node, atNs, message, stack } = note;
-      const down = facts.downAt(atNs).map((one) => ({ node: one.node, sinceNs: one.life.untilNs }));
+      const down = facts.downAt(atNs).map((instance) => ({ node: instance.node, sinceNs: instance.life.untilNs }));
       return { name, node, atNs, message, stack, logs: facts.logs.before(note), ...(down.length > 0 && { down }) };
     });
+
     const warnings = warningsOf(facts).map(({ kind, subject: key, text }) =>
       kind === "services.warning" ? { text, key } : { text },
     );
@@ -220,6 +245,7 @@ export class ServicesJudge implements Judge, TraceSink {
     const isUnserved = calls.failMostlyWithoutFault || (calls.all.length > 0 && !calls.all.some(isServed));
     const flood = facts.notesOf("flood").find(({ isPastLimit }) => isPastLimit);
     const hangAtNs = hangOf({ ...verdicts, notes, calls, traffic, failures, failedRestarts });
+
     return {
       folder: scenario.deployment?.folder ?? ".",
       ...(programs.length > 0 && { realInstances: programs, ...(facts.isComplete && hangAtNs && { hangAtNs }) }),

@@ -21,12 +21,14 @@ const stepsOf = (value: unknown, f: string): Step[] =>
   Array.isArray(value) ? (value as Step[]).filter((step) => Array.isArray(step) && step[0] === f) : [];
 
 /** The commits with an append that no final read of its key shows. */
-function lostCommits(commits: readonly Operation[], all: readonly Operation[], settledNs: number): number {
+function lostCommits(commits: readonly Operation[], history: readonly Operation[], settledNs: number): number {
   const fromNs = commits.reduce((last, { returnedAt }) => Math.max(last, returnedAt), settledNs);
   const left = new Map<unknown, Set<unknown>>();
-  for (const { output } of all.filter(({ outcome, invokedAt }) => outcome === "ok" && invokedAt >= fromNs))
-    for (const [, key, list] of stepsOf(output, "r"))
+  for (const { output } of history.filter(({ outcome, invokedAt }) => outcome === "ok" && invokedAt >= fromNs)) {
+    for (const [, key, list] of stepsOf(output, "r")) {
       left.set(key, new Set([...(left.get(key) ?? []), ...(Array.isArray(list) ? list : [])]));
+    }
+  }
   const isLost = ([, key, value]: Step): boolean => left.get(key)?.has(value) === false;
   return commits.filter(({ input }) => stepsOf(input, "append").some(isLost)).length;
 }
@@ -38,14 +40,14 @@ const NO_LOSS: Loss = [0, 0, ""];
 function lossOf({ model, operations, settledNs }: DataAtEnd): Loss {
   if (model !== "bag" && model !== "list-append") return NO_LOSS;
 
-  const all = operations();
-  const acknowledged = all.filter(({ outcome }) => outcome === "ok");
+  const history = operations();
+  const acknowledged = history.filter(({ outcome }) => outcome === "ok");
   if (model === "bag") {
-    const { lost, uncertain } = lostFromBag(all);
+    const { lost, uncertain } = lostFromBag(history);
     return [lost, acknowledged.filter(({ f }) => f === "enqueue").length, "message", uncertain > 0];
   }
   const commits = acknowledged.filter(({ input }) => stepsOf(input, "append").length > 0);
-  return [lostCommits(commits, all, settledNs), commits.length, "commit"];
+  return [lostCommits(commits, history, settledNs), commits.length, "commit"];
 }
 
 export function withLossCount(results: readonly ExpectationResult[], data: DataAtEnd): readonly ExpectationResult[] {
@@ -57,5 +59,5 @@ export function withLossCount(results: readonly ExpectationResult[], data: DataA
   if (lost === 0) return results;
   const bound = isLowerBound ? "At least " : "";
   const count = `${bound}${formatCount(lost)} of ${countOf(of, `acknowledged ${noun}`)} ${byCount(lost, "was", "were")} lost.`;
-  return results.map((one) => (one === failed ? { ...one, detail: `${count} ${one.detail}` } : one));
+  return results.map((result) => (result === failed ? { ...result, detail: `${count} ${result.detail}` } : result));
 }

@@ -10,21 +10,23 @@ function throwsAlone({ action, atNs }: Failed, original: Run): boolean {
   const { scenario } = original;
   const fault = scenario.world.faults.find(({ kind, params }) => kind === "action" && params.run === action?.name);
   if (fault === undefined || action === undefined) return false;
+
   const startNs = Math.min(atNs - original.world.postponement.delayNs, scenario.world.workload.until);
   const start = { type: "at", at: [startNs, startNs] } as const;
   const value: Selector = { type: "node", node: action.node };
   const faultFree = withoutFaults(scenario);
   const world = { ...faultFree.world, faults: [{ ...fault, start, params: { ...fault.params, value } }] };
   const { notes } = controlRun(original, { ...faultFree, world }, { purpose: "search", isSearching: false });
-  return notesOf(notes, "failed").some((one) => one.action !== undefined);
+  return notesOf(notes, "failed").some((note) => note.action !== undefined);
 }
 
 /** Returns whether it excused any failure. */
 export function excuseOptionalActions(original: Run, facts: ServicesFacts): boolean {
   const failure = facts.failure("client");
   if (failure?.action?.isOptional !== true || !throwsAlone(failure, original)) return false;
-  for (const one of facts.notesOf("failed"))
-    if (one.action?.isOptional && one.action.name === failure.action.name) facts.excused.add(one);
+  for (const note of facts.notesOf("failed")) {
+    if (note.action?.isOptional && note.action.name === failure.action.name) facts.excused.add(note);
+  }
   excuseOptionalActions(original, facts);
   return true;
 }

@@ -1,4 +1,7 @@
-/** Findings that qualify a pass of a test of services: flaws in the test, and failures that it ignores. */
+/**
+ * Findings that qualify a pass of a test of services: flaws in the test, and failures that it ignores. `harmToServices`
+ * collects them all, and leaves out those that the scenario has an expectation for.
+ */
 import { listOf } from "../../explain/index.ts";
 import { formatInstant } from "../../text/times.ts";
 import { countOf, formatCount } from "../../text/units.ts";
@@ -15,6 +18,7 @@ import type { Call, StuckInstance } from "./test-calls.ts";
 import { untestedIn } from "./untested.ts";
 import { failingEndpoints, failingInstances } from "./failing-requests.ts";
 
+/** The share of calls above which ignored errors are reported. */
 const MOST = 0.5;
 
 const FLAWS = {
@@ -33,6 +37,7 @@ function ignoredErrors(calls: readonly Call[]): string | false {
   return errors.length > MOST * calls.length && `${share} ignored an HTTP error such as ${errors[0]}`;
 }
 
+/** A finding for each text that is not false. */
 const named = (name: string, ...texts: (string | false)[]): UncheckedHarm[] =>
   texts.flatMap((text) => (text === false ? [] : [{ name, text }]));
 
@@ -40,7 +45,7 @@ function oversights(run: ServicesFacts): UncheckedHarm[] {
   const { swallowed = [], vacuous = [], uncalled = [], hasSent = true } = run.notesOf("overlooked")[0] ?? {};
   // The history has the results of `operations`, where a 404 can be a read of nothing.
   const calls = run.hasOperations ? [] : run.calls.faultFree;
-  const untrue = calls.filter(({ hasReturnedFalse }) => hasReturnedFalse).length;
+  const returnedFalse = calls.filter(({ hasReturnedFalse }) => hasReturnedFalse).length;
   return [
     ...named(
       "assertions",
@@ -54,7 +59,7 @@ function oversights(run: ServicesFacts): UncheckedHarm[] {
       "client",
       calls.length > 0 && !hasSent && "no call of `client` sent data to a service",
       ignoredErrors(calls),
-      untrue > 0 && `${countOf(untrue, "call")} of \`client\` returned false and counted as successful`,
+      returnedFalse > 0 && `${countOf(returnedFalse, "call")} of \`client\` returned false and counted as successful`,
     ),
   ];
 }
@@ -72,14 +77,15 @@ const stuckText = ({ instance, count, fromNs, untilNs }: StuckInstance): string 
   `${instance} served none of its last ${countOf(count, "operation")}, from ${formatInstant(fromNs)} to ${formatInstant(untilNs)}`;
 
 /** A hunt leaves out the harm named `availability`, which is what a slow recovery from its faults can explain. */
-function failedCalls({ calls: all, failedRestarts, hasOperations, callNoun }: ServicesFacts): UncheckedHarm[] {
-  const { faultFree: calls, unexplained: failures, stall } = all;
-  const running = all.stuck.filter(({ instance }) => !failedRestarts.some(({ node }) => node === instance));
+function failedCalls({ calls: testCalls, failedRestarts, hasOperations, callNoun }: ServicesFacts): UncheckedHarm[] {
+  const { faultFree: calls, unexplained: failures, stall } = testCalls;
+  const running = testCalls.stuck.filter(({ instance }) => !failedRestarts.some(({ node }) => node === instance));
   if (running.length > 0) return named("progress", ...running.map(stuckText));
   if (stall !== undefined) {
     const text = `none of the last ${countOf(stall.count, callNoun)} succeeded, from ${formatInstant(stall.fromNs)} on`;
     return named(stall.outlastsRecovery ? "progress" : "availability", text);
   }
+
   const text = `${formatCount(failures.count)} of ${countOf(calls.length, "call")} failed while no fault was active`;
   return named(
     failures.isBeforeFaults ? "operations.fail" : "availability",
@@ -89,15 +95,20 @@ function failedCalls({ calls: all, failedRestarts, hasOperations, callNoun }: Se
 
 function crashes(run: ServicesFacts): UncheckedHarm[] {
   const { exits, calls, failedRestarts } = run;
-  const names = (all: typeof exits): string => listOf([...new Set(all.map(({ node }) => node))]);
-  if (failedRestarts.length > 0)
+  const names = (list: typeof exits): string => listOf([...new Set(list.map(({ node }) => node))]);
+  if (failedRestarts.length > 0) {
     return named("restart", `${names(failedRestarts)} could not start again after a fault`);
+  }
+
   const crashesWithoutFault = exits.filter(({ isCrash, atNs }) => isCrash && calls.isCalmAt(atNs));
   const lost = run.downAt(Infinity).flatMap(({ node, exit }) => {
-    return exit?.isCrash && exit.atNs >= calls.firstFaultNs && run.serviceOf(node)?.restart === false ? exit : [];
+    const crashedAfterFault = exit?.isCrash && exit.atNs >= calls.firstFaultNs;
+    return crashedAfterFault && run.serviceOf(node)?.restart === false ? exit : [];
   });
-  if (crashesWithoutFault.length === 0 && lost.length > 0)
+  if (crashesWithoutFault.length === 0 && lost.length > 0) {
     return named("exit", `${names(lost)} crashed after a fault, and stayed down`);
+  }
+
   const times = crashesWithoutFault.length === 1 ? "once" : `${formatCount(crashesWithoutFault.length)} times`;
   return named(
     "process.crashes",
@@ -111,6 +122,7 @@ export function harmToServices(test: ServicesFacts, run: EndState, idle: readonl
   const seen = [...hiddenOutages(test), ...endpoints, ...failingInstances(test)];
   // These are often only further signs of the same outage.
   const hidden = seen.length > 0 ? seen : [...idle, ...loggedOutages(test)].slice(0, 1);
+
   const failed = [...hidden, ...failedCalls(test)].filter(({ name }) => !isCovered && !expects(run, name));
   const defects = expects(run, DEFECTS) ? [] : uncheckedDefects(test.errors);
   const crashed = expects(run, "process.crashes") ? [] : [...crashes(test), ...exitsDuringTest(test)];

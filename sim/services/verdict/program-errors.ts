@@ -1,4 +1,8 @@
-/** Groups the errors inside a run's programs by their place in the code, and decides which of them are defects. */
+/**
+ * Groups the errors inside a run's programs by their place in the code, and decides which of them are defects. A
+ * defect is an error that no fault excuses: a signal, a sanitizer's report, an assertion, a panic or a dead thread
+ * at any time, and an error of the kind `bug` while no fault is active.
+ */
 import { countOf, formatInstant } from "../../explain/index.ts";
 import { seconds } from "../../kernel/time.ts";
 import { errorText, type ProgramErrorKind } from "../../runtime/program-error.ts";
@@ -14,7 +18,10 @@ const ALWAYS_DEFECTS: readonly ProgramErrorKind[] = ["signal", "sanitizer", "ass
 /** An error explains an exit that follows within this time. */
 const EXIT_DELAY_NS = seconds(2);
 
-/** Many programs exit until their database listens, some through an assertion. A memory error is never meant. */
+/**
+ * Whether it only exited because a dependency was not up yet. Some programs use an assertion for that, but no
+ * memory error.
+ */
 function awaitsDependency({ node, kind, sinceNs }: NoteOf<"error">, facts: ServicesFacts): boolean {
   if (kind === "signal" || kind === "sanitizer" || !facts.traffic.wasTooEarly(node, sinceNs)) return false;
   const exits = facts.notesOf("exit").filter((exit) => exit.node === node);
@@ -40,9 +47,10 @@ export function programErrorsOf(facts: ServicesFacts): ProgramErrorResult[] {
     const { node, kind, message, stack, place, event, sinceNs: atNs } = note;
     const service = serviceOf(node)?.name;
     if (service === undefined) continue;
+
     const defects = Number(isDefect(note, facts));
     const isExit = place !== undefined && exits.some((exit) => exit.node === node && exit.place === place);
-    const one = {
+    const error = {
       service,
       node,
       atNs,
@@ -55,11 +63,17 @@ export function programErrorsOf(facts: ServicesFacts): ProgramErrorResult[] {
       defects,
       isExit,
     };
-    const known = groups.get(errorKey(one)) ?? { ...one, count: 0, defects: 0 };
-    const shown = known.defects === 0 && defects > 0 ? one : known;
-    groups.set(errorKey(one), { ...shown, count: known.count + 1, defects: known.defects + defects });
+
+    // A group is shown by its first defect, or else by its first error.
+    const known = groups.get(errorKey(error)) ?? { ...error, count: 0, defects: 0 };
+    const shown = known.defects === 0 && defects > 0 ? error : known;
+    groups.set(errorKey(error), { ...shown, count: known.count + 1, defects: known.defects + defects });
   }
-  const rank = ({ defects, kind }: ProgramErrorResult): number => (defects > 0 ? 0 : kind === "bug" ? 1 : 2);
+
+  const rank = ({ defects, kind }: ProgramErrorResult): number => {
+    if (defects > 0) return 0;
+    return kind === "bug" ? 1 : 2;
+  };
   return [...groups.values()].sort((a, b) => rank(a) - rank(b) || a.atNs - b.atNs);
 }
 

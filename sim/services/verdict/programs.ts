@@ -32,21 +32,26 @@ export function judgeJobs(notes: readonly TimedNote[]): ExpectationResult[] {
 export function defaultsThatMattered(notes: readonly TimedNote[]): string[] {
   const kept = notes.filter((note) => note.type === "keptByDefault");
   return [...new Map(kept.map((note) => [note.node, note.settings]))].map(([node, settings]) => {
-    const list = (which: "ours" | "stock"): string => listOf(settings.map((one) => `\`${one.name}: ${one[which]}\``));
+    const list = (which: "ours" | "stock"): string =>
+      listOf(settings.map((setting) => `\`${setting.name}: ${setting[which]}\``));
     return `${node} kept its writes through a restart because Splitbrain sets ${list("ours")}. A stock server has ${list("stock")}, and may lose them. Copy yours into \`settings\``;
   });
 }
 
 export function adviceOnPorts(notes: readonly TimedNote[]): string[] {
   return notes.flatMap((note) => {
-    if (note.type === "listenedLate")
+    if (note.type === "listenedLate") {
       return `${note.node} was slow to listen, so the test started without it. To wait for it, give the service \`ports: ${note.ports[0]}\``;
-    if (note.type === "unhealthy")
+    }
+    if (note.type === "unhealthy") {
       return `${note.node} was unhealthy at ${formatInstant(note.atNs)}: its check ${note.failure}`;
-    if (note.type === "unknownHost")
+    }
+    if (note.type === "unknownHost") {
       return `lookups of the host \`${note.host}\` kept failing, as no service has that name`;
-    if (note.type === "missingCall")
+    }
+    if (note.type === "missingCall") {
       return `${note.node} listens on no port. Its call of ${note.call} failed, as that is not simulated`;
+    }
     if (note.type !== "refusedPort") return [];
     const { node, port, ports } = note;
     return ports.includes(port)

@@ -13,6 +13,6 @@ export function withAdviceOnFakes(judgement: Judgement, facts: ServicesFacts): J
   const detail =
     `${failed.detail} A silent client connected to ${listOf([...new Set(names)])}. ` +
     "If such a service is only a fake, give it `reliable: true`, and hunts leave out that fault.";
-  const expectations = judgement.expectations.map((one) => (one === failed ? { ...one, detail } : one));
+  const expectations = judgement.expectations.map((result) => (result === failed ? { ...result, detail } : result));
   return { ...judgement, expectations };
 }

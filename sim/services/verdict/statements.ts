@@ -8,10 +8,14 @@ import type { StatementResult } from "../../result/services.ts";
 const MAX_STATEMENTS = 100;
 
 /** No fault starts after `check`, so its own statements are no gap. `delayNs` is that of a late `setup`. */
-export function statementsOf(all: readonly RequestRecord[], scenario: Scenario, delayNs: number): StatementResult[] {
+export function statementsOf(
+  allRequests: readonly RequestRecord[],
+  scenario: Scenario,
+  delayNs: number,
+): StatementResult[] {
   const services = scenario.deployment?.services ?? [];
   const checkFromNs = (scenario.world.options as unknown as DeploymentOptions).checkFromNs + delayNs;
-  const requests = all.filter(({ sentNs, operation }) => sentNs <= checkFromNs || operation >= 0);
+  const requests = allRequests.filter(({ sentNs, operation }) => sentNs <= checkFromNs || operation >= 0);
   const senders = new Map(services.flatMap(({ name, instances }) => instances.map((node) => [node, name] as const)));
   const found = new Map<string, StatementResult>();
   // Some statements, such as a broker's acknowledgement, never get a reply.

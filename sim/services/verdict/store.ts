@@ -5,10 +5,12 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { isServer } from "../../scenario/services/kinds.ts";
 import type { ServicesFacts } from "./facts.ts";
 
-/** The primary may be a different program, which is not found as part of the cluster. */
+/** Advice on services outside the cluster. The primary may be a different program, which is not found as part of it. */
 function adviceOnOthers({ scenario: { deployment }, services }: ServicesFacts): string {
   const members = deployment?.cluster?.instances ?? [];
-  const others = services.filter((one) => !one.isJob && !isServer(one) && !members.includes(one.instances[0]!));
+  const others = services.filter(
+    (service) => !service.isJob && !isServer(service) && !members.includes(service.instances[0]!),
+  );
   if (others.length === 0) return "";
   return ` The client sent nothing to ${listOf(others.map(({ name }) => name))}; list all replicas under \`workload.service\`.`;
 }
@@ -17,7 +19,9 @@ export function judgeFirstWrite(run: ServicesFacts): ExpectationResult | undefin
   const [note] = run.notesOf("noFirstWrite");
   if (note === undefined) return undefined;
   const { f, value, waitedNs, replies } = note;
-  const nodesWith = (reason: string): string[] => replies.flatMap((one) => (one.reason === reason ? one.node : []));
+
+  const nodesWith = (reason: string): string[] =>
+    replies.flatMap((reply) => (reply.reason === reason ? reply.node : []));
   const reasons = [...new Set(replies.map(({ reason }) => reason))];
   const what = f === "write" ? "No write succeeded" : `A write of ${value} was acknowledged, but no read returned it`;
   const seen = reasons.map((reason) => ` On ${listOf(nodesWith(reason).sort())}: ${reason}.`).join("");
@@ -32,19 +36,22 @@ export function unreadReplies(run: ServicesFacts): UncheckedHarm[] {
   return unread.length === 0 ? [] : [{ name: "client", text }];
 }
 
+/** Reports a `converged` that had only one replica to compare, although other services may be replicas too. */
 export function loneReplica({ scenario: { deployment, expect }, services }: ServicesFacts): UncheckedHarm[] {
   const { instances = [], hasOperations = false } = deployment?.cluster ?? {};
-  const own = services.filter((one) => !one.isJob && !isServer(one));
-  if (!hasOperations || instances.length > 1 || own.length < 2 || !expect.some(({ type }) => type === "converged"))
-    return [];
+  const userServices = services.filter((service) => !service.isJob && !isServer(service));
+  if (!hasOperations || instances.length > 1 || userServices.length < 2) return [];
+  if (!expect.some(({ type }) => type === "converged")) return [];
+
   const text = `\`converged\` compared ${instances[0]} only with itself; list all replicas under \`workload.service\``;
   return [{ name: "client", text }];
 }
 
-const namesRole = (value: unknown, roles = ["leader", "follower"]): boolean =>
-  typeof value === "object" &&
-  value !== null &&
-  (roles.includes(Reflect.get(value, "type")) || Object.values(value).some((inner) => namesRole(inner, roles)));
+/** Whether a fault's parameters, at any depth, select an instance by one of these roles. */
+function namesRole(value: unknown, roles = ["leader", "follower"]): boolean {
+  if (typeof value !== "object" || value === null) return false;
+  return roles.includes(Reflect.get(value, "type")) || Object.values(value).some((inner) => namesRole(inner, roles));
+}
 
 /** For a fault on `leader` that matched no instance. The cluster may have a leader that is not yet known. */
 export function whyMissed({ name, nodes, fromNs }: FaultResult, { deployment, world }: Scenario): string | undefined {
@@ -61,8 +68,9 @@ export function whyMissed({ name, nodes, fromNs }: FaultResult, { deployment, wo
 export function unknownLeader({ scenario: { deployment, world }, faults, notes }: ServicesFacts): string[] {
   const { hasLeader, hasPrimary, client } = deployment?.cluster ?? {};
   const hasMissed = faults.some(({ did }) => !did) && world.faults.some(({ params }) => namesRole(params));
-  if (!hasMissed || hasLeader === true || hasPrimary === true || notes.some(({ type }) => type === "foundLeader"))
-    return [];
+  const isLeaderKnown = hasLeader === true || hasPrimary === true || notes.some(({ type }) => type === "foundLeader");
+  if (!hasMissed || isLeaderKnown) return [];
+
   const start = "a fault on `leader` or `follower` matches no instance, because";
   const reason = client?.probes === true ? "there is no single one that accepts writes" : "the leader is not known";
   const remedy =

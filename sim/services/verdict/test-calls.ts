@@ -1,4 +1,8 @@
-/** Compares the calls of a test's `client` with the faults, to tell the failures that a fault explains from the others. */
+/**
+ * Compares the calls of a test's `client` with the faults, to tell the failures that a fault explains from the others.
+ * A disturbance is a fault, or a process's downtime after the first fault, together with the recovery that follows it.
+ * A call that overlaps none is fault-free, and its failure counts against the system.
+ */
 import { seconds } from "../../kernel/time.ts";
 import type { Doubt } from "../../runtime/assertions.ts";
 import type { CallOutcome, UserError } from "../../runtime/process.ts";
@@ -55,24 +59,30 @@ const hasFailed = ({ outcome }: Call): boolean => outcome === "error" || outcome
 /** The calls to each instance, in the order of their starts. Those of `client` name no instance, and are one group. */
 function byTarget(calls: readonly Call[]): Call[][] {
   const sorted = calls.toSorted((a, b) => a.fromNs - b.fromNs);
-  return [...new Set(calls.map(({ target }) => target))].map((one) => sorted.filter(({ target }) => target === one));
+  return [...new Set(calls.map(({ target }) => target))].map((instance) =>
+    sorted.filter(({ target }) => target === instance),
+  );
 }
 
-/** When the first call from `ns` on started that succeeded. In a cluster, the latest of its failing instances counts. */
+/**
+ * The start of the first successful call from `ns` on. In a cluster, the latest among the instances that failed
+ * first.
+ */
 function servedAgainNs(groups: readonly (readonly Call[])[], ns: number): number {
   const firsts = groups.flatMap((calls) => {
     const later = calls.filter(({ fromNs }) => fromNs >= ns);
-    const at = later.findIndex(({ outcome }) => outcome === "ok");
-    return at < 0 ? [] : [{ ns: (later[at] as Call).fromNs, wasFailing: at > 0 }];
+    const index = later.findIndex(({ outcome }) => outcome === "ok");
+    return index < 0 ? [] : [{ ns: (later[index] as Call).fromNs, wasFailing: index > 0 }];
   });
-  const earliestNs = firsts.length === 0 ? 0 : Math.min(...firsts.map((one) => one.ns));
-  return Math.max(earliestNs, ...firsts.flatMap((one) => (one.wasFailing ? one.ns : [])));
+  const earliestNs = firsts.length === 0 ? 0 : Math.min(...firsts.map((first) => first.ns));
+  return Math.max(earliestNs, ...firsts.flatMap((first) => (first.wasFailing ? first.ns : [])));
 }
 
-/** A drain retries until the run ends, so one instance could outnumber all other calls. */
-const retriesIn = (calls: readonly Call[]): Call[] => calls.filter((one) => one.isFinal && hasFailed(one)).slice(1);
+/** The failed final reads after the first. A drain retries until the run ends, and could outnumber all other calls. */
+const retriesIn = (calls: readonly Call[]): Call[] => calls.filter((call) => call.isFinal && hasFailed(call)).slice(1);
 
 export class TestCalls {
+  // oxlint-disable-next-line id-denylist -- Other modules read this field.
   readonly all: readonly Call[];
   /** Those that overlap neither a fault nor the recovery from one. */
   readonly faultFree: readonly Call[];
@@ -92,30 +102,38 @@ export class TestCalls {
    * `waitsForRecovery`: `recovers` judges how long a recovery takes, so a fault explains all until calls succeed again.
    */
   constructor(
-    all: readonly Call[],
+    calls: readonly Call[],
     faults: readonly FaultResult[],
     downtimes: readonly Span[],
     waitsForRecovery = false,
   ) {
-    this.all = all;
+    // oxlint-disable-next-line id-denylist -- Other modules read this field.
+    this.all = calls;
     this.#faults = faults
       .filter(({ did, fault }) => did && fault !== "heal")
       .map(({ fault, fromNs, untilNs }) => ({ fromNs, untilNs: untilNs ?? (stays(fault) ? Infinity : fromNs) }));
     this.firstFaultNs = this.#faults[0]?.fromNs ?? Infinity;
     this.lastFaultEndNs = Math.max(0, ...this.#faults.map(({ untilNs }) => untilNs));
-    for (const { outcome, fromNs, untilNs } of all)
-      if (outcome === "ok" && untilNs < this.firstFaultNs)
+
+    for (const { outcome, fromNs, untilNs } of calls) {
+      if (outcome === "ok" && untilNs < this.firstFaultNs) {
         this.hangNs = Math.max(this.hangNs ?? 0, hangsAfterNs(untilNs - fromNs));
-    this.#byTarget = byTarget(all);
-    const known = new Map<number, number>();
+      }
+    }
+
+    this.#byTarget = byTarget(calls);
+    const servedAgain = new Map<number, number>();
     this.#recoveredNs = (untilNs) => {
-      if (waitsForRecovery && !known.has(untilNs)) known.set(untilNs, servedAgainNs(this.#byTarget, untilNs) - 1);
-      return Math.max(untilNs + RECOVERY_NS, known.get(untilNs) ?? 0);
+      if (waitsForRecovery && !servedAgain.has(untilNs)) {
+        servedAgain.set(untilNs, servedAgainNs(this.#byTarget, untilNs) - 1);
+      }
+      return Math.max(untilNs + RECOVERY_NS, servedAgain.get(untilNs) ?? 0);
     };
+
     const disturbances = [...this.#faults, ...downtimes.filter(({ fromNs }) => fromNs >= this.firstFaultNs)].map(
       ({ fromNs, untilNs }) => ({ fromNs, untilNs: this.#recoveredNs(untilNs) }),
     );
-    this.#undisturbed = new Set(all.filter((call) => !disturbances.some((one) => overlap(call, one))));
+    this.#undisturbed = new Set(calls.filter((call) => !disturbances.some((span) => overlap(call, span))));
     const retries = new Set(this.#byTarget.flatMap(retriesIn));
     this.faultFree = [...this.#undisturbed].filter((call) => !retries.has(call) && !call.isAdded);
   }
@@ -125,20 +143,28 @@ export class TestCalls {
     return outcome === "pending" && untilNs - fromNs < (this.hangNs ?? WAIT.hangNs);
   }
 
+  /**
+   * The instances of a cluster that once served calls, and have failed all of them for a long time since the last
+   * fault.
+   */
   get stuck(): StuckInstance[] {
     return this.#byTarget.flatMap((calls) => {
-      const [instance, served] = [calls[0]?.target, calls.findLastIndex((call) => !hasFailed(call))];
+      const instance = calls[0]?.target;
+      const served = calls.findLastIndex((call) => !hasFailed(call));
+      if (instance === undefined || served < 0) return [];
+
       const failed = calls.slice(served + 1).filter((call) => call.fromNs >= this.lastFaultEndNs);
-      const [fromNs = 0, untilNs = 0] = [failed[0]?.fromNs, failed.at(-1)?.fromNs];
+      const fromNs = failed[0]?.fromNs ?? 0;
+      const untilNs = failed.at(-1)?.fromNs ?? 0;
       const isLong = failed.filter((call) => this.#undisturbed.has(call)).length >= WAIT.calls;
-      if (instance === undefined || served < 0 || !isLong || untilNs - fromNs < STUCK_NS) return [];
+      if (!isLong || untilNs - fromNs < STUCK_NS) return [];
       return [{ instance, count: failed.length, fromNs, untilNs }];
     });
   }
 
   /** Whether a fault was active during this time. */
   isDisturbed({ fromNs, untilNs }: Span): boolean {
-    return this.#faults.some((one) => one.fromNs < untilNs && fromNs < one.untilNs);
+    return this.#faults.some((fault) => fault.fromNs < untilNs && fromNs < fault.untilNs);
   }
 
   /** Whether the workload had begun at this time, and no fault was active or had just ended. */
@@ -168,13 +194,16 @@ export class TestCalls {
     return { count: isBeforeFaults || failures.length >= MIN_FAILURES ? failures.length : 0, isBeforeFaults };
   }
 
+  /** Set if the run ended with enough failed calls in a row, over enough time. */
   get stall(): Stall | undefined {
     const calls = this.all.filter((call) => !this.isTooYoung(call)).sort((a, b) => a.fromNs - b.fromNs);
     const failed = calls
       .slice(calls.findLastIndex((call) => !hasFailed(call)) + 1)
       .filter(({ isAdded, outcome }) => !isAdded || outcome === "pending");
-    const [fromNs = 0, lastNs = 0] = [failed[0]?.fromNs, failed.at(-1)?.fromNs];
+    const fromNs = failed[0]?.fromNs ?? 0;
+    const lastNs = failed.at(-1)?.fromNs ?? 0;
     if (failed.length < WAIT.calls || lastNs - fromNs < WAIT.hangNs / 2) return undefined;
+
     const unexplained = failed.filter((call) => this.#undisturbed.has(call));
     return { count: failed.length, fromNs, outlastsRecovery: unexplained.length >= MIN_FAILURES };
   }

@@ -1,4 +1,8 @@
-/** What differs in the verdict on a test that is made of commands. It refines the results of `client` and `check`. */
+/**
+ * What differs in the verdict on a test that is made of commands. It refines the results of `client` and `check`. A
+ * suite is a test with a `client` command and no `check`. A template is a folder of commands in the style of
+ * Antithesis.
+ */
 import type { Worded } from "../../explain/remarks/remark.ts";
 import { countOf, formatCount, formatInstant } from "../../explain/index.ts";
 import type { ExpectationResult } from "../../result/result.ts";
@@ -17,7 +21,7 @@ const endedIn = (notes: readonly TimedNote[], ...stages: Ended["stage"][]): Ende
 
 const hasSent = ({ notes }: ServicesFacts): boolean => notes.some((note) => note.type === "overlooked" && note.hasSent);
 
-/** One more run of `client` takes the place of `check`. */
+/** Whether the test is a suite, in which one more run of `client` takes the place of `check`. */
 export function isSuite({ scenario }: ServicesFacts): boolean {
   const { client, check } = commandsOf(scenario.deployment) ?? {};
   return client !== undefined && check === undefined;
@@ -31,9 +35,10 @@ function lateListener(run: ServicesFacts) {
   if (failed.length === 0 || !isSuite(run)) return undefined;
   return run
     .notesOf("listenedLate")
-    .find((late) => late.hasRefused && failed.every((one) => one.startedNs < late.atNs));
+    .find((late) => late.hasRefused && failed.every((command) => command.startedNs < late.atNs));
 }
 
+/** Whether any machine of the test has a link to another. */
 export const hasContact = ({ traffic, serviceOf }: ServicesFacts): boolean =>
   traffic.links.some(({ from }) => !serviceOf(from));
 
@@ -55,17 +60,23 @@ export function failsRun({ stage, atNs }: Failed, run: ServicesFacts): boolean {
   if (stage !== "client" || commandsOf(scenario.deployment) === undefined) return true;
   if (atNs >= calls.firstFaultNs || lateListener(run) !== undefined) return false;
   if (isTemplate(run)) return true;
+
   const runs = isSuite(run) ? endedIn(notes, "client", "check") : endedIn(notes, "client");
   const hasOverlapped = runs.filter(({ startedNs }) => startedNs < atNs).length > 1;
   return (isSuite(run) && !hasOverlapped) || runs.every(({ error }) => error !== undefined);
 }
 
+/**
+ * For a suite that both passed and failed before any fault: either the services were not ready, or it cannot be
+ * repeated.
+ */
 function unrepeatable({ notes, calls }: ServicesFacts): ExpectationResult | undefined {
   const runs = endedIn(notes, "client", "check").filter(({ atNs }) => atNs < calls.firstFaultNs);
   const failures = runs.filter(({ error }) => error !== undefined);
   const [failed] = failures;
   const passed = runs.find(({ error }) => error === undefined);
   if (failed?.error === undefined || passed === undefined) return undefined;
+
   if (failures.every(({ atNs }) => atNs < passed.startedNs)) {
     const detail =
       `\`client\` failed until ${formatInstant(failures.at(-1)!.atNs)} and passed from then on, so the services were not ` +
@@ -81,45 +92,57 @@ function unrepeatable({ notes, calls }: ServicesFacts): ExpectationResult | unde
 
 function judgeCheck(result: ExpectationResult, run: ServicesFacts): ExpectationResult {
   const { notes, checks: attempts } = run;
-  const [first, last, ended] = [attempts[0], attempts.at(-1), endedIn(notes, "check").at(-1)];
-  const who = isSuite(run) ? "The last run of `client`" : ended === undefined ? "It" : `\`${ended.command}\``;
+  const [first] = attempts;
+  const last = attempts.at(-1);
+  const ended = endedIn(notes, "check").at(-1);
+  const command = ended === undefined ? "It" : `\`${ended.command}\``;
+  const subject = isSuite(run) ? "The last run of `client`" : command;
   const unknown = (detail: string): ExpectationResult => ({ ...result, verdict: "unknown", detail });
-  if (
-    last === undefined &&
-    notes.some((note) => note.type === "unfinished" && note.stage === "check" && note.count > 0)
-  )
-    return unknown(`${who} had not ended when the run did. Increase \`duration\`, or lower \`workload.until\`.`);
+
+  const isUnfinished = notes.some((note) => note.type === "unfinished" && note.stage === "check" && note.count > 0);
+  if (last === undefined && isUnfinished) {
+    return unknown(`${subject} had not ended when the run did. Increase \`duration\`, or lower \`workload.until\`.`);
+  }
   if (last?.type !== "passed" || ended === undefined) return result;
-  if (last.assertions === 0) return unknown(`${who} exited with 0, but its JUnit report shows that no test ran.`);
+  if (last.assertions === 0) return unknown(`${subject} exited with 0, but its JUnit report shows that no test ran.`);
+
   const what = ended.tests === undefined ? "exited with 0" : `passed ${countOf(ended.tests, "test")}`;
   const attempt = attempts.length > 1 ? `, in attempt ${formatCount(attempts.length)}` : "";
   const earlier = first?.type === "failed" ? ` Attempt 1 failed with ${summaryOf(first)}.` : "";
-  return { ...result, detail: `${who} ${what} at ${formatInstant(last.atNs)}${attempt}.${earlier}` };
+  return { ...result, detail: `${subject} ${what} at ${formatInstant(last.atNs)}${attempt}.${earlier}` };
 }
 
-/** Nothing if the calls say nothing, and another result does. */
+/** Empty for a template that sent data without completing a call, which another result then judges. */
 function judgeClient(result: ExpectationResult, run: ServicesFacts): ExpectationResult[] {
   const calls = run.notes.filter((note) => note.type === "call");
   const succeeded = calls.filter(({ outcome }) => outcome === "ok").length;
   const share = `${formatCount(succeeded)} of ${countOf(calls.length, "call")} succeeded`;
   // Drivers that ran until `eventually_` stopped them have neither failed nor succeeded.
   if (calls.length === 0 && isTemplate(run) && hasSent(run)) return [];
+
   // A suite may be so long that faults affect each of its calls. Its last run shows that it works.
   const hasPassedLast = isSuite(run) && endedIn(run.notes, "check").some(({ error }) => error === undefined);
   const isExplained = hasPassedLast && succeeded === 0 && calls.length > 0 && run.calls.firstFaultNs !== Infinity;
   if (result.verdict !== "pass" && !(result.verdict === "unknown" && isExplained)) return [result];
-  const tests = endedIn(run.notes, "client").reduce((sum, one) => sum + (one.error ? 0 : (one.tests ?? 0)), 0);
+
+  const tests = endedIn(run.notes, "client").reduce(
+    (sum, command) => sum + (command.error ? 0 : (command.tests ?? 0)),
+    0,
+  );
   const more = tests === 0 ? "" : `, and ${countOf(tests, "test")} passed in them`;
   return [{ ...result, verdict: "pass", detail: `${share}${more}.` }];
 }
 
 export function judgeCommands(results: readonly ExpectationResult[], run: ServicesFacts): readonly ExpectationResult[] {
   if (commandsOf(run.scenario.deployment) === undefined) return results;
-  if (results.length === 0 && run.scenario.expect.every(({ type }) => type === "invariants"))
+  if (results.length === 0 && run.scenario.expect.every(({ type }) => type === "invariants")) {
     return [{ name: "test", verdict: "unknown", detail: "It has no `client` and no `check`, so nothing was checked." }];
+  }
+
   const hasFailedAtOnce = results.some(({ name, verdict }) => name === "client" && verdict === "fail");
   const problem = isSuite(run) && !hasFailedAtOnce ? (startedEarly(run) ?? unrepeatable(run)) : undefined;
   if (problem !== undefined) return [problem, ...results.filter(({ name }) => name !== "client" && name !== "check")];
+
   return results.flatMap((result) => {
     const isAtStart =
       result.verdict === "fail" && (result.name === "setup" || (result.name === "client" && isSuite(run)));
@@ -132,7 +155,7 @@ export function judgeCommands(results: readonly ExpectationResult[], run: Servic
 
 export function warningsOfCommands(run: ServicesFacts): Worded[] {
   const ended = endedIn(run.notes, "setup", "client", "check", "anytime");
-  const operations = ended.reduce((sum, one) => sum + one.operations, 0);
+  const operations = ended.reduce((sum, command) => sum + command.operations, 0);
   const isHistoryChecked = run.scenario.expect.some(({ type }) => type === "consistency");
   const unchecked = `the test recorded ${countOf(operations, "operation")}, but no consistency level checks them; add, for example, \`expect: { linearizable: true }\``;
   const failed = isTemplate(run) ? endedIn(run.notes, "client", "anytime").flatMap(({ error }) => error ?? []) : [];

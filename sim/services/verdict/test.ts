@@ -1,4 +1,8 @@
-/** The verdict on a run of services, from what its processes and its test reported. */
+/**
+ * The verdict on a run of services, from what its processes and its test reported. Each stage of the test (`setup`,
+ * `client`, `check`, `always`) gets a result. A stage that did not fail passes only if it has evidence. If there is
+ * a gap, such as no assertion or no successful call, its verdict is unknown.
+ */
 import { weigh, type Evidence } from "../../check/evidence.ts";
 import { gistOf } from "../../explain/free-text.ts";
 import { countOf, formatCount, formatInstant, listOf } from "../../explain/index.ts";
@@ -35,20 +39,28 @@ export function commonestError(calls: readonly Call[], noun = "call"): string {
   return `${threw}${hung === 0 ? "" : ` ${countOf(hung, noun)} never returned.`}`;
 }
 
-/** Services have no invariants, so a pass of those is left out. */
-export function judgeServices(run: ServicesFacts, own: readonly ExpectationResult[], metrics: MetricValues) {
+/**
+ * All results: those of the test, and then the scenario's. Services have no invariants, so a pass of those is left
+ * out.
+ */
+export function judgeServices(
+  run: ServicesFacts,
+  scenarioResults: readonly ExpectationResult[],
+  metrics: MetricValues,
+) {
   const jobs = judgeJobs(run.notes);
   if (jobs.length > 0) return jobs;
-  const unread = own.some(({ verdict }) => verdict === "fail") && judgeMissingResults(run);
+  const unread = scenarioResults.some(({ verdict }) => verdict === "fail") && judgeMissingResults(run);
   if (unread) return [unread];
+
   return [
     ...judgeStartup(run),
     ...judgeCommands(judgeTest(run, metrics["operations.invoked"] ?? 0, metrics["operations.ok"] ?? 0), run),
     ...judgeRecords(run.notes),
     ...judgeAwaits(run),
-    ...own
+    ...scenarioResults
       .filter(({ name, verdict }) => name !== "invariants" || verdict === "fail")
-      .map((one) => withFirstDefect(one, run.errors)),
+      .map((result) => withFirstDefect(result, run.errors)),
     ...judgeEarlyDefects(run),
   ];
 }
@@ -60,16 +72,23 @@ function judgeAwaits(run: ServicesFacts): ExpectationResult[] {
   return [weighed("assertions", { count: places.length, noun: "assertion", gap }, "")];
 }
 
-/** A process that crashed before any fault, and never stayed up. An expectation on crashes replaces run. */
+/**
+ * Reports a process that crashed before any fault, and never stayed up. An expectation on crashes replaces this
+ * rule.
+ */
 function judgeStartup(run: ServicesFacts): ExpectationResult[] {
   const { expect, world, deployment } = run.scenario;
   if (deployment?.test === undefined) return [];
-  if (expect.some((one) => one.type === "metric" && one.metric === "process.crashes")) return [];
+  if (expect.some((expectation) => expectation.type === "metric" && expectation.metric === "process.crashes")) {
+    return [];
+  }
+
   const failed = world.nodes.flatMap((node, index) => {
     const exits = run.notesOf("exit").filter((exit) => exit.node === node);
     const hasCrashed = exits[0]?.isCrash === true && exits[0].atNs < run.calls.firstFaultNs;
     return hasCrashed && !run.lifetimes.hasStarted(index) && exits.at(-1)?.isCrash === true ? [exits] : [];
   });
+
   const last = failed[0]?.at(-1);
   if (last === undefined) return [];
   const names = listOf(failed.map(([first]) => first?.node as string));
@@ -84,10 +103,12 @@ function judgeTest(run: ServicesFacts, invoked: number, succeeded: number): Expe
     const isChecked = always.length > 0 || hasOwnExpectations(run);
     return isChecked ? always : [{ name: "test", verdict: "unknown", detail }];
   }
+
   const stages = run.notesOf("loaded")[0]?.stages ?? [];
   if (!run.notesOf("passed").some(({ stage }) => stage === "setup")) return [judgeSetup(run), ...always];
   const unserved = judgeFirstWrite(run);
   if (unserved !== undefined) return [unserved, ...always];
+
   const hasClient = stages.includes("client") || run.failure("client") !== undefined;
   const isCheckedElsewhere = stages.includes("check") || always.length > 0 || hasOwnExpectations(run);
   const check = stages.includes("check") ? [judgeCheck(run, invoked > 0 && succeeded === 0)] : [];
@@ -104,7 +125,8 @@ function failedBy(note: Failed, context: string): ExpectationResult {
   return { name, verdict: "fail", detail: `${summaryOf(note)}, ${context}.`, ...where, event, atNs };
 }
 
-const unfinished = (run: ServicesFacts, name: TestStage) => run.notesOf("unfinished").find((one) => one.stage === name);
+const unfinished = (run: ServicesFacts, name: TestStage) =>
+  run.notesOf("unfinished").find((note) => note.stage === name);
 
 function judgeSetup(run: ServicesFacts): ExpectationResult {
   const failure = run.failure("setup") ?? run.failure("client");
@@ -125,6 +147,7 @@ function judgeClient(
     const who = failure.call === undefined ? "" : `in ${failure.call} of ${failure.node} `;
     return failedBy(failure, `${who}at ${formatInstant(failure.atNs)}`);
   }
+
   const calls = `${formatCount(succeeded)} of ${countOf(invoked, "call")} succeeded`;
   const count = run.clientAssertions;
   const gap = gapInCalls(run, invoked, succeeded);
@@ -138,6 +161,7 @@ function judgeClient(
 function judgeOperations(run: ServicesFacts, invoked: number, isCheckedElsewhere: boolean): ExpectationResult[] {
   if (run.failure("client") !== undefined) return [judgeClient(run, invoked, 0, false)];
   if (run.scenario.world.workload.clients === 0 && isCheckedElsewhere) return [];
+
   const count = run.clientAssertions;
   const none = "Nothing checks their history. Add an expectation, such as `expect: { linearizable: true }`.";
   const completed = run.calls.all.filter(({ outcome }) => outcome === "ok").length;
@@ -148,14 +172,17 @@ function judgeOperations(run: ServicesFacts, invoked: number, isCheckedElsewhere
   return [weighed("operations", { count, noun: "assertion", gap }, `${countOf(count, "assertion")} held.`)];
 }
 
+/** Why the calls are too little evidence for a pass, if they are. */
 function gapInCalls(run: ServicesFacts, invoked: number, succeeded: number): string | undefined {
-  const { all, faultFree, faultFreeFailures: failures, failMostlyWithoutFault } = run.calls;
+  const { all: calls, faultFree, faultFreeFailures: failures, failMostlyWithoutFault } = run.calls;
   if (invoked === 0) return "It was never called.";
-  if (succeeded === 0) return `0 of ${countOf(invoked, run.callNoun)} succeeded.${commonestError(all, run.callNoun)}`;
+  if (succeeded === 0) return `0 of ${countOf(invoked, run.callNoun)} succeeded.${commonestError(calls, run.callNoun)}`;
   if (!failMostlyWithoutFault) return undefined;
+
   // Faults may cover all but the last few calls, which `recovers` judges. Successes during a fault are evidence too.
-  const served = all.filter(({ outcome, isAdded }) => outcome === "ok" && !isAdded).length;
+  const served = calls.filter(({ outcome, isAdded }) => outcome === "ok" && !isAdded).length;
   if (run.waitsForRecovery && run.calls.mayRecoverSlowly && served > failures.length) return undefined;
+
   const share = `${formatCount(failures.length)} of the ${countOf(faultFree.length, run.callNoun)}`;
   const advice = run.waitsForRecovery || !run.calls.mayRecoverSlowly ? "" : SLOW_RECOVERY;
   return `${share} that ran while no fault was active failed.${commonestError(failures, run.callNoun)}${advice}`;
@@ -167,13 +194,15 @@ function judgeCheck(run: ServicesFacts, wasUnreachable: boolean): ExpectationRes
   const checks = run.checks;
   const last = checks.at(-1);
   const attempts = checks.length === 1 ? "its only attempt" : `the last of ${formatCount(checks.length)} attempts`;
-  if (!run.isComplete && last?.type !== "passed")
+  if (!run.isComplete && last?.type !== "passed") {
     return { name, verdict: "unknown", detail: "The run ended early, before it had passed." };
+  }
   if (last?.type === "failed" && run.hasRaced(last)) {
     const context = `in ${attempts}, but ${countOf(last.racing ?? 0, "call")} still in flight may have caused that`;
     const { detail } = failedBy(last, context);
     return { name, verdict: "unknown", detail: `${detail} Increase \`duration\`, or set \`workload.timeout\`.` };
   }
+
   if (last?.type === "failed") {
     const isOpen = wasUnreachable && last.isOrdinary === true;
     return { ...failedBy(last, `in ${attempts}`), verdict: isOpen ? "unknown" : "fail" };
@@ -185,12 +214,16 @@ function judgeCheck(run: ServicesFacts, wasUnreachable: boolean): ExpectationRes
 }
 
 function judgePassedCheck(run: ServicesFacts, note: NoteOf<"passed">): ExpectationResult {
-  const [{ atNs }, count, checks] = [note, run.assertionsOf(note), run.checks];
+  const { atNs } = note;
+  const { checks } = run;
+  const count = run.assertionsOf(note);
   const when = `at ${formatInstant(atNs)}${checks.length === 1 ? "" : `, in attempt ${formatCount(checks.length)}`}`;
   const first = checks.findIndex(({ type }) => type === "failed");
   const earlier = first < 0 ? "" : ` Attempt ${first + 1} failed with ${summaryOf(checks[first] as Failed)}.`;
-  if (run.isCheckUncounted)
+
+  if (run.isCheckUncounted) {
     return weighed("check", { count: 1, noun: "attempt" }, `It returned ${when} without throwing.${earlier}`);
+  }
   const none = `It returned ${when}, but evaluated no assertion. ${HOW_TO_ASSERT}, or return a boolean.${earlier}`;
   const passed = `${countOf(count, "assertion")} held ${when}.${earlier}`;
   return weighed("check", { count, noun: "assertion", gap: count === 0 ? none : undefined }, passed);

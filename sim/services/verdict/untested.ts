@@ -1,4 +1,7 @@
-/** Finds, from a run's traffic, what a test of services did not exercise. Each finding qualifies a pass. */
+/**
+ * Finds, from a run's traffic, what a test of services did not exercise: faults on instances without traffic,
+ * operations that sent nothing, or a `check` that passed only on another instance. Each finding qualifies a pass.
+ */
 import { byCount, countOf, listOf } from "../../explain/index.ts";
 import type { ExpectationResult, UncheckedHarm } from "../../result/result.ts";
 import { notesOf, type ServicesFacts } from "./facts.ts";
@@ -23,6 +26,7 @@ function silentCommands(run: ServicesFacts): UncheckedHarm[] {
   return [{ name: "check", text: "no command of the test contacted a service" }];
 }
 
+/** Operations that succeeded although their instance had no traffic, so they cannot have reached it. */
 function unreachedTargets({ notes, traffic }: ServicesFacts): UncheckedHarm[] {
   const targets = new Set(notesOf(notes, "call").flatMap(({ target, outcome }) => (outcome === "ok" && target) || []));
   const silent = [...targets].filter((node) => traffic.isSilent(node)).sort();
@@ -33,9 +37,9 @@ function unreachedTargets({ notes, traffic }: ServicesFacts): UncheckedHarm[] {
 function silentOperations({ notes }: ServicesFacts): UncheckedHarm[] {
   const calls = notesOf(notes, "call").filter(({ f, outcome }) => f !== undefined && outcome === "ok");
   return [...new Set(calls.map(({ f }) => f))].flatMap((f) => {
-    const own = calls.filter((call) => call.f === f);
-    const text = `none of the ${countOf(own.length, `\`${f}\` operation`)} sent data to a service`;
-    return own.length >= MIN_CALLS && own.every(({ isSilent }) => isSilent) ? { name: "operations", text } : [];
+    const ofKind = calls.filter((call) => call.f === f);
+    const text = `none of the ${countOf(ofKind.length, `\`${f}\` operation`)} sent data to a service`;
+    return ofKind.length >= MIN_CALLS && ofKind.every(({ isSilent }) => isSilent) ? { name: "operations", text } : [];
   });
 }
 
@@ -45,17 +49,19 @@ function silentOperations({ notes }: ServicesFacts): UncheckedHarm[] {
  */
 function evadedInstances({ checks: attempts, traffic, serviceOf }: ServicesFacts): UncheckedHarm[] {
   if (attempts.length < 2 || attempts.at(-1)?.type !== "passed") return [];
-  const segmentsOf = (at: number): Segment[] =>
-    traffic.late.filter(({ atNs }) => atNs > (attempts[at - 1]?.atNs ?? 0) && atNs <= (attempts[at]?.atNs ?? 0));
+
+  const segmentsOf = (index: number): Segment[] =>
+    traffic.late.filter(({ atNs }) => atNs > (attempts[index - 1]?.atNs ?? 0) && atNs <= (attempts[index]?.atNs ?? 0));
   const reachedIn = (segments: readonly Segment[]): Set<string> =>
     new Set(segments.filter(({ from }) => serviceOf(from) === undefined).map(({ to }) => to));
   const passed = reachedIn(segmentsOf(attempts.length - 1));
-  for (const [at, attempt] of attempts.entries()) {
+
+  for (const [index, attempt] of attempts.entries()) {
     if (attempt.type !== "failed" || attempt.isOrdinary === true || (attempt.racing ?? 0) > 0) continue;
-    const segments = segmentsOf(at);
+    const segments = segmentsOf(index);
     const reached = reachedIn(segments);
     for (const node of reached) {
-      const other = serviceOf(node)?.instances.find((one) => passed.has(one) && !reached.has(one));
+      const other = serviceOf(node)?.instances.find((instance) => passed.has(instance) && !reached.has(instance));
       const asksOthers = segments.some(
         ({ from, to }) => from === node && ![undefined, serviceOf(node)].includes(serviceOf(to)),
       );

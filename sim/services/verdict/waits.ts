@@ -61,6 +61,7 @@ export class Waits {
       this.attempts.push({ fromNs: time, event: id });
       this.#pending.set(operation, this.attempts.at(-1) as Attempt);
     }
+
     const attempt = kind === "ok" || kind === "fail" || kind === "info" ? this.#pending.get(operation) : undefined;
     if (attempt === undefined || reason === "end of run") return;
     this.#pending.delete(operation);
@@ -77,10 +78,12 @@ export class Waits {
   onSend({ name, node, peer, time }: TraceEvent): void {
     const isFromTest = node >= this.#nodes;
     if (HANDSHAKE.has(name) || isFromTest === peer >= this.#nodes) return;
+
     const key = Math.max(node, peer) * this.#nodes + Math.min(node, peer);
     const open = this.#open.get(key);
-    if (isFromTest && open === undefined && !CLOSING.has(name))
+    if (isFromTest && open === undefined && !CLOSING.has(name)) {
       this.#open.set(key, { machine: this.#names[node] as string, fromNs: time, untilNs: Infinity });
+    }
     if (isFromTest || open === undefined) return;
     this.#open.delete(key);
     if (isTimeout(open.fromNs, time)) this.#long.push({ ...open, untilNs: time });
@@ -89,7 +92,7 @@ export class Waits {
   /** Whether that machine had been waiting for long at that time. */
   isWaiting(machine: string, atNs: number): boolean {
     return [...this.#long, ...this.#open.values()].some(
-      (one) => one.machine === machine && isTimeout(one.fromNs, atNs) && atNs < one.untilNs,
+      (silence) => silence.machine === machine && isTimeout(silence.fromNs, atNs) && atNs < silence.untilNs,
     );
   }
 }

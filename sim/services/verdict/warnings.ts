@@ -1,4 +1,7 @@
-/** The warnings of a run of services. */
+/**
+ * The warnings of a run of services. Each has a subject, by which a hunt recognizes it across runs. A hunt counts those
+ * that are `counted`, and leaves out the `uncounted` ones.
+ */
 import { byCount, countOf, formatInstant, listOf } from "../../explain/index.ts";
 import { remark, type Remark, type Worded } from "../../explain/remarks/remark.ts";
 import type { UserError } from "../../runtime/process.ts";
@@ -20,8 +23,8 @@ import { hasContact, isSuite, warningsOfCommands } from "./test-commands.ts";
 const MAX_WARNINGS = 3;
 
 /** Those that ended before any fault. Final reads are sent all at once, so a healthy store may need retries. */
-const earlyCalls = ({ all, firstFaultNs }: TestCalls): Call[] =>
-  all.filter(({ untilNs, isServedInTheEnd }) => untilNs < firstFaultNs && !isServedInTheEnd);
+const earlyCalls = ({ all: calls, firstFaultNs }: TestCalls): Call[] =>
+  calls.filter(({ untilNs, isServedInTheEnd }) => untilNs < firstFaultNs && !isServedInTheEnd);
 
 /** Whether the test got going, and nothing failed that a slow start or a wrong port could explain. */
 function hasStartedWell({ notes, calls }: ServicesFacts): boolean {
@@ -34,7 +37,7 @@ function hasStartedWell({ notes, calls }: ServicesFacts): boolean {
   return passed.includes("setup") && isServed && !hasEarlyError && !hasFailed && !failsCheck;
 }
 
-/** A healthy server may start slowly, and its peers may probe a port that it opens only now and then. */
+/** The notes, without those on a slow start or a refused port if the test went well. A healthy server may have both. */
 function withoutHarmless(run: ServicesFacts): readonly TimedNote[] {
   if (!hasStartedWell(run)) return run.notes;
   return run.notes.filter((note) => {
@@ -50,11 +53,13 @@ function warningsOfStartup(run: ServicesFacts, notes: readonly TimedNote[]): Wor
   // The verdict names a job or a health check that kept the other services from starting.
   const isBlocked = notes.some(({ type }) => ["failedJob", "unfinishedJob", "neverHealthy"].includes(type));
   if (unready[0] === undefined || isBlocked) return [];
+
   const late = listOf(unready.map(({ node }) => node));
   const state = `${late} ${byCount(unready.length, "was", "were")} still down or not listening`;
   const services = [...new Set(unready.map(({ node }) => serviceName(run, node)))].sort().join();
-  if (notes.some((note) => note.type === "loaded" || ("stage" in note && note.stage !== "always")))
+  if (notes.some((note) => note.type === "loaded" || ("stage" in note && note.stage !== "always"))) {
     return named(`late ${services}`, [`${state} at ${formatInstant(unready[0].atNs)}, so the test stopped waiting`]);
+  }
   return named(`unready ${services}`, [
     `${state} when the run ended. A server must listen on 0.0.0.0. If it starts slowly, increase \`duration\``,
   ]);
@@ -62,13 +67,14 @@ function warningsOfStartup(run: ServicesFacts, notes: readonly TimedNote[]): Wor
 
 /** A command's exit code does not tell a failed assertion from an outage, but its traffic does. */
 function wrongAnswers({ notes, calls }: ServicesFacts): string[] {
-  const errors = notesOf(notes, "commandEnded").flatMap(({ stage, startedNs: fromNs, atNs: untilNs, ...one }) => {
+  const errors = notesOf(notes, "commandEnded").flatMap(({ stage, startedNs: fromNs, atNs: untilNs, ...command }) => {
     const isAfterFault = fromNs >= calls.firstFaultNs && !calls.isDisturbed({ fromNs, untilNs });
     const isAdded = calls.all.some((call) => call.isAdded && call.fromNs <= fromNs);
-    return (stage === "client" && one.wasServed && isAfterFault && !isAdded && one.error) || [];
+    const wasServedAfterFault = stage === "client" && command.wasServed && isAfterFault;
+    return wasServedAfterFault && !isAdded ? (command.error ?? []) : [];
   });
   const what = `${countOf(errors.length, "call")} failed after a fault had ended, without any server error`;
-  return firstOf(errors, (one) => `${what}; first, ${summaryOf(one)}`);
+  return firstOf(errors, (error) => `${what}; first, ${summaryOf(error)}`);
 }
 
 /** How OpenSSL, Go, Java, rustls and the libraries for JSON Web Tokens reject a date in the future. */
@@ -91,7 +97,7 @@ function defaultDate(run: ServicesFacts): string[] {
   return [`the simulated date is ${DEFAULT_DATE}. If the test passes outside Splitbrain, try \`date: today\``];
 }
 
-/** It matters to a fault that waits for a statement, as a hunt's do, and to the cause of a failure. */
+/** TLS hides statements. That matters to a fault that waits for one, as a hunt's do, and to the cause of a failure. */
 function hiddenStatements(run: ServicesFacts): string[] {
   const ends = run.notesOf("encrypted").map(({ node, port }) => `${serviceName(run, node)}:${port}`);
   const isAwaited = run.scenario.world.faults.some(({ start }) => start.type === "when" && parseTrigger(start.event));
@@ -100,13 +106,15 @@ function hiddenStatements(run: ServicesFacts): string[] {
   return [`connections to ${listOf([...new Set(ends)])} use TLS, ${effect}. Turn it off in the client to see them`];
 }
 
-const firstOf = <One>(all: readonly One[], textOf: (one: One) => string): string[] => all.slice(0, 1).map(textOf);
+/** The text for the first item, as a list of none or one. */
+const firstOf = <Item>(items: readonly Item[], textOf: (item: Item) => string): string[] =>
+  items.slice(0, 1).map(textOf);
 const named = (subject: string, texts: readonly string[]): Worded[] => texts.map((text) => ({ subject, text }));
 /** A hunt counts these in another way, or expects them. */
-const uncounted = (all: readonly Worded[]): Remark[] =>
-  all.slice(0, MAX_WARNINGS).map(({ subject, text }) => remark("services.summary", subject, text));
-const counted = (all: readonly Worded[]): Remark[] =>
-  all.slice(0, MAX_WARNINGS).map(({ subject, text }) => remark("services.warning", subject, text));
+const uncounted = (warnings: readonly Worded[]): Remark[] =>
+  warnings.slice(0, MAX_WARNINGS).map(({ subject, text }) => remark("services.summary", subject, text));
+const counted = (warnings: readonly Worded[]): Remark[] =>
+  warnings.slice(0, MAX_WARNINGS).map(({ subject, text }) => remark("services.warning", subject, text));
 
 function warningsOfTest({ notes, calls, hasOperations, callNoun, caught }: ServicesFacts): Remark[] {
   const uncaught = notesOf(notes, "uncaught");
@@ -119,23 +127,21 @@ function warningsOfTest({ notes, calls, hasOperations, callNoun, caught }: Servi
     ({ error }) => `\`leader\` never returned an instance${error ? `; last, it threw ${summaryOf(error)}` : ""}`,
   );
   const about = (errors: readonly UserError[], start: string) =>
-    firstOf(errors, (one) => `${start}, ${summaryOf(one)}`);
+    firstOf(errors, (error) => `${start}, ${summaryOf(error)}`);
+  const uncaughtTexts = about(uncaught, `the test did not catch ${countOf(uncaught.length, "error")}; first`);
+  const caughtTexts = about(caught, `the test caught ${countOf(caught.length, "failed assertion")}; first`);
+  const earlyTexts = about(early, `${countOf(earlyCount, callNoun)} failed before any fault; most often`);
+  const failedActions = notesOf(notes, "action").flatMap(({ name, failure: message }) => {
+    const texts = message ? [`\`actions.${name}\` ${summaryOf({ message, stack: "" })}`] : [];
+    return counted(named(failedActionKey(name), texts));
+  });
+
   return [
-    ...counted(
-      named("uncaught", about(uncaught, `the test did not catch ${countOf(uncaught.length, "error")}; first`)),
-    ),
+    ...counted(named("uncaught", uncaughtTexts)),
     ...counted(named("leaderless", leaderless)),
-    ...notesOf(notes, "action").flatMap(({ name, failure: message }) =>
-      counted(
-        named(failedActionKey(name), message ? [`\`actions.${name}\` ${summaryOf({ message, stack: "" })}`] : []),
-      ),
-    ),
-    ...uncounted(
-      named("caught", about(caught, `the test caught ${countOf(caught.length, "failed assertion")}; first`)),
-    ),
-    ...counted(
-      named("early calls", about(early, `${countOf(earlyCount, callNoun)} failed before any fault; most often`)),
-    ),
+    ...failedActions,
+    ...uncounted(named("caught", caughtTexts)),
+    ...counted(named("early calls", earlyTexts)),
     ...counted(named("hung calls", hung === 0 ? [] : [`${countOf(hung, "call")} of \`client\` never returned`])),
   ];
 }
@@ -152,25 +158,27 @@ function warningsOfPorts(run: ServicesFacts, notes: readonly TimedNote[]): Worde
 export function warningsOf(run: ServicesFacts): Remark[] {
   const { calls, exits, failedRestarts } = run;
   const notes = withoutHarmless(run);
-  const crashes = exits.filter(({ isCrash, node }) => isCrash && !failedRestarts.some((one) => one.node === node));
+  const crashes = exits.filter(({ isCrash, node }) => isCrash && !failedRestarts.some((exit) => exit.node === node));
   const crashed = countOf(crashes.length, "process crash");
   const unsettled = notesOf(notes, "unsettled").map(({ count, place, node, sinceNs }) => ({
     subject: `unsettled ${place}`,
     text: `${countOf(count, "promise")} created at ${place} never settled (on ${node}, since ${formatInstant(sinceNs)})`,
   }));
-  const restarts = failedRestarts.map((one) => ({
-    subject: `restart ${serviceName(run, one.node)}`,
-    text: failedRestartText(one),
+  const restarts = failedRestarts.map((exit) => ({
+    subject: `restart ${serviceName(run, exit.node)}`,
+    text: failedRestartText(exit),
   }));
   const execs = notesOf(notes, "failedExec").map(({ command, node, failure }) => ({
     subject: `exec ${serviceName(run, node)} ${command}`,
     text: `\`${command}\` on ${node} ${failure}`,
   }));
-  const firstCrash = firstOf(crashes, (one) => `${crashed}; first, ${one.node} ${exitText(one)}`);
+  const firstCrash = firstOf(crashes, (exit) => `${crashed}; first, ${exit.node} ${exitText(exit)}`);
+
   const childless = firstOf(
     notesOf(notes, "childless"),
     ({ node }) => `\`killChild\` found no worker process on ${node}`,
   );
+
   const isExpected = ({ type, atNs }: TimedNote): boolean =>
     type === "unhealthy" && atNs >= calls.firstFaultNs && !calls.isCalmAt(atNs);
   const unexpected = notes.filter((note) => !isExpected(note));

@@ -1,4 +1,8 @@
-/** Keeps calling services whose calls still fail after the last fault, until one succeeds or the limit has passed. */
+/**
+ * Keeps calling services whose calls still fail after the last fault, until one succeeds or the limit has passed. The
+ * supervisor calls `onTick` after the workload, and prolongs the run while that returns a delay. It gives up once
+ * `WAIT.calls` calls that began after the limit (`withinNs`) have failed or hung.
+ */
 import { ms, seconds } from "../../../kernel/time.ts";
 import type { FaultResult } from "../../../result/result.ts";
 import type { Overtime } from "../../../world/node/supervisor.ts";
@@ -14,7 +18,7 @@ const GAP_NS = { min: ms(200), max: seconds(1) };
 const BACKOFF_DIVISOR = 3;
 /** The calls in flight for each client of an open loop, without those that hang. */
 const MAX_IN_FLIGHT = 4;
-/** Faults that calls trigger could prolong a run for ever. */
+/** The overtime lasts at most about this many limits, since faults that calls trigger could prolong a run for ever. */
 const MAX_LIMITS = 4;
 const MAX_GRACE_NS = seconds(30);
 const MAY_END_PROCESS = new Set(["stop", "deploy", "exec", "killChild"]);
@@ -23,7 +27,7 @@ export class RecoveryOvertime implements Overtime {
   addedNs = 0;
   /** Set once enough calls have failed after the limit. */
   hasGivenUp = false;
-  /** As they were when it gave up, before `check` used them. */
+  /** The links as they were when it gave up, before `check` used them. */
   links: readonly Link[] = [];
   readonly withinNs: number;
   /** In a run without faults: makes a few more calls in any case, to see whether those would succeed. */
@@ -40,7 +44,9 @@ export class RecoveryOvertime implements Overtime {
   #start: { readonly atNs: number; readonly calls: number } | undefined;
 
   constructor(run: ServicesFacts, faults: FaultLog, addsCalls = false) {
-    [this.#run, this.#waits, this.#faults] = [run, run.traffic.waits, faults];
+    this.#run = run;
+    this.#waits = run.traffic.waits;
+    this.#faults = faults;
     this.withinNs = run.scenario.deployment?.recoversWithinNs ?? 0;
     this.#addsCalls = addsCalls;
     this.isControl = addsCalls && run.scenario.world.faults.length === 0;
@@ -72,6 +78,7 @@ export class RecoveryOvertime implements Overtime {
     });
   }
 
+  /** Returns the delay until the next tick, or undefined once the overtime is over. */
   onTick(hasWorkload: boolean): number | undefined {
     const { now, supervisor } = this.#world as World;
     if (this.#start === undefined && supervisor.hasUnendedFaults) {
@@ -79,14 +86,16 @@ export class RecoveryOvertime implements Overtime {
       this.addedNs = this.#graceNs;
       return TICK_NS;
     }
+
     this.#start ??= { atNs: now, calls: this.#waits.attempts.length };
     const mayRecover = hasWorkload && this.isHolding && this.#faults.lasting.length === 0 && this.lost.length === 0;
     const isInTime = this.addedNs - this.#graceNs < MAX_LIMITS * (this.withinNs + WAIT.calls * this.#waits.hangNs);
-    const goesOn = isInTime && (supervisor.hasUnendedFaults || (mayRecover && this.#callAgain(now)));
-    this.#isOver = !goesOn;
-    if (goesOn) this.addedNs = this.#graceNs + now + TICK_NS - this.#start.atNs;
+    const continues = isInTime && (supervisor.hasUnendedFaults || (mayRecover && this.#callAgain(now)));
+
+    this.#isOver = !continues;
+    if (continues) this.addedNs = this.#graceNs + now + TICK_NS - this.#start.atNs;
     else if (this.#addsCalls) supervisor.conclude();
-    return goesOn ? TICK_NS : undefined;
+    return continues ? TICK_NS : undefined;
   }
 
   /** Makes a call if one is due. Returns false once the outcome is known. */
@@ -96,11 +105,16 @@ export class RecoveryOvertime implements Overtime {
       if (this.#isDue(now, 0)) this.#call();
       return true;
     }
+
     const open = isControl ? this.added : this.#waits.stalled;
-    if (isControl ? open.some(({ isOk }) => isOk) : open.length === 0) return false;
-    const hasFailed = (patienceNs: number) => (one: Attempt) =>
-      one.untilNs !== undefined || now - one.fromNs >= patienceNs;
+    const hasRecovered = isControl ? open.some(({ isOk }) => isOk) : open.length === 0;
+    if (hasRecovered) return false;
+
+    // An open call has failed if it has returned, or has waited for this long.
+    const hasFailed = (patienceNs: number) => (attempt: Attempt) =>
+      attempt.untilNs !== undefined || now - attempt.fromNs >= patienceNs;
     if (!isControl && !open.some(hasFailed(this.#waits.hangNs))) return true;
+
     const late = isControl ? open : open.filter(({ fromNs }) => fromNs >= this.#faults.lastChangeNs + withinNs);
     this.hasGivenUp = late.length >= WAIT.calls && late.every(hasFailed(Math.max(WAIT.hopelessNs, this.#waits.hangNs)));
     const inFlight = open.length - open.filter(hasFailed(this.#waits.hangNs)).length;

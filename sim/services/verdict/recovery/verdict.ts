@@ -1,4 +1,8 @@
-/** The expectation `recovers`: whether calls succeeded again after the last fault, and if not, what is stuck. */
+/**
+ * The expectation `recovers`: whether calls succeeded again after the last fault, and if not, what is stuck. It
+ * fails if the overtime gave up, if the first success came too late, or if a required restart failed. A failure
+ * names the fault that probably began the outage, and a suspect: the service that seems to be stuck.
+ */
 import { countOf, formatDuration, formatInstant, listOf } from "../../../explain/index.ts";
 import { faultNoun } from "../../../explain/links.ts";
 import type { Judgement } from "../../../run/observer.ts";
@@ -34,6 +38,7 @@ function faultText({ fault, action, nodes, fromNs, isCutLink }: FaultResult): st
   return `the ${faultNoun(fault, isCutLink)}${nodes.length === 0 ? "" : ` of ${listOf(nodes)}`} at ${formatInstant(fromNs)}`;
 }
 
+/** The exit of an instance that has stayed down since a fault. */
 function lastingExit(run: ServicesFacts): ServicesFacts["exits"][number] | undefined {
   const exits = run.downAt(Infinity).flatMap(({ exit }) => (exit && exit.atNs >= run.calls.firstFaultNs ? exit : []));
   return run.failedRestarts[0] ?? exits[0];
@@ -44,13 +49,14 @@ function refusedService(facts: RecoveryFacts): Suspect | undefined {
   const { requests, serviceOf, traffic } = facts.run;
   const fromNs = traffic.waits.stalled.at(-WAIT.calls)?.fromNs ?? Infinity;
   const called = serviceOf(lastCall(facts)?.to ?? "");
-  const late = requests.filter(
-    ({ from, operation, sentNs, statements }) =>
-      sentNs >= fromNs && statements.length > 0 && serviceOf(from) && (operation >= 0 || serviceOf(from) === called),
-  );
+  const late = requests.filter(({ from, operation, sentNs, statements }) => {
+    if (sentNs < fromNs || statements.length === 0 || !serviceOf(from)) return false;
+    return operation >= 0 || serviceOf(from) === called;
+  });
   const errors = late.filter(({ error }) => error !== undefined);
   const [first] = errors;
   if (first?.error === undefined || errors.length < WAIT.calls) return undefined;
+
   const error = summaryOf({ message: first.error, stack: "" });
   const evidence = `: its \`${first.statements[0]}\` on ${first.to} fails with \`${error}\``;
   return { service: serviceName(facts.run, first.from), evidence };
@@ -59,13 +65,14 @@ function refusedService(facts: RecoveryFacts): Suspect | undefined {
 /** A worker that still polls, and that the fault did not hit, has nothing to pass on while the calls fail. */
 function isIdleWorker({ from, to }: Link, fault: FaultResult, { run, overtime }: RecoveryFacts): boolean {
   const lateNs = run.calls.lastFaultEndNs + overtime.withinNs / 2;
-  const isPolling = overtime.links.some((one) => one.from === from && one.lastNs > lateNs);
+  const isPolling = overtime.links.some((link) => link.from === from && link.lastNs > lateNs);
   return isPolling && run.traffic.isOnlyClient(from) && !fault.nodes.includes(from) && !fault.nodes.includes(to);
 }
 
 /** An instance that has exited, keeps getting an error, or no longer uses a service; or else the one that is called. */
 function suspectOf(facts: RecoveryFacts, fault: FaultResult, first: Attempt): Suspect {
-  const [{ run }, { links }] = [facts, facts.overtime];
+  const { run } = facts;
+  const { links } = facts.overtime;
   const serviceOf = (node: string): string | undefined => run.serviceOf(node)?.name;
   const exit = lastingExit(run);
   if (exit !== undefined) {
@@ -75,19 +82,21 @@ function suspectOf(facts: RecoveryFacts, fault: FaultResult, first: Attempt): Su
       : "";
     return { service: serviceOf(exit.node) ?? "", evidence: `: ${exit.node} ${exitText(exit)}${reason}` };
   }
+
   const refused = refusedService(facts);
   if (refused !== undefined) return refused;
+
   const lastUseOf = ({ from, to }: Link): number =>
     Math.max(
-      ...links.filter((one) => one.from === from && serviceOf(one.to) === serviceOf(to)).map((one) => one.lastNs),
+      ...links
+        .filter((other) => other.from === from && serviceOf(other.to) === serviceOf(to))
+        .map((other) => other.lastNs),
     );
-  const abandoned = links.filter(
-    (link) =>
-      run.serviceOf(link.from)?.isJob === false &&
-      !isIdleWorker(link, fault, facts) &&
-      link.openedNs < endOf(fault) &&
-      lastUseOf(link) <= Math.max(endOf(fault), first.fromNs) + facts.overtime.withinNs / 2,
-  );
+  const silentFromNs = Math.max(endOf(fault), first.fromNs) + facts.overtime.withinNs / 2;
+  const abandoned = links.filter((candidate) => {
+    if (run.serviceOf(candidate.from)?.isJob !== false || isIdleWorker(candidate, fault, facts)) return false;
+    return candidate.openedNs < endOf(fault) && lastUseOf(candidate) <= silentFromNs;
+  });
   const link =
     abandoned.find(({ to }) => fault.nodes.includes(to)) ??
     abandoned.find(({ from }) => fault.nodes.includes(from)) ??
@@ -130,6 +139,7 @@ function failure(facts: RecoveryFacts, faults: readonly FaultResult[]): Expectat
   const [fault, ...later] = suspectedFaults(facts.run, faults, first) as [FaultResult, ...FaultResult[]];
   const cause = faultText(fault) + (later.length === 0 ? "" : ` and ${countOf(later.length, "later fault")}`);
   const { service, evidence } = suspectOf(facts, fault, first);
+
   const lastNs = (stalled.at(-1) as Attempt).fromNs;
   const calls = `All ${countOf(stalled.length, noun)} from ${formatInstant(first.fromNs)} to ${formatInstant(lastNs)} failed`;
   const limit = `the limit is ${formatDuration(facts.overtime.withinNs)} after the last fault`;
@@ -140,6 +150,7 @@ function failure(facts: RecoveryFacts, faults: readonly FaultResult[]): Expectat
     symptom === WRONG_REPLIES
       ? `${service} responds, but no ${noun} has succeeded since ${since}`
       : `${service} never recovered from ${cause}${evidence}`;
+
   const errors = commonestError(
     facts.run.calls.all.filter(({ fromNs, isFinal }) => fromNs >= first.fromNs && !isFinal),
   );
@@ -153,13 +164,17 @@ const judged = (result: ExpectationResult): Judgement => ({ expectations: [resul
 /** `later` are the calls since the last fault, and `first` is the first of them to succeed. */
 function judgeSuccess({ run, overtime }: RecoveryFacts, later: readonly Attempt[], first: Attempt): ExpectationResult {
   const { lastFaultEndNs: endNs, hangNs = Infinity } = run.calls;
-  const [limitNs, okNs] = [endNs + overtime.withinNs, first.untilNs as number];
+  const limitNs = endNs + overtime.withinNs;
+  const okNs = first.untilNs as number;
   const late = later.filter(({ fromNs, isOk }) => !isOk && limitNs <= fromNs && fromNs < first.fromNs);
   // A client that retries by itself turns an outage into one long call.
   const hasWaited = okNs - Math.max(limitNs, first.fromNs) > hangNs;
-  const [took, limit] = [formatDuration(okNs - endNs), formatDuration(overtime.withinNs)];
+
+  const took = formatDuration(okNs - endNs);
+  const limit = formatDuration(overtime.withinNs);
   const failed = late.length === 0 ? "" : `, and ${countOf(late.length, "call")} failed after it`;
   const excess = `succeeded until ${took} after the last fault. The limit is ${limit}${failed}`;
+
   if (late.length >= WAIT.calls || hasWaited) {
     const { event, fromNs: atNs } = later[0] as Attempt;
     return { name: RECOVERS, verdict: "fail", detail: `No call ${excess}.`, symptom: "stalled", event, atNs };
@@ -175,11 +190,14 @@ function judgeSuccess({ run, overtime }: RecoveryFacts, later: readonly Attempt[
  */
 function isUnanswered({ traffic: { links, names }, calls, serviceOf, lifetimes }: ServicesFacts): boolean {
   const hung = calls.all.filter(({ outcome }) => outcome === "pending");
-  const isHanging = ({ from, to, lastNs }: Link): boolean =>
-    !serviceOf(from) &&
-    hung.some(({ fromNs }) => fromNs <= lastNs) &&
-    lifetimes.upSinceNs(names.indexOf(to)) < lastNs &&
-    !links.some((back) => back.from === to && !serviceOf(back.to) && back.lastNs >= lastNs);
+  const isHanging = ({ from, to, lastNs }: Link): boolean => {
+    const isOfHungCall = !serviceOf(from) && hung.some(({ fromNs }) => fromNs <= lastNs);
+    if (!isOfHungCall) return false;
+
+    const isSameProcess = lifetimes.upSinceNs(names.indexOf(to)) < lastNs;
+    const hasAnswered = links.some((back) => back.from === to && !serviceOf(back.to) && back.lastNs >= lastNs);
+    return isSameProcess && !hasAnswered;
+  };
   return links.some(isHanging);
 }
 
@@ -191,16 +209,22 @@ export function lacksLaterCall({ calls, traffic: { waits }, isComplete, waitsFor
 
 /** A run that cannot show a recovery skips the expectation, because a hunt adds it to runs of every shape. */
 export function judgeRecovery(run: ServicesFacts, overtime: RecoveryOvertime): Judgement {
-  const [facts, { lost }, { waits }, endNs] = [{ run, overtime }, overtime, run.traffic, run.calls.lastFaultEndNs];
-  if (overtime.isControl && overtime.added.some(({ isOk }) => isOk))
+  const facts = { run, overtime };
+  const { lost } = overtime;
+  const { waits } = run.traffic;
+  const endNs = run.calls.lastFaultEndNs;
+  if (overtime.isControl && overtime.added.some(({ isOk }) => isOk)) {
     return judged({ name: RECOVERS, verdict: "pass", detail: "A further call succeeded." });
+  }
+
   const faults = run.faults.filter(({ did, fault }) => did && fault !== "heal");
   if (faults.length === 0) return skipped("no fault affected any node");
   const lasting = faults.find(({ fault, untilNs }) => untilNs === null && stays(fault));
   if (lasting !== undefined) return skipped(`${faultText(lasting)} never ended`);
+
   const { requests, mustRestart } = run.scenario.deployment ?? {};
   const [dead] = mustRestart === true ? run.failedRestarts : [];
-  if (dead !== undefined)
+  if (dead !== undefined) {
     return judged({
       name: RECOVERS,
       verdict: "fail",
@@ -208,12 +232,15 @@ export function judgeRecovery(run: ServicesFacts, overtime: RecoveryOvertime): J
       symptom: NO_RESTART,
       atNs: dead.atNs,
     });
+  }
+
   if (overtime.hasGivenUp) {
     const hasSent = (lastCall(facts)?.lastNs ?? 0) >= endNs + overtime.withinNs;
     const hasExit = run.downAt(Infinity).some(({ exit }) => exit?.isCrash && exit.atNs >= run.calls.firstFaultNs);
     if (requests !== undefined || hasSent || hasExit || isUnanswered(run)) return judged(failure(facts, faults));
     return skipped("the last calls failed without sending anything, so the test's own client may be stuck");
   }
+
   // The last run of a suite is one more call.
   const lastRuns = run.notesOf("commandEnded").filter(({ stage }) => stage === "check" && isSuite(run));
   const later = [
@@ -221,8 +248,10 @@ export function judgeRecovery(run: ServicesFacts, overtime: RecoveryOvertime): J
     ...lastRuns.map(({ startedNs, atNs, event, error }) => ({ fromNs: startedNs, untilNs: atNs, event, isOk: !error })),
   ];
   const successes = later.filter(({ isOk }) => isOk).sort((a, b) => (a.untilNs as number) - (b.untilNs as number));
-  if (lost.length > 0 && (successes.length === 0 || waits.stalled.length > 0))
+  if (lost.length > 0 && (successes.length === 0 || waits.stalled.length > 0)) {
     return skipped(`a fault ended ${listOf(lost)}, which may not restart`);
+  }
+
   const first = successes.find(({ fromNs, untilNs = 0 }) => fromNs >= endNs || untilNs > endNs + overtime.withinNs);
   if (first === undefined) return skipped("no call succeeded or failed for long after the last fault");
   const returned = run.calls.all.filter(({ fromNs, outcome }) => fromNs >= endNs && outcome === "ok");
