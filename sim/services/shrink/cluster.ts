@@ -1,6 +1,8 @@
 /**
- * Shrinks a real cluster's failure to the operations that its account names. A run takes CPU seconds, and any change
- * reorders the servers' threads from there on. So it guesses the result, and repeats a guess that may only have been unlucky.
+ * Shrinks a real cluster's failure to the operations that its account names (the suspects). A run takes CPU
+ * seconds, and any change reorders the servers' threads from there on, so removing one thing at a time works badly.
+ * Instead it guesses whole small scenarios, and repeats each with other delays, because a right guess may pass
+ * under one schedule.
  */
 import { hasEffect } from "../../faults/kinds.ts";
 import { scripted } from "../../campaign/shrink/script.ts";
@@ -22,22 +24,26 @@ interface Guess {
   readonly faults: readonly Fields[];
 }
 
-/** A fault may have caused what happens this long after its end, and may meet an operation this long after its start. */
-const [AFTERMATH_NS, REACH_NS] = [3_000 * MS, 1_000 * MS];
+/** A fault may have caused what happens this long after its end. */
+const AFTERMATH_NS = 3_000 * MS;
+/** A fault may affect an operation this long after the operation's start. */
+const REACH_NS = 1_000 * MS;
 /** Time for an operation that precedes the faults to be replicated. */
 const LEAD_NS = 500 * MS;
 const MAX_SUSPECTS = 6;
-/** A longer script is cut sooner by bisecting the run. */
+/** A longer script is shrunk sooner by bisecting the run. */
 const MAX_NEIGHBOURS = 48;
 /** Each of these delays gives the same guess another schedule, and leaves the startup and the first leader as they were. */
 const DELAYS_NS = [0, 10 * MS, 20 * MS];
-const [MAX_GUESSES, POLISH_ATTEMPTS] = [9, 4];
+const MAX_GUESSES = 9;
+const POLISH_ATTEMPTS = 4;
 
 const toMs = (ns: number): string => timeText(Math.max(0, Math.round(ns / MS)) * MS);
 const moved = (items: readonly Fields[], byNs: number): Fields[] =>
-  items.map((one) => ({ ...one, at: toMs(startOf(one) + byNs) }));
+  items.map((item) => ({ ...item, at: toMs(startOf(item) + byNs) }));
 const lastsUntil = (fault: Fields): number => (fault["for"] === undefined ? Infinity : endOf(fault));
 
+/** The operations that the account blames, or all that it shows if it blames fewer than two. */
 function suspectsIn({ services, evidence, elections = [] }: Observation): readonly number[] {
   const calls = services?.account?.steps.filter((step) => step.type === "call");
   if (calls === undefined) return elections.length > 1 ? (evidence?.suspects ?? []) : [];
@@ -51,65 +57,76 @@ class Guesses {
   readonly #faults: readonly Fields[];
   readonly #calls: readonly Fields[];
 
-  constructor(data: ScenarioData, seen: Observation, pinsOf: Focus["pinsOf"]) {
-    const suspects = suspectsIn(seen);
-    this.#seen = seen;
-    this.#script = callsOf(scripted(data, seen)).map((call, nth) => {
-      const { id, to } = seen.operations[nth] ?? {};
-      const own = seen.evidence?.calls.find(({ operation }) => operation === id);
-      return to === "" ? { at: call["at"], client: call["client"], ...pinsOf(own) } : call;
+  constructor(data: ScenarioData, observed: Observation, pinsOf: Focus["pinsOf"]) {
+    const suspects = suspectsIn(observed);
+    this.#seen = observed;
+    this.#script = callsOf(scripted(data, observed)).map((item, nth) => {
+      const { id, to } = observed.operations[nth] ?? {};
+      const call = observed.evidence?.calls.find(({ operation }) => operation === id);
+      return to === "" ? { at: item["at"], client: item["client"], ...pinsOf(call) } : item;
     });
-    this.#calls = this.#script.filter((_, nth) => suspects.includes(seen.operations[nth]?.id ?? -1));
+    this.#calls = this.#script.filter((_, nth) => suspects.includes(observed.operations[nth]?.id ?? -1));
     this.#faults = faultsOf(data)
-      .flatMap((fault, at) =>
-        (seen.faults[at] ?? []).map((one) => ({ ...asItStruck(fault, one, seen.nodes), at: timeText(one.fromNs) })),
+      .flatMap((fault, position) =>
+        (observed.faults[position] ?? []).map((occurrence) => ({
+          ...asItStruck(fault, occurrence, observed.nodes),
+          at: timeText(occurrence.fromNs),
+        })),
       )
       .filter((fault) => !("load" in fault))
       .sort((a, b) => startOf(a) - startOf(b));
   }
 
-  /** The suspects and the faults, at their times. Undefined if the account names no few operations. */
+  /** The suspects and the faults, at their times. Undefined if there are no suspects, or too many. */
   inPlace(): Guess | undefined {
     const calls = this.#calls;
     if (calls.length === 0 || calls.length > MAX_SUSPECTS) return undefined;
     return { calls: [...this.#before({ calls, faults: this.#faults }), ...calls], faults: this.#faults };
   }
 
-  /** The likeliest first. */
-  all(): Guess[] {
+  /** Every guess with only the suspects, the likeliest first. */
+  likeliest(): Guess[] {
     const calls = this.#calls;
     const inPlace = this.inPlace();
     if (inPlace === undefined) return [];
+
+    const firstNs = startOf(calls[0]!);
+    const lastNs = startOf(calls.at(-1)!);
     const within = (afterNs: number): Fields[] =>
-      this.#faults.filter(
-        (fault) =>
-          startOf(fault) <= startOf(calls.at(-1)!) + REACH_NS && lastsUntil(fault) + afterNs >= startOf(calls[0]!),
-      );
-    const [active, near] = [within(0), within(AFTERMATH_NS)];
+      this.#faults.filter((fault) => startOf(fault) <= lastNs + REACH_NS && lastsUntil(fault) + afterNs >= firstNs);
+    const active = within(0);
+    const near = within(AFTERMATH_NS);
     const excerpts = [active, near].flatMap((faults) => (faults.length === 0 ? [] : this.#early({ calls, faults })));
+
     // An isolation in place of a fault that loses state would show another bug.
     const mayLoseState = near.some((fault) => hasEffect(kindOf(fault), "shutdown", "diskDamage"));
     const plain = mayLoseState ? [] : [...this.#failover(), ...this.#isolation()];
+
     // Which packets are lost changes with every operation that is removed.
     const isRandom = active.some((fault) => kindOf(fault) === "flaky");
-    const all = isRandom || active.length !== 1 ? [...plain, ...excerpts] : excerpts.toSpliced(1, 0, ...plain);
-    return [...new Map([...all, inPlace].map((one) => [JSON.stringify(one), one])).values()];
+    const triesOriginalFirst = !isRandom && active.length === 1;
+    const ordered = triesOriginalFirst ? excerpts.toSpliced(1, 0, ...plain) : [...plain, ...excerpts];
+    return [...new Map([...ordered, inPlace].map((guess) => [JSON.stringify(guess), guess])).values()];
   }
 
   /** The suspects with the other operations on their keys, first only those nearby. The faults stay where they are. */
   withNeighbours(): Guess[] {
-    const [script, calls] = [this.#script, this.#calls];
+    const script = this.#script;
+    const calls = this.#calls;
     if (!calls.some((call) => "to" in call)) return [];
+
     const keysOf = (call: Fields): readonly string[] => {
       const { key = "", steps } = this.#seen.operations[script.indexOf(call)] ?? {};
       return steps?.map((step) => step.slice(step.indexOf(" ") + 1)) ?? [key];
     };
     const keys = new Set(calls.flatMap(keysOf));
-    const [fromNs, untilNs] = [startOf(calls[0]!) - LEAD_NS, startOf(calls.at(-1)!)];
+
+    const fromNs = startOf(calls[0]!) - LEAD_NS;
+    const untilNs = startOf(calls.at(-1)!);
     const earlier = script.filter((call) => startOf(call) <= untilNs && keysOf(call).some((key) => keys.has(key)));
     return [earlier.filter((call) => startOf(call) >= fromNs), earlier]
       .filter(({ length }) => length <= MAX_NEIGHBOURS)
-      .map((some) => ({ calls: some, faults: this.#faults }));
+      .map((neighbours) => ({ calls: neighbours, faults: this.#faults }));
   }
 
   /** A call of `client` that succeeded earlier. A log often must not be empty, and the file needs one to pass after a fix. */
@@ -119,44 +136,60 @@ class Guesses {
     return this.#script.filter((call, nth) => startOf(call) < firstNs && this.#seen.operations[nth]?.isOk).slice(0, 1);
   }
 
-  /** At the start of the workload, where the first leader takes the place of the one that led at the time. */
+  /** Moves a guess to the start of the workload. The first leader and the one that led at the time swap their names. */
   #early(guess: Guess): Guess {
     const fromNs = Math.min(...[...guess.calls, ...guess.faults].map(startOf));
     const { elections = [] } = this.#seen;
-    const [first, then] = [elections[0]?.node, elections.findLast(({ atNs }) => atNs <= fromNs)?.node];
-    const swapped = (name: string): string => (name === then ? first : name === first ? then : name) ?? name;
+    const firstLeader = elections[0]?.node;
+    const leaderThen = elections.findLast(({ atNs }) => atNs <= fromNs)?.node;
+    const swapped = (name: string): string => {
+      if (name === leaderThen) return firstLeader ?? name;
+      return name === firstLeader ? (leaderThen ?? name) : name;
+    };
+
     const before = this.#before(guess).map((call) => ({ ...call, at: timeText(STEP_NS) }));
     const early = (items: readonly Fields[]): Fields[] =>
       moved(renamed(items, swapped) as Fields[], STEP_NS + before.length * LEAD_NS - fromNs);
     return { calls: [...before, ...early(guess.calls)], faults: early(guess.faults) };
   }
 
-  /** Whatever deposed the leader, an isolation does too. The first operation goes to it then, and the others to its successor. */
+  /**
+   * Replaces the faults by an isolation of the leader that was deposed nearest to the first suspect. That operation
+   * goes to it during the isolation, and the others follow once there is a successor.
+   */
   #failover(): Guess[] {
     const [first, ...others] = this.#calls as [Fields, ...Fields[]];
     const { elections = [] } = this.#seen;
-    const distance = (at: number): number => Math.abs((elections[at]?.atNs ?? 0) - startOf(first));
-    const changes = [...elections.keys()].filter((at) => at > 0 && elections[at]?.node !== elections[at - 1]?.node);
-    const [at = 0] = changes.sort((a, b) => distance(a) - distance(b));
-    const [old, { atNs = 0 } = {}] = [elections[at - 1]?.node, elections[at]];
-    const cause = this.#faults.findLast((fault) => startOf(fault) < atNs - REACH_NS) ?? this.#faults[0];
-    if (old === undefined || cause === undefined || (first["to"] ?? old) !== old) return [];
-    const [fromNs, electionNs] = [startOf(cause), roundUp(Math.max(REACH_NS, atNs - startOf(cause)) + REACH_NS)];
+
+    const distance = (index: number): number => Math.abs((elections[index]?.atNs ?? 0) - startOf(first));
+    const changes = [...elections.keys()].filter(
+      (index) => index > 0 && elections[index]?.node !== elections[index - 1]?.node,
+    );
+    const [index = 0] = changes.sort((a, b) => distance(a) - distance(b));
+    const oldLeader = elections[index - 1]?.node;
+    const electedNs = elections[index]?.atNs ?? 0;
+    const cause = this.#faults.findLast((fault) => startOf(fault) < electedNs - REACH_NS) ?? this.#faults[0];
+    if (oldLeader === undefined || cause === undefined) return [];
+    if ((first["to"] ?? oldLeader) !== oldLeader) return [];
+
+    const fromNs = startOf(cause);
+    const electionNs = roundUp(Math.max(REACH_NS, electedNs - fromNs) + REACH_NS);
     const calls = [
       { ...first, at: toMs(fromNs + STEP_NS) },
       ...others.map((call, nth) => ({ ...call, at: toMs(fromNs + electionNs + nth * LEAD_NS) })),
     ];
     // Clients may learn of the new leader much later than `leader` does.
-    const fault = { at: toMs(fromNs), for: timeText(2 * electionNs + others.length * LEAD_NS), isolate: old };
+    const fault = { at: toMs(fromNs), for: timeText(2 * electionNs + others.length * LEAD_NS), isolate: oldLeader };
     return [this.#early({ calls, faults: [fault] })];
   }
 
-  /** An instance that missed an update behaves the same if it is isolated, whichever fault delayed that update. */
+  /** Replaces the faults by an isolation of the last operation's instance, so that it misses the update before that. */
   #isolation(): Guess[] {
     const calls = this.#calls;
     const { to: reader } = calls.at(-1) as Fields;
     const write = calls.findLast(({ to }) => to !== reader);
     if (reader === undefined || write === undefined || this.#faults.length === 0) return [];
+
     const spaced = calls.map((call, nth) => ({ ...call, at: toMs(startOf(calls[0]!) + nth * LEAD_NS) }));
     const fromNs = startOf(spaced[calls.indexOf(write)]!) - STEP_NS;
     const fault = {
@@ -197,9 +230,9 @@ async function shrinkBurst(bench: Bench, base: ScenarioData, suspects: Guess | u
   const guess = { ...suspects, calls: [...repeated.earlier, ...repeated.repeats] };
   if (!(await search.acceptsOne(DELAYS_NS.map((ns) => fitted(scenarioOf(base, guess, ns)))))) return false;
 
-  const seen = observe(search.data);
-  const named = seen === undefined ? [] : suspectsIn(seen);
-  const failedIndex = seen?.operations.findLastIndex(({ id = -1 }) => named.includes(id)) ?? -1;
+  const observed = observe(search.data);
+  const named = observed === undefined ? [] : suspectsIn(observed);
+  const failedIndex = observed?.operations.findLastIndex(({ id = -1 }) => named.includes(id)) ?? -1;
   if (failedIndex < 0) return true;
 
   const faults = faultsOf(search.data);
@@ -211,17 +244,21 @@ async function shrinkBurst(bench: Bench, base: ScenarioData, suspects: Guess | u
 /** False if no guess fails the same way. `bench` observes in the scenario's times, and `fitted` sets a duration. */
 export async function shrinkCluster(bench: Bench, focus: Focus, fitted: Change): Promise<boolean> {
   const { search, observe } = bench;
-  const seen = observe(search.data);
-  if (seen === undefined) return false;
-  const [guesses, base] = [new Guesses(search.data, seen, focus.pinsOf), scripted(search.data, seen)];
-  const likeliest = DELAYS_NS.flatMap((ns) => guesses.all().map((guess) => scenarioOf(base, guess, ns)));
+  const observed = observe(search.data);
+  if (observed === undefined) return false;
+  const guesses = new Guesses(search.data, observed, focus.pinsOf);
+  const base = scripted(search.data, observed);
+
+  const likeliest = DELAYS_NS.flatMap((ns) => guesses.likeliest().map((guess) => scenarioOf(base, guess, ns)));
   const wider = guesses.withNeighbours().map((guess) => scenarioOf(base, guess, 0));
   const isGuessed = await search.acceptsOne([...likeliest.slice(0, MAX_GUESSES), ...wider].map(fitted));
   if (!isGuessed && !(await shrinkBurst(bench, base, guesses.inPlace(), fitted))) return false;
+
   if (faultsOf(search.data).length > 1) await search.reduce(faultsOf, (data, rest) => fitted(withFaults(data, rest)));
   await search.accepts(fitted(shorterFaults(search.data)));
-  if (callsOf(search.data).length > 3 || faultsOf(search.data).length === 0)
+  if (callsOf(search.data).length > 3 || faultsOf(search.data).length === 0) {
     await search.reduce(callsOf, (data, rest) => (rest.length === 0 ? data : withScript(data, rest)));
+  }
   await polish(bench, fitted, POLISH_ATTEMPTS);
   return true;
 }

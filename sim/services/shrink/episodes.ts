@@ -34,14 +34,16 @@ const MEANWHILE = [0.5, 0.75];
 /** The simplest faults that do to a request what the run's faults did. */
 function interruptionsOf(request: RequestRecord, wasKilled: boolean, { services }: Evidence): Interruption[] {
   const { type, from, to, isBefore, isAfter, delayNs = 0 } = request;
-  const at = (step: "sent" | "received"): string => triggerText({ step, type, statement: request.statements[0] });
+  const triggerAt = (step: "sent" | "received"): string =>
+    triggerText({ step, type, statement: request.statements[0] });
   const lengthNs = Math.min(DELAY_NS.max, Math.max(DELAY_NS.min, roundUp(delayNs) - 2 * STEP_NS));
   const block = (step: "sent" | "received", peer: string): Interruption => {
-    const fault = { when: at(step), block: { from: "emitter", to: services[peer] ?? peer } };
+    const fault = { when: triggerAt(step), block: { from: "emitter", to: services[peer] ?? peer } };
     return { request, fault, lengthNs };
   };
+
   return [
-    ...(wasKilled ? [{ request, fault: { when: at("sent"), kill: "emitter" }, lengthNs: DOWNTIME_NS }] : []),
+    ...(wasKilled ? [{ request, fault: { when: triggerAt("sent"), kill: "emitter" }, lengthNs: DOWNTIME_NS }] : []),
     ...(isBefore === true && from in services ? [block("sent", to)] : []),
     ...(isAfter === true && !wasKilled ? [block("received", from)] : []),
   ];
@@ -49,8 +51,11 @@ function interruptionsOf(request: RequestRecord, wasKilled: boolean, { services 
 
 /** For each process that a fault ended, the last request of each call that it was serving. */
 function lastBeforeKills(data: ScenarioData, { faults }: Observation, evidence: Evidence): Set<RequestRecord> {
-  const kills = faultsOf(data).flatMap((fault, at) => (hasEffect(kindOf(fault), "shutdown") ? (faults[at] ?? []) : []));
+  const kills = faultsOf(data).flatMap((fault, position) =>
+    hasEffect(kindOf(fault), "shutdown") ? (faults[position] ?? []) : [],
+  );
   const last = kills.flatMap(({ nodes, fromNs }) => {
+    // A fault that started as the request was being sent kept it from leaving.
     const active = evidence.calls.filter((call) => call.fromNs <= fromNs && fromNs <= call.untilNs);
     const sent = evidence.requests.filter(({ from, sentNs, faults: started }) => {
       const wasWithheld = sentNs === fromNs && started?.some(({ step }) => step === "sending") === true;
@@ -58,44 +63,55 @@ function lastBeforeKills(data: ScenarioData, { faults }: Observation, evidence: 
     });
     return [sent.at(-1), ...active.map((call) => sent.findLast(({ operation }) => operation === call.operation))];
   });
-  return new Set(last.filter((one) => one !== undefined));
+  return new Set(last.filter((request) => request !== undefined));
 }
 
-/** Those of the suspects come first. The times in `seen` are the scenario's. */
+/** One episode for each kind of interruption, those of the suspects first. The times in `seen` are the scenario's. */
 export function episodesOf(data: ScenarioData, seen: Observation, evidence: Evidence): Episode[] {
   const { calls, requests, suspects } = evidence;
   const killed = lastBeforeKills(data, seen, evidence);
   const rank = ({ request }: Interruption): number => Number(suspects.includes(request.operation));
-  const all = requests
+
+  const interruptions = requests
     .flatMap((request) => interruptionsOf(request, killed.has(request), evidence))
     .sort((a, b) => rank(b) - rank(a) || b.lengthNs - a.lengthNs);
   const kindIn = ({ fault }: Interruption): string => `${String(fault["when"])} ${kindOf(fault)}`;
-  const kinds = [...new Set(all.map(kindIn))].slice(0, MAX_EPISODES);
+  const kinds = [...new Set(interruptions.map(kindIn))].slice(0, MAX_EPISODES);
+
+  // Each call is used in at most one episode.
   const unused = new Set(calls);
   const take = (wanted: (call: Call) => boolean): Call[] => {
     const call = [...unused].find(wanted);
-    return call !== undefined && unused.delete(call) ? [call] : [];
+    if (call === undefined) return [];
+    unused.delete(call);
+    return [call];
   };
+
   return kinds.flatMap((kind) => {
-    const { request, fault, lengthNs } = all.find((one) => kindIn(one) === kind) as Interruption;
+    const { request, fault, lengthNs } = interruptions.find(
+      (interruption) => kindIn(interruption) === kind,
+    ) as Interruption;
     const senders = requests.filter(({ statements }) => statements[0] === request.statements[0]);
     const sends = (call: Call): boolean => senders.some(({ operation }) => operation === call.operation);
+    // Any call may do for a request of background work.
     const next = (): Call[] => take(request.operation < 0 ? () => true : sends);
-    const own = take(({ operation }) => operation === request.operation);
-    const first = own.length > 0 ? own : next();
+    const originalCall = take(({ operation }) => operation === request.operation);
+    const first = originalCall.length > 0 ? originalCall : next();
     const others = "kill" in fault ? [] : MEANWHILE.flatMap(next);
     return first.length === 0 ? [] : [{ calls: [...first, ...others], fault, lengthNs }];
   });
 }
 
-/** Its `duration` is left to the caller. */
+/** The scenario with these episodes in sequence. Its `duration` is left to the caller. */
 export function withEpisodes(
   data: ScenarioData,
   episodes: readonly Episode[],
   pinsOf: (call: Call) => Fields,
 ): ScenarioData {
-  const [script, faults]: [Fields[], Fields[]] = [[], []];
-  let [startNs, lastNs] = [STEP_NS, 0];
+  const script: Fields[] = [];
+  const faults: Fields[] = [];
+  let startNs = STEP_NS;
+  let lastNs = 0;
   for (const { calls, fault, lengthNs } of episodes) {
     const endNs = startNs + lengthNs + RECOVERY_NS;
     for (const [nth, call] of calls.entries()) {
@@ -106,6 +122,7 @@ export function withEpisodes(
     faults.push({ when: fault["when"], between, for: timeText(lengthNs), ...fault });
     startNs = endNs;
   }
+
   const rest = without(data.workload ?? {}, "rate", "think", "bursts", "arrivals", "from");
   return withFaults({ ...data, workload: { ...rest, until: timeText(roundUp(lastNs)), script } }, faults);
 }

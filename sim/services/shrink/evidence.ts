@@ -1,4 +1,7 @@
-/** What a failing run of a test's `client` shows about its calls. Times are the scenario's, before any postponement. */
+/**
+ * What a failing run of a test's `client` shows about its calls: what each sent, and which calls and faults the failure
+ * involves. Shrinking builds its first candidates from this. Times are the scenario's, before any postponement.
+ */
 import type { Work } from "../../explain/data/exchange.ts";
 import { tokensOf } from "../cause/data/focus.ts";
 import { involvedIn } from "../cause/data/involved.ts";
@@ -45,7 +48,10 @@ export interface Evidence {
   readonly stuck?: StuckOutline | undefined;
 }
 
-/** A job stands for all calls that filled its queue, which may be many more. */
+/**
+ * With more suspects, the calls that the message names are preferred. A job stands for all calls that filled its
+ * queue.
+ */
 const MAX_SUSPECTS = 3;
 
 export class EvidenceRecorder {
@@ -66,9 +72,11 @@ export class EvidenceRecorder {
     const { notes, delayNs } = world.supervisor;
     const failure = services?.failures.find(({ name }) => name === failed);
     const recording = this.#data.finish();
-    const { suspects, touching } = failure === undefined ? NOBODY : involvedIn(recording, failure);
+
+    const { suspects, touching } = failure === undefined ? NOTHING_INVOLVED : involvedIn(recording, failure);
     const named = callsNamedIn(failure?.message ?? "", recording);
     const isVague = suspects.calls.length === 0 || suspects.calls.length > Math.max(MAX_SUSPECTS, named.length);
+
     const calls = notes.flatMap((note): Call[] => {
       if (note.type !== "call") return [];
       const { operation = -1, node: client, startedNs, atNs, iteration, random } = note;
@@ -76,12 +84,15 @@ export class EvidenceRecorder {
     });
     const requests = notes.flatMap((note) => (note.type === "requests" ? note.requests : []));
     const steps = notes.flatMap((note) => (note.type === "steps" ? note.steps : []));
-    const all = scenario.deployment?.services ?? [];
+    const configs = scenario.deployment?.services ?? [];
+
     return {
       calls: calls.sort((a, b) => a.operation - b.operation),
-      requests: requests.map((one) => ({ ...one, sentNs: one.sentNs - delayNs })),
-      emissions: [...this.#emissions, ...steps].map((one) => ({ ...one, atNs: one.atNs - delayNs })),
-      services: Object.fromEntries(all.flatMap(({ name, instances }) => instances.map((one) => [one, name]))),
+      requests: requests.map((request) => ({ ...request, sentNs: request.sentNs - delayNs })),
+      emissions: [...this.#emissions, ...steps].map((emission) => ({ ...emission, atNs: emission.atNs - delayNs })),
+      services: Object.fromEntries(
+        configs.flatMap(({ name, instances }) => instances.map((instance) => [instance, name])),
+      ),
       suspects: (isVague && named.length > 0 ? named : suspects.calls).map(({ operation = -1 }) => operation),
       touching: touching.calls.map(({ operation }) => operation),
       faults: suspects.faults,
@@ -90,7 +101,10 @@ export class EvidenceRecorder {
   }
 }
 
-/** The calls that sent an identifier in the user's message, such as `job-7`. Nothing may have written a lost job. */
+/**
+ * The calls that sent or received an identifier in the user's message, such as `job-7`. A lost job may have no
+ * writer.
+ */
 function callsNamedIn(message: string, { works }: Recording): readonly Work[] {
   const words = new Set(
     message.split(/[^\p{L}\d_.@-]+|\.(?!\S)/u).filter((word) => /\d/.test(word) && /\D/.test(word)),
@@ -105,4 +119,4 @@ declare module "../../campaign/shrink/observe.ts" {
   }
 }
 
-const NOBODY = { suspects: { calls: [], faults: [] }, touching: { calls: [], faults: [] } };
+const NOTHING_INVOLVED = { suspects: { calls: [], faults: [] }, touching: { calls: [], faults: [] } };

@@ -1,4 +1,9 @@
-/** Shrinks a test's calls by evidence: it tries those that the failed assertion is about, before any search. */
+/**
+ * Shrinks a test's calls by evidence: before any search, it tries the calls that the failed assertion is about. Each
+ * `on…` method builds candidates from one kind of evidence, and the search keeps the first that still fails the
+ * same way. A call's pins are its `iteration` and `random` values, which make it do in the candidate what it did in
+ * the run.
+ */
 import { faultsOf, timeOf, timeText, without, withFaults, withScript } from "../../campaign/shrink/data.ts";
 import type { Fields, ScenarioData } from "../../campaign/shrink/data.ts";
 import { episodesOf, withEpisodes, type Episode } from "./episodes.ts";
@@ -13,14 +18,16 @@ const REACH_NS = { near: 1_000 * MS, far: 5_000 * MS };
 /** More calls than this are not worth an attempt before the run has been truncated. */
 const MAX_SUSPECTS = 32;
 const RACING_CALLS = 12;
-/** A script with more calls gets a second guess before it is cut piece by piece. */
+/** A script with more calls gets a second guess before it is shrunk piece by piece. */
 const FEW_CALLS = 4;
 const OTHER_SEEDS = [1, 2];
 const LAST_CALLS = [1, 3, 8, 24];
 
-const among = ({ calls }: Evidence, operations: readonly number[]): Call[] =>
+const callsWith = ({ calls }: Evidence, operations: readonly number[]): Call[] =>
   calls.filter(({ operation }) => operations.includes(operation));
-const closest = (evidence: Evidence): Choice[] => [{ calls: among(evidence, evidence.suspects), faults: "tied" }];
+const suspectsOnly = (evidence: Evidence): Choice[] => [
+  { calls: callsWith(evidence, evidence.suspects), faults: "tied" },
+];
 
 export const hasPins = (data: ScenarioData): boolean => callsOf(data).some((call) => "iteration" in call);
 
@@ -48,7 +55,7 @@ export class Focus {
   /** The keys of a script that make a call do what it did, whatever came before it. */
   readonly pinsOf = (call: Call | undefined): Fields => ({
     ...(call?.iteration !== undefined && this.#mayPinIterations && { iteration: call.iteration }),
-    ...(call?.random !== undefined && { random: call.random.map((one) => Math.floor(one * 1e4) / 1e4) }),
+    ...(call?.random !== undefined && { random: call.random.map((value) => Math.floor(value * 1e4) / 1e4) }),
   });
 
   /** Tries the calls and faults in the story of a stuck job. */
@@ -57,6 +64,7 @@ export class Focus {
     const { data } = search;
     const seen = observe(data);
     if (seen?.evidence === undefined) return false;
+
     const candidates = (): ScenarioData[] => stuckCandidates(data, seen, seen.evidence!, this.pinsOf).map(this.#fitted);
     await this.#checkPins(candidates());
     return search.acceptsOne(candidates());
@@ -74,12 +82,13 @@ export class Focus {
 
   /** Tries the calls that explain the failure, then each kind of interruption, then all that wrote the same data. */
   async onSuspects(): Promise<boolean> {
-    if ((await this.#tries(closest, true)) || (await this.#onRace()) || (await this.#onEpisodes())) return true;
+    if ((await this.#tries(suspectsOnly, true)) || (await this.#onRace()) || (await this.#onEpisodes())) return true;
     return this.#tries((evidence) => {
-      const [own, writers] = [among(evidence, evidence.suspects), among(evidence, evidence.touching)];
+      const suspects = callsWith(evidence, evidence.suspects);
+      const writers = callsWith(evidence, evidence.touching);
       return [
-        { calls: own, faults: "tied", reachNs: REACH_NS.near },
-        { calls: own, faults: "timed", reachNs: REACH_NS.far },
+        { calls: suspects, faults: "tied", reachNs: REACH_NS.near },
+        { calls: suspects, faults: "timed", reachNs: REACH_NS.far },
         { calls: writers, faults: "timed", reachNs: REACH_NS.near },
       ];
     });
@@ -91,12 +100,14 @@ export class Focus {
     const seen = observe(search.data);
     const { calls = [], suspects = [] } = seen?.evidence ?? {};
     if (seen?.evidence === undefined || calls.length <= suspects.length) return false;
+
     const first = Math.max(0, calls.findIndex(({ operation }) => suspects.includes(operation)) - RACING_CALLS / 2);
     const choice = { calls: calls.slice(first, first + RACING_CALLS), faults: "none" } as const;
     const excerpt = (): ScenarioData => new Excerpts(search.data, seen, seen.evidence!).of(choice, this.pinsOf);
+
     await this.#checkPins([excerpt()]);
     if (!(await search.accepts(this.#fitted(spaced(excerpt(), 0))))) return false;
-    await this.#tries(closest, true);
+    await this.#tries(suspectsOnly, true);
     return true;
   }
 
@@ -106,12 +117,15 @@ export class Focus {
     const { data } = search;
     const seen = observe(data);
     let episodes = seen?.evidence === undefined ? [] : episodesOf(data, seen, seen.evidence);
-    const scenarioOf = (some: readonly Episode[]): ScenarioData => this.#fitted(withEpisodes(data, some, this.pinsOf));
+    const scenarioOf = (chosen: readonly Episode[]): ScenarioData =>
+      this.#fitted(withEpisodes(data, chosen, this.pinsOf));
     if (episodes.length === 0) return false;
     await this.#checkPins([scenarioOf(episodes)]);
     if (!(await search.accepts(scenarioOf(episodes)))) return false;
+
     while (episodes.length > 1) {
-      const halves = [episodes.slice(0, episodes.length >> 1), episodes.slice(episodes.length >> 1)];
+      const half = Math.floor(episodes.length / 2);
+      const halves = [episodes.slice(0, half), episodes.slice(half)];
       const candidates = halves.map(scenarioOf);
       if (!(await search.acceptsOne(candidates))) break;
       episodes = halves[candidates.indexOf(search.data)] as Episode[];
@@ -119,7 +133,7 @@ export class Focus {
     return true;
   }
 
-  /** Once the run has been cut right after the damage, its last calls did it. */
+  /** Tries the last few calls with the suspects. Once the run is truncated right after the damage, those caused it. */
   async onLastCalls(): Promise<void> {
     await this.#tries(({ calls, suspects }) =>
       LAST_CALLS.flatMap((count): Choice[] => {
@@ -132,26 +146,36 @@ export class Focus {
     );
   }
 
+  /** Tries an excerpt for each choice. With `mayRace`, the first choice's calls are first tried all at once. */
   async #tries(choicesIn: (evidence: Evidence) => readonly Choice[], mayRace = false): Promise<boolean> {
     const { search, observe } = this.#bench;
     const seen = observe(search.data);
     if (seen?.evidence === undefined) return false;
+
     const excerpts = new Excerpts(search.data, seen, seen.evidence);
     const choices = choicesIn(seen.evidence).filter(({ calls }) => calls.length > 0 && calls.length <= MAX_SUSPECTS);
     const candidates = (): ScenarioData[] => {
-      const all = choices.map((choice) => excerpts.of(choice, this.pinsOf));
-      const races = all.slice(0, 1).flatMap((one) => (mayRace && callsOf(one).length > 1 ? [spaced(one, 0)] : []));
-      return [...races, ...all].map(this.#fitted);
+      const scenarios = choices.map((choice) => excerpts.of(choice, this.pinsOf));
+      const races = scenarios
+        .slice(0, 1)
+        .flatMap((scenario) => (mayRace && callsOf(scenario).length > 1 ? [spaced(scenario, 0)] : []));
+      return [...races, ...scenarios].map(this.#fitted);
     };
+
     await this.#checkPins(candidates());
     return search.acceptsOne(candidates());
   }
 
-  /** The control experiment: calls that fail one after another, without faults, may only be missing the others. */
+  /**
+   * Decides once whether iterations may be pinned. If the first candidate's calls also fail one after another and
+   * without faults, the test may only be missing the other iterations, and pins would give a false failure.
+   */
   async #checkPins(candidates: readonly ScenarioData[]): Promise<void> {
     const { search } = this.#bench;
     const [first] = candidates;
-    if (first === undefined || this.#hasCheckedPins || !hasPins(first) || faultsOf(search.data).length === 0) return;
+    if (first === undefined || this.#hasCheckedPins) return;
+    if (!hasPins(first) || faultsOf(search.data).length === 0) return;
+
     const control = this.#fitted(spaced(first, REACH_NS.near));
     search.prefetch(() => [control, ...candidates]);
     this.#hasCheckedPins = true;
@@ -164,38 +188,47 @@ export class Focus {
    */
   async #onSuspectsAgain(): Promise<void> {
     const { search, observe } = this.#bench;
-    const [{ data }, seen] = [search, observe(search.data)];
+    const { data } = search;
+    const seen = observe(data);
     if (seen?.evidence === undefined || callsOf(data).length <= FEW_CALLS) return;
+
     const { calls, suspects, touching } = seen.evidence;
     const isCut = ({ length }: readonly unknown[]): boolean => length > 0 && length < callsOf(data).length;
     const inPlace = [suspects, [...suspects, ...touching]]
-      .map((some) => callsOf(data).filter((_, nth) => some.includes(calls[nth]?.operation ?? -1)))
+      .map((operations) => callsOf(data).filter((_, nth) => operations.includes(calls[nth]?.operation ?? -1)))
       .filter(isCut)
       .map((script) => withScript(data, script));
-    const excerpts = closest(seen.evidence)
+
+    const excerpts = suspectsOnly(seen.evidence)
       .filter((choice) => isCut(choice.calls))
       .map((choice) => new Excerpts(data, seen, seen.evidence!).of(choice, this.pinsOf))
-      .flatMap((one) => (callsOf(one).length > 1 ? [spaced(one, 0), one] : [one]));
+      .flatMap((excerpt) => (callsOf(excerpt).length > 1 ? [spaced(excerpt, 0), excerpt] : [excerpt]));
     const reseeded = OTHER_SEEDS.flatMap((by) =>
-      excerpts.map((one) => ({ ...one, seed: Number(one["seed"] ?? 1) + by })),
+      excerpts.map((excerpt) => ({ ...excerpt, seed: Number(excerpt["seed"] ?? 1) + by })),
     );
     await search.acceptsOne([...inPlace.slice(0, 1), ...reseeded.map(this.#fitted), ...inPlace.slice(1)]);
   }
 
-  /** Removes what is left over. A fault that only makes calls overlap goes, and the calls start together. */
+  /**
+   * Removes the remaining calls and faults one by one. Faults that only make calls overlap give way to a joint
+   * start.
+   */
   async reduce(): Promise<void> {
     const { search, observe } = this.#bench;
     const fewerCalls = (): Promise<void> =>
       search.reduce(callsOf, (data, rest) => (rest.length === 0 ? data : withScript(data, rest)));
     const fewerFaults = async (): Promise<void> => {
-      const started = faultsOf(search.data).filter((_, at) => observe(search.data)?.faults[at]?.length !== 0);
+      const started = faultsOf(search.data).filter(
+        (_, position) => observe(search.data)?.faults[position]?.length !== 0,
+      );
       if (started.length < faultsOf(search.data).length) await search.accepts(withFaults(search.data, started));
       await search.reduce(faultsOf, (data, rest) => this.#fitted(withFaults(data, rest)));
     };
-    const withoutFaults = async (): Promise<boolean> =>
-      faultsOf(search.data).length > 0 &&
-      callsOf(search.data).length > 1 &&
-      search.accepts(this.#fitted(spaced(search.data, 0)));
+    const withoutFaults = async (): Promise<boolean> => {
+      if (faultsOf(search.data).length === 0 || callsOf(search.data).length <= 1) return false;
+      return search.accepts(this.#fitted(spaced(search.data, 0)));
+    };
+
     await this.#onSuspectsAgain();
     // Many calls take many runs, so the faults come first, in case time runs out.
     if (callsOf(search.data).length > RACING_CALLS) await fewerFaults();

@@ -9,7 +9,7 @@ export const fewerKinds: Pass = async ({ search }) => {
   const faults = faultsOf(search.data);
   if (!faults.some((fault) => "action" in fault || "load" in fault)) return;
   const groups = faults.map(groupOf);
-  const sizeOf = (group: string): number => groups.filter((one) => one === group).length;
+  const sizeOf = (group: string): number => groups.filter((other) => other === group).length;
   const repeated = [...new Set(groups)].filter((group) => sizeOf(group) > 1);
   for (const group of repeated.sort((a, b) => sizeOf(b) - sizeOf(a))) {
     const rest = faultsOf(search.data).filter((fault) => groupOf(fault) !== group);

@@ -1,4 +1,7 @@
-/** Makes a small scenario of services easier to read. It tries all changes in one run, and only then one at a time. */
+/**
+ * Makes a small scenario of services easier to read: default settings, fewer clients, shorter pauses and round times.
+ * It tries all changes in one run. If that no longer fails the same way, it tries each half of them, recursively.
+ */
 import { faultsOf, timeOf, timeText, without, withFaults, withScript } from "../../campaign/shrink/data.ts";
 import type { Fields, ScenarioData } from "../../campaign/shrink/data.ts";
 import { hasPins } from "./focus.ts";
@@ -27,46 +30,53 @@ export function asKill(fault: Fields): Fields {
   return { ...without(fault, kind, "lose", "amid", "applied", "grace"), kill: fault[kind] };
 }
 
+/** Maps the times of all calls and faults, and ends the workload after the last call. */
 function retimed(data: ScenarioData, to: (ns: number) => number): ScenarioData {
   const moved = (time: unknown): string => timeText(to(timeOf(time) ?? 0));
-  const item = (one: Fields): Fields => ({
-    ...one,
-    ...(timeOf(one["at"]) !== undefined && { at: moved(one["at"]) }),
-    ...(one["between"] !== undefined && { between: windowOf(one).map(moved) }),
+  const item = (fields: Fields): Fields => ({
+    ...fields,
+    ...(timeOf(fields["at"]) !== undefined && { at: moved(fields["at"]) }),
+    ...(fields["between"] !== undefined && { between: windowOf(fields).map(moved) }),
   });
   const changed = eachFault(item)(eachCall(item)(data));
   const lastNs = Math.max(0, ...callsOf(changed).map(({ at }) => timeOf(at) ?? 0));
   return { ...changed, workload: { ...changed.workload, until: timeText(roundUp(lastNs)) } };
 }
 
+/** Shortens each pause to `MAX_PAUSE_NS`, by moving all that follows it. */
 const shorterPauses: Change = (data) => {
   const spans = [...callsOf(data), ...faultsOf(data)]
-    .map((one) => [startOf(one), timeOf(windowOf(one)[1]) ?? startOf(one) + latestOf(one["for"])] as const)
+    .map((item) => [startOf(item), timeOf(windowOf(item)[1]) ?? startOf(item) + latestOf(item["for"])] as const)
     .sort(([a], [b]) => a - b);
-  let busyNs = STEP_NS - MAX_PAUSE_NS;
+
+  let busyUntilNs = STEP_NS - MAX_PAUSE_NS;
   const cuts = spans.map(([fromNs, untilNs]) => {
-    const byNs = Math.max(0, fromNs - busyNs - MAX_PAUSE_NS);
-    busyNs = Math.max(busyNs, untilNs);
+    const byNs = Math.max(0, fromNs - busyUntilNs - MAX_PAUSE_NS);
+    busyUntilNs = Math.max(busyUntilNs, untilNs);
     return { fromNs, byNs };
   });
+
   return retimed(data, (ns) => cuts.reduce((left, { fromNs, byNs }) => (fromNs <= ns ? left - byNs : left), ns));
 };
 
+/** Rounds all times, and the lengths of faults that are longer than the unit. */
 const rounder =
   (unitNs: number): Change =>
   (data) => {
     const round = (ns: number): number => Math.round(ns / unitNs) * unitNs;
-    const lasting = (fault: Fields, lengthNs = timeOf(fault["for"])): Fields =>
-      lengthNs === undefined || lengthNs <= unitNs ? fault : { ...fault, for: timeText(round(lengthNs)) };
-    return eachFault((fault) => lasting(fault))(retimed(data, round));
+    const withRoundLength = (fault: Fields): Fields => {
+      const lengthNs = timeOf(fault["for"]);
+      return lengthNs === undefined || lengthNs <= unitNs ? fault : { ...fault, for: timeText(round(lengthNs)) };
+    };
+    return eachFault(withRoundLength)(retimed(data, round));
   };
 
-/** Two clients' iterations can be equal, so calls that have one keep their clients. */
+/** Renumbers the clients in use from `c1`. Two clients' iterations can be equal, so calls that have one keep theirs. */
 const fewerClients: Change = (data) => {
   const isNamed = /"c\d+"/.test(JSON.stringify([faultsOf(data), data.workload?.["at"], data["network"]]));
   if (isNamed || hasPins(data) || typeof data.workload?.["clients"] === "object") return data;
   const used = [...new Set(callsOf(data).map(({ client }) => String(client)))];
-  const call = (one: Fields): Fields => ({ ...one, client: `c${used.indexOf(String(one["client"])) + 1}` });
+  const call = (fields: Fields): Fields => ({ ...fields, client: `c${used.indexOf(String(fields["client"])) + 1}` });
   return eachCall(call)({ ...data, workload: { ...data.workload, clients: Math.max(1, used.length) } });
 };
 
@@ -79,21 +89,27 @@ const changes: readonly Change[] = [
   shorterPauses,
   rounder(STEP_NS),
   (data) =>
-    faultsOf(data).length > 2 ? data : eachFault((one) => (one["when"] ? without(one, "between") : one))(data),
+    faultsOf(data).length > 2 ? data : eachFault((fault) => (fault["when"] ? without(fault, "between") : fault))(data),
 ];
 
 export async function polish({ search }: Bench, fitted: Change, maxAttempts = Infinity): Promise<void> {
   const lastAttempt = search.attempts + maxAttempts;
-  const applying = (some: readonly Change[]): ScenarioData => {
-    const changed = some.reduce((data, change) => change(data), search.data);
+  const applying = (group: readonly Change[]): ScenarioData => {
+    const changed = group.reduce((data, change) => change(data), search.data);
     return JSON.stringify(changed) === JSON.stringify(search.data) ? search.data : fitted(changed);
   };
-  const tries = async (some: readonly Change[], next: readonly Change[]): Promise<void> => {
+
+  // `next` is the group that follows, whose run can start meanwhile.
+  const tries = async (group: readonly Change[], next: readonly Change[]): Promise<void> => {
     if (search.attempts >= lastAttempt) return;
-    search.prefetch(() => [some, next].map(applying));
-    if (some.length === 0 || (await search.accepts(applying(some))) || some.length === 1) return;
-    const useful = some.filter((change) => applying([change]) !== search.data || change === fewerClients);
-    const halves = [useful.slice(0, useful.length >> 1), useful.slice(useful.length >> 1)] as const;
+    search.prefetch(() => [group, next].map(applying));
+    if (group.length === 0) return;
+    const isAccepted = await search.accepts(applying(group));
+    if (isAccepted || group.length === 1) return;
+
+    const useful = group.filter((change) => applying([change]) !== search.data || change === fewerClients);
+    const half = Math.floor(useful.length / 2);
+    const halves = [useful.slice(0, half), useful.slice(half)] as const;
     await tries(halves[0], halves[1]);
     await tries(halves[1], []);
   };

@@ -1,6 +1,7 @@
 /**
- * Shrinks a scenario with `services`. Its runs are slow, so it first makes the cuts that leave the rest of a run as it
- * was. The services stay as they are, and `check` keeps all its time: with less, any test could fail.
+ * Shrinks a scenario with `services`. Its runs are slow, so it first guesses from the failing run's evidence
+ * (`cluster.ts`, `focus.ts`), and prefers the cuts that leave the rest of a run as it was, such as an earlier end.
+ * The services stay as they are, and `check` keeps all its time: with less, any test could fail.
  */
 import { hasOtherMessage } from "../../campaign/shrink/message.ts";
 import type { Shrinking } from "../../campaign/shrink/shrink.ts";
@@ -55,8 +56,9 @@ const FEW_CALLS = 12;
 /** A script that is longer was not found by evidence, and needs all the passes. */
 const MAX_FOCUSED = 48;
 
-/** A call that is added for evidence comes this long after the last fault, or before everything else. */
-const [RECOVERY_NS, LEAD_NS] = [3_000 * MS, 1_000 * MS];
+/** A call that `keepEvidence` adds comes this long after the last fault, or else this long before everything. */
+const RECOVERY_NS = 3_000 * MS;
+const LEAD_NS = 1_000 * MS;
 
 /** The same scenario with its duration and the workload's end written out, which later cuts must not change by default. */
 function withExplicitTimes(data: ScenarioData, protocols: Registry): ScenarioData {
@@ -73,6 +75,7 @@ function withExplicitTimes(data: ScenarioData, protocols: Registry): ScenarioDat
   };
 }
 
+/** The reductions that shorten a run. Each keeps the quiet time at its end. */
 class Cuts {
   readonly #bench: Bench;
   /** The time between the end of the workload and the faults, and the end of the run. */
@@ -101,15 +104,18 @@ class Cuts {
     return this.fitted({ ...cut, workload: { ...data.workload, until, ...(script && { script }) } });
   }
 
-  /** Bisects for the earliest end, until only `slack` calls are in doubt. */
+  /** Bisects for the earliest end that still fails. With `slack`, it stops once only so many calls are in doubt. */
   async truncate(slack = -1): Promise<void> {
     const { search, observe } = this.#bench;
     const { failedNs = Infinity, evidence } = observe(search.data) ?? {};
     const middleOf = (from: number, until: number): number => roundUp((from + until) / 2 - STEP_NS);
+
+    let low = 0;
+    let high = roundUp(Math.min(failedNs, settledNs(search.data)));
     const inDoubt = (): number => evidence?.calls.filter(({ fromNs }) => fromNs >= low && fromNs < high).length ?? 0;
-    let [low, high] = [0, roundUp(Math.min(failedNs, settledNs(search.data)))];
     const isUseful = slack < 0 || high < settledNs(search.data);
     if (isUseful && !(await search.accepts(this.before(search.data, high)))) high = roundUp(settledNs(search.data));
+
     while (high - low > STEP_NS && inDoubt() > slack && !search.isOver) {
       const middle = middleOf(low, high);
       search.prefetch(() => [middle, middleOf(middle, high)].map((endNs) => this.before(search.data, endNs)));
@@ -137,12 +143,14 @@ class Cuts {
   /** Shortens each fault. It never removes `for`, because no system outlasts a permanent fault. */
   async shorterFaults(): Promise<void> {
     const { search } = this.#bench;
-    for (let at = 0; at < faultsOf(search.data).length; at += 1) {
+    for (let position = 0; position < faultsOf(search.data).length; position += 1) {
       const lasting = (lengthNs: number): ScenarioData => {
         const faults = faultsOf(search.data);
-        return this.#refitted(withFaults(search.data, faults.with(at, { ...faults[at], for: timeText(lengthNs) })));
+        return this.#refitted(
+          withFaults(search.data, faults.with(position, { ...faults[position], for: timeText(lengthNs) })),
+        );
       };
-      const lengthNs = timeOf(faultsOf(search.data)[at]?.["for"]) ?? 0;
+      const lengthNs = timeOf(faultsOf(search.data)[position]?.["for"]) ?? 0;
       await search.acceptsOne(
         [10, 100, 500, 1_000, 2_000].filter((ms) => ms * MS < lengthNs).map((ms) => lasting(ms * MS)),
       );
@@ -152,21 +160,23 @@ class Cuts {
   /** A fault at a fault point usually does the same harm at its first occurrence. */
   async firstOccurrences(): Promise<void> {
     const { search } = this.#bench;
-    for (let at = 0; at < faultsOf(search.data).length; at += 1) {
-      const fault = faultsOf(search.data)[at] as Fields;
+    for (let position = 0; position < faultsOf(search.data).length; position += 1) {
+      const fault = faultsOf(search.data)[position] as Fields;
       if (fault["when"] === undefined) continue;
-      const plain = faultsOf(search.data).with(at, without(fault, "nth", "between"));
+      const plain = faultsOf(search.data).with(position, without(fault, "nth", "between"));
       await search.accepts(this.#refitted(withFaults(search.data, plain)));
     }
   }
 }
 
+/** Ends the fault's `between` window, so that it starts no later than `endNs`. */
 function withWindowUntil(fault: Fields, endNs: number): Fields {
   const [from, until] = windowOf(fault);
   const lastNs = endNs + latestOf(fault["after"]) + latestOf(fault["for"]);
   return (timeOf(until) ?? 0) > lastNs ? { ...fault, between: [from, timeText(lastNs)] } : fault;
 }
 
+/** Replaces the generated workload by a script of the calls that it made. */
 async function asCalls({ search, observe }: Bench, focus: Focus): Promise<void> {
   const seen = observe(search.data);
   if (seen === undefined || scriptOf(search.data) !== undefined || search.data["test"] === undefined) return;
@@ -201,13 +211,15 @@ const fewerCalls: Pass = async ({ search, seeds }) => {
 };
 
 const plainerShutdowns: Pass = async ({ search }) => {
-  for (let at = 0; at < faultsOf(search.data).length; at += 1) {
+  for (let position = 0; position < faultsOf(search.data).length; position += 1) {
     const faults = faultsOf(search.data);
-    await search.accepts(withFaults(search.data, faults.with(at, asKill(faults[at] as Fields))));
+    await search.accepts(withFaults(search.data, faults.with(position, asKill(faults[position] as Fields))));
   }
 };
 
-const defaultNetwork: Pass = async ({ search }) => void (await search.accepts(without(search.data, "network")));
+const defaultNetwork: Pass = async ({ search }) => {
+  await search.accepts(without(search.data, "network"));
+};
 
 /** Whether a candidate leaves `check` as much time as the original did. */
 function leavesTimeForCheck(original: ScenarioData): (candidate: ScenarioData) => boolean {
@@ -219,11 +231,15 @@ function leavesTimeForCheck(original: ScenarioData): (candidate: ScenarioData) =
 function withoutDelay(seen: Observation | undefined): Observation | undefined {
   if (seen === undefined) return undefined;
   const delayNs = seen.services?.delayNs ?? 0;
-  const faults = seen.faults.map((all) =>
-    all.map((one) => ({ ...one, fromNs: one.fromNs - delayNs, untilNs: one.untilNs && one.untilNs - delayNs })),
+  const faults = seen.faults.map((occurrences) =>
+    occurrences.map((fault) => ({
+      ...fault,
+      fromNs: fault.fromNs - delayNs,
+      untilNs: fault.untilNs && fault.untilNs - delayNs,
+    })),
   );
-  const operations = seen.operations.map((one) => ({ ...one, atNs: one.atNs - delayNs }));
-  const elections = seen.elections?.map((one) => ({ ...one, atNs: one.atNs - delayNs })) ?? [];
+  const operations = seen.operations.map((operation) => ({ ...operation, atNs: operation.atNs - delayNs }));
+  const elections = seen.elections?.map((election) => ({ ...election, atNs: election.atNs - delayNs })) ?? [];
   return { ...seen, failedNs: seen.failedNs - delayNs, faults, operations, elections };
 }
 
@@ -235,6 +251,7 @@ async function keepEvidence({ search, observe }: Bench, cuts: Cuts, call: Fields
   if (search.data["test"] === undefined) return;
   const script = scriptOf(search.data);
   const seen = observe(search.data);
+
   // Final reads count as fault-free calls, but a run in which only they succeed has no verdict.
   const lacksCall = seen?.services?.faultFreeCalls === 0 || seen?.operations.every(({ isOk }) => !isOk);
   if (script !== undefined && lacksCall) {
@@ -247,17 +264,19 @@ async function keepEvidence({ search, observe }: Bench, cuts: Cuts, call: Fields
     // If a later call hides the failure, an earlier one may not.
     await search.acceptsOne([cuts.fitted(later), cuts.fitted(withEarlierCall(search.data, clients, added))]);
   }
+
   const fitted = cuts.fitted(search.data);
   if (durationOf(fitted) > durationOf(search.data)) await search.accepts(fitted);
 }
 
 /** A call of `client`, or an update of a key that the workload does not use. Undefined if the run had no calls. */
 function harmlessCall(operations: Observation["operations"]): Fields | undefined {
-  const { f, steps, to } = operations.find((one) => !isReadOnly(one.f)) ?? operations[0] ?? {};
+  const { f, steps, to } = operations.find((operation) => !isReadOnly(operation.f)) ?? operations[0] ?? {};
   if (f === undefined) return undefined;
   return { client: "c1", ...(to !== "" && { [f]: steps?.map((step) => step.replace(/ .*/, " k0")) ?? "k0", to }) };
 }
 
+/** Moves everything later by `LEAD_NS`, and puts the call `first` at the start. */
 function withEarlierCall(data: ScenarioData, clients: number, first: Fields): ScenarioData {
   const later = (time: unknown): string => timeText((timeOf(time) ?? 0) + LEAD_NS);
   const faults = faultsOf(data).map((fault) => {
@@ -265,6 +284,7 @@ function withEarlierCall(data: ScenarioData, clients: number, first: Fields): Sc
     const window = fault["between"] === undefined ? [0, timeText(settledNs(data))] : windowOf(fault);
     return { ...fault, between: window.map(later) };
   });
+
   const script = (scriptOf(data) ?? []).map((call) => ({ ...call, at: later(call["at"]) }));
   const workload = { ...data.workload, clients, until: later(data.workload?.["until"]) };
   return withScript(withFaults({ ...data, workload }, faults), [
@@ -273,48 +293,54 @@ function withEarlierCall(data: ScenarioData, clients: number, first: Fields): Sc
   ]);
 }
 
-/** For a failure that names no few operations of a cluster. `timed` observes every fault by its times. */
+/** The general search, for a failure that `shrinkCluster` cannot guess. `timed` observes in the scenario's times. */
 async function searchForCalls(bench: Bench, timed: Bench, cuts: Cuts, focus: Focus): Promise<void> {
   const { search } = bench;
   // A fault that waits for a fault point stays as it is, because that says more than a time.
   const observe: Bench["observe"] = (data) => {
     const seen = timed.observe(data);
-    return seen && { ...seen, faults: seen.faults.map((all, at) => (faultsOf(data)[at]?.["when"] ? [] : all)) };
+    return (
+      seen && {
+        ...seen,
+        faults: seen.faults.map((occurrences, position) => (faultsOf(data)[position]?.["when"] ? [] : occurrences)),
+      }
+    );
   };
   const run = async (...passes: readonly Pass[]): Promise<void> => {
     for (const pass of passes) if (!search.isOver) await pass({ ...bench, observe, seeds: 2 });
   };
-  const [truncate, fewerFaults] = [() => cuts.truncate(), () => cuts.fewerFaults()];
-  const script: Pass = (one) => asCalls(one, focus);
+
+  const truncate: Pass = () => cuts.truncate();
+  const fewerFaults: Pass = () => cuts.fewerFaults();
+  const polished: Pass = (passBench) => polish(passBench, (data) => cuts.fitted(data));
+  const script: Pass = (passBench) => asCalls(passBench, focus);
   // An empty script stays, so that `keepEvidence` can add its call.
-  const clients: Pass = async (one) =>
-    hasPins(search.data) || scriptOf(search.data)?.length === 0 ? undefined : fewerClients(one);
+  const clients: Pass = async (passBench) =>
+    hasPins(search.data) || scriptOf(search.data)?.length === 0 ? undefined : fewerClients(passBench);
+
   const hasCalls = (bench.observe(search.data)?.evidence?.calls.length ?? 0) > 0;
-  if (!(await focus.onStuckJob()) && hasCalls && !(await focus.onSuspects()))
+  const isGuessed = (await focus.onStuckJob()) || (hasCalls && (await focus.onSuspects()));
+  if (hasCalls && !isGuessed) {
     await run(
       () => focus.onStoryFaults(),
       () => cuts.truncate(2),
       () => focus.onLastCalls(),
       script,
     );
-  if (hasCalls && (scriptOf(search.data)?.length ?? Infinity) <= MAX_FOCUSED) {
-    await run(
-      () => focus.reduce(),
-      fewerVictims,
-      (one) => polish(one, (data) => cuts.fitted(data)),
-    );
-  } else {
-    await run(fewerFaults, () => cuts.firstOccurrences(), truncate, singleStrikes, explicitFaults, fewerFaults, script);
-    await run(steadyNetwork, fewerCalls, fewerFaults, plainerShutdowns, fewerVictims, plainerWaits);
-    // The passes below take several runs for each call.
-    if (search.isSlow && (scriptOf(search.data)?.length ?? 0) > FEW_CALLS)
-      return run((one) => polish(one, (data) => cuts.fitted(data)));
-    await run(() => cuts.shorterFaults(), fewerCalls, clients, shorterPauses, truncate);
-    await run(defaultNetwork, rounderTimes, () => cuts.rounderEnd(), inOrder, plainerLists);
   }
+
+  const isFocused = hasCalls && (scriptOf(search.data)?.length ?? Infinity) <= MAX_FOCUSED;
+  if (isFocused) return run(() => focus.reduce(), fewerVictims, polished);
+
+  await run(fewerFaults, () => cuts.firstOccurrences(), truncate, singleStrikes, explicitFaults, fewerFaults, script);
+  await run(steadyNetwork, fewerCalls, fewerFaults, plainerShutdowns, fewerVictims, plainerWaits);
+  // The passes below take several runs for each call.
+  if (search.isSlow && (scriptOf(search.data)?.length ?? 0) > FEW_CALLS) return run(polished);
+  await run(() => cuts.shorterFaults(), fewerCalls, clients, shorterPauses, truncate);
+  await run(defaultNetwork, rounderTimes, () => cuts.rounderEnd(), inOrder, plainerLists);
 }
 
-/** The workload stays as it is, because the calls after it take its pace. It only ends sooner. */
+/** For a failure to recover. The workload only ends sooner, because the calls that test the recovery take its pace. */
 async function shrinkStall(bench: Bench, cuts: Cuts): Promise<void> {
   const { search } = bench;
   const timed: Bench = { ...bench, observe: (data) => withoutDelay(bench.observe(data)), seeds: 1 };
@@ -324,8 +350,9 @@ async function shrinkStall(bench: Bench, cuts: Cuts): Promise<void> {
   };
   const fewerFaults: Pass = () => cuts.fewerFaults();
   const passes = [earlierEnd, fewerFaults, singleStrikes, explicitFaults, fewerFaults, plainerShutdowns, fewerVictims];
-  for (const pass of [...passes, () => cuts.shorterFaults(), earlierEnd, rounderTimes, inOrder, plainerLists])
+  for (const pass of [...passes, () => cuts.shorterFaults(), earlierEnd, rounderTimes, inOrder, plainerLists]) {
     if (!search.isOver) await pass(timed);
+  }
 }
 
 /** The calls that wait for a recovery would only lengthen any other failure. */
@@ -342,6 +369,7 @@ function withoutExtras(data: ScenarioData, failed: string): ScenarioData {
   return withoutReports(isRecoveryExtra ? withoutRecovery(data) : data);
 }
 
+/** `failed` is the name of the expectation. Returns the limit that ended the search, if one did. */
 async function shrinkServices(bench: Bench, failed: string): Promise<Limit | undefined> {
   const { search } = bench;
   const quietNs = Math.max(0, durationOf(search.data) - settledNs(search.data));
@@ -352,6 +380,7 @@ async function shrinkServices(bench: Bench, failed: string): Promise<Limit | und
     await shrinkStall(bench, new Cuts(bench, quietNs));
     return search.limit;
   }
+
   // A consistency level may or may not need the final reads to fail.
   const needsEnd = isLevel(failed)
     ? !(await search.accepts(short.fitted(search.data)))
@@ -361,10 +390,13 @@ async function shrinkServices(bench: Bench, failed: string): Promise<Limit | und
   const timed: Bench = { ...bench, observe: (data) => withoutDelay(bench.observe(data)) };
   const fitted = (data: ScenarioData): ScenarioData => cuts.fitted(data);
   const focus = new Focus(timed, fitted);
+
   await search.accepts(withoutReports(search.data));
   if (!(await shrinkCluster(timed, focus, fitted))) await searchForCalls(bench, timed, cuts, focus);
+
   // An action that mattered only through its timing may be needless now that there are fewer calls.
   if (!search.isOver && faultsOf(search.data).some((fault) => "action" in fault)) await cuts.fewerFaults();
+
   const { limit } = search;
   search.share = Infinity;
   if (call !== undefined && failed !== "setup") await keepEvidence(bench, new Cuts(bench, quietNs), call);
@@ -376,22 +408,25 @@ export const servicesShrinking: Shrinking = {
   describe(data, { name, message }, seen) {
     return { ...data, description: `A shrunk scenario in which ${name} fails: ${seen?.message ?? message}` };
   },
-  observer(one) {
-    const recorder = one.deployment?.test && !one.world.workload.servers ? new EvidenceRecorder(one) : undefined;
+  observer(scenario) {
+    const recorder =
+      scenario.deployment?.test && !scenario.world.workload.servers ? new EvidenceRecorder(scenario) : undefined;
     const sinks = recorder?.sinks ?? [];
     return { sinks, finish: (...ended) => ({ services: ended[1].services, evidence: recorder?.finish(...ended) }) };
   },
   /** The run that observes the failure also makes the first cut, which nearly always succeeds. */
   async firstLook(data, attempt, { target, protocols }) {
-    const lookAt = async (original: ScenarioData) => {
+    const observeRun = async (original: ScenarioData) => {
       const outcome = await attempt(original, { invariant: target.name });
       return { original, found: observationIn(outcome), outcome };
     };
-    const whole = withExplicitTimes(data, protocols);
-    const first = await lookAt(withoutExtras(whole, target.name));
-    const isChanged = first.outcome.failures.some((one) => isSameFailure(one, target) && hasOtherMessage(one, target));
-    const isWhole = JSON.stringify(first.original) === JSON.stringify(whole);
-    return (first.found !== undefined && !isChanged) || isWhole ? first : lookAt(whole);
+    const complete = withExplicitTimes(data, protocols);
+    const first = await observeRun(withoutExtras(complete, target.name));
+    const isChanged = first.outcome.failures.some(
+      (failure) => isSameFailure(failure, target) && hasOtherMessage(failure, target),
+    );
+    const isComplete = JSON.stringify(first.original) === JSON.stringify(complete);
+    return (first.found !== undefined && !isChanged) || isComplete ? first : observeRun(complete);
   },
   gate({ original, scenario }, { stated }) {
     const withGentlerSettings = withSettingsKept(original, scenario, stated?.data);

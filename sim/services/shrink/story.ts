@@ -6,37 +6,38 @@ import { triggerText } from "../../scenario/services/triggers.ts";
 import type { Call, Evidence } from "./evidence.ts";
 import { latestOf, MS, roundUp } from "./service-times.ts";
 
-type Strike = ObservedFault & { readonly fault: Fields };
+type Injection = ObservedFault & { readonly fault: Fields };
 
 /** With fewer calls and faults, a worker may get to its job this much later. */
 const SLACK_NS = 3_000 * MS;
 
-const injectionsOf = (data: ScenarioData, { faults }: Observation, ids: readonly number[]): Strike[] =>
-  faultsOf(data).flatMap((fault, at) =>
-    (faults[at] ?? []).filter(({ id }) => ids.includes(id)).map((one) => ({ ...one, fault })),
+const injectionsOf = (data: ScenarioData, { faults }: Observation, ids: readonly number[]): Injection[] =>
+  faultsOf(data).flatMap((fault, position) =>
+    (faults[position] ?? []).filter(({ id }) => ids.includes(id)).map((injection) => ({ ...injection, fault })),
   );
 
 /** The whole workload, with the faults that affected the story's requests. Times in `seen` are the scenario's. */
 export function withStoryFaults(data: ScenarioData, seen: Observation, { faults }: Evidence): ScenarioData {
-  const timed = injectionsOf(data, seen, faults).map((one) => asItStruck(one.fault, one, seen.nodes));
+  const timed = injectionsOf(data, seen, faults).map((injection) => asItStruck(injection.fault, injection, seen.nodes));
   return withFaults(data, timed);
 }
 
 /** In a shorter run another instance may take the job, so the fault hits all instances of that service. */
-function onAllInstances(injection: Strike, { nodes }: Observation, { services }: Evidence): Fields {
+function onAllInstances(injection: Injection, { nodes }: Observation, { services }: Evidence): Fields {
   const timed = asItStruck(injection.fault, injection, nodes);
   const kind = kindOf(timed);
   const service = services[String(timed[kind])];
-  const instances = Object.keys(services).filter((one) => services[one] === service);
+  const instances = Object.keys(services).filter((instance) => services[instance] === service);
   return instances.length > 1 ? { ...timed, [kind]: instances } : timed;
 }
 
 /** Ends the worker just before the statement that it never got to, whenever that is. */
-function beforeStatement(injections: readonly Strike[], { stuck, requests }: Evidence): Fields[] {
+function beforeStatement(injections: readonly Injection[], { stuck, requests }: Evidence): Fields[] {
   const { fault: id, statement = "", server } = stuck?.interruption ?? {};
-  const injection = injections.find((one) => one.id === id);
+  const injection = injections.find((candidate) => candidate.id === id);
   const request = requests.find(({ to, statements }) => to === server && statements.includes(statement));
   if (injection === undefined || request === undefined) return [];
+
   const rest = without(injection.fault, "at", "every", "when", "nth", "after", "between");
   const when = triggerText({ step: "sending", type: request.type, statement });
   const between = ["0s", timeText(roundUp(injection.fromNs + latestOf(rest["for"]) + SLACK_NS))];
@@ -52,13 +53,18 @@ export function stuckCandidates(
 ): ScenarioData[] {
   const { stuck } = evidence;
   if (stuck === undefined) return [];
+
   const calls = evidence.calls.filter(({ operation }) => stuck.calls.includes(operation));
   const script = calls.map((call) => ({ at: timeText(call.fromNs), client: call.client, ...pinsOf(call) }));
   const rest = without(data.workload ?? {}, "rate", "think", "bursts", "arrivals", "from");
   const until = timeText(roundUp(calls.at(-1)?.fromNs ?? 0));
   const cut = calls.length === 0 ? data : { ...data, workload: { ...rest, until, script } };
+
   const injections = injectionsOf(data, seen, stuck.faults);
-  return [beforeStatement(injections, evidence), injections.map((one) => onAllInstances(one, seen, evidence))]
+  return [
+    beforeStatement(injections, evidence),
+    injections.map((injection) => onAllInstances(injection, seen, evidence)),
+  ]
     .filter(({ length }) => length > 0)
     .map((faults) => withFaults(cut, faults));
 }
