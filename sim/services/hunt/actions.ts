@@ -13,15 +13,17 @@ export const isExcused = ({ subject }: Remark, actions: readonly ActionCoverage[
 /** `offered` are the actions that the hunt's patterns may call. */
 export function ignoredActions({ protocol, deployment }: Scenario, offered: readonly string[] | undefined): string[] {
   const { actions, misspeltActions } = interfaceOf(protocol) ?? {};
-  if (misspeltActions !== undefined)
+  if (misspeltActions !== undefined) {
     return [
       `the hunt ignored the test's export \`${misspeltActions}\`; it calls only an object of functions named \`actions\``,
     ];
+  }
   if (actions === undefined || offered?.[0] !== undefined) return [];
-  if (deployment?.actions !== undefined)
+  if (deployment?.actions !== undefined) {
     return [
       "the hunt added no `actions`: that needs a cluster of two or more instances, without `reliable` or `random` faults",
     ];
+  }
   if (offered === undefined) return [];
   return [
     "the hunt added no `actions`, because the test's own code refers to them. To enable them, list one under `faults`",

@@ -1,4 +1,8 @@
-/** Hunts in a cluster of services with the fault patterns of `hunt PROTOCOL`, slowed down to a real system's timeouts. */
+/**
+ * Hunts in a cluster of services with the fault patterns of `hunt PROTOCOL`, slowed down to a real system's
+ * timeouts. Each run picks a timescale, generates patterns in a window that is scaled down by it, and scales their
+ * times up again. A fault that a real process cannot have is adapted or left out.
+ */
 import { hasEffect } from "../../faults/kinds.ts";
 import { Stream } from "../../kernel/stream.ts";
 import { NS_PER_MS } from "../../kernel/time.ts";
@@ -38,9 +42,10 @@ const probabilities = {
 };
 /** How long a cluster may take to replace its leader. It is not known, so runs try each that fits. */
 const TIMESCALES_MS = [300, 1_000, 1_000, 2_000, 2_000, 4_000, 8_000];
-/** A window must have room for this many of them. */
+/** The window of the faults must be at least this many timescales long. */
 const MIN_TIMESCALES = 4;
 const MAX_ATTEMPTS = 8;
+/** The targets that are defined in terms of all nodes. */
 const RELATIVE = ["all", "majority", "minority", "random"];
 
 /**
@@ -52,10 +57,13 @@ export function clusterPlan(
   workload = world.workload,
 ): ClusterPlan | undefined {
   const { instances = [], hasLeader = false, hasPrimary = false } = deployment?.cluster ?? {};
-  const service = deployment?.services.find((one) => one.instances.includes(instances[0] as string));
+  const service = deployment?.services.find((candidate) => candidate.instances.includes(instances[0] as string));
   if (service === undefined || instances.length < 2) return undefined;
+
   const { from, until, clients } = workload;
-  const calmNs = expect.flatMap((one) => (one.type === "progress" ? [one.within] : []))[0] ?? (until - from) / 5;
+  const faultFreeNs =
+    expect.flatMap((expectation) => (expectation.type === "progress" ? [expectation.within] : []))[0] ??
+    (until - from) / 5;
   return {
     instances,
     hasLeader: hasLeader || hasPrimary,
@@ -64,7 +72,7 @@ export function clusterPlan(
     clients,
     kinds: clusterKinds(service),
     fromMs: Math.ceil(from / NS_PER_MS),
-    untilMs: Math.floor((until - calmNs) / NS_PER_MS),
+    untilMs: Math.floor((until - faultFreeNs) / NS_PER_MS),
     position: world.faults.length,
   };
 }
@@ -73,22 +81,28 @@ export function clusterPlan(
 export function clusterFaults(plan: ClusterPlan | undefined, seed: number): Fields[] {
   if (plan === undefined) return [];
   const dice = new Dice(new Stream(`${seed}/campaign/cluster`));
-  const fitting = TIMESCALES_MS.filter((one) => MIN_TIMESCALES * one <= plan.untilMs - plan.fromMs);
+  const fitting = TIMESCALES_MS.filter((timescaleMs) => MIN_TIMESCALES * timescaleMs <= plan.untilMs - plan.fromMs);
   if (fitting.length === 0 || dice.chance(probabilities.randomItem)) return [];
+
   const scale = dice.pick(fitting) / DEFAULT_TIMESCALE_MS;
   const stage = stageOf(plan, scale, dice);
   const isKilling = dice.chance(probabilities.kills);
   const patterns = PATTERNS.map(([item, weight]) => ({ item, weight }));
   const generate = (pattern = dice.weigh(patterns)): Fields[] =>
     pattern(stage).flatMap((item) => adapted(item, plan, isKilling, stage));
+
   const items = dice.chance(probabilities.secondPattern) ? generate() : [];
-  const before = items.length;
+  const countBefore = items.length;
   if (dice.chance(probabilities.oneFailover)) items.push(...generate(oneFailover));
-  for (let attempt = 0; attempt < MAX_ATTEMPTS && items.length === before; attempt += 1) items.push(...generate());
+  // A pattern may yield nothing that applies here, so it tries again.
+  for (let attempt = 0; attempt < MAX_ATTEMPTS && items.length === countBefore; attempt += 1) items.push(...generate());
   return scaleTimes(items, scale);
 }
 
-/** The leader is away for most of the window, so it is replaced even if the run's timescale is much too short. */
+/**
+ * The leader is unavailable for most of the window, so it is replaced even if the run's timescale is much too
+ * short.
+ */
 const oneFailover: Pattern = (stage) => {
   const { leaders, dice, from, until } = stage;
   const start = from + (until - from) * dice.between(0, 0.25);
@@ -111,7 +125,7 @@ function stageOf(plan: ClusterPlan, scale: number, dice: Dice): Stage {
   return {
     scene,
     events,
-    clients: Array.from({ length: plan.clients }, (_, at) => `c${at + 1}`),
+    clients: Array.from({ length: plan.clients }, (_, index) => `c${index + 1}`),
     leaders: hasLeader ? ["leader"] : [],
     kinds: plan.kinds.filter((kind) => kind in drawable && drawable[kind]?.lacks?.(scene) === undefined),
     from: Math.ceil(plan.fromMs / scale),
@@ -120,7 +134,10 @@ function stageOf(plan: ClusterPlan, scale: number, dice: Dice): Stage {
   };
 }
 
-/** `random(2)`, and a `random` under `nodes`, could mean a `reliable` service. */
+/**
+ * Resolves `random(2)`, and a relative target under `nodes`, to members. They could otherwise mean a `reliable`
+ * service.
+ */
 function withinCluster(value: unknown, plan: ClusterPlan, dice: Dice): unknown {
   if (value === "random(2)") return dice.some(plan.instances, 2);
   if (!isFields(value) || !RELATIVE.includes(String(value["nodes"]))) return value;
@@ -128,10 +145,14 @@ function withinCluster(value: unknown, plan: ClusterPlan, dice: Dice): unknown {
   return nodes.length === 0 ? [] : { ...value, nodes };
 }
 
-/** A process has no handlers for a crash to wait for, and the cluster may be only some of the nodes. */
+/**
+ * Adapts a protocol's fault. A process has no handlers for `amid` to wait for, and the cluster may be only some
+ * nodes.
+ */
 function adapted(item: Fields, plan: ClusterPlan, isKilling: boolean, { kinds, dice }: Stage): Fields[] {
-  const kind = kinds.find((one) => one in item);
+  const kind = kinds.find((name) => name in item);
   if (kind === undefined || stopsClock(item)) return [];
+
   const value = plan.hasReliable && sparesReliable(kind) ? withinCluster(item[kind], plan, dice) : item[kind];
   const isRelative = plan.hasOthers && RELATIVE.includes(value as string);
   const target = isRelative && kind !== "ring" ? namesOf(value, plan.instances, dice) : value;

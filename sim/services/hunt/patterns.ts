@@ -1,4 +1,8 @@
-/** Faults that are aimed at what services do: their statements, log lines, syncs, renames and recoveries. */
+/**
+ * Fault patterns that are aimed at what services do: their statements, log lines, syncs, renames and recoveries. Each
+ * takes a `Stage` (the targets, a window of time in milliseconds, and the random source) and returns items of `faults`.
+ * A `triggered` fault waits for an event, and its target `emitter` is the instance at which that event occurs.
+ */
 import { ELECTED } from "../../scenario/services/config.ts";
 import { anyStep } from "../../scenario/services/steps.ts";
 import { DISTINCT, triggerText } from "../../scenario/services/triggers.ts";
@@ -24,7 +28,7 @@ const probabilities = {
 const STEP_COUNTS = [3, 6, 6, 12, 12, 24];
 const STATEMENT_COUNTS = [2, 4, 4, 8, 16];
 const EARLY_RESET_STATEMENTS = 4;
-const CALL_COUNTS = { io: [4, 8, 8, 16, 32], all: [16, 64, 128] };
+const CALL_COUNTS = { io: [4, 8, 8, 16, 32], any: [16, 64, 128] };
 /** How long timeouts and leases are is not known either. */
 const TIMESCALES = [300, 700, 1_500, 1_500, 3_000, 6_000];
 const DOWNTIMES = [20, 20, 100, 400];
@@ -38,11 +42,13 @@ function crashOf({ dice }: Stage, target: unknown): Fields {
   return { crash: target, ...(dice.chance(probabilities.torn) && { lose: "torn" }) };
 }
 
+/** A crash of the machine, or a kill of the process. Crashes are likelier if there are real programs. */
 function shutdownOf(stage: Stage, target: unknown): Fields {
   const share = stage.programs.length > 0 ? probabilities.crash : 1 - probabilities.crash;
   return stage.dice.chance(share) ? crashOf(stage, target) : { kill: target };
 }
 
+/** Ends a process at a random step of a recovery. */
 function inRecovery(stage: Stage, from: number): Fields[] {
   const { dice } = stage;
   const trigger = { when: anyStep.recovery, from, nth: dice.whole(1, dice.pick(STEP_COUNTS)), after: dice.pick(LAGS) };
@@ -52,7 +58,8 @@ function inRecovery(stage: Stage, from: number): Fields[] {
 /** Ends a process at its nth distinct step from some time on, so that a rare step is as likely as a frequent one. */
 export const interruptions: Pattern = (stage) => {
   const { dice } = stage;
-  const [steps, hasRecoveries] = [dice.pick(STEP_COUNTS), dice.chance(probabilities.recoveries)];
+  const steps = dice.pick(STEP_COUNTS);
+  const hasRecoveries = dice.chance(probabilities.recoveries);
   return starts(stage, dice.pick([500, 1_000, 2_500]), MAX_FAULTS.other).flatMap((from) => {
     const trigger = { when: anyStep.distinct, from, nth: dice.whole(1, steps), after: dice.pick(LAGS) };
     const first = triggered(stage, trigger, dice.pick(DOWNTIMES), shutdownOf(stage, "emitter"));
@@ -62,17 +69,21 @@ export const interruptions: Pattern = (stage) => {
 
 /** Ends a process, and then each of its next boots, one step later in its recovery than the boot before. */
 export const interruptedRecoveries: Pattern = (stage) => {
-  const { dice, own } = stage;
+  const { dice, own: userInstances } = stage;
   const later = { ...stage, from: stage.from + (stage.until - stage.from) / 4 };
   return starts(later, 3_000, 2).flatMap((from) => {
     const trigger = { when: anyStep.distinct, from, nth: dice.whole(1, dice.pick([2, 4, 8])) };
     const first = dice.chance(probabilities.aimedStart)
       ? triggered(stage, trigger, dice.pick(DOWNTIMES), shutdownOf(stage, "emitter"))
-      : timed(stage, from, dice.pick(DOWNTIMES), shutdownOf(stage, dice.pick(own)));
+      : timed(stage, from, dice.pick(DOWNTIMES), shutdownOf(stage, dice.pick(userInstances)));
+
     const firstStep = dice.pick([1, 1, 1, 3, 6]);
     // A fault counts the steps of all these boots.
     let nth = 0;
-    const boots = Array.from({ length: dice.whole(3, 6) }, (_, boot) => (nth += firstStep + boot));
+    const boots = Array.from({ length: dice.whole(3, 6) }, (_, boot) => {
+      nth += firstStep + boot;
+      return nth;
+    });
     const others = boots.flatMap((count) =>
       triggered(stage, { when: anyStep.recovery, from, nth: count }, 20, shutdownOf(stage, "emitter")),
     );
@@ -93,11 +104,12 @@ export const lostFiles: Pattern = (stage) => {
 
 /** Delays single requests and replies, so that later ones overtake them. */
 export const overtaking: Pattern = (stage) => {
-  const { dice, all } = stage;
-  const [statements, longest] = [dice.pick(STATEMENT_COUNTS), dice.pick([300, 700, 1_500, 3_000])];
+  const { dice, all: instances } = stage;
+  const statements = dice.pick(STATEMENT_COUNTS);
+  const longest = dice.pick([300, 700, 1_500, 3_000]);
   return starts(stage, longest / 3, MAX_FAULTS.harmless).flatMap((from) => {
     const length = longest * dice.between(0.3, 1);
-    if (dice.chance(probabilities.heldAtTime)) return timed(stage, from, length, { hold: dice.pick(all) });
+    if (dice.chance(probabilities.heldAtTime)) return timed(stage, from, length, { hold: dice.pick(instances) });
     const when = atStatement(dice.chance(probabilities.heldReply) ? "received" : "sending");
     return triggered(stage, { when, from, nth: dice.whole(1, statements) }, length, { hold: "emitter" });
   });
@@ -110,12 +122,12 @@ export const stalledThreads: Pattern = (stage) => {
   return starts(stage, 120, MAX_FAULTS.harmless).flatMap((at) => {
     const call = dice.chance(probabilities.stallAtIo)
       ? { call: dice.whole(1, dice.pick(CALL_COUNTS.io)) }
-      : { call: dice.whole(1, dice.pick(CALL_COUNTS.all)), of: "all" };
+      : { call: dice.whole(1, dice.pick(CALL_COUNTS.any)), of: "all" };
     return timed(stage, at, length, { stall: dice.pick(programs), ...call });
   });
 };
 
-/** The calls that have waited for a pause then run together. */
+/** Pauses all of the user's instances repeatedly. The calls that have waited then run together. */
 export const bursts: Pattern = (stage) => {
   const length = stage.dice.pick([400, 800, 1_500]);
   return starts(stage, 1.5 * length, MAX_FAULTS.other).flatMap((at) =>
@@ -138,18 +150,20 @@ export function resetsAtStatements(
 }
 
 /** Spares the connections of `reliable` services. Such a service can emit `received(distinct)`, but not `sent`. */
-function resetTarget({ all, mortal, clients = [] }: Stage, step: "sent" | "received"): unknown {
-  if (mortal.length === all.length) return "emitter";
+function resetTarget({ all: instances, mortal, clients = [] }: Stage, step: "sent" | "received"): unknown {
+  if (mortal.length === instances.length) return "emitter";
   return { link: [step === "sent" ? "emitter" : oneOrList(mortal), oneOrList([...mortal, ...clients])] };
 }
 
 export const brokenConnections: Pattern = (stage) => resetsAtStatements(stage, (step) => resetTarget(stage, step));
 
-/** One reset comes at a time, because traffic that is not decoded has no statements. */
+/** Resets at the first statements, and once at a fixed time, because traffic that is not decoded has no statements. */
 export const earlyResets: Pattern = (stage) => {
-  const { all, mortal, clients = [], from, until } = stage;
-  const isAllMortal = mortal.length === all.length;
-  if (mortal.length === 0 || (!isAllMortal && mortal.length + clients.length < 2)) return [];
+  const { all: instances, mortal, clients = [], from, until } = stage;
+  const isAllMortal = mortal.length === instances.length;
+  const lacksResettableLink = !isAllMortal && mortal.length + clients.length < 2;
+  if (mortal.length === 0 || lacksResettableLink) return [];
+
   return [
     ...resetsAtStatements(stage, (step) => resetTarget(stage, step), EARLY_RESET_STATEMENTS),
     {
@@ -159,29 +173,34 @@ export const earlyResets: Pattern = (stage) => {
   ];
 };
 
+/** Takes the target out of service: by a pause, an isolation, or (unless it is `reliable`) a shutdown. */
 export function outageOf(stage: Stage, target: string): Fields {
-  const { dice, all, mortal } = stage;
-  const ways = [{ pause: target }, ...(all.length > 1 ? [{ isolate: target }, { isolate: target }] : [])];
-  const mayEnd = !all.includes(target) || mortal.includes(target);
+  const { dice, all: instances, mortal } = stage;
+  const ways = [{ pause: target }, ...(instances.length > 1 ? [{ isolate: target }, { isolate: target }] : [])];
+  const mayEnd = !instances.includes(target) || mortal.includes(target);
   return mayEnd && dice.chance(0.45) ? shutdownOf(stage, target) : dice.pick(ways);
 }
 
-export function anyTarget({ dice, all, members, hasLeader }: Stage): string {
+export function anyTarget({ dice, all: instances, members, hasLeader }: Stage): string {
   if (hasLeader && members.length > 0 && dice.chance(0.6)) return dice.pick(["leader", "leader", "follower"]);
-  return dice.pick(members.length > 0 ? members : all);
+  return dice.pick(members.length > 0 ? members : instances);
 }
 
 /** A fault at the system's reaction to an outage from `start` to `end`, or at its recovery from that. */
 function reactionTo(stage: Stage, start: number, end: number, timescale: number): Fields[] {
-  const { dice, hasLeader, own } = stage;
+  const { dice, hasLeader, own: userInstances } = stage;
   const length = dice.pick([dice.pick(DOWNTIMES), timescale * dice.between(0.5, 1.5)]);
-  const events = own.length > 0 ? [anyStep.new, anyStep.new, anyStep.new, anyStep.recovery, anyStep.distinct] : [];
+  const events =
+    userInstances.length > 0 ? [anyStep.new, anyStep.new, anyStep.new, anyStep.recovery, anyStep.distinct] : [];
+  // Undefined stands for a fault at a fixed time.
   const when = dice.pick([...events, ...(hasLeader ? [ELECTED] : []), undefined, undefined]);
+
   const from = dice.pick([start, end, end]);
   if (when === undefined) {
     const at = from === start ? dice.between(start, end) : end + dice.whole(0, dice.pick([10, 100, timescale / 2]));
     return timed(stage, at, length, outageOf(stage, anyTarget(stage)));
   }
+
   const nth = when === ELECTED ? 1 : dice.whole(1, dice.pick([2, 4, 8]));
   const item = length < timescale / 2 ? shutdownOf(stage, "emitter") : outageOf(stage, "emitter");
   return triggered(stage, { when, from, nth, after: dice.pick(LAGS) }, length, item);
@@ -189,21 +208,23 @@ function reactionTo(stage: Stage, start: number, end: number, timescale: number)
 
 /** An outage, a second fault during the failover or the recovery, and often a third during the recovery from that. */
 export const chains: Pattern = (stage) => {
-  const { dice, own } = stage;
-  const fitting = TIMESCALES.filter((one) => 2 * one <= stage.until - stage.from);
+  const { dice, own: userInstances } = stage;
+  const fitting = TIMESCALES.filter((candidate) => 2 * candidate <= stage.until - stage.from);
   const timescale = dice.pick(fitting.length > 0 ? fitting : [(stage.until - stage.from) >> 1]);
+
   return starts(stage, 3 * timescale, MAX_FAULTS.other / 2).flatMap((slot) => {
     const length = timescale * dice.between(0.6, 1.4);
     const start = Math.max(stage.from, Math.min(slot, stage.until - 2 * length));
     const trigger = { when: anyStep.distinct, from: start, nth: dice.whole(1, dice.pick(STEP_COUNTS)) };
     const first =
-      own.length > 0 && dice.chance(probabilities.aimedStart)
+      userInstances.length > 0 && dice.chance(probabilities.aimedStart)
         ? triggered(stage, trigger, length, outageOf(stage, "emitter"))
         : timed(stage, start, length, outageOf(stage, anyTarget(stage)));
+
     const second = reactionTo(stage, start, start + length, timescale);
     if (!dice.chance(probabilities.thirdFault)) return [...first, ...second];
     const third =
-      own.length > 0 && dice.chance(0.5)
+      userInstances.length > 0 && dice.chance(0.5)
         ? inRecovery(stage, start + length)
         : reactionTo(stage, start + length, start + length + timescale * dice.between(0, 1), timescale);
     return [...first, ...second, ...third];
@@ -218,20 +239,20 @@ export const powerCut: Pattern = (stage) => {
   return timed(stage, from + (until - from) * dice.between(0.5, 0.9), 200, { crash: poweredOf(stage) });
 };
 
-/** The later ones find the system as it has recovered from the first. */
+/** Several power cuts. The later ones find the system as it has recovered from the first. */
 export const powerCuts: Pattern = (stage) =>
   starts({ ...stage, from: stage.from + (stage.until - stage.from) / 10 }, 4_500, MAX_FAULTS.other / 2).flatMap((at) =>
     timed(stage, at, 200, { crash: poweredOf(stage) }),
   );
 
-/** Nothing overwrites what a crash at the very end has lost. */
+/** A crash at the very end, so that nothing overwrites what it has lost. */
 export const lastCrash: Pattern = (stage) =>
   timed(stage, stage.until - stage.dice.whole(30, 200), 20, crashOf(stage, oneOrList(stage.own)));
 
-/** One instance is away for nearly the whole window, which outlasts any timeout that fits into it. */
+/** One instance is unavailable for nearly the whole window, which outlasts any timeout that fits into it. */
 export const longOutage: Pattern = (stage) => {
-  const { dice, from, until, all, members, hasLeader } = stage;
-  const target = hasLeader && members.length > 0 ? "leader" : dice.pick(members.length > 0 ? members : all);
+  const { dice, from, until, all: instances, members, hasLeader } = stage;
+  const target = hasLeader && members.length > 0 ? "leader" : dice.pick(members.length > 0 ? members : instances);
   const start = from + (until - from) * dice.between(0.03, 0.08);
-  return timed(stage, start, until, all.length > 1 ? { isolate: target } : { pause: target });
+  return timed(stage, start, until, instances.length > 1 ? { isolate: target } : { pause: target });
 };

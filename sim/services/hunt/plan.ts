@@ -1,4 +1,7 @@
-/** What a hunt adds to a scenario of services. */
+/**
+ * What a hunt adds to a scenario of services before its runs: an expectation of recovery, synced boot files, and
+ * whether the cluster has a leader. It also decides whether the runs share one startup of the services.
+ */
 import { probe } from "../../run/probe.ts";
 import { RECOVERS_WITHIN } from "../../scenario/format/expect.ts";
 import type { ScenarioDocument } from "../../scenario/reading/document.ts";
@@ -9,15 +12,21 @@ import { realKinds } from "../../scenario/services/kinds.ts";
 import { formatDuration } from "../../scenario/values/quantities.ts";
 import { OBSERVERS } from "../../observe/index.ts";
 
-const SLICE = 100;
-const OF_CALLS = /^(availability|unavailable|operations|latency)\b/;
+const STEPS_PER_SLICE = 100;
+const CALL_METRIC = /^(availability|unavailable|operations|latency)\b/;
 
 /** A run fails if the services never recover. The limit is written out, so that a failure file keeps it. */
 export function expectRecovery(document: ScenarioDocument, { deployment, world, random, expect }: Scenario): void {
   if (deployment?.test === undefined || world.workload.clients === 0) return;
   if (document.yaml.hasIn(["expect", RECOVERS])) return;
+
   // A scenario with its own random faults keeps its limits on metrics, and the added calls would count against them.
-  if (random !== undefined && expect.some((one) => one.type === "metric" && OF_CALLS.test(one.metric))) return;
+  if (
+    random !== undefined &&
+    expect.some((expectation) => expectation.type === "metric" && CALL_METRIC.test(expectation.metric))
+  ) {
+    return;
+  }
   applyOverrides(document, [{ path: `expect.${RECOVERS}`, value: `{ within: ${formatDuration(RECOVERS_WITHIN)} }` }]);
 }
 
@@ -34,7 +43,8 @@ export function observeStartup(scenario: Scenario): Startup {
   return probe(scenario, OBSERVERS, { purpose: "control" }, (run) => {
     const { world } = run;
     const hasNote = (wanted: string): boolean => world.supervisor.notes.some(({ type }) => type === wanted);
-    while (!world.supervisor.hasStarted && !hasNote("noFirstWrite") && run.advance(SLICE));
+    const isOver = (): boolean => world.supervisor.hasStarted || hasNote("noFirstWrite");
+    while (!isOver()) if (!run.advance(STEPS_PER_SLICE)) break;
     return { hasLeader: hasNote("foundLeader"), tookNs: world.postponement.delayNs };
   });
 }
@@ -54,11 +64,11 @@ export function assumeBootFilesSynced(document: ScenarioDocument, { deployment }
   if (!document.yaml.has("bootFiles")) applyOverrides(document, [{ path: "bootFiles", value: "synced" }]);
 }
 
-/** Our servers start quickly, from prepared data. A scenario's own `bootSeed` stays. */
-export const sharesBoots = ({ deployment, world }: Scenario): boolean =>
-  world.waitsForSetup === true &&
-  world.bootSeed === undefined &&
-  deployment?.services.some(({ kind, container }) => kind === "command" || container !== undefined) === true;
+/** Whether all runs start the services with one seed. Built-in servers start quickly anyway, and a `bootSeed` stays. */
+export function sharesBoots({ deployment, world }: Scenario): boolean {
+  if (world.waitsForSetup !== true || world.bootSeed !== undefined) return false;
+  return deployment?.services.some(({ kind, container }) => kind === "command" || container !== undefined) === true;
+}
 
 export const savesBoots = ({ yaml }: ScenarioDocument, scenario: Scenario): boolean =>
   sharesBoots(scenario) && scenario.world.restartSeed === undefined && yaml.toJS().savedBoots !== false;

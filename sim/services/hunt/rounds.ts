@@ -1,6 +1,8 @@
 /**
- * Patterns for a cluster, in rounds. Each round has one victim, at which it also aims the test's `actions` and bursts of
- * operations. A run uses few kinds of each, because a restart or an opposite action would undo what the others led to.
+ * Fault patterns for a cluster, in rounds. The window is divided into rounds, and each has one outage of one
+ * instance, the victim. The test's `actions` and bursts of operations are aimed at that victim too. A run uses few
+ * kinds of each, because a restart or an opposite action would undo what the others led to. Times are in
+ * milliseconds.
  */
 import { time, type Fields } from "../../campaign/swarm/data.ts";
 import type { Dice } from "../../scenario/random/dice.ts";
@@ -24,7 +26,7 @@ const probabilities = {
   atMoment: 0.3,
 };
 /** The election timeout is not known, so runs divide the window into rounds of different lengths. */
-const ROUND_COUNTS = { few: [1, 1, 2], some: [2, 3, 4, 6], usual: [1, 2, 2, 3, 3, 4, 6], many: [4, 6, 8] };
+const ROUND_COUNTS = { few: [1, 1, 2], several: [2, 3, 4, 6], usual: [1, 2, 2, 3, 3, 4, 6], many: [4, 6, 8] };
 const SHORTEST_ROUND_MS = 600;
 const LAST_ACTIONS_SHARE = 0.15;
 const LAG_STEPS = 16;
@@ -32,7 +34,7 @@ const LAG_STEPS = 16;
 /** The faults that take an instance out, by their weights. */
 const OUTAGES = { isolate: 5, pause: 2, mute: 1, deaf: 1, oneLink: 1, clog: 1, diskStall: 1 };
 const OUTAGES_WITH_RESTART = { kill: 3, crash: 4, stop: 1, diskError: 1 };
-/** Those that keep an instance from hearing anything, and leave its memory intact. */
+/** Those that keep an instance from receiving anything, and leave its memory intact. */
 const ABSENCES = { isolate: 3, deaf: 1, pause: 2, clog: 1 };
 /** Those for an instance whose state has just changed. */
 const REACTIONS = { isolate: 2, pause: 1, hold: 1, diskStall: 2, stall: 2 };
@@ -46,13 +48,16 @@ interface Round extends Stage {
   readonly end: number;
 }
 
+/** The one to three types of fault that a run uses, sampled by weight among those that the cluster can have. */
 function sampleFaultTypes(
   { dice, members, programs, failsSyncs }: Stage,
-  weights: { [One in FaultType]?: number },
+  weights: { [Type in FaultType]?: number },
 ): FaultType[] {
-  const isReal = members.every((one) => programs.includes(one));
-  const isPossible = (faultType: string): boolean =>
-    faultType === "diskError" ? failsSyncs === true : isReal || (faultType !== "stall" && faultType !== "diskStall");
+  const isReal = members.every((member) => programs.includes(member));
+  const isPossible = (faultType: string): boolean => {
+    if (faultType === "diskError") return failsSyncs === true;
+    return isReal || (faultType !== "stall" && faultType !== "diskStall");
+  };
   const usable = Object.entries(weights).flatMap(([item, weight]) => (isPossible(item) ? { item, weight } : []));
   return Array.from({ length: dice.whole(1, 3) }, () => dice.weigh(usable) as FaultType);
 }
@@ -71,6 +76,7 @@ const perhaps = (dice: Dice, probability: number, faults: Fields[]): Fields[] =>
 
 const leaderOf = ({ hasLeader, members, dice }: Stage): string => (hasLeader ? "leader" : dice.pick(members));
 
+/** Divides the window into equal rounds. The outage of each starts early, and lasts at least `leastShare` of it. */
 function roundsOf(stage: Stage, counts: readonly number[], leastShare = 0.4): Round[] {
   const { dice } = stage;
   const window = stage.until - stage.from;
@@ -91,12 +97,13 @@ function roundsOf(stage: Stage, counts: readonly number[], leastShare = 0.4): Ro
 function actionsIn(rounds: readonly Round[], run: string): Fields[] {
   const { dice, members, events = [] } = rounds[0] as Round;
   const leader = leaderOf(rounds[0] as Round);
-  const aim = dice.pick([[VICTIM], [VICTIM], [VICTIM], [VICTIM], [VICTIM, leader], [leader], members]);
+  const actionTargets = dice.pick([[VICTIM], [VICTIM], [VICTIM], [VICTIM], [VICTIM, leader], [leader], members]);
+
   const series = (stage: Stage, most: number, targets: readonly string[]): Fields[] =>
     starts(stage, 200, most).map((at) => ({ at: time(at), action: dice.pick(targets), run }));
   const during = (round: Round): Fields[] =>
-    series({ ...round, from: round.start + 1, until: round.end }, dice.pick([3, 16, 16]), aim);
-  const after = (round: Round): Fields[] => series({ ...round, from: round.end }, 2, [VICTIM, ...aim]);
+    series({ ...round, from: round.start + 1, until: round.end }, dice.pick([3, 16, 16]), actionTargets);
+  const after = (round: Round): Fields[] => series({ ...round, from: round.end }, 2, [VICTIM, ...actionTargets]);
   const before = ({ from, start }: Round): Fields[] => [
     { at: time(Math.max(from, start - dice.pick([1, 3, 10, 30]))), action: dice.pick(members), run },
   ];
@@ -105,12 +112,16 @@ function actionsIn(rounds: readonly Round[], run: string): Fields[] {
       const trigger = { when, from: round.start, after: dice.pick([0, 0, 5, 50]) };
       return triggered(round, trigger, 0, { action: dice.pick(["emitter", VICTIM]), run });
     });
+
   const isDuring = dice.chance(probabilities.duringOutage);
   const others = [before, after, atEvent].filter(() => dice.chance(probabilities.atMoment));
   return [...new Set([isDuring ? during : after, ...others])].flatMap((moment) => rounds.flatMap(moment));
 }
 
-/** A leader cannot commit what it accepts as its outage starts, and may not know at the end that it was deposed. */
+/**
+ * Bursts of operations: as the outage starts, when a leader cannot commit them; as it ends; and at a change of
+ * state.
+ */
 function burstsIn(round: Round, isLeader: boolean): Fields[] {
   const { dice, events = [], start, end } = round;
   const burst = (load: string, sizes: readonly number[]): Fields => ({ load, operations: dice.pick(sizes) });
@@ -126,7 +137,7 @@ function burstsIn(round: Round, isLeader: boolean): Fields[] {
   ];
 }
 
-/** While the victim catches up, the leader fails, or a restart shows what the disks really have. */
+/** A second fault while the victim catches up: the leader fails, or a restart shows what the disks really have. */
 function sequelOf(round: Round, faultType: FaultType, mayRestart: boolean): Fields[] {
   const { dice, members, end, until } = round;
   const at = end + dice.pick([5, 30, (until - end) * dice.between(0, 0.6)]);
@@ -137,6 +148,7 @@ function sequelOf(round: Round, faultType: FaultType, mayRestart: boolean): Fiel
   return timed(round, at, until - at, faultOf(faultType, leaderOf(round), dice));
 }
 
+/** Faults at up to two kinds of event, each for the instance that emits it. */
 function reactionsIn(round: Round, faultTypes: readonly FaultType[], until: number): Fields[] {
   const { dice, events = [], start, end } = round;
   return dice.some(events, 2).flatMap((when) => {
@@ -148,7 +160,10 @@ function reactionsIn(round: Round, faultTypes: readonly FaultType[], until: numb
   });
 }
 
-/** Some runs end with each action for each instance, because damage may show only once one leads or takes a snapshot. */
+/**
+ * The faults of all rounds, with the test's actions. Some runs keep the end of the window for calling each action for
+ * each instance, because damage may show only once an instance leads or takes a snapshot.
+ */
 function withActions(stage: Stage, divide: (stage: Stage) => Round[], faultsIn: (round: Round) => Fields[]): Fields[] {
   const { dice, members, actions = [], from, until } = stage;
   const names = subsetOf(actions, dice);
@@ -156,6 +171,7 @@ function withActions(stage: Stage, divide: (stage: Stage) => Round[], faultsIn: 
   const calls = last.flatMap((run) => dice.shuffle(members).map((action) => ({ action, run })));
   const length = calls.length > 0 ? Math.floor(LAST_ACTIONS_SHARE * (until - from)) : 0;
   const rounds = divide({ ...stage, until: until - length });
+
   return [
     ...rounds.flatMap(faultsIn),
     ...names.flatMap((name) => actionsIn(rounds, name)),
@@ -175,14 +191,18 @@ function latencyOf(stage: Stage): Fields[] {
   return perhaps(dice, probabilities.latency, timed(stage, from, until, { slow: { nodes, by: dice.time(3, 20) } }));
 }
 
+/** One outage in each round, with optional bursts, reactions and a second fault. */
 export const outageRounds: Pattern = (stage) => {
   const { dice } = stage;
   const mayRestart = dice.chance(probabilities.restarts);
   const faultTypes = sampleFaultTypes(stage, { ...OUTAGES, ...(mayRestart && OUTAGES_WITH_RESTART) });
   const reactions = sampleFaultTypes(stage, { ...REACTIONS, ...(mayRestart && REACTIONS_WITH_RESTART) });
-  const [hasBursts, hasReactions] = [dice.chance(probabilities.bursts), dice.chance(probabilities.reactions)];
+  const hasBursts = dice.chance(probabilities.bursts);
+  const hasReactions = dice.chance(probabilities.reactions);
+
   const faultsIn = (round: Round): Fields[] => {
-    const [faultType, target] = [dice.pick(faultTypes), targetOf(stage, ["leader", "leader", "follower"])];
+    const faultType = dice.pick(faultTypes);
+    const target = targetOf(stage, ["leader", "leader", "follower"]);
     return [
       ...outageOf(round, faultType, target),
       ...(hasBursts && stage.takesLoad ? burstsIn(round, target !== "follower") : []),
@@ -190,7 +210,7 @@ export const outageRounds: Pattern = (stage) => {
       ...sequelOf(round, faultType, mayRestart),
     ];
   };
-  return [...latencyOf(stage), ...withActions(stage, (all) => roundsOf(all, ROUND_COUNTS.usual), faultsIn)];
+  return [...latencyOf(stage), ...withActions(stage, (shortened) => roundsOf(shortened, ROUND_COUNTS.usual), faultsIn)];
 };
 
 /**
@@ -212,7 +232,7 @@ export const missedTerms: Pattern = (stage) => {
       ...(programs.includes(members[0] as string) ? perhaps(dice, probabilities.stalledReturn, stall) : []),
     ];
   };
-  return withActions(stage, (all) => roundsOf(all, ROUND_COUNTS.few, 0.6), faultsIn);
+  return withActions(stage, (shortened) => roundsOf(shortened, ROUND_COUNTS.few, 0.6), faultsIn);
 };
 
 /** Some syncs fail among overlapping writes. A restart follows before a snapshot can replace what they left. */
@@ -236,7 +256,8 @@ export const interruptedChanges: Pattern = (stage) => {
   const { dice, members, actions = [] } = stage;
   const names = dice.some(actions, dice.whole(2, 4));
   const rounds = roundsOf(stage, ROUND_COUNTS.many).flatMap((round) => {
-    const [action, at] = [dice.pick(members), round.start + dice.whole(1, dice.pick([10, 50, 300]))];
+    const action = dice.pick(members);
+    const at = round.start + dice.whole(1, dice.pick([10, 50, 300]));
     const target = dice.pick([action, action, leaderOf(stage), members]);
     return [
       ...dice.some(names, 1).map((run) => ({ at: time(round.start), action, run })),
@@ -275,10 +296,12 @@ export const laggingLeader: Pattern = (stage) =>
 export const contestedVotes: Pattern = (stage) => {
   const { dice, members, events = [] } = stage;
   if (members.length < 3 || !events.includes(ELECTED)) return outageRounds(stage);
-  return roundsOf(stage, ROUND_COUNTS.some, 0.7).flatMap((round) => {
+  return roundsOf(stage, ROUND_COUNTS.several, 0.7).flatMap((round) => {
     const { start, end } = round;
     const [voter, ...others] = dice.shuffle(members);
-    const [left, right] = [others.slice(0, others.length >> 1), others.slice(others.length >> 1)];
+    const half = Math.floor(others.length / 2);
+    const left = others.slice(0, half);
+    const right = others.slice(half);
     const atWin = (length: number, item: Fields) => triggered(round, { when: ELECTED, from: start }, length, item);
     return [
       ...timed(round, start, 20, { kill: leaderOf(stage) }),
@@ -290,6 +313,6 @@ export const contestedVotes: Pattern = (stage) => {
   });
 };
 
-/** For the faults of another pattern. */
+/** Only actions, to be added to the faults of another pattern. */
 export const scatteredActions: Pattern = (stage) =>
   subsetOf(stage.actions ?? [], stage.dice).flatMap((name) => actionsIn(roundsOf(stage, ROUND_COUNTS.few), name));

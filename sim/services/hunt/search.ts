@@ -1,13 +1,14 @@
 /**
  * Chooses the faults of each run in a hunt of services. The first run has none, the next have one each, and then the
- * patterns take turns with the ordinary faults, so that two dozen runs have tried most. The seed alone decides.
+ * patterns take turns with the ordinary faults, so that two dozen runs have tried most. The seed alone decides: a run's
+ * turn is its distance from `calmSeed`, and indexes `TURNS`, `CLUSTER_TURNS` or `AIMED_TURNS`.
  */
 import { Stream } from "../../kernel/stream.ts";
 import { NS_PER_MS } from "../../kernel/time.ts";
 import { Dice } from "../../scenario/random/dice.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { ELECTED, reportsState, type ServiceConfig } from "../../scenario/services/config.ts";
+import { ELECTED, reportsState, type Deployment, type ServiceConfig } from "../../scenario/services/config.ts";
 import { isServer, realKinds } from "../../scenario/services/kinds.ts";
 import { stateEvents } from "../../scenario/services/state.ts";
 import { kindOf } from "../../campaign/shrink/kinds.ts";
@@ -93,6 +94,29 @@ const ROUNDS_EVERY = 3;
 /** After the first runs, one in this many of a store's has bursts. */
 const BURSTS_EVERY = 4;
 
+function targetsOf(deployment: Deployment, clients: number): Targets {
+  const instances = (matches: (service: ServiceConfig) => boolean): string[] =>
+    deployment.services.flatMap((service) => (!service.isJob && matches(service) ? service.instances : []));
+  const { instances: members = [], hasLeader = false, hasPrimary = false } = deployment.cluster ?? {};
+  const mortal = instances(({ isReliable }) => !isReliable);
+  const isCluster = members.length > 1 && members.every((member) => mortal.includes(member));
+
+  return {
+    // oxlint-disable-next-line id-denylist -- Journals store this key.
+    all: instances(() => true),
+    mortal,
+    // oxlint-disable-next-line id-denylist -- Journals store this key.
+    own: instances((service) => !service.isReliable && !isServer(service)),
+    programs: instances((service) => !service.isReliable && service.kind === "command"),
+    members: isCluster ? members : [],
+    hasLeader: isCluster && (hasLeader || hasPrimary),
+    ...(deployment.services.some(({ isReliable }) => isReliable) && {
+      clients: Array.from({ length: clients }, (_, index) => `c${index + 1}`),
+      hasReliableFiles: instances((service) => service.isReliable && realKinds.includes(service.kind)).length > 0,
+    }),
+  };
+}
+
 /** Undefined unless the scenario has services. `workload` is that of the hunt's runs. */
 export function searchPlan(
   scenario: Scenario,
@@ -101,39 +125,32 @@ export function searchPlan(
 ): SearchPlan | undefined {
   const { deployment, expect } = scenario;
   if (deployment === undefined) return undefined;
-  const instances = (matches: (service: ServiceConfig) => boolean): string[] =>
-    deployment.services.flatMap((one) => (!one.isJob && matches(one) ? one.instances : []));
-  const { instances: members = [], hasLeader = false, hasPrimary = false } = deployment.cluster ?? {};
-  const mortal = instances(({ isReliable }) => !isReliable);
-  const isCluster = members.length > 1 && members.every((one) => mortal.includes(one));
-  const targets = {
-    all: instances(() => true),
-    mortal,
-    own: instances((one) => !one.isReliable && !isServer(one)),
-    programs: instances((one) => !one.isReliable && one.kind === "command"),
-    members: isCluster ? members : [],
-    hasLeader: isCluster && (hasLeader || hasPrimary),
-    ...(deployment.services.some(({ isReliable }) => isReliable) && {
-      clients: Array.from({ length: workload.clients }, (_, at) => `c${at + 1}`),
-      hasReliableFiles: instances((one) => one.isReliable && realKinds.includes(one.kind)).length > 0,
-    }),
-  };
   const { from, until, script, servers, think, clients } = workload;
-  const progress = expect.flatMap((one) => (one.type === "progress" ? [one.within] : []))[0];
-  const [fromMs, untilMs] = [
-    Math.ceil(from / NS_PER_MS),
-    Math.floor((until - (progress ?? (until - from) / 5)) / NS_PER_MS),
-  ];
+  const targets = targetsOf(deployment, clients);
+
+  // The faults end in time for the expected progress, or else before the last fifth of the workload.
+  const progress = expect.flatMap((expectation) => (expectation.type === "progress" ? [expectation.within] : []))[0];
+  const faultFreeNs = progress ?? (until - from) / 5;
+  const fromMs = Math.ceil(from / NS_PER_MS);
+  const untilMs = Math.floor((until - faultFreeNs) / NS_PER_MS);
   if (targets.all.length === 0 || untilMs - fromMs < MIN_WINDOW_MS) return undefined;
-  const mayEndEarly = deployment.test !== undefined && [progress, script, servers].every((one) => one === undefined);
+
+  const mayEndEarly =
+    deployment.test !== undefined && [progress, script, servers].every((setting) => setting === undefined);
   const ordinary = ordinaryRuns(scenario, untilMs - fromMs);
-  const [hasState, actions] = [reportsState(deployment), deployment.actions ?? []];
+
+  const { members } = targets;
+  const isCluster = members.length > 0;
+  const hasState = reportsState(deployment);
+  const actions = deployment.actions ?? [];
+  const leaderEvents = targets.hasLeader ? [ELECTED] : [];
   const aims = isCluster && {
     actions,
-    events: hasState ? Object.values(stateEvents) : targets.hasLeader ? [ELECTED] : [],
+    events: hasState ? Object.values(stateEvents) : leaderEvents,
     takesLoad: servers !== undefined && clients > 0 && (script ?? think) === undefined,
     failsSyncs: ordinary.flat().some(({ kind, instances }) => kind === "diskError" && instances[0] === members[0]),
   };
+
   const isAimed = isCluster && (hasState || actions.length > 0);
   const asksForActions = hasState || scenario.world.faults.some(({ kind }) => kind === "action");
   const optional = actions.length > 0 && !asksForActions && { areActionsOptional: true };
@@ -141,36 +158,50 @@ export function searchPlan(
   return { targets: { ...targets, ...aims }, fromMs, untilMs, mayEndEarly, ...turns, ...optional, ...input };
 }
 
-/** Whether the pattern has turns of its own. */
-function suits(pattern: Pattern, { all, mortal, own, programs }: Targets): boolean {
-  const isAllMortal = mortal.length === all.length;
+/** Whether the scenario has the targets that the pattern needs. Otherwise its turns are skipped. */
+function suits(pattern: Pattern, { all: instanceNames, mortal, own: userInstances, programs }: Targets): boolean {
+  const isAllMortal = mortal.length === instanceNames.length;
   if (pattern === lostFiles) return programs.length > 0 && isAllMortal;
   if (pattern === brokenConnections) return isAllMortal;
   if (pattern === stalledThreads) return programs.length > 0;
-  if ([bursts, interruptions, interruptedRecoveries, lastCrash].includes(pattern)) return own.length > 0;
+  if ([bursts, interruptions, interruptedRecoveries, lastCrash].includes(pattern)) return userInstances.length > 0;
   return (pattern !== powerCut && pattern !== powerCuts) || mortal.length > 0;
 }
 
-/** Beside a `reliable` service, two patterns share another's last turn, so that the other seeds keep their faults. */
-function sharerOf(turns: readonly Turn[], at: number, { all, mortal, clients }: Targets): Turn {
-  if (clients === undefined || mortal.length === all.length || mortal.length === 0 || at < 0) return undefined;
-  if (at === turns.lastIndexOf(stalledThreads)) return lostFiles;
-  return at === turns.lastIndexOf(overtaking) && mortal.length + clients.length > 1 ? brokenConnections : undefined;
+/**
+ * With a `reliable` service, `lostFiles` and `brokenConnections` have no turns of their own. Each is added to another
+ * pattern's last turn instead, so that the other seeds keep their faults.
+ */
+function addedPatternOf(turns: readonly Turn[], index: number, targets: Targets): Turn {
+  const { mortal, clients } = targets;
+  const isPartlyReliable = mortal.length > 0 && mortal.length !== targets.all.length;
+  if (clients === undefined || !isPartlyReliable || index < 0) return undefined;
+
+  if (index === turns.lastIndexOf(stalledThreads)) return lostFiles;
+  return index === turns.lastIndexOf(overtaking) && mortal.length + clients.length > 1 ? brokenConnections : undefined;
 }
 
+/**
+ * The faults of the pattern whose turn it is. After the first pass through the turns, a second pattern may be
+ * added.
+ */
 function faultsOf(stage: Stage, turn: number): Fields[] {
   const { dice, members } = stage;
   const single = SINGLE_FAULTS[turn - 1];
   if (single !== undefined) return suits(single, stage) ? single(stage) : [];
-  const turns = (members.length > 0 ? CLUSTER_TURNS : TURNS).filter((one) => one === undefined || suits(one, stage));
+
+  const turns = (members.length > 0 ? CLUSTER_TURNS : TURNS).filter(
+    (candidate) => candidate === undefined || suits(candidate, stage),
+  );
   const later = turn - 1 - SINGLE_FAULTS.length;
   const pattern = turns.at(later % turns.length);
   if (pattern === undefined) return [];
+
   const isFirstPass = later >= 0 && later < turns.length;
   const second = !isFirstPass && dice.chance(probabilities.secondPattern) ? dice.pick(turns) : undefined;
   const hasLastCrash = members.length === 0 && dice.chance(probabilities.lastCrash) && suits(lastCrash, stage);
-  const sharer = sharerOf(turns, later % turns.length, stage);
-  return [pattern, second, hasLastCrash ? lastCrash : undefined, sharer].flatMap((one) => one?.(stage) ?? []);
+  const sharer = addedPatternOf(turns, later % turns.length, stage);
+  return [pattern, second, hasLastCrash ? lastCrash : undefined, sharer].flatMap((chosen) => chosen?.(stage) ?? []);
 }
 
 export function stageOf({ targets, fromMs, untilMs }: SearchPlan, stream: string): Stage {
@@ -190,7 +221,7 @@ function patternRun(plan: SearchPlan, cluster: ClusterPlan | undefined, turn: nu
   return { faults, endsEarly: plan.mayEndEarly && faults.length > 1 && stage.dice.chance(probabilities.earlyEnd) };
 }
 
-/** If that leaves less than half of a pattern, the run mixes some ordinary kinds instead. */
+/** Drops random kinds of fault. If that leaves less than half of the faults, the run mixes ordinary ones instead. */
 function withSomeKinds(schedule: Schedule, stage: Stage, ordinary: readonly Ordinary[]): Schedule {
   const kinds = [...new Set(schedule.faults.map(kindOf))].filter(() => stage.dice.chance(probabilities.keptKind));
   const faults = schedule.faults.filter((fault) => kinds.includes(kindOf(fault)) || "heal" in fault);
@@ -199,18 +230,23 @@ function withSomeKinds(schedule: Schedule, stage: Stage, ordinary: readonly Ordi
     : { ...schedule, faults };
 }
 
+/** The ordinary faults that are due in this turn, or else a pattern. */
 function usualRun(plan: SearchPlan, cluster: ClusterPlan | undefined, turn: number): Schedule {
   const { ordinary, calmSeed, targets, isAimed } = plan;
   if (ordinary === undefined) return patternRun(plan, cluster, turn);
+
   const stage = stageOf(plan, `${calmSeed + turn}/campaign/ordinary`);
   const { first, distance } = ORDINARY_TURNS;
-  const turnOf = (nth: number): number =>
-    isAimed ? FIRST_RUNS + nth : (first[nth] ?? Math.max(...first) + distance * (1 + nth - first.length));
+  const turnOf = (nth: number): number => {
+    if (isAimed) return FIRST_RUNS + nth;
+    return first[nth] ?? Math.max(...first) + distance * (1 + nth - first.length);
+  };
+
   const due = ordinary.find((_, nth) => turnOf(nth) === turn);
   if (due !== undefined) return { faults: ordinaryFaults(stage, due) };
   if (turn < LATER_TURN) return patternRun(plan, cluster, turn);
-  if (targets.members.length > 0 && !isAimed && turn % ROUNDS_EVERY === 0)
-    return { faults: (stage.dice.pick(AIMED_TURNS) ?? outageRounds)(stage) };
+  const hasRounds = targets.members.length > 0 && !isAimed && turn % ROUNDS_EVERY === 0;
+  if (hasRounds) return { faults: (stage.dice.pick(AIMED_TURNS) ?? outageRounds)(stage) };
   return withSomeKinds(patternRun(plan, cluster, turn), stage, ordinary.flat());
 }
 
@@ -218,10 +254,13 @@ function scheduleOf(plan: SearchPlan, cluster: ClusterPlan | undefined, seed: nu
   const run = seed - plan.calmSeed;
   if (run === 0) return { faults: clusterFaults(cluster, seed) };
   if (!plan.isAimed || run < FIRST_RUNS) return usualRun(plan, cluster, run);
+
   const stage = stageOf(plan, `${seed}/campaign/rounds`);
   const pattern = AIMED_TURNS[(run - FIRST_RUNS) % AIMED_TURNS.length];
   if (pattern !== undefined) return { faults: pattern(stage) };
-  const usualShare = AIMED_TURNS.filter((one) => one === undefined).length / AIMED_TURNS.length;
+
+  // The usual runs keep their order, so this counts only the turns that were theirs.
+  const usualShare = AIMED_TURNS.filter((turn) => turn === undefined).length / AIMED_TURNS.length;
   const { faults } = usualRun(plan, cluster, FIRST_RUNS + Math.floor((run - FIRST_RUNS) * usualShare));
   return { faults: faults.length === 0 ? [] : [...faults, ...scatteredActions(stage)] };
 }
@@ -238,7 +277,7 @@ function seedAmongOthers({ bursts: burstPlan, calmSeed }: SearchPlan, seed: numb
 /** The overrides that put a seed's faults in place of the `random` item; none if the run keeps that item. */
 export function searchFaults(plan: SearchPlan | undefined, cluster: ClusterPlan | undefined, seed: number): Override[] {
   const listed = (faults: readonly Fields[], position = 0): Override[] =>
-    faults.map((fault, at) => ({ path: `faults.${position + at}`, value: JSON.stringify(fault) }));
+    faults.map((fault, index) => ({ path: `faults.${position + index}`, value: JSON.stringify(fault) }));
   if (plan === undefined) return listed(clusterFaults(cluster, seed), cluster?.position);
   const { untilMs, ownFaults, calmSeed, startsCalm } = plan;
   if (seed === calmSeed && startsCalm) return [{ path: "faults", value: JSON.stringify(ownFaults) }];
@@ -253,8 +292,8 @@ export function searchFaults(plan: SearchPlan | undefined, cluster: ClusterPlan 
   const { faults, endsEarly } = scheduleOf(plan, cluster, otherSeed);
   const resets =
     otherSeed - calmSeed === plan.resetRun ? patterns.earlyResets(stageOf(plan, `${otherSeed}/campaign/resets`)) : [];
-  const marked = [...faults, ...resets].map((one) =>
-    plan.areActionsOptional && "action" in one ? { ...one, optional: true } : one,
+  const marked = [...faults, ...resets].map((fault) =>
+    plan.areActionsOptional && "action" in fault ? { ...fault, optional: true } : fault,
   );
   return [
     ...listed(marked, ownFaults.length),

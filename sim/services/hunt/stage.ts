@@ -4,10 +4,12 @@ import { time, type Fields } from "../../campaign/swarm/data.ts";
 
 /** The instances of a scenario, without its jobs. */
 export interface Targets {
+  // oxlint-disable-next-line id-denylist -- Journals store this key.
   readonly all: readonly string[];
   /** The instances that may lose their memory, which `reliable` forbids. */
   readonly mortal: readonly string[];
   /** The `mortal` instances that run the user's code, and not a built-in server. */
+  // oxlint-disable-next-line id-denylist -- Journals store this key.
   readonly own: readonly string[];
   /** The `mortal` instances that are real programs. */
   readonly programs: readonly string[];
@@ -25,6 +27,7 @@ export interface Targets {
   readonly failsSyncs?: boolean;
 }
 
+/** The targets, the window in which faults may be active, and the random source. */
 export interface Stage extends Targets {
   readonly from: number;
   readonly until: number;
@@ -37,7 +40,8 @@ const SHORTEST = 10;
 
 /** A fault at a fixed time, truncated to the window. */
 export function timed({ until }: Stage, at: number, length: number, item: Fields): Fields[] {
-  const [start, end] = [Math.floor(at), Math.floor(Math.min(until, at + length))];
+  const start = Math.floor(at);
+  const end = Math.floor(Math.min(until, at + length));
   return end - start < SHORTEST ? [] : [{ at: time(start), for: time(end - start), ...item }];
 }
 
@@ -71,7 +75,7 @@ export function starts({ from, until, dice }: Stage, gap: number, most: number):
   const count = Math.max(1, Math.min(most, Math.floor((until - from) / gap)));
   return Array.from(
     { length: count },
-    (_, at) => from + Math.floor(((at + dice.between(0, 0.5)) * (until - from)) / count),
+    (_, index) => from + Math.floor(((index + dice.between(0, 0.5)) * (until - from)) / count),
   );
 }
 

@@ -12,7 +12,7 @@ export interface TargetCoverage {
 export function targetsCovered(faults: readonly FaultResult[], services: readonly ServiceConfig[] = []): string[] {
   const keys = faults.flatMap(({ fault, nodes, did }) =>
     services
-      .filter(({ instances }) => did && instances.some((one) => nodes.includes(one)))
+      .filter(({ instances }) => did && instances.some((instance) => nodes.includes(instance)))
       .map(({ name }) => coveredKey({ kind: "target", fault, service: name })),
   );
   return [...new Set(keys)];

@@ -25,14 +25,16 @@ export function untriedFaults(
   { faults, covered, actions = [] }: Pick<HuntReport, "faults" | "covered" | "actions">,
   plan: SearchPlan | undefined,
 ): Untested[] {
-  const instances = deployment.services.flatMap((one) => (one.isJob ? [] : one.instances));
-  const hasPrograms = realInstances(deployment).some((one) => instances.includes(one));
+  const instances = deployment.services.flatMap((service) => (service.isJob ? [] : service.instances));
+  const hasPrograms = realInstances(deployment).some((instance) => instances.includes(instance));
   const kinds = [...OF_ALL, ...(instances.length > 1 ? OF_SEVERAL : []), ...(hasPrograms ? OF_PROGRAMS : [])];
   const untried = kinds.filter((kind) => !faults[kind]?.runs);
+
   const ordinary: string[] = plan?.ordinary?.flat().map(({ kind }) => kind) ?? [];
   const manual = untried.filter((kind) => plan && NOT_IN_PATTERNS.includes(kind) && !ordinary.includes(kind));
   const isChildless =
     faults["killChild"] !== undefined && runsWith(covered, { kind: "emit", name: CHILD_KILLED }) === 0;
+
   const called = actions.map(({ name }) => name);
   return [
     ...row("actions", "never called", deployment.actions?.filter((name) => !called.includes(name)) ?? []),

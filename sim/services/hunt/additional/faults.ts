@@ -1,4 +1,9 @@
-/** The faults of a seed's additional run. Times are in whole milliseconds. */
+/**
+ * Chooses the faults of a seed's additional run, from the profile of its first run. Times are in whole milliseconds.
+ * There are four kinds: an outage that outlasts one of the services' timers; a kill, and a second one during the
+ * recovery that a timer starts; a fault in a late recovery that the first run showed; and resets at a `reliable`
+ * service.
+ */
 import { time, type Fields } from "../../../campaign/swarm/data.ts";
 import type { ProtocolTimer } from "../../../explain/remarks/checks.ts";
 import { ms, NS_PER_MS, seconds } from "../../../kernel/time.ts";
@@ -52,17 +57,27 @@ const SLACK_MS = { before: 1_000, after: 10_000 };
 
 const msOf = (ns: number): number => Math.ceil(ns / NS_PER_MS);
 
+/**
+ * The timer that the fault is to outlast. `USUAL_TIMEOUT` is a candidate too, unless a timer of 30 to 120 s is
+ * known.
+ */
 function chooseTimer({ dice, from, until }: Stage, { timers }: RunProfile): ProtocolTimer {
   const leastMs = Math.min(USUAL_FAULT_MS, (until - from) / 2);
   const long = timers.filter(({ delayNs }) => msOf(delayNs) >= leastMs && delayNs <= MAX_TIMER_NS);
+
   const isCovered = long.some(({ delayNs }) => delayNs >= USUAL_TIMEOUT.delayNs && delayNs <= 2 * MAX_WEIGHT_NS);
-  const byLength = new Map([...(isCovered ? [] : [USUAL_TIMEOUT]), ...long].map((one) => [one.delayNs, one]));
+  const byLength = new Map([...(isCovered ? [] : [USUAL_TIMEOUT]), ...long].map((timer) => [timer.delayNs, timer]));
   return dice.weigh([...byLength.values()].map((item) => ({ item, weight: Math.min(item.delayNs, MAX_WEIGHT_NS) })));
 }
 
-/** Mostly an early one: the first statement after a rest takes the lock or the job. Undefined if there are none. */
-function someStatement({ dice, own }: Stage, { requests }: RunProfile) {
-  const { size } = new Set(requests.flatMap(({ from, statements }) => (own.includes(from) ? statements : [])));
+/**
+ * A trigger at a random statement of the user's services. Undefined if they sent none. It is mostly an early one: the
+ * first statement after a rest takes the lock or the job.
+ */
+function statementTrigger({ dice, own: userInstances }: Stage, { requests }: RunProfile) {
+  const { size } = new Set(
+    requests.flatMap(({ from, statements }) => (userInstances.includes(from) ? statements : [])),
+  );
   if (size === 0) return undefined;
   const nth = dice.whole(1, dice.whole(1, Math.min(size, MAX_STATEMENTS)));
   return { when: triggerText({ step: "sent", type: DISTINCT }), ...(nth > 1 && { nth }) };
@@ -76,7 +91,8 @@ function longOutage(stage: Stage, profile: RunProfile, timer: ProtocolTimer): Ad
   const start = from + Math.floor(halfMs * dice.between(0.1, 0.6));
   const restMs = Math.ceil(timerMs * (timer.source === "period" ? TWICE : dice.pick([ONCE, ONCE, TWICE])));
   const length = restMs + Math.ceil(1.5 * halfMs);
-  const trigger = members.length === 0 && dice.chance(probabilities.aimed) && someStatement(stage, profile);
+
+  const trigger = members.length === 0 && dice.chance(probabilities.aimed) && statementTrigger(stage, profile);
   const endMs = (trigger ? from + halfMs : start) + length;
   const fault = trigger
     ? {
@@ -86,6 +102,7 @@ function longOutage(stage: Stage, profile: RunProfile, timer: ProtocolTimer): Ad
         [dice.pick(["pause", "pause", "pause", "isolate"])]: "emitter",
       }
     : { at: time(start), for: time(length), ...outageOf(stage, anyTarget(stage)) };
+
   const rest = { fromMs: from + halfMs, lengthMs: restMs };
   // A retry with exponential backoff can come as long after the outage as that has lasted.
   return { name: "longFaults", faults: [fault], endMs, recoveryMs: length, rest, cause: { longFault: timer } };
@@ -94,14 +111,16 @@ function longOutage(stage: Stage, profile: RunProfile, timer: ProtocolTimer): Ad
 /** Kills a process in the middle of its work, and then whichever does something new until the timer has fired twice. */
 function awaitedRecovery(stage: Stage, profile: RunProfile, timer: ProtocolTimer): AddedFaults | undefined {
   const { dice, from, until } = stage;
-  const trigger = someStatement(stage, profile);
+  const trigger = statementTrigger(stage, profile);
   if (trigger === undefined || stage.members.length > 0) return undefined;
   const recoveryMs = Math.ceil(TWICE * msOf(timer.delayNs));
   const lateMs = msOf(profile.scenario.world.workload.until + LATE_NS);
   const endMs = lateMs + recoveryMs;
+
   const first = { ...trigger, from: dice.between(from, (from + until) / 2) };
   const when = dice.pick([anyStep.new, anyStep.distinct]);
   const second = { when, from: lateMs, nth: dice.whole(1, dice.pick([4, 8, 24])) };
+
   const faults = [
     ...triggered(stage, first, DOWNTIME_MS, { kill: "emitter" }),
     ...triggered({ ...stage, until: endMs }, second, DOWNTIME_MS, { kill: "emitter" }),
@@ -109,9 +128,18 @@ function awaitedRecovery(stage: Stage, profile: RunProfile, timer: ProtocolTimer
   return { name: "longFaults", faults, endMs, recoveryMs, cause: { longFault: timer } };
 }
 
-/** The first of each kind. A fault that waits for a statement must not meet a `reliable` sender. */
-function chooseLateWrite({ dice, own }: Stage, { requests, lateWrites }: RunProfile): RequestRecord | undefined {
-  const ofOthers = new Set(requests.flatMap(({ from, statements }) => (own.includes(from) ? [] : statements)));
+/**
+ * One of the late writes, the first of each kind. A fault that waits for a statement must not meet a `reliable`
+ * sender.
+ */
+function chooseLateWrite(
+  { dice, own: userInstances }: Stage,
+  { requests, lateWrites }: RunProfile,
+): RequestRecord | undefined {
+  const ofOthers = new Set(
+    requests.flatMap(({ from, statements }) => (userInstances.includes(from) ? [] : statements)),
+  );
+
   const nextNs = new Map<string, number>();
   const choices = new Map<string, { item: RequestRecord; weight: number }>();
   for (const item of lateWrites.filter(({ write }) => !ofOthers.has(write!)).reverse()) {
@@ -120,6 +148,7 @@ function chooseLateWrite({ dice, own }: Stage, { requests, lateWrites }: RunProf
     choices.set(item.statements.join(), { item, weight: 1 + (gapNs <= ms(SLACK_MS.after) ? gapNs : 0) });
     nextNs.set(item.from, item.sentNs);
   }
+
   if (choices.size === 0) return undefined;
   return dice.chance(probabilities.byTime) ? dice.weigh([...choices.values()]) : dice.pick([...choices.values()]).item;
 }
@@ -131,11 +160,13 @@ function faultInLateRecovery(stage: Stage, profile: RunProfile): AddedFaults | u
   const { type, write: statement = "", sentNs, to } = request;
   const endMs = msOf(sentNs) + SLACK_MS.after;
   const isReset = stage.mortal.includes(to) && stage.dice.chance(probabilities.reset);
+
   const fault = {
     when: triggerText({ step: "sent", type, statement }),
     between: [time(msOf(sentNs) - SLACK_MS.before), time(endMs)],
     ...(isReset ? { reset: { link: ["emitter", to] } } : { for: time(DOWNTIME_MS), kill: "emitter" }),
   };
+
   const longFault = { name: statement, delayNs: sentNs, source: "recovery" } as const;
   const recoveryMs = Math.ceil(TWICE * msOf(sentNs));
   return { name: "lateRecovery", faults: [fault], endMs, recoveryMs, cause: { longFault } };
@@ -143,18 +174,16 @@ function faultInLateRecovery(stage: Stage, profile: RunProfile): AddedFaults | u
 
 /** Breaks the connections between one `reliable` service and the others. Undefined if none had any traffic. */
 function resetsOfReliable(stage: Stage, { scenario, requests }: RunProfile): AddedFaults | undefined {
-  const used = (scenario.deployment?.services ?? []).filter(
-    ({ isReliable, keepsConnections, instances }) =>
-      isReliable &&
-      !keepsConnections &&
-      instances.length < stage.all.length &&
-      requests.some(({ from, to }) => instances.includes(from) !== instances.includes(to)),
-  );
+  const used = (scenario.deployment?.services ?? []).filter(({ isReliable, keepsConnections, instances }) => {
+    if (!isReliable || keepsConnections || instances.length >= stage.all.length) return false;
+    return requests.some(({ from, to }) => instances.includes(from) !== instances.includes(to));
+  });
   if (used.length === 0) return undefined;
+
   const { name, instances } = stage.dice.pick(used);
-  const link = [oneOrList(stage.all.filter((one) => !instances.includes(one))), oneOrList(instances)];
+  const link = [oneOrList(stage.all.filter((instance) => !instances.includes(instance))), oneOrList(instances)];
   // The test's own requests count too.
-  const statements = 1 + new Set(requests.flatMap((one) => one.statements)).size;
+  const statements = 1 + new Set(requests.flatMap((request) => request.statements)).size;
   const faults = resetsAtStatements(stage, () => ({ link }), Math.min(statements, MAX_STATEMENTS));
   return { name: "reliableResets", faults, endMs: stage.until, recoveryMs: 0, cause: { resetService: name } };
 }
@@ -170,12 +199,13 @@ export function chooseFaults(stage: Stage, profile: RunProfile, seed: number): A
   const isLate = stage.dice.chance(hasRecoveryCode(profile) ? probabilities.recoveryCode : probabilities.lateWork);
   const late = isLate && faultInLateRecovery(stage, profile);
   if (late) return late;
+
   // Evenly spread, so that a dozen seeds have most kinds.
-  const turn = (seed * Math.SQRT2) % 1;
+  const quantile = (seed * Math.SQRT2) % 1;
   const timer = chooseTimer(stage, profile);
-  const other =
-    turn < SHARES.resets
-      ? resetsOfReliable(stage, profile)
-      : turn < SHARES.resets + SHARES.awaitedRecovery && awaitedRecovery(stage, profile, timer);
-  return other || longOutage(stage, profile, timer);
+  if (quantile < SHARES.resets) return resetsOfReliable(stage, profile) ?? longOutage(stage, profile, timer);
+
+  const awaitsRecovery = quantile < SHARES.resets + SHARES.awaitedRecovery;
+  const recovery = awaitsRecovery ? awaitedRecovery(stage, profile, timer) : undefined;
+  return recovery ?? longOutage(stage, profile, timer);
 }

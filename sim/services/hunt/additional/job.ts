@@ -21,7 +21,7 @@ import { chooseFaults, MAX_TIMER_NS, type AddedFaults } from "./faults.ts";
 import { canRest, checksFor, lengthened, timesOf } from "./lengthen.ts";
 import type { RunProfile } from "./profile.ts";
 
-/** The events of these runs, for each event of the seeds' own. At 0.5 they would be a third of the hunt. */
+/** The events of additional runs, for each event of the usual runs. At 0.5 they would be a third of the hunt. */
 const BUDGET = 0.38;
 /** Loading a scenario and starting its services cost at least as much as this many events. */
 const SETUP_EVENTS = 2_000;
@@ -29,8 +29,11 @@ const SETUP_EVENTS = 2_000;
 const MAX_OVERRUN = 10;
 /** Its multiples spread more evenly than random numbers, so that a short hunt keeps to the budget too. */
 const GOLDEN_RATIO = 0.618_033_988_75;
-/** Longer than the 5 minutes after which `fetch` and Redis give up on a dead connection. */
-const PATIENCE_MS = 400_000;
+/**
+ * The least time that is added to confirm a failure. `fetch` and Redis give up on a dead connection after 5
+ * minutes.
+ */
+const CONFIRMATION_MS = 400_000;
 /** More time cannot undo these failures. */
 const IMMEDIATE: readonly string[] = ["client", "always", ...ABOUT_STATE];
 
@@ -41,17 +44,19 @@ export function restrictionIn({ text }: CampaignPlan): string | undefined {
   return ["stop", "luck", "schedule", "timing", "alerts", "slo"].find((key) => key in data);
 }
 
-function estimatedEvents(own: Result, { scenario, idleEventsPerSecond }: RunProfile, added: AddedFaults): number {
+/** What the additional run will cost: the usual run's events, plus those of the added idle time. */
+function estimatedEvents(usual: Result, { scenario, idleEventsPerSecond }: RunProfile, added: AddedFaults): number {
   const { workload, duration } = scenario.world;
   const { untilNs, settledNs, durationNs } = timesOf(scenario, added);
-  const isToEnd = own.virtualNs >= duration || workload.final !== undefined;
-  const addedNs = isToEnd ? durationNs - duration : settledNs - workload.until;
+  const runsToEnd = usual.virtualNs >= duration || workload.final !== undefined;
+  const addedNs = runsToEnd ? durationNs - duration : settledNs - workload.until;
+
   // A call may start a program, which takes long and has few events, so the whole cost grows with the calls.
   const calls = canRest(workload) ? 1 : untilNs / workload.until;
-  return calls * (SETUP_EVENTS + own.events) + (idleEventsPerSecond * addedNs) / seconds(1);
+  return calls * (SETUP_EVENTS + usual.events) + (idleEventsPerSecond * addedNs) / seconds(1);
 }
 
-/** Undefined if it is rejected, or reaches something that is not simulated. The seed keeps its verdict. */
+/** Runs `base` with the added faults. Undefined if that is rejected, or reaches something that is not simulated. */
 function runWith(runs: SeedRuns, base: Scenario, added: AddedFaults, form: RunForm): Result | undefined {
   const text = writeData(lengthened(base, added));
   const scenario = ifValid(() => load({ text, file: runs.plan.file, protocols: runs.protocols }));
@@ -66,23 +71,27 @@ function runWith(runs: SeedRuns, base: Scenario, added: AddedFaults, form: RunFo
 /** A failure counts only if much more time does not end it, and if the longer run alone does not cause it. */
 function confirmed(runs: SeedRuns, base: Scenario, added: AddedFaults, found: Result): Result | undefined {
   const first = found.failures[0]!;
+
   const timersMs = found.profile!.timers.map(({ delayNs }) => (delayNs > MAX_TIMER_NS ? 0 : delayNs / NS_PER_MS));
   const { settledNs, durationNs } = timesOf(base, added);
-  const moreMs = Math.max(PATIENCE_MS, 2 * Math.max(...timersMs));
-  const patient = { ...added, recoveryMs: Math.ceil((durationNs - settledNs) / NS_PER_MS + moreMs) };
-  const later = IMMEDIATE.includes(first.name) ? found : runWith(runs, base, patient, {});
+  const moreMs = Math.max(CONFIRMATION_MS, 2 * Math.max(...timersMs));
+  const prolonged = { ...added, recoveryMs: Math.ceil((durationNs - settledNs) / NS_PER_MS + moreMs) };
+  const later = IMMEDIATE.includes(first.name) ? found : runWith(runs, base, prolonged, {});
   if (later?.kind !== "fail") return later;
+
   if (added.name === "longFaults") {
     const control = runWith(runs, base, { ...added, faults: [{ at: time(added.endMs), heal: "all" }] }, {});
     if (control?.kind === "fail") return { ...control, kind: "unknown" };
   }
+
   const isSame = later.failures[0]!.shape === first.shape && !hasOtherMessage(later.failures[0]!, first);
-  return runWith(runs, base, isSame ? added : patient, { isFull: true });
+  return runWith(runs, base, isSame ? added : prolonged, { isFull: true });
 }
 
-function combined(own: Result, given: Result | undefined, { name, cause }: AddedFaults): Result {
-  const { profile: _, ...run }: Result = given ?? { ...NOTHING, kind: "error" };
-  return fold(own, run, { name, cause, sharesTimers: true });
+/** Merges the additional run's result into the seed's. */
+function combined(usual: Result, additional: Result | undefined, { name, cause }: AddedFaults): Result {
+  const { profile: _, ...run }: Result = additional ?? { ...NOTHING, kind: "error" };
+  return fold(usual, run, { name, cause, sharesTimers: true });
 }
 
 export const searches: readonly SearchRow[] = [
@@ -90,23 +99,29 @@ export const searches: readonly SearchRow[] = [
 ];
 
 /** A seed takes the run with the probability at which its expected cost is within the budget. */
-function withAdditionalRun(runs: SeedRuns, { profile, ...own }: Result): Result {
+function withAdditionalRun(runs: SeedRuns, { profile, ...usual }: Result): Result {
   const { plan, job } = runs;
   const share = (job.seed * GOLDEN_RATIO) % 1;
-  if (profile === undefined || own.kind !== "pass" || share >= BUDGET || restrictionIn(plan) !== undefined) return own;
+  if (profile === undefined || usual.kind !== "pass") return usual;
+  if (share >= BUDGET || restrictionIn(plan) !== undefined) return usual;
+
   const ownFaults = faultsOf(readData(plan.text)).filter((fault) => !("random" in fault));
   const search = plan.search ?? searchPlan(profile.scenario, { ownFaults, calmSeed: 0, startsCalm: false });
-  if (search === undefined) return own;
+  if (search === undefined) return usual;
+
   const added = chooseFaults(stageOf(search, `${job.seed}/campaign/additional`), profile, job.seed);
-  const events = estimatedEvents(own, profile, added);
-  const cost = events / (SETUP_EVENTS + own.events);
+  const events = estimatedEvents(usual, profile, added);
+  const cost = events / (SETUP_EVENTS + usual.events);
   // A costly run also waits until the seeds before it have paid for it.
-  if (share * cost >= BUDGET || 2 * cost > job.seed + 1) return own;
+  if (share * cost >= BUDGET || 2 * cost > job.seed + 1) return usual;
+
+  // A late recovery repeats the profiled run, with its faults. The others start from the scenario's own faults.
   const base =
     added.name === "lateRecovery"
       ? profile.scenario
       : ifValid(() => runs.scenarioWith([{ path: "faults", value: JSON.stringify(ownFaults) }]));
-  if (base === undefined) return own;
+  if (base === undefined) return usual;
+
   const found = runWith(runs, base, added, { mostEvents: MAX_OVERRUN * events });
-  return combined(own, found?.kind === "fail" ? confirmed(runs, base, added, found) : found, added);
+  return combined(usual, found?.kind === "fail" ? confirmed(runs, base, added, found) : found, added);
 }

@@ -1,4 +1,7 @@
-/** What a seed's own run shows of the services: their timers, their late recovery, and what an idle second costs. */
+/**
+ * What a seed's usual run shows of the services: their timers, their late recovery, and what an idle second costs. The
+ * faults and the cost of the seed's additional run are derived from this profile.
+ */
 import type { Outcome } from "../../../campaign/jobs/job.ts";
 import type { RunProfiler } from "../../../campaign/subject.ts";
 import type { ProtocolTimer } from "../../../explain/remarks/checks.ts";
@@ -44,29 +47,35 @@ const EVENTS_PER_WAKE_UP = 5;
 const seriesOf = ({ from, statements }: RequestRecord): string => `${from} ${statements.join()}`;
 
 /**
- * By their statements. Requests are periodic if the last three of one instance are evenly spaced, and continue until
- * the end. A sweep that recovers one job every five seconds stops before that.
+ * The periods of requests, by their statements. Requests are periodic if the last three of one instance are evenly
+ * spaced, and continue until the end. A sweep that recovers one job every five seconds stops before that.
  */
 function periodsIn(requests: readonly RequestRecord[], endNs: number): Map<string, LoggedTimer> {
+  // The last three of each series, the latest first.
   const recent = new Map<string, RequestRecord[]>();
-  for (const one of requests) recent.set(seriesOf(one), [one, ...(recent.get(seriesOf(one)) ?? []).slice(0, 2)]);
+  for (const request of requests) {
+    recent.set(seriesOf(request), [request, ...(recent.get(seriesOf(request)) ?? []).slice(0, 2)]);
+  }
+
   const periods = new Map<string, LoggedTimer>();
   for (const [third, second, first] of recent.values()) {
     if (!first || !second || !third) continue;
     const delayNs = third.sentNs - second.sentNs;
     const continues = endNs - third.sentNs <= (1 + JITTER) * delayNs;
-    if (continues && Math.abs(second.sentNs - first.sentNs - delayNs) <= JITTER * delayNs)
+    const isEvenlySpaced = Math.abs(second.sentNs - first.sentNs - delayNs) <= JITTER * delayNs;
+    if (continues && isEvenlySpaced) {
       periods.set(third.statements.join(), {
         node: third.from,
         source: "period",
         name: third.statements[0] ?? "",
         delayNs,
       });
+    }
   }
   return periods;
 }
 
-/** A slow link or disk lets no lease expire. */
+/** Only shutdowns, freezes and partitions count: a slow link or disk lets no lease expire. */
 const longestOutageNs = ({ faults }: RunResult): number =>
   faults
     .filter(({ did, fault }) => did && hasEffect(fault, "shutdown", "freeze", "partition"))
@@ -86,7 +95,10 @@ export class Profiler implements RunProfiler {
     if (operation >= 0) return;
     const second = Math.floor(time / SECOND_NS);
     let counts = this.#background.get(second);
-    if (counts === undefined) this.#background.set(second, (counts = { events: 0, wakeUps: 0 }));
+    if (counts === undefined) {
+      counts = { events: 0, wakeUps: 0 };
+      this.#background.set(second, counts);
+    }
     counts.events += 1;
     if (kind === "timer" && WAKE_UPS.includes(name)) counts.wakeUps += 1;
   }
@@ -95,23 +107,27 @@ export class Profiler implements RunProfiler {
     const scenario = this.#scenario;
     const { delayNs } = postponement;
     const { until } = scenario.world.workload;
+
     const requests = (notesOf(supervisor.notes, "requests")[0]?.requests ?? [])
       .filter(({ from }) => this.#serviceOf(from) !== undefined)
-      .map((one) => ({ ...one, sentNs: one.sentNs - delayNs }));
+      .map((request) => ({ ...request, sentNs: request.sentNs - delayNs }));
     const periods = periodsIn(
       requests.filter(({ sentNs }) => sentNs > until),
       result.virtualTimeNs - delayNs,
     );
+
     const endsNs = result.faults.flatMap(({ did, fromNs, untilNs }) => (did ? (untilNs ?? fromNs) - delayNs : []));
     const lateNs = endsNs.length === 0 ? Infinity : Math.max(until, ...endsNs) + LATE_NS;
     const lateWrites = requests.filter(
-      (one) => one.write && one.sentNs > lateNs && !periods.has(one.statements.join()),
+      (request) => request.write && request.sentNs > lateNs && !periods.has(request.statements.join()),
     );
+
     // The retries of `check` cause a request each second.
-    const slow = [...periods.values()].filter((one) => one.delayNs >= 2 * SECOND_NS);
+    const slow = [...periods.values()].filter((period) => period.delayNs >= 2 * SECOND_NS);
     const timers = this.#byService([...supervisor.timers.all, ...slow]);
     const longestFaultNs = longestOutageNs(result);
-    const longer = timers.filter((one) => one.delayNs >= longestFaultNs);
+    const longer = timers.filter((timer) => timer.delayNs >= longestFaultNs);
+
     const idleEventsPerSecond = this.#idleRate(delayNs, result.virtualTimeNs);
     return {
       profile: { scenario, timers, requests, lateWrites, idleEventsPerSecond },
@@ -132,10 +148,10 @@ export class Profiler implements RunProfiler {
       const roundedNs = Math.round(delayNs / ROUNDING_NS) * ROUNDING_NS;
       return { name, delayNs: roundedNs, source, ...(service && { service: service.name }) };
     });
-    return [...new Map(timers.map((one) => [JSON.stringify(one), one])).values()];
+    return [...new Map(timers.map((timer) => [JSON.stringify(timer), timer])).values()];
   }
 
-  /** The lower quartile, because restarts and bursts of work do not recur in a longer run. */
+  /** The lower quartile of the events per second, because restarts and bursts of work do not recur in a longer run. */
   #idleRate(fromNs: number, untilNs: number): number {
     const first = Math.ceil(fromNs / SECOND_NS);
     const counts = [...this.#background].flatMap(([second, { events, wakeUps }]) =>

@@ -17,16 +17,17 @@ declare module "../../../campaign/jobs/job.ts" {
   }
 }
 
-function withSavedRestart(runs: SeedRuns, { hasFailedRestart, ...own }: Result): Result {
-  if (hasFailedRestart === undefined || own.kind !== "pass" || own.advisory !== undefined) return own;
+function withSavedRestart(runs: SeedRuns, { hasFailedRestart, ...usual }: Result): Result {
+  if (hasFailedRestart === undefined || usual.kind !== "pass" || usual.advisory !== undefined) return usual;
   const { source, deployment } = runs.scenarioWith();
-  if (deployment?.recoversWithinNs === undefined) return own;
+  if (deployment?.recoversWithinNs === undefined) return usual;
+
   const data = readData(source);
   const recovers = { within: formatDuration(deployment.recoversWithinNs), restarts: true };
   const text = writeData({ ...data, expect: { ...(data["expect"] as Fields), [RECOVERS]: recovers } });
   const scenario = load({ text, file: runs.plan.file, protocols: runs.protocols });
   const { kind, failures, digest, outputDigest } = withText(runs.run(scenario, { isFull: true }), scenario);
-  return kind === "fail" ? { ...own, advisory: { failures, digest, ...(outputDigest && { outputDigest }) } } : own;
+  return kind === "fail" ? { ...usual, advisory: { failures, digest, ...(outputDigest && { outputDigest }) } } : usual;
 }
 
 export const failedRestarts: SearchRow = { name: "restarts", search: { applies: () => true, run: withSavedRestart } };
