@@ -22,7 +22,9 @@ export class Attempts {
   /** `work` is the request that the thread read last. */
   onMark(mark: Mark, work: Work | undefined, at: Moment): void {
     const unreached = this.#names.nodes.indexOf(mark.peer ?? "");
-    if (work === undefined || (work.end ?? work.abandoned) !== undefined || unreached < 0) return;
+    if (work === undefined || unreached < 0) return;
+    const hasEnded = work.end !== undefined || work.abandoned !== undefined;
+    if (hasEnded) return;
     if (work.waits.filter((wait) => wait.unreached !== undefined).length >= MAX_FAILURES) return;
 
     const wait = { from: at, until: at, frames: [], mark, unreached };
@@ -35,9 +37,12 @@ export class Attempts {
     this.#accepted.set(message, `${peer} ${port}`);
   }
 
+  /** Once the SYN-ACK arrives, the connection is established and is no wait any more. */
   onDeliver({ message }: TraceEvent): void {
     const [work, wait] = this.#open.get(this.#accepted.get(message) ?? "") ?? [];
-    if (work === undefined || wait === undefined || work.end !== undefined || !work.waits.includes(wait)) return;
+    if (work === undefined || wait === undefined) return;
+    if (work.end !== undefined || !work.waits.includes(wait)) return;
+
     work.waits.splice(work.waits.indexOf(wait), 1);
   }
 }

@@ -152,8 +152,8 @@ export function suspectsOfHang(hang: Hang, focus: Focus): Suspects {
 
 /** For a service that responds with errors for good: the first and the last request that failed since `fromNs`. */
 export function suspectsOfErrors(fromNs: number, focus: Focus): Suspects {
-  const isFailure = (work: Work): boolean =>
-    work.request !== undefined && endOf(work) >= fromNs && endOf(work) < Infinity && hasFailed(work);
+  const hasEndedSince = (work: Work): boolean => endOf(work) >= fromNs && endOf(work) < Infinity;
+  const isFailure = (work: Work): boolean => work.request !== undefined && hasEndedSince(work) && hasFailed(work);
   // A request that only passes on the failure of another is left out.
   const failures = focus.works.filter((work) => isFailure(work) && !treeOf(work).slice(1).some(isFailure));
   return asSuspects([...new Set([...failures.slice(0, 1), ...failures.slice(-1)])], focus);

@@ -210,7 +210,8 @@ export class DataRecorder implements TraceSink {
       if (isBatch) waiter = waiters[index];
       else if (replies.length === 1) waiter ??= waiters[0];
 
-      const isDoubtful = isBatch || origin?.isBorrowed === true || (protocol === "sql" && senderTask === undefined);
+      const mayBePooled = protocol === "sql" && senderTask === undefined;
+      const isDoubtful = isBatch || origin?.isBorrowed === true || mayBePooled;
       if (waiter !== undefined && isDoubtful) this.#works.reassign(exchange, waiter, event);
     }
   }
@@ -381,7 +382,8 @@ export class DataRecorder implements TraceSink {
 
     const isClosedByServer = !isRequest && (name === "FIN" || name === "RST");
     const handler = isClosedByServer ? this.#handlers.get(conversation) : undefined;
-    if (handler && (handler.end ?? handler.interruption) === undefined) handler.abandoned ??= momentOf(event);
+    const isUnanswered = handler && handler.end === undefined && handler.interruption === undefined;
+    if (isUnanswered) handler.abandoned ??= momentOf(event);
     if (transmission === undefined || isRepeated) return;
 
     const origin = this.#origins.get(segment);
@@ -430,6 +432,7 @@ export class DataRecorder implements TraceSink {
     this.#works.end(handler, replied as Moment);
   }
 
+  /** Records the arrival of requests and replies, and starts a job for each message that they bring. */
   #onDeliver(event: TraceEvent): void {
     this.#attempts.onDeliver(event);
     const flight = this.#inFlight.get(event.message);

@@ -16,8 +16,11 @@ export interface Source {
   readonly earlier: readonly Work[];
 }
 
-export const isEmptyPoll = (step: Exchange): boolean =>
-  isReceive(step) && (step.deliveries?.length === 0 || (step.reply?.type === "value" && step.reply.value === null));
+export function isEmptyPoll(step: Exchange): boolean {
+  if (!isReceive(step)) return false;
+  const returnedNull = step.reply?.type === "value" && step.reply.value === null;
+  return returnedNull || step.deliveries?.length === 0;
+}
 
 export const receiveOf = ({ exchanges, message }: Work): Exchange | undefined =>
   message?.receive ?? exchanges.find((step) => isReceive(step) && !isEmptyPoll(step));

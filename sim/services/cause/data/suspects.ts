@@ -221,7 +221,8 @@ export function faultsOn(works: readonly Work[], { recording: { faults, names },
       const isTarget = nodes.length === 0 || involved.some((node) => nodes.includes(endpointName(node, names)));
 
       const lastNs = ENDS_PROCESS.has(name) ? failure.atNs : untilNs;
-      return isTarget && from.timeNs <= lastNs && (until?.timeNs ?? Infinity) >= fromNs;
+      const isInTime = from.timeNs <= lastNs && (until?.timeNs ?? Infinity) >= fromNs;
+      return isTarget && isInTime;
     }),
   );
 }

@@ -72,7 +72,8 @@ function fateOf(exchange: Exchange): ExchangeStep["fate"] {
   if (replied === undefined && isOneWay === true) return undefined;
   if (replied === undefined) return applied === undefined ? "unanswered" : "unconfirmed";
 
-  const hasChanged = writesOf(exchange).length > 0 && reply !== undefined && "count" in reply && reply.count !== 0;
+  const affectedRows = reply !== undefined && "count" in reply && reply.count !== 0;
+  const hasChanged = affectedRows && writesOf(exchange).length > 0;
   if (hasChanged && applied === undefined) return "uncommitted";
   return received === undefined ? "replyLost" : undefined;
 }
@@ -238,6 +239,7 @@ export class Teller {
 
     // A request that wakes a flusher looks like the author of its sync, unless threads tell them apart.
     const isOfOtherGoroutine = role === "sync" && exchange.origin === undefined && exchange.work.kind === "request";
+    const isLaneGuessed = lane !== undefined && (exchange.isGuessed === true || isOfOtherGoroutine);
     const isRepeat = role === "write" && (this.pattern === "retry" || this.pattern === "duplicate");
     const isVariant = isRepeat && exchange.values.join() !== this.#suspects.match?.roles.otherWrite?.values.join();
 
@@ -263,7 +265,7 @@ export class Teller {
       ...(idempotencyKey && { idempotencyKey: abridge(idempotencyKey, 60) }),
       ...(isVariant && { isVariant }),
       ...scriptOf(exchange, this.#focus.recording),
-      ...((exchange.isGuessed === true || isOfOtherGoroutine) && lane !== undefined && { isGuessed: true }),
+      ...(isLaneGuessed && { isGuessed: true }),
       ...(lane === undefined && exchange.work.kind === "request" && { isIndirect: true }),
       ...(unseenLane >= 0 && { unseenLane }),
       ...(servedAt !== undefined && { servedAt }),
@@ -301,6 +303,7 @@ export class Teller {
     const waitWeight = hasData || work.kind === "job" ? WEIGHT.context : WEIGHT.related;
     steps.push(...sleeps.map((wait) => this.#waitStep(wait, lane, waitWeight)));
 
+    // Work that never ended shows where it was last waiting, unless that was at its last exchange.
     const { suspended } = work;
     const isAtExchange = exchanges.at(-1)?.origin?.frames[0] === suspended?.frames[0];
     if (suspended !== undefined && work.end === undefined && !isAtExchange) {
@@ -308,6 +311,8 @@ export class Teller {
     }
 
     if (request?.replied === undefined || request.reply === undefined) return steps;
+
+    // In these patterns, the response itself is the step that came too early.
     const isBlamed =
       /^(memory-only|unsynced-response|unsynced-rename)$/.test(this.pattern ?? "") && work === this.#suspects.works[0];
     // Its caller's step shows the response.
@@ -360,9 +365,8 @@ export class Teller {
   /** The last changes of leader before the failure. */
   get #failovers(): Recording["elections"] {
     const { recording, failure } = this.#focus;
-    const changes = recording.elections.filter(
-      ({ node }, index, elections) => index > 0 && elections[index - 1]?.node !== node,
-    );
+    const { elections } = recording;
+    const changes = elections.filter(({ node }, index) => index > 0 && elections[index - 1]?.node !== node);
     return changes.filter(({ timeNs }) => timeNs <= failure.atNs).slice(-2);
   }
 

@@ -32,8 +32,9 @@ function pollsOf({ finished: { takes }, steps }: Unfinished, { recording: { name
 export function pollingFor(job: Unfinished, focus: Focus): Polling | undefined {
   const { recording, failure } = focus;
   const polls = pollsOf(job, focus);
+  const isClosed = ({ connection = -1 }: Exchange): boolean => recording.closes?.has(connection) === true;
   const isWaiting = (step: Exchange): boolean =>
-    step.received === undefined && !endOfSender(step, recording) && !recording.closes?.has(step.connection ?? -1);
+    step.received === undefined && !endOfSender(step, recording) && !isClosed(step);
   const lossOf = ({ server, sent }: Exchange): Fault | undefined =>
     recording.processEnds?.find(({ node, event }) => node === server && event > sent.event)?.fault;
 

@@ -67,8 +67,10 @@ export function lastingError({ works, recording, failure }: Focus, ofWorkers: bo
   const scriptLoad = earlierSuccesses.findLast((step) => replyValues(step).join() === first.script?.digest);
 
   // The fault to blame was active between the last success and the first error.
+  const successEvent = success?.sent.event ?? 0;
+  const errorEvent = first.replied?.event ?? 0;
   const faults = recording.faults.filter(
-    ({ from, until }) => from.event < (first.replied?.event ?? 0) && (until ?? from).event > (success?.sent.event ?? 0),
+    ({ from, until = from }) => from.event < errorEvent && until.event > successEvent,
   );
   const fault = faults.findLast((candidate) => affects(candidate, [first.server], recording)) ?? faults.at(-1);
 

@@ -62,10 +62,12 @@ export function faultsOnHolder(held: Exchange, { trail, missing }: Held, { recor
   const last = holderSteps.findLast(isProgress) ?? held;
 
   const untilNs = end?.timeNs ?? failure.atNs;
-  const isDuring = (fault: Fault): boolean =>
-    fault !== end?.fault && fault.from.timeNs < untilNs && (fault.until ?? fault.from).timeNs >= last.sent.timeNs;
+  const isDuring = ({ from, until = from }: Fault): boolean =>
+    from.timeNs < untilNs && until.timeNs >= last.sent.timeNs;
   const nodes = [held.client, last.server, (missing ?? last).server];
-  const fault = recording.faults.find((candidate) => isDuring(candidate) && affects(candidate, nodes, recording));
+  const fault = recording.faults.find(
+    (candidate) => candidate !== end?.fault && isDuring(candidate) && affects(candidate, nodes, recording),
+  );
   return { end: end?.fault, fault, last, untilNs };
 }
 
@@ -82,11 +84,12 @@ function holderOf(held: Exchange, job: Held, focus: Focus): Holder {
     ({ node, timeNs }) => node === held.client && last.sent.timeNs <= timeNs && timeNs <= untilNs,
   );
   const error = errorOf(last);
+  const hasLastFailed = last !== held && hasGoneWrong(last);
 
   return {
     node: endpointName(held.client, names),
     ...(end && { end: faultFact(end) }),
-    ...(last !== held && hasGoneWrong(last) && { failed: { ...stepFact(last, recording), ...(error && { error }) } }),
+    ...(hasLastFailed && { failed: { ...stepFact(last, recording), ...(error && { error }) } }),
     ...(fault && { fault: faultFact(fault) }),
     ...(isClosed && { closed: { server: endpointName(last.server, names), atNs: close.timeNs } }),
     ...(logged && { error: logged.message }),

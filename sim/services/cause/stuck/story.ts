@@ -39,8 +39,11 @@ function contextOf({ trail: { steps, takes } }: Unfinished): Exchange[] {
 }
 
 /** To answer the test, a service may also read other jobs. */
-const isAbout = (read: DataStep, job: Unfinished | undefined): boolean =>
-  read.type === "exchange" && (read.isIndirect !== true || read.text.includes(job?.trail.id ?? ""));
+function isAbout(read: DataStep, job: Unfinished | undefined): boolean {
+  if (read.type !== "exchange") return false;
+  if (read.isIndirect !== true || job === undefined) return true;
+  return read.text.includes(job.trail.id);
+}
 
 export function stuckStory(focus: Focus, job: Unfinished | undefined, error: FoundError | undefined): DataStory {
   const { recording } = focus;

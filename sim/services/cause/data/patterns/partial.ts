@@ -65,6 +65,7 @@ export function* partialWrites(work: Work, focus: Focus): Generator<Match> {
 
   const isRepaired = (step: Exchange): boolean =>
     applied(work).some(({ shape, sent }) => shape === step.shape && sent.event > step.sent.event);
+  // The second write is one that failed after the first, or else one that other work made.
   const failed = work.exchanges.find(
     (step) => hasFailed(step) && !isRepaired(step) && step.sent.event >= (write?.sent.event ?? 0),
   );
