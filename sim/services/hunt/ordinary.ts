@@ -1,7 +1,7 @@
 /**
- * The ordinary faults, which every service meets in production: stops, kills, pauses, deploys and so on. Early runs
- * of a hunt inject each one to each service, one after another in equal slots. Later runs mix random subsets of
- * them.
+ * The ordinary faults, which services meet in production: stops, kills, pauses, deploys and so on. Early runs of a
+ * hunt inject each one into each service that it suits, one after another in equal slots. Later runs mix random
+ * subsets of them.
  */
 import { time, type Fields } from "../../campaign/swarm/data.ts";
 import type { Scenario } from "../../scenario/scenario.ts";

@@ -21,12 +21,11 @@ export function expectRecovery(document: ScenarioDocument, { deployment, world, 
   if (document.yaml.hasIn(["expect", RECOVERS])) return;
 
   // A scenario with its own random faults keeps its limits on metrics, and the added calls would count against them.
-  if (
-    random !== undefined &&
-    expect.some((expectation) => expectation.type === "metric" && CALL_METRIC.test(expectation.metric))
-  ) {
-    return;
-  }
+  const hasLimitOnCalls = expect.some(
+    (expectation) => expectation.type === "metric" && CALL_METRIC.test(expectation.metric),
+  );
+  if (random !== undefined && hasLimitOnCalls) return;
+
   applyOverrides(document, [{ path: `expect.${RECOVERS}`, value: `{ within: ${formatDuration(RECOVERS_WITHIN)} }` }]);
 }
 
@@ -60,7 +59,8 @@ export function withObservedLeader(scenario: Scenario, startup?: Startup): Scena
 
 /** Production is rarely a first boot. The key goes into the scenario, so that a failure file keeps its meaning. */
 export function assumeBootFilesSynced(document: ScenarioDocument, { deployment }: Scenario): void {
-  if (deployment?.services.some(({ kind }) => realKinds.includes(kind)) !== true) return;
+  const hasRealFiles = deployment?.services.some(({ kind }) => realKinds.includes(kind));
+  if (!hasRealFiles) return;
   if (!document.yaml.has("bootFiles")) applyOverrides(document, [{ path: "bootFiles", value: "synced" }]);
 }
 

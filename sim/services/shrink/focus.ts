@@ -210,8 +210,8 @@ export class Focus {
   }
 
   /**
-   * Removes the remaining calls and faults one by one. Faults that only make calls overlap give way to a joint
-   * start.
+   * Removes the calls and faults that the failure does not need. If the faults only make calls overlap, the calls
+   * start together instead.
    */
   async reduce(): Promise<void> {
     const { search, observe } = this.#bench;

@@ -71,7 +71,7 @@ const rounder =
     return eachFault(withRoundLength)(retimed(data, round));
   };
 
-/** Renumbers the clients in use from `c1`. Two clients' iterations can be equal, so calls that have one keep theirs. */
+/** Renumbers the clients in use from `c1`. Not if calls pin an `iteration`, since two clients' can be equal. */
 const fewerClients: Change = (data) => {
   const isNamed = /"c\d+"/.test(JSON.stringify([faultsOf(data), data.workload?.["at"], data["network"]]));
   if (isNamed || hasPins(data) || typeof data.workload?.["clients"] === "object") return data;

@@ -24,13 +24,16 @@ const isQuery = ({ statements }: RequestRecord): boolean => /^(GET|HEAD|OPTIONS|
 const isServerError = ({ status = 0, error }: RequestRecord): boolean =>
   status >= 500 || (error !== undefined && UNUSABLE.some((pattern) => pattern.test(error)));
 /** A conflict, a rate limit, or a lookup that finds nothing, is an ordinary result. */
-const isRejected = (request: RequestRecord): boolean =>
-  [400, 401, 403, 405, 415, 422].includes(request.status ?? 0) || (request.status === 404 && !isQuery(request));
+function isRejected(request: RequestRecord): boolean {
+  if (request.status === 404) return !isQuery(request);
+  return [400, 401, 403, 405, 415, 422].includes(request.status ?? 0);
+}
+
 const errorOf = ({ status, error = "" }: RequestRecord) => status ?? `\`${summaryOf({ message: error, stack: "" })}\``;
 
 /**
- * Groups the requests by sender, receiver and statement. By service, as a former leader may refuse what it once
- * served.
+ * Groups the requests by sending service, receiving service and statement. It does not group by instance, because a
+ * former leader may rightly refuse what it once served.
  */
 function byEndpoint({ requests, serviceOf }: ServicesFacts): RequestRecord[][] {
   const groups = new Map<string, RequestRecord[]>();
@@ -51,8 +54,10 @@ function mayBeIntended(request: RequestRecord, run: ServicesFacts): boolean {
     if (operation >= 0 && other.operation === operation) return true;
     return other.status === status && Math.abs(other.sentNs - sentNs) < WAIT.hangNs;
   };
-  const isProbe = status === 503 && isQuery(request) && mayFollow(to, run);
-  return isProbe || run.serviceOf(from) === run.serviceOf(to) || run.requests.some(isPassedOn);
+
+  const isLeaderProbe = status === 503 && isQuery(request) && mayFollow(to, run);
+  const isBetweenPeers = run.serviceOf(from) === run.serviceOf(to);
+  return isLeaderProbe || isBetweenPeers || run.requests.some(isPassedOn);
 }
 
 /**
@@ -62,9 +67,12 @@ function mayBeIntended(request: RequestRecord, run: ServicesFacts): boolean {
 function isUnwantedByScript(request: RequestRecord, { requests }: ServicesFacts): boolean {
   const { status, error, from, to } = request;
   if (error === undefined) return status === 500;
+  if (!isServerError(request)) return false;
+
   const isServed = (other: RequestRecord) =>
     other.from === from && other.to === to && other.isReplyRead && !other.error;
-  return isServerError(request) && !(DENIED.test(error) && requests.some(isServed));
+  const mayTestAccess = DENIED.test(error) && requests.some(isServed);
+  return !mayTestAccess;
 }
 
 /** Whether all requests to an endpoint failed, enough of them while no fault was active. */
@@ -142,33 +150,35 @@ export function mayFollow(node: string, { traffic, requests, serviceOf, calls }:
 export function failingInstances(run: ServicesFacts): UncheckedHarm[] {
   const { requests, calls, lifetimes } = run;
   const isServed = ({ status = 500 }: RequestRecord): boolean => status < 500;
+  const lastServedNs = (list: readonly RequestRecord[]) =>
+    new Map(list.filter(isServed).map(({ statements, sentNs }) => [statements[0], sentNs]));
+
   for (const { instances } of run.services.filter((service) => service.instances.length > 1 && !run.isCluster)) {
     // The HTTP requests that got a response, and those that have waited too long for one.
-    const due = requests.filter(
-      (request) => request.status || (!request.isAnswered && request.sentNs < lifetimes.nowNs - WAIT.hangNs),
-    );
-    for (const node of instances) {
-      const others = due.filter(
-        (request) => request.to !== node && instances.includes(request.to) && isServed(request),
-      );
-      const servedNs = new Map(others.map(({ statements, sentNs }) => [statements[0], sentNs]));
+    const isOverdue = ({ isAnswered, sentNs }: RequestRecord): boolean =>
+      !isAnswered && sentNs < lifetimes.nowNs - WAIT.hangNs;
+    const due = requests.filter((request) => request.status || isOverdue(request));
 
+    for (const node of instances) {
       const toNode = due.filter(({ to }) => to === node);
-      // Its health check may still pass.
-      const nodeServedNs = new Map(toNode.filter(isServed).map(({ statements, sentNs }) => [statements[0], sentNs]));
+      const toOthers = due.filter(({ to }) => to !== node && instances.includes(to));
+
+      // Each endpoint is compared by itself, because the instance's health check may still pass.
+      const nodeServedNs = lastServedNs(toNode);
+      const othersServedNs = lastServedNs(toOthers);
       const failed = toNode.filter(({ statements: [statement], sentNs }) => {
-        const isAlone = (nodeServedNs.get(statement) ?? 0) < sentNs && sentNs < (servedNs.get(statement) ?? 0);
+        const isAfterLastSuccess = (nodeServedNs.get(statement) ?? 0) < sentNs;
+        const isAlone = isAfterLastSuccess && sentNs < (othersServedNs.get(statement) ?? 0);
         return isAlone && sentNs >= calls.lastFaultEndNs && calls.isCalmAt(sentNs);
       });
       const last = failed.at(-1);
       if (!last || failed.length < MIN_FAILURES || last.sentNs < run.settledNs) continue;
 
       // An endpoint that fails now and then can do so three times in a row.
-      const isFlaky = due.some((request) => {
-        const isToOther = request.to !== node && instances.includes(request.to);
-        return isToOther && !isServed(request) && calls.isCalmAt(request.sentNs);
-      });
-      if (isFlaky || (last.status === 503 && mayFollow(node, run))) continue;
+      const isFlaky = toOthers.some((request) => !isServed(request) && calls.isCalmAt(request.sentNs));
+      if (isFlaky) continue;
+      if (last.status === 503 && mayFollow(node, run)) continue;
+
       const what = last.status === undefined ? "did not respond" : `returned ${last.status}`;
       const text = `${node} ${what} to its last requests for \`${last.statements[0]}\`, unlike the other instances`;
       return [{ name: "instances", text }];

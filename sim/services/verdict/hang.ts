@@ -28,19 +28,25 @@ const hasCrash = (notes: readonly TimedNote[]): boolean =>
 
 /** A program that is stuck before it listens looks like an idle worker, so the test starts, and is refused. */
 function hasNeverListened({ calls, notes, traffic: { links, listeners } }: HangFacts): boolean {
-  if (calls.all.some(({ outcome }) => outcome === "ok") || hasCrash(notes)) return false;
-  if (notes.some(({ type }) => type === "refusedPort")) return false;
+  const hasServedCall = calls.all.some(({ outcome }) => outcome === "ok");
+  if (hasServedCall || hasCrash(notes)) return false;
+
+  const hasWrongPort = notes.some(({ type }) => type === "refusedPort");
+  if (hasWrongPort) return false;
+
   return links.some(({ to, openedNs }) => openedNs < calls.firstFaultNs && !listeners.has(to));
 }
 
 /** Whether a job, a start, `setup` or `check` was still in progress when the run ended. */
 function hasUnfinishedStage(notes: readonly TimedNote[]): boolean {
   const hasLoaded = notes.some(({ type }) => type === "loaded");
-  // Then the start did not hang, but failed.
+  // A crash before the test was loaded means that the start failed, and did not hang.
   if (!hasLoaded && hasCrash(notes)) return false;
+
   return notes.some((note) => {
     if (note.type === "unfinished") return note.stage !== "client" && note.count > 0;
-    return note.type === "unfinishedJob" || note.type === "neverHealthy" || (note.type === "unready" && !hasLoaded);
+    if (note.type === "unready") return !hasLoaded;
+    return note.type === "unfinishedJob" || note.type === "neverHealthy";
   });
 }
 
@@ -48,21 +54,33 @@ function hasUnfinishedStage(notes: readonly TimedNote[]): boolean {
 export function hangOf(facts: HangFacts): number | undefined {
   const { expectations, endNs, notes, calls, traffic, failures } = facts;
   // A process that crashes in every boot explains what does not finish, and leaves no threads to look at.
-  if (facts.failedRestarts.length > 0 || expectations.some(({ name }) => name === "startup")) return undefined;
+  const hasStartupProblem = expectations.some(({ name }) => name === "startup");
+  if (facts.failedRestarts.length > 0 || hasStartupProblem) return undefined;
 
   const timeout = failures.find(({ node, atNs }) => traffic.waits.isWaiting(node, atNs));
   if (timeout !== undefined) return timeout.atNs;
 
   const neverReturned = (call: Call): boolean => call.outcome === "pending" && !calls.isTooYoung(call);
+  const hasWaited = (call: Call): boolean => neverReturned(call) || timedOut(call);
+
+  // The run passed.
   const notPassed = expectations.filter(({ verdict }) => verdict !== "pass");
   if (notPassed.length === 0) return lastWaitNs(calls.faultFree.filter(neverReturned));
+
   if (hasNeverListened(facts)) return endNs;
 
-  const hasWaited = (call: Call): boolean => neverReturned(call) || timedOut(call);
-  if (notPassed.some(({ name, symptom }) => name === RECOVERS && symptom === "stalled")) {
-    return lastWaitNs(calls.all.filter((call) => hasWaited(call) && call.fromNs >= (notPassed[0]?.atNs ?? 0))) ?? endNs;
+  // The services did not recover, so the calls that a fault made wait count too.
+  const isStalled = notPassed.some(({ name, symptom }) => name === RECOVERS && symptom === "stalled");
+  if (isStalled) {
+    const sinceNs = notPassed[0]?.atNs ?? 0;
+    const waitingCalls = calls.all.filter((call) => hasWaited(call) && call.fromNs >= sinceNs);
+    return lastWaitNs(waitingCalls) ?? endNs;
   }
-  if (notPassed.some(({ verdict }) => verdict === "fail")) return lastWaitNs(calls.faultFree.filter(hasWaited));
+
+  const hasFailed = notPassed.some(({ verdict }) => verdict === "fail");
+  if (hasFailed) return lastWaitNs(calls.faultFree.filter(hasWaited));
+
+  // The run has no verdict.
   if (hasUnfinishedStage(notes) || calls.all.some(neverReturned)) return endNs;
   return lastWaitNs(calls.faultFree.filter(timedOut));
 }

@@ -19,19 +19,21 @@ export const MISCONFIGURED =
 /** An instance that keeps logging `MISCONFIGURED` lines until the end of the workload. */
 export function loggedOutages(run: ServicesFacts): UncheckedHarm[] {
   const { complaints, calls, serviceOf, settledNs } = run;
-  const lastNs = Math.max(settledNs, (calls.all.at(-1)?.fromNs ?? run.lifetimes.nowNs) - WAIT.hangNs);
+  const lastCallNs = calls.all.at(-1)?.fromNs ?? run.lifetimes.nowNs;
+  const mustLastUntilNs = Math.max(settledNs, lastCallNs - WAIT.hangNs);
   const recent = complaints.filter(({ node, atNs }) => serviceOf(node) && atNs >= settledNs && calls.isCalmAt(atNs));
   const last = recent.at(-1);
-  const distinctTimes = new Set(
-    recent.filter(({ node }) => node === last?.node).map(({ atNs }) => Math.floor(atNs / WAIT.longNs)),
-  );
+  if (last === undefined || last.atNs < mustLastUntilNs) return [];
+
+  // The lines of one interval of `WAIT.longNs` count as one.
+  const linesOfNode = recent.filter(({ node }) => node === last.node);
+  const intervals = new Set(linesOfNode.map(({ atNs }) => Math.floor(atNs / WAIT.longNs)));
+  if (intervals.size < WAIT.calls) return [];
 
   // A standby, or an instance that may not restart, explains refusals.
-  const isOtherDown = run
-    .notesOf("notListening")
-    .some(({ node }) => run.traffic.links.some((link) => link.to === node && link.openedNs !== Infinity));
-  if (last === undefined || last.atNs < lastNs) return [];
-  if (distinctTimes.size < WAIT.calls || isOtherDown) return [];
+  const wasContacted = (node: string): boolean =>
+    run.traffic.links.some((link) => link.to === node && link.openedNs !== Infinity);
+  if (run.notesOf("notListening").some(({ node }) => wasContacted(node))) return [];
 
   const line = summaryOf({ message: last.text.trim(), stack: "" });
   return [{ name: "connections", text: `${last.node} kept logging \`${line}\` while no fault was active` }];
@@ -47,21 +49,22 @@ function unreachedServices(run: ServicesFacts): UncheckedHarm[] {
     if (client === undefined || server === undefined || client === server) continue;
     if (refusalsNs.filter((ns) => calls.isCalmAt(ns)).length < WAIT.calls) continue;
 
-    const isSame = (link: Link): boolean => serviceOf(link.from) === client && serviceOf(link.to) === server;
-    if (!links.some((link) => isSame(link) && link.acceptedNs !== undefined)) {
+    const toServer = links.filter((link) => serviceOf(link.from) === client && serviceOf(link.to) === server);
+    if (toServer.every(({ acceptedNs }) => acceptedNs === undefined)) {
       return [{ name: "connections", text: `${server.name} refused every connection from ${client.name}` }];
     }
 
     const firstNs = refusalsNs[0] ?? 0;
     const lastNs = refusalsNs.at(-1) ?? 0;
-    const isBack = (link: Link): boolean => serviceOf(link.from) === server && serviceOf(link.to) === client;
-    const hasReplied = links.some(
-      (link) => (isBack(link) && link.lastNs > firstNs) || (isSame(link) && (link.acceptedNs ?? 0) > firstNs),
-    );
+    const isFromServer = (link: Link): boolean => serviceOf(link.from) === server && serviceOf(link.to) === client;
+    const hasSentSince = links.some((link) => isFromServer(link) && link.lastNs > firstNs);
+    const hasAcceptedSince = toServer.some(({ acceptedNs = 0 }) => acceptedNs > firstNs);
+    if (hasSentSince || hasAcceptedSince) continue;
 
     // A closed port has its own report.
     const isClosed = run.notesOf("notListening").some(({ node }) => node === to);
-    if (hasReplied || isClosed || run.isCluster || lastNs < run.settledNs) continue;
+    if (isClosed || run.isCluster || lastNs < run.settledNs) continue;
+
     const text = `${server.name} has refused every connection from ${client.name} since ${formatInstant(firstNs)}`;
     return [{ name: "connections", text }];
   }
@@ -71,9 +74,9 @@ function unreachedServices(run: ServicesFacts): UncheckedHarm[] {
 /** A service that hangs, behind its client's timeout. A notification or a long poll may have no reply in any case. */
 function silentServices(run: ServicesFacts): UncheckedHarm[] {
   const { requests, serviceOf, traffic, calls, lifetimes } = run;
-  const open = requests.filter(
-    (request) => !request.isAnswered && serviceOf(request.from) && request.sentNs < lifetimes.nowNs - WAIT.hangNs,
-  );
+  const isOverdue = (sentNs: number): boolean => sentNs < lifetimes.nowNs - WAIT.hangNs;
+  const open = requests.filter(({ isAnswered, from, sentNs }) => !isAnswered && serviceOf(from) && isOverdue(sentNs));
+
   for (const node of new Set(open.map(({ to }) => to))) {
     const lastNs = Math.max(0, ...traffic.links.flatMap((link) => (link.from === node ? link.lastNs : [])));
     const served = new Set(
@@ -97,7 +100,8 @@ function unusedSinceRestart({ scenario, traffic: { links }, lifetimes }: Service
   return scenario.world.nodes.flatMap((node, index) => {
     const bootNs = lifetimes.upSinceNs(index);
     const accepted = links.flatMap(({ to, acceptedNs }) => (to === node ? (acceptedNs ?? []) : []));
-    return bootNs !== Infinity && accepted.length > 0 && accepted.every((ns) => ns < bootNs) ? { node, bootNs } : [];
+    const isUnused = accepted.length > 0 && accepted.every((ns) => ns < bootNs);
+    return bootNs !== Infinity && isUnused ? { node, bootNs } : [];
   });
 }
 
@@ -118,7 +122,8 @@ function closedInstances(run: ServicesFacts): UncheckedHarm[] {
     const isStuck = areAllClosed
       ? unusedSinceRestart(run).some((unused) => unused.node === node)
       : !run.isCluster && !mayFollow(node, run);
-    if (!isStuck && (run.isCluster || !haveAllListened)) continue;
+    const shouldListen = isStuck || (!run.isCluster && haveAllListened);
+    if (!shouldListen) continue;
 
     const text =
       bootNs > startupNs

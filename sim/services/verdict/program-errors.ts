@@ -1,7 +1,7 @@
 /**
  * Groups the errors inside a run's programs by their place in the code, and decides which of them are defects. A
  * defect is an error that no fault excuses: a signal, a sanitizer's report, an assertion, a panic or a dead thread
- * at any time, and an error of the kind `bug` while no fault is active.
+ * at any time, and an error of the kind `bug` while no fault is active. `awaitsDependency` is the exception.
  */
 import { countOf, formatInstant } from "../../explain/index.ts";
 import { seconds } from "../../kernel/time.ts";
@@ -19,8 +19,8 @@ const ALWAYS_DEFECTS: readonly ProgramErrorKind[] = ["signal", "sanitizer", "ass
 const EXIT_DELAY_NS = seconds(2);
 
 /**
- * Whether it only exited because a dependency was not up yet. Some programs use an assertion for that, but no
- * memory error.
+ * Whether the program only exited because a dependency was not up yet. Some programs do that through an assertion,
+ * but none does it through a signal or a sanitizer's report.
  */
 function awaitsDependency({ node, kind, sinceNs }: NoteOf<"error">, facts: ServicesFacts): boolean {
   if (kind === "signal" || kind === "sanitizer" || !facts.traffic.wasTooEarly(node, sinceNs)) return false;

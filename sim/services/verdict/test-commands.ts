@@ -38,7 +38,7 @@ function lateListener(run: ServicesFacts) {
     .find((late) => late.hasRefused && failed.every((command) => command.startedNs < late.atNs));
 }
 
-/** Whether any machine of the test has a link to another. */
+/** Whether any machine of the test has contacted another machine. */
 export const hasContact = ({ traffic, serviceOf }: ServicesFacts): boolean =>
   traffic.links.some(({ from }) => !serviceOf(from));
 
@@ -63,7 +63,8 @@ export function failsRun({ stage, atNs }: Failed, run: ServicesFacts): boolean {
 
   const runs = isSuite(run) ? endedIn(notes, "client", "check") : endedIn(notes, "client");
   const hasOverlapped = runs.filter(({ startedNs }) => startedNs < atNs).length > 1;
-  return (isSuite(run) && !hasOverlapped) || runs.every(({ error }) => error !== undefined);
+  if (isSuite(run) && !hasOverlapped) return true;
+  return runs.every(({ error }) => error !== undefined);
 }
 
 /**
@@ -122,13 +123,13 @@ function judgeClient(result: ExpectationResult, run: ServicesFacts): Expectation
 
   // A suite may be so long that faults affect each of its calls. Its last run shows that it works.
   const hasPassedLast = isSuite(run) && endedIn(run.notes, "check").some(({ error }) => error === undefined);
-  const isExplained = hasPassedLast && succeeded === 0 && calls.length > 0 && run.calls.firstFaultNs !== Infinity;
-  if (result.verdict !== "pass" && !(result.verdict === "unknown" && isExplained)) return [result];
+  const hasNoSuccess = calls.length > 0 && succeeded === 0;
+  const isExplained = hasPassedLast && hasNoSuccess && run.calls.firstFaultNs !== Infinity;
+  const passes = result.verdict === "pass" || (result.verdict === "unknown" && isExplained);
+  if (!passes) return [result];
 
-  const tests = endedIn(run.notes, "client").reduce(
-    (sum, command) => sum + (command.error ? 0 : (command.tests ?? 0)),
-    0,
-  );
+  const passedCommands = endedIn(run.notes, "client").filter(({ error }) => !error);
+  const tests = passedCommands.reduce((sum, command) => sum + (command.tests ?? 0), 0);
   const more = tests === 0 ? "" : `, and ${countOf(tests, "test")} passed in them`;
   return [{ ...result, verdict: "pass", detail: `${share}${more}.` }];
 }
@@ -144,9 +145,10 @@ export function judgeCommands(results: readonly ExpectationResult[], run: Servic
   if (problem !== undefined) return [problem, ...results.filter(({ name }) => name !== "client" && name !== "check")];
 
   return results.flatMap((result) => {
-    const isAtStart =
-      result.verdict === "fail" && (result.name === "setup" || (result.name === "client" && isSuite(run)));
-    if (isAtStart && !hasContact(run)) return { ...result, cannotStart: true };
+    const isFirstCommand = result.name === "setup" || (result.name === "client" && isSuite(run));
+    const hasFailedAtStart = isFirstCommand && result.verdict === "fail";
+    if (hasFailedAtStart && !hasContact(run)) return { ...result, cannotStart: true };
+
     if (result.name === "client") return judgeClient(result, run);
     if (result.name !== "check") return result;
     return isSuite(run) && hasFailedAtOnce ? [] : judgeCheck(result, run);

@@ -12,10 +12,14 @@ import { hasContact } from "./test-commands.ts";
 /** Fewer calls of one kind are too little evidence about its handler. */
 const MIN_CALLS = 3;
 
+/** Reports faults that affected only instances without any traffic, in a run that had some. */
 function idleVictims({ faults, traffic, serviceOf }: ServicesFacts): UncheckedHarm[] {
-  const faultedNodes = [...new Set(faults.flatMap(({ did, fault, nodes }) => (did && fault !== "heal" ? nodes : [])))];
+  const effectiveFaults = faults.filter(({ did, fault }) => did && fault !== "heal");
+  const faultedNodes = [...new Set(effectiveFaults.flatMap(({ nodes }) => nodes))];
+  if (faultedNodes.length === 0 || traffic.links.length === 0) return [];
+
   const isIdle = (node: string): boolean => serviceOf(node) !== undefined && traffic.isSilent(node);
-  if (faultedNodes.length === 0 || traffic.links.length === 0 || !faultedNodes.every(isIdle)) return [];
+  if (!faultedNodes.every(isIdle)) return [];
   return [{ name: "faults", text: `the faults affected only ${listOf(faultedNodes)}, which had no traffic` }];
 }
 
@@ -28,18 +32,26 @@ function silentCommands(run: ServicesFacts): UncheckedHarm[] {
 
 /** Operations that succeeded although their instance had no traffic, so they cannot have reached it. */
 function unreachedTargets({ notes, traffic }: ServicesFacts): UncheckedHarm[] {
-  const targets = new Set(notesOf(notes, "call").flatMap(({ target, outcome }) => (outcome === "ok" && target) || []));
+  const succeeded = notesOf(notes, "call").filter(({ outcome }) => outcome === "ok");
+  const targets = new Set(succeeded.flatMap(({ target }) => target || []));
   const silent = [...targets].filter((node) => traffic.isSilent(node)).sort();
+  if (silent.length === 0) return [];
+
   const text = `operations for ${listOf(silent)} succeeded, although ${byCount(silent.length, "it", "they")} had no traffic`;
-  return silent.length === 0 ? [] : [{ name: "instances", text }];
+  return [{ name: "instances", text }];
 }
 
+/** Reports each kind of operation, such as `read`, whose successful calls all sent nothing. */
 function silentOperations({ notes }: ServicesFacts): UncheckedHarm[] {
   const calls = notesOf(notes, "call").filter(({ f, outcome }) => f !== undefined && outcome === "ok");
-  return [...new Set(calls.map(({ f }) => f))].flatMap((f) => {
+  const kinds = new Set(calls.map(({ f }) => f));
+
+  return [...kinds].flatMap((f) => {
     const ofKind = calls.filter((call) => call.f === f);
+    if (ofKind.length < MIN_CALLS || !ofKind.every(({ isSilent }) => isSilent)) return [];
+
     const text = `none of the ${countOf(ofKind.length, `\`${f}\` operation`)} sent data to a service`;
-    return ofKind.length >= MIN_CALLS && ofKind.every(({ isSilent }) => isSilent) ? { name: "operations", text } : [];
+    return { name: "operations", text };
   });
 }
 
@@ -50,22 +62,33 @@ function silentOperations({ notes }: ServicesFacts): UncheckedHarm[] {
 function evadedInstances({ checks: attempts, traffic, serviceOf }: ServicesFacts): UncheckedHarm[] {
   if (attempts.length < 2 || attempts.at(-1)?.type !== "passed") return [];
 
-  const segmentsOf = (index: number): Segment[] =>
-    traffic.late.filter(({ atNs }) => atNs > (attempts[index - 1]?.atNs ?? 0) && atNs <= (attempts[index]?.atNs ?? 0));
-  const reachedIn = (segments: readonly Segment[]): Set<string> =>
+  // An attempt's segments are those since the end of the attempt before it.
+  const segmentsOf = (index: number): Segment[] => {
+    const fromNs = attempts[index - 1]?.atNs ?? 0;
+    const untilNs = attempts[index]?.atNs ?? 0;
+    return traffic.late.filter(({ atNs }) => fromNs < atNs && atNs <= untilNs);
+  };
+  const reachedByTest = (segments: readonly Segment[]): Set<string> =>
     new Set(segments.filter(({ from }) => serviceOf(from) === undefined).map(({ to }) => to));
-  const passed = reachedIn(segmentsOf(attempts.length - 1));
+  const isToOtherService = ({ from, to }: Segment): boolean =>
+    serviceOf(to) !== undefined && serviceOf(to) !== serviceOf(from);
+  const reachedInPass = reachedByTest(segmentsOf(attempts.length - 1));
 
   for (const [index, attempt] of attempts.entries()) {
-    if (attempt.type !== "failed" || attempt.isOrdinary === true || (attempt.racing ?? 0) > 0) continue;
+    const hasFailedAssertion = attempt.type === "failed" && attempt.isOrdinary !== true;
+    if (!hasFailedAssertion || (attempt.racing ?? 0) > 0) continue;
+
     const segments = segmentsOf(index);
-    const reached = reachedIn(segments);
+    const reached = reachedByTest(segments);
     for (const node of reached) {
-      const other = serviceOf(node)?.instances.find((instance) => passed.has(instance) && !reached.has(instance));
-      const asksOthers = segments.some(
-        ({ from, to }) => from === node && ![undefined, serviceOf(node)].includes(serviceOf(to)),
+      if (reachedInPass.has(node)) continue;
+      const mayBeStateless = segments.some((segment) => segment.from === node && isToOtherService(segment));
+      if (mayBeStateless) continue;
+
+      const other = serviceOf(node)?.instances.find(
+        (instance) => reachedInPass.has(instance) && !reached.has(instance),
       );
-      if (passed.has(node) || other === undefined || asksOthers) continue;
+      if (other === undefined) continue;
       return [{ name: "check", text: `\`check\` failed on ${node}, and passed only when a retry reached ${other}` }];
     }
   }

@@ -57,7 +57,10 @@ function waitingRequests({ recording: { works }, failure: { atNs }, failed }: Fo
 function silentRestart({ recording, failure: { atNs }, failed, reads }: Focus): Hang | undefined {
   const { works, faults, names, resets } = recording;
   const last = works.findLast(({ kind, start }) => kind === "request" && start.timeNs <= atNs);
-  if (last?.interruption === undefined || reads.some(({ received }) => received !== undefined)) return undefined;
+  if (last?.interruption === undefined) return undefined;
+
+  const hasTestGotReply = reads.some(({ received }) => received !== undefined);
+  if (hasTestGotReply) return undefined;
 
   const name = endpointName(last.node, names);
   const crash = faults.findLast(({ losesData, nodes }) => losesData !== undefined && nodes.includes(name));
@@ -66,15 +69,18 @@ function silentRestart({ recording, failure: { atNs }, failed, reads }: Focus): 
 
   const sinceNs = failed?.start.timeNs ?? 0;
   const refusalsNs = resets?.get(last.node)?.filter((ns) => sinceNs <= ns && ns <= atNs);
-  if (!refusalsNs?.some((ns) => isTimeout(restartNs, ns))) return undefined;
+  const keepsRefusing = refusalsNs?.some((ns) => isTimeout(restartNs, ns));
+  if (!keepsRefusing) return undefined;
   return { node: last.node, requests: [], restartNs };
 }
 
 /** Undefined while a fault is active, which explains the wait. */
 export function hangOf(focus: Focus): Hang | undefined {
   const { atNs } = focus.failure;
-  const isActive = ({ name, from, until }: Fault): boolean =>
-    from.timeNs <= atNs && (until === undefined ? isPermanent(name) : atNs < until.timeNs);
+  const isActive = ({ name, from, until }: Fault): boolean => {
+    if (from.timeNs > atNs) return false;
+    return until === undefined ? isPermanent(name) : atNs < until.timeNs;
+  };
   if (focus.recording.faults.some(isActive)) return undefined;
   return waitingRequests(focus) ?? silentRestart(focus);
 }
@@ -86,7 +92,8 @@ function keepsLock(step: Exchange): boolean {
 
   const isEnd = ({ order, shape, replied }: Exchange): boolean =>
     order > step.order && replied !== undefined && /^(commit|rollback)\b/.test(shape);
-  return / for (no key )?update\b/.test(step.shape) && !step.work.exchanges.some(isEnd);
+  const locksRows = / for (no key )?update\b/.test(step.shape);
+  return locksRows && !step.work.exchanges.some(isEnd);
 }
 
 /** The last statement that kept a lock on rows for which the request waits. */

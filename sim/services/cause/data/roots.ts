@@ -26,12 +26,12 @@ function backgroundRoots({ steps, lanes }: DataStory): Set<string> {
 export function renumbered(story: DataStory): DataStory {
   const used = [...new Set(story.steps.flatMap(({ lane }) => lane ?? []))];
   const steps = story.steps.map((step) => {
-    const unseen = step.type === "exchange" && step.unseenLane !== undefined;
-    return {
-      ...step,
-      ...(step.lane !== undefined && { lane: used.indexOf(step.lane) }),
-      ...(unseen && { unseenLane: used.includes(step.unseenLane) ? used.indexOf(step.unseenLane) : undefined }),
-    } as DataStep;
+    const copy = { ...step, ...(step.lane !== undefined && { lane: used.indexOf(step.lane) }) } as DataStep;
+    if (step.type !== "exchange" || step.unseenLane === undefined) return copy;
+
+    // The lane whose write this step missed may be one of those that are left out.
+    const unseenLane = used.includes(step.unseenLane) ? used.indexOf(step.unseenLane) : undefined;
+    return { ...copy, unseenLane } as DataStep;
   });
   return { ...story, steps, lanes: used.map((lane) => story.lanes[lane] as Lane) };
 }
@@ -41,16 +41,16 @@ export const withoutEmptyLanes = (story: DataStory): DataStory =>
 
 /** Moves misplaced steps to the lanes of their jobs. A pattern's sentence depends on its lanes, so those stay. */
 export function withTrueLanes(story: DataStory): DataStory {
+  const kindOf = (step: DataStep): Lane["kind"] | undefined => story.lanes[step.lane ?? -1]?.kind;
   const roots = story.pattern === undefined ? backgroundRoots(story) : new Set();
   const isMisplaced = (step: DataStep): boolean =>
-    step.type === "exchange" && story.lanes[step.lane ?? -1]?.kind === "request" && roots.has(rootOf(step));
+    step.type === "exchange" && kindOf(step) === "request" && roots.has(rootOf(step));
   if (!story.steps.some(isMisplaced)) return story;
 
   const lanes = [...story.lanes];
   const keyOf = (step: DataStep): string => `${step.mark?.boot} ${rootOf(step)}`;
-  const jobLanes = new Map(
-    story.steps.flatMap((step) => (lanes[step.lane ?? -1]?.kind === "job" ? [[keyOf(step), step.lane] as const] : [])),
-  );
+  const jobSteps = story.steps.filter((step) => kindOf(step) === "job");
+  const jobLanes = new Map(jobSteps.map((step) => [keyOf(step), step.lane]));
 
   const steps = story.steps.map((step) => {
     if (!isMisplaced(step)) return step;

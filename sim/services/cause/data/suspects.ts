@@ -233,7 +233,7 @@ function recoveryOf({ node, interruption, exchanges }: Work, focus: Focus): Exch
 
   const items = new Set(exchanges.flatMap(writesOf).map(itemOf));
   const isOnItems = ({ accesses, replied }: Exchange): boolean =>
-    replied !== undefined && accesses.some((step) => items.has(itemOf(step)));
+    replied !== undefined && accesses.some((access) => items.has(itemOf(access)));
   const isRestarted = (work: Work): boolean => {
     const isBackgroundJob = work.kind === "job" && work.delivery === undefined;
     return isBackgroundJob && work.node === node && work.start.event > interruption.event;

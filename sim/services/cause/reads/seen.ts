@@ -32,9 +32,14 @@ function writesBefore(read: Exchange, exchanges: readonly Exchange[]): Exchange[
   const isLater = (write: Exchange): boolean =>
     write.order >= read.order && (isInSameTransaction(write, read) || write.connection === read.connection);
 
+  const isEarlierWrite = (write: Exchange): boolean =>
+    write.protocol === read.protocol && writesOf(write).length > 0 && !isLater(write);
+  // A write that was rolled back was visible only within its own transaction.
+  const isDiscarded = (write: Exchange): boolean => write.isRolledBack === true && !isInSameTransaction(write, read);
+
   return exchanges
-    .filter((write) => write.protocol === read.protocol && writesOf(write).length > 0 && !isLater(write))
-    .filter((write) => visibleNs(write) <= timeNs && (write.isRolledBack !== true || isInSameTransaction(write, read)))
+    .filter(isEarlierWrite)
+    .filter((write) => visibleNs(write) <= timeNs && !isDiscarded(write))
     .sort((a, b) => visibleNs(b) - visibleNs(a) || executedAt(b).event - executedAt(a).event || b.order - a.order);
 }
 
@@ -79,9 +84,10 @@ export function writeSeenBy(
 
   // An empty result may also be from before any write.
   const { reply } = read;
-  const isEmpty =
-    reply?.type === "rows" ? reply.count === 0 : reply?.type === "value" && /^0?$/.test(reply.value ?? "");
-  return isEmpty && only !== last ? undefined : only.write;
+  const hasNoRows = reply?.type === "rows" && reply.count === 0;
+  const hasNoValue = reply?.type === "value" && /^0?$/.test(reply.value ?? "");
+  if (hasNoRows || hasNoValue) return only === last ? only.write : undefined;
+  return only.write;
 }
 
 function factOf(write: Exchange, recording: Recording): SeenWrite {

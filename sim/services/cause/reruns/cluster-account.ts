@@ -57,12 +57,15 @@ export function clusterAccount(
   const { name, atNs = endNs, event, key } = first;
   const calls = notes.filter((note) => note.type === "call");
   const thrown = notes.findLast((note) => note.type === "failed" && note.stage === name && note.atNs === atNs);
-  const operation = calls.find((call) => name === "client" && call.outcome === "failed")?.operation;
+  const failedCall = name === "client" ? calls.find(({ outcome }) => outcome === "failed") : undefined;
+  const operation = failedCall?.operation;
   const node = isOfState ? notes.find((note) => note.event === event)?.node : undefined;
+
   const failure =
     thrown?.type === "failed"
       ? { name, atNs, message: thrown.message, operation }
       : { name, atNs, event, key, node, isOfState, invocations: isLevel(name) ? counterexample(name) : [] };
+
   const facts = new Map(calls.map((call) => [call.operation ?? -1, call]));
   return accountOf(recorder, failure, scenario.world.nodes, facts, reportedCourse(run, atNs));
 }

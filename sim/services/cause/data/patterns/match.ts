@@ -41,7 +41,10 @@ export const isOfBroker = (exchange: Exchange): boolean =>
 export const appliedAt = (exchange: Exchange): number => exchange.applied?.event ?? Infinity;
 
 /** Whether `a` took effect first. One segment can carry several replies, so the order of sending breaks ties. */
-export const isBefore = (a: Exchange, b: Exchange): boolean => (appliedAt(a) - appliedAt(b) || a.order - b.order) < 0;
+export function isBefore(a: Exchange, b: Exchange): boolean {
+  if (appliedAt(a) === appliedAt(b)) return a.order < b.order;
+  return appliedAt(a) < appliedAt(b);
+}
 
 export const readAt = (exchange: Exchange): number => exchange.replied?.event ?? Infinity;
 
@@ -49,15 +52,21 @@ export const readAt = (exchange: Exchange): number => exchange.replied?.event ??
 export const meet = (a: readonly Access[], b: readonly Access[]): boolean =>
   a.some((access) => b.some((other) => overlaps(access, other)));
 
-/** Whether the read asks for what the write changes. An INSERT that names no columns must have or return the values. */
-export const selects = (read: Exchange, write: Exchange): boolean =>
-  writesOf(write).some((written) => {
+/** Whether the read asks for what the write changes. */
+export function selects(read: Exchange, write: Exchange): boolean {
+  const isValueOfWrite = (value: string): boolean => write.values.includes(value) || replyValues(write).includes(value);
+
+  return writesOf(write).some((written) => {
     const isInsert = written.store === "table" && written.verb === "insert";
     const namesNoColumns = isInsert && Object.keys(written.where).length === 0;
-    const hasValues = ({ where }: Access): boolean =>
-      Object.values(where).every((value) => [...write.values, ...replyValues(write)].includes(value));
-    return readsOf(read).some((asked) => overlaps(asked, written) && (!namesNoColumns || hasValues(asked)));
+
+    return readsOf(read).some((asked) => {
+      if (!overlaps(asked, written)) return false;
+      // An INSERT that names no columns must have or return the values by which the read selects.
+      return !namesNoColumns || Object.values(asked.where).every(isValueOfWrite);
+    });
   });
+}
 
 /** Whether a query selects by more than equality, so that no unique constraint can stand in for it. */
 export const isRange = ({ protocol, shape }: Exchange): boolean =>
@@ -65,8 +74,12 @@ export const isRange = ({ protocol, shape }: Exchange): boolean =>
 
 /** Whether a read found nothing: no rows, a count of zero, a 404, or an empty value. */
 export function isEmpty({ reply, shape }: Exchange): boolean {
-  const isCount = /^select (count|exists) /.test(shape);
-  if (reply?.type === "rows") return reply.count === 0 || (isCount && /^[0f]$/.test(reply.rows.join()));
+  if (reply?.type === "rows") {
+    if (reply.count === 0) return true;
+    const isCountOrExists = /^select (count|exists) /.test(shape);
+    return isCountOrExists && /^[0f]$/.test(reply.rows.join());
+  }
   if (reply?.type === "status") return reply.status === 404;
-  return reply?.type === "value" && (reply.value === null || reply.value === "0" || reply.value === "[]");
+  if (reply?.type !== "value") return false;
+  return reply.value === null || reply.value === "0" || reply.value === "[]";
 }

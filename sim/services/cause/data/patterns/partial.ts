@@ -63,12 +63,11 @@ export function* partialWrites(work: Work, focus: Focus): Generator<Match> {
   const hasReportedSuccess = status !== undefined && status < 300;
   if (write === undefined && !hasReportedSuccess) return;
 
-  const isRepaired = (step: Exchange): boolean =>
-    applied(work).some(({ shape, sent }) => shape === step.shape && sent.event > step.sent.event);
   // The second write is one that failed after the first, or else one that other work made.
-  const failed = work.exchanges.find(
-    (step) => hasFailed(step) && !isRepaired(step) && step.sent.event >= (write?.sent.event ?? 0),
-  );
+  const isRetried = (step: Exchange): boolean =>
+    applied(work).some(({ shape, sent }) => shape === step.shape && sent.event > step.sent.event);
+  const writeEvent = write?.sent.event ?? 0;
+  const failed = work.exchanges.find((step) => hasFailed(step) && !isRetried(step) && step.sent.event >= writeEvent);
   if (failed !== undefined && isRepeatedLater(failed, focus)) return;
 
   const missing = failed === undefined ? missingStep(work, write, focus) : undefined;
@@ -78,16 +77,22 @@ export function* partialWrites(work: Work, focus: Focus): Generator<Match> {
   // A step that was never sent counts only if something cut the work short.
   if (missing !== undefined) {
     const isUnconfirmed = write !== undefined && ((write.commit ?? write) as Exchange).received === undefined;
-    const isCutShort = isUnconfirmed || (status ?? 0) >= 500 || wasPrevented(work, missing, focus);
+    const hasReportedError = status !== undefined && status >= 500;
+    const isCutShort = isUnconfirmed || hasReportedError || wasPrevented(work, missing, focus);
     if (!isCutShort) return;
   }
 
   // A missing acknowledgement only makes the broker deliver the message again.
   if (work.kind === "job" && isOfBroker(second)) return;
   // Replacing a file by a rename is one atomic write.
-  if (write?.protocol === "file" && second.shape === "rename" && second.values[0] === write.values[0]) return;
-  if (![write, second].some((step) => step !== undefined && isAbout(step, focus))) return;
+  const renamesWrittenFile =
+    write?.protocol === "file" && second.shape === "rename" && second.values[0] === write.values[0];
+  if (renamesWrittenFile) return;
 
+  const isFirstRelevant = write !== undefined && isAbout(write, focus);
+  if (!isFirstRelevant && !isAbout(second, focus)) return;
+
+  // The role `end` is the work's acknowledgement of its message.
   const end = work.exchanges.find(({ receipt, isPushed }) => receipt !== undefined && isPushed !== true);
   const roles = { ...(write && { write }), ...(end && { end }), ...(failed && { failed }) };
   yield { name: "partial-write", works: [work], roles, ...(missing && { missing }) };

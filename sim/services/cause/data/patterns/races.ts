@@ -13,11 +13,14 @@ import { replyValues, type Focus } from "../focus.ts";
 import { tokensIn } from "../tokens.ts";
 import { applied, appliedAt, isBefore, isEmpty, isRange, meet, readAt, selects, type Match } from "./match.ts";
 
+/** Whether the sender had the reply to `step` when it sent `write`. */
+const returnedBefore = (step: Exchange, write: Exchange): boolean =>
+  (step.received?.event ?? Infinity) < write.sent.event;
+
 /** The last read before `write` of what `other` wrote, if it came too early to see that. */
 function staleRead(write: Exchange, other: Exchange): Exchange | undefined {
   const read = write.work.exchanges.findLast((step) => {
-    const returnedBeforeWrite = (step.received?.event ?? Infinity) < write.sent.event;
-    if (!returnedBeforeWrite || step.reply?.type === "error") return false;
+    if (!returnedBefore(step, write) || step.reply?.type === "error") return false;
     return !/^(fsync|lock)$/.test(step.shape) && selects(step, other);
   });
   return read !== undefined && readAt(read) < appliedAt(other) ? read : undefined;
@@ -27,19 +30,27 @@ function staleRead(write: Exchange, other: Exchange): Exchange | undefined {
 function overwrites(write: Exchange, { reply }: Exchange): boolean {
   const [access] = writesOf(write);
   if (access?.verb !== "set") return false;
-  return reply?.type !== "rows" || Object.keys(access.values ?? {}).some((column) => reply.columns.includes(column));
+  if (reply?.type !== "rows") return true;
+
+  const assignedColumns = Object.keys(access.values ?? {});
+  return assignedColumns.some((column) => reply.columns.includes(column));
 }
 
 /**
  * Whether it stores a number or a document, which is computed from the read. A flag or a status is only decided by
  * it.
  */
-const isComputed = (write: Exchange): boolean =>
-  Object.values(writesOf(write)[0]?.values ?? {}).some((value) => /^(-?\d+(\.\d+)?$|[[{])/.test(value));
+function isComputed(write: Exchange): boolean {
+  const [access] = writesOf(write);
+  const storedValues = Object.values(access?.values ?? {});
+  return storedValues.some((value) => /^(-?\d+(\.\d+)?$|[[{])/.test(value));
+}
 
 /** The columns that an UPDATE assigns. */
-const assignedBy = ({ shape }: Exchange): string[] =>
-  /^update .*? set (.*?)(?: where | returning |$)/.exec(shape)?.[1]?.match(/(?<=^|, )\S+(?= =)/g) ?? [];
+function assignedBy({ shape }: Exchange): string[] {
+  const setClause = /^update .*? set (.*?)(?: where | returning |$)/.exec(shape)?.[1];
+  return setClause?.match(/(?<=^|, )\S+(?= =)/g) ?? [];
+}
 
 /** Two writes that may overlap need not: they may select by different columns, or assign different ones. */
 function isSameField(write: Exchange, other: Exchange): boolean {
@@ -49,6 +60,18 @@ function isSameField(write: Exchange, other: Exchange): boolean {
     a.length === 0 || b.length === 0 || a.some((column) => b.includes(column));
   const keyColumnsOf = (step: Exchange): string[] => Object.keys(writesOf(step)[0]?.where ?? {});
   return intersect(keyColumnsOf(write), keyColumnsOf(other)) && intersect(assignedBy(write), assignedBy(other));
+}
+
+/** Whether `write` looks like an update of what `read` returned, rather than a decision that is based on it. */
+function isUpdate(read: Exchange, write: Exchange, other: Exchange, focus: Focus): boolean {
+  if (isComputed(write)) {
+    const setsNewFlag = isEmpty(read) && isFlag(write);
+    return !setsNewFlag;
+  }
+
+  // Text need not look computed, but the assertion may name the value that was overwritten.
+  const isOnlyWrite = applied(write.work).length === 1;
+  return isOnlyWrite && focus.namesOnly(other, write) && !focus.namesOnly(write, other);
 }
 
 /** Classifies a race. `read` missed `other`, and `otherRead`, if there is one, missed `write`. */
@@ -63,11 +86,7 @@ function raceName(
   const isInsert = [write, other].every((step) => writesOf(step)[0]?.verb === "insert");
   if (isSameRow && !isInsert && !isSameField(write, other)) return undefined;
 
-  // Text need not look computed, but the assertion may name the value that was overwritten.
-  const isMissed = applied(write.work).length === 1 && focus.namesOnly(other, write) && !focus.namesOnly(write, other);
-  const setsNewFlag = isEmpty(read) && isFlag(write);
-  const isUpdate = isComputed(write) ? !setsNewFlag : isMissed;
-  if (isSameRow && overwrites(write, read) && isUpdate) return "lost-update";
+  if (isSameRow && overwrites(write, read) && isUpdate(read, write, other, focus)) return "lost-update";
 
   // The other patterns need a stale read on both sides.
   if (otherRead === undefined) return undefined;
@@ -135,9 +154,7 @@ export function* staleFills(late: Work, early: Work): Generator<Match> {
     const cached = tokensIn(write.values.slice(1));
     const sourceWrites = applied(early).filter((step) => step.protocol !== "redis" && isBefore(step, write));
     for (const otherWrite of sourceWrites) {
-      const read = late.exchanges.findLast(
-        (step) => (step.received?.event ?? Infinity) < write.sent.event && selects(step, otherWrite),
-      );
+      const read = late.exchanges.findLast((step) => returnedBefore(step, write) && selects(step, otherWrite));
       if (read === undefined || !predates(read, otherWrite)) continue;
 
       const cachesThatRead = isEmpty(read) || tokensIn(replyValues(read)).some((token) => cached.includes(token));
@@ -153,21 +170,24 @@ export function* expiredLocks(late: Work, early: Work, focus: Focus): Generator<
   for (const lock of applied(late).filter(({ lockNs }) => lockNs !== undefined)) {
     const expiryNs = (lock.applied?.timeNs ?? 0) + (lock.lockNs ?? 0);
     const isLock = (step: Exchange): boolean => meet(step.accesses, lock.accesses);
-    const otherLock = applied(early).find(
-      (step) => step.lockNs !== undefined && isLock(step) && appliedAt(step) > appliedAt(lock),
-    );
+    const takesLockLater = (step: Exchange): boolean =>
+      step.lockNs !== undefined && isLock(step) && appliedAt(step) > appliedAt(lock);
+    const otherLock = applied(early).find(takesLockLater);
     if (otherLock === undefined) continue;
 
-    const isReleased = applied(late).some(
-      (step) => step !== lock && isLock(step) && appliedAt(step) < appliedAt(otherLock),
-    );
-    const guarded = (work: Work): Exchange[] => applied(work).filter((step) => !isLock(step) && focus.writes(step));
-    const write = guarded(late).find(
-      (step) => appliedAt(step) > appliedAt(otherLock) && (step.applied?.timeNs ?? 0) > expiryNs,
-    );
-    const [otherWrite] = guarded(early);
-    if (isReleased || write === undefined) continue;
+    // Any other write of `late` to the lock, before `early` took it, counts as its release.
+    const isRelease = (step: Exchange): boolean =>
+      step !== lock && isLock(step) && appliedAt(step) < appliedAt(otherLock);
+    if (applied(late).some(isRelease)) continue;
 
+    const guardedWrites = (work: Work): Exchange[] =>
+      applied(work).filter((step) => !isLock(step) && focus.writes(step));
+    const isUnprotected = (step: Exchange): boolean =>
+      appliedAt(step) > appliedAt(otherLock) && (step.applied?.timeNs ?? 0) > expiryNs;
+    const write = guardedWrites(late).find(isUnprotected);
+    if (write === undefined) continue;
+
+    const [otherWrite] = guardedWrites(early);
     const read = otherWrite && staleRead(write, otherWrite);
     const roles = { lock, otherLock, write, ...(otherWrite && { otherWrite }), ...(read && { read }) };
     yield { name: "expired-lock", works: [late, early], roles };

@@ -24,40 +24,45 @@ export function* sharedTransactions(work: Work, focus: Focus): Generator<Match> 
 /** While its transaction was open, it wrote to the same server on another connection, and only that write stayed. */
 export function* outsideTransactions(work: Work, focus: Focus): Generator<Match> {
   const statements = work.exchanges.filter(({ protocol, origin }) => protocol === "sql" && origin !== undefined);
-  const lost = statements.filter((step) => step.begin !== undefined && step.applied === undefined && hasChanged(step));
+  const transactional = statements.filter(({ begin }) => begin !== undefined);
+  const lost = transactional.filter((step) => step.applied === undefined && hasChanged(step));
   const autocommitted = statements.filter((step) => step.applied && step.begin === undefined && focus.writes(step));
 
   for (const write of autocommitted) {
     // The lost statements of the transactions that were open at the write.
     const around = lost.filter((step) => {
       const begin = step.begin as Exchange;
+      const beganEarlier = begin.work === work && begin.order < write.order;
+      if (!beganEarlier || step.server !== write.server) return false;
+
       const end = step.commit as Exchange | undefined;
+      if (end) return write.order < end.order;
+
       // A transaction that was given up ends with its connection, some time after its last statement.
       const last = statements.findLast((other) => other.begin === begin) as Exchange;
-      const isOpen = end ? write.order < end.order : write.order < last.order || isNext(last, write);
-      const beganEarlier = begin.work === work && begin.order < write.order;
-      return beganEarlier && step.server === write.server && isOpen;
+      return write.order < last.order || isNext(last, write);
     });
     const failed = around.findLast((step) => focus.writes(step)) ?? around.at(-1);
     if (failed !== undefined) yield { name: "outside-transaction", works: [work], roles: { write, failed } };
   }
 }
 
-/** Whether the work went straight on from a statement that succeeded. */
-const isNext = ({ work, order, received, reply }: Exchange, write: Exchange): boolean =>
-  reply?.type !== "error" &&
-  (received?.event ?? Infinity) < write.sent.event &&
-  work.exchanges.find((step) => step.order > order) === write;
+/** Whether the work went straight on to `write` from a statement that succeeded. */
+function isNext({ work, order, received, reply }: Exchange, write: Exchange): boolean {
+  const returnedBeforeWrite = (received?.event ?? Infinity) < write.sent.event;
+  if (!returnedBeforeWrite || reply?.type === "error") return false;
+  return work.exchanges.find((step) => step.order > order) === write;
+}
 
 /** Whether a result has an inserted row: by the columns that both name, or else by its first value. */
 function shows({ reply }: Exchange, write: Exchange): boolean {
   if (reply?.type !== "rows") return false;
-  const known = Object.entries(writesOf(write)[0]?.where ?? {}).filter(([column]) => reply.columns.includes(column));
-  return reply.rows.some((row) =>
-    known.length > 0
-      ? known.every(([column, value]) => row[reply.columns.indexOf(column)] === value)
-      : row.includes(write.values[0] ?? ""),
-  );
+
+  const inserted = Object.entries(writesOf(write)[0]?.where ?? {});
+  const comparable = inserted.filter(([column]) => reply.columns.includes(column));
+  if (comparable.length === 0) return reply.rows.some((row) => row.includes(write.values[0] ?? ""));
+
+  return reply.rows.some((row) => comparable.every(([column, value]) => row[reply.columns.indexOf(column)] === value));
 }
 
 const countOf = ({ reply }: Exchange): number => (reply?.type === "rows" ? reply.count : 0);
@@ -73,9 +78,10 @@ export function* skippedRows(focus: Focus): Generator<Match> {
 
   for (const read of polls.filter(feedsAssertion)) {
     for (const otherWrite of inserts) {
-      const wasUncommitted =
-        readAt(otherWrite) < readAt(read) && (read.arrived?.event ?? Infinity) < appliedAt(otherWrite);
-      if (!wasUncommitted || otherWrite.work === read.work || !selects(read, otherWrite)) continue;
+      const ranEarlier = readAt(otherWrite) < readAt(read);
+      const committedLater = (read.arrived?.event ?? Infinity) < appliedAt(otherWrite);
+      if (!ranEarlier || !committedLater) continue;
+      if (otherWrite.work === read.work || !selects(read, otherWrite)) continue;
 
       // The cursor's position is a value that this poll returned, and that the first poll after the commit sends.
       const series = polls.filter((poll) => poll.shape === read.shape && poll.order >= read.order);
