@@ -20,8 +20,9 @@ export function adoptable<Parent extends Class>(Parent: Parent): Parent {
 /** A function in place of the class, with the same prototype. */
 export function callable<Kind extends Class>(Kind: Kind): Kind {
   function Callable(this: unknown, ...parameters: unknown[]): unknown {
-    if (new.target === undefined && Object.prototype.isPrototypeOf.call(Kind.prototype, this as object))
+    if (new.target === undefined && Object.prototype.isPrototypeOf.call(Kind.prototype, this as object)) {
       adopted = this as object;
+    }
     return Reflect.construct(Kind, parameters, new.target === undefined || new.target === Callable ? Kind : new.target);
   }
   Callable.prototype = Kind.prototype;

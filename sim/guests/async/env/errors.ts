@@ -4,16 +4,17 @@ export function codedError(code: string, message: string, Kind: ErrorConstructor
   return Object.assign(new Kind(message), { code });
 }
 
+/** What follows "Received" in the message of `ERR_INVALID_ARG_TYPE`. */
+function describeReceived(value: unknown): string {
+  if (value === undefined || value === null) return String(value);
+  if (typeof value === "object") return `an instance of ${value.constructor?.name ?? "Object"}`;
+  return `type ${typeof value} (${typeof value === "string" ? `'${value}'` : String(value)})`;
+}
+
 export function invalidType(name: string, expected: string, value: unknown): Error {
-  const received =
-    value === undefined || value === null
-      ? String(value)
-      : typeof value === "object"
-        ? `an instance of ${value.constructor?.name ?? "Object"}`
-        : `type ${typeof value} (${typeof value === "string" ? `'${value}'` : String(value)})`;
   return codedError(
     "ERR_INVALID_ARG_TYPE",
-    `The "${name}" argument must be ${expected}. Received ${received}`,
+    `The "${name}" argument must be ${expected}. Received ${describeReceived(value)}`,
     TypeError,
   );
 }

@@ -85,8 +85,9 @@ function removeNondeterminism(): void {
   define("FinalizationRegistry", FinalizationRegistry);
   Reflect.deleteProperty(globalThis, "Temporal");
   // Node.js defines these itself where the engine lacks them.
-  for (const name of ["dispose", "asyncDispose"])
+  for (const name of ["dispose", "asyncDispose"]) {
     if (!(name in Symbol)) Object.defineProperty(Symbol, name, { value: Symbol.for(`nodejs.${name}`) });
+  }
   Object.assign(Atomics, { wait: refusing("Atomics.wait"), waitAsync: refusing("Atomics.waitAsync") });
   Object.defineProperty(Array, "fromAsync", { value: fromAsync, writable: true, configurable: true });
   const { Instance, Module } = WebAssembly;
@@ -99,8 +100,9 @@ function removeNondeterminism(): void {
 }
 
 async function fromAsync(items: any, map = (item: unknown, _at: number): unknown => item): Promise<unknown[]> {
-  const all: unknown[] = [];
-  for await (const item of Symbol.asyncIterator in Object(items) ? items : Array.from(items))
-    all.push(await map(item, all.length));
-  return all;
+  const results: unknown[] = [];
+  for await (const item of Symbol.asyncIterator in Object(items) ? items : Array.from(items)) {
+    results.push(await map(item, results.length));
+  }
+  return results;
 }

@@ -1,4 +1,11 @@
-/** The bridge to the simulator, and the two ways in which a process ends early. */
+/**
+ * The bridge from the user's code to the simulator (the "host"), and the two ways in which a process ends early:
+ *
+ * - a crash or exit (`endProcess`, `abort`, `halt`), which is part of the simulation;
+ * - a refusal (`refuse`): the code used a feature that is not simulated, and the run ends with an input error.
+ *
+ * Running JavaScript cannot be killed. So once the process has ended, calls to the host throw to unwind the stack.
+ */
 import type { ProcessEnding } from "../../../runtime/program-error.ts";
 import type { BootInfo, Bridge } from "../bridge.ts";
 import { GENERAL_HINT } from "../builtins.ts";
@@ -15,45 +22,56 @@ export const loading = { isPackage: false };
 
 /** Thrown to unwind the user's code once the process has ended. */
 const ENDED = new Error("the process has ended");
-/** What still works afterwards, in a `catch` or `finally` of the user's. */
-const harmless = new Set(["clock", "steadyClock", "movesOf", "sourcePosition", "decode", "encode", "byteLength"]);
+/** The host calls that still work afterwards, in a `catch` or `finally` of the user's. */
+const ALLOWED_AFTER_END = new Set([
+  "clock",
+  "steadyClock",
+  "movesOf",
+  "sourcePosition",
+  "decode",
+  "encode",
+  "byteLength",
+]);
 
-let connected: { readonly [name: string]: (...parameters: unknown[]) => unknown };
+let currentBridge: { readonly [name: string]: (...parameters: unknown[]) => unknown };
 
 onReset(() => {
-  status.hasEnded = loading.isPackage = false;
+  status.hasEnded = false;
+  loading.isPackage = false;
 });
 
 /** Wraps each call, so that the user's code never holds an error object of the host. */
 export function connect(bridge: Bridge, info: BootInfo): void {
   for (const key of Object.keys(boot)) Reflect.set(boot, key, undefined);
   Object.assign(boot, info);
-  connected = bridge as never;
+  currentBridge = bridge as never;
+
   for (const name of Object.keys(bridge)) {
     if (name in host) continue;
-    const isHarmless = harmless.has(name);
+    const isAllowedAfterEnd = ALLOWED_AFTER_END.has(name);
     const call = (a: unknown, b: unknown, c: unknown, d: unknown, e: unknown): unknown => {
-      if (status.hasEnded && !isHarmless) throw ENDED;
+      if (status.hasEnded && !isAllowedAfterEnd) throw ENDED;
       try {
-        return connected[name]?.(a, b, c, d, e);
+        return currentBridge[name]?.(a, b, c, d, e);
       } catch (error) {
-        throw error instanceof Error ? error : ownError(error as NodeJS.ErrnoException);
+        // The host has a different `Error` class, so its errors are not instances of this one.
+        throw error instanceof Error ? error : toContextError(error as NodeJS.ErrnoException);
       }
     };
     Reflect.set(host, name, call);
   }
 }
 
-function ownError({ name, message, code }: NodeJS.ErrnoException): Error {
-  const Kind =
-    name === "TypeError"
-      ? TypeError
-      : name === "RangeError"
-        ? RangeError
-        : name === "SyntaxError"
-          ? SyntaxError
-          : Error;
-  return Object.assign(new Kind(message), code !== undefined && { code });
+function errorClassOf(name: string): ErrorConstructor {
+  if (name === "TypeError") return TypeError;
+  if (name === "RangeError") return RangeError;
+  return name === "SyntaxError" ? SyntaxError : Error;
+}
+
+/** Copies an error of the host into the context of the user's code. */
+function toContextError({ name, message, code }: NodeJS.ErrnoException): Error {
+  const ErrorClass = errorClassOf(name);
+  return Object.assign(new ErrorClass(message), code !== undefined && { code });
 }
 
 /** The frames of an error's stack, without its message. */
@@ -62,7 +80,7 @@ export function framesOf(error: unknown): string {
   return typeof stack === "string" ? (stack.match(/^ +at .*$/gm) ?? []).join("\n") : "";
 }
 
-/** `how` is a text if an error ends it. That must be the same in every JavaScript engine. */
+/** Reports the end of the process, once. If an error ends it, `how` is a text that must be the same in every engine. */
 export function endProcess(
   how: ProcessEnding | string,
   message: string,
@@ -74,6 +92,7 @@ export function endProcess(
   status.hasEnded = true;
 }
 
+/** Ends the process, and unwinds the user's code. */
 export function abort(how: ProcessEnding | string, message: string): never {
   endProcess(how, message);
   throw ENDED;
@@ -87,7 +106,7 @@ export function halt(): never {
 }
 
 /** The errors that `refuse` has left to a package to catch, each with its report. */
-const probes = new WeakMap<object, () => void>();
+const pendingRefusals = new WeakMap<object, () => void>();
 
 /**
  * Ends the run with an input error, even if the code catches the exception. The exception is a package that is being
@@ -101,7 +120,7 @@ export function refuse(what: string, hint = GENERAL_HINT): never {
   };
   if (loading.isPackage) {
     host.log("debug", `a package tried ${what} while it was loaded, and got an error`);
-    probes.set(error, report);
+    pendingRefusals.set(error, report);
     throw error;
   }
   report();
@@ -109,7 +128,7 @@ export function refuse(what: string, hint = GENERAL_HINT): never {
 }
 
 /** Ends the run if this error is a refusal that a package did not catch. */
-export const reportRefusal = (error: unknown): void => probes.get(error as object)?.();
+export const reportRefusal = (error: unknown): void => pendingRefusals.get(error as object)?.();
 
 const NO_ADDON = "A simulated node cannot load the native addon";
 const ADDON_HINT = "It is a native addon. Only JavaScript and WebAssembly are simulated.";
@@ -118,8 +137,10 @@ const MAX_CAUSES = 5;
 /** The error of an addon that was required in this event, unless a package has fallen back to JavaScript since. */
 export const addon: { failure: Error | undefined } = { failure: undefined };
 
-export const noteAddonFailure = (path: string): Error =>
-  (addon.failure = codedError("ERR_DLOPEN_FAILED", `${NO_ADDON} ${path}`));
+export function noteAddonFailure(path: string): Error {
+  addon.failure = codedError("ERR_DLOPEN_FAILED", `${NO_ADDON} ${path}`);
+  return addon.failure;
+}
 
 /** Ends the run if this uncaught error comes from a native addon. Loaders often wrap it, or quote its message. */
 export function reportAddon(uncaught: unknown): void {
@@ -129,15 +150,17 @@ export function reportAddon(uncaught: unknown): void {
     if (path === undefined) continue;
     // The user's own line says more than that of the package's loader.
     const frames = framesOf(error);
-    const own = frames.split("\n").find((frame) => !frame.includes("node_modules/"));
-    host.refuse(path.replace(/^\/app\//, ""), ADDON_HINT, own ?? frames);
+    const userFrame = frames.split("\n").find((frame) => !frame.includes("node_modules/"));
+    host.refuse(path.replace(/^\/app\//, ""), ADDON_HINT, userFrame ?? frames);
     status.hasEnded = true;
     return;
   }
 }
 
 /** Called when the process fails. Programs often catch an addon's error, and then exit or throw another. */
-export const reportFailedAddon = (): void => void (status.hasEnded || reportAddon(addon.failure));
+export function reportFailedAddon(): void {
+  if (!status.hasEnded) reportAddon(addon.failure);
+}
 
 /** A function or class that refuses to be called. */
 export function refusing(what: string, hint?: string): any {
@@ -153,7 +176,8 @@ export function withRefused<Module extends object>(
   names: string,
   hint?: string,
 ): Module {
-  for (const name of names.match(/\S+/g) ?? [])
+  for (const name of names.match(/\S+/g) ?? []) {
     if (!(name in module)) Reflect.set(module, name, refusing(`${prefix}.${name}`, hint));
+  }
   return module;
 }

@@ -1,4 +1,12 @@
-/** `require` and `import` for the user's files and packages. Each file is a module of its own, as in Node.js. */
+/**
+ * `require` and `import` for the user's files and packages. Each file is a module of its own, as in Node.js.
+ *
+ * ES modules arrive compiled to functions, so there is no link phase, and both kinds of module share `require.cache`.
+ * A module's format is "cjs" for CommonJS, and "async" if it has a top-level `await`.
+ *
+ * Not modelled: native addons, loader hooks, `new Module`, and handlers in `require.extensions` (they are never
+ * called).
+ */
 import type { LoadBundle } from "../bridge.ts";
 import { codedError } from "./errors.ts";
 import { addon, boot, host, loading, noteAddonFailure, refusing, reportRefusal } from "./host.ts";
@@ -65,12 +73,14 @@ export const helpers = {
   __runAsyncGenerator: runAsyncGenerator,
 };
 
+/** Registers compiled files. With `entry`, also imports that one. */
 function defineModules(modules: readonly ModuleDefinition[], entry?: string): unknown {
   const { definitions } = loaded.registry;
   for (const module of modules) if (!definitions.has(module.path)) definitions.set(module.path, module);
   return entry === undefined ? undefined : importPath(entry, null, []);
 }
 
+/** The compiled file at a path, which the host supplies if it is not registered yet. */
 function definitionOf(path: string): ModuleDefinition {
   const { definitions } = loaded.registry;
   // Packages catch this, and fall back to JavaScript.
@@ -80,16 +90,23 @@ function definitionOf(path: string): ModuleDefinition {
   return definitions.get(path) as ModuleDefinition;
 }
 
-/** Runs a module's body, unless it has run or is running. The part after the imports of an `async` module goes to `later`. */
-function evaluate(path: string, parent: Module | null, later?: (rest: () => Promise<void>) => void): Module {
+/**
+ * Runs a module's body, unless it has run or is running. The module is cached first, so a cycle sees its partial
+ * exports, and it is evicted if the body throws. An "async" module passes the code after its imports to `deferBody`.
+ */
+function evaluate(path: string, parent: Module | null, deferBody?: (rest: () => Promise<void>) => void): Module {
   const { cache, namespaces } = loaded.registry;
   if (cache[path] !== undefined) return cache[path];
   const definition = definitionOf(path);
-  if (definition.format === "async" && later === undefined)
+  if (definition.format === "async" && deferBody === undefined) {
     throw codedError("ERR_REQUIRE_ASYNC_MODULE", `require() cannot load ${path}, which has a top-level await`);
-  const module = (cache[path] = createModule(definition, parent));
+  }
+
+  const module = createModule(definition, parent);
+  cache[path] = module;
   const isPackage = path.includes("/node_modules/");
-  const [outer, addonFailure] = [loading.isPackage, addon.failure];
+  const isImportedByPackage = loading.isPackage;
+  const addonFailure = addon.failure;
   loading.isPackage = isPackage;
   try {
     const { exports, filename } = module;
@@ -102,15 +119,18 @@ function evaluate(path: string, parent: Module | null, later?: (rest: () => Prom
       filename,
       module.path,
       meta,
-      hooksOf(definition, module, later),
+      hooksOf(definition, module, deferBody),
     );
   } catch (error) {
     delete cache[path];
-    if (!outer) reportRefusal(error);
+    // A package that imports this module may still catch a refusal.
+    if (!isImportedByPackage) reportRefusal(error);
     throw error;
   } finally {
-    loading.isPackage = outer;
+    loading.isPackage = isImportedByPackage;
   }
+
+  // The package has loaded, so it has fallen back to JavaScript if one of its addons failed.
   if (isPackage) addon.failure = addonFailure;
   if (definition.format !== "cjs") namespaces.add(module.exports);
   module.loaded = true;
@@ -137,6 +157,7 @@ function createModule(definition: Importer & { readonly isFlat?: boolean }, pare
   return module;
 }
 
+/** Evaluates a module, and returns what `require` or a static `import` receives. */
 function exportsAt(path: string, parent: Module | null, isRequire: boolean): unknown {
   const { definitions, namespaces } = loaded.registry;
   const { exports } = evaluate(path, parent);
@@ -178,8 +199,10 @@ function requireOf(module: Module, hasCode = true): (specifier: string) => unkno
   const require = (specifier: string): unknown => module.require(specifier);
   const resolve = (specifier: string, options?: ResolveOptions): string =>
     Module._resolveFilename(specifier, module, false, options);
-  resolve.paths = (specifier: string) =>
-    isProvided(specifier) ? null : specifier.startsWith(".") ? [module.path] : [...module.paths];
+  resolve.paths = (specifier: string) => {
+    if (isProvided(specifier)) return null;
+    return specifier.startsWith(".") ? [module.path] : [...module.paths];
+  };
   return Object.defineProperty(Object.assign(require, { resolve, cache, extensions }), "main", {
     get: () => (hasCode && module.filename === mainPath() ? module : cache[mainPath()]),
     configurable: true,
@@ -196,6 +219,7 @@ function importFrom(definition: ModuleDefinition, module: Module): (specifier: s
   return Object.defineProperties(load, Object.getOwnPropertyDescriptors(require));
 }
 
+/** `import.meta`. */
 function metaOf(definition: ModuleDefinition, { filename, path }: Module): object {
   return {
     url: `file://${encodeURI(filename)}`,
@@ -212,13 +236,14 @@ function metaOf(definition: ModuleDefinition, { filename, path }: Module): objec
 const isNamespace = (value: object): boolean => loaded.registry.namespaces.has(value);
 
 /** `__load` in the code that `modules/rewrite.ts` writes. */
-function hooksOf(definition: ModuleDefinition, module: Module, later: unknown): object {
+function hooksOf(definition: ModuleDefinition, module: Module, deferBody: unknown): object {
   return {
-    later,
+    later: deferBody,
     isNamespace,
     callableNamespace,
     tscExports,
     exports: (getters: object) => Object.defineProperties(module.exports, Object.getOwnPropertyDescriptors(getters)),
+    // A dynamic `import()`. `call` receives the function that loads a specifier, and runs in a later microtask.
     import: (toNamespace: (exports: unknown, isNodeMode: boolean) => unknown, call: (then: unknown) => unknown) =>
       Promise.resolve().then(() =>
         call((given: unknown, isNodeMode = definition.format !== "cjs" || /\.c?js$/.test(definition.path)) => {
@@ -235,21 +260,26 @@ function hooksOf(definition: ModuleDefinition, module: Module, later: unknown): 
 const dependenciesOf = (definition: ModuleDefinition): string[] =>
   (definition.dependencies ?? []).flatMap((name) => (isProvided(name) ? [] : resolveImport(name, definition)));
 
-/** Whether no module that this one imports statically has a top-level `await`. */
+/** Whether neither this module nor any that it reaches through static imports has a top-level `await`. */
 function isSynchronous(path: string): boolean {
   const { synchronous } = loaded.registry;
   const reached = new Set([path]);
-  for (const one of reached) {
-    if (synchronous.has(one) || one.endsWith(".node")) continue;
-    const definition = definitionOf(one);
+  // A breadth-first search: the loop also visits the paths that it adds.
+  for (const reachedPath of reached) {
+    if (synchronous.has(reachedPath) || reachedPath.endsWith(".node")) continue;
+    const definition = definitionOf(reachedPath);
     if (definition.format === "async") return false;
     for (const dependency of dependenciesOf(definition)) reached.add(dependency);
   }
-  for (const one of reached) synchronous.add(one);
+
+  for (const reachedPath of reached) synchronous.add(reachedPath);
   return true;
 }
 
-/** The module's exports, or a promise of them. `importers` are waiting for it, so it must not wait for them. */
+/**
+ * The module's exports, or a promise of them. `importers` is the chain of modules that are waiting for this one.
+ * To avoid a deadlock in a cycle, it does not wait for them.
+ */
 function importPath(path: string, parent: Module | null, importers: readonly string[]): unknown {
   const { evaluations } = loaded.registry;
   if (isSynchronous(path)) return evaluate(path, parent).exports;
@@ -261,20 +291,23 @@ function importPath(path: string, parent: Module | null, importers: readonly str
 async function evaluateAsync(path: string, parent: Module | null, importers: readonly string[]): Promise<unknown> {
   const { cache, namespaces } = loaded.registry;
   const definition = definitionOf(path);
+
   // A dependency in a cycle gets this object before the module has run.
-  const early = createModule(definition, parent);
-  namespaces.add(early.exports);
-  cache[path] = early;
+  const placeholder = createModule(definition, parent);
+  namespaces.add(placeholder.exports);
+  cache[path] = placeholder;
+
   for (const dependency of dependenciesOf(definition)) {
     if (importers.includes(dependency)) continue;
-    if (isSynchronous(dependency)) evaluate(dependency, early);
-    else await importPath(dependency, early, importers);
+    if (isSynchronous(dependency)) evaluate(dependency, placeholder);
+    else await importPath(dependency, placeholder, importers);
   }
+
   delete cache[path];
-  let rest: (() => Promise<void>) | undefined;
-  const { exports } = evaluate(path, parent, (body) => (rest = body));
-  const running = rest?.();
-  Object.defineProperties(early.exports, Object.getOwnPropertyDescriptors(exports));
+  let deferredBody: (() => Promise<void>) | undefined;
+  const { exports } = evaluate(path, parent, (body) => (deferredBody = body));
+  const running = deferredBody?.();
+  Object.defineProperties(placeholder.exports, Object.getOwnPropertyDescriptors(exports));
   await running;
   return exports;
 }

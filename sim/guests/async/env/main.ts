@@ -1,4 +1,8 @@
-/** The entry of the script that every context evaluates: installs the simulated Node.js, and returns the host's calls. */
+/**
+ * The entry of the script that every context evaluates. `install` sets up the simulated Node.js, and returns the
+ * functions through which the host delivers events: a boot, a message, a request, a timer or a completed fsync.
+ * After an event the host calls `finish`, which runs the event loop. A context can be reset and used for another boot.
+ */
 import { socketTypes, type Entries, type Install, type LoadBundle } from "../bridge.ts";
 import { copyIn } from "./copy-in.ts";
 import { installGlobals } from "./globals.ts";
@@ -35,7 +39,7 @@ let definition: Definition | undefined;
 onReset(() => (definition = undefined));
 
 /** Besides the helpers, a bundle of version 0.3 needs these. All its files appear to be in `/app`. */
-function scope(): object {
+function bundleScope(): object {
   const filename = `/app/${boot.file}`;
   return {
     require: (name: string) => loadModule(name),
@@ -54,17 +58,26 @@ function scope(): object {
   };
 }
 
+/** Loads the user's code: a service's program or test, or else a file that calls `defineNode`. */
 async function start(load: LoadBundle): Promise<void> {
   // As in an ES module, the top level runs in a microtask.
   await undefined;
   watchCode();
+
   if (boot.service !== undefined) {
     prepareProcess(boot.service);
-    return void (await (boot.service.isTest ? loadTest : loadProgram)(() => load(scope())));
+    const loadEntry = boot.service.isTest ? loadTest : loadProgram;
+    await loadEntry(() => load(bundleScope()));
+    return;
   }
-  const exports = (await load(scope())) as { default?: Definition } | undefined;
+
+  const exports = (await load(bundleScope())) as { default?: Definition } | undefined;
   definition = chosenDefinition(exports?.default);
-  if (definition !== undefined) return void (boot.isProbe || (await runMain(definition)));
+  if (definition !== undefined) {
+    if (!boot.isProbe) await runMain(definition);
+    return;
+  }
+
   const problem =
     definitions.length === 0
       ? "does not call defineNode at its top level"
@@ -78,10 +91,11 @@ function runMain({ main, declaration }: Definition): unknown {
   return main(node);
 }
 
+/** Of several definitions, the one with the requested name, or else the default export. */
 function chosenDefinition(exported: Definition | undefined): Definition | undefined {
   if (definitions.length === 1) return definitions[0];
   if (boot.name !== undefined) return definitions.find(({ declaration }) => declaration["name"] === boot.name);
-  return definitions.find((one) => one === exported);
+  return definitions.find((candidate) => candidate === exported);
 }
 
 function onMessage(message: any, from: string): void {
@@ -90,9 +104,11 @@ function onMessage(message: any, from: string): void {
   queueIo(() => receivePacket(packet, from));
 }
 
-function finish(): boolean {
+/** Runs the event loop. Returns true if there is more to run, so that the host must call it again. */
+function finishEvent(): boolean {
   if (status.hasEnded) return false;
   if (runLoop() || exitIfDone()) return true;
+
   try {
     publishFields();
     wait();
@@ -108,13 +124,18 @@ let journal: Journal | undefined;
 let isInstalled = false;
 let reset: (() => boolean) | undefined;
 
+/** Returns undefined if the context was used before and cannot be reset. */
 export const install: Install = (bridge, bootJson, isReusable): Entries | undefined => {
   if (isInstalled && reset?.() !== true) return undefined;
+
   connect(bridge, JSON.parse(bootJson));
-  if (!isInstalled) installGlobals();
-  if (!isInstalled && isReusable) reset = prepareForReuse();
+  if (!isInstalled) {
+    installGlobals();
+    if (isReusable) reset = prepareForReuse();
+  }
   isInstalled = true;
   startClock();
+
   return {
     boot: (load) => queueIo(() => void start(load)),
     message: onMessage,
@@ -123,8 +144,12 @@ export const install: Install = (bridge, bootJson, isReusable): Entries | undefi
       queueIo(() => serve(number, copy));
     },
     timer: onTimerFired,
-    synced: (token) => queueIo(() => (journal ??= require("./files/journal.ts") as Journal).onSynced(token)),
-    finish,
+    synced: (token) =>
+      queueIo(() => {
+        journal ??= require("./files/journal.ts") as Journal;
+        journal.onSynced(token);
+      }),
+    finish: finishEvent,
     service: serviceEntries,
     declaration: () => definition?.declaration,
     operations: () => [...requestHandlers.keys()],

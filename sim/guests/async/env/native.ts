@@ -12,7 +12,8 @@ export const nativeHandle = (target: Target, method: string, ...parameters: unkn
 export function nativeValue(target: Target, method: string, ...parameters: unknown[]): any {
   const result = host.callNative(target, method, parameters);
   if (typeof result !== "object" || result === null) return result;
-  if (ArrayBuffer.isView(result) || Object.prototype.toString.call(result) === "[object ArrayBuffer]")
+  if (ArrayBuffer.isView(result) || Object.prototype.toString.call(result) === "[object ArrayBuffer]") {
     return Buffer.from(new Uint8Array(result as ArrayBuffer));
+  }
   return JSON.parse(JSON.stringify(result, (_, value) => (typeof value === "bigint" ? Number(value) : value)));
 }

@@ -1,4 +1,9 @@
-/** The `node` that a module's main function gets, and the `splitbrain` that the module imports. */
+/**
+ * The `node` object that a module's main function receives, and the module `splitbrain` that it imports.
+ *
+ * An incoming message goes to the oldest pending `node.receive()`, or else to every `onMessage` handler. If there is
+ * neither, it waits in the inbox.
+ */
 import { equal } from "../../../data/equal.ts";
 import { ms, seconds, us } from "../../../kernel/time.ts";
 import { socketTypes, WRAPPED } from "../bridge.ts";
@@ -17,12 +22,13 @@ export interface Definition {
 
 export const definitions = perBoot<Definition[]>([]);
 
-function defineNode(...parts: unknown[]): Definition {
-  const main = parts.find((part) => typeof part === "function") as NodeMain | undefined;
+/** Takes a main function and an optional declaration, in either order. */
+function defineNode(...parameters: unknown[]): Definition {
+  const main = parameters.find((parameter) => typeof parameter === "function") as NodeMain | undefined;
   if (main === undefined) throw new TypeError("defineNode needs a main function: defineNode(async (node) => { … })");
   const definition = {
     main,
-    declaration: (parts.find((part) => typeof part === "object") ?? {}) as Definition["declaration"],
+    declaration: (parameters.find((parameter) => typeof parameter === "object") ?? {}) as Definition["declaration"],
   };
   definitions.push(definition);
   return definition;
@@ -31,6 +37,7 @@ function defineNode(...parts: unknown[]): Definition {
 /** The host turns a model's definition into a model. */
 export const library = { defineNode, defineModel: (definition: unknown) => definition, equal, ms, seconds, us };
 
+/** What `node.fail`, `node.redirect` and `node.unknown` return. An unknown outcome sends no reply. */
 class Outcome implements NodeOutcome {
   readonly outcome: NodeOutcome["outcome"];
   readonly reply: object | undefined;
@@ -44,19 +51,25 @@ class Outcome implements NodeOutcome {
 type Received = { readonly from: string; readonly message: any };
 type RequestHandler = (request: NodeRequest) => unknown;
 
-const reserved = new Set([WRAPPED, ...socketTypes]);
+const reservedTypes = new Set([WRAPPED, ...socketTypes]);
 const inbox = perBoot<Received[]>([]);
-const receivers = perBoot<((received: Received) => void)[]>([]);
+const pendingReceives = perBoot<((received: Received) => void)[]>([]);
 const messageHandlers = perBoot<((message: any, from: string) => unknown)[]>([]);
 export const requestHandlers = perBoot(new Map<string, RequestHandler>());
 /** Requests wait here until their handler is registered. */
-let waiting: { readonly number: number; readonly request: NodeRequest }[] = [];
+let unservedRequests: { readonly number: number; readonly request: NodeRequest }[] = [];
 
+// The state of `node.show`, which takes either fields or a function that returns them.
 let fixedFields: object | undefined;
 let hasNewFields = false;
 let readFields: (() => object) | undefined;
 
-onReset(() => ([waiting, fixedFields, hasNewFields, readFields] = [[], undefined, false, undefined]));
+onReset(() => {
+  unservedRequests = [];
+  fixedFields = undefined;
+  hasNewFields = false;
+  readFields = undefined;
+});
 
 export function createNode(): AsyncNode {
   return {
@@ -67,19 +80,24 @@ export function createNode(): AsyncNode {
     options: boot.options,
     send,
     receive: () =>
-      new Promise((resolve) => (inbox.length > 0 ? resolve(inbox.shift() as Received) : receivers.push(resolve))),
+      new Promise((resolve) => {
+        if (inbox.length > 0) resolve(inbox.shift() as Received);
+        else pendingReceives.push(resolve);
+      }),
     onMessage(handler) {
       requireFunction(handler, "handler");
       messageHandlers.push(handler);
       for (const received of inbox.splice(0)) queueIo(() => deliver(received));
     },
     onRequest(operation, handler) {
-      if (typeof operation !== "string")
+      if (typeof operation !== "string") {
         throw new TypeError('node.onRequest needs an operation: node.onRequest("read", handler)');
+      }
       requireFunction(handler, "handler");
       requestHandlers.set(operation, handler);
-      const earlier = waiting;
-      waiting = [];
+
+      const earlier = unservedRequests;
+      unservedRequests = [];
       for (const { number, request } of earlier) queueIo(() => serve(number, request));
     },
     fail: (error) => new Outcome("fail", { error: String(error) }),
@@ -95,10 +113,13 @@ export function createNode(): AsyncNode {
   };
 }
 
+/** A message with a `type` of its own travels as it is, so that traces show that type. Any other value is wrapped. */
 function send(to: string, message: any): void {
   if (!host.hasNode(to)) throw new RangeError(`node.send: there is no node ${String(to)}`);
-  const isNamed = typeof message?.type === "string" && Object.hasOwn(message, "type") && !("toJSON" in message);
-  host.send(to, isNamed && !reserved.has(message.type) ? message : { type: WRAPPED, body: message });
+
+  const hasOwnType = typeof message?.type === "string" && Object.hasOwn(message, "type") && !("toJSON" in message);
+  const needsWrapping = !hasOwnType || reservedTypes.has(message.type);
+  host.send(to, needsWrapping ? { type: WRAPPED, body: message } : message);
 }
 
 export function onUserMessage(sent: any, from: string): void {
@@ -107,26 +128,31 @@ export function onUserMessage(sent: any, from: string): void {
 }
 
 function deliver(received: Received): void {
-  if (receivers.length > 0) receivers.shift()?.(received);
+  if (pendingReceives.length > 0) pendingReceives.shift()?.(received);
   else if (messageHandlers.length === 0) inbox.push(received);
   else for (const handler of messageHandlers) handler(received.message, received.from);
 }
 
+/** Runs a request's handler and replies. An `Outcome` may be returned or thrown; any other error stays unhandled. */
 export function serve(number: number, request: NodeRequest): void {
   const handler = requestHandlers.get(request.f);
-  if (handler === undefined) return void waiting.push({ number, request });
-  const answer = (result: unknown): void =>
+  if (handler === undefined) {
+    unservedRequests.push({ number, request });
+    return;
+  }
+
+  const reply = (result: unknown): void =>
     host.reply(number, result instanceof Outcome ? result.reply : { type: "ok", value: result });
-  void new Promise((resolve) => resolve(handler(request))).then(answer, (error: unknown) => {
+  void new Promise((resolve) => resolve(handler(request))).then(reply, (error: unknown) => {
     if (!(error instanceof Outcome)) throw error;
-    answer(error);
+    reply(error);
   });
 }
 
-/** Called at the end of every event. */
+/** Passes the fields of `node.show` to the host. Called at the end of every event. */
 export function publishFields(): void {
-  if (readFields !== undefined)
+  if (readFields !== undefined) {
     host.show(fixedFields === undefined ? readFields() : { ...fixedFields, ...readFields() });
-  else if (hasNewFields) host.show(fixedFields as object);
+  } else if (hasNewFields) host.show(fixedFields as object);
   hasNewFields = false;
 }

@@ -1,4 +1,9 @@
-/** From a specifier to the path of a module on the node's disk. */
+/**
+ * Resolves a specifier to the path of a module on the node's disk. Specifiers that were resolved in advance are in the
+ * importer's `imports`. The host resolves any other on demand.
+ *
+ * Not modelled: global folders such as `~/.node_modules`. The "Require stack" of an error names only the direct parent.
+ */
 import { codedError, invalidType } from "./errors.ts";
 import { addon, host, noteAddonFailure } from "./host.ts";
 import { isProvided, loadModule } from "./modules.ts";
@@ -29,8 +34,10 @@ export const pathOfUrl = (name: string): string =>
   name.startsWith("file:") ? decodeURIComponent(new URL(name).pathname) : name;
 
 const absolute = (...parts: string[]): string => loadModule("path").resolve(...parts);
+/** A bare specifier names a package, and not a relative or absolute path. */
 const isBare = (specifier: string): boolean => !/^(\.\.?(\/|$)|\/)/.test(specifier);
 
+/** The module's path, or "" if there is none. `key` is the specifier's key in `imports`. */
 function find(specifier: string, { path, imports }: Importer, isImport: boolean, key = specifier): string {
   if (typeof specifier !== "string") throw invalidType("id", "of type string", specifier);
   return Object.hasOwn(imports, key) ? (imports[key] ?? "") : host.resolveModule(pathOfUrl(specifier), path, isImport);
@@ -46,16 +53,17 @@ export function resolveImport(specifier: string, importer: Importer, isDynamic =
 
 /** `Module._nodeModulePaths`, for an absolute path. */
 export function nodeModulePaths(folder: string): string[] {
-  const own = folder.endsWith("/node_modules") ? [] : [`${folder === "/" ? "" : folder}/node_modules`];
-  return folder === "/" ? own : [...own, ...nodeModulePaths(folderOf(folder))];
+  const nearest = folder.endsWith("/node_modules") ? [] : [`${folder === "/" ? "" : folder}/node_modules`];
+  return folder === "/" ? nearest : [...nearest, ...nodeModulePaths(folderOf(folder))];
 }
 
 /** Searches the folders that the program has added to `module.paths`, and those of `NODE_PATH`. */
 function findElsewhere(specifier: string, importer: Importer, parent: Parent | null | undefined): string {
-  const usual = nodeModulePaths(folderOf(importer.path));
+  const defaultFolders = nodeModulePaths(folderOf(importer.path));
   const nodePath: string[] = loadModule("process").env.NODE_PATH?.split(":") ?? [];
   for (const folder of [...(parent?.paths ?? []), ...nodePath]) {
-    const found = folder !== "" && !usual.includes(folder) && find(absolute(folder, specifier), importer, false);
+    if (folder === "" || defaultFolders.includes(folder)) continue;
+    const found = find(absolute(folder, specifier), importer, false);
     if (found) return found;
   }
   return "";
@@ -70,10 +78,14 @@ export function resolveFilename(
 ): string {
   const importer = (parent && importers.get(parent)) ?? importerAt(parent?.filename ?? "/app/index.js");
   if (isProvided(specifier) && !Object.hasOwn(importer.imports, specifier)) return specifier;
-  for (const start of options?.paths?.map((folder) => importerAt(absolute(folder, "index.js"))) ?? [importer]) {
-    const found = find(specifier, start, false) || (isBare(specifier) && findElsewhere(specifier, start, parent));
+
+  const startingPoints = options?.paths?.map((folder) => importerAt(absolute(folder, "index.js"))) ?? [importer];
+  for (const start of startingPoints) {
+    let found = find(specifier, start, false);
+    if (!found && isBare(specifier)) found = findElsewhere(specifier, start, parent);
     if (found) return found;
   }
+
   // The simulated machine is Linux on x64, for which the package may have installed no file.
   if (specifier.endsWith(".node") && addon.failure === undefined) noteAddonFailure(specifier);
   const error = codedError("MODULE_NOT_FOUND", `Cannot find module '${specifier}'\nRequire stack:\n- ${importer.path}`);

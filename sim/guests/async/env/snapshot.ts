@@ -1,6 +1,12 @@
-/** Undoes what a boot's code did to the context's own objects, such as a polyfill on `Array.prototype` or a patched `fs`. */
+/**
+ * Undoes what a boot's code did to the context's built-in objects, such as a polyfill on `Array.prototype` or a patched
+ * `fs`, so that the context can be used for another boot.
+ *
+ * A snapshot records each reachable object's prototype and property descriptors, in order. It does not cover internal
+ * state, such as the entries of a `Map`, private fields or closures.
+ */
 
-// The code may have replaced these too.
+// Captured early, because the user's code may replace them.
 const {
   ownKeys,
   getOwnPropertyDescriptor,
@@ -12,7 +18,7 @@ const {
 } = Reflect;
 const { is } = Object;
 
-interface Saved {
+interface SavedObject {
   readonly object: object;
   readonly prototype: object | null;
   readonly wasExtensible: boolean;
@@ -21,9 +27,10 @@ interface Saved {
 }
 
 /** Every object that properties and prototypes lead to. Getters are not called. */
-export function takeSnapshot(roots: readonly unknown[]): readonly Saved[] {
+export function takeSnapshot(roots: readonly unknown[]): readonly SavedObject[] {
   const reached = new Set<unknown>(roots);
-  const snapshot: Saved[] = [];
+  const snapshot: SavedObject[] = [];
+  // The loop also visits the objects that it adds.
   for (const object of reached as Set<object>) {
     if (Object(object) !== object) continue;
     const keys = ownKeys(object);
@@ -36,11 +43,16 @@ export function takeSnapshot(roots: readonly unknown[]): readonly Saved[] {
   return snapshot;
 }
 
-/** Returns false if a change cannot be undone, such as `Object.freeze`. It uses no iterator and no method of an array. */
-export function restore(snapshot: readonly Saved[]): boolean {
+/**
+ * Returns false if a change cannot be undone, such as `Object.freeze`. Restoring uses no iterator and no method of an
+ * array, because those may be among the things that were patched.
+ */
+export function restore(snapshot: readonly SavedObject[]): boolean {
   for (let at = 0; at < snapshot.length; at += 1) {
-    const saved = snapshot[at] as Saved;
-    if (!isIntact(saved) && !(repair(saved), isIntact(saved))) return false;
+    const saved = snapshot[at] as SavedObject;
+    if (isIntact(saved)) continue;
+    repair(saved);
+    if (!isIntact(saved)) return false;
   }
   return true;
 }
@@ -54,32 +66,37 @@ const isSame = (a: PropertyDescriptor | undefined, b: PropertyDescriptor): boole
   a.enumerable === b.enumerable &&
   a.configurable === b.configurable;
 
-function isIntact({ object, prototype, wasExtensible, keys, descriptors }: Saved): boolean {
-  const present = ownKeys(object);
-  if (present.length !== keys.length || getPrototypeOf(object) !== prototype || isExtensible(object) !== wasExtensible)
-    return false;
+function isIntact({ object, prototype, wasExtensible, keys, descriptors }: SavedObject): boolean {
+  const currentKeys = ownKeys(object);
+  if (currentKeys.length !== keys.length) return false;
+  if (getPrototypeOf(object) !== prototype || isExtensible(object) !== wasExtensible) return false;
+
   const isFunction = typeof object === "function";
   for (let at = 0; at < keys.length; at += 1) {
     const key = keys[at] as PropertyKey;
-    if (present[at] !== key) return false;
+    const descriptor = descriptors[at] as PropertyDescriptor;
+    if (currentKeys[at] !== key) return false;
+
     // Such a property cannot change, and reading a sloppy function's `caller` walks the stack.
-    if (descriptors[at]?.configurable === false && descriptors[at]?.writable !== true) continue;
+    if (descriptor.configurable === false && descriptor.writable !== true) continue;
+
     // Most objects are functions with only these two properties, and a descriptor is slow to get.
     if (isFunction && (key === "length" || key === "name")) {
-      if (!is((object as () => void)[key], descriptors[at]?.value) && descriptors[at]?.get === undefined) return false;
-    } else if (!isSame(getOwnPropertyDescriptor(object, key), descriptors[at] as PropertyDescriptor)) return false;
+      if (!is((object as () => void)[key], descriptor.value) && descriptor.get === undefined) return false;
+    } else if (!isSame(getOwnPropertyDescriptor(object, key), descriptor)) return false;
   }
   return true;
 }
 
-function repair({ object, prototype, keys, descriptors }: Saved): void {
-  const present = ownKeys(object);
-  // Keys that are out of order go as well, so that defining them again restores their order.
-  let kept = 0;
-  for (let at = 0; at < present.length; at += 1) {
-    if (present[at] === keys[kept]) kept += 1;
-    else deleteProperty(object, present[at] as PropertyKey);
+function repair({ object, prototype, keys, descriptors }: SavedObject): void {
+  const currentKeys = ownKeys(object);
+  // Deletes added keys, and also keys that are out of order, so that defining them again restores their order.
+  let matchedKeys = 0;
+  for (let at = 0; at < currentKeys.length; at += 1) {
+    if (currentKeys[at] === keys[matchedKeys]) matchedKeys += 1;
+    else deleteProperty(object, currentKeys[at] as PropertyKey);
   }
+
   for (let at = 0; at < keys.length; at += 1) {
     const key = keys[at] as PropertyKey;
     const descriptor = descriptors[at] as PropertyDescriptor;

@@ -28,7 +28,8 @@ function withFileName(frame: NodeJS.CallSite): NodeJS.CallSite {
     getPrototypeOf: () => Object.getPrototypeOf(frame),
     get: (_, name) => {
       const member: unknown = Reflect.get(frame, name);
-      return name === "getFileName" ? getFileName : typeof member === "function" ? member.bind(frame) : member;
+      if (name === "getFileName") return getFileName;
+      return typeof member === "function" ? member.bind(frame) : member;
     },
   });
 }
@@ -37,13 +38,13 @@ let formatter: unknown = sourceMappedStack;
 onReset(() => (formatter = sourceMappedStack));
 
 /** Formatters that take V8's own call sites. Packages save the current one, and restore it later. */
-const ours = new WeakSet<object>([sourceMappedStack]);
+const rawFormatters = new WeakSet<object>([sourceMappedStack]);
 
 function setFormatter(given: unknown): void {
   formatter = given;
-  if (typeof given !== "function" || ours.has(given)) return;
+  if (typeof given !== "function" || rawFormatters.has(given)) return;
   const wrapped: Formatter = (error, frames) => given(error, frames.map(withFileName));
-  ours.add(wrapped);
+  rawFormatters.add(wrapped);
   formatter = wrapped;
 }
 
@@ -83,11 +84,17 @@ const positionsOf: Formatter = (_, frames) => frames.map(ownPositionOf);
 
 /** `file:line:column` of each frame below the innermost call of `callee`. Only the user's are not empty. */
 export function positionsBelow(callee: (...parameters: never[]) => unknown): string[] {
-  const [saved, limit, holder] = [formatter, Error.stackTraceLimit, {} as { stack?: unknown }];
-  [formatter, Error.stackTraceLimit] = [positionsOf, TRACED_DEPTH];
+  const savedFormatter = formatter;
+  const savedLimit = Error.stackTraceLimit;
+  formatter = positionsOf;
+  Error.stackTraceLimit = TRACED_DEPTH;
+
+  const holder: { stack?: unknown } = {};
   Error.captureStackTrace(holder, callee);
   const { stack } = holder;
-  [formatter, Error.stackTraceLimit] = [saved, limit];
+
+  formatter = savedFormatter;
+  Error.stackTraceLimit = savedLimit;
   return Array.isArray(stack) ? stack : [];
 }
 

@@ -27,12 +27,11 @@ const withCallback =
     return queueIo(() => callback(null, result));
   };
 
-const encoded = (hex: string, encoding?: Encoding): Buffer | string =>
-  encoding === "hex"
-    ? hex
-    : !encoding || encoding === "buffer"
-      ? Buffer.from(hex, "hex")
-      : Buffer.from(hex, "hex").toString(encoding);
+function encoded(hex: string, encoding?: Encoding): Buffer | string {
+  if (encoding === "hex") return hex;
+  const bytes = Buffer.from(hex, "hex");
+  return !encoding || encoding === "buffer" ? bytes : bytes.toString(encoding);
+}
 
 class Hash {
   readonly #algorithm: string;
@@ -71,14 +70,16 @@ function becomeStream(hash: Hash): Hash {
   return hash;
 }
 
-for (const name of "_readableState _writableState destroy emit end off on once pause pipe read removeListener resume setEncoding write".split(
-  " ",
-))
+const STREAM_MEMBERS =
+  "_readableState _writableState destroy emit end off on once pause pipe read removeListener resume setEncoding write";
+
+for (const name of STREAM_MEMBERS.split(" ")) {
   Object.defineProperty(Hash.prototype, name, {
     get(this: Hash) {
       return Reflect.get(becomeStream(this), name);
     },
   });
+}
 
 const pbkdf2Sync = (password: unknown, salt: unknown, iterations: number, length: number, digest: string): unknown =>
   encoded(host.pbkdf2(toBuffer(password), toBuffer(salt), iterations, length, digest));

@@ -37,12 +37,13 @@ export class KeyObject {
 /** The key inside each `CryptoKey`. */
 export const keyObjects = new WeakMap<object, KeyObject>();
 
-for (const name of ["type", "asymmetricKeyType", "asymmetricKeyDetails", "symmetricKeySize"])
+for (const name of ["type", "asymmetricKeyType", "asymmetricKeyDetails", "symmetricKeySize"]) {
   Object.defineProperty(KeyObject.prototype, name, {
     get(this: KeyObject) {
       return nativeValue(nativeKey(this) as object, name);
     },
   });
+}
 
 const creating =
   (method: string) =>
@@ -64,15 +65,17 @@ class Cipher {
   }
 
   static {
-    for (const name of ["update", "final", "getAuthTag"])
+    for (const name of ["update", "final", "getAuthTag"]) {
       Reflect.set(this.prototype, name, function (this: Cipher, ...parameters: unknown[]) {
         return nativeValue(this.#handle, name, ...parameters);
       });
-    for (const name of ["setAAD", "setAuthTag", "setAutoPadding"])
+    }
+    for (const name of ["setAAD", "setAuthTag", "setAutoPadding"]) {
       Reflect.set(this.prototype, name, function (this: Cipher, ...parameters: unknown[]) {
         nativeHandle(this.#handle, name, ...parameters);
         return this;
       });
+    }
     withRefused(this.prototype, "Cipher", "end on once pipe read write", "Use `update` and `final`, not a stream.");
   }
 }
@@ -83,9 +86,16 @@ export const createDecipheriv = (...parameters: CipherParameters): any => new Ci
 
 export const RSA_PKCS1_PSS_PADDING = 6;
 
+/** `key` is a `KeyObject`, options that contain one, or the input of `createPrivateKey`. */
+function signingKeyOf(key: any): any {
+  if (key instanceof KeyObject) return key;
+  return key?.key instanceof KeyObject ? key.key : createPrivateKey(key);
+}
+
+/** ECDSA, DSA and RSA-PSS signatures are randomized, so they are refused. */
 export function sign(algorithm: string | null | undefined, data: unknown, key: any): Buffer {
-  const given = key instanceof KeyObject ? key : key?.key instanceof KeyObject ? key.key : createPrivateKey(key);
-  const type = key?.padding === RSA_PKCS1_PSS_PADDING ? "rsa-pss" : given.asymmetricKeyType;
+  const signingKey = signingKeyOf(key);
+  const type = key?.padding === RSA_PKCS1_PSS_PADDING ? "rsa-pss" : signingKey.asymmetricKeyType;
   if (["ec", "dsa", "rsa-pss"].includes(type)) refuse(`crypto.sign with a key of type ${type}`, hints["crypto"]);
   return nativeValue("crypto", "sign", algorithm, toBuffer(data), nativeKey(key));
 }

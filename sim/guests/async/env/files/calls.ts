@@ -1,4 +1,10 @@
-/** The synchronous calls of `node:fs`, without their suffix. The other forms are derived from them. */
+/**
+ * The synchronous calls of `node:fs`, without their `Sync` suffix. The other forms are derived from them. Each call
+ * validates its arguments against the tree in `tree.ts`, and then records its changes in the journal.
+ *
+ * Not modelled: symbolic links, owners and groups, access times, and a umask other than 022. Relative paths always
+ * start at `/app`. Modification times are not journalled, so they do not survive a restart.
+ */
 import { Buffer, toBuffer } from "../library/buffer.ts";
 import { codedError, fileError, invalidType, outOfRange } from "../errors.ts";
 import { host, refuse } from "../host.ts";
@@ -18,6 +24,12 @@ export const constants = {
   ...{ O_DSYNC: 4096, O_DIRECTORY: 65_536, O_SYNC: 1_052_672 },
 };
 const { O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND, O_DSYNC } = constants;
+/** The bits of the flags that hold `O_RDONLY`, `O_WRONLY` or `O_RDWR`. */
+const O_ACCMODE = 3;
+/** The permission bits that each access mode needs: r--, -w- and rw-. */
+const PERMISSIONS_BY_ACCESS_MODE = [4, 2, 6];
+const UMASK = 0o22;
+const FIRST_DESCRIPTOR = 20;
 
 interface OpenFile {
   readonly inode: Inode;
@@ -31,79 +43,101 @@ const files = perBoot(new Map<number, OpenFile>());
 export const deferred: { syncs: Inode[] | undefined } = { syncs: undefined };
 onReset(() => (deferred.syncs = undefined));
 
-const syncInode = (inode: Inode): void => void (deferred.syncs?.push(inode) ?? sync(inode));
+function syncInode(inode: Inode): void {
+  if (deferred.syncs === undefined) sync(inode);
+  else deferred.syncs.push(inode);
+}
 
-function nameOf(path: any): string {
+function pathText(path: any): string {
   if (typeof path === "string") return path;
   if (path instanceof Uint8Array) return toBuffer(path).toString();
   if (path?.protocol === "file:") return decodeURIComponent(path.pathname);
   throw invalidType("path", "of type string or an instance of Buffer or URL", path);
 }
 
-const absolute = (path: unknown): string => paths.resolve("/app", nameOf(path));
+const absolute = (path: unknown): string => paths.resolve("/app", pathText(path));
 
 /** `ENOTDIR` if a file is in the way, and otherwise `ENOENT`. */
-function missing(full: string): "ENOENT" | "ENOTDIR" {
-  const parent = inodeAt(paths.dirname(full));
-  return parent === undefined ? missing(paths.dirname(full)) : parent.isDirectory ? "ENOENT" : "ENOTDIR";
+function missingPathCode(absolutePath: string): "ENOENT" | "ENOTDIR" {
+  const parent = inodeAt(paths.dirname(absolutePath));
+  if (parent === undefined) return missingPathCode(paths.dirname(absolutePath));
+  return parent.isDirectory ? "ENOENT" : "ENOTDIR";
 }
 
+/** The inode at a path, or else the error of `syscall`. `dest` appears only in that error. */
 function find(path: unknown, syscall: string, dest?: unknown): Inode {
-  const inode = nameOf(path) === "" ? undefined : inodeAt(absolute(path));
+  const inode = pathText(path) === "" ? undefined : inodeAt(absolute(path));
   if (inode !== undefined) return inode;
-  throw fileError(missing(absolute(path)), syscall, nameOf(path), dest === undefined ? undefined : nameOf(dest));
+  throw fileError(
+    missingPathCode(absolute(path)),
+    syscall,
+    pathText(path),
+    dest === undefined ? undefined : pathText(dest),
+  );
 }
 
-/** The absolute path, if its folder exists. */
-function inFolder(path: unknown, syscall: string, source?: unknown): string {
-  const full = absolute(path);
-  if (inodeAt(paths.dirname(full))?.isDirectory) return full;
-  const [first, second] = source === undefined ? [nameOf(path)] : [nameOf(source), nameOf(path)];
-  throw fileError(missing(full), syscall, first, second);
+/** The absolute path, if its folder exists. `source` is the first path of a rename or link, for the error. */
+function pathInExistingFolder(path: unknown, syscall: string, source?: unknown): string {
+  const absolutePath = absolute(path);
+  if (inodeAt(paths.dirname(absolutePath))?.isDirectory) return absolutePath;
+
+  const code = missingPathCode(absolutePath);
+  if (source === undefined) throw fileError(code, syscall, pathText(path));
+  throw fileError(code, syscall, pathText(source), pathText(path));
 }
 
-function fileOf(fd: unknown, syscall: string, forbidden?: number): OpenFile {
+/** The open file of a descriptor. It is `EBADF` if the file was opened with `forbiddenAccessMode`. */
+function fileOf(fd: unknown, syscall: string, forbiddenAccessMode?: number): OpenFile {
   if (typeof fd !== "number") throw invalidType("fd", "of type number", fd);
   const file = files.get(fd);
-  if (file === undefined || (file.flags & 3) === forbidden) throw fileError("EBADF", syscall);
+  if (file === undefined || (file.flags & O_ACCMODE) === forbiddenAccessMode) throw fileError("EBADF", syscall);
   return file;
 }
 
+/** Converts flags such as "wx+" to the bits of open(2). */
 function flagsOf(flags: string | number): number {
   if (typeof flags === "number") return flags;
   const kind = /^[sx]?([rwa])[sx]?\+?$/.exec(flags)?.[1] as "r" | "w" | "a" | undefined;
-  if (kind === undefined)
+  if (kind === undefined) {
     throw codedError("ERR_INVALID_ARG_VALUE", `The argument 'flags' is invalid. Received '${flags}'`, TypeError);
-  const access = flags.includes("+") ? O_RDWR : kind === "r" ? 0 : O_WRONLY;
+  }
+
+  const oneWayAccess = kind === "r" ? constants.O_RDONLY : O_WRONLY;
+  const access = flags.includes("+") ? O_RDWR : oneWayAccess;
   const creation = { r: 0, w: O_CREAT | O_TRUNC, a: O_CREAT | O_APPEND }[kind];
   return access | creation | (flags.includes("x") ? O_EXCL : 0) | (flags.includes("s") ? O_DSYNC : 0);
 }
 
-const bitsOf = (mode: string | number): number => (typeof mode === "string" ? Number.parseInt(mode, 8) : mode) & 0o7777;
+const permissionBits = (mode: string | number): number =>
+  (typeof mode === "string" ? Number.parseInt(mode, 8) : mode) & 0o7777;
 
-function create(op: "create" | "mkdir", syscall: string, path: unknown, wanted?: string | number | null): void {
-  const full = inFolder(path, syscall);
-  const mode = bitsOf(wanted ?? (op === "mkdir" ? 0o777 : 0o666)) & ~0o22;
-  requirePermission(inodeAt(paths.dirname(full)) as Inode, constants.W_OK, syscall, path);
-  requireSpace(syscall, nameOf(path));
-  record({ op, path: full, inode: nextInode(), ...(mode !== usualMode(op === "mkdir") && { mode }) });
+function create(op: "create" | "mkdir", syscall: string, path: unknown, requestedMode?: string | number | null): void {
+  const absolutePath = pathInExistingFolder(path, syscall);
+  const mode = permissionBits(requestedMode ?? (op === "mkdir" ? 0o777 : 0o666)) & ~UMASK;
+  requirePermission(inodeAt(paths.dirname(absolutePath)) as Inode, constants.W_OK, syscall, path);
+  requireSpace(syscall, pathText(path));
+  record({ op, path: absolutePath, inode: nextInode(), ...(mode !== usualMode(op === "mkdir") && { mode }) });
 }
 
 /** The process owns every file, so only the owner's bits count. */
 function requirePermission(inode: Inode, wanted: number, syscall: string, path: unknown): void {
-  if (((inode.mode >> 6) & wanted) !== wanted) throw fileError("EACCES", syscall, nameOf(path));
+  if (((inode.mode >> 6) & wanted) !== wanted) throw fileError("EACCES", syscall, pathText(path));
 }
 
 export function open(path: unknown, given?: string | number | null, mode?: string | number | null): number {
   const flags = flagsOf(given ?? "r");
   const exists = inodeAt(absolute(path)) !== undefined;
-  if (exists && flags & O_CREAT && flags & O_EXCL) throw fileError("EEXIST", "open", nameOf(path));
+  if (exists && flags & O_CREAT && flags & O_EXCL) throw fileError("EEXIST", "open", pathText(path));
   if (!exists && flags & O_CREAT) create("create", "open", path, mode);
+
   const inode = find(path, "open");
-  if (inode.isDirectory && flags & 3) throw fileError("EISDIR", "open", nameOf(path));
-  if (exists) requirePermission(inode, [4, 2, 6][flags & 3] ?? 6, "open", path);
+  const accessMode = flags & O_ACCMODE;
+  if (inode.isDirectory && accessMode !== constants.O_RDONLY) throw fileError("EISDIR", "open", pathText(path));
+  // A file that this call has just created may be opened whatever its mode.
+  if (exists) requirePermission(inode, PERMISSIONS_BY_ACCESS_MODE[accessMode] ?? 6, "open", path);
   if (flags & O_TRUNC && inode.size > 0) record({ op: "truncate", inode: inode.number, size: 0 });
-  let fd = 20;
+
+  let fd = FIRST_DESCRIPTOR;
   while (files.has(fd)) fd += 1;
   files.set(fd, { inode, flags, position: 0 });
   return fd;
@@ -114,9 +148,14 @@ export function close(fd: number): void {
   files.delete(fd);
 }
 
-const explicit = (position: unknown): number | undefined =>
+/** Undefined means the file's current position, which a caller can also request with null or -1. */
+const explicitPosition = (position: unknown): number | undefined =>
   (typeof position === "number" || typeof position === "bigint") && position >= 0 ? Number(position) : undefined;
 
+/**
+ * The part of `view` to read into or write from, and the position in the file. `parameters` is either
+ * `offset, length, position`, or one object with those fields.
+ */
 function sliceOf(view: ArrayBufferView, parameters: any[]): { bytes: Buffer; at: number | undefined } {
   const isOptions = typeof parameters[0] === "object" && parameters[0] !== null;
   const [offset, length, position] = isOptions
@@ -125,29 +164,31 @@ function sliceOf(view: ArrayBufferView, parameters: any[]): { bytes: Buffer; at:
   const start = offset ?? 0;
   const bytes = toBuffer(view, null, "buffer");
   if (start + (length ?? 0) > bytes.length) throw outOfRange("length", `<= ${bytes.length - start}`, length);
-  return { bytes: bytes.subarray(start, start + (length ?? Infinity)), at: explicit(position) };
+  return { bytes: bytes.subarray(start, start + (length ?? Infinity)), at: explicitPosition(position) };
 }
 
 export function read(fd: number, view: ArrayBufferView, ...parameters: unknown[]): number {
   const file = fileOf(fd, "read", O_WRONLY);
   if (file.inode.isDirectory) throw fileError("EISDIR", "read");
+
   const { bytes, at } = sliceOf(view, parameters);
   const start = at ?? file.position;
-  const found = file.inode.bytes.subarray(start, Math.min(file.inode.size, start + bytes.length));
-  bytes.set(found);
-  if (at === undefined) file.position += found.length;
-  return found.length;
+  const available = file.inode.bytes.subarray(start, Math.min(file.inode.size, start + bytes.length));
+  bytes.set(available);
+  if (at === undefined) file.position += available.length;
+  return available.length;
 }
 
 export function write(fd: number, data: any, ...parameters: any[]): number {
   const { bytes, at } =
     typeof data === "string"
-      ? { bytes: toBuffer(data, parameters[1]), at: explicit(parameters[0]) }
+      ? { bytes: toBuffer(data, parameters[1]), at: explicitPosition(parameters[0]) }
       : sliceOf(data, parameters);
   if (fd === 1 || fd === 2) {
     output[fd === 1 ? "stdout" : "stderr"].write(bytes.toString());
     return bytes.length;
   }
+
   const file = fileOf(fd, "write", constants.O_RDONLY);
   const start = file.flags & O_APPEND ? file.inode.size : (at ?? file.position);
   recordWrite(file.inode, start, bytes);
@@ -160,7 +201,7 @@ export const writev = (fd: number, views: ArrayBufferView[], position?: number):
   write(fd, Buffer.concat(views.map((view) => toBuffer(view))), 0, undefined, position);
 
 export function readv(fd: number, views: ArrayBufferView[], position?: number): number {
-  const at = explicit(position);
+  const at = explicitPosition(position);
   return views.reduce((count, view) => count + read(fd, view, 0, undefined, at === undefined ? null : at + count), 0);
 }
 
@@ -169,15 +210,16 @@ export const fdatasync = fsync;
 
 export function ftruncate(fd: number, size?: number): void {
   const { inode, flags } = fileOf(fd, "ftruncate");
-  if ((flags & 3) === 0) throw fileError("EINVAL", "ftruncate");
+  if ((flags & O_ACCMODE) === constants.O_RDONLY) throw fileError("EINVAL", "ftruncate");
   record({ op: "truncate", inode: inode.number, size: Math.max(0, size ?? 0) });
 }
 
-function withFile<Result>(file: unknown, flags: string, act: (fd: number) => Result, mode?: number): Result {
-  if (typeof file === "number") return act(file);
+/** Calls `use` with a descriptor: `file` itself if it is one, or else one that is open only for this call. */
+function withFile<Result>(file: unknown, flags: string, use: (fd: number) => Result, mode?: number): Result {
+  if (typeof file === "number") return use(file);
   const fd = open(file, flags, mode);
   try {
-    return act(fd);
+    return use(fd);
   } finally {
     close(fd);
   }
@@ -217,25 +259,29 @@ export function copyFile(from: unknown, to: unknown, mode = 0): void {
 
 export function cp(from: unknown, to: unknown, options: any = {}): void {
   const { recursive, force = true, errorOnExist, filter } = options;
-  const isWanted = filter?.(nameOf(from), nameOf(to)) ?? true;
+  const isWanted = filter?.(pathText(from), pathText(to)) ?? true;
   if (isWanted instanceof Promise) refuse("fs.cp with an asynchronous filter");
   if (!isWanted) return;
   const { isDirectory } = find(from, "lstat");
-  if (isDirectory && !recursive)
-    throw codedError("ERR_FS_EISDIR", `Path is a directory: cp returned EISDIR ${nameOf(from)}`);
+  if (isDirectory && !recursive) {
+    throw codedError("ERR_FS_EISDIR", `Path is a directory: cp returned EISDIR ${pathText(from)}`);
+  }
+
   mkdir(isDirectory ? to : paths.dirname(absolute(to)), { recursive: true });
-  if (isDirectory)
-    for (const name of readdir(from) as string[])
-      cp(paths.join(nameOf(from), name), paths.join(nameOf(to), name), options);
-  else if (force || !exists(to)) copyFile(from, to);
-  else if (errorOnExist)
-    throw codedError("ERR_FS_CP_EEXIST", `Target already exists: cp returned EEXIST ${nameOf(to)}`);
+  if (isDirectory) {
+    for (const name of readdir(from) as string[]) {
+      cp(paths.join(pathText(from), name), paths.join(pathText(to), name), options);
+    }
+  } else if (force || !exists(to)) copyFile(from, to);
+  else if (errorOnExist) {
+    throw codedError("ERR_FS_CP_EEXIST", `Target already exists: cp returned EEXIST ${pathText(to)}`);
+  }
 }
 
 /** There are no symbolic links. */
 export function readlink(path: unknown): never {
   find(path, "readlink");
-  throw fileError("EINVAL", "readlink", nameOf(path));
+  throw fileError("EINVAL", "readlink", pathText(path));
 }
 
 const statAs = (syscall: string) => (path: unknown, options?: { throwIfNoEntry?: boolean; bigint?: boolean }) =>
@@ -247,9 +293,13 @@ export const fstat = (fd: number, options?: object): object => statsOf(fileOf(fd
 export const exists = (path: unknown): boolean => Boolean(path) && inodeAt(absolute(path)) !== undefined;
 export const access = (path: unknown, mode?: number): void =>
   requirePermission(find(path, "access"), mode ?? 0, "access", path);
-export const realpath = (path: unknown): string => (find(path, "realpath"), absolute(path));
 
-/** Lock files are kept alive this way. `mtime` is a date, or seconds. */
+export const realpath = (path: unknown): string => {
+  find(path, "realpath");
+  return absolute(path);
+};
+
+/** Lock files show that their holder is alive by updating this time. `mtime` is a date, or seconds. */
 function touch(inode: Inode, mtime: unknown): void {
   inode.modifiedMs = mtime instanceof Date ? mtime.getTime() : Number(mtime) * 1000;
 }
@@ -260,7 +310,7 @@ export const futimes = (fd: number, _atime: unknown, mtime: unknown): void => to
 export const lutimes = utimes;
 
 function setMode(inode: Inode, mode: string | number): void {
-  if (bitsOf(mode) !== inode.mode) record({ op: "chmod", inode: inode.number, mode: bitsOf(mode) });
+  if (permissionBits(mode) !== inode.mode) record({ op: "chmod", inode: inode.number, mode: permissionBits(mode) });
 }
 
 export const chmod = (path: unknown, mode: number): void => setMode(find(path, "chmod"), mode);
@@ -273,33 +323,33 @@ export const fchown = (fd: number): void => void fileOf(fd, "fchown");
 
 /** Returns the first folder that it created, if it is recursive. */
 export function mkdir(path: unknown, options?: { recursive?: boolean; mode?: number }): string | undefined {
-  const found = inodeAt(absolute(path));
-  if (found?.isDirectory && options?.recursive) return undefined;
-  if (found !== undefined) throw fileError("EEXIST", "mkdir", nameOf(path));
+  const existing = inodeAt(absolute(path));
+  if (existing?.isDirectory && options?.recursive) return undefined;
+  if (existing !== undefined) throw fileError("EEXIST", "mkdir", pathText(path));
+
   const parent = paths.dirname(absolute(path));
-  const first = options?.recursive && missing(absolute(path)) === "ENOENT" ? mkdir(parent, options) : undefined;
+  const firstCreated =
+    options?.recursive && missingPathCode(absolute(path)) === "ENOENT" ? mkdir(parent, options) : undefined;
   create("mkdir", "mkdir", path, typeof options === "object" ? options?.mode : options);
-  return options?.recursive ? (first ?? absolute(path)) : undefined;
+  return options?.recursive ? (firstCreated ?? absolute(path)) : undefined;
 }
 
 export function mkdtemp(prefix: string): string {
-  const path =
-    prefix +
-    Math.floor((1 + host.random()) * 36 ** 6)
-      .toString(36)
-      .slice(1);
+  // Adding 1 and dropping the first digit pads the suffix to six base-36 digits.
+  const padded = Math.floor((1 + host.random()) * 36 ** 6);
+  const path = prefix + padded.toString(36).slice(1);
   mkdir(path);
   return path;
 }
 
 export function readdir(path: unknown, options?: unknown): unknown[] {
-  if (!find(path, "scandir").isDirectory) throw fileError("ENOTDIR", "scandir", nameOf(path));
+  if (!find(path, "scandir").isDirectory) throw fileError("ENOTDIR", "scandir", pathText(path));
   const { recursive, withFileTypes } = optionsOf(options);
   const folder = absolute(path);
-  const found = (recursive ? below : children)(folder).map((full) => paths.relative(folder, full));
-  if (!withFileTypes) return found;
-  return found.map((name) => {
-    const parentPath = paths.join(nameOf(path), paths.dirname(name));
+  const names = (recursive ? below : children)(folder).map((full) => paths.relative(folder, full));
+  if (!withFileTypes) return names;
+  return names.map((name) => {
+    const parentPath = paths.join(pathText(path), paths.dirname(name));
     return Object.assign(new Dirent(find(`${folder}/${name}`, "scandir")), {
       name: paths.basename(name),
       parentPath,
@@ -312,15 +362,15 @@ export const opendir = (path: unknown, options?: object): Dir =>
   new Dir(path, readdir(path, { ...options, withFileTypes: true }));
 
 export function unlink(path: unknown): void {
-  if (find(path, "unlink").isDirectory) throw fileError("EISDIR", "unlink", nameOf(path));
+  if (find(path, "unlink").isDirectory) throw fileError("EISDIR", "unlink", pathText(path));
   record({ op: "remove", path: absolute(path) });
 }
 
 export function rmdir(path: unknown, options?: { recursive?: boolean }): void {
-  if (!find(path, "rmdir").isDirectory) throw fileError("ENOTDIR", "rmdir", nameOf(path));
+  if (!find(path, "rmdir").isDirectory) throw fileError("ENOTDIR", "rmdir", pathText(path));
   const contents = below(absolute(path));
-  if (contents.length > 0 && !options?.recursive) throw fileError("ENOTEMPTY", "rmdir", nameOf(path));
-  if (absolute(path) === "/") throw fileError("EPERM", "rmdir", nameOf(path));
+  if (contents.length > 0 && !options?.recursive) throw fileError("ENOTEMPTY", "rmdir", pathText(path));
+  if (absolute(path) === "/") throw fileError("EPERM", "rmdir", pathText(path));
   for (const full of [...contents.reverse(), absolute(path)]) record({ op: "remove", path: full });
 }
 
@@ -328,26 +378,33 @@ export function rm(path: unknown, options?: { recursive?: boolean; force?: boole
   if (options?.force && !exists(path)) return;
   if (!find(path, "lstat").isDirectory) return unlink(path);
   if (options?.recursive) return rmdir(path, options);
-  throw codedError("ERR_FS_EISDIR", `Path is a directory: rm returned EISDIR (is a directory) ${nameOf(path)}`);
+  throw codedError("ERR_FS_EISDIR", `Path is a directory: rm returned EISDIR (is a directory) ${pathText(path)}`);
 }
 
 export function rename(from: unknown, to: unknown): void {
   const source = find(from, "rename", to);
-  const [path, full] = [absolute(from), inFolder(to, "rename", from)];
-  const target = inodeAt(full);
+  const sourcePath = absolute(from);
+  const targetPath = pathInExistingFolder(to, "rename", from);
+  const target = inodeAt(targetPath);
   if (target === source) return;
-  const fail = (code: Parameters<typeof fileError>[0]): Error => fileError(code, "rename", nameOf(from), nameOf(to));
-  if (full.startsWith(`${path}/`)) throw fail("EINVAL");
-  if (target !== undefined && target.isDirectory !== source.isDirectory)
+
+  const fail = (code: Parameters<typeof fileError>[0]): Error =>
+    fileError(code, "rename", pathText(from), pathText(to));
+  const movesIntoItself = targetPath.startsWith(`${sourcePath}/`);
+  if (movesIntoItself) throw fail("EINVAL");
+  if (target !== undefined && target.isDirectory !== source.isDirectory) {
     throw fail(source.isDirectory ? "ENOTDIR" : "EISDIR");
-  if (target?.isDirectory && below(full).length > 0) throw fail("ENOTEMPTY");
-  record({ op: "rename", path, to: full });
+  }
+  if (target?.isDirectory && below(targetPath).length > 0) throw fail("ENOTEMPTY");
+
+  record({ op: "rename", path: sourcePath, to: targetPath });
 }
 
 export function link(from: unknown, to: unknown): void {
   const inode = find(from, "link", to);
-  if (exists(to) || inode.isDirectory)
-    throw fileError(exists(to) ? "EEXIST" : "EPERM", "link", nameOf(from), nameOf(to));
-  requireSpace("link", nameOf(from), nameOf(to));
-  record({ op: "link", path: inFolder(to, "link", from), inode: inode.number });
+  if (exists(to) || inode.isDirectory) {
+    throw fileError(exists(to) ? "EEXIST" : "EPERM", "link", pathText(from), pathText(to));
+  }
+  requireSpace("link", pathText(from), pathText(to));
+  record({ op: "link", path: pathInExistingFolder(to, "link", from), inode: inode.number });
 }

@@ -24,10 +24,11 @@ class FileHandle {
       name,
       `f${name}`,
     ]);
-    for (const [method, call] of [...same, ...prefixed, ["appendFile", "writeFile"]] as [string, string][])
+    for (const [method, call] of [...same, ...prefixed, ["appendFile", "writeFile"]] as [string, string][]) {
       Reflect.set(this.prototype, method, function (this: FileHandle, ...parameters: unknown[]) {
         return this.#call(call, parameters);
       });
+    }
   }
 
   async #call(name: string, parameters: unknown[]): Promise<unknown> {
@@ -142,8 +143,9 @@ for (const name of ["ReadStream", "WriteStream"] as const) {
   let Kind: unknown;
   const get = (): unknown => (Kind ??= callable(streams()[name]));
   const set = (value: unknown): unknown => Object.defineProperty(fs, name, { value, writable: true });
-  for (const key of [name, `File${name}`])
+  for (const key of [name, `File${name}`]) {
     Object.defineProperty(fs, key, { get, set, enumerable: true, configurable: true });
+  }
 }
 
 for (const realpath of [callbackCalls["realpath"], syncCalls["realpathSync"]]) realpath.native = realpath;

@@ -1,6 +1,9 @@
 /**
  * The file system's journal on the simulated disk. Every change is one entry, and a boot replays the entries that
  * survived. As on ext4, an fsync makes that file's data durable, and all earlier changes of names.
+ *
+ * Not modelled: delayed allocation, journal checkpoints (the journal only grows), and any difference between `fsync`
+ * and `fdatasync`.
  */
 import { fileError } from "../errors.ts";
 import { host } from "../host.ts";
@@ -22,6 +25,7 @@ type Entry =
 /** A torn write keeps whole pages. */
 const PAGE_BYTES = 4096;
 
+/** Applies a change to the tree in memory, and appends it to the journal. */
 export function record(change: Change): void {
   const base = "inode" in change ? inodes.get(change.inode)?.base : undefined;
   if (base !== undefined) record({ op: "base", path: base });
@@ -33,38 +37,48 @@ export function requireSpace(syscall: string, path?: string, dest?: string): voi
   if (host.isDiskFull()) throw fileError("ENOSPC", syscall, path, dest);
 }
 
+/** Records one entry for each page that the write touches, so that a crash can tear it between pages. */
 export function recordWrite({ number: inode }: Inode, position: number, bytes: Buffer): void {
   if (bytes.length > 0) requireSpace("write");
-  for (let done = 0; done < bytes.length;) {
-    const at = position + done;
-    const page = bytes.subarray(done, done + PAGE_BYTES - (at % PAGE_BYTES));
+  for (let written = 0; written < bytes.length;) {
+    const at = position + written;
+    const page = bytes.subarray(written, written + PAGE_BYTES - (at % PAGE_BYTES));
     record({ op: "write", inode, at, ...payloadOf(page) });
-    done += page.length;
+    written += page.length;
   }
 }
 
-const syncs = perBoot(new Map<number, () => void>());
-let lastSync = 0;
+const pendingSyncs = perBoot(new Map<number, () => void>());
+let lastSyncToken = 0;
 let isMounted = false;
-onReset(() => ([lastSync, isMounted] = [0, false]));
+onReset(() => {
+  lastSyncToken = 0;
+  isMounted = false;
+});
 
-/** Time cannot pass during a synchronous call, so without `done` the node's messages wait for the disk instead. */
+/**
+ * An fsync, which an injected fault may fail with `EIO`. Without `done` the call is synchronous. Time cannot pass
+ * during such a call, so the node's outgoing messages wait for the disk instead.
+ */
 export function sync(inode: Inode, done?: (error?: Error) => void): void {
-  const pages = host.failSync();
-  if (pages !== undefined) {
-    if (pages === "clean") host.appendJournal({ op: "discard", inode: inode.number });
+  const pagesAfterFailure = host.failSync();
+  if (pagesAfterFailure !== undefined) {
+    if (pagesAfterFailure === "clean") host.appendJournal({ op: "discard", inode: inode.number });
     if (done === undefined) throw fileError("EIO", "fsync");
-    return void setAlarm("fs", MS, taskOf(done.bind(undefined, fileError("EIO", "fsync"))));
+    setAlarm("fs", MS, taskOf(done.bind(undefined, fileError("EIO", "fsync"))));
+    return;
   }
+
   host.appendJournal({ op: "fsync", inode: inode.number });
   if (done === undefined) return host.syncAndHold();
-  syncs.set((lastSync += 1), done);
-  host.sync(lastSync);
+  lastSyncToken += 1;
+  pendingSyncs.set(lastSyncToken, done);
+  host.sync(lastSyncToken);
 }
 
 export function onSynced(token: number): void {
-  const done = syncs.get(token);
-  syncs.delete(token);
+  const done = pendingSyncs.get(token);
+  pendingSyncs.delete(token);
   done?.();
 }
 
@@ -72,25 +86,34 @@ export function onSynced(token: number): void {
  * The simulated disk syncs the whole journal, so it also holds data of files that were not synced. This drops that data
  * wherever a crash lost the page cache, unless it is old enough to have been written back. Entries after the last fsync
  * and the last commit of names are there only if the crash was torn, and stay.
+ *
+ * The scan runs backwards. At each entry, the variables describe what happened between that entry and the next crash
+ * that lost the page cache. `synced` is undefined if there was no such crash.
  */
 function survivors(entries: readonly Entry[]): Change[] {
   const kept: Change[] = [];
   const discarded = new Set<number>();
   let synced: Set<number> | undefined;
-  let [names, data] = [0, 0];
+  let namesCommitted = 0;
+  let dataWrittenBack = 0;
+
   for (const [at, entry] of [...entries.entries()].toReversed()) {
     if (entry.op === "mount") {
       if (!entry.lost) continue;
       synced = new Set();
-      ({ names = 0, data = 0 } = entry);
+      ({ names: namesCommitted = 0, data: dataWrittenBack = 0 } = entry);
       discarded.clear();
     } else if (entry.op === "fsync") {
       synced?.add(entry.inode);
       discarded.delete(entry.inode);
     } else if (entry.op === "discard") discarded.add(entry.inode);
     else if (synced === undefined || (entry.op !== "write" && entry.op !== "truncate")) kept.push(entry);
-    else if (entry.op === "write" && discarded.has(entry.inode)) continue;
-    else if (at < data || (synced.size === 0 && at >= names) || synced.has(entry.inode)) kept.push(entry);
+    else {
+      if (entry.op === "write" && discarded.has(entry.inode)) continue;
+      const isWrittenBack = at < dataWrittenBack;
+      const isInTornTail = synced.size === 0 && at >= namesCommitted;
+      if (isWrittenBack || isInTornTail || synced.has(entry.inode)) kept.push(entry);
+    }
   }
   return kept.reverse();
 }
@@ -106,11 +129,14 @@ export function mount(): void {
   if (isMounted) return;
   isMounted = true;
   for (const path of ["/", "/app", "/tmp"]) apply({ op: "mkdir", path, inode: nextInode() });
+
   const entries = JSON.parse(host.readJournal()) as Entry[];
   if (entries.length === 0) return;
   const mounted: Entry = { op: "mount", ...JSON.parse(host.lastCrash()) };
   host.appendJournal(mounted);
-  for (const change of survivors([...entries.filter((one) => Object(one) === one), mounted])) {
+
+  const wellFormed = entries.filter((entry) => Object(entry) === entry);
+  for (const change of survivors([...wellFormed, mounted])) {
     try {
       apply(change);
     } catch {

@@ -18,8 +18,9 @@ class Kind {
   }
 }
 
-for (const name of ["SymbolicLink", "FIFO", "Socket", "BlockDevice", "CharacterDevice"])
+for (const name of ["SymbolicLink", "FIFO", "Socket", "BlockDevice", "CharacterDevice"]) {
   Reflect.set(Kind.prototype, `is${name}`, () => false);
+}
 
 export class Dirent extends Kind {}
 export class Stats extends Kind {}

@@ -1,4 +1,8 @@
-/** `fs.ReadStream` and `fs.WriteStream`. */
+/**
+ * `fs.ReadStream` and `fs.WriteStream`, built on the callback forms of `node:fs`.
+ *
+ * Not modelled: the options `fs` and `emitClose`.
+ */
 import { adoptable } from "../callable.ts";
 import { Buffer } from "../library/buffer.ts";
 import { callbackCalls as fs, type Callback } from "./async.ts";
@@ -6,27 +10,30 @@ import { optionsOf } from "./calls.ts";
 import { stream } from "../library/stream.ts";
 
 type FileStream = ReadStream | WriteStream;
+/** The option `fd` is a descriptor or a `FileHandle`. */
+const descriptorOf = (options: any): number | null => options.fd?.fd ?? options.fd ?? null;
 
+/** Opens the stream's file, unless the stream was given a descriptor. */
 function openFile(
-  self: FileStream,
+  file: FileStream,
   { flags, mode }: { flags: string; mode?: number },
   done: (error?: any) => void,
 ): void {
-  if (self.fd !== null) return done();
-  fs["open"](self.path, flags, mode, (error: unknown, fd: number) => {
+  if (file.fd !== null) return done();
+  fs["open"](file.path, flags, mode, (error: unknown, fd: number) => {
     if (error) return done(error);
-    self.fd = fd;
+    file.fd = fd;
     done();
-    self.emit("open", fd);
-    self.emit("ready");
+    file.emit("open", fd);
+    file.emit("ready");
   });
 }
 
-function closeFile(self: FileStream, error: Error | null, done: (error: any) => void): void {
-  const { fd } = self;
-  self.fd = null;
+function closeFile(file: FileStream, error: Error | null, done: (error: any) => void): void {
+  const { fd } = file;
+  file.fd = null;
   if (fd === null) done(error);
-  else fs["close"](fd, (closing: unknown) => done(error ?? closing));
+  else fs["close"](fd, (closeError: unknown) => done(error ?? closeError));
 }
 
 export class ReadStream extends adoptable(stream.Readable) {
@@ -39,7 +46,9 @@ export class ReadStream extends adoptable(stream.Readable) {
     const options = optionsOf(given);
     const { encoding, highWaterMark = 65_536, signal, autoClose = true } = options;
     super({ encoding, highWaterMark, signal, autoDestroy: autoClose });
-    [this.path, this.fd, this.#options] = [path, options.fd?.fd ?? options.fd ?? null, options];
+    this.path = path;
+    this.fd = descriptorOf(options);
+    this.#options = options;
   }
 
   get pending(): boolean {
@@ -52,14 +61,23 @@ export class ReadStream extends adoptable(stream.Readable) {
 
   override _read(size: number): void {
     const { start, end = Infinity } = this.#options;
+    // `end` is inclusive.
     const length = Math.min(size, end - (start ?? 0) - this.bytesRead + 1);
-    if (length <= 0) return void this.push(null);
+    if (length <= 0) {
+      this.push(null);
+      return;
+    }
+
     const onRead: Callback = (error, count: number, bytes: Buffer) => {
-      if (error) return void this.destroy(error as Error);
+      if (error) {
+        this.destroy(error as Error);
+        return;
+      }
       this.bytesRead += count;
       this.push(count === 0 ? null : bytes.subarray(0, count));
     };
-    fs["read"](this.fd, Buffer.alloc(length), 0, length, start === undefined ? null : start + this.bytesRead, onRead);
+    const position = start === undefined ? null : start + this.bytesRead;
+    fs["read"](this.fd, Buffer.alloc(length), 0, length, position, onRead);
   }
 
   override _destroy(error: Error | null, done: () => void): void {
@@ -82,7 +100,9 @@ export class WriteStream extends adoptable(stream.Writable) {
     const options = optionsOf(given);
     const { encoding: defaultEncoding, highWaterMark, signal, autoClose = true } = options;
     super({ defaultEncoding, highWaterMark, signal, autoDestroy: autoClose });
-    [this.path, this.fd, this.#options] = [path, options.fd?.fd ?? options.fd ?? null, options];
+    this.path = path;
+    this.fd = descriptorOf(options);
+    this.#options = options;
   }
 
   get pending(): boolean {
@@ -95,17 +115,11 @@ export class WriteStream extends adoptable(stream.Writable) {
 
   override _write(bytes: Buffer, _encoding: string, done: (error?: any) => void): void {
     const { start } = this.#options;
-    fs["write"](
-      this.fd,
-      bytes,
-      0,
-      bytes.length,
-      start === undefined ? null : start + this.bytesWritten,
-      (error: unknown, count: number) => {
-        this.bytesWritten += count;
-        done(error);
-      },
-    );
+    const position = start === undefined ? null : start + this.bytesWritten;
+    fs["write"](this.fd, bytes, 0, bytes.length, position, (error: unknown, count: number) => {
+      this.bytesWritten += count;
+      done(error);
+    });
   }
 
   override _writev(chunks: { chunk: Buffer }[], done: () => void): void {
@@ -113,9 +127,9 @@ export class WriteStream extends adoptable(stream.Writable) {
   }
 
   override _destroy(error: Error | null, done: () => void): void {
-    if (this.#options.flush && this.fd !== null)
-      fs["fsync"](this.fd, (failure: Error | null) => closeFile(this, error ?? failure, done));
-    else closeFile(this, error, done);
+    if (this.#options.flush && this.fd !== null) {
+      fs["fsync"](this.fd, (syncError: Error | null) => closeFile(this, error ?? syncError, done));
+    } else closeFile(this, error, done);
   }
 
   close(callback?: () => void): void {

@@ -1,4 +1,10 @@
-/** The file system's contents in memory: the project's files, and what the journal's entries have made of them. */
+/**
+ * The file system's contents in memory, as an overlay. The lower layer ("base") is the project's files, which are read
+ * from the host on first use. The upper layer is the result of applying the journal's changes.
+ *
+ * Directories hold no entries: `names` maps each absolute path to its inode, and a listing scans that map. There are
+ * only regular files and directories, and an inode is never freed.
+ */
 import { host } from "../host.ts";
 import { Buffer } from "../library/buffer.ts";
 import { bytesOf, type Payload } from "../payload.ts";
@@ -14,7 +20,7 @@ export interface Inode {
   modifiedMs: number;
   /** The permission bits. */
   mode: number;
-  /** The path of a file of the project, until the journal has named it. */
+  /** The path of a file of the project. It is cleared once the journal has a `base` entry for it. */
   base?: string | undefined;
 }
 
@@ -48,6 +54,7 @@ function addInode(number: number, isDirectory: boolean, mode = usualMode(isDirec
   return inode;
 }
 
+/** Warns once about files that the project has but the service's `files` option does not include. */
 function reportUnlisted(paths: readonly string[]): void {
   const [subject, them] = paths.length === 1 ? ["is", "it"] : [`and ${paths.length - 1} more are`, "them"];
   const advice = `list ${them} in the service's \`files\``;
@@ -55,16 +62,18 @@ function reportUnlisted(paths: readonly string[]): void {
   for (const path of paths) hidden.add(path);
 }
 
-/** Its number is a hash of its path, and so the same in every boot. */
+/** The inode of a file of the project. Its number is a hash of its path, and so the same in every boot. */
 function baseInode(path: string): Inode | undefined {
   const kind = host.baseKind(path);
   if (kind === "unlisted") reportUnlisted([path]);
   if (kind !== "file" && kind !== "folder") return undefined;
-  const number = 2 ** 32 + [...path].reduce((sum, letter) => (sum * 131 + letter.charCodeAt(0)) % (2 ** 45 - 55), 0);
+
+  const pathHash = [...path].reduce((sum, letter) => (sum * 131 + letter.charCodeAt(0)) % (2 ** 45 - 55), 0);
+  const number = 2 ** 32 + pathHash;
   const bytes = Buffer.from(new Uint8Array(kind === "file" ? host.baseBytes(path) : []).buffer);
-  return (
-    inodes.get(number) ?? Object.assign(addInode(number, kind === "folder"), { bytes, size: bytes.length, base: path })
-  );
+  const existing = inodes.get(number);
+  if (existing !== undefined) return existing;
+  return Object.assign(addInode(number, kind === "folder"), { bytes, size: bytes.length, base: path });
 }
 
 export function lookup(path: string): Inode | undefined {
@@ -77,16 +86,18 @@ export function lookup(path: string): Inode | undefined {
 /** The absolute paths in a folder, sorted. */
 export function children(folder: string): string[] {
   const prefix = folder === "/" ? folder : `${folder}/`;
-  const own = [...names.keys()].filter(
+  const loaded = [...names.keys()].filter(
     (path) => path !== "/" && path.startsWith(prefix) && !path.includes("/", prefix.length),
   );
-  const all = (JSON.parse(host.baseNames(folder)) as string[]).map((name) => prefix + name);
-  const base = all.filter((path) => !hidden.has(path) && !names.has(path));
-  const unlisted = new Set(base.filter((path) => host.baseKind(path) === "unlisted"));
+  const projectPaths = (JSON.parse(host.baseNames(folder)) as string[]).map((name) => prefix + name);
+  const notLoaded = projectPaths.filter((path) => !hidden.has(path) && !names.has(path));
+
+  const unlisted = new Set(notLoaded.filter((path) => host.baseKind(path) === "unlisted"));
   // The project's root always has files that the service does not need.
   const missed = folder === "/app" ? [] : [...unlisted].filter((path) => !path.startsWith(`${prefix}.`));
   if (missed.length > 0) reportUnlisted(missed);
-  return [...own, ...base.filter((path) => !unlisted.has(path))].sort();
+
+  return [...loaded, ...notLoaded.filter((path) => !unlisted.has(path))].sort();
 }
 
 /** Everything in a folder and below it, sorted. */
@@ -95,11 +106,13 @@ export const below = (folder: string): string[] =>
     .flatMap((path) => (lookup(path)?.isDirectory ? [path, ...below(path)] : path))
     .sort();
 
-export const linkCount = (inode: Inode): number => [...names.values()].filter((one) => one === inode).length;
+export const linkCount = (inode: Inode): number => [...names.values()].filter((named) => named === inode).length;
 
+/** Links a path to an inode, or removes the path. A removed path is hidden, so that no project file shows through. */
 function setName(path: string, inode: Inode | undefined): void {
   if (inode !== undefined) names.set(path, inode);
   else if (names.delete(path) || host.baseKind(path) !== "") hidden.add(path);
+
   const folder = names.get(path.slice(0, path.lastIndexOf("/")) || "/");
   if (folder !== undefined) folder.modifiedMs = nowMs();
 }
@@ -134,6 +147,7 @@ function applyToFile(change: Change, inode: Inode | undefined): void {
   }
 }
 
+/** Invariant: the bytes beyond `size` are zero, so a file that grows again reads as zeros there. */
 function resize(inode: Inode, size: number): void {
   if (size > MAX_FILE_BYTES) throw new RangeError("a simulated file can have at most 256 MiB");
   if (size > inode.bytes.length) inode.bytes = Buffer.concat([inode.bytes], Math.max(size, 2 * inode.bytes.length));

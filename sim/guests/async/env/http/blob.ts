@@ -1,4 +1,8 @@
-/** `Blob`, `File` and `FormData`, and the encodings of a form. */
+/**
+ * `Blob`, `File` and `FormData`, and the encodings of a form.
+ *
+ * A blob's bytes are all in memory, and its stream has one chunk. The option `endings` is not modelled.
+ */
 import { host } from "../host.ts";
 import { Buffer, toBuffer } from "../library/buffer.ts";
 import { webStreamOf } from "../library/stream.ts";
@@ -16,7 +20,8 @@ export class Blob {
       toBuffer(ArrayBuffer.isView(part) || part instanceof ArrayBuffer ? part : String(part));
     const bytes = Buffer.concat([...parts].map((part) => blobBytes.get(part) ?? toBytes(part)));
     blobBytes.set(this, bytes);
-    [this.size, this.type] = [bytes.length, type.toLowerCase()];
+    this.size = bytes.length;
+    this.type = type.toLowerCase();
   }
 
   async bytes(): Promise<Uint8Array> {
@@ -50,7 +55,8 @@ export class File extends Blob {
 
   constructor(parts: Iterable<unknown>, name: string, options: { type?: string; lastModified?: number } = {}) {
     super(parts, options);
-    [this.name, this.lastModified] = [String(name), options.lastModified ?? Date.now()];
+    this.name = String(name);
+    this.lastModified = options.lastModified ?? Date.now();
   }
 }
 
@@ -58,7 +64,9 @@ type Field = [name: string, value: string | File];
 
 function fieldOf(name: string, value: unknown, filename?: string): Field {
   if (!(value instanceof Blob)) return [String(name), String(value)];
-  return [String(name), new File([value], filename ?? (value instanceof File ? value.name : "blob"), value)];
+  const fieldName = String(name);
+  const fileName = filename ?? (value instanceof File ? value.name : "blob");
+  return [fieldName, new File([value], fileName, value)];
 }
 
 export class FormData {
@@ -68,6 +76,7 @@ export class FormData {
     this.#fields.push(fieldOf(name, value, filename));
   }
 
+  /** Replaces all fields of that name, at the position of the first. */
   set(name: string, value: unknown, filename?: string): void {
     const at = this.#fields.findIndex(([key]) => key === name);
     this.delete(name);
@@ -115,33 +124,43 @@ export class FormData {
   }
 }
 
-/** RFC 7578. */
+/** Encodes a form as `multipart/form-data` (RFC 7578). */
 export function multipartOf(form: FormData): Blob {
   const boundary = `----formdata-undici-${Math.floor((1 + host.random()) * 1e11)}`;
   const quoted = (text: string): string => `"${text.replace(/["\r\n]/g, encodeURIComponent)}"`;
   const parts = [...form].flatMap(([name, value]) => {
-    const file =
+    const fileHeaders =
       value instanceof File
         ? `; filename=${quoted(value.name)}\r\nContent-Type: ${value.type || "application/octet-stream"}`
         : "";
-    return [`--${boundary}\r\nContent-Disposition: form-data; name=${quoted(name)}${file}\r\n\r\n`, value, "\r\n"];
+    return [
+      `--${boundary}\r\nContent-Disposition: form-data; name=${quoted(name)}${fileHeaders}\r\n\r\n`,
+      value,
+      "\r\n",
+    ];
   });
   return new Blob([...parts, `--${boundary}--\r\n`], { type: `multipart/form-data; boundary=${boundary}` });
 }
 
+/** Parses a URL-encoded or multipart body. */
 export function formOf(body: Buffer, contentType: string): FormData {
   const form = new FormData();
   const boundary = /^multipart\/form-data;.*boundary="?([^";]+)/i.exec(contentType)?.[1];
-  if (/^application\/x-www-form-urlencoded/i.test(contentType))
+  const isUrlEncoded = /^application\/x-www-form-urlencoded/i.test(contentType);
+  if (isUrlEncoded) {
     new URLSearchParams(body.toString()).forEach((value, name) => form.append(name, value));
-  else if (boundary === undefined) throw new TypeError("Could not parse content as FormData.");
-  for (const part of boundary === undefined ? [] : body.toString("latin1").split(`--${boundary}`).slice(1, -1)) {
-    const end = part.indexOf("\r\n\r\n");
-    const head = Buffer.from(part.slice(0, end), "latin1").toString();
-    const bytes = Buffer.from(part.slice(end + 4, -2), "latin1");
-    const [name = "", filename, type = ""] = [/\bname="([^"]*)"/, /filename="([^"]*)"/, /content-type: *(.*)/i].map(
-      (pattern) => pattern.exec(head)?.[1],
-    );
+    return form;
+  }
+  if (boundary === undefined) throw new TypeError("Could not parse content as FormData.");
+
+  // Latin-1 maps each byte to one character, so binary content survives the split.
+  for (const part of body.toString("latin1").split(`--${boundary}`).slice(1, -1)) {
+    const headEnd = part.indexOf("\r\n\r\n");
+    const head = Buffer.from(part.slice(0, headEnd), "latin1").toString();
+    const bytes = Buffer.from(part.slice(headEnd + 4, -2), "latin1");
+    const name = /\bname="([^"]*)"/.exec(head)?.[1] ?? "";
+    const filename = /filename="([^"]*)"/.exec(head)?.[1];
+    const type = /content-type: *(.*)/i.exec(head)?.[1] ?? "";
     form.append(name, filename === undefined ? bytes.toString() : new File([bytes], filename, { type }));
   }
   return form;

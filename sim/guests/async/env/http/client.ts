@@ -1,4 +1,9 @@
-/** `http.ClientRequest`. */
+/**
+ * `http.ClientRequest`. A request gets a socket from its agent, and an `Exchange` then reads the response from it.
+ *
+ * Not modelled: Unix domain sockets (refused), Nagle's algorithm (`setNoDelay` does nothing), and the option
+ * `insecureHTTPParser`.
+ */
 import { Buffer } from "../library/buffer.ts";
 import { abortError, codedError } from "../errors.ts";
 import { refuse } from "../host.ts";
@@ -20,14 +25,18 @@ export function optionsOf([first, second]: any[]): any {
 }
 
 /** Undefined if the request makes its own connection. */
-function agentOf({ agent, createConnection, protocol, _defaultAgent: usual }: any): Agent | undefined {
-  const chosen = agent === false ? new usual.constructor() : (agent ?? (createConnection ? undefined : usual));
-  const [wanted, expected] = [protocol || usual.protocol, chosen?.protocol ?? usual.protocol];
-  if (wanted === expected) return chosen;
-  throw codedError("ERR_INVALID_PROTOCOL", `Protocol "${wanted}" not supported. Expected "${expected}"`, TypeError);
+function agentOf({ agent, createConnection, protocol, _defaultAgent: defaultAgent }: any): Agent | undefined {
+  // `agent: false` asks for a new agent that no other request shares.
+  let chosen = agent === false ? new defaultAgent.constructor() : agent;
+  chosen ??= createConnection ? undefined : defaultAgent;
+
+  const requested = protocol || defaultAgent.protocol;
+  const expected = chosen?.protocol ?? defaultAgent.protocol;
+  if (requested === expected) return chosen;
+  throw codedError("ERR_INVALID_PROTOCOL", `Protocol "${requested}" not supported. Expected "${expected}"`, TypeError);
 }
 
-/** `http.ts` sets it. */
+/** Returns the global agent, once `http.ts` has replaced it. */
 export const defaults = { agent: (): Agent => new Agent() };
 
 export class ClientRequest extends OutgoingMessage {
@@ -48,22 +57,28 @@ export class ClientRequest extends OutgoingMessage {
     const options = optionsOf(parameters);
     options._defaultAgent ??= defaults.agent();
     this.agent = agentOf(options);
-    const usualPort = options.defaultPort || this.agent?.defaultPort || options._defaultAgent.defaultPort;
-    const port = Number(options.port || usualPort);
+
+    const defaultPort = options.defaultPort || this.agent?.defaultPort || options._defaultAgent.defaultPort;
+    const port = Number(options.port || defaultPort);
     this.protocol = options.protocol || options._defaultAgent.protocol;
     this.method = String(options.method || "GET").toUpperCase();
     this.host = options.hostname || options.host || "localhost";
     this.path = options.path || "/";
     this.timeout = options.timeout;
     this.maxHeaderSize = options.maxHeaderSize;
-    if (/[^\u0021-\u00ff]/.test(this.path))
+    if (/[^\u0021-\u00ff]/.test(this.path)) {
       throw codedError("ERR_UNESCAPED_CHARACTERS", "Request path contains unescaped characters", TypeError);
+    }
+
     this.shouldKeepAlive = this.agent !== undefined && (this.agent.keepAlive || Number.isFinite(this.agent.maxSockets));
     this.setAll(options.headers);
-    if (!this.hasHeader("host") && options.setHost !== false)
-      this.setHeader("Host", port === Number(usualPort) ? this.host : `${this.host}:${port}`);
-    if (options.auth && !this.hasHeader("authorization"))
+    if (!this.hasHeader("host") && options.setHost !== false) {
+      this.setHeader("Host", port === Number(defaultPort) ? this.host : `${this.host}:${port}`);
+    }
+    if (options.auth && !this.hasHeader("authorization")) {
       this.setHeader("Authorization", `Basic ${Buffer.from(options.auth).toString("base64")}`);
+    }
+
     if (typeof parameters.at(-1) === "function") this.once("response", parameters.at(-1));
     if (this.hasHeader("expect")) this.flushHeaders();
     this.#abortOn(options.signal);
@@ -73,11 +88,13 @@ export class ClientRequest extends OutgoingMessage {
   #connect(options: any): void {
     if (options.socketPath) refuse("a Unix domain socket", "Use a TCP port.");
     if (this.agent !== undefined) return this.agent.addRequest(this, options);
+
     let isCreated = false;
     const onCreated = (error: Error | null, socket?: Socket): void => {
       if (!isCreated) this.onSocket(socket, error);
       isCreated = true;
     };
+    // `createConnection` may return its socket, pass it to the callback, or do both.
     const socket = options.createConnection(options, onCreated);
     if (socket) onCreated(null, socket);
   }
@@ -97,9 +114,15 @@ export class ClientRequest extends OutgoingMessage {
         this.emit("error", error ?? this.#error ?? connectionReset("socket hang up"));
         return this.emitClose();
       }
+
+      // The exchange stays reachable through its listeners on the socket.
       void new Exchange(this, socket);
       this.assignSocket(socket);
-      if (this.destroyed) return void socket.destroy(this.#error);
+      if (this.destroyed) {
+        socket.destroy(this.#error);
+        return;
+      }
+
       const timeoutMs = this.timeout ?? this.agent?.options?.timeout ?? 0;
       if (timeoutMs > 0 || socket.timeout) socket.setTimeout(timeoutMs);
       this.emit("socket", socket);
@@ -167,7 +190,7 @@ class Exchange implements MessageListener {
       this.#socket.destroy();
     },
     error: (error: Error) => this.onError(error),
-    timeout: () => [this.#request, this.#request.res].forEach((one) => one?.emit("timeout")),
+    timeout: () => [this.#request, this.#request.res].forEach((message) => message?.emit("timeout")),
     close: () => this.#onClose(),
   };
 
@@ -182,6 +205,7 @@ class Exchange implements MessageListener {
     for (const [event, handler] of Object.entries(this.#handlers)) this.#socket.off(event, handler);
   }
 
+  /** Returns true if the response has no body, whatever its headers say. */
   onHead(response: IncomingMessage, keepsAlive: boolean): boolean {
     const request = this.#request;
     if (response.statusCode === 100) request.emit("continue");
@@ -189,6 +213,7 @@ class Exchange implements MessageListener {
       request.emit("information", response);
       return true;
     }
+
     noteResponse(response.statusCode as number);
     const hint = /^timeout=(\d+)/.exec(response.headers["keep-alive"] ?? "")?.[1];
     if (hint !== undefined) keepAliveHints.set(this.#socket, Number(hint) * 1000);
@@ -198,14 +223,21 @@ class Exchange implements MessageListener {
     return request.method === "HEAD";
   }
 
+  /** The whole response has arrived. Closes the socket, or returns it to the agent once the body has been read. */
   onComplete(response: IncomingMessage): void {
     const request = this.#request;
     if (response !== request.res) return;
-    if (!this.#keepsAlive || !request.finished || request.destroyed) return void this.#socket.destroy();
+    const isReusable = this.#keepsAlive && request.finished && !request.destroyed;
+    if (!isReusable) {
+      this.#socket.destroy();
+      return;
+    }
+
     this.#detach();
     request.detachSocket(this.#socket);
     response.once("end", () => nextTick(() => request.emitClose()));
-    // A body that the caller has not read keeps its socket, which is how a pool runs dry.
+
+    // A response whose body the caller has not read keeps its socket. This is how a pool gets exhausted.
     const release = (): void => nextTick(() => this.#socket.resume().emit("free"));
     if (request.agent === undefined) this.#socket.destroy();
     else if (response.readableLength === 0) release();
@@ -220,6 +252,7 @@ class Exchange implements MessageListener {
     }
   }
 
+  /** Whether the connection switches to another protocol after this response's head. */
   leavesHttp(response: IncomingMessage): boolean {
     return this.#request.method === "CONNECT" || (response.upgrade && this.#request.listenerCount("upgrade") > 0);
   }
@@ -229,8 +262,10 @@ class Exchange implements MessageListener {
     Reflect.set(this.#socket, "readableFlowing", null);
     this.#request.detachSocket(this.#socket);
     this.#socket.emit("agentRemove");
-    if (!this.#request.emit(this.#request.method === "CONNECT" ? "connect" : "upgrade", response, this.#socket, rest))
-      this.#socket.destroy();
+
+    const event = this.#request.method === "CONNECT" ? "connect" : "upgrade";
+    const isHandled = this.#request.emit(event, response, this.#socket, rest);
+    if (!isHandled) this.#socket.destroy();
     this.#request.emitClose();
   }
 

@@ -1,4 +1,9 @@
-/** `Headers`, `Request` and `Response`. */
+/**
+ * `Headers`, `Request` and `Response` of the Fetch standard.
+ *
+ * Not modelled: immutable and forbidden headers, the range check of a status, and the fields that matter only in a
+ * browser (`mode`, `credentials`, `cache`, `referrer`).
+ */
 import { Buffer, toBuffer } from "../library/buffer.ts";
 import { Blob, blobBytes, FormData, formOf, multipartOf } from "./blob.ts";
 import { AbortSignal } from "../library/event-target.ts";
@@ -12,17 +17,21 @@ export class Headers {
 
   constructor(init?: any) {
     if (init === undefined) return;
-    for (const [name, value] of Symbol.iterator in Object(init) ? init : Object.entries(init ?? {}))
-      this.append(name, value);
+    const pairs = Symbol.iterator in Object(init) ? init : Object.entries(init ?? {});
+    for (const [name, value] of pairs) this.append(name, value);
   }
 
   append(name: string, value: unknown): void {
     const key = String(name).toLowerCase();
-    if (!/^[\^_`a-z\-0-9!#$%&'*+.|~]+$/.test(key))
+    if (!/^[\^_`a-z\-0-9!#$%&'*+.|~]+$/.test(key)) {
       throw new TypeError(`Headers.append: "${name}" is an invalid header name.`);
+    }
     const text = String(value).trim();
     if (/[\0\r\n]/.test(text)) throw new TypeError(`Headers.append: "${text}" is an invalid header value.`);
-    if (this.#values.get(key)?.push(text) === undefined) this.#values.set(key, [text]);
+
+    const values = this.#values.get(key);
+    if (values === undefined) this.#values.set(key, [text]);
+    else values.push(text);
   }
 
   set(name: string, value: unknown): void {
@@ -46,6 +55,7 @@ export class Headers {
     return [...(this.#values.get("set-cookie") ?? [])];
   }
 
+  /** Sorted by name. The values of one name are joined, except those of `Set-Cookie`. */
   entries(): IterableIterator<Pair> {
     const valuesOf = (name: string): string[] =>
       name === "set-cookie" ? this.getSetCookie() : [this.get(name) as string];
@@ -78,10 +88,13 @@ export class Headers {
 
 type Content = Buffer | AsyncIterable<Uint8Array> | null;
 
+/** Converts a body to bytes or a stream, and sets the `Content-Type` that it implies unless there is one. */
 function contentOf(body: any, headers: Headers): Content {
-  if (body === undefined || body === null || Symbol.asyncIterator in Object(body)) return body ?? null;
+  if (body === undefined || body === null) return null;
+  if (Symbol.asyncIterator in Object(body)) return body;
   if (ArrayBuffer.isView(body) || body instanceof ArrayBuffer) return Buffer.from(toBuffer(body));
   if (body instanceof FormData) return contentOf(multipartOf(body), headers);
+
   const textType =
     body instanceof URLSearchParams ? "application/x-www-form-urlencoded;charset=UTF-8" : "text/plain;charset=UTF-8";
   const type = body instanceof Blob ? body.type : textType;
@@ -119,11 +132,14 @@ class Body {
     return this.#stream;
   }
 
+  /** The content for a clone. A stream can be read only once, so it is split in two. */
   protected copyContent(): Content {
     if (this.#isUsed) throw new TypeError("Body has already been consumed.");
     if (this.#content === null || this.#content instanceof Buffer) return this.#content;
+
     const [kept, copy] = (this.body as ReadableStream).tee();
-    this.#content = (this.#stream = kept) as unknown as Content;
+    this.#stream = kept;
+    this.#content = kept as unknown as Content;
     return copy as unknown as Content;
   }
 
@@ -131,11 +147,8 @@ class Body {
     if (this.#isUsed) throw new TypeError("Body is unusable: Body has already been read");
     const content = this.#content;
     this.#isUsed = content !== null;
-    return content === null
-      ? Buffer.alloc(0)
-      : content instanceof Buffer
-        ? content
-        : consumers.buffer(content as AsyncIterable<Uint8Array>);
+    if (content === null) return Buffer.alloc(0);
+    return content instanceof Buffer ? content : consumers.buffer(content as AsyncIterable<Uint8Array>);
   }
 
   async bytes(): Promise<Uint8Array> {
@@ -176,12 +189,15 @@ export class Request extends Body {
     const original = input instanceof Request ? input : undefined;
     super(init?.body ?? (original && Body.contentOf(original)), init?.headers ?? original?.headers);
     if (original === undefined && !URL.canParse(input)) throw new TypeError(`Failed to parse URL from ${input}`);
+
     this.url = original?.url ?? new URL(input).href;
     this.method = String(init?.method ?? original?.method ?? "GET").toUpperCase();
     this.signal = init?.signal ?? original?.signal ?? new AbortSignal();
     this.redirect = init?.redirect ?? original?.redirect ?? "follow";
-    if (Body.contentOf(this) !== null && /^(GET|HEAD)$/.test(this.method))
+
+    if (Body.contentOf(this) !== null && /^(GET|HEAD)$/.test(this.method)) {
       throw new TypeError("Request with GET/HEAD method cannot have body.");
+    }
   }
 
   clone(): Request {

@@ -1,4 +1,11 @@
-/** `http.OutgoingMessage`: the headers and body framing that requests and responses share. */
+/**
+ * `http.OutgoingMessage`: the headers and body framing that requests and responses share.
+ *
+ * The head is first "fixed" (serialized into `_header`, after which headers cannot change), and then sent together with
+ * the first bytes of the body. Output is queued until the message has a writable socket.
+ *
+ * Not modelled: the option `uniqueHeaders`, validation of trailers, and corking before a socket is assigned.
+ */
 import { Buffer, toBuffer } from "../library/buffer.ts";
 import { adoptable } from "../callable.ts";
 import { codedError, invalidType } from "../errors.ts";
@@ -14,10 +21,12 @@ export function validateHeaderName(name: unknown): void {
 }
 
 export function validateHeaderValue(name: string, value: unknown): void {
-  if (value === undefined)
+  if (value === undefined) {
     throw codedError("ERR_HTTP_INVALID_HEADER_VALUE", `Invalid value "undefined" for header "${name}"`, TypeError);
-  if (/[^\t\x20-\x7e\x80-\xff]/.test(String(value)))
+  }
+  if (/[^\t\x20-\x7e\x80-\xff]/.test(String(value))) {
     throw codedError("ERR_INVALID_CHAR", `Invalid character in header content ["${name}"]`, TypeError);
+  }
 }
 
 export const headersSentError = (verb: string): Error =>
@@ -27,10 +36,11 @@ export const headersSentError = (verb: string): Error =>
 export interface Framing {
   readonly firstLine: string;
   readonly hasBody: boolean;
-  /** Whether a body of unknown length, or of none, is announced. */
+  /** Whether to add `Content-Length` or `Transfer-Encoding` if the user has set neither. */
   readonly announcesBody: boolean;
   /** Lines to add unless the user has set `Connection`. */
   readonly connection: string;
+  /** Further header lines, each with its line break. */
   readonly extra: string;
 }
 
@@ -152,22 +162,33 @@ export abstract class OutgoingMessage extends adoptable(stream.Stream) {
 
   /** Takes an object, a flat list of names and values, or a list of pairs. */
   protected setAll(headers: any): void {
-    if (!Array.isArray(headers)) return void this.setHeaders(Object.entries(headers ?? {}));
+    if (!Array.isArray(headers)) {
+      this.setHeaders(Object.entries(headers ?? {}));
+      return;
+    }
+
+    // The list replaces earlier headers of the same names, but may itself repeat a name.
     const flat = Array.isArray(headers[0]) ? headers.flat() : headers;
     for (let at = 0; at < flat.length; at += 2) this.removeHeader(flat[at]);
     for (let at = 0; at < flat.length; at += 2) this.appendHeader(flat[at], flat[at + 1]);
   }
 
+  /** Serializes the head, and decides whether the connection stays open and whether the body is chunked. */
   protected fixHead({ firstLine, hasBody, announcesBody, connection, extra }: Framing): void {
     let head = `${firstLine}\r\n`;
-    for (const [name, value] of this.#headers.values())
-      for (const one of Array.isArray(value) ? value : [value]) head += `${name}: ${one}\r\n`;
+    for (const [name, value] of this.#headers.values()) {
+      for (const item of Array.isArray(value) ? value : [value]) head += `${name}: ${item}\r\n`;
+    }
     head += extra;
+
     if (this.hasHeader("connection")) this.shouldKeepAlive = !/close/i.test(this.getHeader("connection"));
     else head += connection;
+
     this.#hasBody = hasBody;
     this.chunkedEncoding = /chunked/i.test(this.getHeader("transfer-encoding") ?? "");
-    if (hasBody && announcesBody && !this.chunkedEncoding && !this.hasHeader("content-length")) {
+    const needsFramingHeader = hasBody && announcesBody && !this.chunkedEncoding && !this.hasHeader("content-length");
+    if (needsFramingHeader) {
+      // Trailers can follow only a chunked body.
       this.chunkedEncoding = this.contentLength === undefined || this.hasHeader("trailer");
       head += this.chunkedEncoding ? "Transfer-Encoding: chunked\r\n" : `Content-Length: ${this.contentLength}\r\n`;
     }
@@ -183,6 +204,7 @@ export abstract class OutgoingMessage extends adoptable(stream.Stream) {
     const done = typeof encoding === "function" ? encoding : callback;
     const bytes = bodyOf(chunk, encoding);
     if (this.finished || this.destroyed) return this.#refuseWrite(done);
+
     if (!this.headersSent) this._implicitHeader();
     this.#countBody(bytes.length, false);
     const hasRoom = this.#send(this.#framed(bytes), done);
@@ -190,12 +212,14 @@ export abstract class OutgoingMessage extends adoptable(stream.Stream) {
     return hasRoom;
   }
 
+  /** With `strictContentLength`, throws if the body exceeds its `Content-Length`, or ends short of it. */
   #countBody(length: number, isLast: boolean): void {
     this.#bodyBytes += length;
     if (!this.strictContentLength || !this.#hasBody || !this.hasHeader("content-length")) return;
-    const stated = Number(this.getHeader("content-length"));
-    if (isLast ? this.#bodyBytes === stated : this.#bodyBytes <= stated) return;
-    const message = `Response body's content-length of ${this.#bodyBytes} byte(s) does not match the content-length of ${stated} byte(s) set in header`;
+    const declared = Number(this.getHeader("content-length"));
+    const isConsistent = isLast ? this.#bodyBytes === declared : this.#bodyBytes <= declared;
+    if (isConsistent) return;
+    const message = `Response body's content-length of ${this.#bodyBytes} byte(s) does not match the content-length of ${declared} byte(s) set in header`;
     throw codedError("ERR_HTTP_CONTENT_LENGTH_MISMATCH", message);
   }
 
@@ -211,6 +235,7 @@ export abstract class OutgoingMessage extends adoptable(stream.Stream) {
     return false;
   }
 
+  /** Bytes of the body as they go on the wire. An empty chunk is not framed, because it would end the body. */
   #framed(bytes: Buffer): Buffer {
     if (!this.#hasBody) return Buffer.alloc(0);
     if (!this.chunkedEncoding || bytes.length === 0) return bytes;
@@ -218,25 +243,28 @@ export abstract class OutgoingMessage extends adoptable(stream.Stream) {
   }
 
   end(...parameters: any[]): this {
-    const callback = parameters.find((one) => typeof one === "function");
-    const bytes = parameters[0] && parameters[0] !== callback ? bodyOf(parameters[0], parameters[1]) : Buffer.alloc(0);
+    const callback = parameters.find((parameter) => typeof parameter === "function");
+    const hasChunk = parameters[0] && parameters[0] !== callback;
+    const bytes = hasChunk ? bodyOf(parameters[0], parameters[1]) : Buffer.alloc(0);
     if (this.finished) {
       if (bytes.length > 0) this.#refuseWrite(callback);
       return this;
     }
+
     if (callback !== undefined) this.once("finish", callback);
     if (!this.headersSent) {
       this.contentLength = bytes.length;
       this._implicitHeader();
     }
     this.#countBody(bytes.length, true);
+
     this.finished = true;
     const isChunked = this.chunkedEncoding && this.#hasBody;
-    const last = isChunked
+    const finalBytes = isChunked
       ? Buffer.concat([this.#framed(bytes), Buffer.from(`0\r\n${this.#trailers}\r\n`)])
       : this.#framed(bytes);
     while (this.writableCorked > 0) this.uncork();
-    this.#send(last, (error) => {
+    this.#send(finalBytes, (error) => {
       if (error) return;
       this.writableFinished = true;
       this.emit("finish");
@@ -246,10 +274,8 @@ export abstract class OutgoingMessage extends adoptable(stream.Stream) {
 
   /** Returns false if the caller should wait for `drain`. */
   #send(bytes: Buffer, done?: Callback): boolean {
-    this.#output.push([
-      this.#isHeadSent ? bytes : Buffer.concat([Buffer.from(this._header as string, "latin1"), bytes]),
-      done,
-    ]);
+    const withHead = this.#isHeadSent ? bytes : Buffer.concat([Buffer.from(this._header as string, "latin1"), bytes]);
+    this.#output.push([withHead, done]);
     this.#isHeadSent = true;
     return this.flushOutput();
   }
@@ -268,7 +294,8 @@ export abstract class OutgoingMessage extends adoptable(stream.Stream) {
   /** Not part of Node.js's interface. */
   emitClose(): void {
     if (this.closed) return;
-    this.destroyed = this.closed = true;
+    this.closed = true;
+    this.destroyed = true;
     this.emit("close");
   }
 
@@ -281,7 +308,8 @@ export abstract class OutgoingMessage extends adoptable(stream.Stream) {
 
   destroy(error?: Error): this {
     if (this.destroyed) return this;
-    [this.destroyed, this.errored] = [true, error ?? null];
+    this.destroyed = true;
+    this.errored = error ?? null;
     this.socket?.destroy(error);
     return this;
   }
@@ -296,7 +324,8 @@ export abstract class OutgoingMessage extends adoptable(stream.Stream) {
 }
 
 function bodyOf(chunk: unknown, encoding: unknown): Buffer {
-  if (typeof chunk === "string" || chunk instanceof Uint8Array)
+  if (typeof chunk === "string" || chunk instanceof Uint8Array) {
     return toBuffer(chunk, typeof encoding === "string" ? encoding : null);
+  }
   throw invalidType("chunk", "of type string or an instance of Buffer or Uint8Array", chunk);
 }

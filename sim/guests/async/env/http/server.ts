@@ -1,4 +1,9 @@
-/** `http.Server` and `http.ServerResponse`. */
+/**
+ * `http.Server` and `http.ServerResponse`, for HTTP/1.0 and 1.1 with keep-alive and pipelining.
+ *
+ * Not modelled: pausing a connection whose pipelined responses pile up, and `httpAllowHalfOpen`. The periodic check for
+ * overdue requests is replaced by one timer for each connection, which fires when that check would have.
+ */
 import type { Buffer } from "../library/buffer.ts";
 import { beginTask } from "../service/origins.ts";
 import { codedError, outOfRange } from "../errors.ts";
@@ -39,14 +44,17 @@ export class ServerResponse extends OutgoingMessage {
   writeHead(status: number, reason?: any, headers?: unknown): this {
     if (this.headersSent) throw headersSentError("write");
     const code = status | 0;
-    if (code < 100 || code > 999)
+    if (code < 100 || code > 999) {
       throw codedError("ERR_HTTP_INVALID_STATUS_CODE", `Invalid status code: ${status}`, RangeError);
+    }
+
     this.statusCode = code;
     this.statusMessage = typeof reason === "string" ? reason : this.statusMessage || (STATUS_CODES[code] ?? "unknown");
     // The client may still send the body that the server has not asked for.
     if (this._expect_continue) this.shouldKeepAlive = false;
     this.setAll(typeof reason === "string" ? headers : (headers ?? reason));
-    const timeout =
+
+    const keepAliveHeader =
       this._keepAliveTimeout > 0 ? `Keep-Alive: timeout=${Math.floor(this._keepAliveTimeout / 1000)}\r\n` : "";
     this.fixHead({
       firstLine: `HTTP/1.1 ${code} ${this.statusMessage}`,
@@ -54,7 +62,7 @@ export class ServerResponse extends OutgoingMessage {
       announcesBody: this.req.httpVersionMinor > 0 || this.shouldKeepAlive,
       connection:
         this.shouldKeepAlive && !this.maxRequestsOnConnectionReached
-          ? `Connection: keep-alive\r\n${timeout}`
+          ? `Connection: keep-alive\r\n${keepAliveHeader}`
           : "Connection: close\r\n",
       extra: this.sendDate && !this.hasHeader("date") ? `Date: ${new Date().toUTCString()}\r\n` : "",
     });
@@ -86,14 +94,23 @@ export class ServerResponse extends OutgoingMessage {
 
 Object.assign(ServerResponse.prototype, { statusCode: 200, statusMessage: undefined });
 
-/** One client's connection. Responses leave in the order of their requests. */
+/** The status with which the server rejects a request that it could not read. */
+function statusOfClientError({ code }: NodeJS.ErrnoException): number {
+  if (code === "HPE_HEADER_OVERFLOW") return 431;
+  return code === "ERR_HTTP_REQUEST_TIMEOUT" ? 408 : 400;
+}
+
+/**
+ * One client's connection. Invariant: `#responses` holds the unfinished responses in the order of their requests, and
+ * only the first has the socket. The others queue their output, so pipelined responses leave in order.
+ */
 class Session implements MessageListener {
   readonly #server: Server;
   readonly #socket: Socket;
   readonly #reader: MessageReader;
   readonly #responses: ServerResponse[] = [];
   #requestCount = 0;
-  #heads = 0;
+  #headsReceived = 0;
   /** When the request that is being read began. The first one begins with the connection. */
   #startedNs: number | undefined = steadyNs();
   #deadline: Timeout | undefined;
@@ -132,29 +149,35 @@ class Session implements MessageListener {
   #watchRequest(): void {
     const { headersTimeout, requestTimeout, connectionsCheckingInterval: interval, listeningSinceNs } = this.#server;
     this.#deadline?.close();
-    const limitMs = Math.min(
-      (this.#reader.reading !== "body" && headersTimeout) || Infinity,
-      requestTimeout || Infinity,
-    );
+
+    // A timeout of 0 is disabled.
+    const headersLimitMs = this.#reader.reading === "body" ? Infinity : headersTimeout || Infinity;
+    const limitMs = Math.min(headersLimitMs, requestTimeout || Infinity);
     if (this.#startedNs === undefined || limitMs === Infinity || this.#socket.destroyed) return;
-    const checks = Math.floor(((this.#startedNs - listeningSinceNs) / MS + limitMs) / interval) + 1;
+
+    // These times are relative to when the server began to listen.
+    const overdueAtMs = (this.#startedNs - listeningSinceNs) / MS + limitMs;
+    const nextCheckAtMs = (Math.floor(overdueAtMs / interval) + 1) * interval;
+    const nowMs = (steadyNs() - listeningSinceNs) / MS;
     const onOverdue = (): void => this.onError(codedError("ERR_HTTP_REQUEST_TIMEOUT", "Request timeout"));
-    this.#deadline = setInternalTimeout(
-      onOverdue,
-      Math.ceil(checks * interval - (steadyNs() - listeningSinceNs) / MS),
-    ).unref();
+    this.#deadline = setInternalTimeout(onOverdue, Math.ceil(nextCheckAtMs - nowMs)).unref();
   }
 
   onHead(request: IncomingMessage, keepsAlive: boolean): boolean {
-    beginTask(`${this.#socket.remotePort}#${(this.#heads += 1)}`, this.#socket);
+    this.#headsReceived += 1;
+    beginTask(`${this.#socket.remotePort}#${this.#headsReceived}`, this.#socket);
+
     const response = new (this.#server.options.ServerResponse ?? ServerResponse)(request);
     response.shouldKeepAlive = keepsAlive;
     response._keepAliveTimeout = this.#server.keepAliveTimeout;
     response.on("finish", () => this.#onFinish(response));
-    if (this.#responses.push(response) === 1) response.assignSocket(this.#socket);
+    this.#responses.push(response);
+    if (this.#responses.length === 1) response.assignSocket(this.#socket);
     this.#socket.setTimeout(this.#server.timeout);
-    if (request.httpVersion !== "1.1" || this.#admits(request, response))
+
+    if (request.httpVersion !== "1.1" || this.#admits(request, response)) {
       this.#server.emit("request", request, response);
+    }
     return false;
   }
 
@@ -163,28 +186,35 @@ class Session implements MessageListener {
     const server = this.#server;
     const { host, expect } = request.headers;
     const limit = server.maxRequestsPerSocket || Infinity;
-    response.maxRequestsOnConnectionReached = (this.#requestCount += 1) >= limit;
-    if (host === undefined && server.options.requireHostHeader !== false)
+    this.#requestCount += 1;
+    response.maxRequestsOnConnectionReached = this.#requestCount >= limit;
+
+    if (host === undefined && server.options.requireHostHeader !== false) {
       response.writeHead(400, { Connection: "close" }).end();
-    else if (this.#requestCount > limit) {
+      return false;
+    }
+    if (this.#requestCount > limit) {
       server.emit("dropRequest", request, this.#socket);
       response.writeHead(503).end();
-    } else if (expect === undefined) return true;
-    else if (!/100-continue/i.test(expect)) {
-      if (!server.emit("checkExpectation", request, response)) response.writeHead(417).end();
-    } else {
-      response._expect_continue = true;
-      if (server.emit("checkContinue", request, response)) return false;
-      response.writeContinue();
-      return true;
+      return false;
     }
-    return false;
+
+    if (expect === undefined) return true;
+    if (!/100-continue/i.test(expect)) {
+      if (!server.emit("checkExpectation", request, response)) response.writeHead(417).end();
+      return false;
+    }
+    response._expect_continue = true;
+    if (server.emit("checkContinue", request, response)) return false;
+    response.writeContinue();
+    return true;
   }
 
   onComplete(): void {
     this.#startedNs = undefined;
   }
 
+  /** Whether the connection switches to another protocol after this request's head. */
   leavesHttp({ upgrade, method }: IncomingMessage): boolean {
     return method === "CONNECT" || (upgrade && this.#server.listenerCount("upgrade") > 0);
   }
@@ -194,15 +224,18 @@ class Session implements MessageListener {
     this.#startedNs = undefined;
     this.#server.sessions.delete(this.#socket);
     Reflect.set(this.#socket, "readableFlowing", null);
-    if (!this.#server.emit(request.method === "CONNECT" ? "connect" : "upgrade", request, this.#socket, rest))
-      this.#socket.destroy();
+
+    const event = request.method === "CONNECT" ? "connect" : "upgrade";
+    const isHandled = this.#server.emit(event, request, this.#socket, rest);
+    if (!isHandled) this.#socket.destroy();
   }
 
   onError(error: NodeJS.ErrnoException): void {
     if (this.#server.emit("clientError", error, this.#socket)) return;
-    const status = error.code === "HPE_HEADER_OVERFLOW" ? 431 : error.code === "ERR_HTTP_REQUEST_TIMEOUT" ? 408 : 400;
-    if (this.#socket.writable && this.#responses[0]?.headersSent !== true)
+    const status = statusOfClientError(error);
+    if (this.#socket.writable && this.#responses[0]?.headersSent !== true) {
       this.#socket.write(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\nConnection: close\r\n\r\n`);
+    }
     this.#socket.destroy();
   }
 
@@ -212,17 +245,22 @@ class Session implements MessageListener {
     if (response.req.readableFlowing === null) response.req.resume();
     response.detachSocket(this.#socket);
     nextTick(() => response.emitClose());
+
     const [next] = this.#responses;
     if (!response.shouldKeepAlive) this.#socket.destroySoon();
     else if (next !== undefined) next.assignSocket(this.#socket);
-    else this.#socket.setTimeout(this.#server.keepAliveTimeout && this.#server.keepAliveTimeout + 1000);
+    else {
+      // An idle connection is closed one second after the advertised timeout. 0 disables the timeout.
+      const { keepAliveTimeout } = this.#server;
+      this.#socket.setTimeout(keepAliveTimeout && keepAliveTimeout + 1000);
+    }
   }
 
+  /** The socket is destroyed unless the unfinished request, its response or the server has a listener. */
   #onTimeout(): void {
     const [response] = this.#responses;
-    const handled = [response?.req.complete === false ? response.req : undefined, response, this.#server].map((one) =>
-      one?.emit("timeout", this.#socket),
-    );
+    const unfinishedRequest = response?.req.complete === false ? response.req : undefined;
+    const handled = [unfinishedRequest, response, this.#server].map((target) => target?.emit("timeout", this.#socket));
     if (!handled.includes(true)) this.#socket.destroy();
   }
 
@@ -258,13 +296,16 @@ export class Server extends NetServer {
     const options = typeof given === "object" ? { ...given } : {};
     super({ ...options, allowHalfOpen: true });
     const listener = typeof given === "function" ? given : onRequest;
+
     this.options = options;
     this.keepAliveTimeout = options.keepAliveTimeout ?? 5_000;
     this.requestTimeout = options.requestTimeout ?? 300_000;
     this.headersTimeout = options.headersTimeout ?? Math.min(60_000, this.requestTimeout);
     this.connectionsCheckingInterval = options.connectionsCheckingInterval ?? 30_000;
-    if (this.requestTimeout > 0 && this.headersTimeout > this.requestTimeout)
+    if (this.requestTimeout > 0 && this.headersTimeout > this.requestTimeout) {
       throw outOfRange("headersTimeout", "<= requestTimeout", this.headersTimeout);
+    }
+
     if (listener !== undefined) this.on("request", listener);
     this.on("listening", () => (this.listeningSinceNs = steadyNs()));
     this.on("connection", (socket: Socket) => void new Session(this, socket));

@@ -7,22 +7,22 @@ const uncloneable = /^\[object (Promise|WeakMap|WeakSet|Symbol)\]$/;
 
 export const structuredClone = (value: unknown): unknown => clone(value, new Map());
 
+function emptyContainerLike(value: object): object {
+  if (Array.isArray(value)) return new Array(value.length);
+  if (value instanceof Map) return new Map();
+  return value instanceof Set ? new Set() : {};
+}
+
 function clone(value: any, seen: Map<object, unknown>): any {
   if (typeof value === "function" || typeof value === "symbol") throw cloneError(value);
   if (typeof value !== "object" || value === null) return value;
   if (seen.has(value)) return seen.get(value);
+
   const leaf = cloneLeaf(value, seen);
-  const copy: any =
-    leaf ??
-    (Array.isArray(value)
-      ? new Array(value.length)
-      : value instanceof Map
-        ? new Map()
-        : value instanceof Set
-          ? new Set()
-          : {});
+  const copy: any = leaf ?? emptyContainerLike(value);
   seen.set(value, copy);
   if (leaf !== undefined) return leaf;
+
   if (copy instanceof Map) for (const [key, item] of value) copy.set(clone(key, seen), clone(item, seen));
   else if (copy instanceof Set) for (const item of value) copy.add(clone(item, seen));
   else for (const key of Object.keys(value)) setField(copy, key, clone(value[key], seen));

@@ -1,4 +1,9 @@
-/** `EventTarget`, `AbortController` and `DOMException`. */
+/**
+ * `EventTarget`, `AbortController` and `DOMException`.
+ *
+ * An event goes only to the listeners of its target: there is no capturing or bubbling. Not modelled: the listener
+ * options `capture` and `passive`, and the legacy codes of exceptions other than the three below.
+ */
 import { performance } from "../scheduling/clock.ts";
 import { nextTick, setTimeout } from "../scheduling/timers.ts";
 
@@ -14,7 +19,8 @@ export class DOMException extends Error {
   }
 }
 
-const stopped = new WeakSet<Event>();
+/** The events on which `stopImmediatePropagation` was called. */
+const stoppedEvents = new WeakSet<Event>();
 
 export class Event {
   readonly type: string;
@@ -47,7 +53,7 @@ export class Event {
   }
 
   stopImmediatePropagation(): void {
-    stopped.add(this);
+    stoppedEvents.add(this);
   }
 }
 
@@ -69,7 +75,8 @@ export class EventTarget {
   addEventListener(type: string, listener: Listener | null, options?: { once?: boolean; signal?: AbortSignal }): void {
     const listeners = this.#listeners.get(type) ?? new Map<Listener, boolean>();
     if (!listener || listeners.has(listener) || options?.signal?.aborted) return;
-    this.#listeners.set(type, listeners.set(listener, options?.once === true));
+    listeners.set(listener, options?.once === true);
+    this.#listeners.set(type, listeners);
     options?.signal?.addEventListener("abort", () => listeners.delete(listener));
   }
 
@@ -77,18 +84,22 @@ export class EventTarget {
     this.#listeners.get(type)?.delete(listener);
   }
 
+  /** A listener added during the dispatch is not called, nor is one that was removed before its turn. */
   dispatchEvent(event: Event): boolean {
     const listeners = this.#listeners.get(event.type);
     if (listeners === undefined || listeners.size === 0) return true;
-    for (const name of ["target", "currentTarget"])
+    for (const name of ["target", "currentTarget"]) {
       Object.defineProperty(event, name, { value: this, configurable: true });
+    }
+
     for (const [listener, isOnce] of [...listeners]) {
-      if (stopped.has(event) || !listeners.has(listener)) continue;
+      if (stoppedEvents.has(event) || !listeners.has(listener)) continue;
       if (isOnce) listeners.delete(listener);
       try {
         if (typeof listener === "function") listener.call(this, event);
         else listener.handleEvent(event);
       } catch (error) {
+        // As in Node.js, the error is an uncaught exception, and the remaining listeners still run.
         nextTick(() => {
           throw error;
         });
@@ -103,14 +114,16 @@ function abort(
   reason: unknown = new DOMException("This operation was aborted", "AbortError"),
 ): AbortSignal {
   if (signal.aborted) return signal;
-  [signal.aborted, signal.reason] = [true, reason];
+  signal.aborted = true;
+  signal.reason = reason;
+
   const event = new Event("abort");
   signal.onabort?.(event);
   signal.dispatchEvent(event);
   return signal;
 }
 
-/** It has no frames of the user's, and capturing a stack is slow. */
+/** Has no stack: it would contain no frames of the user's, and capturing one is slow. */
 function timeoutError(): DOMException {
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;

@@ -1,4 +1,7 @@
-/** `node:events`: the `events` package, with the helpers that Node.js has added since. */
+/**
+ * `node:events`: the `events` package, with what Node.js has added since: `captureRejections`, `errorMonitor`, `on`,
+ * and abort signals. Not modelled: the high and low water marks of `on`, whose queue is unbounded.
+ */
 import type * as NodeEvents from "node:events";
 import { abortError } from "../errors.ts";
 import { onReset } from "../reset.ts";
@@ -15,11 +18,12 @@ export const EventEmitter = function EventEmitter(this: any, options?: { capture
   // A query builder such as Knex's runs only once it is awaited, when its line is no longer on the stack.
   watchers.onCallback?.();
   Reflect.apply(Base, this, []);
-  if (options?.captureRejections === true || Reflect.get(EventEmitter, "captureRejections") === true)
-    this[capturing] = true;
+  if (options?.captureRejections === true || Reflect.get(EventEmitter, "captureRejections") === true) {
+    this[capturesRejections] = true;
+  }
 } as unknown as typeof Base;
 
-const capturing = Symbol("captureRejections");
+const capturesRejections = Symbol("captureRejections");
 
 Object.defineProperties(EventEmitter, Object.getOwnPropertyDescriptors(Base));
 Base.prototype.constructor = EventEmitter;
@@ -27,7 +31,8 @@ onReset(() => (Base.defaultMaxListeners = 10));
 
 Base.prototype.emit = function (this: any, name: string | symbol, ...values: unknown[]): boolean {
   if (name === "error" && this._events?.[errorMonitor] !== undefined) this.emit(errorMonitor, ...values);
-  if (this[capturing] !== true || name === "error") return emit.call(this, name, ...values);
+  if (this[capturesRejections] !== true || name === "error") return emit.call(this, name, ...values);
+  // With `captureRejections`, a promise that a listener returns is watched for rejection.
   const onRejected = (error: unknown): void =>
     nextTick(() =>
       this[captureRejectionSymbol] ? this[captureRejectionSymbol](error, name, ...values) : this.emit("error", error),
@@ -40,13 +45,14 @@ Base.prototype.emit = function (this: any, name: string | symbol, ...values: unk
 type Listener = (...parameters: any[]) => void;
 type Options = { readonly signal?: AbortSignal; readonly close?: readonly string[] };
 
-/** Subscribes to an emitter or an event target. Returns what unsubscribes. */
+/** Subscribes to an emitter or an event target. Returns a function that unsubscribes. */
 function listen(source: any, name: string, listener: Listener): () => void {
   if (typeof source.on === "function") source.on(name, listener);
   else source.addEventListener(name, listener);
   return () => (source.removeListener ?? source.removeEventListener).call(source, name, listener);
 }
 
+/** Also calls `onError` for an `error` event or an abort. Returns the functions that unsubscribe. */
 function listenUntilFailure(
   source: any,
   name: string,
@@ -55,48 +61,55 @@ function listenUntilFailure(
   onError: Listener,
 ) {
   if (signal?.aborted) throw abortError(signal);
-  const stops = [listen(source, name, onEvent)];
-  if (name !== "error" && typeof source.on === "function") stops.push(listen(source, "error", onError));
-  if (signal !== undefined) stops.push(listen(signal, "abort", () => onError(abortError(signal))));
-  return stops;
+  const unsubscribers = [listen(source, name, onEvent)];
+  if (name !== "error" && typeof source.on === "function") unsubscribers.push(listen(source, "error", onError));
+  if (signal !== undefined) unsubscribers.push(listen(signal, "abort", () => onError(abortError(signal))));
+  return unsubscribers;
 }
 
 async function once(source: unknown, name: string, { signal }: Options = {}): Promise<unknown[]> {
   return new Promise((resolve, reject) => {
-    const ending = (settle: Listener, value: unknown): void => {
-      for (const stop of stops) stop();
+    const finish = (settle: Listener, value: unknown): void => {
+      for (const unsubscribe of unsubscribers) unsubscribe();
       settle(value);
     };
-    const stops = listenUntilFailure(
+    const unsubscribers = listenUntilFailure(
       source,
       name,
       signal,
-      (...values) => ending(resolve, values),
-      (error) => ending(reject, error),
+      (...values) => finish(resolve, values),
+      (error) => finish(reject, error),
     );
   });
 }
 
+/** `events.on`. Invariant: at most one of `unreadEvents` and `pendingReads` has items. */
 export function on(source: unknown, name: string, { signal, close = [] }: Options = {}): AsyncIterableIterator<any[]> {
-  const queued: unknown[][] = [];
-  const waiting: Listener[] = [];
+  const unreadEvents: unknown[][] = [];
+  const pendingReads: Listener[] = [];
   let end: { error?: unknown } | undefined;
+
   const finish = (how: { error?: unknown }): void => {
     end ??= how;
-    for (const stop of stops) stop();
-    for (const resolve of waiting.splice(0)) resolve(next());
+    for (const unsubscribe of unsubscribers) unsubscribe();
+    for (const resolve of pendingReads.splice(0)) resolve(next());
   };
+
   const next = (): Promise<IteratorResult<any>> => {
-    if (queued.length > 0) return Promise.resolve({ value: queued.shift(), done: false });
-    if (end === undefined) return new Promise((resolve) => waiting.push(resolve));
-    const last = end;
+    if (unreadEvents.length > 0) return Promise.resolve({ value: unreadEvents.shift(), done: false });
+    if (end === undefined) return new Promise((resolve) => pendingReads.push(resolve));
+
+    // An error is delivered once, after the queued events. Later reads just end.
+    const ending = end;
     end = {};
-    return "error" in last ? Promise.reject(last.error) : Promise.resolve({ value: undefined, done: true });
+    return "error" in ending ? Promise.reject(ending.error) : Promise.resolve({ value: undefined, done: true });
   };
+
   const onEvent: Listener = (...value) =>
-    waiting.length > 0 ? waiting.shift()?.({ value, done: false }) : queued.push(value);
-  const stops = listenUntilFailure(source, name, signal, onEvent, (error) => finish({ error }));
-  stops.push(...close.map((event) => listen(source, event, () => finish({}))));
+    pendingReads.length > 0 ? pendingReads.shift()?.({ value, done: false }) : unreadEvents.push(value);
+  const unsubscribers = listenUntilFailure(source, name, signal, onEvent, (error) => finish({ error }));
+  unsubscribers.push(...close.map((event) => listen(source, event, () => finish({}))));
+
   return {
     next,
     return() {
@@ -118,7 +131,8 @@ Object.assign(EventEmitter, {
   captureRejections: false,
   getEventListeners: (emitter: any, name: string) => emitter.listeners?.(name) ?? [],
   getMaxListeners: (emitter: any) => emitter.getMaxListeners?.() ?? 10,
-  setMaxListeners: (count: number, ...emitters: any[]) => emitters.forEach((one) => one.setMaxListeners?.(count)),
+  setMaxListeners: (count: number, ...emitters: any[]) =>
+    emitters.forEach((emitter) => emitter.setMaxListeners?.(count)),
   addAbortListener: (signal: AbortSignal, listener: Listener) => ({
     [Symbol.dispose]: listen(signal, "abort", listener),
   }),

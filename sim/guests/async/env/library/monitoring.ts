@@ -1,4 +1,7 @@
-/** What metrics libraries read of `node:perf_hooks` and `node:v8`. Code takes no simulated time, so the process is idle. */
+/**
+ * What metrics libraries read of `node:perf_hooks` and `node:v8`. Code takes no simulated time, so the process is
+ * idle.
+ */
 import { refuse } from "../host.ts";
 import { performance } from "../scheduling/clock.ts";
 
@@ -7,11 +10,10 @@ const HEAP_BYTES = 64 * 2 ** 20;
 /** The histogram holds the time between samples, which for an idle loop is the resolution. */
 function monitorEventLoopDelay({ resolution = 10 } = {}): object {
   const delayNs = resolution * 1e6;
-  const [min, max, mean] = [delayNs, delayNs, delayNs];
   return {
-    min,
-    max,
-    mean,
+    min: delayNs,
+    max: delayNs,
+    mean: delayNs,
     stddev: 0,
     exceeds: 0,
     percentile: () => delayNs,
@@ -26,7 +28,7 @@ class PerformanceObserver {
 
   /** No garbage collection is ever reported. */
   observe({ type = "gc", entryTypes = [type] }: { type?: string; entryTypes?: string[] }): void {
-    const other = entryTypes.find((one) => one !== "gc");
+    const other = entryTypes.find((entryType) => entryType !== "gc");
     if (other !== undefined) refuse(`a PerformanceObserver for "${other}"`);
   }
 

@@ -30,7 +30,10 @@ function exit(code?: number): never {
 
 let isExiting = false;
 let stdin: Readable | undefined;
-onReset(() => ([isExiting, stdin] = [false, undefined]));
+onReset(() => {
+  isExiting = false;
+  stdin = undefined;
+});
 
 /** Every value becomes a string, so `process.env.FSYNC = true` equals "true". */
 const env = new Proxy<NodeJS.ProcessEnv>({}, { set: (target, name, value) => Reflect.set(target, name, `${value}`) });
@@ -85,11 +88,16 @@ export const process = Object.assign(new EventEmitter(), description, {
   emitWarning: (warning: string | Error) => host.log("warn", String(warning)),
   setSourceMapsEnabled() {},
   kill(pid: number, name: NodeJS.Signals | 0 = "SIGTERM"): true {
-    if (Number(pid) !== description.pid)
+    if (Number(pid) !== description.pid) {
       throw Object.assign(codedError("ESRCH", "kill ESRCH"), { errno: -3, syscall: "kill" });
+    }
     if (typeof name !== "string" && name !== 0) refuse("process.kill with a signal's number", "Use its name.");
-    const end = (): void => endProcess({ type: "signal", signal: String(name) }, `was ended by ${name}`, null);
-    if (name !== 0) queueIo(() => (name !== "SIGKILL" && process.emit(name, name)) || end());
+    if (name === 0) return true;
+
+    queueIo(() => {
+      const isHandled = name !== "SIGKILL" && process.emit(name, name);
+      if (!isHandled) endProcess({ type: "signal", signal: String(name) }, `was ended by ${name}`, null);
+    });
     return true;
   },
 });

@@ -50,22 +50,18 @@ export const os = {
 };
 
 function everyAddress(name: string, first: string): string[] {
-  return [first, ...instancesOf(name).filter((one) => one !== first)];
+  return [first, ...instancesOf(name).filter((instance) => instance !== first)];
 }
 
 function lookup(name: string, ...rest: any[]): void {
   const callback = rest.pop();
   const address = resolveHost(name);
-  if (typeof address !== "string") queueIo(() => callback(address));
-  else
-    queueIo(() =>
-      rest[0]?.all
-        ? callback(
-            null,
-            everyAddress(name, address).map((one) => ({ address: one, family: 4 })),
-          )
-        : callback(null, address, 4),
-    );
+  queueIo(() => {
+    if (typeof address !== "string") return callback(address);
+    if (!rest[0]?.all) return callback(null, address, 4);
+    const records = everyAddress(name, address).map((instance) => ({ address: instance, family: 4 }));
+    return callback(null, records);
+  });
 }
 
 const lookupPromise = (name: string, options?: object): Promise<any> =>

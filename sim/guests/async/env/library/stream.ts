@@ -24,8 +24,9 @@ Object.assign(stream.Readable, {
   toWeb: webStreamOf,
   fromWeb: (web: Chunks, options?: object) => stream.Readable.from(web, { objectMode: false, ...options }),
 });
-for (const name of ["Writable", "Duplex"] as const)
+for (const name of ["Writable", "Duplex"] as const) {
   Object.assign(stream[name], { fromWeb: refusing(`stream.${name}.fromWeb`), toWeb: refusing(`stream.${name}.toWeb`) });
+}
 
 async function buffer(chunks: Chunks): Promise<Buffer> {
   const parts: Buffer[] = [];

@@ -39,19 +39,22 @@ export class TextDecoder {
 
   constructor(label = "utf-8", { fatal = false, ignoreBOM = false } = {}) {
     const [name, decoder] = encodings[label.toLowerCase().replaceAll("-", "")] ?? refuse(`new TextDecoder("${label}")`);
-    [this.encoding, this.fatal, this.ignoreBOM] = [name, fatal, ignoreBOM];
+    this.encoding = name;
+    this.fatal = fatal;
+    this.ignoreBOM = ignoreBOM;
     this.#decoder = new (require("string_decoder/").StringDecoder)(decoder);
   }
 
   decode(input: unknown = new Uint8Array(), { stream = false } = {}): string {
     const bytes = toBuffer(input, undefined, "input");
     const text = this.#decoder.write(bytes) + (stream ? "" : this.#decoder.end());
-    if (this.fatal && text.includes("\uFFFD") && !isUtf8(bytes))
+    if (this.fatal && text.includes("\uFFFD") && !isUtf8(bytes)) {
       throw codedError(
         "ERR_ENCODING_INVALID_ENCODED_DATA",
         `The encoded data was not valid for encoding ${this.encoding}`,
         TypeError,
       );
+    }
     const hasMark = !this.#hasBegun && !this.ignoreBOM && text.startsWith("\uFEFF");
     this.#hasBegun = stream && (this.#hasBegun || text !== "");
     return hasMark ? text.slice(1) : text;

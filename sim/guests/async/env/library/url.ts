@@ -1,9 +1,18 @@
-/** `URL`, `URLSearchParams` and `node:url`. The host's parser does the parsing. */
+/**
+ * `URL`, `URLSearchParams` and `node:url`. The host's parser does the parsing, and a `URL` only holds its result.
+ *
+ * Not modelled: object URLs (refused), Windows paths, the options of `url.format`, and iterators that see later
+ * changes.
+ */
 import { codedError } from "../errors.ts";
 import { host, withRefused } from "../host.ts";
 
 type Pair = [name: string, value: string];
 
+/**
+ * `application/x-www-form-urlencoded` escapes five more characters than `encodeURIComponent`, and writes + for a
+ * space.
+ */
 const encode = (text: string): string =>
   encodeURIComponent(text)
     .replace(/[!'()~]/g, (mark) => `%${mark.charCodeAt(0).toString(16).toUpperCase()}`)
@@ -20,27 +29,29 @@ const pairsOf = (query: string): Pair[] =>
     return [decode(name), decode(value.join("="))];
   });
 
-/** Keeps a URL and its `searchParams` in step. */
-let link: (parameters: URLSearchParams, query: string, onChange: (query: string) => void) => void;
+/**
+ * Sets the parameters from a URL's query, and has them report changes. The class defines it, to reach private fields.
+ */
+let attachToUrl: (parameters: URLSearchParams, query: string, onChange: (query: string) => void) => void;
 
 export class URLSearchParams {
   #pairs: Pair[];
   #onChange: ((query: string) => void) | undefined;
 
   static {
-    link = (parameters, query, onChange) => {
+    attachToUrl = (parameters, query, onChange) => {
       parameters.#pairs = pairsOf(query);
       parameters.#onChange = onChange;
     };
   }
 
   constructor(init: any = "") {
-    if (typeof init !== "object" || init === null) this.#pairs = pairsOf(String(init ?? ""));
-    else
-      this.#pairs = [...(Symbol.iterator in init ? init : Object.entries(init))].map(([name, value]) => [
-        `${name}`,
-        `${value}`,
-      ]);
+    if (typeof init !== "object" || init === null) {
+      this.#pairs = pairsOf(String(init ?? ""));
+      return;
+    }
+    const pairs = Symbol.iterator in init ? init : Object.entries(init);
+    this.#pairs = [...pairs].map(([name, value]) => [`${name}`, `${value}`]);
   }
 
   #change(pairs: Pair[]): void {
@@ -61,13 +72,14 @@ export class URLSearchParams {
   }
 
   has(name: string, value?: string): boolean {
-    return this.getAll(name).some((one) => value === undefined || one === `${value}`);
+    return this.getAll(name).some((found) => value === undefined || found === `${value}`);
   }
 
   append(name: string, value: string): void {
     this.#change([...this.#pairs, [`${name}`, `${value}`]]);
   }
 
+  /** Changes the first pair of that name, and removes the others. */
   set(name: string, value: string): void {
     const first = this.#pairs.find(([key]) => key === `${name}`);
     if (first === undefined) return this.append(name, value);
@@ -76,9 +88,8 @@ export class URLSearchParams {
   }
 
   delete(name: string, value?: string): void {
-    this.#change(
-      this.#pairs.filter((pair) => pair[0] !== `${name}` || (value !== undefined && pair[1] !== `${value}`)),
-    );
+    const matches = (pair: Pair): boolean => pair[0] === `${name}` && (value === undefined || pair[1] === `${value}`);
+    this.#change(this.#pairs.filter((pair) => !matches(pair)));
   }
 
   sort(): void {
@@ -118,21 +129,24 @@ const fields = "href origin protocol username password host hostname port pathna
 
 type Parts = { readonly [field: string]: string };
 
-/** Parsing has no effect, so its results outlast a boot. */
-const parsed = new Map<unknown, Parts>();
+/** Parsing is a pure function, so this cache can outlast a boot. */
+const parseCache = new Map<unknown, Parts>();
 
+/** With `field` and `value`, returns the parts that the URL has after that assignment. */
 function parse(input: unknown, base?: unknown, field?: string, value?: string): Parts {
-  if (typeof input !== "string" || base !== undefined || field !== undefined)
-    return parseInHost(input, base, field, value);
-  if (parsed.size > 1000) parsed.clear();
-  if (!parsed.has(input)) parsed.set(input, parseInHost(input));
-  return parsed.get(input) as Parts;
+  const isCacheable = typeof input === "string" && base === undefined && field === undefined;
+  if (!isCacheable) return parseInHost(input, base, field, value);
+
+  if (parseCache.size > 1000) parseCache.clear();
+  if (!parseCache.has(input)) parseCache.set(input, parseInHost(input));
+  return parseCache.get(input) as Parts;
 }
 
 function parseInHost(input: unknown, base?: unknown, field?: string, value?: string): Parts {
   const json = host.parseUrl(String(input), base === undefined ? undefined : String(base), field, value);
-  if (json === "")
+  if (json === "") {
     throw Object.assign(codedError("ERR_INVALID_URL", "Invalid URL", TypeError), { input: String(input) });
+  }
   return JSON.parse(json);
 }
 
@@ -149,7 +163,7 @@ export class URL {
   #parameters: URLSearchParams | undefined;
 
   static {
-    for (const field of fields)
+    for (const field of fields) {
       Object.defineProperty(this.prototype, field, {
         enumerable: true,
         get(this: URL) {
@@ -160,6 +174,7 @@ export class URL {
           if (this.#parameters !== undefined) this.#link(this.#parameters);
         },
       });
+    }
   }
 
   constructor(input: unknown, base?: unknown) {
@@ -167,7 +182,7 @@ export class URL {
   }
 
   static canParse(input: unknown, base?: unknown): boolean {
-    if (base === undefined && parsed.has(input)) return true;
+    if (base === undefined && parseCache.has(input)) return true;
     return host.parseUrl(String(input), base === undefined ? undefined : String(base)) !== "";
   }
 
@@ -176,12 +191,13 @@ export class URL {
   }
 
   #link(parameters: URLSearchParams): URLSearchParams {
-    link(parameters, this.search, (query) => (this.#parts = parse(this.href, undefined, "search", query)));
+    attachToUrl(parameters, this.search, (query) => (this.#parts = parse(this.href, undefined, "search", query)));
     return parameters;
   }
 
   get searchParams(): URLSearchParams {
-    return (this.#parameters ??= this.#link(new URLSearchParams()));
+    this.#parameters ??= this.#link(new URLSearchParams());
+    return this.#parameters;
   }
 
   toString(): string {
@@ -204,11 +220,11 @@ export const fileURLToPath = (file: unknown): string => decodeURIComponent(parse
 export function urlToHttpOptions(address: unknown): object {
   const { protocol, hostname, port, pathname, search, hash, href, username, password } = parse(address);
   const auth = username || password ? { auth: decodeURIComponent(`${username}:${password}`) } : {};
-  const where = { protocol, hostname: hostname?.replace(/^\[|\]$/g, ""), hash, search, pathname };
-  return { ...where, path: `${pathname}${search}`, href, ...(port !== "" && { port: Number(port) }), ...auth };
+  const location = { protocol, hostname: hostname?.replace(/^\[|\]$/g, ""), hash, search, pathname };
+  return { ...location, path: `${pathname}${search}`, href, ...(port !== "" && { port: Number(port) }), ...auth };
 }
 
-const legacy = (): any => require("url/");
+const legacyUrlPackage = (): any => require("url/");
 
 export const url = {
   URL,
@@ -216,13 +232,13 @@ export const url = {
   fileURLToPath,
   urlToHttpOptions,
   pathToFileURL: (path: string) => new URL(encodeURI(path).replace(/[?#]/g, encodeURIComponent), "file:///app/"),
-  parse: (...parameters: unknown[]) => legacy().parse(...parameters),
-  resolve: (from: string, to: string) => legacy().resolve(from, to),
-  format: (address: unknown) => (address instanceof URL ? address.href : legacy().format(address)),
+  parse: (...parameters: unknown[]) => legacyUrlPackage().parse(...parameters),
+  resolve: (from: string, to: string) => legacyUrlPackage().resolve(from, to),
+  format: (address: unknown) => (address instanceof URL ? address.href : legacyUrlPackage().format(address)),
   get Url() {
-    return legacy().Url;
+    return legacyUrlPackage().Url;
   },
   domainToASCII: (domain: string) => (URL.canParse(`http://${domain}`) ? parse(`http://${domain}`)["hostname"] : ""),
   domainToUnicode: (domain: string) => host.domainToUnicode(domain),
-  resolveObject: (from: string, to: string) => legacy().resolveObject(from, to),
+  resolveObject: (from: string, to: string) => legacyUrlPackage().resolveObject(from, to),
 };

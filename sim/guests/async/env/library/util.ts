@@ -72,13 +72,14 @@ function isDeepStrictEqual(a: unknown, b: unknown): boolean {
 const inspect = Object.assign((value: unknown, ...options: any[]) => extracted().inspect(value, ...options), {
   custom: Symbol.for("nodejs.util.inspect.custom"),
 });
-for (const name of ["defaultOptions", "colors", "styles"])
+for (const name of ["defaultOptions", "colors", "styles"]) {
   Object.defineProperty(inspect, name, {
     get: () => Reflect.get(extracted().inspect, name),
     set(value) {
       Reflect.set(extracted().inspect, name, value);
     },
   });
+}
 
 const debuglog = (): AnyFunction => Object.assign(() => undefined, { enabled: false });
 
@@ -123,6 +124,6 @@ export const util = {
       signal.aborted ? resolve(undefined) : signal.addEventListener("abort", resolve),
     ),
   getSystemErrorName: (errno: number) =>
-    Object.entries(systemErrors).find(([, [one]]) => one === errno)?.[0] ?? `Unknown system error ${errno}`,
+    Object.entries(systemErrors).find(([, [number]]) => number === errno)?.[0] ?? `Unknown system error ${errno}`,
   parseEnv: (text: string) => JSON.parse(host.parseEnv(text)),
 };

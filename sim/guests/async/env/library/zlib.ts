@@ -1,4 +1,10 @@
-/** `node:zlib`. For gzip and deflate, the `fflate` package compresses to the same bytes on every machine. */
+/**
+ * `node:zlib`. For gzip and deflate, the `fflate` package compresses to the same bytes on every machine. They can
+ * differ from zlib's bytes. Brotli is left to the host.
+ *
+ * Not modelled: compression levels and other tuning options (ignored); dictionaries, `params` and flushing a Brotli
+ * stream (refused). Every error of gzip or deflate has the code `Z_DATA_ERROR`.
+ */
 import { Buffer, toBuffer } from "./buffer.ts";
 import { codedError } from "../errors.ts";
 import { refuse, refusing } from "../host.ts";
@@ -8,6 +14,7 @@ import { stream } from "./stream.ts";
 
 type Callback = (error: unknown, result?: Buffer) => void;
 
+/** For each function of `node:zlib`, its name in `fflate` or, for Brotli, in the host. */
 const methods = {
   gzip: "gzipSync",
   gunzip: "gunzipSync",
@@ -20,7 +27,7 @@ const methods = {
   brotliDecompress: "brotliDecompressSync",
 };
 
-/** Written to a stream to flush it in order. */
+/** A marker that `flush` writes to the stream, so that the flush happens after the data written before it. */
 const FLUSH = Buffer.alloc(0);
 
 function withZlibErrors<Result>(act: () => Result): Result {
@@ -31,6 +38,7 @@ function withZlibErrors<Result>(act: () => Result): Result {
   }
 }
 
+/** Compresses or decompresses all of the data at once. */
 function convert(method: string, data: unknown): Buffer {
   const bytes = new Uint8Array(toBuffer(data));
   if (method.startsWith("brotli")) return nativeValue("zlib", method, bytes);
@@ -42,14 +50,14 @@ function convert(method: string, data: unknown): Buffer {
 function convertInto(callback: Callback, method: string, data: unknown, options?: object): void {
   let result: Buffer;
   try {
-    result = limited(convert(method, data), options);
+    result = withinOutputLimit(convert(method, data), options);
   } catch (error) {
     return callback(error);
   }
   callback(null, result);
 }
 
-const streamKinds: { readonly [method: string]: string } = {
+const fflateStreamClasses: { readonly [method: string]: string } = {
   gzipSync: "Gzip",
   gunzipSync: "Gunzip",
   zlibSync: "Zlib",
@@ -59,17 +67,22 @@ const streamKinds: { readonly [method: string]: string } = {
   decompressSync: "Decompress",
 };
 
-/** A compressor holds its input until it ends or is flushed. A decompressor passes on what it has. Brotli waits for the end. */
+/**
+ * A compressor buffers its input until it ends or is flushed. A decompressor emits output after each chunk, except
+ * Brotli's, which waits for the end. If no streaming engine was needed by then, the input is converted in one call.
+ */
 function streamOf(method: string): object {
-  const parts: Buffer[] = [];
+  const pendingInput: Buffer[] = [];
   let engine: any;
+
   const feed = (isLast: boolean): void => {
     const onData = (bytes: Uint8Array): unknown => bytes.length > 0 && transform.push(Buffer.from(bytes));
-    const Kind = require("fflate")[streamKinds[method] ?? refuse("flushing a Brotli stream")];
-    engine ??= isDecompressor ? new Kind(onData) : new Kind({ mtime: 0 }, onData);
-    withZlibErrors(() => engine.push(new Uint8Array(Buffer.concat(parts.splice(0))), isLast));
+    const Engine = require("fflate")[fflateStreamClasses[method] ?? refuse("flushing a Brotli stream")];
+    engine ??= isDecompressor ? new Engine(onData) : new Engine({ mtime: 0 }, onData);
+    withZlibErrors(() => engine.push(new Uint8Array(Buffer.concat(pendingInput.splice(0))), isLast));
   };
-  const step = (act: () => void, done: (error?: any) => void): void => {
+
+  const attempt = (act: () => void, done: (error?: any) => void): void => {
     try {
       act();
     } catch (error) {
@@ -77,36 +90,43 @@ function streamOf(method: string): object {
     }
     done();
   };
+
   const isDecompressor = /^(gunzip|unzlib|inflate|decompress)/.test(method);
   const transform = new stream.Transform({
     transform: (chunk, _encoding, done) =>
-      step(() => {
-        parts.push(chunk);
+      attempt(() => {
+        pendingInput.push(chunk);
         if (isDecompressor || chunk === FLUSH) feed(false);
         if (!isDecompressor && chunk === FLUSH) engine.flush(true);
       }, done),
     flush: (done) =>
-      engine === undefined ? convertInto(done as Callback, method, Buffer.concat(parts)) : step(() => feed(true), done),
+      engine === undefined
+        ? convertInto(done as Callback, method, Buffer.concat(pendingInput))
+        : attempt(() => feed(true), done),
   });
+
   return Object.assign(transform, {
     close: (done?: () => void) => void transform.destroy().once("close", done ?? Object),
-    flush(...all: any[]): void {
-      const done = all.find((one) => typeof one === "function");
+    flush(...parameters: any[]): void {
+      const done = parameters.find((parameter) => typeof parameter === "function");
       if (!transform.writableEnded) transform.write(FLUSH, done);
       else if (done !== undefined) queueIo(done);
     },
-    reset: () => void (engine = undefined),
+    reset: () => {
+      engine = undefined;
+    },
     params: refusing("zlib.params"),
   });
 }
 
 /** The options that change only the compressed size, such as `level`, are accepted and have no effect. */
-function checked(method: string, options: any): string {
+function requireSupportedOptions(method: string, options: any): string {
   if (options?.dictionary !== undefined || options?.info === true) refuse("zlib with `dictionary` or `info`");
   return method;
 }
 
-function limited(bytes: Buffer, options: any): Buffer {
+function withinOutputLimit(bytes: Buffer, options: any): Buffer {
+  // Without the option, the comparison is false.
   if (!(bytes.length > options?.maxOutputLength)) return bytes;
   throw codedError(
     "ERR_BUFFER_TOO_LARGE",
@@ -115,13 +135,22 @@ function limited(bytes: Buffer, options: any): Buffer {
   );
 }
 
+/** The three forms of each method, such as `gzip`, `gzipSync` and `createGzip`. */
 const functions = Object.entries(methods).flatMap(([name, method]) => [
   [
     name,
-    (data: unknown, ...rest: any[]) => queueIo(() => convertInto(rest.at(-1), checked(method, rest[0]), data, rest[0])),
+    (data: unknown, ...rest: any[]) =>
+      queueIo(() => convertInto(rest.at(-1), requireSupportedOptions(method, rest[0]), data, rest[0])),
   ],
-  [`${name}Sync`, (data: unknown, options?: object) => limited(convert(checked(method, options), data), options)],
-  [`create${name[0]?.toUpperCase()}${name.slice(1)}`, (options?: object) => streamOf(checked(method, options))],
+  [
+    `${name}Sync`,
+    (data: unknown, options?: object) =>
+      withinOutputLimit(convert(requireSupportedOptions(method, options), data), options),
+  ],
+  [
+    `create${name[0]?.toUpperCase()}${name.slice(1)}`,
+    (options?: object) => streamOf(requireSupportedOptions(method, options)),
+  ],
 ]);
 
 function crc32(data: unknown, start = 0): number {

@@ -10,7 +10,8 @@ const names = perBoot(new Map<string, string>());
 const addresses = perBoot(new Map<string, string>());
 
 export function addressOf(name: string): string {
-  const [known, moves] = [addresses.get(name), host.movesOf(name)];
+  const known = addresses.get(name);
+  const moves = host.movesOf(name);
   if (known !== undefined && moves === 0) return known;
   const address = addressFor(name, boot.nodes, moves);
   names.set(address, name);
@@ -58,7 +59,7 @@ export function resolveHost(name: string | undefined | null): string | Error {
   if (instances.length > 0) return instances[instances.length > 1 ? Math.floor(host.random() * instances.length) : 0]!;
   if (host.hasNode(bare)) return addressOf(bare);
   // URLs have their host names in lower case.
-  const node = boot.nodes.find((one) => one.toLowerCase() === bare.toLowerCase());
+  const node = boot.nodes.find((candidate) => candidate.toLowerCase() === bare.toLowerCase());
   if (node !== undefined) return addressOf(node);
   if (host.isIP(bare) !== 0) return bare;
   warnOutside(name);

@@ -1,4 +1,9 @@
-/** `node:dgram`. Each datagram is one message of the simulated network. */
+/**
+ * `node:dgram`. Each datagram is one message of the simulated network.
+ *
+ * Not modelled: multicast (refused), broadcast, TTLs, fragmentation, `reuseAddr`, and socket buffers, so a datagram is
+ * never dropped because its receiver is slow. A port belongs to one socket, whatever address that is bound to.
+ */
 import { nodeAt, resolveHost, warnOutside } from "./addresses.ts";
 import { Buffer, toBuffer } from "../library/buffer.ts";
 import { codedError, socketError } from "../errors.ts";
@@ -14,11 +19,11 @@ import { nextTick } from "../scheduling/timers.ts";
 type Callback = (...parameters: any[]) => void;
 type Address = { address: string; family: string; port: number };
 
-const MAX_BYTES = 65_507;
+const MAX_DATAGRAM_BYTES = 65_507;
 const BUFFER_BYTES = 212_992;
-const bound = perBoot(new Map<number, Socket>());
+const socketsByPort = perBoot(new Map<number, Socket>());
 
-const withCallback = (parameters: any[]): Callback | undefined =>
+const popCallback = (parameters: any[]): Callback | undefined =>
   typeof parameters.at(-1) === "function" ? parameters.pop() : undefined;
 
 class Socket extends EventEmitter {
@@ -30,11 +35,16 @@ class Socket extends EventEmitter {
 
   static {
     transports.udp = (packet: Packet, address) => {
-      const socket = bound.get(packet.port);
-      if (socket === undefined || !accepts((socket.#local as Address).address, address))
+      const socket = socketsByPort.get(packet.port);
+      if (socket === undefined || !accepts((socket.#local as Address).address, address)) {
         return refuseDatagram(packet, address);
+      }
+
+      // A connected socket ignores datagrams from anywhere but its peer.
       const remote = socket.#remote;
-      if (remote !== undefined && (remote.address !== address || remote.port !== packet.fromPort)) return;
+      const isFromOtherPeer = remote !== undefined && (remote.address !== address || remote.port !== packet.fromPort);
+      if (isFromOtherPeer) return;
+
       const bytes = bytesOf(packet);
       socket.emit("message", bytes, { address, family: "IPv4", port: packet.fromPort, size: bytes.length });
     };
@@ -43,8 +53,9 @@ class Socket extends EventEmitter {
   constructor(options: string | { type: string; signal?: AbortSignal }, onMessage?: Callback) {
     super();
     this.type = typeof options === "string" ? options : options?.type;
-    if (this.type !== "udp4" && this.type !== "udp6")
+    if (this.type !== "udp4" && this.type !== "udp6") {
       throw codedError("ERR_SOCKET_BAD_TYPE", "Bad socket type specified. Valid types are: udp4, udp6", TypeError);
+    }
     if (onMessage !== undefined) this.on("message", onMessage);
     if (typeof options === "object") options.signal?.addEventListener("abort", () => this.#isClosed || this.close());
   }
@@ -56,30 +67,37 @@ class Socket extends EventEmitter {
   bind(...parameters: any[]): this {
     this.#requireOpen();
     if (this.#local !== undefined) throw codedError("ERR_SOCKET_ALREADY_BOUND", "Socket is already bound");
-    const callback = withCallback(parameters);
+    const callback = popCallback(parameters);
     if (callback !== undefined) this.once("listening", callback);
-    const options =
-      Object(parameters[0]) === parameters[0] ? parameters[0] : { port: parameters[0], address: parameters[1] };
-    const port = Number(options.port) || ephemeralPort((one) => bound.has(one));
+
+    const hasOptions = Object(parameters[0]) === parameters[0];
+    const options = hasOptions ? parameters[0] : { port: parameters[0], address: parameters[1] };
+    const port = Number(options.port) || ephemeralPort((candidate) => socketsByPort.has(candidate));
     const address = bindAddress(options.address || (this.type === "udp4" ? "0.0.0.0" : "::"), port, "bind");
+    // In this file, an `address` that is not a string is the error of a failed lookup or bind.
     if (typeof address !== "string") nextTick(() => this.emit("error", address));
-    else if (bound.has(port)) nextTick(() => this.emit("error", socketError("EADDRINUSE", "bind", address, port)));
-    else {
+    else if (socketsByPort.has(port)) {
+      nextTick(() => this.emit("error", socketError("EADDRINUSE", "bind", address, port)));
+    } else {
       this.#local = { address, family: familyOf(address), port };
-      bound.set(port, this);
+      socketsByPort.set(port, this);
       this.#reference.isActive = true;
-      nextTick(() => this.#isClosed || this.emit("listening"));
+      nextTick(() => {
+        if (!this.#isClosed) this.emit("listening");
+      });
     }
     return this;
   }
 
   connect(port: number, ...parameters: any[]): void {
-    const callback = withCallback(parameters);
+    const callback = popCallback(parameters);
     if (callback !== undefined) this.once("connect", callback);
     const address = resolveHost(parameters[0]);
     if (this.#local === undefined) this.bind();
-    if (typeof address !== "string")
+    if (typeof address !== "string") {
       return nextTick(() => (callback ? callback(address) : this.emit("error", address)));
+    }
+
     this.#remote = { address, family: familyOf(address), port: requirePort(port, "Port", 1) };
     nextTick(() => this.emit("connect"));
   }
@@ -88,37 +106,42 @@ class Socket extends EventEmitter {
     this.#remote = undefined;
   }
 
+  /** The signature is `send(message, [offset, length], [port], [address], [callback])`. */
   send(message: unknown, ...parameters: any[]): void {
     this.#requireOpen();
-    const callback = withCallback(parameters);
+    const callback = popCallback(parameters);
     let bytes = Array.isArray(message)
-      ? Buffer.concat(message.map((one) => toBuffer(one)))
+      ? Buffer.concat(message.map((part) => toBuffer(part)))
       : toBuffer(message, undefined, "buffer");
     if (typeof parameters[1] === "number") {
       const [offset, length] = parameters.splice(0, 2);
       bytes = bytes.subarray(offset, offset + length);
     }
+
     const port = this.#remote?.port ?? requirePort(parameters[0], "Port", 1);
     const address = this.#remote?.address ?? resolveHost(parameters[1]);
     if (this.#local === undefined) this.bind();
+
     const error = typeof address === "string" ? this.#transmit(bytes, address, port) : address;
     if (callback !== undefined) nextTick(() => (error === undefined ? callback(null, bytes.length) : callback(error)));
     else if (typeof address !== "string") nextTick(() => this.emit("error", error));
   }
 
   #transmit(bytes: Buffer, address: string, port: number): Error | undefined {
-    if (bytes.length > MAX_BYTES) return socketError("EMSGSIZE", "send", address, port);
+    if (bytes.length > MAX_DATAGRAM_BYTES) return socketError("EMSGSIZE", "send", address, port);
     if (nodeAt(address) === undefined) {
       warnOutside(address);
       return socketError("ENETUNREACH", "send", address, port);
     }
-    return void sendPacket(address, { type: "UDP", port, fromPort: this.address().port, ...payloadOf(bytes) });
+
+    sendPacket(address, { type: "UDP", port, fromPort: this.address().port, ...payloadOf(bytes) });
+    return undefined;
   }
 
   close(callback?: Callback): this {
     this.#requireOpen();
     if (typeof callback === "function") this.once("close", callback);
-    if (this.#local !== undefined) bound.delete(this.#local.port);
+    if (this.#local !== undefined) socketsByPort.delete(this.#local.port);
     this.#isClosed = true;
     this.#reference.isActive = false;
     nextTick(() => this.emit("close"));
@@ -147,10 +170,12 @@ class Socket extends EventEmitter {
   }
 }
 
-for (const name of "setBroadcast setTTL setRecvBufferSize setSendBufferSize".split(" "))
+// These settings are accepted and have no effect.
+for (const name of "setBroadcast setTTL setRecvBufferSize setSendBufferSize".split(" ")) {
   Reflect.set(Socket.prototype, name, function (this: Socket) {
     return this;
   });
+}
 Object.assign(Socket.prototype, {
   getRecvBufferSize: () => BUFFER_BYTES,
   getSendBufferSize: () => BUFFER_BYTES,

@@ -1,4 +1,11 @@
-/** `node:net`: sockets and servers over `tcp.ts`. */
+/**
+ * `node:net`: sockets and servers over the simulated TCP of `tcp.ts`.
+ *
+ * Not modelled: Unix domain sockets, `fd` and `localPort` (all refused); IPv6 peers, Nagle's algorithm, and the listen
+ * backlog. A port has one listener, whatever address that is bound to.
+ *
+ * In this file, an `address` that is not a string is the error of a failed lookup or bind.
+ */
 import { isLoopback, LOOPBACK, nodeAt, resolveHost, warnOutside } from "./addresses.ts";
 import type { Buffer } from "../library/buffer.ts";
 import { adoptable, callable } from "../callable.ts";
@@ -21,10 +28,10 @@ export function optionsOf(parameters: any[]): [options: any, callback: Callback 
   const callback = typeof parameters.at(-1) === "function" ? parameters.pop() : undefined;
   const [first, second] = parameters;
   const isPath = typeof first === "string" && !(Number(first) >= 0);
-  const given =
+  const options =
     Object(first) === first ? first : { port: first, host: typeof second === "string" ? second : undefined };
-  if (isPath || (given.path && given.port === undefined)) refuse("a Unix domain socket", "Use a TCP port.");
-  return [given, callback];
+  if (isPath || (options.path && options.port === undefined)) refuse("a Unix domain socket", "Use a TCP port.");
+  return [options, callback];
 }
 
 export class Socket extends adoptable(stream.Duplex) {
@@ -45,7 +52,7 @@ export class Socket extends adoptable(stream.Duplex) {
   #idleTimer: Timeout | undefined;
   #hasPeerEnded = false;
   #keepAliveNs: number | undefined;
-  /** Takes the data in place of the stream. */
+  /** The option `onread`: data goes to its callback, and not through the stream. */
   readonly #onread:
     | { buffer: Uint8Array | (() => Uint8Array); callback(size: number, buffer: Uint8Array): unknown }
     | undefined;
@@ -65,7 +72,8 @@ export class Socket extends adoptable(stream.Duplex) {
 
   get readyState(): string {
     if (this.connecting) return "opening";
-    return this.readable ? (this.writable ? "open" : "readOnly") : this.writable ? "writeOnly" : "closed";
+    if (this.readable) return this.writable ? "open" : "readOnly";
+    return this.writable ? "writeOnly" : "closed";
   }
 
   get bufferSize(): number {
@@ -76,17 +84,24 @@ export class Socket extends adoptable(stream.Duplex) {
     const [options, callback] = optionsOf(parameters);
     const port = requirePort(options.port);
     if (callback !== undefined) this.once("connect", callback);
+
     if (this.destroyed) this._undestroy();
-    this.connecting = this.#reference.isActive = true;
+    this.#reference.isActive = true;
+    this.connecting = true;
     if (options.keepAlive) this.setKeepAlive(true, options.keepAliveInitialDelay);
     this.#hasPeerEnded = false;
     if (options.localPort) refuse("net.connect with `localPort`");
-    if (options.lookup === undefined || host.isIP(String(options.host)) !== 0)
+
+    const usesCustomLookup = options.lookup !== undefined && host.isIP(String(options.host)) === 0;
+    if (!usesCustomLookup) {
       this.#open(resolveHost(options.host), port);
-    else
-      options.lookup(options.host ?? "localhost", { all: true }, (error: Error | null, found: any) => {
-        if (this.connecting) this.#open(error ?? resolveHost(Array.isArray(found) ? found[0]?.address : found), port);
-      });
+      return this;
+    }
+    // oxlint-disable-next-line id-denylist -- an option of `dns.lookup`
+    options.lookup(options.host ?? "localhost", { all: true }, (error: Error | null, found: any) => {
+      if (!this.connecting) return;
+      this.#open(error ?? resolveHost(Array.isArray(found) ? found[0]?.address : found), port);
+    });
     return this;
   }
 
@@ -100,7 +115,7 @@ export class Socket extends adoptable(stream.Duplex) {
     }
   }
 
-  /** Not part of Node.js's interface. */
+  /** Not part of Node.js's interface. The connection's events will run in the async context of this call. */
   attach(connection: Connection): void {
     const { scope } = current;
     const inScope =
@@ -110,6 +125,7 @@ export class Socket extends adoptable(stream.Duplex) {
         enterSocket(this);
         return act(value as Value);
       };
+
     this.#connection = connection;
     this.localAddress = localAddressFor(connection.address);
     this.localPort = connection.localPort;
@@ -117,6 +133,7 @@ export class Socket extends adoptable(stream.Duplex) {
     this.#reference.isActive = true;
     connection.setKeepAlive(keepAliveAfter(this.#keepAliveNs));
     if (!this.connecting) this.#describePeer(connection);
+
     connection.endpoint = {
       onConnect: inScope(() => this.#onConnect(connection)),
       onData: inScope((bytes: Buffer) => this.#onData(bytes)),
@@ -128,10 +145,16 @@ export class Socket extends adoptable(stream.Duplex) {
   /** Not part of Node.js's interface. Continues on another socket's connection, as a TLS upgrade does. */
   takeOver(other: Socket): void {
     const connection = other.#connection;
-    if (connection === undefined) return void this.destroy(codedError("ECONNRESET", "socket hang up"));
-    [this.connecting, this.#keepAliveNs] = [other.connecting, other.#keepAliveNs];
+    if (connection === undefined) {
+      this.destroy(codedError("ECONNRESET", "socket hang up"));
+      return;
+    }
+
+    this.connecting = other.connecting;
+    this.#keepAliveNs = other.#keepAliveNs;
     other.#connection = undefined;
     other.#reference.isActive = false;
+
     this.attach(connection);
     if (other.readableLength > 0) this.push(other.read());
     other.once("close", () => this.destroy());
@@ -139,7 +162,9 @@ export class Socket extends adoptable(stream.Duplex) {
   }
 
   #describePeer({ address, port }: Connection): void {
-    [this.remoteAddress, this.remotePort, this.remoteFamily] = [address, port, "IPv4"];
+    this.remoteAddress = address;
+    this.remotePort = port;
+    this.remoteFamily = "IPv4";
   }
 
   #onConnect(connection: Connection): void {
@@ -150,10 +175,12 @@ export class Socket extends adoptable(stream.Duplex) {
     this.emit("ready");
   }
 
+  /** Returns false if the connection should stop delivering data until it is resumed. */
   #onData(bytes: Buffer): boolean {
     this.bytesRead += bytes.length;
     this.#idleTimer?.refresh();
     if (this.#onread === undefined) return this.push(bytes);
+
     const { buffer, callback } = this.#onread;
     for (let at = 0; at < bytes.length && !this.destroyed;) {
       const target = typeof buffer === "function" ? buffer() : buffer;
@@ -182,7 +209,9 @@ export class Socket extends adoptable(stream.Duplex) {
   }
 
   override write(chunk: any, encoding?: any, callback?: any): boolean {
-    if (!this.#hasPeerEnded || !this.writableEnded || this.allowHalfOpen) return super.write(chunk, encoding, callback);
+    const isEndedByPeer = this.#hasPeerEnded && this.writableEnded && !this.allowHalfOpen;
+    if (!isEndedByPeer) return super.write(chunk, encoding, callback);
+
     const error = codedError("EPIPE", "This socket has been ended by the other party");
     const done = typeof encoding === "function" ? encoding : callback;
     if (done !== undefined) nextTick(done, error);
@@ -203,6 +232,7 @@ export class Socket extends adoptable(stream.Duplex) {
     this.#connection.write(bytes, done);
   }
 
+  /** Runs `act` once the socket has connected, or calls `done` with an error if it closes first. */
   #afterConnect(act: () => void, done: Callback): void {
     const onClose = (): void =>
       done(codedError("ERR_SOCKET_CLOSED_BEFORE_CONNECTION", "Socket closed before the connection was established"));
@@ -214,16 +244,21 @@ export class Socket extends adoptable(stream.Duplex) {
   }
 
   override _final(done: Callback): void {
-    if (this.connecting) return void this.once("connect", () => this._final(done));
+    if (this.connecting) {
+      this.once("connect", () => this._final(done));
+      return;
+    }
     this.#connection?.end();
     queueIo(done);
   }
 
   override _destroy(error: Error | null, done: Callback): void {
-    this.connecting = this.#reference.isActive = false;
+    this.#reference.isActive = false;
+    this.connecting = false;
     this.#idleTimer?.close();
     this.#connection?.close();
     this.#connection = undefined;
+
     done(error);
     this.server?.release(this);
     queueIo(() => this.emit("close", Boolean(error)));
@@ -232,17 +267,25 @@ export class Socket extends adoptable(stream.Duplex) {
   setTimeout(timeoutMs: number, callback?: Callback): this {
     this.timeout = timeoutMs;
     this.#idleTimer?.close();
-    this.#idleTimer =
-      timeoutMs > 0 && !this.destroyed ? setInternalTimeout(() => this.emit("timeout"), timeoutMs).unref() : undefined;
-    if (callback !== undefined) this[timeoutMs > 0 ? "once" : "off"]("timeout", callback);
+    const isEnabled = timeoutMs > 0;
+    this.#idleTimer = undefined;
+    if (isEnabled && !this.destroyed) {
+      this.#idleTimer = setInternalTimeout(() => this.emit("timeout"), timeoutMs).unref();
+    }
+
+    if (callback === undefined) return this;
+    if (isEnabled) this.once("timeout", callback);
+    else this.off("timeout", callback);
     return this;
   }
 
   /** A delay under one second leaves the previous one, or Linux's default of two hours. */
   setKeepAlive(isEnabled = false, delayMs = 0): this {
     const idleNs = delayMs >= 1000 ? Math.floor(delayMs / 1000) * 1000 * MS : (this.#keepAliveNs ?? 7_200_000 * MS);
-    if ((isEnabled ? idleNs : undefined) === this.#keepAliveNs) return this;
-    this.#keepAliveNs = isEnabled ? idleNs : undefined;
+    const keepAliveNs = isEnabled ? idleNs : undefined;
+    if (keepAliveNs === this.#keepAliveNs) return this;
+
+    this.#keepAliveNs = keepAliveNs;
     this.#connection?.setKeepAlive(keepAliveAfter(this.#keepAliveNs));
     return this;
   }
@@ -298,11 +341,14 @@ export class Server extends adoptable(EventEmitter) {
   }
 
   listen(...parameters: any[]): this {
-    if (this.listening)
+    if (this.listening) {
       throw codedError("ERR_SERVER_ALREADY_LISTEN", "Listen method has been called more than once without closing.");
+    }
     const [options, callback] = optionsOf(parameters);
     if (callback !== undefined) this.once("listening", callback);
-    const port = requirePort(options.port ?? 0, "options.port") || ephemeralPort((one) => listeners.has(one));
+
+    const port =
+      requirePort(options.port ?? 0, "options.port") || ephemeralPort((candidate) => listeners.has(candidate));
     const address = bindAddress(options.host || "::", port, "listen");
     if (typeof address !== "string") nextTick(() => this.emit("error", address));
     else if (listeners.has(port)) {
@@ -313,7 +359,9 @@ export class Server extends adoptable(EventEmitter) {
       this.#reference.isActive = true;
       listeners.set(port, { address, accept: (connection) => this.#accept(connection) });
       options.signal?.addEventListener("abort", () => this.close());
-      nextTick(() => this.listening && this.emit("listening"));
+      nextTick(() => {
+        if (this.listening) this.emit("listening");
+      });
     }
     return this;
   }
@@ -327,6 +375,7 @@ export class Server extends adoptable(EventEmitter) {
       });
       return connection.close();
     }
+
     const socket = this.createSocket(this.#options);
     if (this.#options.pauseOnConnect) socket.pause();
     socket.server = this;
@@ -339,7 +388,7 @@ export class Server extends adoptable(EventEmitter) {
     return new Socket(options);
   }
 
-  /** Not part of Node.js's interface. */
+  /** Not part of Node.js's interface. Forgets a closed socket. A closing server emits `close` once it has none left. */
   release(socket?: Socket): void {
     this.sockets.delete(socket as Socket);
     if (!this.#isClosing || this.sockets.size > 0) return;
@@ -348,8 +397,9 @@ export class Server extends adoptable(EventEmitter) {
   }
 
   close(callback?: Callback): this {
-    const error = this.listening ? [] : [codedError("ERR_SERVER_NOT_RUNNING", "Server is not running.")];
-    if (typeof callback === "function") this.once("close", () => callback(...error));
+    const callbackArguments = this.listening ? [] : [codedError("ERR_SERVER_NOT_RUNNING", "Server is not running.")];
+    if (typeof callback === "function") this.once("close", () => callback(...callbackArguments));
+
     if (this.#address !== null) listeners.delete(this.#address.port);
     this.#address = null;
     this.#reference.isActive = false;
@@ -392,15 +442,16 @@ export function connect(...parameters: any[]): Socket {
 const isIP = (text: unknown): number => host.isIP(String(text));
 const CallableSocket = callable(Socket);
 
-/** The host's, which only compares addresses. */
+/** Wraps the host's `BlockList`, which only compares addresses and so is deterministic. */
 class BlockList {
   readonly #rules = nativeHandle("net", "BlockList");
 
   static {
-    for (const name of ["addAddress", "addRange", "addSubnet", "check"])
+    for (const name of ["addAddress", "addRange", "addSubnet", "check"]) {
       Reflect.set(this.prototype, name, function (this: BlockList, ...parameters: unknown[]) {
         return nativeValue(this.#rules, name, ...parameters);
       });
+    }
   }
 
   get rules(): string[] {

@@ -45,7 +45,7 @@ transports.tcp = (segment: Segment, address) => {
 export function openConnection(address: string, port: number): Connection {
   const target = address === LOOPBACK && !listeners.has(port) ? boot.service?.published?.[port] : undefined;
   if (target !== undefined) return openConnection(resolveHost(target.host) as string, target.port);
-  const localPort = ephemeralPort((one) => listeners.has(one));
+  const localPort = ephemeralPort((candidate) => listeners.has(candidate));
   return new Connection(tcpHost, address, { port, localPort, id: Math.floor(host.random() * 2 ** 24) }, "SYN");
 }
 

@@ -18,13 +18,16 @@ export class TLSSocket extends Socket {
     super(options);
     this.servername = options.servername ?? false;
     if (socket !== undefined && !(socket instanceof Socket)) {
-      // http2-wrapper, which got loads, creates one only to reach this class.
+      // The package `got` loads http2-wrapper, which creates such a socket only to reach this class.
       const refused = refusing("TLS over a stream that is not a socket");
       Object.assign(this, { _handle: { _parentWrap: { constructor: refused } }, _write: refused });
       return;
     }
     if (socket !== undefined) this.takeOver(socket);
-    const onConnected = (): void => void (this.emit("secure"), options.isServer || this.emit("secureConnect"));
+    const onConnected = (): void => {
+      this.emit("secure");
+      if (!options.isServer) this.emit("secureConnect");
+    };
     if (socket === undefined || this.connecting) this.on("connect", () => nextTick(onConnected));
     else nextTick(onConnected);
   }
@@ -80,7 +83,7 @@ class Server extends secured(NetServer) {
 }
 
 export function connect(...parameters: any[]): TLSSocket {
-  const extra = parameters.findLast((one) => typeof one === "object");
+  const extra = parameters.findLast((parameter) => typeof parameter === "object");
   const [address, callback] = optionsOf(parameters);
   const options = { ...extra, ...address, host: address.host ?? extra?.host };
   const socket = new TLSSocket(options.socket, options);

@@ -21,18 +21,24 @@ export function nativePrototype(kind: Kind): any {
 const TOKENS = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|[()]/g;
 const BODY = /\s*(?:=>|\{\s*return)\s*__async(Generator)?\d*\(/y;
 
+/** Recognizes a lowered function by the helper that its body calls, right after its parameter list. */
 function loweredKind(value: unknown): Kind | undefined {
   if (typeof value !== "function") return undefined;
   const source: string = toString.call(value);
   if (source.startsWith("class ")) return undefined;
   TOKENS.lastIndex = 0;
-  for (let depth = 0, token; (token = TOKENS.exec(source)) !== null;) {
+  let depth = 0;
+  for (let token = TOKENS.exec(source); token !== null; token = TOKENS.exec(source)) {
     if (token[0] === "(") depth += 1;
-    else if (token[0] === ")" && (depth -= 1) === 0) break;
+    if (token[0] !== ")") continue;
+    depth -= 1;
+    if (depth === 0) break;
   }
+
   BODY.lastIndex = TOKENS.lastIndex;
   const body = BODY.exec(source);
-  return body === null ? undefined : body[1] === undefined ? "function" : "generator";
+  if (body === null) return undefined;
+  return body[1] === undefined ? "function" : "generator";
 }
 
 function apparentPrototype(value: unknown): any {

@@ -55,8 +55,11 @@ export function runAsyncGenerator(
       if (latest === undefined) start();
       else void latest.then(start);
     });
-    const release = (): void => void (latest === mine && (latest = undefined));
-    const mine: SimulatedPromise = (latest = result.then(release, release));
+    const release = (): void => {
+      if (latest === thisCall) latest = undefined;
+    };
+    const thisCall: SimulatedPromise = result.then(release, release);
+    latest = thisCall;
     return result;
   };
   return generatorObject(call);
@@ -81,7 +84,8 @@ onReset(() => (functionPrototype = undefined));
 function generatorObject(call: (method: Method) => unknown): object {
   functionPrototype ??= Object.create(nativePrototype("generator").prototype) as object;
   const iterator = Object.create(functionPrototype);
-  for (const method of ["next", "throw", "return"] as const)
+  for (const method of ["next", "throw", "return"] as const) {
     Object.defineProperty(iterator, method, { value: call(method), writable: true, configurable: true });
+  }
   return iterator;
 }

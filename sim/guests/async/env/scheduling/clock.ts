@@ -79,10 +79,11 @@ function useUtc(date: any): void {
   date.getTimezoneOffset = () => 0;
   const zone = "GMT+0000 (Coordinated Universal Time)";
   const formats = { toString: `$1 $3 $2 $4 $5 ${zone}`, toDateString: "$1 $3 $2 $4", toTimeString: `$5 ${zone}` };
-  for (const [name, format] of Object.entries(formats))
+  for (const [name, format] of Object.entries(formats)) {
     date[name] = function (this: Date) {
       return this.toUTCString().replace(/(\w+), (\d+) (\w+) (\S+) (\S+) GMT/, format);
     };
+  }
   for (const name of ["toLocaleString", "toLocaleDateString", "toLocaleTimeString"]) {
     const native = date[name];
     date[name] = function (locale = "en-US", options?: object) {

@@ -1,6 +1,9 @@
 /**
  * ECMAScript's Promise (ECMA-262 §27.2) on the environment's own microtask queue. A native promise reports an unhandled
  * rejection only to the host process, and only after the run. The bundler lowers async functions to use this class.
+ *
+ * The order of callbacks is observable, so the number of microtasks in each operation must not change.
+ * Not modelled: promise hooks, the event `rejectionHandled`, and calling these methods on a foreign promise class.
  */
 import { current, microtasks, noteOrigin, rejections, taskOf, watchers, type Scope, type Task } from "./tasks.ts";
 
@@ -11,6 +14,7 @@ type State = "pending" | "fulfilled" | "rejected";
 /** Marks a promise that only the environment settles, which saves creating its resolving functions. */
 const INTERNAL = (): void => undefined;
 
+// The class defines these, which gives the rest of this file access to its private members.
 let resolvePromise: (promise: SimulatedPromise, value: unknown) => void;
 let settlePromise: (promise: SimulatedPromise, state: State, value: unknown) => void;
 let subscribe: (promise: SimulatedPromise, waiter: Waiter) => void;
@@ -23,7 +27,7 @@ interface Waiter {
   queue(state: State, value: unknown): void;
 }
 
-/** A pair of handlers that waits for a promise, and then is a microtask. */
+/** The handlers of one `then`. It waits for the promise, and is then queued as a microtask that settles `result`. */
 class Reaction implements Task {
   readonly scope: Scope = current.scope;
   state: State = "pending";
@@ -73,6 +77,7 @@ export class SimulatedPromise {
   constructor(executor: (resolve: Settle, reject: Settle) => void) {
     if (executor === INTERNAL) return;
     if (typeof executor !== "function") throw new TypeError(`Promise resolver ${String(executor)} is not a function`);
+
     noteOrigin();
     if (watchers.onExecutor === undefined) this.#follow(executor, undefined);
     else watchers.onExecutor(this, () => this.#follow(executor, undefined));
@@ -98,9 +103,11 @@ export class SimulatedPromise {
     }
   }
 
+  /** The resolution procedure: a thenable is followed in a later microtask, and any other value fulfils the promise. */
   #resolve(value: any): void {
-    if ((typeof value !== "object" || value === null) && typeof value !== "function")
-      return this.#settle("fulfilled", value);
+    const mayBeThenable = (typeof value === "object" && value !== null) || typeof value === "function";
+    if (!mayBeThenable) return this.#settle("fulfilled", value);
+
     try {
       if (value === this) throw new TypeError("Chaining cycle detected for promise #<Promise>");
       const { then } = value;
@@ -114,8 +121,10 @@ export class SimulatedPromise {
   #settle(state: State, value: unknown): void {
     this.#state = state;
     this.#value = value;
-    if (state === "rejected" && !this.#isHandled)
+    if (state === "rejected" && !this.#isHandled) {
       rejections.push({ promise: this, reason: value, isHandled: () => this.#isHandled });
+    }
+
     if (this.#reactions !== undefined) for (const reaction of this.#reactions) reaction.queue(state, value);
     this.#reactions = undefined;
   }
@@ -155,7 +164,7 @@ export class SimulatedPromise {
   [Symbol.for("nodejs.util.inspect.custom")](
     _depth: number,
     options: object,
-    inspect: (...all: unknown[]) => string,
+    inspect: (...parameters: unknown[]) => string,
   ): string {
     if (this.#state === "pending") return "Promise { <pending> }";
     return `Promise { ${this.#state === "rejected" ? "<rejected> " : ""}${inspect(this.#value, options)} }`;
@@ -188,6 +197,7 @@ export class SimulatedPromise {
     return new this((resolve) => resolve(act(...parameters)));
   }
 
+  // oxlint-disable-next-line id-denylist -- `Promise.all`
   static all(items: Iterable<unknown>): SimulatedPromise {
     return new this((resolve, reject) => collect(this, items, resolve, (promise, keep) => promise.then(keep, reject)));
   }
@@ -217,7 +227,10 @@ export class SimulatedPromise {
   }
 }
 
-/** Calls `onAll` once `subscribe` has kept one result for each item. */
+/**
+ * Calls `onAll` once `follow` has kept one result for each item. Invariant: `remaining` counts the missing results,
+ * plus one until the loop has ended, so that it cannot reach zero early.
+ */
 function collect(
   Kind: typeof SimulatedPromise,
   items: Iterable<unknown>,
@@ -225,23 +238,26 @@ function collect(
   follow: (promise: SimulatedPromise, keep: Settle) => void,
 ): void {
   const results: unknown[] = [];
-  let missing = 1;
+  let remaining = 1;
   for (const item of items) {
     const at = results.push(undefined) - 1;
-    missing += 1;
+    remaining += 1;
     follow(Kind.resolve(item), (result) => {
       results[at] = result;
-      if ((missing -= 1) === 0) onAll(results);
+      remaining -= 1;
+      if (remaining === 0) onAll(results);
     });
   }
-  if ((missing -= 1) === 0) onAll(results);
+
+  remaining -= 1;
+  if (remaining === 0) onAll(results);
 }
 
 /** V8 gives each generator function a prototype of its own, and a lowered async function creates one per call. */
 const sharedPrototype: Generator = Object.create(Object.getPrototypeOf(function* () {}).prototype);
-const { next: resume, throw: raise } = sharedPrototype;
+const { next: resume, throw: resumeWithError } = sharedPrototype;
 
-/** One call of an async function. */
+/** One call of an async function, lowered to a generator that yields each value that it awaits. */
 class Coroutine implements Task, Waiter {
   scope: Scope = undefined;
   callers: Task["callers"] = undefined;
@@ -262,7 +278,8 @@ class Coroutine implements Task, Waiter {
 
   run(): void {
     try {
-      const { done, value } = (this.#state === "fulfilled" ? resume : raise).call(this.#generator, this.#value);
+      const advance = this.#state === "fulfilled" ? resume : resumeWithError;
+      const { done, value } = advance.call(this.#generator, this.#value);
       if (done) return resolvePromise(this.result, value);
       this.scope = current.scope;
       subscribe(SimulatedPromise.resolve(value), this);
@@ -281,6 +298,7 @@ export function runAsync(self: unknown, parameters: unknown[] | null, body: () =
   } catch (error) {
     return SimulatedPromise.reject(error);
   }
+
   const coroutine = new Coroutine(generator);
   coroutine.callers = watchers.onCall?.(coroutine.result);
   const { scope } = current;

@@ -1,4 +1,9 @@
-/** The `process.nextTick` queue, the microtask queue, and what becomes of errors that nothing catches. */
+/**
+ * The `process.nextTick` queue, the microtask queue, and the handling of uncaught errors.
+ *
+ * Running code takes no simulated time, so a loop that waits for the clock would never end. Each event therefore has a
+ * budget of tasks, loop iterations and clock reads, and the process crashes if it exceeds one.
+ */
 import { FUEL } from "../../bridge.ts";
 import { abort, addon, endProcess, host, reportAddon, reportFailedAddon, status } from "../host.ts";
 import { onReset } from "../reset.ts";
@@ -26,7 +31,10 @@ export const watchers = {
   onExecutor: undefined as ((promise: object, runExecutor: () => void) => void) | undefined,
 };
 
-export const taskOf = (run: () => void): Task => (watchers.onCallback?.(), { scope: current.scope, run });
+export function taskOf(run: () => void): Task {
+  watchers.onCallback?.();
+  return { scope: current.scope, run };
+}
 
 /** Time stands still during an event, so code that exceeds one of these limits within one is taken to be endless. */
 const MAX_TASKS = 2_000_000;
@@ -46,6 +54,7 @@ export const listeners = {
 /** Promises that were rejected while they had no handler. */
 export const rejections: { readonly promise: object; readonly reason: unknown; isHandled(): boolean }[] = [];
 
+/** Resets the budget for the next event. */
 export function beginEvent(): void {
   spent.tasks = 0;
   spent.iterations = 0;
@@ -54,17 +63,21 @@ export function beginEvent(): void {
 }
 
 export function noteClockRead(): void {
-  if ((spent.clockReads += 1) > MAX_CLOCK_READS)
+  spent.clockReads += 1;
+  if (spent.clockReads > MAX_CLOCK_READS) {
     abort("an endless loop", "is in an endless loop: a busy wait cannot end, because time passes only between events");
+  }
 }
 
 /** The bundle's loops call this after every `FUEL` iterations. */
 export function refuel(): number {
   spent.iterations += FUEL;
-  if (spent.iterations > MAX_ITERATIONS)
+  if (spent.iterations > MAX_ITERATIONS) {
     abort("an endless loop", "is in an endless loop: 50,000,000 iterations without returning to the event loop");
-  if (spent.iterations > FUEL && host.isHeapNearlyFull())
+  }
+  if (spent.iterations > FUEL && host.isHeapNearlyFull()) {
     abort("an endless loop", "is in an endless loop that fills the memory");
+  }
   return FUEL;
 }
 
@@ -76,6 +89,7 @@ export function runCallback(task: Task): void {
   settle();
 }
 
+/** Runs all ticks, then all microtasks, until both queues are empty. Only then are unhandled rejections reported. */
 export function settle(): void {
   while (hasPendingTasks() && !status.hasEnded) {
     drain(ticks);
@@ -84,13 +98,19 @@ export function settle(): void {
   }
 }
 
+/** Runs a queue until it is empty, including the tasks that are added meanwhile. */
 function drain(queue: Task[]): void {
   if (queue.length === 0) return;
   for (let at = 0; at < queue.length && !status.hasEnded; at += 1) {
     runTask(queue[at] as Task);
-    if ((spent.tasks += 1) > MAX_TASKS) endStarvation();
-    // A long chain of tasks must not keep its finished links alive.
-    if (at === 0xfff) [at] = [-1, queue.splice(0, 0x1000)];
+    spent.tasks += 1;
+    if (spent.tasks > MAX_TASKS) endStarvation();
+
+    // Finished tasks are dropped in batches, so that a long chain of tasks does not keep them all in memory.
+    if (at === 0xfff) {
+      queue.splice(0, 0x1000);
+      at = -1;
+    }
   }
   queue.length = 0;
 }
@@ -99,11 +119,16 @@ function drain(queue: Task[]): void {
 let lastOrigin: Error | undefined;
 
 onReset(() => {
-  ticks.length = microtasks.length = rejections.length = 0;
-  current.scope = current.callers = lastOrigin = undefined;
+  ticks.length = 0;
+  microtasks.length = 0;
+  rejections.length = 0;
+  current.scope = undefined;
+  current.callers = undefined;
+  lastOrigin = undefined;
   beginEvent();
 });
 
+/** Called before a task is queued. Near the limit, it captures a stack for the report of the endless loop. */
 export function noteOrigin(): void {
   watchers.onCallback?.();
   if (spent.tasks < MAX_TASKS - 20) return;
@@ -119,7 +144,11 @@ function endStarvation(): void {
 function runTask(task: Task): void {
   if (status.hasEnded) return;
   current.scope = task.scope;
-  if (watchers.onResume !== undefined && (current.callers = task.callers) !== undefined) watchers.onResume();
+  if (watchers.onResume !== undefined) {
+    current.callers = task.callers;
+    if (current.callers !== undefined) watchers.onResume();
+  }
+
   try {
     task.run();
   } catch (error) {
@@ -137,20 +166,23 @@ function reportRejections(): void {
 /** An engine words these errors differently in each version, so only their names may reach the digest. */
 const engineErrors = new Set(["TypeError", "RangeError", "ReferenceError", "SyntaxError", "EvalError", "URIError"]);
 
+/** Crashes the process, unless a listener for `uncaughtException` handles the error without throwing. */
 export function onUncaught(error: unknown, origin: "uncaughtException" | "unhandledRejection"): void {
   if (!status.hasEnded) reportAddon(error);
   if (status.hasEnded) return;
+
   try {
     if (listeners.uncaughtException(error, origin)) return;
-  } catch (second) {
-    error = second;
+  } catch (listenerError) {
+    error = listenerError;
   }
+
   reportFailedAddon();
   const what = origin === "uncaughtException" ? "an uncaught exception" : "an unhandled rejection";
   const text = describe(error);
-  const stable = error instanceof Error && engineErrors.has(error.name) ? error.name : text;
+  const stableText = error instanceof Error && engineErrors.has(error.name) ? error.name : text;
   const cause = error instanceof Error && error.cause instanceof Error ? ` (${error.cause.message})` : "";
-  endProcess(`${what}: ${stable}`, `crashed with ${what}: ${text}${cause}`, error ?? null);
+  endProcess(`${what}: ${stableText}`, `crashed with ${what}: ${text}${cause}`, error ?? null);
 }
 
 function describe(error: unknown): string {

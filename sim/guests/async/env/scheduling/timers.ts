@@ -1,4 +1,9 @@
-/** `setTimeout` and its relatives, and `node:timers/promises`. */
+/**
+ * `setTimeout` and its relatives, and `node:timers/promises`. Each timeout is one alarm of the event loop.
+ *
+ * Not modelled: Node.js's lists of timers by duration, the warning for a delay that overflows, and the effect of
+ * `unref` on an immediate.
+ */
 import { abortError, requireFunction } from "../errors.ts";
 import { host, status } from "../host.ts";
 import { cancelAlarm, MS, queueImmediate, Reference, setAlarm, type Alarm } from "./loop.ts";
@@ -11,7 +16,7 @@ const MAX_DELAY_MS = 2 ** 31 - 1;
 let lastId = 0;
 onReset(() => (lastId = 0));
 /** Only timers that were converted to a number. */
-const byId = perBoot(new Map<number, Timeout>());
+const timersById = perBoot(new Map<number, Timeout>());
 
 const referenceOf = Symbol("reference");
 
@@ -56,7 +61,10 @@ export class Timeout extends Handle {
     this.#kind = kind;
     this.#task = taskOf(() => {
       if (kind === "setInterval") this.refresh();
-      else [this._destroyed, this[referenceOf].isActive] = [true, false];
+      else {
+        this._destroyed = true;
+        this[referenceOf].isActive = false;
+      }
       callback.apply(this, parameters);
     });
     this.refresh();
@@ -73,14 +81,19 @@ export class Timeout extends Handle {
 
   close(): this {
     cancelAlarm(this.#alarm);
-    this.#isCleared = this._destroyed = true;
+    this._destroyed = true;
+    this.#isCleared = true;
     this[referenceOf].isActive = false;
-    if (this.#id !== undefined) byId.delete(this.#id);
+    if (this.#id !== undefined) timersById.delete(this.#id);
     return this;
   }
 
   [Symbol.toPrimitive](): number {
-    byId.set((this.#id ??= lastId += 1), this);
+    if (this.#id === undefined) {
+      lastId += 1;
+      this.#id = lastId;
+    }
+    timersById.set(this.#id, this);
     return this.#id;
   }
 }
@@ -89,7 +102,7 @@ class Immediate extends Handle {}
 
 hiddenRoots.push(Timeout, Immediate);
 
-/** For the timeouts of Node.js itself, to which a hunt does not size its faults. */
+/** For Node.js's own timeouts. They are not reported, so a hunt does not choose its faults' durations from them. */
 export const setInternalTimeout = (callback: Callback, delayMs: number): Timeout =>
   new Timeout("setTimeout", callback, delayMs, []);
 
@@ -110,7 +123,7 @@ export function setInterval(callback: Callback, delayMs?: unknown, ...parameters
 
 export function clearTimeout(timer: unknown): void {
   if (timer instanceof Timeout) timer.close();
-  else if (typeof timer === "number" || typeof timer === "string") byId.get(Number(timer))?.close();
+  else if (typeof timer === "number" || typeof timer === "string") timersById.get(Number(timer))?.close();
 }
 
 export function setImmediate(callback: Callback, ...parameters: unknown[]): Immediate {
@@ -141,7 +154,9 @@ interface Options {
   readonly ref?: boolean;
 }
 
-/** `start` begins the wait, and returns what cancels it. */
+/**
+ * Resolves to `value`, or rejects if the signal aborts. `start` begins the wait, and returns a function to cancel it.
+ */
 function abortable<T>(value: T, { signal }: Options, start: (done: () => void) => () => void): Promise<T> {
   return new Promise((resolve, reject) => {
     if (signal?.aborted) return reject(abortError(signal));
@@ -167,22 +182,26 @@ const sleep = <T>(delayMs?: number, value?: T, options: Options = {}): Promise<T
 const pause = <T>(value?: T, options: Options = {}): Promise<T | undefined> =>
   abortable(value, options, (done) => clearImmediate.bind(undefined, setImmediate(done)));
 
+/** Yields once for each tick of an interval. Ticks that pass while the consumer is busy are counted, and not lost. */
 async function* repeat<T>(delayMs?: number, value?: T, options: Options = {}): AsyncGenerator<T | undefined> {
-  let due = 0;
+  let ticksDue = 0;
   let wake: (() => void) | undefined;
   const interval = setInterval(() => {
-    due += 1;
+    ticksDue += 1;
     wake?.();
   }, delayMs);
   if (options.ref === false) interval.unref();
+
   try {
-    for (; ; due -= 1) {
-      if (due === 0 || options.signal?.aborted)
+    while (true) {
+      if (ticksDue === 0 || options.signal?.aborted) {
         await abortable(undefined, options, (done) => {
           wake = done;
-          return Object;
+          return Object; // There is nothing to cancel.
         });
+      }
       yield value;
+      ticksDue -= 1;
     }
   } finally {
     interval.close();
@@ -193,7 +212,10 @@ export const promises = {
   setTimeout: sleep,
   setImmediate: pause,
   setInterval: repeat,
-  scheduler: { wait: (delayMs: number, options?: Options) => sleep(delayMs, undefined, options), yield: () => pause() },
+  scheduler: {
+    wait: (delayMs: number, options?: Options) => sleep(delayMs, undefined, options),
+    yield: () => pause(),
+  },
 };
 
 Reflect.set(setTimeout, Symbol.for("nodejs.util.promisify.custom"), sleep);

@@ -25,7 +25,8 @@ function count(kind: "always" | "sometimes", name: string, holds: boolean): void
 function read(parts: readonly unknown[]): { readonly holds: boolean; readonly name: string | undefined } {
   const [first, second] = parts;
   const isNameFirst = typeof first === "string" && typeof second !== "string";
-  const condition = isNameFirst ? (parts.length > 1 ? second : true) : first;
+  let condition = first;
+  if (isNameFirst) condition = parts.length > 1 ? second : true;
   const name = isNameFirst ? first : second;
   const holds = Boolean(typeof condition === "function" ? condition() : condition);
   return { holds, name: typeof name === "string" ? name : undefined };

@@ -8,11 +8,13 @@ import { onUncaught } from "../scheduling/tasks.ts";
 
 let isTerminating = false;
 let hasEmittedBeforeExit = false;
-onReset(() => (isTerminating = hasEmittedBeforeExit = false));
-
 /** Whether the entry file's top level has finished. */
 let isLoaded = false;
-onReset(() => (isLoaded = false));
+onReset(() => {
+  isTerminating = false;
+  hasEmittedBeforeExit = false;
+  isLoaded = false;
+});
 
 export async function loadProgram(load: () => unknown): Promise<void> {
   try {
@@ -32,8 +34,9 @@ export function prepareProcess({ argv, env }: ServiceBoot): void {
 /** Without a listener, a signal ends the process. */
 export function signal(name: NodeJS.Signals): void {
   const process = loadModule("process") as NodeJS.Process;
-  if (name === "SIGKILL" || !process.emit(name, name))
+  if (name === "SIGKILL" || !process.emit(name, name)) {
     endProcess({ type: "signal", signal: name }, `was ended by ${name}`, null);
+  }
 }
 
 export function terminate(): void {
@@ -42,13 +45,17 @@ export function terminate(): void {
 }
 
 /**
- * Called when the event loop has nothing to run. Returns true if it has queued a step of the exit. A node of `defineNode`
- * waits for messages and requests, so it exits this way only after SIGTERM.
+ * Called when the event loop has nothing to run. Returns true if it has queued a step of the exit. A node of
+ * `defineNode` waits for messages and requests, so it exits this way only after SIGTERM.
  */
 export function exitIfDone(): boolean {
   const mayExit = boot.service === undefined ? isTerminating : !boot.service.isTest;
   if (!mayExit) return false;
-  if (hasRefs()) return (hasEmittedBeforeExit = false);
+  if (hasRefs()) {
+    hasEmittedBeforeExit = false;
+    return false;
+  }
+
   const process = loadModule("process") as NodeJS.Process;
   // Node.js exits with 13 if a top-level `await` can never finish.
   const code = (): number => Number(process.exitCode ?? (isLoaded || boot.service === undefined ? 0 : 13));
@@ -63,5 +70,6 @@ export function exitIfDone(): boolean {
     );
   };
   queueIo(hasEmittedBeforeExit ? exit : () => process.emit("beforeExit", code()));
-  return (hasEmittedBeforeExit = true);
+  hasEmittedBeforeExit = true;
+  return true;
 }

@@ -1,4 +1,10 @@
-/** In a traced run: the request, call or job that the running code serves, and the user's lines that led to it. */
+/**
+ * In a traced run, attributes the running code to an origin: a task (the request, test call or background job that the
+ * code serves), and the user's source lines that led to it.
+ *
+ * The origin is stored in the async scope, like the value of an `AsyncLocalStorage`, so callbacks inherit it.
+ * A position is `file:line:column`, or "" for a frame that is not in the user's files.
+ */
 import type { CodeOrigin as Origin } from "../../../../runtime/process.ts";
 import { host } from "../host.ts";
 import { onReset, perBoot } from "../reset.ts";
@@ -7,73 +13,95 @@ import { isPending, runAsync, type SimulatedPromise } from "../scheduling/promis
 import { current, watchers, type Scope } from "../scheduling/tasks.ts";
 import { positionsBelow } from "../stacks.ts";
 
-const KEY = {};
+const ORIGIN_KEY = {};
 const MAX_FRAMES = 5;
 const BACKGROUND = "job";
-const NONE: Origin = { task: BACKGROUND, frames: [], atNs: 0 };
+const NO_ORIGIN: Origin = { task: BACKGROUND, frames: [], atNs: 0 };
 
 /** A lowered async function has a second frame, at its header. */
-const headers = perBoot(new Set<string>());
+const functionHeaders = perBoot(new Set<string>());
 /** The last call of an async function outside any request, by its callers. */
 const lastCalls = perBoot(new Map<string, SimulatedPromise>());
-const unsent = perBoot(new Map<number, Origin>());
-const bySocket = new WeakMap<object, Origin>();
-let jobs = 0;
+const originOfUnsentData = perBoot(new Map<number, Origin>());
+const originBySocket = new WeakMap<object, Origin>();
+let jobCount = 0;
 let isTraced = false;
 
 onReset(() => {
-  [jobs, isTraced] = [0, false];
-  watchers.onCallback = watchers.onCall = watchers.onReturn = watchers.onResume = undefined;
+  jobCount = 0;
+  isTraced = false;
+  watchers.onCallback = undefined;
+  watchers.onCall = undefined;
+  watchers.onReturn = undefined;
+  watchers.onResume = undefined;
 });
 
-const inherited = (): Origin => (current.scope?.get(KEY) as Origin | undefined) ?? NONE;
-const enter = (origin: Origin): void => void (current.scope = new Map(current.scope).set(KEY, origin));
-const isOwn = (position: string): boolean => position !== "";
+const inheritedOrigin = (): Origin => (current.scope?.get(ORIGIN_KEY) as Origin | undefined) ?? NO_ORIGIN;
+const enter = (origin: Origin): void => {
+  current.scope = new Map(current.scope).set(ORIGIN_KEY, origin);
+};
+const isUserPosition = (position: string): boolean => position !== "";
 
 /** The user's lines on the stack, and those that called the async function that is running. */
 function framesIn(positions: readonly string[]): readonly string[] {
-  const own = positions.filter((one) => isOwn(one) && !headers.has(one)).map((one) => one.replace(/:\d+$/, ""));
-  return own.length === 0 ? own : [...new Set([...own, ...(current.callers ?? [])])].slice(0, MAX_FRAMES);
+  const userLines = positions
+    .filter((position) => isUserPosition(position) && !functionHeaders.has(position))
+    .map((position) => position.replace(/:\d+$/, ""));
+  if (userLines.length === 0) return userLines;
+  return [...new Set([...userLines, ...(current.callers ?? [])])].slice(0, MAX_FRAMES);
 }
 
-/** A package's code goes on with the origin of the user's code that started it. */
+/** With no user frame on the stack, as in a package's callback, the origin is that of the code that started it. */
 function currentOrigin(): Origin {
   const frames = framesIn(positionsBelow(currentOrigin));
-  return frames.length === 0 ? inherited() : { task: inherited().task, frames, atNs: steadyNs() };
+  return frames.length === 0 ? inheritedOrigin() : { task: inheritedOrigin().task, frames, atNs: steadyNs() };
 }
 
+/** Stores the current origin in the scope, so that a callback that is being registered inherits it. */
 function mark(): void {
   const origin = currentOrigin();
-  if (origin === inherited()) return;
+  if (origin === inheritedOrigin()) return;
   enter(origin);
   host.reached(JSON.stringify(origin));
 }
 
-/** Background code that calls a function while its last call is pending, as a worker with concurrency does, starts a job. */
+/**
+ * An async function is about to start. Returns its callers. Background code that calls a function while its previous
+ * call is still pending, as a worker with concurrency does, starts a new job.
+ */
 function onCall(result: SimulatedPromise): readonly string[] {
   const [header = "", ...positions] = positionsBelow(runAsync);
-  headers.add(header);
-  const own = framesIn(positions);
-  let { task } = inherited();
-  if (isOwn(header) && task.startsWith(BACKGROUND)) {
-    const key = `${header} ${own.join()}`;
-    const last = lastCalls.get(key);
-    lastCalls.set(key, result);
-    if (last !== undefined && isPending(last)) task = `${BACKGROUND} ${(jobs += 1)}`;
+  functionHeaders.add(header);
+  const callers = framesIn(positions);
+  const isUserFunction = isUserPosition(header);
+
+  let { task } = inheritedOrigin();
+  if (isUserFunction && task.startsWith(BACKGROUND)) {
+    const callSite = `${header} ${callers.join()}`;
+    const previousCall = lastCalls.get(callSite);
+    lastCalls.set(callSite, result);
+    if (previousCall !== undefined && isPending(previousCall)) {
+      jobCount += 1;
+      task = `${BACKGROUND} ${jobCount}`;
+    }
   }
-  if (own.length > 0 || isOwn(header))
-    enter({ task, frames: own.length > 0 ? own : inherited().frames, atNs: steadyNs() });
-  return own.length > 0 ? own : (current.callers ?? []);
+
+  if (callers.length > 0) {
+    enter({ task, frames: callers, atNs: steadyNs() });
+    return callers;
+  }
+  if (isUserFunction) enter({ task, frames: inheritedOrigin().frames, atNs: steadyNs() });
+  return current.callers ?? [];
 }
 
-/** The caller goes on from its own line. */
+/** An async function has first returned to its caller, which gets its own origin back. */
 function onReturn(scope: Scope): void {
-  const origin = scope?.get(KEY) as Origin | undefined;
-  if (origin !== undefined && origin !== inherited()) enter(origin);
+  const origin = scope?.get(ORIGIN_KEY) as Origin | undefined;
+  if (origin !== undefined && origin !== inheritedOrigin()) enter(origin);
 }
 
 function onResume(): void {
-  const origin = inherited();
+  const origin = inheritedOrigin();
   if (origin.isBorrowed !== true) host.resumed(JSON.stringify(origin), steadyNs() - origin.atNs);
 }
 
@@ -86,26 +114,26 @@ export function traceOrigins(): void {
 export function beginTask(task: string, socket?: object): void {
   if (!isTraced) return;
   enter({ task, frames: [], atNs: steadyNs() });
-  if (socket !== undefined) bySocket.set(socket, inherited());
+  if (socket !== undefined) originBySocket.set(socket, inheritedOrigin());
 }
 
-/** The reply to what a client socket writes most likely concerns the same code. */
+/** The response on a client socket borrows the origin of the last write, because it most likely answers that write. */
 export function noteWrite(socket: object): void {
-  if (isTraced) bySocket.set(socket, { ...currentOrigin(), isBorrowed: true });
+  if (isTraced) originBySocket.set(socket, { ...currentOrigin(), isBorrowed: true });
 }
 
 /** Data leaves later, in a callback of the connection's. Writes that share a segment get the origin of the first. */
 export function noteData(connection: number): void {
-  if (isTraced && !unsent.has(connection)) unsent.set(connection, currentOrigin());
+  if (isTraced && !originOfUnsentData.has(connection)) originOfUnsentData.set(connection, currentOrigin());
 }
 
 /** The origin of a segment of this connection, or else of what is running. */
 export function outputOrigin(connection = -1): Origin {
-  const origin = unsent.get(connection) ?? currentOrigin();
-  unsent.delete(connection);
+  const origin = originOfUnsentData.get(connection) ?? currentOrigin();
+  originOfUnsentData.delete(connection);
   return origin;
 }
 
 export function enterSocket(socket: object): void {
-  if (isTraced && bySocket.has(socket)) enter(bySocket.get(socket) as Origin);
+  if (isTraced && originBySocket.has(socket)) enter(originBySocket.get(socket) as Origin);
 }

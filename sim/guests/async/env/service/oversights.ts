@@ -24,7 +24,7 @@ const place = (): string => currentSite() ?? "an unknown place";
 
 /** Attributes the asynchronous work that starts from here to a new call. Only the last attempt of `check` counts. */
 export function watchCall(stage: TestFunction): WatchedCall {
-  if (stage === "check") for (const one of withFailures) if (one.stage === stage) withFailures.delete(one);
+  if (stage === "check") for (const earlier of withFailures) if (earlier.stage === stage) withFailures.delete(earlier);
   const call = { stage, failed: new Set<string>(), hasThrown: false, hasAsserted: false };
   current.scope = new Map(current.scope).set(KEY, call);
   return call;

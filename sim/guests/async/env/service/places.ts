@@ -42,7 +42,8 @@ let created: { readonly promise: SimulatedPromise; readonly origin: Error; reado
 let sweepAt = MIN_SWEEP_LENGTH;
 
 onReset(() => {
-  [created, sweepAt] = [[], MIN_SWEEP_LENGTH];
+  created = [];
+  sweepAt = MIN_SWEEP_LENGTH;
   watchers.onExecutor = undefined;
 });
 
@@ -61,7 +62,7 @@ function remember(promise: object, runExecutor: () => void): void {
   created.push({ promise: promise as SimulatedPromise, origin: new Error(), createdNs: steadyNs() });
   Error.stackTraceLimit = limit;
   if (created.length < sweepAt) return;
-  created = created.filter((one) => isPending(one.promise));
+  created = created.filter((entry) => isPending(entry.promise));
   sweepAt = Math.max(MIN_SWEEP_LENGTH, 2 * created.length);
 }
 

@@ -1,4 +1,7 @@
-/** Calls the functions of a scenario's `test`, and reports how each call ends. */
+/**
+ * Runs a scenario's `test` module. The host numbers each call of one of its functions (`setup`, `client`, `check`, an
+ * operation, an action), and gets a "settled" report with that number when the call ends. Loading is call 0.
+ */
 import type { ServiceReport, TestError, TestFunction, TestOutcome } from "../../service-bridge.ts";
 import { framesOf, host } from "../host.ts";
 import { extracted } from "../library/format.ts";
@@ -21,30 +24,39 @@ type TestModule = { readonly [Name in TestFunction]?: Callable } & {
 };
 
 const STAGES = ["setup", "client", "check"] as const;
-const NAMES = [...STAGES, "leader", "operations"] as const;
+const KNOWN_EXPORTS = [...STAGES, "leader", "operations"] as const;
 const callCounts = perBoot(new Map<string, number>());
 let functions: TestModule = {};
 onReset(() => (functions = {}));
 
 const report = (what: ServiceReport): void => host.report(JSON.stringify(what));
 
-const namesIn = (module: TestModule | undefined): string[] => NAMES.filter((name) => module?.[name] !== undefined);
+const knownExportsIn = (module: TestModule | undefined): string[] =>
+  KNOWN_EXPORTS.filter((name) => module?.[name] !== undefined);
 const hasStage = (module: TestModule | undefined): boolean =>
   STAGES.some((name) => typeof module?.[name] === "function");
 
 const functionsIn = (table: TestModule["operations"]): string[] =>
   Array.isArray(table) ? [] : Object.keys(table ?? {}).filter((f) => typeof table?.[f] === "function");
 
+/** Loads the module, and reports what it exports. */
 export async function loadTest(load: () => unknown): Promise<void> {
   // A library that emits an error on an idle connection must not end the other clients' calls.
   const process = loadModule("process") as NodeJS.Process;
   process.on("uncaughtException", (error) => report({ type: "uncaught", error: describe(error) }));
+
   try {
     const exports = (await load()) as TestModule | undefined;
+    // Depending on its module format, the functions may be under one or two levels of `default`.
     const candidates = [exports, exports?.default, exports?.default?.default];
-    functions = candidates.find(hasStage) ?? candidates.find((one) => namesIn(one).length > 0) ?? exports ?? {};
+    functions =
+      candidates.find(hasStage) ??
+      candidates.find((candidate) => knownExportsIn(candidate).length > 0) ??
+      exports ??
+      {};
+
     const { operations, model } = functions;
-    const types = [...Object.keys(functions), ...namesIn(functions)].map((name) => [
+    const types = [...Object.keys(functions), ...knownExportsIn(functions)].map((name) => [
       name,
       typeof Reflect.get(functions, name),
     ]);
@@ -63,9 +75,10 @@ export async function loadTest(load: () => unknown): Promise<void> {
 export function callTest(call: number, stage: TestFunction, machine: string, argumentJson: string): void {
   queueIo(() => {
     enterCall(call, machine);
-    const isCall = stage === "client" || stage === "operation" || stage === "request";
-    if (isCall) callCounts.set(machine, (callCounts.get(machine) ?? 0) + 1);
-    beginTask(isCall ? `${machine}#${callCounts.get(machine)}` : stage);
+    const isClientCall = stage === "client" || stage === "operation" || stage === "request";
+    if (isClientCall) callCounts.set(machine, (callCounts.get(machine) ?? 0) + 1);
+    beginTask(isClientCall ? `${machine}#${callCounts.get(machine)}` : stage);
+
     const watched = watchCall(stage);
     void outcomeOf(stage, JSON.parse(argumentJson))
       .then((outcome) => report({ type: "settled", call, ...outcome, ignoredStatus: ignoredStatusOf(watched) }))
@@ -97,7 +110,7 @@ async function outcomeOfAction({
   return { hasReturnedFalse: result === false };
 }
 
-/** What `fail` returns. An operation returns or throws it. */
+/** What `fail` returns: the operation definitely failed. An operation returns or throws it. */
 class Refusal {
   readonly reason: string;
 
@@ -106,9 +119,10 @@ class Refusal {
   }
 }
 
-/** What a client library returns for these is its own affair. The history has the argument. */
+/** Client libraries return different things for these, so the result is ignored. The history has the argument. */
 const WITHOUT_RESULT = new Set(["write", "cas"]);
 
+/** Calls one of the test's `operations`. Its `signal` is created on first use, and aborts at the deadline. */
 async function outcomeOfOperation({ timeoutMs, ...request }: { f: string; timeoutMs: number }): Promise<TestOutcome> {
   const deadlineMs = steadyNs() / 1e6 + timeoutMs;
   let signal: AbortSignal | undefined;
@@ -116,14 +130,17 @@ async function outcomeOfOperation({ timeoutMs, ...request }: { f: string; timeou
     ...request,
     fail: (reason?: unknown) => new Refusal(reason),
     get signal() {
-      return (signal ??= AbortSignal.timeout(Math.max(0, Math.ceil(deadlineMs - steadyNs() / 1e6))));
+      signal ??= AbortSignal.timeout(Math.max(0, Math.ceil(deadlineMs - steadyNs() / 1e6)));
+      return signal;
     },
   };
+
   try {
     const result = await functions.operations?.[request.f]?.(argument);
     if (result instanceof Refusal) return { refusal: result.reason };
     if (request.f === "cas" && result === false) return { refusal: "mismatch" };
-    return WITHOUT_RESULT.has(request.f) ? {} : { result: (result instanceof Set ? [...result] : result) as never };
+    if (WITHOUT_RESULT.has(request.f)) return {};
+    return { result: (result instanceof Set ? [...result] : result) as never };
   } catch (error) {
     if (error instanceof Refusal) return { refusal: error.reason };
     throw error;
@@ -137,12 +154,14 @@ function outcomeOfCheck(result: unknown): { readonly error?: TestError } {
 }
 
 /** The error and those that it wraps, the outermost first. */
-function chainOf(error: unknown): unknown[] {
+function causeChain(error: unknown): unknown[] {
   const chain = new Set([error]);
-  for (const one of chain) {
-    const { cause, errors, error: disposal, suppressed } = Object(one) as { readonly [key: string]: unknown };
-    for (const inner of [cause, disposal, suppressed, ...(Array.isArray(errors) ? errors : [])])
+  // The loop also visits the errors that it adds. `error` and `suppressed` are the fields of a `SuppressedError`.
+  for (const outer of chain) {
+    const { cause, errors, error: disposal, suppressed } = Object(outer) as { readonly [key: string]: unknown };
+    for (const inner of [cause, disposal, suppressed, ...(Array.isArray(errors) ? errors : [])]) {
       if (typeof inner === "object" && inner !== null) chain.add(inner);
+    }
   }
   return [...chain];
 }
@@ -161,12 +180,17 @@ function messageOf(error: unknown): string {
   return `${error.name}: ${error.message}${error.cause instanceof Error ? ` (${error.cause.message})` : ""}`;
 }
 
+/** Classifies what was thrown. An assertion or a bug anywhere in the chain is reported in place of its wrapper. */
 function describe(thrown: unknown): TestError {
-  const chain = chainOf(thrown);
-  for (const one of chain) unreported.delete(one);
-  const [assertion, bug] = [chain.find(isAssertion), chain.find(isBug)];
+  const chain = causeChain(thrown);
+  for (const link of chain) unreported.delete(link);
+
+  const assertion = chain.find(isAssertion);
+  const bug = chain.find(isBug);
   const error = assertion ?? bug ?? thrown;
-  const kind = assertion !== undefined ? "assertion" : bug !== undefined ? "bug" : "other";
+  let kind: TestError["kind"] = "other";
+  if (assertion !== undefined) kind = "assertion";
+  else if (bug !== undefined) kind = "bug";
   return { kind, message: messageOf(error), stack: framesOf(error) };
 }
 

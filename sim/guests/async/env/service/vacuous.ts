@@ -27,7 +27,7 @@ export function flawOfAssert(method: string, [actual, second]: readonly unknown[
   if (typeof actual === "function") return "function";
   // `assert(response.ok, response.status)` is sound, so only two values of one kind look like a comparison.
   const pair = [actual, second];
-  if (pair.every((one) => typeof one === "number") || pair.every(Array.isArray)) return "message";
+  if (pair.every((value) => typeof value === "number") || pair.every(Array.isArray)) return "message";
   return Array.isArray(actual) ? "array" : undefined;
 }
 
@@ -38,8 +38,8 @@ function flawOfMatcher(matcher: PropertyKey, actual: unknown, parts: readonly un
 }
 
 /**
- * Follows the chain after `expect(actual)`, which asserts nothing until a matcher is called. Chai also has matchers that
- * are getters, such as `.true`; these raise `evaluated`.
+ * Follows the chain after `expect(actual)`, which asserts nothing until a matcher is called. Chai also has matchers
+ * that are getters, such as `.true`; these raise `evaluated`.
  */
 export function watchMatchers(chain: object, actual: unknown, place: string, evaluated: () => number): object {
   noteEvaluation(place, "matcher");

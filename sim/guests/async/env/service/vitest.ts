@@ -30,8 +30,9 @@ export function createVitest(): object {
   );
 
   function install(chai: Chai, matchers: Matchers): void {
-    for (const plugin of ["JestExtend", "JestChaiExpect", "JestAsymmetricMatchers"] as const)
+    for (const plugin of ["JestExtend", "JestChaiExpect", "JestAsymmetricMatchers"] as const) {
       chai.use(matchers[plugin]);
+    }
     watchChai(chai, false);
     const expect = (value: unknown, message?: string): unknown => {
       tally.assertions += 1;
