@@ -1,4 +1,10 @@
-/** One boot of an async node: a clean context, and the bridge between it and the runtime's `Ctx`. */
+/**
+ * One boot of an async node, seen from the simulator. The user's code runs in a V8 context of its own.
+ *
+ * Calls cross in two directions. `Entries` deliver events into the context, and the `Bridge` lets the context use the
+ * runtime's `Ctx` for the clock, the network and the disk. After each event, `#finish` runs the context's event loop
+ * until it has nothing to do at the current time.
+ */
 import { DEFAULT_EPOCH_MS } from "../../scenario/services/date.ts";
 import type { AnyMessage, Reply, Request, Value } from "../../protocol.ts";
 import type { CodeOrigin, CodeTracer } from "../../runtime/process.ts";
@@ -30,7 +36,7 @@ const BY_ERROR: ProcessEnding = { type: "error" };
 const JOURNAL = "fs";
 /** Wall time for a boot. A run's watchdog does not cover the first boots. */
 const BOOT_LIMIT_MS = 30_000;
-/** No line of the user's sends these. */
+/** TCP segments that no line of the user's code sends, so they are not traced to one. */
 const CONTROL_SEGMENTS = new Set(["SYN-ACK", "ACK", "FIN", "RST"]);
 const MAX_NATIVE_ROUNDS = 100_000;
 
@@ -91,7 +97,9 @@ export class Guest {
     this.#ctx = ctx;
     this.#state = state;
     this.#tracer = ctx.machine.orchestrator?.tracer;
-    this.#diskFaults = (boot.diskErrors ?? boot.service !== undefined) ? ctx.machine.takeDiskFaults?.() : undefined;
+    const hasDiskErrors = boot.diskErrors ?? boot.service !== undefined;
+    this.#diskFaults = hasDiskErrors ? ctx.machine.takeDiskFaults?.() : undefined;
+
     const file = builtin("path").basename(program.bundle.path);
     const info: BootInfo = {
       ...boot,
@@ -107,7 +115,8 @@ export class Guest {
       { ...this.#bridge(boot.service), ...hooks },
       JSON.stringify(info),
     );
-    [this.#context, this.entries] = [opened.context, opened.entries];
+    this.#context = opened.context;
+    this.entries = opened.entries;
   }
 
   boot(): void {
@@ -132,7 +141,8 @@ export class Guest {
   }
 
   onRequest(request: Request): void {
-    this.#requests.set((this.#requestCount += 1), request);
+    this.#requestCount += 1;
+    this.#requests.set(this.#requestCount, request);
     this.entries.request(this.#requestCount, request);
     this.#finish();
   }
@@ -160,13 +170,16 @@ export class Guest {
     this.#finish();
   }
 
+  /** Runs the event loop to the end of this event. Throws if the code has used a feature that is not simulated. */
   #finish(): void {
     for (let round = 0; this.entries.finish(); round += 1) {
       this.#program.drain?.runInContext(this.#context.global);
-      if (round === MAX_NATIVE_ROUNDS)
+      if (round === MAX_NATIVE_ROUNDS) {
         this.crash ??= { ending: BY_ERROR, reason: "endless loop", message: "is in an endless loop", stack: "" };
+      }
       if (this.crash !== undefined) break;
     }
+
     if (this.#faultPoints.size > 0) this.#faultPoints.clear();
     if (this.#refusal !== undefined) throw this.#refusal;
   }
@@ -227,6 +240,7 @@ export class Guest {
     this.#ctx.send(to, CONTROL_SEGMENTS.has(message.type) ? message : this.#traced(message));
   }
 
+  /** In a traced run, attributes a message or a journal entry to the code that produced it. */
   #traced<Output extends object>(output: Output): Output {
     const connection = "fromPort" in output && "id" in output ? (output.id as number) : undefined;
     this.#tracer?.onOutput(output, JSON.parse(this.entries.service.origin(connection)) as CodeOrigin);
@@ -247,8 +261,9 @@ export class Guest {
 
   /** The operations of requests that still wait for a handler. */
   get unservedOperations(): string[] {
-    const served = this.entries.operations();
-    return [...new Set([...this.#requests.values()].map(({ f }) => f))].filter((f) => !served.includes(f));
+    const handledOperations = this.entries.operations();
+    const requestedOperations = new Set([...this.#requests.values()].map(({ f }) => f));
+    return [...requestedOperations].filter((f) => !handledOperations.includes(f));
   }
 
   /** In a node of `defineNode`, a false `always` is a crash, which fails the run. */
@@ -258,6 +273,7 @@ export class Guest {
     this.crash ??= { ending: BY_ERROR, reason: "violated always()", message, stack: report.error.stack };
   }
 
+  /** Returns true if a fault kills the process at this point. */
   #onFaultPoint(name: string): boolean {
     const count = (this.#faultPoints.get(name) ?? 0) + 1;
     this.#faultPoints.set(name, count);
@@ -265,6 +281,7 @@ export class Guest {
     return this.#ctx.machine.orchestrator?.isKilledAt(this.#ctx.self, name, count) === true;
   }
 
+  /** The context multiplexes its alarms onto one timer of the runtime. Without a `kind`, that timer is cancelled. */
   #setTimer(kind: string | undefined, afterNs: number): void {
     if (this.#timer !== undefined && this.#timer !== kind) this.#ctx.cancelTimer(this.#timer);
     if (kind !== undefined) this.#ctx.setTimer(kind, afterNs);
@@ -279,8 +296,9 @@ export class Guest {
 
   #show(fields: object): void {
     const shown = copyOut(fields, false, this.#state.shown);
-    if (Object(shown) !== shown || Array.isArray(shown))
+    if (Object(shown) !== shown || Array.isArray(shown)) {
       throw new TypeError("node.show needs an object of fields: node.show(() => ({ role, term }))");
+    }
     this.#state.shown = shown as Fields;
   }
 }

@@ -1,4 +1,7 @@
-/** Presents an async node to the runtime as an ordinary protocol. */
+/**
+ * Presents an async node to the runtime as an ordinary protocol. Each boot creates a `Guest`, and every handler of the
+ * protocol forwards its event to that guest.
+ */
 import { describeHttp } from "../../wire/segments.ts";
 import type { AnyMessage, AnyProtocol, Request } from "../../protocol.ts";
 import { forAnyMessage } from "../../runtime/any-message.ts";
@@ -17,7 +20,10 @@ import { handlerParts, type NodeDeclaration } from "./node.ts";
 import { probe } from "./probe.ts";
 import { refuseSegment } from "../common/sockets.ts";
 
-/** The runtime discards the effects of a handler that throws. A process's last output counts, so a timer ends it. */
+/**
+ * The runtime discards the effects of a handler that throws, but a process's last output must count. So the handler in
+ * which the process ends returns normally, and sets this timer, whose handler throws.
+ */
 const EXIT = "exit";
 const MAX_FRAMES = 4;
 
@@ -36,22 +42,26 @@ const sockets: SocketLayer = {
 export function protocolOfNode(bundle: NodeBundle, name?: string): { protocol: AnyProtocol; program: Program } {
   const program = new Program(bundle);
   const { declaration, operations } = probe(program, name);
-  const part = handlerParts.find((one) => one in declaration);
-  if (part !== undefined) {
+  const handlerPart = handlerParts.find((part) => part in declaration);
+  if (handlerPart !== undefined) {
     const hint = "It belongs to defineProtocol. An async node has its main function, and `node.show` for its state.";
-    throw new InputError([program.sources.diagnostic("", `an async node cannot declare \`${part}\``, hint)]);
+    throw new InputError([program.sources.diagnostic("", `an async node cannot declare \`${handlerPart}\``, hint)]);
   }
+
   const boot = { name, isProbe: false, diskErrors: declaration["diskErrors"] === true };
   const parts = { ...declaredParts(declaration, bundle), ...handlers(program, boot, operations), [SOCKETS]: sockets };
   const protocol = markAsync(parts as AnyProtocol);
+
   const { maelstrom } = declaration as NodeDeclaration;
   if (maelstrom === undefined) return { protocol, program };
-  if (Object.hasOwn(workloads, maelstrom))
+  if (Object.hasOwn(workloads, maelstrom)) {
     return { protocol: asMaelstromGuest(protocol, maelstrom, "it must start when it is imported"), program };
+  }
   const hint = `The workloads are ${Object.keys(workloads).join(", ")}.`;
   throw new InputError([program.sources.diagnostic("", `Maelstrom has no workload \`${maelstrom}\``, hint)]);
 }
 
+/** The parts of the protocol that the node declares. Its callbacks see the fields of `node.show` as the state. */
 function declaredParts(declaration: NodeDeclaration, { path }: NodeBundle): Partial<AnyProtocol> {
   const { operations: _, maelstrom: __, diskErrors: ___, model, replicated, holds, words, ...others } = declaration;
   return {
@@ -74,8 +84,8 @@ function handlers(program: Program, boot: Boot, operations: readonly string[]): 
   const onRequest = (state: GuestState, request: Request, ctx: GuestCtx): void =>
     enter(state, ctx, (guest) => guest.onRequest(request));
   const onTimer = (state: GuestState, ctx: GuestCtx): void => enter(state, ctx, (guest) => guest.onTimer());
-  const table = <Handler>(names: readonly string[], handler: Handler): { [name: string]: Handler } =>
-    Object.fromEntries(names.map((one) => [one, handler]));
+  const handlerTable = <Handler>(names: readonly string[], handler: Handler): { [name: string]: Handler } =>
+    Object.fromEntries(names.map((name) => [name, handler]));
   return {
     boot: (): GuestState => ({ shown: {}, syncs: 0 }),
     onStart(state: GuestState, ctx: GuestCtx) {
@@ -86,22 +96,26 @@ function handlers(program: Program, boot: Boot, operations: readonly string[]): 
     durable: ["syncs"],
     inspect: ({ shown }: GuestState) => shown,
     onMessage: forAnyMessage(onMessage),
-    onRequest: table(operations, onRequest),
-    onTimer: { ...table(timerKinds, onTimer), [EXIT]: exit, [SIGTERM]: terminate },
+    onRequest: handlerTable(operations, onRequest),
+    onTimer: { ...handlerTable(timerKinds, onTimer), [EXIT]: exit, [SIGTERM]: terminate },
     onSynced: (state: GuestState, token, ctx: GuestCtx) =>
       enter(state, ctx, (guest) => guest.onSynced(token as number)),
   };
 }
 
+/** Notes the operations that were requested, but for which the node never registered a handler. */
 function noteUnserved(state: GuestState, { self: node, machine }: GuestCtx): void {
-  for (const operation of guests.get(state)?.unservedOperations ?? [])
+  for (const operation of guests.get(state)?.unservedOperations ?? []) {
     machine.orchestrator?.note({ type: "unserved", node, operation });
+  }
 }
 
+/** Delivers one event to a guest that is still running. If its process ends, schedules the `EXIT` timer. */
 function enter(state: GuestState, ctx: GuestCtx, act: (guest: Guest) => void): void {
   const guest = guests.get(state) as Guest;
   if (guest.crash !== undefined) return;
   act(guest);
+
   const crash = guest.crash as Crash | undefined;
   if (crash === undefined) return;
   ctx.log("error", `${ctx.self} ${crash.message}\n${crash.stack}`.trimEnd());
@@ -110,11 +124,17 @@ function enter(state: GuestState, ctx: GuestCtx, act: (guest: Guest) => void): v
 
 const terminate = (state: GuestState, ctx: GuestCtx): void => enter(state, ctx, (guest) => guest.terminate());
 
+/** Reports the end of the process to the runtime. After SIGTERM, any ending but an error counts as exit code 0. */
 function exit(state: GuestState): never {
   const guest = guests.get(state) as Guest;
   const { ending, reason, message, stack } = guest.crash as Crash;
-  const isAsked = guest.isTerminating && ending.type !== "error";
-  const frames = stack.split("\n").flatMap((frame) => frame.trim() || []);
+  const wasRequested = guest.isTerminating && ending.type !== "error";
+
+  const frames = stack
+    .split("\n")
+    .map((frame) => frame.trim())
+    .filter((frame) => frame !== "");
   const place = /([^\s(]+?:\d+)(?::\d+)?\)?$/.exec(frames[0] ?? "")?.[1];
-  throw new ProcessExit(reason, [message, ...frames.slice(0, MAX_FRAMES)].join(", "), isAsked ? 0 : undefined, place);
+  const details = [message, ...frames.slice(0, MAX_FRAMES)].join(", ");
+  throw new ProcessExit(reason, details, wasRequested ? 0 : undefined, place);
 }

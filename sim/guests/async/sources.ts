@@ -1,4 +1,9 @@
-/** Maps positions in a node's scripts back to the user's files. */
+/**
+ * Maps positions in a node's scripts back to the user's files.
+ *
+ * A script is the bundle, or a module that was compiled on demand. Its source map is an index map, with one section for
+ * each module, in the order of their lines. Public methods count lines and columns from 1, and source maps from 0.
+ */
 import type { Diagnostic } from "../../scenario/reading/diagnostics.ts";
 import { BUNDLE_FILE } from "./bridge.ts";
 import type { NodeBundle } from "./bundle.ts";
@@ -43,6 +48,7 @@ export class Sources {
     const { root = ".", isFlat = true, mounts } = map.x_layout ?? {};
     const folder = dirname(bundle.path);
     this.layout = new Layout(resolve(existsSync(folder) ? realpathSync(folder) : folder, root), isFlat, mounts);
+
     this.#bundle = bundle;
     this.add(BUNDLE_FILE, map.sections ?? [{ offset: { line: 0 }, map }]);
   }
@@ -58,6 +64,7 @@ export class Sources {
   }
 
   /** The user's own files, without packages. */
+  // oxlint-disable-next-line id-denylist -- other modules read this property by name
   get own(): { readonly name: string; readonly text: string }[] {
     return this.#files.filter(({ name }) => !isInPackage(name));
   }
@@ -86,6 +93,7 @@ export class Sources {
   pathAt(line: number, script: string): string {
     const source = this.#scripts.get(script)?.findLast(({ offset }) => offset.line < line)?.map.sources[0];
     if (source === undefined) return "";
+
     const isFlat = this.layout.isFlat && !isInPackage(source);
     return isFlat ? `/app/${builtin("path").basename(this.#bundle.path)}` : this.layout.pathOf(decoded(source));
   }
@@ -93,6 +101,7 @@ export class Sources {
   #find(line: number, column: number, script: string): string {
     const section = this.#scripts.get(script)?.findLast(({ offset }) => offset.line <= line);
     if (section === undefined) return "";
+
     section.decoded ??= new (builtin("module").SourceMap)(section.map as never) as SourceMap;
     const entry = section.decoded.findEntry(line - section.offset.line, column);
     const { originalSource, originalLine = 0, originalColumn = 0 } = entry;
@@ -103,17 +112,22 @@ export class Sources {
   diagnostic(stack: string, message: string, hint?: string): Diagnostic {
     const { basename, resolve } = builtin("path");
     const [, name, line, column] = /^ +at (?:.*? \()?(.+?):(\d+):(\d+)\)?$/m.exec(stack) ?? [];
-    const file = this.#files.find((one) => shortName(one.name) === (name ?? basename(this.#bundle.path)));
+    const fileName = name ?? basename(this.#bundle.path);
+    const file = this.#files.find((candidate) => shortName(candidate.name) === fileName);
+
     const lines = file?.text ? file.text.split(/\r?\n/) : [];
     const row = line === undefined ? lines.findIndex((text) => /\bdefineNode\s*[(<]/.test(text)) : Number(line) - 1;
     const excerpt = lines[row];
+    const columnNumber = Number(column ?? 1);
+    const identifier = /^[\w$.]+/.exec(excerpt?.slice(columnNumber - 1) ?? "")?.[0];
+
     return {
       file: file === undefined ? this.#bundle.file : displayPath(resolve(this.layout.root, decoded(file.name))),
       line: Math.max(1, row + 1),
-      column: Number(column ?? 1),
+      column: columnNumber,
       message,
       ...(excerpt !== undefined && excerpt.length < 200 && { excerpt }),
-      length: /^[\w$.]+/.exec(excerpt?.slice(Number(column ?? 1) - 1) ?? "")?.[0].length ?? 1,
+      length: identifier?.length ?? 1,
       ...(hint !== undefined && { hint }),
     };
   }

@@ -1,13 +1,17 @@
 /**
  * The files that a node's disk starts with: those of packages, the project's source files, and any that the scenario
  * lists. They are read on first use and never written. Their contents stay out of the journal, and so out of traces.
+ *
+ * A `path` is on the node's disk, and a `real` path is on the host's. A path's kind is "file", "folder", "unlisted" (it
+ * is in the project but left off the disk), or "" (it does not exist). The "flat" layout is that of `defineNode`, whose
+ * disk has only packages and listed files.
  */
 import { withMachine } from "../../../platform/guard.ts";
 import type { BaseKind } from "../bridge.ts";
 import { builtin } from "../../../platform/machine.ts";
 import { isInPackage, type Layout } from "./layout.ts";
 
-const SOURCE = /\.[cm]?[jt]sx?$|^package\.json$/;
+const SOURCE_FILE_NAME = /\.[cm]?[jt]sx?$|^package\.json$/;
 const MAX_DEPTH = 8;
 
 export class BaseFiles {
@@ -25,25 +29,32 @@ export class BaseFiles {
   }
 
   kindOf(path: string): BaseKind {
-    const kind = this.#kinds.get(path) ?? this.#kindOf(path);
+    const kind = this.#kinds.get(path) ?? this.#classify(path);
     // Loading a package on demand may add its folder later.
     if (kind !== "" || !isInPackage(path)) this.#kinds.set(path, kind);
     return kind;
   }
 
-  #kindOf(path: string): BaseKind {
+  #classify(path: string): BaseKind {
     const { isFlat, mounts } = this.#layout;
     const real = this.#layout.realOf(path);
-    const isAbove = (other: string): boolean => other.startsWith(`${path}/`);
+    const isInsidePath = (other: string): boolean => other.startsWith(`${path}/`);
     const isFolder = real === undefined ? undefined : statOf(real)?.isDirectory();
-    if (this.#listed.some(isAbove)) return "folder";
-    if (real === undefined || isFolder === undefined)
-      return [...mounts.keys()].some((mount) => isAbove(mount) && (!isFlat || isInPackage(mount))) ? "folder" : "";
-    if (isInPackage(`${path}/`) || this.#listed.some((one) => `${path}/`.startsWith(`${one}/`)))
-      return isFolder ? "folder" : "file";
+
+    // The ancestors of a listed path or of a mount point exist, even if the host has no such folder.
+    if (this.#listed.some(isInsidePath)) return "folder";
+    if (real === undefined || isFolder === undefined) {
+      const isVisibleMount = (mount: string): boolean => isInsidePath(mount) && (!isFlat || isInPackage(mount));
+      return [...mounts.keys()].some(isVisibleMount) ? "folder" : "";
+    }
+
+    const isIncluded = isInPackage(`${path}/`) || this.#listed.some((listed) => `${path}/`.startsWith(`${listed}/`));
+    if (isIncluded) return isFolder ? "folder" : "file";
+
+    // Of the rest of the project, only source files and their folders are included.
     if (isFlat) return "";
     if (isFolder) return hasSources(real, 0) ? "folder" : "unlisted";
-    return SOURCE.test(builtin("path").basename(real)) ? "file" : "unlisted";
+    return SOURCE_FILE_NAME.test(builtin("path").basename(real)) ? "file" : "unlisted";
   }
 
   /** The names in a folder, sorted, including those that are unlisted. */
@@ -92,7 +103,7 @@ function hasSources(real: string, depth: number): boolean {
   if (depth > MAX_DEPTH || basename(real).startsWith(".")) return false;
   const entries = entriesOf(real);
   return (
-    entries.some(({ name }) => SOURCE.test(name)) ||
+    entries.some(({ name }) => SOURCE_FILE_NAME.test(name)) ||
     entries.some((entry) => entry.isDirectory() && hasSources(join(real, entry.name), depth + 1))
   );
 }

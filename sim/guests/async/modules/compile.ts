@@ -1,4 +1,9 @@
-/** Compiles each file to a CommonJS module of its own, which the environment's loader evaluates on demand. */
+/**
+ * Compiles each file to a CommonJS module of its own, which the environment's loader evaluates on demand.
+ *
+ * Files on disk are compiled in batches, with one call of esbuild for each batch. Two kinds of file are compiled alone:
+ * those whose text is given or generated, and those with a top-level `await`, which CommonJS cannot express.
+ */
 import type { BuildOptions, Loader } from "esbuild";
 import { builtin, esbuild } from "../../../platform/machine.ts";
 import { nearest, withDecoratorMetadata } from "./decorators.ts";
@@ -18,7 +23,7 @@ export interface Compiled extends SourceFile {
 }
 
 /** Without native async functions, every promise is the environment's, which can tell whether it was handled. */
-const lowered = {
+const LOWERED_FEATURES = {
   "async-await": false,
   "async-generator": false,
   "for-await": false,
@@ -26,14 +31,14 @@ const lowered = {
   "template-literal": false,
 };
 
-const common = (root: string): BuildOptions => ({
+const commonOptions = (root: string): BuildOptions => ({
   absWorkingDir: root,
   write: false,
   metafile: true,
   format: "cjs",
   platform: "neutral",
   target: "node20.19",
-  supported: lowered,
+  supported: LOWERED_FEATURES,
   define: { "import.meta": "__meta" },
   loader: { "": "js" },
   legalComments: "none",
@@ -47,86 +52,96 @@ export function compile(files: readonly SourceFile[], root: string): Compiled[] 
   const { resolve } = builtin("path");
   const packages = files.filter(({ file }) => isInPackage(file));
   const alone: Compiled[] = [];
-  const own = files.filter((source) => {
-    if (isInPackage(source.file)) return false;
+  const userFiles: SourceFile[] = [];
+  for (const source of files) {
+    if (isInPackage(source.file)) continue;
     const text = source.text ?? withDecoratorMetadata(resolve(root, source.file));
-    if (text !== undefined)
-      alone.push(compileAlone({ ...source, text }, root, source.text === undefined ? "js" : "ts"));
-    return text === undefined;
-  });
+    if (text === undefined) userFiles.push(source);
+    else alone.push(compileAlone({ ...source, text }, root, source.text === undefined ? "js" : "ts"));
+  }
+
   // Node.js ignores tsconfig.json, whose `strict` would otherwise put JavaScript files in strict mode.
-  const isPlain = ({ file }: SourceFile): boolean => /\.c?js$/.test(file);
+  const isPlainJs = ({ file }: SourceFile): boolean => /\.c?js$/.test(file);
+  const usingTsconfig = userFiles.filter((source) => !isPlainJs(source));
   return [
     ...alone,
-    ...compileTogether(
-      own.filter((source) => !isPlain(source)),
-      root,
-      {},
-    ),
-    ...compileTogether(own.filter(isPlain), root, { tsconfigRaw: {} }),
+    ...compileTogether(usingTsconfig, root, {}),
+    ...compileTogether(userFiles.filter(isPlainJs), root, { tsconfigRaw: {} }),
     ...compileTogether(packages, root, { sourcesContent: false }),
   ];
 }
 
 /** The files that failed only because of a top-level `await`. Throws an InputError for any other failure. */
-function awaitingFiles(error: unknown, root: string): Set<string | undefined> {
+function filesWithTopLevelAwait(error: unknown, root: string): Set<string | undefined> {
   const messages = messagesOf(error);
   const others = messages.filter(({ text }) => !text.startsWith("Top-level await"));
   if (others.length > 0) throw inputError(others, root);
   return new Set(messages.map(({ location }) => location?.file));
 }
 
+/** Compiles a batch. If it fails because of top-level `await`, those files are taken out and the rest is retried. */
 function compileTogether(files: readonly SourceFile[], root: string, options: BuildOptions): Compiled[] {
   if (files.length === 0) return [];
   const entryPoints = files.map(({ file }, at) => ({ in: builtin("path").resolve(root, file), out: `.module-${at}` }));
   let built;
   try {
-    built = esbuild().buildSync({ ...common(root), entryPoints, outdir: root, ...options });
+    built = esbuild().buildSync({ ...commonOptions(root), entryPoints, outdir: root, ...options });
   } catch (error) {
-    const awaiting = awaitingFiles(error, root);
+    const awaiting = filesWithTopLevelAwait(error, root);
     const rest = files.filter(({ file }) => !awaiting.has(file));
     if (rest.length === files.length) throw inputError(messagesOf(error), root);
-    const asyncModules = files.filter(({ file }) => awaiting.has(file)).map((one) => compileAsync(one, root, "ts"));
+    const asyncModules = files
+      .filter(({ file }) => awaiting.has(file))
+      .map((source) => compileAsync(source, root, "ts"));
     return [...asyncModules, ...compileTogether(rest, root, options)];
   }
+
   const texts = new Map(built.outputFiles?.map(({ path, text }) => [builtin("path").basename(path), text]));
   return files.map((source, at) => {
     const format = built.metafile?.inputs[source.file]?.format ?? "cjs";
-    return finished(source, root, texts.get(`.module-${at}.js`), texts.get(`.module-${at}.js.map`), format);
+    return finalize(source, root, texts.get(`.module-${at}.js`), texts.get(`.module-${at}.js.map`), format);
   });
 }
 
-function buildOne(source: SourceFile, root: string, loader: Loader, options: BuildOptions) {
+function buildSingleFile(source: SourceFile, root: string, loader: Loader, options: BuildOptions) {
   const outfile = builtin("path").join(root, ".module.js");
-  const built = esbuild().buildSync({ ...common(root), ...entryOptions(source, root, loader), outfile, ...options });
+  const built = esbuild().buildSync({
+    ...commonOptions(root),
+    ...entryOptions(source, root, loader),
+    outfile,
+    ...options,
+  });
   const text = (end: string): string => built.outputFiles?.find(({ path }) => path.endsWith(end))?.text ?? "";
   return { code: text(".js"), map: text(".map"), format: Object.values(built.metafile?.inputs ?? {})[0]?.format };
 }
 
 function compileAlone(source: SourceFile, root: string, loader: Loader): Compiled {
   try {
-    const { code, map, format = "cjs" } = buildOne(source, root, loader, {});
-    return finished(source, root, code, map, format);
+    const { code, map, format = "cjs" } = buildSingleFile(source, root, loader, {});
+    return finalize(source, root, code, map, format);
   } catch (error) {
-    awaitingFiles(error, root);
+    // This throws unless a top-level `await` was the only problem.
+    filesWithTopLevelAwait(error, root);
     return compileAsync(source, root, loader);
   }
 }
 
+/** Takes two passes: to an ES module, and then, with its body wrapped in an async function, to CommonJS. */
 function compileAsync(source: SourceFile, root: string, loader: Loader): Compiled {
   try {
     const options = { format: "esm", supported: { "template-literal": false }, banner: { js: BANNER } } as const;
-    const first = buildOne(source, root, loader, options);
+    const first = buildSingleFile(source, root, loader, options);
     const mapUrl = `data:application/json;base64,${Buffer.from(first.map).toString("base64")}`;
     const text = `${asAsyncBody(first.code.replace(/^#!.*/, ""))}${sourceMapComment(mapUrl)}`;
-    const { code, map } = buildOne({ file: ".async.js", text }, root, "js", { tsconfigRaw: {} });
-    return finished(source, root, code, map, "async");
+    const { code, map } = buildSingleFile({ file: ".async.js", text }, root, "js", { tsconfigRaw: {} });
+    return finalize(source, root, code, map, "async");
   } catch (error) {
     throw inputError(messagesOf(error), root);
   }
 }
 
-function finished(source: SourceFile, root: string, code = "", map = "", format: Compiled["format"]): Compiled {
+/** Rewrites esbuild's output, so that its imports behave as they would under Node.js or after tsc. */
+function finalize(source: SourceFile, root: string, code = "", map = "", format: Compiled["format"]): Compiled {
   const path = builtin("path").resolve(root, source.file);
   const readSource = (): string => source.text ?? builtin("fs").readFileSync(path, "utf8");
   const dialect = {
@@ -137,7 +152,9 @@ function finished(source: SourceFile, root: string, code = "", map = "", format:
   return { ...source, code: rewritten(ordered, dialect, readSource), map, format };
 }
 
-/** Whether Node.js would load the file as an ES module. TypeScript in a CommonJS package follows `__esModule` instead. */
+/**
+ * Whether Node.js would load the file as an ES module. TypeScript in a CommonJS package follows `__esModule` instead.
+ */
 function isNativeModule(path: string): boolean {
   if (/\.[cm][jt]s$/.test(path)) return /\.m[jt]s$/.test(path);
   const manifest = nearest("package.json", path);

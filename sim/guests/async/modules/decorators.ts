@@ -18,8 +18,8 @@ function emitsMetadata(config: string, depth = 0): boolean | undefined {
   const text = builtin("fs")
     .readFileSync(config, "utf8")
     .replace(/("(?:[^"\\]|\\.)*")|\/\/.*|\/\*[^]*?\*\//g, "$1");
-  const own = /"emitDecoratorMetadata"\s*:\s*(true|false)/.exec(text)?.[1];
-  if (own !== undefined || depth > 10) return own === "true";
+  const setting = /"emitDecoratorMetadata"\s*:\s*(true|false)/.exec(text)?.[1];
+  if (setting !== undefined || depth > 10) return setting === "true";
   const bases = /"extends"\s*:\s*("[^"]*"|\[[^\]]*\])/.exec(text)?.[1]?.match(/(?<=")[^",]+(?=")/g) ?? [];
   const found = bases.flatMap((base) => resolved([base, `${base}.json`, `${base}/tsconfig.json`], config) ?? []);
   return found.map((base) => emitsMetadata(base, depth + 1)).findLast((emits) => emits !== undefined);

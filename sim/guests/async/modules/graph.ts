@@ -1,4 +1,11 @@
-/** Finds the files that a module imports by name. It is synchronous, as the library is, so it cannot use plugins. */
+/**
+ * Finds the files that a module reaches through literal specifiers, by bundling it with esbuild and reading the
+ * metafile.
+ *
+ * A bundler rejects some programs that Node.js runs, such as one that requires an optional package. The scan is
+ * synchronous, as the library is, so it cannot use plugins. Instead, each such error adds a workaround, and the scan is
+ * repeated.
+ */
 import type { BuildOptions, Loader, Message, Metafile } from "esbuild";
 import { builtin, esbuild } from "../../../platform/machine.ts";
 import { inputError, messagesOf } from "./diagnostics.ts";
@@ -54,7 +61,7 @@ function scan(options: BuildOptions, { root, alias, external = [] }: Resolution)
 }
 
 /** What earlier attempts at a scan have found. */
-interface Exceptions {
+interface Workarounds {
   /** By importer, the specifiers that have no file. */
   readonly absent: Map<string, string[]>;
   readonly loader: { [extension: string]: Loader };
@@ -64,58 +71,78 @@ interface Exceptions {
   format: "esm" | "cjs";
 }
 
-/** The entry, and every file that it reaches. Throws an InputError. */
+/**
+ * The entry, and every file that it reaches. Throws an InputError.
+ *
+ * The loop ends because a failed attempt either changes the options of the next, or throws.
+ */
 export function reachable(entry: SourceFile, resolution: Resolution): SourceFile[] {
   const { root } = resolution;
-  const exceptions: Exceptions = {
+  const workarounds: Workarounds = {
     absent: new Map(),
     loader: { ".node": "empty" },
     deferred: new Set(),
     format: "esm",
   };
-  for (let known = ""; !exceptions.deferred.has(entry.file);) {
-    const { absent, loader, deferred, format } = exceptions;
+  let previousAttempt = "";
+  while (!workarounds.deferred.has(entry.file)) {
+    const { absent, loader, deferred, format } = workarounds;
     const external = [
       ...[...absent.values()].flat().map((name) => (/^[./]/.test(name) ? `*${name}` : name)),
       // esbuild takes `C:\…` for a package, and would also match `./name` in the imports of other folders.
       ...[...deferred].map((file) => `././${file}`),
     ];
     const attempt = JSON.stringify([external, loader, format]);
+
     try {
       const inputs = scan({ ...entryOptions(entry, root), external, loader, format }, resolution);
-      return Object.entries(inputs).flatMap(([file, input]) =>
-        isCode(file) ? { ...(file === entry.file && entry), file, imports: importsOf(input, absent.get(file)) } : [],
-      );
+      return Object.entries(inputs).flatMap(([file, input]) => {
+        if (!isCode(file)) return [];
+        return { ...(file === entry.file && entry), file, imports: importsOf(input, absent.get(file)) };
+      });
     } catch (error) {
       const messages = messagesOf(error);
-      const fatal = messages.filter((one) => !tolerate(one, entry, exceptions) && !defer(one, root, exceptions));
-      if (fatal.length > 0 || attempt === known) throw inputError(fatal.length > 0 ? fatal : messages, root);
-      known = attempt;
+      const fatal = messages.filter(
+        (message) => !tolerate(message, entry, workarounds) && !defer(message, root, workarounds),
+      );
+      if (fatal.length > 0) throw inputError(fatal, root);
+      if (attempt === previousAttempt) throw inputError(messages, root);
+      previousAttempt = attempt;
     }
   }
   return [entry];
 }
 
-/** As in Node.js, an optional module fails only when it is required. Returns false for any other error. */
-function tolerate({ text, location }: Message, entry: SourceFile, exceptions: Exceptions): boolean {
+/**
+ * Adds a workaround for sloppy code, an unknown file type or a missing module, and returns false if none applies.
+ * As in Node.js, an optional module fails only when it is required.
+ */
+function tolerate({ text, location }: Message, entry: SourceFile, workarounds: Workarounds): boolean {
   if (location === null) return false;
-  const { absent, loader } = exceptions;
+  const { absent, loader } = workarounds;
   if (text.includes('with the "esm" output format')) {
-    exceptions.format = "cjs";
+    workarounds.format = "cjs";
     return true;
   }
-  const before = location.lineText.slice(0, location.column);
+
+  const textBefore = location.lineText.slice(0, location.column);
   const extension = /^No loader is configured for "(.+?)" files/.exec(text)?.[1];
-  if (extension !== undefined && (isInPackage(location.file) || /\(\s*$/.test(before))) {
+  const isCallArgument = /\(\s*$/.test(textBefore);
+  if (extension !== undefined && (isInPackage(location.file) || isCallArgument)) {
     loader[extension] = "empty";
     return true;
   }
+
   const name = /^Could not resolve "(.+)"$/.exec(text)?.[1];
   if (name === undefined) return false;
-  const isLazy = /\brequire\(\s*$/.test(before) || (/\bimport\(\s*$/.test(before) && location.file !== entry.file);
+  const isRequire = /\brequire\(\s*$/.test(textBefore);
+  const isDynamicImport = /\bimport\(\s*$/.test(textBefore);
+  const isLazy = isRequire || (isDynamicImport && location.file !== entry.file);
   // A file of the user's that is required unconditionally, at the top level, is reported before the run.
-  const isCertain = name.startsWith(".") && /^((const|let|var) [^=]+= *)?(await )?\w+\(\s*$/.test(before);
-  if (!isInPackage(location.file) && (!isLazy || isCertain)) return false;
+  const isUnconditional = name.startsWith(".") && /^((const|let|var) [^=]+= *)?(await )?\w+\(\s*$/.test(textBefore);
+  const mayBeOptional = isInPackage(location.file) || (isLazy && !isUnconditional);
+  if (!mayBeOptional) return false;
+
   absent.set(location.file, [...(absent.get(location.file) ?? []), name]);
   return true;
 }
@@ -124,27 +151,35 @@ function tolerate({ text, location }: Message, entry: SourceFile, exceptions: Ex
 const BUNDLING_ERROR =
   /^Top-level await|^This require call is not allowed|^Cannot assign to .* constant|^Could not resolve \w+\(/;
 
-/** Returns false for an error that Node.js or tsc would report too. */
-function defer({ text, location, notes }: Message, root: string, { deferred }: Exceptions): boolean {
+/** Leaves a file out of the scan. Returns false for an error that Node.js or tsc would report too. */
+function defer({ text, location, notes }: Message, root: string, { deferred }: Workarounds): boolean {
   if (location === null) return false;
   const { file } = location;
   const isMadeStrict = !isTypeScript(file) && notes.some((note) => /^TypeScript's "\w+" setting/.test(note.text));
-  if (isMadeStrict || BUNDLING_ERROR.test(text)) return Boolean(deferred.add(file));
+  if (isMadeStrict || BUNDLING_ERROR.test(text)) {
+    deferred.add(file);
+    return true;
+  }
+
   // tsc drops the export of a type. One file alone does not show that a name is a type.
   const [, target, name = ""] = /^No matching export in "(.+)" for import "(.+)"$/.exec(text) ?? [];
   if (target === undefined || !isTypeScript(file) || !isTypeScript(target)) return false;
   const source = builtin("fs").readFileSync(builtin("path").resolve(root, file), "utf8");
-  const lists = source.match(/\bexport\s*(\{[^}]*\}|default\s+[\w$]+)/g) ?? [];
-  return lists.some((list) => list.split(/[^\w$]+/).includes(name)) && Boolean(deferred.add(target));
+  const exportLists = source.match(/\bexport\s*(\{[^}]*\}|default\s+[\w$]+)/g) ?? [];
+  const isReexported = exportLists.some((list) => list.split(/[^\w$]+/).includes(name));
+  if (isReexported) deferred.add(target);
+  return isReexported;
 }
 
+/** A file's `SourceFile.imports`. External modules are left out, unless they are known to be absent. */
 function importsOf(
   { imports }: Metafile["inputs"][string],
   absent: readonly string[] = [],
 ): { [name: string]: string | null } {
-  const entries = imports.flatMap(({ path, kind, external, original = path }) => {
-    const target = external === true ? (absent.includes(original) ? null : undefined) : path;
-    return target === undefined ? [] : [[kind === "dynamic-import" ? `import:${original}` : original, target]];
+  const entries = imports.flatMap(({ path, kind, external, original = path }): [string, string | null][] => {
+    const specifier = kind === "dynamic-import" ? `import:${original}` : original;
+    if (external !== true) return [[specifier, path]];
+    return absent.includes(original) ? [[specifier, null]] : [];
   });
   return Object.fromEntries(entries);
 }
@@ -165,6 +200,7 @@ export function resolveFile(
       if (isInPackage(from) && !isImport) return undefined;
     }
   }
+  // Has esbuild resolve the specifier in a one-line module. Every file is loaded as empty, so the scan stops there.
   const contents = `${isImport ? "import" : "require"}(${JSON.stringify(specifier)})`;
   const extensions = ["js", "cjs", "mjs", "jsx", "ts", "cts", "mts", "tsx", "json", "node"];
   const loader = Object.fromEntries(extensions.map((extension) => [`.${extension}`, "empty" as const]));
@@ -178,6 +214,7 @@ export function resolveFile(
     const found = inputs["<stdin>"]?.imports.find(({ external }) => external !== true);
     return found && resolve(resolution.root, found.path);
   } catch (error) {
-    return void messagesOf(error);
+    messagesOf(error); // Rethrows anything but a failed build.
+    return undefined;
   }
 }
