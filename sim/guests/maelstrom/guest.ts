@@ -1,4 +1,9 @@
-/** A Maelstrom node on virtual time: an async node or a real program whose stdin and stdout are connected to a link. */
+/**
+ * A Maelstrom node on virtual time: an async node or a real program whose stdin and stdout are connected to a link.
+ *
+ * This wraps the protocol of the process. Network messages become lines of its stdin, and lines of its stdout become
+ * network messages. A node that violates Maelstrom's protocol is marked as failed, and gets no further events.
+ */
 import { seconds, type AnyProtocol, type Ctx } from "../../protocol.ts";
 import { forEveryType } from "./client.ts";
 import { NodeLink } from "./link.ts";
@@ -25,7 +30,7 @@ class Pipes {
   readonly inner: Context;
   readonly stdin: string[] = [];
   #stdout = "";
-  #second = { untilNs: 0, lines: 0 };
+  #rateWindow = { untilNs: 0, lines: 0 };
 
   constructor(ctx: Context, name: WorkloadName) {
     const onStdout = (_: string, { type, text }: { readonly type: string; readonly text: string }): void => {
@@ -37,6 +42,7 @@ class Pipes {
         return typeof value === "function" ? value.bind(target) : value;
       },
     });
+
     this.link = new NodeLink(
       { self: ctx.self, nodes: ctx.nodes, workload: workloads[name], options: ctx.options },
       {
@@ -52,13 +58,20 @@ class Pipes {
     if (this.#stdout.length > MAX_OUTPUT_CHARS) throw new ProtocolError("flooded stdout with more than 16 MiB at once");
     const lines = this.#stdout.split("\n");
     this.#stdout = lines.pop() as string;
-    if (this.inner.now >= this.#second.untilNs) this.#second = { untilNs: this.inner.now + seconds(1), lines: 0 };
-    if ((this.#second.lines += lines.length) > MAX_LINES)
+
+    if (this.inner.now >= this.#rateWindow.untilNs) {
+      this.#rateWindow = { untilNs: this.inner.now + seconds(1), lines: 0 };
+    }
+    this.#rateWindow.lines += lines.length;
+    if (this.#rateWindow.lines > MAX_LINES) {
       throw new ProtocolError("flooded stdout with more than 50,000 messages in one second");
+    }
+
     for (const line of lines) this.link.receive(line);
   }
 }
 
+/** Returns false if there is no such endpoint. */
 function trySend(ctx: Context, to: string, message: Body): boolean {
   try {
     ctx.send(to, message);
@@ -79,17 +92,22 @@ export function asMaelstromGuest(node: AnyProtocol, name: WorkloadName, advice: 
     if (state.shown.failure !== undefined) return;
     try {
       act(pipes);
-      for (pipes.flush(); pipes.stdin.length > 0; pipes.flush())
+      pipes.flush();
+      while (pipes.stdin.length > 0) {
         node.onMessage["stdin"]?.(state, { type: "stdin", text: pipes.stdin.shift() }, pipes.inner.self, pipes.inner);
+        pipes.flush();
+      }
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
       state.shown = { failure: error.message };
     }
   }
+
   const timers = Object.entries(node.onTimer ?? {}).map(([timer, handler]) => [
     timer,
     (state: State, _: Context, key: string) => step(state, ({ inner }) => handler(state, inner, key)),
   ]);
+
   const maelstrom = maelstromProtocol(name);
   return {
     ...node,
@@ -98,7 +116,10 @@ export function asMaelstromGuest(node: AnyProtocol, name: WorkloadName, advice: 
     onStart(state: State, ctx: Context) {
       pipesOf.set(state, new Pipes(ctx, name));
       ctx.setTimer(INIT_TIMER, seconds(INIT_SECONDS));
-      step(state, ({ inner, link }) => (node.onStart?.(state, inner), link.start()));
+      step(state, ({ inner, link }) => {
+        node.onStart?.(state, inner);
+        link.start();
+      });
     },
     onMessage: forEveryType((state: State, body: Body, from: string) =>
       step(state, ({ link }) => link.deliver(from, body)),

@@ -1,6 +1,10 @@
 /**
  * The link between one boot of a Maelstrom node and the simulated network. It initializes the node, turns messages into
  * lines for its stdin, and checks the lines of its stdout. The node may be a process or a guest on virtual time.
+ *
+ * The handshake is `init`, and then `topology` if the workload has one. Clients' messages are held until it is
+ * complete. Messages from nodes and services are released earlier if the node sends one itself, because it may need
+ * their replies to finish initializing.
  */
 import type { Value } from "../../protocol.ts";
 import { isFinalReader } from "./client.ts";
@@ -54,8 +58,9 @@ export class NodeLink {
     this.#setup = setup;
     this.#host = host;
     this.#handshake = [{ type: "init", node_id: self, node_ids: nodes, msg_id: 1 }];
-    if (workload.hasTopology === true)
+    if (workload.hasTopology === true) {
       this.#handshake.push({ type: "topology", topology: topologyOf(options.topology, nodes), msg_id: 2 });
+    }
   }
 
   /** The type of the setup request that the node has yet to answer; undefined once it is ready. */
@@ -68,10 +73,12 @@ export class NodeLink {
     return this.#hasSent || this.#handshake.length === 0;
   }
 
+  /** Sends the next request of the handshake. */
   start(): void {
     this.#write({ src: SETUP_CLIENT, dest: this.#setup.self, body: this.#handshake[0] as Body });
   }
 
+  /** Passes a message from the network to the node's stdin, now or once the node is ready. */
   deliver(from: string, message: Body): void {
     const { [SOURCE]: src = this.#wireName(from), ...rest } = message;
     const body = (message.type === UNTYPED ? rest["body"] : rest) as Fields;
@@ -84,16 +91,23 @@ export class NodeLink {
     if (line.trim() === "") return;
     const envelope = parseEnvelope(line);
     const { src, dest, body } = envelope;
+
     const extra = Object.keys(envelope).find((key) => !["src", "dest", "body", "id"].includes(key));
     if (extra !== undefined) this.#warn(`sent a message with the key \`${excerpt(extra)}\`, which Maelstrom rejects`);
-    if (!isClient(src) && !this.#setup.nodes.includes(src) && !serviceNames.includes(src))
-      throw new ProtocolError(`sent a message whose \`src\` is not a node: ${excerpt(line)}`);
+    const isKnownSource = isClient(src) || this.#setup.nodes.includes(src) || serviceNames.includes(src);
+    if (!isKnownSource) throw new ProtocolError(`sent a message whose \`src\` is not a node: ${excerpt(line)}`);
+
     if (dest === SETUP_CLIENT) return this.#onSetupReply(body, line);
     if (isClient(dest) && !this.#checkReply(dest, body, line)) return;
+
     const typed = typeof body["type"] === "string" ? (body as Body) : { type: UNTYPED, body };
     const isForwarded = src !== this.#setup.self && this.#setup.nodes.includes(dest);
-    if (!this.#host.send(this.#endpointName(dest), isForwarded ? { ...typed, [SOURCE]: src } : typed))
+    const message = isForwarded ? { ...typed, [SOURCE]: src } : typed;
+    const isSent = this.#host.send(this.#endpointName(dest), message);
+    if (!isSent) {
       throw new ProtocolError(`sent a message whose \`dest\` is not a node, client or service: ${excerpt(line)}`);
+    }
+
     if (this.#hasSent) return;
     this.#hasSent = true;
     this.#release();
@@ -110,48 +124,60 @@ export class NodeLink {
   }
 
   #write(envelope: Envelope): void {
-    this.#host.write(formatJson({ id: this.#nextId++, ...envelope }));
+    const id = this.#nextId;
+    this.#nextId += 1;
+    this.#host.write(formatJson({ id, ...envelope }));
   }
 
   #onSetupReply(body: Fields, line: string): void {
     const [request] = this.#handshake;
     const { type, in_reply_to: id } = body;
-    if (request === undefined || (typeof id === "number" && id > 0 && id < (request["msg_id"] as number))) return;
+    if (request === undefined) return;
+    const answersEarlierRequest = typeof id === "number" && id > 0 && id < (request["msg_id"] as number);
+    if (answersEarlierRequest) return;
+
     if (type !== `${request.type}_ok` || id !== request["msg_id"]) {
       const expected = `\`${request.type}_ok\` with \`in_reply_to\` ${request["msg_id"] as number}`;
       throw new ProtocolError(`must answer \`${request.type}\` with ${expected}, but wrote: ${excerpt(line)}`);
     }
+
     this.#handshake.shift();
     if (this.#handshake.length > 0) this.start();
     else this.#release();
   }
 
-  /** False if the client would ignore the message. */
+  /** False if the client would ignore the message. Throws a ProtocolError if it is a malformed reply. */
   #checkReply(client: string, body: Fields, line: string): boolean {
     if (!Number.isInteger(body["in_reply_to"])) {
       this.#warn(`sent a client a message without an integer \`in_reply_to\`, which clients ignore: ${excerpt(line)}`);
       return false;
     }
+
     const last = this.#requests.get(client);
-    const problem = this.#replyProblem(body as Body, last?.["msg_id"] === body["in_reply_to"] ? last : undefined);
+    const request = last?.["msg_id"] === body["in_reply_to"] ? last : undefined;
+    const problem = this.#replyProblem(body as Body, request);
     if (problem !== undefined) throw new ProtocolError(`sent a malformed reply (${problem}): ${excerpt(line)}`);
     return true;
   }
 
+  /** What is wrong with a reply, if anything. `request` is undefined unless it answers the client's latest request. */
   #replyProblem(reply: Body, request: Body | undefined): string | undefined {
     const { workload } = this.#setup;
     if (reply.type === "error") return integer.test(reply["code"] as Value) ? undefined : "`code` must be an integer";
     const types = request === undefined ? Object.keys(workload.replies) : [`${request.type}_ok`];
     if (!types.includes(reply.type)) return `\`type\` must be ${types.join(", ")} or error`;
+
     const rules = workload.replies[reply.type] ?? {};
     for (const [field, { must, test }] of Object.entries(rules)) {
       if (!Object.hasOwn(reply, field)) return `\`${field}\` is missing`;
       if (!test(reply[field] as Value)) return `\`${field}\` must be ${must}`;
     }
+
     const allowed = ["type", "msg_id", "in_reply_to", ...Object.keys(rules)];
     const extra = Object.keys(reply).find((field) => !allowed.includes(field));
-    if (extra !== undefined)
+    if (extra !== undefined) {
       this.#warn(`sent \`${reply.type}\` with the extra field \`${excerpt(extra)}\`, which Maelstrom rejects`);
+    }
     return request && workload.mismatch?.(request, reply);
   }
 
@@ -163,6 +189,7 @@ export class NodeLink {
     this.#host.warn(text);
   }
 
+  /** The name by which the node knows an endpoint of the simulated network. `#endpointName` is the inverse. */
   #wireName(endpoint: string): string {
     if (!isFinalReader(endpoint)) return endpoint;
     return `c${FIRST_FINAL_READER + this.#setup.nodes.findIndex((node) => endpoint === `final-${node}`)}`;

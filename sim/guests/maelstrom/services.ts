@@ -19,8 +19,9 @@ const keyOf = (request: Body): string => canonicalJson(request["key"] ?? null);
 function apply(current: Value | undefined, request: Body): { readonly reply: Body; readonly written?: Value } {
   const { type, value = null, from = null, to = null } = request;
   if (type === "write") return { reply: { type: "write_ok" }, written: value };
-  if (current === undefined && !(type === "cas" && request["create_if_not_exists"] === true))
+  if (current === undefined && !(type === "cas" && request["create_if_not_exists"] === true)) {
     return { reply: errorBody("key-does-not-exist", "key does not exist") };
+  }
   if (type === "read") return { reply: { type: "read_ok", value: current ?? null } };
   if (current === undefined || equal(current, from)) return { reply: { type: "cas_ok" }, written: to };
   return { reply: errorBody("precondition-failed", `current value ${formatJson(current)} is not ${formatJson(from)}`) };
@@ -82,7 +83,8 @@ const NEW_REPLICA: Replica = { clock: 0, entries: SortedMap.of([]), unmerged: []
 /** The higher timestamp wins, and replica 0 wins a tie. */
 function merge(replicas: readonly Replica[], from: number, to: number): readonly Replica[] {
   if (from === to) return replicas;
-  const [source, target] = [replicas[from] as Replica, replicas[to] as Replica];
+  const source = replicas[from] as Replica;
+  const target = replicas[to] as Replica;
   let { entries } = target;
   for (const key of source.unmerged) {
     const entry = source.entries.get(key)!;
@@ -99,7 +101,8 @@ const lwwKv: Service<readonly Replica[]> = {
   serves: KV,
   handle(before, request, _, pick) {
     const replicas = merge(before, pick([0, 1]), pick([0, 1]));
-    const [at, key] = [pick([0, 1]), keyOf(request)];
+    const at = pick([0, 1]);
+    const key = keyOf(request);
     const { clock, entries, unmerged } = replicas[at] as Replica;
     const { reply, written } = apply(entries.get(key)?.value, request);
     if (written === undefined) return [replicas, reply];

@@ -1,6 +1,10 @@
 /**
  * The kafka workload. A client polls all its assigned logs at once, commits what it received, and is sometimes assigned
  * other logs. A final read polls one log from offset 0 until nothing new comes.
+ *
+ * Operations have the form of Jepsen's: `[["send", key, message]]` completes as `[["send", key, [offset, message]]]`,
+ * and `[["poll"]]` as `[["poll", batches]]`. A consumer's `positions` hold the next offset to poll in each assigned
+ * log.
  */
 import type { Operation, Value } from "../../../protocol.ts";
 import type { Fields } from "../json.ts";
@@ -24,34 +28,47 @@ const allKeys = (count: number): string[] => Array.from({ length: count }, (_, a
 const toWire = (key: string): string => key.replace(/^k(?=\d+$)/, "");
 const fromWire = (key: string): string => key.replace(/^(?=\d+$)/, "k");
 
-const renamed = <Item>(table: { readonly [key: string]: Item }, rename: typeof toWire): { [key: string]: Item } =>
-  Object.fromEntries(Object.entries(table).map(([key, item]) => [rename(key), item]));
+const withKeysRenamed = <Item>(
+  table: { readonly [key: string]: Item },
+  rename: typeof toWire,
+): { [key: string]: Item } => Object.fromEntries(Object.entries(table).map(([key, item]) => [rename(key), item]));
 
 function lastOffsets(batches: Batches): { [key: string]: number } {
   const last = (batch: Batch): number => batch.reduce((highest, [offset]) => Math.max(highest, offset), -Infinity);
   return Object.fromEntries(Object.entries(batches).map(([key, batch]) => [key, last(batch)]));
 }
 
+/** The non-empty batches of a `poll_ok`, by the history's keys. */
 function batchesIn(reply: Body): Batches {
-  const batches = Object.entries(renamed((reply["msgs"] ?? {}) as Fields, fromWire)) as [string, Batch | null][];
+  const batches = Object.entries(withKeysRenamed((reply["msgs"] ?? {}) as Fields, fromWire)) as [
+    string,
+    Batch | null,
+  ][];
   return Object.fromEntries(batches.filter((entry): entry is [string, Batch] => (entry[1]?.length ?? 0) > 0));
 }
 
+/** Moves each position past the batch that was received. A position never moves back. */
 function advance(consumer: Consumer, batches: Batches): void {
   const next = Object.entries(lastOffsets(batches)).map(([key, offset]) => [key, offset + 1] as const);
-  const further = next.filter(([key, offset]) => offset > (consumer.positions[key] ?? 0));
-  consumer.positions = { ...consumer.positions, ...Object.fromEntries(further) };
+  const advanced = next.filter(([key, offset]) => offset > (consumer.positions[key] ?? 0));
+  consumer.positions = { ...consumer.positions, ...Object.fromEntries(advanced) };
 }
 
+/** An ordinary poll that received messages goes on to commit their offsets. A final read commits nothing. */
 function onPolled({ key }: Operation, reply: Body, consumer: Consumer, isFinal: boolean): Next {
   const batches = batchesIn(reply);
   if (isFinal) {
     advance(consumer, batches);
     return ok(batches[key] ?? []);
   }
+
   const value = [["poll", batches]];
   if (Object.keys(batches).length === 0) return ok(value);
-  return { type: "then", request: { type: "commit_offsets", offsets: renamed(lastOffsets(batches), toWire) }, value };
+  return {
+    type: "then",
+    request: { type: "commit_offsets", offsets: withKeysRenamed(lastOffsets(batches), toWire) },
+    value,
+  };
 }
 
 export const kafka: Workload = {
@@ -70,13 +87,19 @@ export const kafka: Workload = {
   generator:
     (_, keys) =>
     ({ f, key, value }, below) => {
-      if (f === "assign") return { f, key: "", value: allKeys(keys).filter((one) => one === key || below(2) === 0) };
-      return { f, key: "", value: f === "send" ? [["send", key, value]] : [["poll"]] };
+      if (f !== "assign") return { f, key: "", value: f === "send" ? [["send", key, value]] : [["poll"]] };
+
+      // The operation's key is always assigned, and each other log with probability 1/2.
+      const assigned = allKeys(keys).filter((log) => log === key || below(2) === 0);
+      return { f, key: "", value: assigned };
     },
   request({ f, key, value }, { positions }, isFinal): Body {
     if (f === "assign") return { type: "list_committed_offsets", keys: (value as readonly string[]).map(toWire) };
-    if (f === "poll")
-      return { type: "poll", offsets: renamed(isFinal ? { [key]: positions[key] ?? 0 } : positions, toWire) };
+    if (f === "poll") {
+      const offsets = isFinal ? { [key]: positions[key] ?? 0 } : positions;
+      return { type: "poll", offsets: withKeysRenamed(offsets, toWire) };
+    }
+
     const [[, log, msg]] = value as readonly [readonly [string, string, Value]];
     return { type: "send", key: toWire(log), msg };
   },
@@ -87,13 +110,19 @@ export const kafka: Workload = {
       const [[, log, message]] = value as readonly [readonly [string, string, Value]];
       return ok([["send", log, [reply["offset"] as number, message]]]);
     }
-    const committed = renamed((reply["offsets"] ?? {}) as Consumer["positions"], fromWire);
-    const start = (key: string): number => consumer.positions[key] ?? committed[key] ?? 0;
-    consumer.positions = Object.fromEntries((value as readonly string[]).map((key) => [key, start(key)]));
+
+    // After `assign`, a log that the consumer already had keeps its position, and a new one starts at its committed
+    // offset.
+    const committed = withKeysRenamed((reply["offsets"] ?? {}) as Consumer["positions"], fromWire);
+    const startOffset = (key: string): number => consumer.positions[key] ?? committed[key] ?? 0;
+    consumer.positions = Object.fromEntries((value as readonly string[]).map((key) => [key, startOffset(key)]));
     return ok();
   },
-  // Only now, so that a poll whose commit timed out does not move the position past messages that were not recorded.
+  // Positions advance only now, so that a poll whose commit timed out does not skip messages that were never recorded.
   onDone({ f, key }, value, consumer) {
-    if (f === "poll" && key === "") advance(consumer, (value as readonly [readonly [string, Batches]])[0][1]);
+    const isOrdinaryPoll = f === "poll" && key === "";
+    if (!isOrdinaryPoll) return;
+    const [[, batches]] = value as readonly [readonly [string, Batches]];
+    advance(consumer, batches);
   },
 };
