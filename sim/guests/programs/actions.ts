@@ -30,15 +30,16 @@ export class Actions {
   }
 
   onRunEnd(node: string): void {
-    for (const { command } of this.#running)
+    for (const { command } of this.#running) {
       this.#orchestrator.note({ type: "failedExec", node, command, failure: "was still running when the run ended" });
+    }
   }
 
   /** A pool starts its helpers, such as Python's resource tracker, before its workers. */
   #killChild(): void {
-    const all = this.#boot.processes().filter(({ executable }) => !SHELL.test(executable));
-    const workers = all.filter((child) =>
-      all.some((one) => one.id === child.parent && one.executable === child.executable),
+    const processes = this.#boot.processes().filter(({ executable }) => !SHELL.test(executable));
+    const workers = processes.filter((child) =>
+      processes.some((other) => other.id === child.parent && other.executable === child.executable),
     );
     if (workers.length === 0) return this.#orchestrator.note({ type: "childless", node: this.#ctx.self });
     const pid = Math.max(...workers.map(({ id }) => id));
@@ -47,18 +48,23 @@ export class Actions {
   }
 
   #exec(command: string): void {
-    const [ctx, entry, decoder] = [this.#ctx, { command }, new TextDecoder()];
-    let [rest, lines] = ["", 0];
+    const ctx = this.#ctx;
+    const entry = { command };
+    const decoder = new TextDecoder();
+    let rest = "";
+    let lineCount = 0;
     const log = (line: string): void => {
-      if ((lines += 1) <= MAX_LOGGED_LINES) ctx.log("info", `exec: ${line}`);
+      lineCount += 1;
+      if (lineCount <= MAX_LOGGED_LINES) ctx.log("info", `exec: ${line}`);
     };
+
     this.#running.add(entry);
     this.#boot.execute({
       argv: ["/bin/sh", "-c", command],
       onOutput: (bytes) => {
-        const all = (rest + decoder.decode(bytes, { stream: true })).split(/\r?\n/);
-        rest = (all.pop() as string).slice(0, 16_384);
-        all.forEach(log);
+        const outputLines = (rest + decoder.decode(bytes, { stream: true })).split(/\r?\n/);
+        rest = (outputLines.pop() as string).slice(0, 16_384);
+        outputLines.forEach(log);
       },
       onExit: (result) => {
         this.#running.delete(entry);

@@ -69,13 +69,22 @@ export function compile(folder: string, extra: ExtraFlags = {}, arch = process.a
   const compiler = process.env["CC"] || findIn(["cc", "gcc", "clang"]);
   const missing = "real programs need a C compiler, which builds their loader on first use";
   if (compiler === undefined) throw new ProgramError(missing, INSTALL_COMPILER);
-  const own = processors[arch];
-  const foreign = Object.values(processors).flatMap((one) => (one === own ? [] : one.file));
-  const common = [...COMMON, ...(own?.flags ?? [])];
+  const processor = processors[arch];
+  const foreign = Object.values(processors).flatMap((other) => (other === processor ? [] : other.file));
+  const common = [...COMMON, ...(processor?.flags ?? [])];
   for (const [name, { folders, flags }] of Object.entries(targets)) {
     const sources = folders.flatMap(filesIn).filter((file) => file.endsWith(".c") && !foreign.includes(file));
-    const all = [...common, ...flags, ...(extra[name as Target] ?? []), ...sources, "-o", `${folder}/${name}`];
-    const { status, stderr, error } = builtin("child_process").spawnSync(compiler, all, { cwd: sourceFolder() });
+    const compilerArguments = [
+      ...common,
+      ...flags,
+      ...(extra[name as Target] ?? []),
+      ...sources,
+      "-o",
+      `${folder}/${name}`,
+    ];
+    const { status, stderr, error } = builtin("child_process").spawnSync(compiler, compilerArguments, {
+      cwd: sourceFolder(),
+    });
     if (error !== undefined) throw new ProgramError(`${missing}, and ${compiler} cannot be run`, INSTALL_COMPILER);
     const reason = /^.*error.*$/m.exec(String(stderr))?.[0] ?? String(stderr).trim();
     if (status !== 0) throw new ProgramError(`${compiler} cannot compile the ${name}: ${reason}`, INSTALL_COMPILER);

@@ -11,8 +11,9 @@ export function cacheFolder(): string {
   const { join, resolve } = builtin("path");
   const { XDG_CACHE_HOME, HOME } = process.env;
   const user = process.geteuid?.();
-  if (user === undefined)
+  if (user === undefined) {
     throw new ProgramError("images and real programs need Linux", "See `splitbrain new devcontainer`.");
+  }
   const cacheHome = XDG_CACHE_HOME || (HOME && join(HOME, ".cache"));
   let folder = resolve(cacheHome || "/dev/null", "splitbrain", `servers-${user}`);
   try {
@@ -58,7 +59,7 @@ export function isIntact(path: string): boolean {
 }
 
 export function removeEntry(path: string): void {
-  for (const one of [sealOf(path), path]) builtin("fs").rmSync(one, { recursive: true, force: true });
+  for (const entry of [sealOf(path), path]) builtin("fs").rmSync(entry, { recursive: true, force: true });
 }
 
 /** Creates the folder `path` unless it is intact. Several processes may try at once: the first to finish wins. */

@@ -1,4 +1,6 @@
-/** The simulator's end of `native/shim/inspect/assertions.c`, for one boot. It joins each process's writes into lines. */
+/**
+ * The simulator's end of `native/shim/inspect/assertions.c`, for one boot. It joins each process's writes into lines.
+ */
 import type { AssertionSink, Instance } from "../contract/kind.ts";
 import type { Boot } from "./boot.ts";
 import type { Report } from "./messages.ts";
@@ -47,8 +49,9 @@ export class Channel {
   onReport({ kind, id, values: [isOfSdk, thread], bytes }: Report): void {
     if (kind === "xml") return this.#instance.call?.onXmlFile(String(bytes));
     const key = `${id} ${isOfSdk}`;
-    if (!this.#writers.has(key))
+    if (!this.#writers.has(key)) {
       this.#writers.set(key, { decoder: new TextDecoder(), isOfSdk: isOfSdk !== 0, rest: "", isSkipping: false });
+    }
     const writer = this.#writers.get(key) as Writer;
     this.#add(writer, writer.decoder.decode(bytes, { stream: true }));
     if (thread !== 0) this.#waitingThreads.push(thread);
@@ -57,8 +60,9 @@ export class Channel {
   /** `isInterrupted`: a fault or the end of the run has stopped the program, perhaps in the middle of a line. */
   close(isInterrupted: boolean): void {
     const { ctx } = this.#instance;
-    for (const { rest } of this.#writers.values())
+    for (const { rest } of this.#writers.values()) {
       if (rest.trim() !== "") this.#log.refuse(ctx.self, rest, "it is incomplete", isInterrupted);
+    }
     this.#writers.clear();
   }
 
@@ -75,21 +79,24 @@ export class Channel {
     for (const line of lines) if (line.trim() !== "") this.#onLine(line.trim(), writer.isOfSdk);
     if (writer.rest.length <= MAX_LINE_LENGTH) return;
     this.#log.refuse(this.#instance.ctx.self, writer.rest, "it is longer than 1 MB");
-    [writer.rest, writer.isSkipping] = ["", true];
+    writer.rest = "";
+    writer.isSkipping = true;
   }
 
   #onLine(line: string, isOfSdk: boolean): void {
     const { ctx, call, run } = this.#instance;
     const record = readRecord(line, isOfSdk);
-    const refuse = (reason: string | undefined): void => void (reason && this.#log.refuse(ctx.self, line, reason));
+    const refuse = (reason: string | undefined): void => {
+      if (reason) this.#log.refuse(ctx.self, line, reason);
+    };
     if (record.type === "unreadable") refuse(record.reason);
     else if (record.type === "assertion") this.#log.add(record, ctx);
-    else if (record.type === "state" || record.type === "agree" || record.type === "entry")
+    else if (record.type === "state" || record.type === "agree" || record.type === "entry") {
       refuse(run.states?.add(record, ctx));
-    else if (record.type === "faultPoint") this.faultPoints.push(record.name);
-    else if (record.type === "operation")
+    } else if (record.type === "faultPoint") this.faultPoints.push(record.name);
+    else if (record.type === "operation") {
       refuse(call === undefined ? "only a command of the test can record operations" : call.onOperation(record));
-    else if (record.type === "event") ctx.log("debug", line.slice(0, 1_000));
+    } else if (record.type === "event") ctx.log("debug", line.slice(0, 1_000));
     else if (record.type !== "guidance") this.#log.onLifecycle(record.type);
   }
 }

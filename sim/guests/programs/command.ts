@@ -1,4 +1,9 @@
-/** The service kind `command`: any Linux program. */
+/**
+ * The service kind `command`: any Linux program that is installed on this machine or is in the project.
+ *
+ * The program sees the project's folder as `/app`. So a *real* path is one on this machine, and a *seen* path is the
+ * same file as the program sees it.
+ */
 import { withMachine } from "../../platform/guard.ts";
 import type { Command, ServiceConfig } from "../../scenario/services/config.ts";
 import { builtin } from "../../platform/machine.ts";
@@ -30,13 +35,17 @@ const wordsOf = (command: Command): readonly string[] => (typeof command === "st
 function installedPaths(commands: readonly Command[], env: Variables, folders: readonly string[]): string[] {
   const { realpathSync } = builtin("fs");
   const words = commands.flatMap(wordsOf);
-  const named = [...words, ...Object.values(env)].flatMap((text) => text.match(ABSOLUTE_PATH) ?? []).filter(isFile);
+
+  const namedFiles = [...words, ...Object.values(env)]
+    .flatMap((text) => text.match(ABSOLUTE_PATH) ?? [])
+    .filter(isFile);
   const installations = Object.entries(env).flatMap(([name, value]) =>
     NAMES_INSTALLATION.test(name) ? value.split(":") : [],
   );
   const programs = words.flatMap((text) => text.split(/\s+/)).flatMap((word) => findIn([word], [...folders]) ?? []);
-  const all = [...folders, ...named, ...programs, ...installations.filter((path) => path.startsWith("/"))];
-  return all.filter((path) => statusOf(path) !== undefined).flatMap((path) => [path, realpathSync(path)]);
+
+  const paths = [...folders, ...namedFiles, ...programs, ...installations.filter((path) => path.startsWith("/"))];
+  return paths.filter((path) => statusOf(path) !== undefined).flatMap((path) => [path, realpathSync(path)]);
 }
 
 /** What every program receives about its instance. */
@@ -65,48 +74,54 @@ class Program {
     requirePlatform("`command`");
     this.#service = service;
     this.#project = builtin("fs").realpathSync(folder);
-    this.#folders = env["PATH"]?.split(":").map((one) => this.#real(one)) ?? pathFolders();
+    this.#folders = env["PATH"]?.split(":").map((seen) => this.#realPath(seen)) ?? pathFolders();
     this.#env = { PATH: FIXED_PATH, HOME, ...env };
-    this.#links = linksFor(env["PATH"] === undefined ? this.#folders : [], (one) => this.#seen(one));
+    this.#links = linksFor(env["PATH"] === undefined ? this.#folders : [], (real) => this.#seenPath(real));
     const installed = installedPaths([service.spec as Command, ...releases], env, this.#folders);
     this.image = { project: this.#project, installed, links: this.#links, volumes: service.volumes ?? [] };
   }
 
+  /** What to start: a test call's command, or the deployed release, or the service's own. A string runs in a shell. */
   launch(instance: Instance): Launch {
     const { ctx, call } = instance;
     const { args, spec } = this.#service;
     const command = call?.command ?? ctx.machine.orchestrator?.deployedOn(ctx.self) ?? (spec as Command);
+
     const env = { ...machineVariables(instance), ...this.#env };
     const common = { env, stopSignal: SIGTERM, mayPreempt: true };
-    if (typeof command !== "string")
+    if (typeof command !== "string") {
       return { ...common, path: this.#find(command[0] ?? ""), argv: [...command, ...args] };
+    }
     const script = args.length === 0 ? [command] : [`${command.trimEnd()} "$@"`, "sh", ...args];
     return { ...common, path: "/bin/sh", argv: ["sh", "-c", ...script], isShell: true };
   }
 
-  #seen(real: string): string {
+  #seenPath(real: string): string {
     return isBelow(real, this.#project) ? APP + real.slice(this.#project.length) : real;
   }
 
-  #real(seen: string): string {
+  #realPath(seen: string): string {
     return builtin("path").resolve(this.#project, isBelow(seen, APP) ? `.${seen.slice(APP.length)}` : seen);
   }
 
+  /** The seen path of the program with this name. Throws a ProgramError. */
   #find(name: string): string {
-    const found = name.includes("/") ? name : findIn([name], this.#folders);
-    if (found !== undefined && (!/\s/.test(name) || isFile(this.#real(found))))
-      return wrapperFor(this.#links, name) ?? this.#seen(found);
-    const isOwn = isFile(this.#real(name));
-    const hint = /\s/.test(name)
-      ? "A list has one word in each item. For a shell command, give a string."
-      : isOwn
-        ? `For the file in the scenario's folder, write \`./${name}\`.`
-        : "Install it, or add its folder to PATH.";
-    throw new ProgramError(`there is no program \`${name}\`${name.includes("/") ? "" : " on the PATH"}`, hint);
+    const isPath = name.includes("/");
+    const found = isPath ? name : findIn([name], this.#folders);
+    // A name with spaces is most likely a whole command line, unless such a file exists.
+    const hasSpaces = /\s/.test(name);
+    if (found !== undefined && (!hasSpaces || isFile(this.#realPath(found)))) {
+      return wrapperFor(this.#links, name) ?? this.#seenPath(found);
+    }
+
+    let hint = "Install it, or add its folder to PATH.";
+    if (hasSpaces) hint = "A list has one word in each item. For a shell command, give a string.";
+    else if (isFile(this.#realPath(name))) hint = `For the file in the scenario's folder, write \`./${name}\`.`;
+    throw new ProgramError(`there is no program \`${name}\`${isPath ? "" : " on the PATH"}`, hint);
   }
 }
 
-/** Nothing starts before the first boot, so a trace opens without its programs. */
+/** The program is looked up only at the first boot, so a trace can be opened where its programs are not installed. */
 export function programStarter(
   service: ServiceConfig,
   folder: string,

@@ -18,10 +18,15 @@ type LookUp = (name: string, isHost: boolean) => readonly string[];
 export function answerQuery(query: Buffer, addressesOf: LookUp): Buffer | undefined {
   const labels: string[] = [];
   let at = HEADER_BYTES;
-  for (let length; (length = query[at] ?? 0) > 0; at += 1 + length)
+  for (let length = query[at] ?? 0; length > 0; length = query[at] ?? 0) {
     labels.push(query.toString("latin1", at + 1, at + 1 + length));
+    at += 1 + length;
+  }
+
+  // The question ends with the name's zero byte, a type and a class.
   const end = at + 5;
   if (end > query.length || query.readUInt16BE(2) >= 0x8000) return undefined;
+
   const type = query.readUInt16BE(at + 1);
   const addresses = addressesOf(labels.join("."), type === TYPE_A || type === TYPE_AAAA);
   const answers = type === TYPE_A ? addresses.slice(0, MAX_ANSWERS) : [];

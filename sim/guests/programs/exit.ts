@@ -28,8 +28,9 @@ interface Circumstances {
 export function crashOf(exit: Exit, boot: Boot, { nowNs, stopSignal, error }: Circumstances): Crash {
   const ending = endingOf(exit, stopSignal);
   const plain = crashFor(ending);
-  if (ending.type === "signal" && stopSignal !== undefined && ending.signal === signalName(stopSignal))
+  if (ending.type === "signal" && stopSignal !== undefined && ending.signal === signalName(stopSignal)) {
     return { ...plain, isRequested: true };
+  }
   if ("code" in exit && exit.code === 0) {
     // A wrapper script may also exit with 0 after its server has failed, and leave only a helper behind.
     const isDaemon = exit.others > 0 && stopSignal === undefined && error === undefined && !boot.tail.hasError;

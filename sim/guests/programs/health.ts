@@ -1,6 +1,8 @@
 /**
  * Runs a service's health check as Docker does, as a second process in the instance. Its result only decides when other
  * services and the test start, so the checks end once one has passed.
+ *
+ * Not modelled, therefore: a healthy instance that later becomes unhealthy.
  */
 import { ms, seconds } from "../../protocol.ts";
 import type { Orchestrator } from "../../runtime/process.ts";
@@ -12,7 +14,7 @@ import { signalName } from "./refusals.ts";
 
 export const HEALTH_TIMER = "healthcheck";
 
-/** Docker's. */
+/** Docker's defaults. */
 const DEFAULTS = { interval: seconds(30), timeout: seconds(30), retries: 3, startPeriod: 0, startInterval: seconds(5) };
 /** Longer than a program's start is delayed, so that no check precedes it. */
 const MIN_INTERVAL_NS = ms(10);
@@ -22,10 +24,12 @@ const SIGKILL = 9;
 export type HealthPlan = typeof DEFAULTS & { readonly test: Command };
 
 /** Each setting of the service overrides the image's. Undefined if there is no check. */
-export function healthPlan(own: HealthCheck | false | undefined, image?: HealthCheck): HealthPlan | undefined {
-  const test = own === false ? undefined : (own?.test ?? image?.test);
-  if (own === false || test === undefined) return undefined;
-  const setting = (key: keyof typeof DEFAULTS): number => own?.[key] || image?.[key] || DEFAULTS[key];
+export function healthPlan(ofService: HealthCheck | false | undefined, ofImage?: HealthCheck): HealthPlan | undefined {
+  if (ofService === false) return undefined;
+  const test = ofService?.test ?? ofImage?.test;
+  if (test === undefined) return undefined;
+
+  const setting = (key: keyof typeof DEFAULTS): number => ofService?.[key] || ofImage?.[key] || DEFAULTS[key];
   const duration = (key: keyof typeof DEFAULTS): number => Math.max(MIN_INTERVAL_NS, setting(key));
   return {
     test,
@@ -37,12 +41,15 @@ export function healthPlan(own: HealthCheck | false | undefined, image?: HealthC
   };
 }
 
+/** How a command failed, with its last line of output. */
 export function failureText({ status, output }: ExecutionResult): string {
-  const ending = (status & 127) === 0 ? `exited with code ${status >> 8}` : `was ended by ${signalName(status & 127)}`;
+  const signal = status & 127;
+  const ending = signal === 0 ? `exited with code ${status >> 8}` : `was ended by ${signalName(signal)}`;
   const line = output.trim().split("\n").at(-1)?.slice(0, MAX_OUTPUT_LENGTH);
   return line ? `${ending}: ${line}` : ending;
 }
 
+/** The checks of one boot. One timer serves as the interval while it waits, and as the timeout while a check runs. */
 export class HealthWatch {
   health: Health = { state: "starting" };
   readonly #plan: HealthPlan;
@@ -59,10 +66,12 @@ export class HealthWatch {
     this.#boot = boot;
   }
 
+  /** After a restart, checks run only if the run is still starting its services. */
   onBoot(isFirstBoot: boolean): void {
     const { ctx, run } = this.#instance;
     this.#startedNs = ctx.machine.steadyNow;
     if (!isFirstBoot && run.isStarting !== true) return;
+
     const { interval, timeout, retries, startPeriod } = this.#plan;
     // Restarts do not prolong the run, or one that restarts for ever would never end.
     if (isFirstBoot) this.#orchestrator.awaitStart(startPeriod + retries * (interval + timeout));
@@ -75,6 +84,7 @@ export class HealthWatch {
       this.#phase = "timedOut";
       return this.#check?.signal(SIGKILL);
     }
+
     this.#phase = "running";
     this.#instance.ctx.setTimer(HEALTH_TIMER, timeout);
     const argv = typeof test === "string" ? ["/bin/sh", "-c", test] : test;
@@ -86,17 +96,21 @@ export class HealthWatch {
     const hasTimedOut = this.#phase === "timedOut";
     this.#phase = "waiting";
     ctx.cancelTimer(HEALTH_TIMER);
+
     if (result.status === 0 && !hasTimedOut) {
       this.health = { state: "healthy" };
       return ctx.log("info", `${ctx.self} is healthy`);
     }
+
     const failure = hasTimedOut ? "timed out" : failureText(result);
+    // As in Docker, failures during the start period do not count.
     if (!this.#isInStartPeriod) this.#failures += 1;
     this.health = { state: this.#failures >= this.#plan.retries ? "unhealthy" : "starting", failure };
     if (this.#failures === this.#plan.retries) {
       ctx.log("warn", `${ctx.self} is unhealthy: its check ${failure}`);
       this.#orchestrator.note({ type: "unhealthy", node: ctx.self, failure });
     } else ctx.log("debug", `the health check ${failure}`);
+
     if (this.health.state === "starting" || run.isStarting === true) this.#wait();
   }
 
@@ -109,6 +123,7 @@ export class HealthWatch {
   }
 
   #wait(): void {
-    this.#instance.ctx.setTimer(HEALTH_TIMER, this.#plan[this.#isInStartPeriod ? "startInterval" : "interval"]);
+    const { startInterval, interval } = this.#plan;
+    this.#instance.ctx.setTimer(HEALTH_TIMER, this.#isInStartPeriod ? startInterval : interval);
   }
 }

@@ -46,7 +46,7 @@ function entries(): string[] {
 
 export function findJobResult(key: string, project: string): JobResult | undefined {
   const { readFileSync, utimesSync } = builtin("fs");
-  for (const name of entries().filter((one) => one.startsWith(PREFIX + shortHash(key)))) {
+  for (const name of entries().filter((entry) => entry.startsWith(PREFIX + shortHash(key)))) {
     const folder = `${cacheFolder()}/${name}`;
     if (!isIntact(folder)) continue;
     const { inputs, output } = JSON.parse(readFileSync(`${folder}/.index.json`, "utf8")) as Index;

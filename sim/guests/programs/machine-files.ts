@@ -8,7 +8,7 @@ export const HOME = "/home/app";
 /** `native/preload`, as programs see it. */
 export const PRELOADED = "/proc/splitbrain.so";
 
-const lines = (...all: string[]): string => `${all.join("\n")}\n`;
+const lines = (...texts: string[]): string => `${texts.join("\n")}\n`;
 const memory = (fields: { readonly [name: string]: number }): string[] =>
   Object.entries(fields).map(([name, kilobytes]) => `${`${name}:`.padEnd(16)}${String(kilobytes).padStart(8)} kB`);
 

@@ -1,4 +1,10 @@
-/** Passes one boot's marks to the run's tracer, and finds the sends behind each segment. See `native/common/marks.h`. */
+/**
+ * Passes one boot's marks to the run's tracer. A mark is a record of one system call of the program, such as a send
+ * or a rename, as defined in `native/common/marks.h`.
+ *
+ * TCP splits and merges writes, so a segment is matched to its sends by counting bytes: each connection has a queue of
+ * sends, and each new segment consumes its length from the front of that queue.
+ */
 import type { AnyMessage } from "../../protocol.ts";
 import { withMachine } from "../../platform/guard.ts";
 import { MARK_KINDS, type Mark, type MarkKind, type MarkTracer } from "../../runtime/marks.ts";
@@ -12,7 +18,7 @@ import { StackReader, type Code } from "./stacks/reader.ts";
 import type { Surroundings } from "./surroundings.ts";
 
 const HEADER_BYTES = 40;
-/** `MAX_WANTED_STACKS` */
+/** `MAX_WANTED_STACKS` in the C code. */
 const MAX_STACKS = 256;
 /** A program's clock is ahead of its request by less than this. */
 const LEAD_NS = 1e6;
@@ -24,19 +30,39 @@ export const unreadMarks: NonNullable<Surroundings["marks"]> = {
   onReport() {},
 };
 
+/** The sending side of one TCP connection. */
 interface Outbox {
   readonly id: number;
+  /** A segment with a lower number is a retransmission. */
   nextSeq: number;
   /** The sends whose bytes have not all left. */
-  readonly sends: { readonly mark: Mark; left: number }[];
+  readonly sends: { readonly mark: Mark; unsentBytes: number }[];
 }
 
-const boots = new WeakMap<MarkTracer, Map<string, number>>();
+/** Consumes `byteCount` bytes from the front of the outbox, and returns the marks of the sends that wrote them. */
+function takeSends({ sends }: Outbox, byteCount: number): Mark[] {
+  const marks: Mark[] = [];
+  let remaining = byteCount;
+  while (remaining > 0) {
+    const send = sends[0];
+    if (send === undefined) break;
 
-function nextBoot(tracer: MarkTracer, node: string): number {
-  const counts = boots.get(tracer) ?? new Map<string, number>();
+    const taken = Math.min(remaining, send.unsentBytes);
+    marks.push(send.mark);
+    remaining -= taken;
+    send.unsentBytes -= taken;
+    if (send.unsentBytes === 0) sends.shift();
+  }
+  return marks;
+}
+
+const bootCounts = new WeakMap<MarkTracer, Map<string, number>>();
+
+function nextBootNumber(tracer: MarkTracer, node: string): number {
+  const counts = bootCounts.get(tracer) ?? new Map<string, number>();
   const boot = counts.get(node) ?? 0;
-  boots.set(tracer, counts.set(node, boot + 1));
+  counts.set(node, boot + 1);
+  bootCounts.set(tracer, counts);
   return boot;
 }
 
@@ -53,7 +79,7 @@ export class Marks {
   readonly #nameOf: (address: string) => string | undefined;
   /** By the local port, the peer and its port. */
   readonly #outboxes = new Map<string, Outbox>();
-  #last: Mark | undefined;
+  #lastMark: Mark | undefined;
   /** The marks whose stacks have yet to be requested. */
   #wanted: ReturnType<NonNullable<MarkTracer["stacksWanted"]>> = [];
 
@@ -62,7 +88,7 @@ export class Marks {
     this.#node = node;
     this.#code = code;
     this.#stacks = new StackReader(code);
-    this.#boot = nextBoot(tracer, node);
+    this.#boot = nextBootNumber(tracer, node);
     this.#nameOf = nameOf;
   }
 
@@ -87,21 +113,30 @@ export class Marks {
     return [{ kind: "marks", data: Buffer.from(indexes.buffer) }];
   }
 
+  /** The program's environment, with the hook for Node.js's stacks if the tracer wants it. */
   environment(env: { readonly [name: string]: string }): { readonly [name: string]: string } {
     if (this.#tracer.hooksNode?.(this.#node) !== true) return env;
     return { ...env, NODE_OPTIONS: `--require ${HOOK_PATH} ${env["NODE_OPTIONS"] ?? ""}` };
   }
 
   onReport(report: Report): void {
-    if (report.kind === "mark") return this.#onMark((this.#last = this.#decode(report)));
+    if (report.kind === "mark") {
+      this.#lastMark = this.#decode(report);
+      return this.#onMark(this.#lastMark);
+    }
     if (partOf(report) === "note") return this.#notes.onBytes(report.values[0], report.bytes);
+
+    // A stack arrives in several reports, and belongs to the mark before it.
     const dump = this.#dumps.add(report);
-    if (dump !== undefined && this.#last !== undefined) this.#tracer.onStack?.(this.#last, this.#stacks.atMark(dump));
+    if (dump === undefined || this.#lastMark === undefined) return;
+    this.#tracer.onStack?.(this.#lastMark, this.#stacks.atMark(dump));
   }
 
   #onMark(mark: Mark): void {
-    if (mark.kind === "send")
-      this.#outboxes.get(`${mark.port} ${mark.peer} ${mark.peerPort}`)?.sends.push({ mark, left: mark.bytes });
+    if (mark.kind === "send") {
+      const outbox = this.#outboxes.get(`${mark.port} ${mark.peer} ${mark.peerPort}`);
+      outbox?.sends.push({ mark, unsentBytes: mark.bytes });
+    }
     this.#tracer.onMark?.(mark);
     this.#notes.onMark(mark);
   }
@@ -112,30 +147,32 @@ export class Marks {
     const key = `${fromPort} ${to} ${port}`;
     const outbox = this.#outboxes.get(key);
     if (type.startsWith("SYN") && outbox?.id !== id) this.#outboxes.set(key, { id, nextSeq: 1, sends: [] });
+
     // A datagram has neither an outbox nor an id.
     if (outbox === undefined || outbox.id !== id || seq < outbox.nextSeq) return;
     outbox.nextSeq = seq + 1;
-    const marks: Mark[] = [];
-    let left = text?.length ?? Buffer.byteLength(base64, "base64");
-    for (let send; left > 0 && (send = outbox.sends[0]) !== undefined;) {
-      const taken = Math.min(left, send.left);
-      marks.push(send.mark);
-      left -= taken;
-      if ((send.left -= taken) === 0) outbox.sends.shift();
-    }
+
+    const marks = takeSends(outbox, text?.length ?? Buffer.byteLength(base64, "base64"));
     if (marks.length > 0) this.#tracer.onSegment?.(packet, marks);
   }
 
-  #decode({ id: thread, values: [process, index], bytes }: Report): Mark {
+  /** The bytes hold a 64-bit time, eight 32-bit fields, a NUL-terminated path (empty for a socket), and then a text. */
+  #decode({ id: thread, values: [process, kindIndex], bytes }: Report): Mark {
     const field = (at: number): number => bytes.readUInt32LE(8 + 4 * at);
-    const [kind, end] = [MARK_KINDS[index] as MarkKind, bytes.indexOf(0, HEADER_BYTES)];
+    const kind = MARK_KINDS[kindIndex] as MarkKind;
     const id = { node: this.#node, boot: this.#boot, index: field(0), process, thread, call: field(1) };
     const mark = { ...id, atNs: Number(bytes.readBigInt64LE(0)), kind, bytes: field(2) };
-    const [path, text] = [bytes.toString("utf8", HEADER_BYTES, end), bytes.toString("latin1", end + 1)];
-    if (kind === "rename") return { ...mark, text: "", path, to: bytes.toString("utf8", end + 1) };
+
+    const pathEnd = bytes.indexOf(0, HEADER_BYTES);
+    const path = bytes.toString("utf8", HEADER_BYTES, pathEnd);
+    const text = bytes.toString("latin1", pathEnd + 1);
+    if (kind === "rename") return { ...mark, text: "", path, to: bytes.toString("utf8", pathEnd + 1) };
     if (path !== "") return { ...mark, text, path };
-    const [port, peerPort] = [field(4), field(6)];
+
+    const port = field(4);
+    const peerPort = field(6);
     const peer = field(3) === 0 ? undefined : this.#nameOf(addressText(field(5)));
-    return { ...mark, text, port, peerPort, peer, connection: this.#outboxes.get(`${port} ${peer} ${peerPort}`)?.id };
+    const connection = this.#outboxes.get(`${port} ${peer} ${peerPort}`)?.id;
+    return { ...mark, text, port, peerPort, peer, connection };
   }
 }

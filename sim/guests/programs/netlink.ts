@@ -17,12 +17,13 @@ function attribute(type: number, value: Buffer): Buffer {
 }
 
 function interfacesOf(address: string): { link: Buffer; address: Buffer }[] {
-  const all = [
+  const interfaces = [
     { name: "lo", ip: LOOPBACK, hardware: 772, flags: 0x8, scope: 254 },
     { name: "eth0", ip: address, hardware: 1, flags: 0, scope: 0 },
   ];
-  return all.map(({ name, ip, hardware, flags, scope }, at) => {
-    const [label, bytes] = [Buffer.from(`${name}\0`), Buffer.from(ip.split(".").map(Number))];
+  return interfaces.map(({ name, ip, hardware, flags, scope }, at) => {
+    const label = Buffer.from(`${name}\0`);
+    const bytes = Buffer.from(ip.split(".").map(Number));
     const mac = at === 0 ? Buffer.alloc(6) : Buffer.from([2, 0, ...bytes]);
     const link = [words(hardware << 16, at + 1, UP_AND_RUNNING | flags, 0), attribute(3, label), attribute(1, mac)];
     const header = [Buffer.from([AF_INET, 8, 0, scope]), words(at + 1)];
@@ -39,12 +40,9 @@ export function answerNetlink(request: Buffer, address: string): Buffer | undefi
   const message = (type: number, body: Buffer): Buffer =>
     Buffer.concat([words(16 + body.length, type | (MULTIPART << 16), request.readUInt32LE(8), PORT), body]);
   const type = request.readUInt16LE(4);
-  const entries = interfacesOf(address).flatMap((one) =>
-    type === types.getLink
-      ? message(types.newLink, one.link)
-      : type === types.getAddress
-        ? message(types.newAddress, one.address)
-        : [],
-  );
+  const entries = interfacesOf(address).flatMap((entry) => {
+    if (type === types.getLink) return message(types.newLink, entry.link);
+    return type === types.getAddress ? message(types.newAddress, entry.address) : [];
+  });
   return Buffer.concat([...entries, message(types.done, words(0))]);
 }

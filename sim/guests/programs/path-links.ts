@@ -1,6 +1,9 @@
 /**
  * Gives every program the same PATH. The user's own would change a run, because its length moves a program's memory and
  * its order changes the number of lookups. Whatever the user's PATH adds to the standard folders is linked from LINKS.
+ *
+ * For example, with `~/.cargo/bin` on the user's PATH, `/splitbrain/bin/cargo` links to `~/.cargo/bin/cargo`. A "shim"
+ * here is a script of a version manager such as pyenv, which chooses the real program when it runs.
  */
 import { builtin } from "../../platform/machine.ts";
 import { statusOf } from "./search-path.ts";
@@ -26,6 +29,7 @@ export type Links = ReadonlyMap<string, Link>;
 const SHELL_SHEBANG = /^#! *\S*\/(env +)?(ba|da|k|z)?sh( .*)?(?=\n)/;
 const hasShims = (folder: string): boolean => folder.endsWith("/shims");
 
+/** The result of `attempt`, or `fallback` if it throws. */
 function orElse<T>(fallback: T, attempt: () => T): T {
   try {
     return attempt();
@@ -36,22 +40,32 @@ function orElse<T>(fallback: T, attempt: () => T): T {
 
 function isExecutable(path: string): boolean {
   const { accessSync, constants } = builtin("fs");
-  return statusOf(path)?.isFile() === true && orElse(false, () => (accessSync(path, constants.X_OK), true));
+  if (statusOf(path)?.isFile() !== true) return false;
+  return orElse(false, () => {
+    accessSync(path, constants.X_OK);
+    return true;
+  });
 }
 
+/** The file's `#!` line, if it names a shell. */
 function shellShebang(path: string): string | undefined {
   const { openSync, readSync, closeSync } = builtin("fs");
-  const [fd, start] = [openSync(path, "r"), Buffer.alloc(256)];
+  const fd = openSync(path, "r");
+  const start = Buffer.alloc(256);
   readSync(fd, start);
   closeSync(fd);
   return SHELL_SHEBANG.exec(String(start))?.[0];
 }
 
-/** A shell script may look for files next to `$0`, and Python finds its virtual environment in the same way. */
+/**
+ * The script to use in place of a symbolic link, if a link would not work. A shell script may look for files next to
+ * `$0`, and Python finds its virtual environment in the same way.
+ */
 function wrapperOf(folder: string, seenFolder: string, name: string): string | undefined {
   const shebang = orElse(undefined, () => shellShebang(`${folder}/${name}`));
   const isVirtualPython = /^(python|pypy)/.test(name) && statusOf(`${folder}/../pyvenv.cfg`) !== undefined;
   if (shebang === undefined && !isVirtualPython && !hasShims(folder)) return undefined;
+
   // A shim removes its own folder from the PATH and searches again. It must not find this link then.
   const unshim = `PATH="\${PATH%%${LINKS}*}"${posixQuoted(`${seenFolder}:${UNSHIMMED}`)}"\${PATH#*${LINKS}}"`;
   return [
@@ -62,7 +76,7 @@ function wrapperOf(folder: string, seenFolder: string, name: string): string | u
 }
 
 /** For each name, the folders that have it, in their order and with symbolic links resolved. */
-function index(folders: readonly string[]): Map<string, { folder: string; real: string }[]> {
+function foldersByProgram(folders: readonly string[]): Map<string, { folder: string; real: string }[]> {
   const { readdirSync, realpathSync } = builtin("fs");
   const places = new Map<string, { folder: string; real: string }[]>();
   for (const folder of folders) {
@@ -74,21 +88,26 @@ function index(folders: readonly string[]): Map<string, { folder: string; real: 
 
 /** With these links, FIXED_PATH finds the same programs as `folders`. `seen` gives the path that a program sees. */
 export function linksFor(folders: readonly string[], seen: (real: string) => string): Links {
-  const standard = index(STANDARD);
+  const standard = foldersByProgram(STANDARD);
   const links = new Map<string, Link>();
-  const add = (linkFolder: string, sources: readonly string[]): void => {
-    for (const [name, places] of index(sources)) {
-      const usual = standard.get(name)?.[0]?.real;
-      const first = places.find(({ folder, real }) => real === usual || isExecutable(`${folder}/${name}`));
-      if (first === undefined || first.real === usual) continue;
-      const { folder } = first;
+  const addLinks = (linkFolder: string, sources: readonly string[]): void => {
+    for (const [name, places] of foldersByProgram(sources)) {
+      const standardFolder = standard.get(name)?.[0]?.real;
+      const firstMatch = places.find(
+        ({ folder, real }) => real === standardFolder || isExecutable(`${folder}/${name}`),
+      );
+      // No link is needed if the user's PATH leads to the same program as the standard folders.
+      if (firstMatch === undefined || firstMatch.real === standardFolder) continue;
+
+      const { folder } = firstMatch;
       const link = { target: `${seen(folder)}/${name}`, wrapper: wrapperOf(folder, seen(folder), name) };
       links.set(`${linkFolder}/${name}`, link);
     }
   };
-  add(LINKS, folders);
+
+  addLinks(LINKS, folders);
   const unshimmed = folders.filter((folder) => !hasShims(folder));
-  if (unshimmed.length < folders.length) add(UNSHIMMED, unshimmed);
+  if (unshimmed.length < folders.length) addLinks(UNSHIMMED, unshimmed);
   return links;
 }
 
@@ -100,7 +119,8 @@ export const wrapperFor = (links: Links, name: string): string | undefined =>
 export function writeLinks(root: string, links: Links): void {
   const { mkdirSync, symlinkSync, writeFileSync } = builtin("fs");
   for (const folder of [LINKS, UNSHIMMED]) mkdirSync(root + folder, { recursive: true });
-  for (const [path, { target, wrapper }] of links)
+  for (const [path, { target, wrapper }] of links) {
     if (wrapper === undefined) symlinkSync(target, root + path);
     else writeFileSync(root + path, wrapper, { mode: 0o755 });
+  }
 }

@@ -33,11 +33,11 @@ function evict(): void {
 /** A sandbox with no process, and with the image's disk. */
 export function lease(image: Image, name: string, branching?: Branching): Lease {
   evict();
-  const idle = entries.filter((one) => one.image === image && !one.isLeased);
-  const found = idle.find((one) => one.name === name) ?? idle[0];
+  const idle = entries.filter((other) => other.image === image && !other.isLeased);
+  const found = idle.find((other) => other.name === name) ?? idle[0];
   const entry = found ?? { image, sandbox: new Sandbox(image), name, isLeased: false };
   const { sandbox } = entry;
-  entries = [...entries.filter((one) => one !== entry), entry];
+  entries = [...entries.filter((other) => other !== entry), entry];
   if (branching === undefined) sandbox.reset();
   else sandbox.branch(branching);
   entry.name = name;

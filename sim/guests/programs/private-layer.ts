@@ -53,7 +53,7 @@ export function removeAllBut(folder: string, kept: readonly string[]): void {
   for (const entry of builtin("fs").readdirSync(folder, { withFileTypes: true })) {
     const path = `${folder}/${entry.name}`;
     if (kept.includes(path)) continue;
-    if (entry.isDirectory() && kept.some((one) => isBelow(one, path))) removeAllBut(path, kept);
+    if (entry.isDirectory() && kept.some((keptPath) => isBelow(keptPath, path))) removeAllBut(path, kept);
     else builtin("fs").rmSync(path, { recursive: true });
   }
 }

@@ -14,7 +14,8 @@ const waitingCalls: { readonly [arch: string]: { readonly [number: number]: stri
   arm64: { 56: "openat", 63: "read", 64: "write", 65: "readv", 66: "writev", 67: "pread" },
 };
 
-const [ENOSPC, EDQUOT] = [28, 122];
+const ENOSPC = 28;
+const EDQUOT = 122;
 
 const OUT_OF_REACH = "scenarios/manual/programs/linux.md lists what is out of reach.";
 const CALL_LIST =
@@ -42,7 +43,7 @@ function callName(number: number, name = waitingCalls[process.arch]?.[number] ??
 }
 
 export function signalName(number: number): string {
-  const found = Object.entries(builtin("os").constants.signals).find(([, one]) => one === number);
+  const found = Object.entries(builtin("os").constants.signals).find(([, signalNumber]) => signalNumber === number);
   return found?.[0] ?? `signal ${number}`;
 }
 
@@ -56,7 +57,8 @@ function errorText(number: number): string {
 /** `lastRequest` is the last statement or command that a server received, or empty. */
 export function refusalOf({ id, values, bytes }: Report, cpuLimitMs: number, lastRequest: string): Error {
   const [name = "", text = ""] = String(bytes).split("\0");
-  const [who, number] = [name === "" ? "the program" : `\`${name}\``, values[0] | 0];
+  const who = name === "" ? "the program" : `\`${name}\``;
+  const number = values[0] | 0;
   switch (refusals[id]) {
     case "call":
       return new ProgramError(`${who} used ${callName(number, text)}, which is not simulated`, CALL_LIST);

@@ -1,6 +1,12 @@
 /**
- * One instance's supervisor and files. Its private folder has `machine`, which describes the machine, `disk`, the
- * private layer of its root folder, and `template`, from which `disk` is restored for each run.
+ * One instance's supervisor and files. A sandbox is reused across runs, and its private folder has three parts:
+ *
+ * - `machine`: the files that describe the simulated machine, such as `/etc/hosts` and `/proc/meminfo`;
+ * - `disk`: the private layer of the root folder, which takes the program's changes;
+ * - `template`: the initial contents of `disk`, from which it is restored for each run.
+ *
+ * Requests may be answered from a cache of earlier runs (`snapshots/tree.ts`), so `disk` need not match the current
+ * run. Before reading or changing real files, call `supervisor.leave()`, or do it inside `supervisor.step`.
  */
 import { builtin } from "../../platform/machine.ts";
 import { buildFolder, requirePlatform } from "./build.ts";
@@ -26,7 +32,7 @@ const runsUsersCode = ({ project, root }: Image): boolean => project !== undefin
 
 let hasAnnounced = false;
 
-/** A hunt's workers print nothing, so its main process asks first. */
+/** Prints the note once. A hunt's workers print nothing, so its main process calls `checkNamespaces` first. */
 function announceFallback(): void {
   if (hasAnnounced) return;
   hasAnnounced = true;
@@ -36,7 +42,7 @@ function announceFallback(): void {
   );
 }
 
-/** Says so, once, if programs will run without namespaces. */
+/** Prints a note, once, if programs will run without namespaces. */
 export function checkNamespaces(): void {
   try {
     requirePlatform("`command`");
@@ -49,9 +55,11 @@ export function checkNamespaces(): void {
   }
 }
 
-/** SPLITBRAIN_NAMESPACES=0 turns namespaces off. */
-const isolate = (supervisor: Pick<Supervisor, "request">): boolean =>
-  process.env["SPLITBRAIN_NAMESPACES"] !== "0" && supervisor.request([{ kind: "isolate" }]).reports[0]?.id === 0;
+/** Returns whether the supervisor has entered its own namespaces. SPLITBRAIN_NAMESPACES=0 turns them off. */
+function isolate(supervisor: Pick<Supervisor, "request">): boolean {
+  if (process.env["SPLITBRAIN_NAMESPACES"] === "0") return false;
+  return supervisor.request([{ kind: "isolate" }]).reports[0]?.id === 0;
+}
 
 export class Sandbox {
   readonly supervisor = new RequestTree();
@@ -64,14 +72,16 @@ export class Sandbox {
   readonly #image: Image;
   readonly #firstLayout: Layout;
   #layout: Layout;
-  #name = "";
+  /** The host name and address that the machine's files currently have. */
+  #identity = "";
 
   constructor(image: Image) {
     this.#image = image;
     try {
       this.hasNamespaces = isolate(this.supervisor);
       if (!this.hasNamespaces && runsUsersCode(image)) announceFallback();
-      this.#layout = this.#firstLayout = layoutOf(this.#machine, image);
+      this.#firstLayout = layoutOf(this.#machine, image);
+      this.#layout = this.#firstLayout;
       this.#prepare(image);
     } catch (error) {
       this.supervisor.close();
@@ -83,20 +93,20 @@ export class Sandbox {
     return this.#layout;
   }
 
-  /** The real path of /data. The instance is not saved in the rest of this run, which `withData` allows. */
+  /** The real path of /data. Reading this ends the use of snapshots for the rest of the run; `withData` does not. */
   get data(): string {
     this.supervisor.leave();
     return `${this.disk}/data`;
   }
 
-  /** `act` gets the real path of /data, unless an earlier run has its result. `key` must determine what it does. */
+  /** Calls `act` with the real path of /data, or returns an earlier run's result. `key` must determine what it does. */
   withData<Result>(key: string, act: (data: string) => Result): Result {
     return this.supervisor.step(key, () => act(`${this.disk}/data`));
   }
 
   /** Starts a run that may share its beginning with earlier ones. */
   branch(branching: Branching): void {
-    // A resume would restore the mounts behind our back.
+    // Resuming a snapshot would restore the first layout's mounts without updating `#layout`.
     if (this.#layout !== this.#firstLayout) this.reset();
     this.supervisor.begin(branching, () => this.reset());
   }
@@ -122,16 +132,24 @@ export class Sandbox {
     if (this.#layout !== this.#firstLayout) return undefined;
     const { supervisor, disk, layout } = this;
     const paths = supervisor.step(`list bytecode ${ignored.join()}`, () => onlyBytecodeIn(disk, layout, ignored));
-    return paths && supervisor.request([{ kind: "hidesFiles", data: paths }]).reports[0]?.id === 0 ? paths : undefined;
+    if (paths === undefined) return undefined;
+
+    const [result] = supervisor.request([{ kind: "hidesFiles", data: paths }]).reports;
+    return result?.id === 0 ? paths : undefined;
   }
 
-  /** It starts from the image's disk and these files, so that nothing else of this run gets into its snapshot. */
+  /**
+   * Begins a boot that other runs can reuse. It starts from the image's disk and these files, so that nothing else of
+   * this run gets into its snapshot.
+   */
   beginSavedBoot(key: string, paths: readonly string[], behindNs: number): void {
     const { chmodSync, readFileSync, writeFileSync } = builtin("fs");
     this.supervisor.leave();
+
     const files = paths.map((path) => ({ path, bytes: readFileSync(this.disk + path) }));
     const hash = builtin("crypto").createHash("sha256").update(key);
     for (const { path, bytes } of files) hash.update(`${path}\0${bytes.length}\0`).update(bytes);
+
     this.supervisor.beginSavedBoot(hash.digest("hex"), behindNs, (request) => {
       request(this.#resetOperations());
       for (const { path, bytes } of files) {
@@ -142,20 +160,21 @@ export class Sandbox {
     });
   }
 
-  /** As when a container is replaced, only volumes and mounts keep their changes. The old container's writes are kept. */
+  /**
+   * As when a container is replaced, only volumes and mounts keep their changes. The old container's writes are kept.
+   */
   switchRoot(root: Root): void {
     this.supervisor.leave();
     this.supervisor.request([{ kind: "kill" }, { kind: "lose", values: [0, true] }]);
-    removeAllBut(
-      this.disk,
-      volumesOf(this.#layout).map(({ path }) => this.disk + path),
-    );
+    const volumes = volumesOf(this.#layout).map(({ path }) => this.disk + path);
+    removeAllBut(this.disk, volumes);
+
     this.#layout = layoutOf(this.#machine, { ...this.#image, root }, this.#layout);
     writeSkeleton(this.disk, this.#layout);
     this.supervisor.request(operationsFor(this.#layout));
   }
 
-  /** As a restarted container, it starts with no shared memory. */
+  /** Like a restarted container, a new boot starts with no shared memory. */
   clearSharedMemory(): void {
     const { readdirSync, rmSync } = builtin("fs");
     const folder = this.disk + SHARED_MEMORY;
@@ -166,17 +185,20 @@ export class Sandbox {
 
   /** The files of the real machine that a real path of this sandbox depends on; none for a private file. */
   sourceOf(path: string): string[] {
-    if (isBelow(path, this.#machine + LINKS_ROOT))
+    if (isBelow(path, this.#machine + LINKS_ROOT)) {
       return pathFolders().map((folder) => `${folder}/${builtin("path").basename(path)}`);
-    return [this.folder, "/proc", "/dev"].some((folder) => isBelow(path, folder)) ? [] : [path];
+    }
+    const isPrivate = [this.folder, "/proc", "/dev"].some((folder) => isBelow(path, folder));
+    return isPrivate ? [] : [path];
   }
 
   setIdentity(name: string, address: string): void {
-    if (this.#name !== `${name} ${address}`) this.#write(instanceFiles(name, address));
-    this.#name = `${name} ${address}`;
+    const identity = `${name} ${address}`;
+    if (this.#identity !== identity) this.#writeMachineFiles(instanceFiles(name, address));
+    this.#identity = identity;
   }
 
-  #write(files: { readonly [path: string]: string }): void {
+  #writeMachineFiles(files: { readonly [path: string]: string }): void {
     const { mkdirSync, writeFileSync } = builtin("fs");
     for (const [path, text] of Object.entries(files)) {
       mkdirSync(builtin("path").dirname(`${this.folder}/machine/${path}`), { recursive: true });
@@ -184,18 +206,22 @@ export class Sandbox {
     }
   }
 
+  /** Builds the initial disk, and keeps it as the template. */
   #prepare(image: Image): void {
     const { copyFileSync, renameSync } = builtin("fs");
-    if (image.project !== undefined && isBelow(this.folder, image.project))
+    if (image.project !== undefined && isBelow(this.folder, image.project)) {
       throw new ProgramError(
         `the scenario's folder, ${image.project}, contains the folder for temporary files`,
         "Move the scenario and its programs to a folder of their own.",
       );
-    this.#write({ ...commonFiles, ...containerFiles });
+    }
+
+    this.#writeMachineFiles({ ...commonFiles, ...containerFiles });
     // Servers do not have their threads switched.
     if (runsUsersCode(image)) copyFileSync(`${buildFolder()}/unlock.so`, this.#machine + PRELOADED);
-    else this.#write({ "etc/ld.so.preload": "" });
+    else this.#writeMachineFiles({ "etc/ld.so.preload": "" });
     if (image.links !== undefined) writeLinks(this.#machine, image.links);
+
     writeSkeleton(this.disk, this.#layout);
     this.supervisor.request(operationsFor(this.#layout));
     image.prepare?.(this);

@@ -22,7 +22,7 @@ export const isFile = (path: string): boolean => statusOf(path)?.isFile() === tr
 /** The folders that exist. `npx` adds one for each parent of the current folder. */
 export const pathFolders = (): string[] =>
   [...new Set((process.env["PATH"] ?? "").split(":"))].filter(
-    (one) => one.startsWith("/") && statusOf(one)?.isDirectory(),
+    (folder) => folder.startsWith("/") && statusOf(folder)?.isDirectory(),
   );
 
 export function findIn(files: readonly string[], folders = pathFolders()): string | undefined {

@@ -1,4 +1,12 @@
-/** Joins a program's TCP sockets to the simulated TCP. */
+/**
+ * Joins a program's TCP sockets to the simulated TCP. A stream is one socket with its `Connection`. The program's
+ * reports (listen, connect, data, close) become calls of the connection, and the connection's events become
+ * operations for the program. While the program is paused, its connections still acknowledge data, and their events
+ * are held.
+ *
+ * Not modelled: IPv6 beyond its loopback address, and Linux's hash for SO_REUSEPORT (the peer's port picks the
+ * listener).
+ */
 import { seconds, ms, type AnyMessage } from "../../protocol.ts";
 import { accepts, isLoopback, listenerOn, LOOPBACK } from "../tcp/addresses.ts";
 import { Connection, RECEIVE_BUFFER_BYTES } from "../tcp/connection.ts";
@@ -35,7 +43,7 @@ const errorNumbers: { readonly [Code in ConnectionError]: number } = {
 /** `IPV6_LOOPBACK` in `native/common/network.h`. */
 const IPV6_LOOPBACK = "127.0.0.6";
 /** Below the ports that programs are given. */
-const OWN_PORTS = { first: 20_000, count: 10_000 };
+const INTERNAL_PORTS = { first: 20_000, count: 10_000 };
 
 const ignore = (): void => undefined;
 
@@ -54,8 +62,9 @@ export class Streams {
   /** By stream, the bytes that the peer has acknowledged since the program last ran. */
   readonly #acknowledged = new Map<number, number>();
   readonly #refusedPorts = new Set<number>();
-  #lastId = -1;
-  #ownConnections = 0;
+  /** Accepted sockets get odd ids. */
+  #lastAcceptedId = -1;
+  #internalConnections = 0;
 
   constructor(world: Surroundings, loop: EventLoop, request: (operation: Operation) => void) {
     this.#world = world;
@@ -83,8 +92,8 @@ export class Streams {
 
   /** Whether other machines can connect. */
   get isListening(): boolean {
-    return [...this.#listeners.values()].some((all) =>
-      all.some(({ address }) => !isLoopback(address) || address === "0.0.0.0"),
+    return [...this.#listeners.values()].some((listeners) =>
+      listeners.some(({ address }) => !isLoopback(address) || address === "0.0.0.0"),
     );
   }
 
@@ -106,6 +115,7 @@ export class Streams {
     return this.#streams.size === 0;
   }
 
+  /** A segment that was already taken while the program was paused only releases the events that were held for it. */
   receive(segment: Segment, from: string): void {
     if (!this.#held.release(segment)) this.#take(segment, from);
   }
@@ -118,9 +128,13 @@ export class Streams {
     while (this.#loop.runIdle());
   }
 
-  /** A plain ACK gets no reset: it may acknowledge a FIN, which the peer must see as an orderly close. */
+  /** Passes a segment to its connection or listener. If there is neither, answers with a reset. */
   #take(segment: Segment, from: string): void {
-    if (Connection.receive(this.#host, segment, from) || (segment.seq === undefined && segment.probe !== true)) return;
+    if (Connection.receive(this.#host, segment, from)) return;
+    // A plain ACK gets no reset: it may acknowledge a FIN, which the peer must see as an orderly close.
+    const isPlainAck = segment.seq === undefined && segment.probe !== true;
+    if (isPlainAck) return;
+
     const { type, port, fromPort, id } = segment;
     if (type === "SYN" && !isLoopback(from)) this.#refusedPorts.add(port);
     this.#host.send(from, { type: "RST", port: fromPort, fromPort: port, id } as Segment);
@@ -128,24 +142,30 @@ export class Streams {
 
   /** A connection of Splitbrain's own over the loopback interface. No observer sees it, and it sends no message. */
   connectLocally(port: number, endpoint: Endpoint): Connection {
-    const id = (this.#ownConnections += 1);
-    const ends = { port, localPort: OWN_PORTS.first + (id % OWN_PORTS.count), id };
+    this.#internalConnections += 1;
+    const id = this.#internalConnections;
+    const ends = { port, localPort: INTERNAL_PORTS.first + (id % INTERNAL_PORTS.count), id };
     return Object.assign(new Connection(this.#host, LOOPBACK, ends, "SYN"), { endpoint });
   }
 
-  /** The program is killed. Its other connections end in order. */
+  /** The program is killed. As on Linux, connections with unread input are reset. The others end with a FIN. */
   resetUnread(): void {
-    for (const { connection, wouldReset, heldBytes } of this.#streams.values())
+    for (const { connection, wouldReset, heldBytes } of this.#streams.values()) {
       if (wouldReset || heldBytes > 0) connection.reset();
+    }
   }
 
-  /** Only a blocked writer is worth a request. Other acknowledgements wait until there is one. */
+  /**
+   * Tells the program how much was acknowledged. Only a blocked writer is worth a request, so this is usually
+   * batched.
+   */
   requestAcknowledgements(): void {
     if (this.#acknowledged.size === 0) return;
     for (const [id, bytes] of this.#acknowledged) this.#request({ kind: "acknowledged", id, values: [bytes] });
     this.#acknowledged.clear();
   }
 
+  /** The meaning of the four values depends on the kind of report. See `native/common/messages.h`. */
   onReport({ kind, id, values: [first, second, third, fourth], bytes }: Report): void {
     const stream = this.#streams.get(id);
     if (kind === "listen") this.#onListening({ id, address: addressText(first), port: second, room: third });
@@ -156,7 +176,8 @@ export class Streams {
     else if (kind === "blocked") stream.connection.isWriterBlocked = true;
     else if (kind === "end") stream.connection.end();
     else if (kind === "full") {
-      [stream.isFull, stream.wouldReset] = [first !== 0, second !== 0];
+      stream.isFull = first !== 0;
+      stream.wouldReset = second !== 0;
       if (!stream.isFull) stream.connection.resume();
     } else if (kind === "keepAlive") {
       stream.connection.userTimeoutNs = ms(fourth) || Infinity;
@@ -167,6 +188,7 @@ export class Streams {
   }
 
   #connect(id: number, target: { readonly address: string; readonly port: number }, localPort: number): void {
+    // A connection to a local port without a listener may be forwarded to a port that another service publishes.
     const mayForward = isLoopback(target.address) && !this.#listeners.has(target.port);
     const { address, port } = (mayForward && this.#world.forward?.(target.port)) || target;
     const ends = { port, localPort, id: Math.floor(this.#world.random() * 2 ** 24) };
@@ -181,11 +203,13 @@ export class Streams {
     else known.room = listener.room;
   }
 
+  /** The listener that gets a connection from this address and port. */
   #listenerFor(port: number, from: string, fromPort: number): Listener | undefined {
-    const reaches = ({ address }: Listener): boolean =>
-      address === IPV6_LOOPBACK
-        ? from === address
-        : accepts(address, from) && (address === "0.0.0.0" || from !== IPV6_LOOPBACK);
+    const reaches = ({ address }: Listener): boolean => {
+      if (address === IPV6_LOOPBACK) return from === IPV6_LOOPBACK;
+      if (from === IPV6_LOOPBACK) return address === "0.0.0.0";
+      return accepts(address, from);
+    };
     const listeners = listenerOn(this.#listeners, port)?.filter(reaches) ?? [];
     return listeners[fromPort % listeners.length];
   }
@@ -194,8 +218,11 @@ export class Streams {
     if (this.#listenerFor(port, from, 0) === undefined) return undefined;
     return (connection) => {
       const listener = this.#listenerFor(port, from, connection.port) as Listener;
-      const [id, local] = [(this.#lastId += 2), isLoopback(from) ? from : this.#world.address];
+      this.#lastAcceptedId += 2;
+      const id = this.#lastAcceptedId;
+      const local = isLoopback(from) ? from : this.#world.address;
       listener.room -= 1;
+
       const values = [listener.id, addressNumber(from), connection.port, addressNumber(local)];
       const stream = this.#attach(id, connection, this.#host.isLocal(from) ? undefined : this.observer);
       stream.wouldReset = true;
@@ -206,16 +233,19 @@ export class Streams {
     };
   };
 
+  /** Creates the stream of a connection. `held.pass` runs its callback now, or once a paused program has resumed. */
   #attach(id: number, connection: Connection, observer: Observer | undefined): Stream {
     const held = this.#held;
     const stream: Stream = { connection, observer, isFull: false, wouldReset: false, heldBytes: 0 };
     this.#streams.set(id, stream);
     held.pass(() => observer?.onOpen(id, connection.address));
+
     connection.endpoint = {
       onConnect: () => {
         held.pass(() => this.#request({ kind: "connected", id }));
-        if (!this.#host.isLocal(connection.address))
+        if (!this.#host.isLocal(connection.address)) {
           this.connectedSinceNs = Math.min(this.connectedSinceNs, this.#world.steadyNs());
+        }
       },
       onData: (data) => (held.isHolding ? this.#holdInput(id, stream, data) : this.#onInput(id, stream, data)),
       onAcknowledged: (bytes) => {
@@ -238,17 +268,22 @@ export class Streams {
     this.#request({ kind: "data", id, data });
     stream.observer?.onInput(id, data);
     if (data.length < RECEIVE_BUFFER_BYTES) return !stream.isFull;
-    // Whether this much has filled it is known only after the program has run.
-    this.#loop.whenIdle(() => stream.isFull || stream.connection.resume());
+
+    // Whether this much has filled the socket is known only after the program has run.
+    this.#loop.whenIdle(() => {
+      if (!stream.isFull) stream.connection.resume();
+    });
     return false;
   }
 
+  /** `#onInput` for a paused program. Up to a receive buffer's worth is held, and then the peer is stopped. */
   #holdInput(id: number, stream: Stream, data: Buffer): boolean {
     stream.heldBytes += data.length;
     this.#held.pass(() => {
       stream.heldBytes -= data.length;
-      if (this.#streams.has(id) && this.#onInput(id, stream, data) && stream.heldBytes === 0)
-        stream.connection.resume();
+      if (!this.#streams.has(id)) return;
+      const takesMore = this.#onInput(id, stream, data);
+      if (takesMore && stream.heldBytes === 0) stream.connection.resume();
     });
     return !stream.isFull && stream.heldBytes < RECEIVE_BUFFER_BYTES;
   }
@@ -258,12 +293,14 @@ export class Streams {
     stream.observer?.onOutput(id, bytes);
   }
 
+  /** The program has closed a listener or a connection. */
   #onClosed(id: number, isReset: boolean): void {
     for (const [port, listeners] of this.#listeners) {
       const others = listeners.filter((listener) => listener.id !== id);
       if (others.length === 0) this.#listeners.delete(port);
       else this.#listeners.set(port, others);
     }
+
     const connection = this.#streams.get(id)?.connection;
     if (isReset) connection?.reset();
     connection?.close();

@@ -1,4 +1,10 @@
-/** The mounts that make up a program's root folder. `native/common/tree.h` describes how they are used. */
+/**
+ * The mounts that make up a program's root folder. `native/common/tree.h` describes how they are used.
+ *
+ * The root is either this machine's, read-only and with the project at `/app`, or an unpacked image. A `Layer` mounts a
+ * real path (its source) at a path that the program sees, and the program's changes go to a private layer above them
+ * all. These are not mounts of the kernel: the shim resolves every path itself.
+ */
 import { builtin } from "../../platform/machine.ts";
 import { ProgramError } from "./errors.ts";
 import { CONTAINER_SYS, HOME, replacedPaths } from "./machine-files.ts";
@@ -76,11 +82,12 @@ export interface Layout {
 }
 
 /** A path as the program sees it, and the real one. */
-type Outside = readonly [seen: string, real: string];
+type OutsidePath = readonly [seen: string, real: string];
 
 const MAX_LINKS = 40;
 /** As in `tree.h`. About 35 are our own. */
 const MAX_MOUNTS = 256;
+/** The flags of a layer that shows the real machine's files. */
 const MACHINE: readonly Flag[] = ["readOnly", "unchecked", "keepsTimes"];
 /** Each starts empty, and hides the machine's. */
 const PRIVATE_FOLDERS = ["/tmp", "/var/tmp", HOME, "/data", "/run", SHARED_MEMORY];
@@ -99,6 +106,7 @@ const layer = (path: string, source: string, flags: readonly Flag[], uid = 0, gi
   uid,
   gid,
 });
+/** A folder in which everyone may create files, as in /tmp. */
 const sticky = (path: string): RootEntry => ({ path, uid: 0, gid: 0, mode: 0o1777 });
 
 function linkTarget(path: string): string | undefined {
@@ -109,25 +117,36 @@ function linkTarget(path: string): string | undefined {
   }
 }
 
-/** `path` without links and dots, as a program sees it whose root is `folder`. It need not exist. */
+/**
+ * `path` without links and dots, as a program sees it whose root is `folder`. It need not exist.
+ * Invariant: `resolved` contains no link, so `..` can simply drop its last name, and never leaves the root.
+ */
 export function canonicalIn(folder: string, path: string): string {
-  const [done, rest]: [string[], string[]] = [[], path.split("/")];
-  for (let links = 0, name; (name = rest.shift()) !== undefined;) {
-    if (name === "..") done.pop();
+  const resolved: string[] = [];
+  const remaining = path.split("/");
+  let linksFollowed = 0;
+  for (let name = remaining.shift(); name !== undefined; name = remaining.shift()) {
+    if (name === "..") resolved.pop();
     if (name === "" || name === "." || name === "..") continue;
-    const target = linkTarget([folder, ...done, name].join("/"));
-    if (target === undefined) done.push(name);
-    else if ((links += 1) > MAX_LINKS) throw new ProgramError(`the path ${path} leads through a loop of links`);
-    else rest.unshift(...target.split("/"));
-    if (target?.startsWith("/")) done.length = 0;
+
+    const target = linkTarget([folder, ...resolved, name].join("/"));
+    if (target === undefined) {
+      resolved.push(name);
+      continue;
+    }
+
+    linksFollowed += 1;
+    if (linksFollowed > MAX_LINKS) throw new ProgramError(`the path ${path} leads through a loop of links`);
+    remaining.unshift(...target.split("/"));
+    if (target.startsWith("/")) resolved.length = 0;
   }
-  return `/${done.join("/")}`;
+  return `/${resolved.join("/")}`;
 }
 
 /** The real path that `path` means in a root. */
 export const resolveIn = (folder: string, path: string): string => folder + canonicalIn(folder, path);
 
-/** The subfolders of `folders` that lead to any of `paths`. */
+/** The direct children of `folders` that lead to any of `paths`: `/tmp/venv` for `/tmp/venv/bin` and `/tmp`. */
 function treesOf(paths: readonly string[], folders: readonly string[]): string[] {
   const trees = paths.flatMap((path) =>
     folders.flatMap((folder) =>
@@ -138,16 +157,16 @@ function treesOf(paths: readonly string[], folders: readonly string[]): string[]
 }
 
 /** The project's links that lead out of it, such as a shared `node_modules`. A relative one would break at /app. */
-function outwardLinks(project: string): Outside[] {
+function outwardLinks(project: string): OutsidePath[] {
   const { readdirSync, realpathSync } = builtin("fs");
   return readdirSync(project, { withFileTypes: true })
     .filter((entry) => entry.isSymbolicLink() && statusOf(`${project}/${entry.name}`) !== undefined)
-    .map(({ name }): Outside => [`${APP}/${name}`, realpathSync(`${project}/${name}`)])
+    .map(({ name }): OutsidePath => [`${APP}/${name}`, realpathSync(`${project}/${name}`)])
     .filter(([, real]) => !isBelow(real, project));
 }
 
 /** Node.js looks for packages in each parent of the project. The nearest such folder becomes /node_modules. */
-function parentPackages(project: string): Outside[] {
+function parentPackages(project: string): OutsidePath[] {
   const parent = builtin("path").dirname(project);
   if (parent === project) return [];
   const packages = builtin("path").join(parent, "node_modules");
@@ -156,6 +175,7 @@ function parentPackages(project: string): Outside[] {
     : [["/node_modules", builtin("fs").realpathSync(packages)]];
 }
 
+/** Reversed, so that of two mounts at one path the later one counts. */
 function mountLayers(mounts: readonly Mount[], root: string | undefined): Layer[] {
   const layers = mounts.map(({ path, source, isReadOnly = false, uid = USER_ID, gid = USER_ID }) => {
     const flags: Flag[] = isReadOnly ? ["volume", "readOnly"] : ["volume"];
@@ -164,7 +184,7 @@ function mountLayers(mounts: readonly Mount[], root: string | undefined): Layer[
   return layers.toReversed();
 }
 
-const isOwnFolder = (path: string): boolean => [APP, ...PRIVATE_FOLDERS].some((folder) => isBelow(path, folder));
+const isInstanceFolder = (path: string): boolean => [APP, ...PRIVATE_FOLDERS].some((folder) => isBelow(path, folder));
 
 /** The machine's links do not count in the instance's own folders. */
 function canonicalOnMachine(path: string): string {
@@ -172,18 +192,15 @@ function canonicalOnMachine(path: string): string {
     .resolve("/", path)
     .replace(/^\/var\/run(?=\/|$)/, "/run")
     .replace(/^\/var\/lock(?=\/|$)/, "/run/lock");
-  return isOwnFolder(plain) ? plain : canonicalIn("", plain);
+  return isInstanceFolder(plain) ? plain : canonicalIn("", plain);
 }
 
+/** The canonical path at which to mount. Throws a ProgramError for a path that the simulation needs itself. */
 function mountPoint(root: string | undefined, path: string): string {
   const point = root === undefined ? canonicalOnMachine(path) : canonicalIn(root, path);
-  if (
-    point === "/" ||
-    isBelow(point, "/proc") ||
-    point === "/dev" ||
-    Object.keys(DEVICE_LINKS).some((link) => isBelow(point, link))
-  )
-    throw new ProgramError(`nothing can be mounted at ${path}`);
+  const isDeviceLink = Object.keys(DEVICE_LINKS).some((link) => isBelow(point, link));
+  const isReserved = point === "/" || point === "/dev" || isBelow(point, "/proc") || isDeviceLink;
+  if (isReserved) throw new ProgramError(`nothing can be mounted at ${path}`);
   return point;
 }
 
@@ -195,18 +212,20 @@ const deviceLayers = (): Layer[] => [
 
 /** The folders that lead to each mount, and those of mounts that have no source. */
 function foldersFor(layers: readonly Layer[]): string[] {
-  if (layers.length > MAX_MOUNTS)
+  if (layers.length > MAX_MOUNTS) {
     throw new ProgramError(
       `an instance can have at most ${MAX_MOUNTS} mounts, volumes and links that leave its project`,
     );
+  }
   return layers.flatMap(({ path, source, flags }) => {
     if (path === "" || flags.includes("alias") || flags.includes("unlisted")) return [];
-    const isOwn = flags.includes("empty") || (flags.includes("volume") && statusOf(source) === undefined);
-    return isOwn ? path : builtin("path").dirname(path);
+    const hasNoSource = flags.includes("empty") || (flags.includes("volume") && statusOf(source) === undefined);
+    return hasNoSource ? path : builtin("path").dirname(path);
   });
 }
 
-function projectLayers(project: string, outside: readonly Outside[]): Layer[] {
+/** The project at /app, the targets of its outward links, and an alias from its real path to /app. */
+function projectLayers(project: string, outside: readonly OutsidePath[]): Layer[] {
   // Scripts in a Python virtual environment name the project by its real path.
   const isDistinct = project !== "/" && !isBelow(project, APP) && !PRIVATE_FOLDERS.includes(project);
   const isHidden = PRIVATE_FOLDERS.includes(builtin("path").dirname(project));
@@ -226,14 +245,16 @@ function stateLayers(needed: readonly string[]): Layer[] {
   ];
 }
 
+/** The layout of a program that runs on this machine's files. */
 function machineLayout(machine: string, { project, installed, mounts = [], volumes = [] }: View): Layout {
   const writable = volumes.map((path) => mountPoint(undefined, path));
   const outside = project === undefined ? [] : [...outwardLinks(project), ...parentPackages(project)];
   const needed = [...(project === undefined ? [] : [project]), ...outside.map(([, real]) => real)];
+
   const layers = [
     layer("", "", MACHINE),
     ...mountLayers(mounts, undefined),
-    ...writable.filter((path) => !isOwnFolder(path)).map((path) => layer(path, "", ["empty"], USER_ID)),
+    ...writable.filter((path) => !isInstanceFolder(path)).map((path) => layer(path, "", ["empty"], USER_ID)),
     ...(project === undefined ? [layer(APP, "", ["empty"], USER_ID)] : projectLayers(project, outside)),
     // A private folder hides the real one, in which a program or a runtime may be installed.
     ...treesOf([...installed, ...needed], PRIVATE_FOLDERS).map((path) => layer(path, path, [...MACHINE, "unlisted"])),
@@ -244,6 +265,7 @@ function machineLayout(machine: string, { project, installed, mounts = [], volum
     // Our folder for HOME would cover a link.
     ...(linkTarget("/home") === undefined ? [] : [layer("/home", canonicalIn("", "/home"), MACHINE)]),
   ];
+
   const data = { path: "/data", uid: USER_ID, gid: USER_ID, mode: 0o700 };
   return {
     layers,
@@ -253,27 +275,33 @@ function machineLayout(machine: string, { project, installed, mounts = [], volum
   };
 }
 
-/** `kept` has the volumes of an earlier root, which still start from that root's files. */
+/** The layout of a program in an image. `kept` has the volumes of an earlier root, which still start from its files. */
 function imageLayout(machine: string, root: Root, mounts: readonly Mount[], kept: Layout | undefined): Layout {
   const ours = (path: string, flags: Flag[]) => layer(path, machine + path, ["fixedModes", ...flags]);
-  const paths = (root.volumes ?? []).map((path) => mountPoint(root.folder, path));
-  const old = kept === undefined ? mountLayers(mounts, root.folder) : volumesOf(kept);
-  const own = paths.filter((path) => !old.some((one) => one.path === path));
+  const declaredVolumes = (root.volumes ?? []).map((path) => mountPoint(root.folder, path));
+  const existingVolumes = kept === undefined ? mountLayers(mounts, root.folder) : volumesOf(kept);
+  const newVolumes = declaredVolumes.filter((path) => !existingVolumes.some((volume) => volume.path === path));
+
   const layers = [
     layer("", root.folder, ["keepsTimes"]),
-    ...old,
-    ...own.map((path) => layer(path, root.folder + path, ["keepsTimes", "volume"])),
+    ...existingVolumes,
+    ...newVolumes.map((path) => layer(path, root.folder + path, ["keepsTimes", "volume"])),
     ...deviceLayers(),
     ours("/proc", ["readOnly"]),
     layer("/sys", `${machine}/${CONTAINER_SYS}`, ["fixedModes", "readOnly"]),
     ...["hosts", "hostname", "resolv.conf", "ld.so.preload"].map((name) => ours(`/etc/${name}`, [])),
   ];
-  const covers = layers.slice(1).toSorted((a, b) => b.path.length - a.path.length);
-  const coverOf = (path: string) => covers.find((one) => isBelow(path, one.path));
-  const isFromImage = ({ path }: RootEntry) => coverOf(path) === undefined || own.includes(coverOf(path)!.path);
+
+  // An owner applies to a file only if the layer that shows the file comes from the same root.
+  const deepestFirst = layers.slice(1).toSorted((a, b) => b.path.length - a.path.length);
+  const mountOf = (path: string) => deepestFirst.find((mount) => isBelow(path, mount.path));
+  const isFromImage = ({ path }: RootEntry): boolean => {
+    const mount = mountOf(path);
+    return mount === undefined || newVolumes.includes(mount.path);
+  };
   const entries = [
     ...root.entries.filter(isFromImage),
-    ...(kept?.entries ?? []).filter(({ path }) => old.some((one) => one === coverOf(path))),
+    ...(kept?.entries ?? []).filter(({ path }) => existingVolumes.some((volume) => volume === mountOf(path))),
     sticky(SHARED_MEMORY),
   ];
   return { layers, entries, folders: foldersFor(layers), links: DEVICE_LINKS };

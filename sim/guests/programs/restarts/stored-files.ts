@@ -11,16 +11,21 @@ export const isTemporaryName = (path: string): boolean => /^\/tmp\/[\w-]*\w{6}$/
 
 /** The private layer also gets a copy of each folder that a program opens. */
 function isGivenFolder(path: string, { folders, layers }: Layout): boolean {
-  if (folders.some((one) => isBelow(one, path)) || layers.some((one) => isBelow(one.path, path))) return true;
-  const [layer] = layers.filter((one) => path.startsWith(`${one.path}/`)).sort((a, b) => b.path.length - a.path.length);
+  const leadsToFolder = folders.some((folder) => isBelow(folder, path));
+  if (leadsToFolder || layers.some((mount) => isBelow(mount.path, path))) return true;
+
+  const [layer] = layers
+    .filter((mount) => path.startsWith(`${mount.path}/`))
+    .sort((a, b) => b.path.length - a.path.length);
   if (layer === undefined || layer.flags.includes("empty")) return false;
   return statusOf(layer.source + path.slice(layer.path.length))?.isDirectory() === true;
 }
 
 /** The sorted paths of Python's bytecode in a private layer. Undefined if the program has left anything else there. */
 export function onlyBytecodeIn(disk: string, layout: Layout, ignored: readonly string[]): string[] | undefined {
-  const [folders, files] = [[""], [] as string[]];
-  for (const folder of folders)
+  const folders = [""];
+  const files: string[] = [];
+  for (const folder of folders) {
     for (const entry of builtin("fs").readdirSync(disk + folder, { withFileTypes: true })) {
       const path = `${folder}/${entry.name}`;
       if (entry.isDirectory() && (entry.name === "__pycache__" || isGivenFolder(path, layout))) folders.push(path);
@@ -28,5 +33,6 @@ export function onlyBytecodeIn(disk: string, layout: Layout, ignored: readonly s
       else if (entry.isFile() && (path === HOOK_PATH || ignored.includes(path))) continue;
       else if (!(entry.isSymbolicLink() && path in layout.links)) return undefined;
     }
+  }
   return files.sort();
 }

@@ -8,7 +8,7 @@ import type { Moment, Operation, Reply } from "../messages.ts";
 import type { Supervisor } from "../supervisor.ts";
 import { requireSame, Snapshot } from "./store.ts";
 
-interface Step {
+interface RecordedRequest {
   readonly request: Parameters<Supervisor["request"]>;
   readonly reply: Reply;
   snapshot?: Snapshot | undefined;
@@ -24,19 +24,19 @@ const MAX_RECORDINGS = 64;
 /** The recorded boots of one instance, over all runs. */
 export class Recordings {
   /** The most recently used is last. */
-  readonly #all = new Map<string, Step[]>();
+  readonly #stepsByKey = new Map<string, RecordedRequest[]>();
 
   get snapshots(): Snapshot[] {
-    return [...this.#all.values()].flat().flatMap(({ snapshot }) => snapshot ?? []);
+    return [...this.#stepsByKey.values()].flat().flatMap(({ snapshot }) => snapshot ?? []);
   }
 
-  of(key: string): Step[] {
-    const steps = this.#all.get(key) ?? [];
-    this.#all.delete(key);
-    this.#all.set(key, steps);
-    for (const [oldKey, old] of [...this.#all].slice(0, -MAX_RECORDINGS)) {
+  of(key: string): RecordedRequest[] {
+    const steps = this.#stepsByKey.get(key) ?? [];
+    this.#stepsByKey.delete(key);
+    this.#stepsByKey.set(key, steps);
+    for (const [oldKey, old] of [...this.#stepsByKey].slice(0, -MAX_RECORDINGS)) {
       for (const { snapshot } of old) snapshot?.drop();
-      this.#all.delete(oldKey);
+      this.#stepsByKey.delete(oldKey);
     }
     return steps;
   }
@@ -45,7 +45,7 @@ export class Recordings {
 /** One use of a recording, which it extends if it gets further. */
 export class SavedBoot {
   readonly #supervisor: Supervisor;
-  readonly #steps: Step[];
+  readonly #steps: RecordedRequest[];
   readonly #reset: () => void;
   /** How many steps the run has taken, and how many the real processes; -1 before their reset. */
   #taken = 0;
@@ -53,8 +53,10 @@ export class SavedBoot {
   /** The system calls up to the live processes' latest snapshot. */
   #savedCalls = 0;
 
-  constructor(supervisor: Supervisor, steps: Step[], reset: () => void) {
-    [this.#supervisor, this.#steps, this.#reset] = [supervisor, steps, reset];
+  constructor(supervisor: Supervisor, steps: RecordedRequest[], reset: () => void) {
+    this.#supervisor = supervisor;
+    this.#steps = steps;
+    this.#reset = reset;
   }
 
   request(operations: readonly Operation[], moment: Moment, limitMs: number): Reply {
@@ -64,17 +66,20 @@ export class SavedBoot {
       this.#taken += 1;
       return known.reply;
     }
+
     this.#catchUp();
     const reply = this.#supervisor.request(operations, moment, limitMs);
     // A refusal may depend on the real machine's speed.
     if (reply.reports.some(({ kind }) => kind === "refused")) return reply;
-    const step: Step = { request: [operations, moment, limitMs], reply };
-    this.#taken = this.#live = this.#steps.push(step);
+
+    const step: RecordedRequest = { request: [operations, moment, limitMs], reply };
+    this.#live = this.#steps.push(step);
+    this.#taken = this.#live;
     this.#saveIfIdle(step);
     return reply;
   }
 
-  /** Makes the real instance what the run has seen. */
+  /** Brings the real instance to the state that the run has seen. */
   leave(): void {
     this.#catchUp();
     this.#save(this.#steps[this.#taken - 1]);
@@ -95,14 +100,17 @@ export class SavedBoot {
     step?.snapshot?.touch();
     if (step === undefined) this.#reset();
     else step.isDeclined = step.snapshot?.resume() !== true;
-    if (step?.isDeclined !== true) [this.#live, this.#savedCalls] = [at + 1, step?.reply.systemCalls ?? 0];
+    if (step?.isDeclined === true) return;
+
+    this.#live = at + 1;
+    this.#savedCalls = step?.reply.systemCalls ?? 0;
   }
 
-  #saveIfIdle(step: Step): void {
+  #saveIfIdle(step: RecordedRequest): void {
     if (step.reply.deadlineNs - (step.request[1] as Moment).steadyNs >= IDLE_NS) this.#save(step);
   }
 
-  #save(step: Step | undefined): void {
+  #save(step: RecordedRequest | undefined): void {
     if (step === undefined || step.isDeclined === true || step.reply.systemCalls - this.#savedCalls < MIN_CALLS) return;
     step.snapshot = Snapshot.save(this.#supervisor);
     step.isDeclined = step.snapshot === undefined;

@@ -11,11 +11,12 @@ const MAX_DEFAULT_BYTES = 4e9;
 /** SPLITBRAIN_SNAPSHOTS is in megabytes. By default, a worker for each core uses a third of the memory in all. */
 export function limitBytes(): number {
   const given = process.env["SPLITBRAIN_SNAPSHOTS"];
-  if (given && !/^\d+$/.test(given))
+  if (given && !/^\d+$/.test(given)) {
     throw new ProgramError(
       `SPLITBRAIN_SNAPSHOTS must be a number of megabytes, not \`${given}\``,
       "0 turns snapshots off.",
     );
+  }
   if (given) return Number(given) * 1e6;
   const { totalmem, availableParallelism } = builtin("os");
   const memory = Math.min(totalmem(), process.constrainedMemory() || Infinity);
@@ -23,16 +24,17 @@ export function limitBytes(): number {
 }
 
 /** The most recently used is last. */
-const all = new Set<Snapshot>();
+const snapshots = new Set<Snapshot>();
 let currentRun: object | undefined;
 
 export function beginRun(run: object): void {
   currentRun = run;
 }
 
-export const snapshotsOf = (supervisor: Supervisor): Snapshot[] => [...all].filter((one) => one.belongsTo(supervisor));
+export const snapshotsOf = (supervisor: Supervisor): Snapshot[] =>
+  [...snapshots].filter((stored) => stored.belongsTo(supervisor));
 
-export const storedBytes = (): number => [...all].reduce((sum, one) => sum + one.bytes, 0);
+export const storedBytes = (): number => [...snapshots].reduce((sum, stored) => sum + stored.bytes, 0);
 
 function noteDeclined(reason: string): undefined {
   snapshotCounts.declined.set(reason, (snapshotCounts.declined.get(reason) ?? 0) + 1);
@@ -59,15 +61,16 @@ export class Snapshot {
   /** Undefined if the instance cannot be saved now, or does not fit beside the snapshots that this run uses. */
   static save(supervisor: Supervisor): Snapshot | undefined {
     if (snapshotsOf(supervisor).length === MAX_SNAPSHOTS) snapshotsOf(supervisor)[0]?.drop();
-    const taken = snapshotsOf(supervisor).map((one) => one.#id);
+    const taken = snapshotsOf(supervisor).map((stored) => stored.#id);
     let id = 0;
     while (taken.includes(id)) id += 1;
     const snapshot = new Snapshot(supervisor, id);
     if (!snapshot.#request("save")) return undefined;
     snapshot.touch();
     const limit = limitBytes();
-    for (const other of all)
+    for (const other of snapshots) {
       if (snapshot.bytes <= limit && storedBytes() > limit && other.#usedIn !== currentRun) other.drop();
+    }
     if (storedBytes() > limit) {
       snapshot.drop();
       return noteDeclined("the limit on memory");
@@ -77,7 +80,7 @@ export class Snapshot {
   }
 
   get exists(): boolean {
-    return all.has(this);
+    return snapshots.has(this);
   }
 
   belongsTo(supervisor: Supervisor): boolean {
@@ -85,8 +88,8 @@ export class Snapshot {
   }
 
   touch(): void {
-    all.delete(this);
-    all.add(this);
+    snapshots.delete(this);
+    snapshots.add(this);
     this.#usedIn = currentRun;
   }
 
@@ -94,16 +97,18 @@ export class Snapshot {
   resume(): boolean {
     const isResumed = this.#request("resume");
     if (isResumed) snapshotCounts.resumes += 1;
-    else all.delete(this);
+    else snapshots.delete(this);
     return isResumed;
   }
 
   drop(): void {
-    if (all.delete(this) && this.#supervisor.isUsable) this.#request("drop");
+    if (snapshots.delete(this) && this.#supervisor.isUsable) this.#request("drop");
   }
 
   #request(kind: "save" | "resume" | "drop"): boolean {
-    const result = this.#supervisor.request([{ kind, id: this.#id }]).reports.find((one) => one.kind === "result");
+    const result = this.#supervisor
+      .request([{ kind, id: this.#id }])
+      .reports.find((report) => report.kind === "result");
     if (result?.id === 0) this.bytes = result.values[0] * 1024;
     else noteDeclined(String(result?.bytes));
     return result?.id === 0;

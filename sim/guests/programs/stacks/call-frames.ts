@@ -1,4 +1,12 @@
-/** Call frame information (DWARF 5, section 6.4), as `.eh_frame` has it: where a function keeps its caller's registers. */
+/**
+ * Call frame information (DWARF 5, section 6.4), as `.eh_frame` has it: where a function keeps its caller's registers.
+ *
+ * The section has one frame description entry (FDE) for each function, which refers to a common information entry
+ * (CIE). Both contain a small program. Running the CIE's and then the FDE's up to an instruction yields the rules
+ * there.
+ *
+ * Not supported: DWARF expressions, rules that keep a register in another one, `DW_CFA_set_loc`, and 64-bit entries.
+ */
 import type { Elf } from "./elf.ts";
 
 export interface FrameRules {
@@ -10,6 +18,23 @@ export interface FrameRules {
   readonly returnRegister: number;
 }
 
+/** The opcodes `DW_CFA_*`. */
+// oxfmt-ignore
+const CFA = {
+advanceLoc1: 0x02, advanceLoc4: 0x04, offsetExtended: 0x05, restoreExtended: 0x06, undefined: 0x07, sameValue: 0x08,
+register: 0x09, rememberState: 0x0a, restoreState: 0x0b, defCfa: 0x0c, defCfaRegister: 0x0d, defCfaOffset: 0x0e,
+defCfaExpression: 0x0f, expression: 0x10, offsetExtendedSf: 0x11, defCfaSf: 0x12, defCfaOffsetSf: 0x13,
+valOffset: 0x14, valOffsetSf: 0x15, valExpression: 0x16, gnuArgsSize: 0x2e,
+};
+/** These three are in the high two bits of a byte, and have their operand in the low six. */
+const PACKED = { advanceLoc: 1, offset: 2, restore: 3 };
+
+const LOSES_REGISTER = [CFA.undefined, CFA.register, CFA.expression, CFA.valOffset, CFA.valOffsetSf, CFA.valExpression];
+/** The last operand of these is not used, but must be skipped. */
+const ENDS_WITH_NUMBER = [CFA.register, CFA.valOffset, CFA.valOffsetSf, CFA.gnuArgsSize];
+const ENDS_WITH_BLOCK = [CFA.defCfaExpression, CFA.expression, CFA.valExpression];
+
+/** A cursor over the section. Each method reads a value and advances. */
 class CallFrameBytes {
   readonly bytes: Buffer;
   at: number;
@@ -20,7 +45,8 @@ class CallFrameBytes {
   }
 
   fixed(size: number, isSigned = false): number {
-    const at = (this.at += size) - size;
+    const { at } = this;
+    this.at += size;
     if (size === 8) return Number(this.bytes.readBigInt64LE(at));
     return isSigned ? this.bytes.readIntLE(at, size) : this.bytes.readUIntLE(at, size);
   }
@@ -35,8 +61,10 @@ class CallFrameBytes {
 
   /** By the low bits of a `DW_EH_PE` encoding. */
   encoded(encoding: number): number {
-    const [format, isSigned] = [encoding & 7, (encoding & 8) !== 0];
-    return format === 1 ? this.leb128(isSigned) : this.fixed(format === 0 ? 8 : 2 ** (format - 1), isSigned);
+    const format = encoding & 7;
+    const isSigned = (encoding & 8) !== 0;
+    if (format === 1) return this.leb128(isSigned);
+    return this.fixed(format === 0 ? 8 : 2 ** (format - 1), isSigned);
   }
 
   skipBlock(): void {
@@ -46,7 +74,7 @@ class CallFrameBytes {
 }
 
 /** A common information entry. */
-interface Common {
+interface CommonEntry {
   readonly codeFactor: number;
   readonly dataFactor: number;
   readonly returnRegister: number;
@@ -57,41 +85,54 @@ interface Common {
 
 const PC_RELATIVE = 0x10;
 
-function commonAt(bytes: Buffer, start: number): Common {
+function readCommonEntry(bytes: Buffer, start: number): CommonEntry {
+  // The augmentation string follows the length (4 bytes), the id (4) and the version (1).
   const augmentation = bytes.toString("latin1", start + 9, bytes.indexOf(0, start + 9));
   const cursor = new CallFrameBytes(bytes, start + 10 + augmentation.length);
-  const [codeFactor, dataFactor, returnRegister] = [cursor.leb128(), cursor.leb128(true), cursor.leb128()];
+  const codeFactor = cursor.leb128();
+  const dataFactor = cursor.leb128(true);
+  const returnRegister = cursor.leb128();
+
+  // With "z", a block of data follows, with a field for each further letter. Only "R", the FDEs' encoding, is needed.
   const hasAugmentation = augmentation.startsWith("z");
   const programAt = (hasAugmentation ? cursor.leb128() : 0) + cursor.at;
   let encoding = 0;
-  for (const letter of augmentation)
+  for (const letter of augmentation) {
     if (letter === "R") encoding = cursor.fixed(1);
     else if (letter === "L") cursor.fixed(1);
     else if (letter === "P") cursor.encoded(cursor.fixed(1));
+  }
+
   const program = bytes.subarray(programAt, start + 4 + bytes.readUInt32LE(start));
   return { codeFactor, dataFactor, returnRegister, encoding, hasAugmentation, program };
 }
 
 class Interpreter {
   rules: FrameRules;
+  /** The rules after the CIE's program, to which a `restore` returns. */
   initial: FrameRules["saved"] = new Map();
-  readonly #common: Common;
+  readonly #common: CommonEntry;
   readonly #remembered: FrameRules[] = [];
 
-  constructor(common: Common) {
+  constructor(common: CommonEntry) {
     this.#common = common;
     this.rules = { register: -1, offset: 0, saved: new Map(), returnRegister: common.returnRegister };
   }
 
   /** Stops at the row for the instruction at this distance from the function's start. */
   run(program: Buffer, distance: number): void {
-    for (const cursor = new CallFrameBytes(program, 0); cursor.at < program.length && distance >= 0;) {
+    const { codeFactor, dataFactor } = this.#common;
+    const cursor = new CallFrameBytes(program, 0);
+    while (cursor.at < program.length && distance >= 0) {
       const code = cursor.fixed(1);
-      if (code >> 6 === 1) distance -= (code & 63) * this.#common.codeFactor;
-      else if (code >= 2 && code <= 4) distance -= cursor.fixed(2 ** (code - 2)) * this.#common.codeFactor;
-      else if (code >> 6 === 2) this.rules.saved.set(code & 63, cursor.leb128() * this.#common.dataFactor);
-      else if (code >> 6 === 3) this.#restore(code & 63);
-      else this.#execute(code, cursor);
+      const packedCode = code >> 6;
+      const operand = code & 63;
+      if (packedCode === PACKED.advanceLoc) distance -= operand * codeFactor;
+      else if (packedCode === PACKED.offset) this.rules.saved.set(operand, cursor.leb128() * dataFactor);
+      else if (packedCode === PACKED.restore) this.#restore(operand);
+      else if (code >= CFA.advanceLoc1 && code <= CFA.advanceLoc4) {
+        distance -= cursor.fixed(2 ** (code - CFA.advanceLoc1)) * codeFactor;
+      } else this.#execute(code, cursor);
     }
   }
 
@@ -101,37 +142,55 @@ class Interpreter {
     else this.rules.saved.set(register, rule);
   }
 
-  /** What needs an expression counts as lost. Compilers use those only for signal frames and realigned stacks. */
+  /**
+   * A register that needs an expression counts as lost. Compilers use those only for signal frames and realigned
+   * stacks.
+   */
   #execute(code: number, cursor: CallFrameBytes): void {
     const { rules } = this;
     const factored = (isSigned: boolean): number => cursor.leb128(isSigned) * this.#common.dataFactor;
-    if (code === 0x05 || code === 0x11) rules.saved.set(cursor.leb128(), factored(code === 0x11));
-    else if (code === 0x06) this.#restore(cursor.leb128());
-    else if (code === 0x08) rules.saved.delete(cursor.leb128());
-    else if (code === 0x0a) this.#remembered.push({ ...rules, saved: new Map(rules.saved) });
-    else if (code === 0x0b) this.rules = this.#remembered.pop() ?? rules;
-    else if (code === 0x0c) [rules.register, rules.offset] = [cursor.leb128(), cursor.leb128()];
-    else if (code === 0x12) [rules.register, rules.offset] = [cursor.leb128(), factored(true)];
-    else if (code === 0x0d) rules.register = cursor.leb128();
-    else if (code === 0x0e) rules.offset = cursor.leb128();
-    else if (code === 0x13) rules.offset = factored(true);
-    else if (code === 0x0f) rules.register = -1;
-    else if ([0x07, 0x09, 0x10, 0x14, 0x15, 0x16].includes(code)) rules.saved.set(cursor.leb128(), "lost");
-    if ([0x09, 0x14, 0x15, 0x2e].includes(code)) cursor.leb128();
-    if ([0x0f, 0x10, 0x16].includes(code)) cursor.skipBlock();
+
+    if (code === CFA.offsetExtended) rules.saved.set(cursor.leb128(), factored(false));
+    else if (code === CFA.offsetExtendedSf) rules.saved.set(cursor.leb128(), factored(true));
+    else if (code === CFA.restoreExtended) this.#restore(cursor.leb128());
+    else if (code === CFA.sameValue) rules.saved.delete(cursor.leb128());
+    else if (code === CFA.rememberState) this.#remembered.push({ ...rules, saved: new Map(rules.saved) });
+    else if (code === CFA.restoreState) this.rules = this.#remembered.pop() ?? rules;
+    else if (code === CFA.defCfa || code === CFA.defCfaSf) {
+      rules.register = cursor.leb128();
+      rules.offset = code === CFA.defCfa ? cursor.leb128() : factored(true);
+    } else if (code === CFA.defCfaRegister) rules.register = cursor.leb128();
+    else if (code === CFA.defCfaOffset) rules.offset = cursor.leb128();
+    else if (code === CFA.defCfaOffsetSf) rules.offset = factored(true);
+    else if (code === CFA.defCfaExpression) rules.register = -1;
+    else if (LOSES_REGISTER.includes(code)) rules.saved.set(cursor.leb128(), "lost");
+
+    if (ENDS_WITH_NUMBER.includes(code)) cursor.leb128();
+    if (ENDS_WITH_BLOCK.includes(code)) cursor.skipBlock();
   }
 }
 
+/** Scans the entries for the FDE that covers `target`. Each entry starts with its length, and 0 ends the section. */
 function findRules({ address, bytes }: Elf["frames"], target: number): FrameRules | undefined {
-  const commons = new Map<number, Common>();
-  for (let at = 0, length; at < bytes.length && (length = bytes.readUInt32LE(at)) > 0; at += 4 + length) {
-    const distance = bytes.readUInt32LE(at + 4);
-    if (distance === 0) continue;
-    const common = commons.get(at + 4 - distance) ?? commonAt(bytes, at + 4 - distance);
-    commons.set(at + 4 - distance, common);
+  const commonEntries = new Map<number, CommonEntry>();
+  for (let at = 0, length = 0; at < bytes.length; at += 4 + length) {
+    length = bytes.readUInt32LE(at);
+    if (length === 0) break;
+
+    // In an FDE, the next field is the distance back to its CIE. In a CIE it is 0.
+    const distanceToCommon = bytes.readUInt32LE(at + 4);
+    if (distanceToCommon === 0) continue;
+    const commonAt = at + 4 - distanceToCommon;
+    const common = commonEntries.get(commonAt) ?? readCommonEntry(bytes, commonAt);
+    commonEntries.set(commonAt, common);
+
     const cursor = new CallFrameBytes(bytes, at + 8);
-    const start = cursor.encoded(common.encoding) + (common.encoding & PC_RELATIVE ? address + at + 8 : 0);
-    if (target < start || target >= start + cursor.encoded(common.encoding)) continue;
+    const base = common.encoding & PC_RELATIVE ? address + at + 8 : 0;
+    const start = base + cursor.encoded(common.encoding);
+    if (target < start) continue;
+    const codeSize = cursor.encoded(common.encoding);
+    if (target >= start + codeSize) continue;
+
     if (common.hasAugmentation) cursor.skipBlock();
     const interpreter = new Interpreter(common);
     interpreter.run(common.program, Infinity);

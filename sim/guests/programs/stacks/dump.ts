@@ -40,7 +40,7 @@ export class DumpReader {
     if (partOf(report) !== "end") return undefined;
     const reports = this.#reports.splice(0);
     const bytesOf = (part: (typeof PARTS)[number]): Buffer =>
-      Buffer.concat(reports.filter((one) => partOf(one) === part).map(({ bytes }) => bytes));
+      Buffer.concat(reports.filter((record) => partOf(record) === part).map(({ bytes }) => bytes));
     const [name = "", runtime] = [bytesOf("end"), bytesOf("runtime")].map((bytes) => String(bytes).split("\0")[0]);
     return {
       process: report.values[0],

@@ -16,9 +16,10 @@ const number64 = (bytes: Buffer, at: number): number => Number(bytes.readBigUInt
 function parse(read: (offset: number, length: number) => Buffer): Elf {
   const header = read(0, 64);
   const table = (offsetAt: number, sizeAt: number): Buffer[] => {
-    const [size, count] = [header.readUInt16LE(sizeAt), header.readUInt16LE(sizeAt + 2)];
-    const all = read(number64(header, offsetAt), size * count);
-    return Array.from({ length: count }, (_, at) => all.subarray(at * size, (at + 1) * size));
+    const size = header.readUInt16LE(sizeAt);
+    const count = header.readUInt16LE(sizeAt + 2);
+    const entries = read(number64(header, offsetAt), size * count);
+    return Array.from({ length: count }, (_, at) => entries.subarray(at * size, (at + 1) * size));
   };
   const segments = table(32, 54)
     .filter((entry) => entry.readUInt32LE(0) === PT_LOAD)

@@ -1,4 +1,9 @@
-/** The stack of compiled code: unwinds a dump, and asks `addr2line`, which comes with the C compiler, for the lines. */
+/**
+ * The stack of compiled code, in two steps. Unwinding turns a dump's registers and stack memory into return addresses,
+ * by each file's call frame information. Then `addr2line`, which comes with the C compiler, maps those to source lines.
+ *
+ * Frame pointers are not followed, so a stack ends at the first code without such information, such as a JIT's.
+ */
 import { builtin } from "../../../platform/machine.ts";
 import { findIn } from "../search-path.ts";
 import { rulesAt } from "./call-frames.ts";
@@ -22,6 +27,7 @@ const ADDRESS_MASK = (1n << 48n) - 1n;
 const wordAt = (bytes: Buffer, at: number): number | undefined =>
   at >= 0 && at + 8 <= bytes.length ? Number(bytes.readBigUInt64LE(at) & ADDRESS_MASK) : undefined;
 
+/** Parses the lines of /proc/self/maps. */
 function mappingsIn(maps: string): { start: number; end: number; offset: number; path: string }[] {
   return [...maps.matchAll(/^(\w+)-(\w+) \S+ (\w+) \S+ \d+ +(.*)$/gm)].map(([, ...fields]) => {
     const [start, end, offset] = fields.map((field) => parseInt(field, 16)) as [number, number, number];
@@ -29,7 +35,10 @@ function mappingsIn(maps: string): { start: number; end: number; offset: number;
   });
 }
 
-function framesOfOutput(text: string, path: string): RawFrame[][] {
+/**
+ * The frames of each address. The output has the address, and then two lines for each frame: its name and its place.
+ */
+function parseAddr2lineOutput(text: string, path: string): RawFrame[][] {
   const isLibrary = SYSTEM_LIBRARY.test(path);
   return text
     .split(/^0x[\da-f]+\n/m)
@@ -38,6 +47,7 @@ function framesOfOutput(text: string, path: string): RawFrame[][] {
       [...block.matchAll(/^(.*)\n(.*):(\d+|\?).*$/gm)].map(([, name = "", file = "", line]) => ({
         file: Number(line) > 0 ? file : "",
         line: Number(line) || 0,
+        // Rust appends a hash to each name.
         name: name === "??" ? `in ${builtin("path").basename(path)}` : name.replace(/::h[\da-f]{16}$/, ""),
         isLibrary,
       })),
@@ -52,11 +62,10 @@ export class NativeStacks {
   framesOf(dump: Dump): RawFrame[] {
     const places = this.#unwind(dump);
     const unknown = places.filter(({ path, address }) => !this.#frames.has(`${path} ${address}`));
-    for (const path of new Set(unknown.map((one) => one.path)))
-      this.#lookUp(
-        path,
-        unknown.filter((one) => one.path === path).map(({ address }) => address),
-      );
+    for (const path of new Set(unknown.map((place) => place.path))) {
+      const addresses = unknown.filter((place) => place.path === path).map(({ address }) => address);
+      this.#lookUp(path, addresses);
+    }
     return places.flatMap(({ path, address }) => this.#frames.get(`${path} ${address}`) ?? []);
   }
 
@@ -65,39 +74,54 @@ export class NativeStacks {
     return this.#files.get(path);
   }
 
+  /**
+   * The call in each frame, the innermost first. Invariant: at the top of the loop, `values` holds the registers of the
+   * frame that is about to be added, by DWARF number, and undefined for those that cannot be recovered.
+   */
   #unwind({ maps, registers, memory }: Dump): Place[] {
     const mappings = mappingsIn(maps);
     const values = Array.from({ length: registers.length / 8 }, (_, at) => wordAt(registers, 8 * at));
-    const [bottom = 0, places] = [values[STACK_POINTER], [] as Place[]];
-    // Each program counter is that of the instruction after a call.
-    for (let counter = values.at(-1); counter !== undefined && places.length < MAX_FRAMES;) {
-      const inCall = counter - 1;
+    const memoryStart = values[STACK_POINTER] ?? 0;
+    const places: Place[] = [];
+
+    let programCounter = values.at(-1);
+    while (programCounter !== undefined && places.length < MAX_FRAMES) {
+      // Each program counter is that of the instruction after a call.
+      const inCall = programCounter - 1;
       const mapping = mappings.find(({ start, end }) => start <= inCall && inCall < end);
-      const elf = mapping && this.#elfAt(mapping.path);
-      const address = mapping && elf?.addressOf(inCall - mapping.start + mapping.offset);
-      if (mapping === undefined || elf === undefined || address === undefined) break;
+      if (mapping === undefined) break;
+      const elf = this.#elfAt(mapping.path);
+      const address = elf?.addressOf(inCall - mapping.start + mapping.offset);
+      if (elf === undefined || address === undefined) break;
       places.push({ path: mapping.path, address });
+
       const rules = rulesAt(elf.frames, address);
       const base = rules && values[rules.register];
       if (rules === undefined || base === undefined) break;
-      const frame = base + rules.offset;
-      for (const [register, rule] of rules.saved)
-        values[register] = rule === "lost" ? undefined : wordAt(memory, frame + rule - bottom);
+      const frameAddress = base + rules.offset;
+      for (const [register, rule] of rules.saved) {
+        values[register] = rule === "lost" ? undefined : wordAt(memory, frameAddress + rule - memoryStart);
+      }
+
       // Only the innermost function can have its return address in a register.
-      counter = places.length === 1 || rules.saved.has(rules.returnRegister) ? values[rules.returnRegister] : undefined;
-      values[STACK_POINTER] = frame;
+      const knowsReturnAddress = places.length === 1 || rules.saved.has(rules.returnRegister);
+      programCounter = knowsReturnAddress ? values[rules.returnRegister] : undefined;
+      values[STACK_POINTER] = frameAddress;
     }
     return places;
   }
 
+  /** Caches the frames of these addresses in one file. */
   #lookUp(path: string, addresses: readonly number[]): void {
     const tool = findIn(["addr2line", "llvm-addr2line"]);
     if (tool === undefined) return;
-    const words = ["-afiC", "-e", path, ...addresses.map((address) => `0x${address.toString(16)}`)];
-    // DEBUGINFOD_URLS would make it download.
+
+    const toolArguments = ["-afiC", "-e", path, ...addresses.map((address) => `0x${address.toString(16)}`)];
+    // The environment is empty, because DEBUGINFOD_URLS would make the tool download debug information.
     const options = { encoding: "utf8", env: {}, timeout: 60_000, maxBuffer: 1 << 24 } as const;
-    const { stdout } = builtin("child_process").spawnSync(tool, words, options);
-    const frames = framesOfOutput(stdout ?? "", path);
+    const { stdout } = builtin("child_process").spawnSync(tool, toolArguments, options);
+
+    const frames = parseAddr2lineOutput(stdout ?? "", path);
     for (const [at, address] of addresses.entries()) this.#frames.set(`${path} ${address}`, frames[at] ?? []);
   }
 }

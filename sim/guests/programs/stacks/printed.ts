@@ -1,11 +1,15 @@
-/** The one parser of each language's frames, for dumps and for tracebacks. The innermost frame comes first. */
+/**
+ * Parses the stack frames that runtimes print, for dumps and for tracebacks alike. The parsers for a language return
+ * the innermost frame first.
+ */
 import type { RawFrame } from "./dump.ts";
 
-/** No pattern sees a longer line. */
+/** Longer lines are dropped before any pattern is matched. */
 const MAX_LINE_LENGTH = 2_000;
 
 const linesOf = (text: string): string[] => text.split("\n").filter(({ length }) => length <= MAX_LINE_LENGTH);
 
+/** One frame as each runtime prints it. */
 export const FRAME = {
   python: /^[ |]*File "(?<file>[^"]+)", line (?<line>\d+)(?:,? in (?<name>.+))?$/,
   /** Ruby 3.4 changed the quotes. */
@@ -15,6 +19,9 @@ export const FRAME = {
   go: /^\t(?<file>.+?\.(?:go|s)|<\w+>):(?<line>\d+)/,
 };
 
+/**
+ * The frames in the lines that match, in their order. `pattern` has the group `file`, and may have `line` and `name`.
+ */
 export function framesIn(lines: readonly string[], pattern: RegExp): RawFrame[] {
   return lines.flatMap((text) => {
     const { file, line = "0", name = "" } = pattern.exec(text)?.groups ?? {};
@@ -25,12 +32,13 @@ export function framesIn(lines: readonly string[], pattern: RegExp): RawFrame[] 
 const unescaped = (text: string): string =>
   text.replace(/\\(x[\da-f]{2}|u[\da-f]{4})/g, (_, code: string) => String.fromCharCode(parseInt(code.slice(1), 16)));
 
+/** From the output of `faulthandler`, which lists every thread and escapes characters beyond ASCII. */
 export function pythonFrames(text: string): RawFrame[] {
-  const own = text.split("Current thread").slice(1).at(-1)?.split("\n\n")[0] ?? "";
-  return framesIn(linesOf(own), FRAME.python).map((frame) => ({ ...frame, file: unescaped(frame.file) }));
+  const currentThread = text.split("Current thread").slice(1).at(-1)?.split("\n\n")[0] ?? "";
+  return framesIn(linesOf(currentThread), FRAME.python).map((frame) => ({ ...frame, file: unescaped(frame.file) }));
 }
 
-/** A method in C has the line of its caller. */
+/** A method written in C is printed with the line of its caller, so of equal places only the outermost is kept. */
 export function rubyFrames(text: string): RawFrame[] {
   const frames = framesIn(linesOf(text), FRAME.ruby).toReversed();
   return frames.filter(({ file, line }, at) => file !== frames[at + 1]?.file || line !== frames[at + 1]?.line);
@@ -52,6 +60,7 @@ export function javaFrames(text: string): RawFrame[] {
   if (!text.startsWith("[")) return [];
   const lines = linesOf(` at ${text.slice(1, -1).replaceAll("), ", ")\n at ")}`);
   return framesIn(lines, FRAME.java).map(({ file, line, name }) => {
+    // A name such as `shop.Store.put` ends with the class and the method.
     const path = line === 0 ? "" : [...name.split(".").slice(0, -2), file].join("/");
     return { file: path, line, name, isLibrary: /^(javax?|jdk|sun|com\.sun)\./.test(name) };
   });
@@ -77,40 +86,55 @@ export interface Goroutine {
 const GO_STANDARD =
   /^(panic$|(runtime|internal|net|sync|reflect|testing|os|io|log|database|encoding|strings|bytes|sort|time)[./])/;
 
-export function goFrames(lines: readonly string[], root?: string): Goroutine["frames"] {
+/**
+ * A frame is two lines: `main.(*Store).Put(0xc000012345, …)`, and then its place. `goRoot` is the folder of the
+ * standard library's sources. Without it, that library is recognized by package names.
+ */
+export function goFrames(lines: readonly string[], goRoot?: string): Goroutine["frames"] {
   return lines.flatMap((text, at) => {
     const [, file, line] = FRAME.go.exec(text) ?? [];
     const [, name, values = ""] = /^(\S.*)\(([^()]*)\)$/.exec(lines[at - 1] ?? "") ?? [];
     if (file === undefined || name === undefined || name.startsWith("created by ")) return [];
-    const [type, address] = [/^.*\(\*\w+\)/.exec(name)?.[0], /^0x[\da-f]{6,}/.exec(values)?.[0]];
-    const isLibrary = (root === undefined ? GO_STANDARD.test(name) : file.startsWith(root)) || /@v|^</.test(file);
+
+    const type = /^.*\(\*\w+\)/.exec(name)?.[0];
+    const address = /^0x[\da-f]{6,}/.exec(values)?.[0];
+    const isStandard = goRoot === undefined ? GO_STANDARD.test(name) : file.startsWith(goRoot);
+    // A dependency's path has its version, and generated code has a name in angle brackets.
+    const isLibrary = isStandard || /@v|^</.test(file);
     return [{ file, line: Number(line), name, isLibrary, receiver: type && address && `${type} ${address}` }];
   });
 }
 
 /** The first is the one that the thread was running. It has the id 0 if that is the scheduler. */
 export function goroutinesIn(text: string): Goroutine[] {
-  const root = /^\t(\/.*\/)runtime\/proc\.go:/m.exec(text)?.[1];
+  const goRoot = /^\t(\/.*\/)runtime\/proc\.go:/m.exec(text)?.[1];
   return text.split("\n\n").flatMap((block) => {
     const lines = linesOf(block);
     const start = lines.findIndex((line) => line.startsWith("goroutine "));
     const [, id, state = ""] = /^goroutine (\d+) [^[]*\[(.*)\]:$/.exec(lines[start] ?? "") ?? [];
-    return id === undefined ? [] : [{ id: Number(id), state, frames: goFrames(lines.slice(start + 1), root) }];
+    return id === undefined ? [] : [{ id: Number(id), state, frames: goFrames(lines.slice(start + 1), goRoot) }];
   });
 }
 
 /**
- * `net/http` and other clients write from a goroutine of the connection. The caller then waits in a method of the same
- * object. Undefined unless exactly one goroutine does, in a call from the user's code. `calleesOf` returns the frames
- * inside the user's innermost one. A handler that the connection has called is no caller, and nor is its read loop.
+ * Finds the goroutine on whose behalf the first one is writing. `net/http` and other clients write from a goroutine
+ * of the connection, while the caller waits in a method of the same object (the same receiver).
+ *
+ * The result is undefined unless exactly one goroutine waits so, in a call from the user's code. `calleesOf` returns
+ * the frames inside the user's innermost one. That excludes a handler that the connection has called, and its read
+ * loop.
  */
 export function callerOf(
-  all: readonly Goroutine[],
-  calleesOf: (one: Goroutine) => Goroutine["frames"],
+  goroutines: readonly Goroutine[],
+  calleesOf: (goroutine: Goroutine) => Goroutine["frames"],
 ): Goroutine | undefined {
-  const receiver = all[0]?.frames.findLast((frame) => frame.receiver !== undefined)?.receiver;
-  const usesObject = (frames: Goroutine["frames"]): boolean => frames.some((frame) => frame.receiver === receiver);
-  const waiting = all.slice(1).filter(({ state, frames }) => !/^(IO wait|sleep)/.test(state) && usesObject(frames));
-  const callers = receiver === undefined ? [] : waiting.filter((one) => usesObject(calleesOf(one)));
+  const receiver = goroutines[0]?.frames.findLast((frame) => frame.receiver !== undefined)?.receiver;
+  if (receiver === undefined) return undefined;
+
+  const usesReceiver = (frames: Goroutine["frames"]): boolean => frames.some((frame) => frame.receiver === receiver);
+  const waiting = goroutines
+    .slice(1)
+    .filter(({ state, frames }) => !/^(IO wait|sleep)/.test(state) && usesReceiver(frames));
+  const callers = waiting.filter((goroutine) => usesReceiver(calleesOf(goroutine)));
   return callers.length === 1 ? callers[0] : undefined;
 }

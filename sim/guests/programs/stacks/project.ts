@@ -1,4 +1,10 @@
-/** Finds the file of the user's project behind a frame. A build or an image may have had it under another path. */
+/**
+ * Finds the file of the user's project behind a stack frame.
+ *
+ * A build or an image may have had the file under another path, such as `/build/src/store.go` for `src/store.go`. Then
+ * the candidates are the project's files with the same name whose text fits the frame. The one whose path ends most
+ * like the frame's wins, and a tie finds nothing.
+ */
 import type { Stack, StackFrame } from "../../../runtime/marks.ts";
 import { builtin } from "../../../platform/machine.ts";
 import { isBelow, statusOf } from "../search-path.ts";
@@ -13,6 +19,7 @@ export interface ProgramFiles {
 }
 
 const PACKAGES = "site-packages|dist-packages|node_modules|gems|vendor|pkg/mod|\\.cargo|\\.rustup|\\.?venv|\\.yarn";
+/** The paths of system files, runtimes and installed packages. */
 export const LIBRARY = new RegExp(
   `^(/usr(/local)?/(s?bin|lib|go|share|include|bundle|cargo)|/lib|/rustc|/rust/deps|/splitbrain|\\.\\./(sysdeps|csu)|library|internal)/|^(node:|<|/\\.splitbrain)|(^|/)(${PACKAGES}|libsanitizer|compiler-rt|lib/(python[\\d.]+|ruby))/`,
 );
@@ -34,10 +41,15 @@ export function readSource(path: string): string[] | undefined {
   }
 }
 
-/** By their last names, the paths of the project's files. */
-function indexOf(project: string): Map<string, string[]> {
-  const [index, folders] = [new Map<string, string[]>(), [""]];
-  for (let count = 0, folder; count < MAX_ENTRIES && (folder = folders.shift()) !== undefined;) {
+/** The paths of the project's files, by file name. The search is breadth first, and stops in a very large project. */
+function indexByFileName(project: string): Map<string, string[]> {
+  const index = new Map<string, string[]>();
+  const folders = [""];
+  let count = 0;
+  while (count < MAX_ENTRIES) {
+    const folder = folders.shift();
+    if (folder === undefined) break;
+
     try {
       for (const entry of builtin("fs").readdirSync(`${project}/${folder}`, { withFileTypes: true })) {
         count += 1;
@@ -51,34 +63,41 @@ function indexOf(project: string): Map<string, string[]> {
   return index;
 }
 
+/** How many names at the ends of two paths are equal: 2 for `src/a/b.go` and `/build/a/b.go`. */
 function commonEnding(a: string, b: string): number {
-  const [ours, theirs] = [a.split("/").toReversed(), b.split("/").toReversed()];
-  const differs = ours.findIndex((name, at) => name !== theirs[at]);
-  return differs < 0 ? ours.length : differs;
+  const namesOfA = a.split("/").toReversed();
+  const namesOfB = b.split("/").toReversed();
+  const firstDifference = namesOfA.findIndex((name, at) => name !== namesOfB[at]);
+  return firstDifference < 0 ? namesOfA.length : firstDifference;
 }
 
 const wordsIn = (text: string): string[] => text.match(/[\p{L}_][\p{L}\d_]*/gu) ?? [];
 
 /** Whether this can be the source of a compiled frame, and not only a file of the same name. */
-function fits(source: readonly string[], { file, line, name }: RawFrame, runtime: Stack["runtime"]): boolean {
+function mayBeSourceOf(source: readonly string[], { file, line, name }: RawFrame, runtime: Stack["runtime"]): boolean {
   if (line > source.length) return false;
   const before = source.slice(0, line);
+
   if (runtime === "java") {
-    const declared = before.flatMap((text) => /^\s*package\s+([\w.]+)/.exec(text)?.[1] ?? [])[0] ?? "";
-    return declared === file.split("/").slice(0, -1).join(".");
+    // The declared package must match the frame's folders.
+    const declaredPackage = before.flatMap((text) => /^\s*package\s+([\w.]+)/.exec(text)?.[1] ?? [])[0] ?? "";
+    return declaredPackage === file.split("/").slice(0, -1).join(".");
   }
+
   if (runtime === "go") {
-    const [, declared] =
-      /^func (?:\([^)]*\) )?([^([]+)/.exec(before.findLast((text) => /^(func|var) /.test(text)) ?? "") ?? [];
-    return declared === undefined
-      ? /\.(glob|init)\./.test(name)
-      : wordsIn(name.replace(/^.*\//, "")).includes(declared);
+    // The enclosing function must be in the frame's name. Code outside any function belongs to an initializer.
+    const declaration = before.findLast((text) => /^(func|var) /.test(text)) ?? "";
+    const enclosingFunction = /^func (?:\([^)]*\) )?([^([]+)/.exec(declaration)?.[1];
+    if (enclosingFunction === undefined) return /\.(glob|init)\./.test(name);
+    return wordsIn(name.replace(/^.*\//, "")).includes(enclosingFunction);
   }
-  const own = wordsIn(name.replace(/\{+[^}]*\}+|<[^<>]*>$|\(.*/g, "")).at(-1);
-  return own === undefined || before.some((text) => text.includes(own));
+
+  // The function's bare name, without closures, type arguments and parameters, must appear at or above the line.
+  const functionName = wordsIn(name.replace(/\{+[^}]*\}+|<[^<>]*>$|\(.*/g, "")).at(-1);
+  return functionName === undefined || before.some((text) => text.includes(functionName));
 }
 
-type Found = Pick<StackFrame, "file" | "source">;
+type ProjectFile = Pick<StackFrame, "file" | "source">;
 
 export class Project {
   readonly #files: ProgramFiles;
@@ -89,16 +108,20 @@ export class Project {
     this.#files = files;
   }
 
+  /** The frame with its file and source text in the project, if it has one there. */
   locate(frame: RawFrame, runtime: Stack["runtime"]): StackFrame {
     const { file, line, name } = frame;
     const isCompiled = runtime === "go" || runtime === "java" || runtime === "native";
-    const found = this.isLibrary(frame) ? undefined : isCompiled ? this.#compiled(frame, runtime) : this.#script(file);
+    let found: ProjectFile | undefined;
+    if (!this.isLibrary(frame)) found = isCompiled ? this.#findCompiled(frame, runtime) : this.#findScript(file);
     return { file, line, name, isOwn: found !== undefined, ...found };
   }
 
   /** The project itself may lie in a folder such as `vendor`, and its own `internal` is not that of Go or Node.js. */
   isLibrary({ file, isLibrary }: RawFrame): boolean {
-    return isLibrary === true || file === "" || LIBRARY.test(this.#relative(file)?.replace(/^/, "./") ?? file);
+    if (isLibrary === true || file === "") return true;
+    const relative = this.#relative(file);
+    return LIBRARY.test(relative === undefined ? file : `./${relative}`);
   }
 
   #relative(path: string): string | undefined {
@@ -111,8 +134,9 @@ export class Project {
   }
 
   /** The project's files of that name whose text is accepted, those with the most similar path first. */
-  #namesakes(path: string, accepts: (source: readonly string[]) => boolean): Required<Found>[] {
-    const names = (this.#index ??= indexOf(this.#files.project)).get(builtin("path").basename(path)) ?? [];
+  #filesNamedLike(path: string, accepts: (source: readonly string[]) => boolean): Required<ProjectFile>[] {
+    this.#index ??= indexByFileName(this.#files.project);
+    const names = this.#index.get(builtin("path").basename(path)) ?? [];
     return names
       .flatMap((file) => {
         const source = this.#read(`${this.#files.project}/${file}`);
@@ -122,29 +146,39 @@ export class Project {
   }
 
   /** An interpreter has read the file, so the program's own view has it. */
-  #script(path: string): Found | undefined {
+  #findScript(path: string): ProjectFile | undefined {
     const paths = this.#files.realPathsOf(path);
-    const real = paths.find((one) => this.#read(one) !== undefined);
+    const real = paths.find((candidate) => this.#read(candidate) !== undefined);
     const source = real === undefined ? undefined : this.#read(real);
     // A source map may name a file that the image lacks.
-    if (source === undefined) return this.#only(path, () => true, 2);
+    if (source === undefined) return this.#bestMatch(path, () => true, 2);
+
     const file = this.#relative(paths.at(-1) as string);
     if (file !== undefined) return { file, source };
-    const [copied] = this.#namesakes(path, (other) => other.join("\n") === source.join("\n"));
-    return copied ?? (this.#files.isImage ? { file: path, source } : undefined);
+
+    // It is outside the project, but may be a copy of one of its files.
+    const [original] = this.#filesNamedLike(path, (other) => other.join("\n") === source.join("\n"));
+    return original ?? (this.#files.isImage ? { file: path, source } : undefined);
   }
 
-  #compiled(frame: RawFrame, runtime: Stack["runtime"]): Found | undefined {
+  /** Compiled code names the path that its source had when it was built. */
+  #findCompiled(frame: RawFrame, runtime: Stack["runtime"]): ProjectFile | undefined {
     const path = builtin("path").normalize(frame.file);
-    const [file, source] = [this.#relative(path), this.#relative(path) === undefined ? undefined : this.#read(path)];
+    const file = this.#relative(path);
+    const source = file === undefined ? undefined : this.#read(path);
     if (file !== undefined && source !== undefined) return { file, source };
-    return this.#only(path, (other) => fits(other, frame, runtime), 1);
+    return this.#bestMatch(path, (other) => mayBeSourceOf(other, frame, runtime), 1);
   }
 
-  /** The one namesake that is most similar, if at least `names` names at the end of its path are equal. */
-  #only(path: string, accepts: (source: readonly string[]) => boolean, names: number): Found | undefined {
-    const [best, second] = this.#namesakes(path, accepts);
-    const similarity = (one: Found | undefined): number => (one === undefined ? 0 : commonEnding(one.file, path));
-    return similarity(best) >= names && similarity(best) > similarity(second) ? best : undefined;
+  /** The single most similar file of that name, if at least `minEqualNames` names at the end of its path are equal. */
+  #bestMatch(
+    path: string,
+    accepts: (source: readonly string[]) => boolean,
+    minEqualNames: number,
+  ): ProjectFile | undefined {
+    const [best, second] = this.#filesNamedLike(path, accepts);
+    const similarity = (match: ProjectFile | undefined): number =>
+      match === undefined ? 0 : commonEnding(match.file, path);
+    return similarity(best) >= minEqualNames && similarity(best) > similarity(second) ? best : undefined;
   }
 }

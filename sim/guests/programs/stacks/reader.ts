@@ -1,4 +1,9 @@
-/** Turns one instance's dumps into stacks, with the user's frames found in the project. */
+/**
+ * Turns one instance's dumps into stacks, with the user's frames located in the project.
+ *
+ * A dump is the raw report of one thread: the stack that its runtime printed, and the registers and memory from which a
+ * native stack is unwound. Go prints all goroutines, so a Go dump can yield several stacks.
+ */
 import { withMachine } from "../../../platform/guard.ts";
 import type { NoLine, Stack } from "../../../runtime/marks.ts";
 import { builtin } from "../../../platform/machine.ts";
@@ -37,16 +42,19 @@ export interface ThreadStack extends Stack {
   readonly state?: string;
 }
 
-const PRINTED = { python: pythonFrames, ruby: rubyFrames, node: nodeFrames, java: javaFrames };
+const FRAME_PARSERS = { python: pythonFrames, ruby: rubyFrames, node: nodeFrames, java: javaFrames };
 /** Beyond one of these, the user's line only started the server or the event loop. */
 const SERVER_LOOP = /^(serve_forever|run_forever|run_until_complete|_run_once)$|^tokio::runtime::.*block_on/;
 const SERVER_FILE = /\/(asyncio\/runners\.py|(gunicorn|uvicorn|waitress)\/\w+\.py|celery\/bin\/\w+\.py)$/;
 
 function filesOf({ sandbox, folder, cwd = APP }: Code): ProgramFiles {
   const { layers } = sandbox.layout;
+  // A file is in the private layer, or else in the innermost mount that contains it.
   const realPathsOf = (given: string): string[] => {
     const path = builtin("path").resolve(cwd, given);
-    const [layer] = layers.filter((one) => isBelow(path, one.path)).toSorted((a, b) => b.path.length - a.path.length);
+    const [layer] = layers
+      .filter((mount) => isBelow(path, mount.path))
+      .toSorted((a, b) => b.path.length - a.path.length);
     const lower = (layer?.source ?? "") + path.slice(layer?.path.length);
     return layer?.flags.includes("alias") === true ? realPathsOf(lower) : [`${sandbox.folder}/disk${path}`, lower];
   };
@@ -68,29 +76,28 @@ export class StackReader {
       const stack = this.located(untilServerLoop(this.#framesOf(dump)), dump.runtime);
       return { ...stack, frames: atMonitor(stack) };
     }
-    const all = goroutinesIn(dump.text);
-    const calleesOf = ({ frames }: Goroutine): Goroutine["frames"] =>
-      frames.slice(
-        0,
-        Math.max(
-          0,
-          this.located(frames, "go").frames.findIndex(({ isOwn }) => isOwn),
-        ),
-      );
-    const stack = this.located(all[0]?.frames ?? [], "go");
-    const caller = stack.noLine === undefined ? undefined : callerOf(all, calleesOf);
+
+    const goroutines = goroutinesIn(dump.text);
+    const stack = this.located(goroutines[0]?.frames ?? [], "go");
+    if (stack.noLine === undefined) return stack;
+
+    // The running goroutine has no frame of the user's, so it may be working for another one.
+    const calleesOf = ({ frames }: Goroutine): Goroutine["frames"] => {
+      const innermostUserFrame = this.located(frames, "go").frames.findIndex(({ isOwn }) => isOwn);
+      return frames.slice(0, Math.max(0, innermostUserFrame));
+    };
+    const caller = callerOf(goroutines, calleesOf);
     return caller === undefined ? stack : this.located(caller.frames, "go");
   }
 
   /** The stack of a thread that was interrupted in its own code. Not every runtime can print one. */
   atInterrupt(dump: Dump): Stack {
     const { runtime, text } = dump;
-    const printed =
-      runtime === "go"
-        ? (goroutinesIn(text)[0]?.frames ?? [])
-        : runtime === "java"
-          ? crashedJavaFrames(text)
-          : this.#framesOf(dump);
+    let printed: readonly RawFrame[];
+    if (runtime === "go") printed = goroutinesIn(text)[0]?.frames ?? [];
+    else if (runtime === "java") printed = crashedJavaFrames(text);
+    else printed = this.#framesOf(dump);
+
     return printed.length > 0 ? this.located(printed, runtime) : this.located(this.#framesOf(dump, "native"), "native");
   }
 
@@ -106,47 +113,60 @@ export class StackReader {
         const shown = stack.frames.length > 0 ? stack : this.located(this.#framesOf(dump, "native"), "native");
         return [{ process, thread, name, ...shown, frames: atMonitor(shown) }];
       }
-      // Each thread prints all goroutines.
-      return goroutinesIn(dump.text)
-        .filter(({ id, frames }) => id > 0 && frames.length > 0 && seen.size < seen.add(`${process} ${id}`).size)
-        .map(({ id, state, frames }) => ({ process, thread: id, name, state, ...this.located(frames, "go") }));
+
+      // Each thread prints all goroutines, so repeats are skipped.
+      return goroutinesIn(dump.text).flatMap(({ id, state, frames }) => {
+        const key = `${process} ${id}`;
+        if (id === 0 || frames.length === 0 || seen.has(key)) return [];
+        seen.add(key);
+        return [{ process, thread: id, name, state, ...this.located(frames, "go") }];
+      });
     });
   }
 
+  /** A stack of these frames. If none is in the project, `noLine` says why. */
   located(raw: readonly RawFrame[], runtime: Stack["runtime"]): Stack {
     return withMachine(() => {
-      const project = (this.#project ??= new Project(filesOf(this.#code)));
+      this.#project ??= new Project(filesOf(this.#code));
+      const project = this.#project;
       const frames = raw.map((frame) => project.locate(frame, runtime));
       return frames.some(({ isOwn }) => isOwn)
         ? { frames, runtime }
-        : { frames, runtime, noLine: whyNot(raw, runtime) };
+        : { frames, runtime, noLine: whyNoLine(raw, runtime) };
     });
   }
 
   #framesOf(dump: Dump, runtime = dump.runtime): RawFrame[] {
     if (runtime === "native" || runtime === "go") return withMachine(() => this.#native.framesOf(dump));
-    return PRINTED[runtime](dump.text);
+    return FRAME_PARSERS[runtime](dump.text);
   }
 }
 
-/** For a thread that waits for a monitor, the JVM reports the first line inside the block. */
+/**
+ * For a thread that waits for a monitor, the JVM reports the first line inside the block. This moves the top frame to
+ * the `synchronized` line, and adds a frame for the wait.
+ */
 function atMonitor({ frames, runtime }: Stack): Stack["frames"] {
   const [top, ...callers] = frames;
   if (runtime !== "java" || top?.source === undefined) return frames;
+
   const isCode = (text: string): boolean => !/^\s*(\/\/.*|\{)?\s*$/.test(text);
-  const previous = top.source.slice(0, top.line - 1).findLastIndex(isCode) + 1;
-  const line = [top.line, previous].find((one) => /\bsynchronized\b/.test(top.source?.[one - 1] ?? ""));
+  const previousCodeLine = top.source.slice(0, top.line - 1).findLastIndex(isCode) + 1;
+  const line = [top.line, previousCodeLine].find((candidate) =>
+    /\bsynchronized\b/.test(top.source?.[candidate - 1] ?? ""),
+  );
   const monitor = { file: "", line: 0, name: "monitorenter", isOwn: false };
   return line === undefined ? frames : [monitor, { ...top, line }, ...callers];
 }
 
+/** Drops the callers of the innermost server loop. */
 function untilServerLoop(frames: readonly RawFrame[]): readonly RawFrame[] {
   const end = frames.findIndex(({ name, file }) => SERVER_LOOP.test(name) || SERVER_FILE.test(file));
   return end < 0 ? frames : frames.slice(0, end + 1);
 }
 
-/** None of these frames is in the project. */
-function whyNot(frames: readonly RawFrame[], runtime: Stack["runtime"]): NoLine {
+/** Why none of these frames is in the project. */
+function whyNoLine(frames: readonly RawFrame[], runtime: Stack["runtime"]): NoLine {
   // The threads of Node.js that do its file operations have no stack of JavaScript.
   if (frames.length === 0) return runtime === "node" ? "library" : "unreadable";
   const lacksLines = frames.some(({ file, isLibrary }) => file === "" && isLibrary !== true);

@@ -14,15 +14,18 @@ export interface Traceback {
 export interface Format {
   /** The first line that shows a traceback of this format. Its message may be in earlier lines. */
   readonly start: RegExp;
-  /** `from` is the first line that no earlier traceback has used. The message is empty if this is no traceback (yet). */
+  /**
+   * `from` is the first line that no earlier traceback has used. The message is empty if this is no traceback (yet).
+   */
   read(lines: readonly string[], at: number, from: number): Traceback;
 }
 
 /** The index after the last line from `at` on that matches. Up to `gap` other lines may lie between two of them. */
 export function endOf(lines: readonly string[], at: number, part: RegExp, gap = 0): number {
   let end = at;
-  for (let next = at; next < lines.length && next <= end + gap; next += 1)
+  for (let next = at; next < lines.length && next <= end + gap; next += 1) {
     if (part.test(lines[next] as string)) end = next + 1;
+  }
   return end;
 }
 

@@ -4,8 +4,10 @@ import { framesIn, FRAME, goFrames } from "../stacks/printed.ts";
 import { endOf, isOfSurroundings, type Format } from "./format.ts";
 
 /** `unwrap` and `log.Panic` are how some programs exit when a connection fails. */
-const kindOfPanic = (message: string): ProgramErrorKind =>
-  /^(panic: )?assert/i.test(message) ? "assertion" : isOfSurroundings(message) ? "exception" : "panic";
+function kindOfPanic(message: string): ProgramErrorKind {
+  if (/^(panic: )?assert/i.test(message)) return "assertion";
+  return isOfSurroundings(message) ? "exception" : "panic";
+}
 
 const GO_MESSAGE = /^(?:panic|fatal error): .*|(?<=\bpanic(?:ked| serving \S+| recovered)?: ).+/i;
 const GO_MESSAGE_LINES = 8;
@@ -15,13 +17,14 @@ const go: Format = {
   start: /^goroutine \d+ .*\[running.*\]:$/,
   read(lines, at, from) {
     const end = endOf(lines, at + 1, FRAME.go, 1);
-    const line = lines.slice(Math.max(from, at - GO_MESSAGE_LINES), at).find((one) => GO_MESSAGE.test(one)) ?? "";
+    const line =
+      lines.slice(Math.max(from, at - GO_MESSAGE_LINES), at).find((candidate) => GO_MESSAGE.test(candidate)) ?? "";
     const text = GO_MESSAGE.exec(line)?.[0] ?? "";
     const message = text === "" || text === line ? text : `panic: ${text}`;
     const frames = goFrames(lines.slice(at + 1, end));
     // The frames above a recovered panic are those of the handler that logged it.
-    const own = frames.slice(frames.findLastIndex(({ name }) => name === "panic") + 1);
-    return { kind: kindOfPanic(message), message, frames: own, end };
+    const panicFrames = frames.slice(frames.findLastIndex(({ name }) => name === "panic") + 1);
+    return { kind: kindOfPanic(message), message, frames: panicFrames, end };
   },
 };
 

@@ -1,4 +1,9 @@
-/** Finds tracebacks, panics and failed assertions in a program's output, as its lines arrive. */
+/**
+ * Finds tracebacks, panics and failed assertions in a program's output, as its lines arrive.
+ *
+ * The reader keeps a window of recent lines. A traceback is pending from its first recognized line until it is known to
+ * be complete: enough other lines have followed it, the program has gone quiet, or it has reached the maximum length.
+ */
 import type { ProgramErrorFacts } from "../../../runtime/program-error.ts";
 import { plainText } from "../../../scenario/services/describe.ts";
 import { LIBRARY } from "../stacks/project.ts";
@@ -12,21 +17,23 @@ export interface Logged extends ProgramErrorFacts {
 }
 
 const FORMATS = [...exceptionFormats, ...panicFormats];
-/** Every `start` needs one of these, and most lines have none. */
-const HINT =
+/** A cheap first test: every format's `start` needs one of these, and most lines have none. */
+const PREFILTER =
   /Traceback|Fatal |^\s+at |:in [`']|^goroutine |panicked|Sanitizer|RACE|runtime error|Assertion|\(\): |^double |^\*\*\* |^terminate /;
 const MAX = { lineLength: 500, earlierLines: 40, lines: 1_000, frames: 12 };
 /** This many lines after a traceback show that it is over, whatever its format. */
 const LOOKAHEAD = 10;
 
 const formatOf = (line: string): Format | undefined =>
-  HINT.test(line) ? FORMATS.find(({ start }) => start.test(line)) : undefined;
+  PREFILTER.test(line) ? FORMATS.find(({ start }) => start.test(line)) : undefined;
 
+/** The stack shows only the user's frames, unless there are none. */
 function factsOf({ kind, message, frames }: Traceback): ProgramErrorFacts {
-  const own = frames.filter(({ file, isLibrary }) => isLibrary !== true && !LIBRARY.test(file));
-  const shown = (own.length > 0 ? own : frames)
+  const userFrames = frames.filter(({ file, isLibrary }) => isLibrary !== true && !LIBRARY.test(file));
+  const shown = (userFrames.length > 0 ? userFrames : frames)
     .slice(0, MAX.frames)
     .map(({ file, line, name }) => ({ name, place: file.replace(/^(\/app|\.)\//, "") + (line ? `:${line}` : "") }));
+
   const stack = shown.map(({ place, name }) => `    at ${name === "" ? place : `${name} (${place})`}`);
   return { kind, message: message.trim(), stack: stack.join("\n"), ...(shown[0] && { place: shown[0].place }) };
 }
@@ -36,10 +43,10 @@ function linesInJson(line: string): string[] | undefined {
   if (!line.startsWith("{") || !line.includes("\\n")) return undefined;
   const texts: string[] = [];
   try {
-    JSON.parse(
-      line,
-      (_, value: unknown) => (typeof value === "string" && value.includes("\n") && texts.push(value), value),
-    );
+    JSON.parse(line, (_, value: unknown) => {
+      if (typeof value === "string" && value.includes("\n")) texts.push(value);
+      return value;
+    });
   } catch {
     return undefined;
   }
@@ -48,10 +55,11 @@ function linesInJson(line: string): string[] | undefined {
 
 export class TracebackReader {
   #lines: string[] = [];
+  /** When each of those lines was printed. */
   #timesNs: number[] = [];
   /** Where the first traceback starts that has not been taken, or -1. */
   #start = -1;
-  /** No earlier line may serve as a message. */
+  /** The first line after the last traceback that was taken. No earlier line may serve as a message. */
   #from = 0;
 
   get isPending(): boolean {
@@ -65,21 +73,27 @@ export class TracebackReader {
       this.#lines.push(plain);
       this.#timesNs.push(nowNs);
     }
-    if (this.#start < 0 && this.#lines.length > 2 * MAX.earlierLines)
+    if (this.#start < 0 && this.#lines.length > 2 * MAX.earlierLines) {
       this.#forget(this.#lines.length - MAX.earlierLines);
+    }
   }
 
   /** The tracebacks that are complete. `isQuiet`: no more lines are about to follow. */
   take(isQuiet: boolean): Logged[] {
     const found: Logged[] = [];
     while (this.#start >= 0) {
-      const [lines, at] = [this.#lines, this.#start];
+      const lines = this.#lines;
+      const at = this.#start;
       const traceback = (formatOf(lines[at] as string) as Format).read(lines, at, this.#from);
-      if (!isQuiet && traceback.end + LOOKAHEAD > lines.length && lines.length - at < MAX.lines) break;
+      const mayContinue = !isQuiet && traceback.end + LOOKAHEAD > lines.length;
+      if (mayContinue && lines.length - at < MAX.lines) break;
+
       if (traceback.message !== "") found.push({ ...factsOf(traceback), sinceNs: this.#timesNs[at] as number });
-      this.#from = this.#start = Math.max(traceback.end, at + 1);
-      while (this.#start < lines.length && formatOf(lines[this.#start] as string) === undefined) this.#start += 1;
-      if (this.#start >= lines.length) this.#start = -1;
+      this.#from = Math.max(traceback.end, at + 1);
+
+      let next = this.#from;
+      while (next < lines.length && formatOf(lines[next] as string) === undefined) next += 1;
+      this.#start = next < lines.length ? next : -1;
     }
     if (this.#start > MAX.lines) this.#forget(this.#start - MAX.earlierLines);
     return found;
@@ -90,6 +104,7 @@ export class TracebackReader {
     return this.#lines.slice(this.#from).filter((line) => line.trim() !== "");
   }
 
+  /** Drops the oldest lines, and shifts the indexes to match. */
   #forget(count: number): void {
     this.#lines = this.#lines.slice(count);
     this.#timesNs = this.#timesNs.slice(count);

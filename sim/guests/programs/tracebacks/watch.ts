@@ -1,4 +1,10 @@
-/** Reports the errors inside one boot of a program: what it logs, and its processes that a signal kills. */
+/**
+ * Reports the errors inside one boot of a program: the tracebacks that it prints, and its processes that a signal
+ * kills.
+ *
+ * One failure is reported once. A failed assertion, for example, prints a message and then raises SIGABRT, so a fatal
+ * signal right after such a message is not reported again.
+ */
 import { ms } from "../../../protocol.ts";
 import type { Orchestrator } from "../../../runtime/process.ts";
 import { PROCESS_ERROR, PROCESS_KILLED, type ProgramErrorFacts } from "../../../runtime/program-error.ts";
@@ -14,7 +20,7 @@ const FATAL_SIGNALS = new Set(["SIGSEGV", "SIGABRT", "SIGBUS", "SIGFPE", "SIGILL
 /** Pipelines, timeouts and shutdowns send these all the time. Erlang ends its resolver's workers with SIGUSR1. */
 const ROUTINE_SIGNALS = new Set(["SIGPIPE", "SIGTERM", "SIGINT", "SIGHUP", "SIGQUIT", "SIGUSR1", "SIGUSR2"]);
 /** After these, a runtime kills its own process. */
-const ABORTING = new Set(["assertion", "panic", "sanitizer"]);
+const ABORTING_KINDS = new Set(["assertion", "panic", "sanitizer"]);
 
 export interface LastError extends ProgramErrorFacts {
   readonly linesSince: readonly string[];
@@ -29,9 +35,9 @@ export class ErrorWatch {
   readonly #reader = new TracebackReader();
   readonly #isPortable: boolean;
   #hasNewLines = false;
-  #last: Logged | undefined;
-  /** A traceback explains only one signal. */
-  #aborted: Logged | undefined;
+  #lastError: Logged | undefined;
+  /** The last error at the time of the previous fatal signal. A traceback explains only one signal. */
+  #errorAtLastSignal: Logged | undefined;
 
   /** `isPortable`: its digest must not depend on how a JavaScript engine words an error. */
   constructor(ctx: GuestCtx, isPortable = false) {
@@ -47,26 +53,35 @@ export class ErrorWatch {
     if (this.#reader.isPending) this.deadlineNs = this.#ctx.machine.steadyNow + QUIET_NS;
   }
 
-  /** All of a message, as the simulated Node.js logs it. */
+  /** Takes a complete message, as the simulated Node.js logs it, so no more lines need to be awaited. */
   onText(text: string): void {
     for (const line of text.split("\n")) this.onLine(line);
     this.collect(true);
   }
 
-  /** The simulated Node.js has ended. Its exit shows the error, but no fault excuses a failed assertion or an abort. */
+  /**
+   * The simulated Node.js has ended. The report of its exit already shows the error. A failed assertion or a fatal
+   * signal is noted as well, because no fault excuses those.
+   */
   onCrash({ ending, message, stack }: Crash): void {
     const sinceNs = this.#orchestrator.now;
     for (const line of `${message}\n${stack}`.split("\n")) this.#reader.add(line, sinceNs);
     for (const error of this.#reader.take(true)) if (error.kind === "assertion") this.#note(error);
-    if (ending.type === "signal" && FATAL_SIGNALS.has(ending.signal))
+    if (ending.type === "signal" && FATAL_SIGNALS.has(ending.signal)) {
       this.#note({ kind: "signal", message: `the process was killed by ${ending.signal}`, stack, sinceNs });
+    }
   }
 
   /** Reports the tracebacks that are complete. */
   collect(isQuiet = this.deadlineNs <= this.#ctx.machine.steadyNow): void {
-    if (!this.#reader.isPending || !(isQuiet || this.#hasNewLines)) return;
+    if (!this.#reader.isPending) return;
+    if (!isQuiet && !this.#hasNewLines) return;
+
     this.#hasNewLines = false;
-    for (const error of this.#reader.take(isQuiet)) this.#report((this.#last = error));
+    for (const error of this.#reader.take(isQuiet)) {
+      this.#lastError = error;
+      this.#report(error);
+    }
     if (!this.#reader.isPending) this.deadlineNs = Infinity;
   }
 
@@ -75,17 +90,21 @@ export class ErrorWatch {
     const isFatal = FATAL_SIGNALS.has(signal);
     if (isFatal) this.collect(true);
     this.#ctx.emit(PROCESS_KILLED, { process: name, signal });
-    const isExplained = isFatal && this.#last !== this.#aborted && ABORTING.has(this.#recent?.kind ?? "");
-    if (isFatal) this.#aborted = this.#last;
+
+    const isExplained =
+      isFatal && this.#lastError !== this.#errorAtLastSignal && ABORTING_KINDS.has(this.#recentError?.kind ?? "");
+    if (isFatal) this.#errorAtLastSignal = this.#lastError;
     if (isExplained || ROUTINE_SIGNALS.has(signal)) return;
+
     // PostgreSQL, for one, aborts on purpose when it cannot write its log.
-    const excuse = this.#reader.linesSince
+    const ioFailureLine = this.#reader.linesSince
       .slice(-3)
       .find((line) => /\b(panic|fatal)\b/i.test(line) && isOfSurroundings(line));
-    const isExcused = signal === "SIGABRT" && excuse !== undefined;
-    const message = `the process \`${name}\` was killed by ${signal}${isExcused ? ` after “${excuse.trim()}”` : ""}`;
+    const isAbortOnIoFailure = signal === "SIGABRT" && ioFailureLine !== undefined;
+    const reason = isAbortOnIoFailure ? ` after “${ioFailureLine.trim()}”` : "";
+    const message = `the process \`${name}\` was killed by ${signal}${reason}`;
     this.#note({
-      kind: isFatal && !isExcused ? "signal" : "killed",
+      kind: isFatal && !isAbortOnIoFailure ? "signal" : "killed",
       message,
       stack: "",
       sinceNs: this.#orchestrator.now,
@@ -95,7 +114,7 @@ export class ErrorWatch {
   /** The first process has ended. Returns the traceback that probably says why, and the lines that followed it. */
   onExit(): LastError | undefined {
     this.collect(true);
-    const error = this.#recent;
+    const error = this.#recentError;
     return error && { ...error, linesSince: this.#reader.linesSince };
   }
 
@@ -104,12 +123,15 @@ export class ErrorWatch {
     for (const error of this.#reader.take(true)) this.#note(error);
   }
 
-  get #recent(): Logged | undefined {
-    const isRecent = this.#orchestrator.now - (this.#last?.sinceNs ?? -Infinity) <= RECENT.ns;
-    const isLast = this.#last?.kind === "sanitizer" || this.#reader.linesSince.length <= RECENT.lines;
-    return isRecent && isLast ? this.#last : undefined;
+  /** The last error, unless too much time has passed or too many lines have followed for it to explain anything now. */
+  get #recentError(): Logged | undefined {
+    const error = this.#lastError;
+    const isRecent = this.#orchestrator.now - (error?.sinceNs ?? -Infinity) <= RECENT.ns;
+    const isNearEnd = error?.kind === "sanitizer" || this.#reader.linesSince.length <= RECENT.lines;
+    return isRecent && isNearEnd ? error : undefined;
   }
 
+  /** Emits the error as an event, and also notes it for the report. */
   #report(error: Logged): void {
     const { kind, message, place } = error;
     this.#ctx.emit(
