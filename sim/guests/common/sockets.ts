@@ -30,8 +30,12 @@ export class SocketTable {
   onSent(to: string, segment: AnyMessage): void {
     if (!isSegment(segment)) return;
     const key = `${to}:${segment.port}:${segment.fromPort}:${segment.id}`;
-    if (segment.type === "RST") return void this.#connections.delete(key);
-    if (segment.seq === 0 && !this.#connections.has(key))
+    if (segment.type === "RST") {
+      this.#connections.delete(key);
+      return;
+    }
+
+    if (segment.seq === 0 && !this.#connections.has(key)) {
       this.#connections.set(key, {
         to,
         last: segment,
@@ -40,6 +44,8 @@ export class SocketTable {
         hasEnded: false,
         hasPeerEnded: false,
       });
+    }
+
     const connection = this.#connections.get(key);
     if (connection === undefined) return;
     connection.last = segment;
@@ -54,6 +60,7 @@ export class SocketTable {
     const key = `${from}:${segment.fromPort}:${segment.port}:${segment.id}`;
     const connection = this.#connections.get(key);
     if (connection === undefined) return;
+
     const { unacknowledged } = connection;
     while ((unacknowledged[0]?.seq ?? Infinity) < segment.ack) unacknowledged.shift();
     connection.hasPeerEnded ||= segment.type === "FIN";
@@ -74,7 +81,7 @@ export class SocketTable {
 
 /** A plain ACK gets no reset: it may acknowledge the FIN, which the peer must see as an orderly close. */
 export function refuseSegment(segment: AnyMessage): AnyMessage | undefined {
-  // A real program's connected UDP socket hears that nothing has the port.
+  // A real program's connected UDP socket is notified that the port is unreachable.
   const { type, port, fromPort, connected } = segment as Segment & { readonly connected?: true };
   if (type === "UDP" && connected) return { type, port: fromPort, fromPort: port, unreachable: true } as AnyMessage;
   if (!isSegment(segment) || (segment.seq === undefined && segment.probe !== true)) return undefined;

@@ -12,11 +12,10 @@ export function addressFor(name: string, nodes: readonly string[], moves = 0): s
   const position = nodes.indexOf(name) + 1;
   if (moves > 0) return `10.${2 + ((moves - 1) % MOVES)}.${position >> 8}.${position & 255}`;
   const hash = [...name].reduce((sum, letter) => (sum * 131 + letter.charCodeAt(0)) % 0x7fffff, 0);
-  const number = /^n[1-9]\d{0,3}$/.test(name)
-    ? Number(name.slice(1))
-    : position > 0
-      ? 0x10000 + position
-      : 0x800000 + hash;
+
+  let number = 0x800000 + hash;
+  if (/^n[1-9]\d{0,3}$/.test(name)) number = Number(name.slice(1));
+  else if (position > 0) number = 0x10000 + position;
   return `10.${number >> 16}.${(number >> 8) & 255}.${number & 255}`;
 }
 

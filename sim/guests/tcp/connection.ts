@@ -3,6 +3,15 @@
  * are numbered and acknowledged cumulatively. Retransmission follows Linux's defaults. A reader that falls behind
  * stops its peer. A congestion window applies after a timeout, until everything is acknowledged.
  *
+ * Sequence numbers count segments, not bytes: SYN or SYN-ACK is 0, and each data segment and the FIN takes the next
+ * one. Data moves through these queues:
+ *
+ *     sender:    write → #written → #unacknowledged (sent, and kept for retransmission)
+ *     receiver:  #outOfOrder → #unread → endpoint.onData
+ *
+ * Not modelled: round-trip estimation (timeouts start at fixed values), slow start on a new connection, Nagle's
+ * algorithm, window sizes (a receiver is either full or not), splitting by the MTU, and TIME_WAIT.
+ *
  * This is the TCP of async nodes and real programs, whose socket states are in `programs/native/common/tcp.c`.
  * Protocols' TCP is in `world/network/tcp`, and both use `kernel/congestion-window.ts`.
  */
@@ -42,7 +51,7 @@ export interface Endpoint {
   onData(bytes: Buffer): boolean;
   onEnd(): void;
   onError(code: ConnectionError): void;
-  /** Set for a real program's socket, which has its own send buffer, and hears of an error even while it does not read. */
+  /** Set for a real program's socket, which has its own send buffer, and gets an error even while it does not read. */
   onAcknowledged?(bytes: number): void;
 }
 
@@ -102,7 +111,8 @@ interface Ends {
 const keyOf = (address: string, port: number, localPort: number, id: number): string =>
   `${address}:${port}:${localPort}:${id}`;
 
-function typeOf(text: string): string {
+/** The type under which traces show a data segment. */
+function messageTypeOfText(text: string): string {
   if (text.startsWith("HTTP/1.")) return "HTTPResponse";
   return /^[A-Z-]+ \S+ HTTP\/1\.\d\r/.test(text) ? "HTTP" : "TCP";
 }
@@ -119,15 +129,24 @@ export class Connection {
   readonly #host: TcpHost;
   readonly #id: number;
   #isEstablished = false;
+  /** Written, and not sent yet. */
   #written: Buffer[] = [];
+  /**
+   * Sent segments, with consecutive numbers. `resentBefore` is the value that `#nextSeq` had at the last fast
+   * retransmission.
+   */
   #unacknowledged: { readonly segment: Segment; readonly bytes: number; resentBefore?: number }[] = [];
+  /** The bytes of both those queues, and of the second alone. */
   #bufferedBytes = 0;
   #bytesInFlight = 0;
   #isPeerFull = false;
+  /** The callback of a write that waits for room in the send buffer. */
   #onRoom: (() => void) | undefined;
   #nextSeq = 0;
+  /** The number of the next segment to take in order, which is what outgoing segments acknowledge. */
   #expected = 0;
-  readonly #early = new Map<number, Segment>();
+  /** Received segments that wait for a gap to close, or for room in the receive buffer. */
+  readonly #outOfOrder = new Map<number, Segment>();
   /** Received in order, and not read yet. */
   #unread: Buffer[] = [];
   #unreadBytes = 0;
@@ -138,13 +157,15 @@ export class Connection {
   #fin: "no" | "wanted" | "sent" = "no";
   #hasPeerEnded = false;
   #isRemoved = false;
+  /** Timeouts since an acknowledgement last made progress. */
   #retries = 0;
   #recovery: Recovery<Segment> | undefined;
   #retransmitAlarm: unknown;
   #ackAlarm: unknown;
   #gapAlarm: unknown;
   #keepAliveAlarm: unknown;
-  #heardNs = 0;
+  #lastReceivedNs = 0;
+  /** When the current wait for an acknowledgement began, for `userTimeoutNs`. */
   #waitingSinceNs = 0;
 
   /** `SYN` opens a connection. */
@@ -163,10 +184,16 @@ export class Connection {
   static receive(host: TcpHost, segment: Segment, address: string): boolean {
     const { fromPort: port, port: localPort, id } = segment;
     const known = host.connections.get(keyOf(address, port, localPort, id));
-    if (known !== undefined) known.#receive(segment);
-    else if (segment.type !== "SYN" || host.acceptorFor(localPort, address) === undefined) return false;
-    else if (!host.isQueueFull?.(localPort, address, port))
+    if (known !== undefined) {
+      known.#receive(segment);
+      return true;
+    }
+    if (segment.type !== "SYN" || host.acceptorFor(localPort, address) === undefined) return false;
+
+    // With a full queue the SYN is dropped, and its sender will retry. A new connection registers itself with the host.
+    if (!host.isQueueFull?.(localPort, address, port)) {
       void new Connection(host, address, { port, localPort, id }, "SYN-ACK");
+    }
     return true;
   }
 
@@ -200,13 +227,14 @@ export class Connection {
 
   /** The reader wants data again. */
   resume(): void {
-    if (this.#isPaused) this.#host.queueIo(() => this.#catchUp());
+    if (this.#isPaused) this.#host.queueIo(() => this.#afterResume());
   }
 
-  #catchUp(): void {
+  /** After a pause: takes the segments that had no room, tells the peer that there is room again, and delivers. */
+  #afterResume(): void {
     const wasFull = this.#isFull;
     this.#isPaused = false;
-    if ((wasFull || this.#early.has(this.#expected)) && !this.#isRemoved) {
+    if ((wasFull || this.#outOfOrder.has(this.#expected)) && !this.#isRemoved) {
       this.#takeInOrder();
       this.#acknowledge();
     }
@@ -219,7 +247,8 @@ export class Connection {
 
   /** A gap that closes may release megabytes at once. A real program's socket takes only a buffer's worth at a time. */
   get #hasRoom(): boolean {
-    return this.#unreadBytes < RECEIVE_BUFFER_BYTES || !(this.#isPaused || this.#isProgram);
+    if (this.#unreadBytes < RECEIVE_BUFFER_BYTES) return true;
+    return !this.#isPaused && !this.#isProgram;
   }
 
   get #isProgram(): boolean {
@@ -230,25 +259,30 @@ export class Connection {
   setKeepAlive(keepAlive?: KeepAlive): void {
     this.#host.cancelAlarm(this.#keepAliveAlarm);
     if (keepAlive === undefined || this.#isRemoved) return;
+
     const { idleNs } = keepAlive;
     let probes = 0;
     let probedNs = -1;
     const check = (): void => {
-      const silentNs = this.#host.steadyNs() - this.#heardNs;
-      if (this.#heardNs >= probedNs) probes = 0;
+      const silentNs = this.#host.steadyNs() - this.#lastReceivedNs;
+      if (this.#lastReceivedNs >= probedNs) probes = 0;
+      if (silentNs < idleNs) return wait(idleNs - silentNs);
       // Retransmission watches a connection that has unacknowledged data.
-      if (silentNs < idleNs || this.#unacknowledged.length > 0)
-        return wait(silentNs < idleNs ? idleNs - silentNs : idleNs);
+      if (this.#unacknowledged.length > 0) return wait(idleNs);
+
       // tcp(7): TCP_USER_TIMEOUT overrides the number of probes.
       const hasTimedOut =
         this.userTimeoutNs < Infinity ? probes > 0 && silentNs >= this.userTimeoutNs : probes >= keepAlive.probes;
       if (hasTimedOut) return this.#fail("ETIMEDOUT");
+
       probes += 1;
       probedNs = this.#host.steadyNs();
       wait(keepAlive.intervalNs);
       this.#probe();
     };
-    const wait = (afterNs: number): void => void (this.#keepAliveAlarm = this.#host.setAlarm(afterNs, check));
+    const wait = (afterNs: number): void => {
+      this.#keepAliveAlarm = this.#host.setAlarm(afterNs, check);
+    };
     wait(idleNs);
   }
 
@@ -262,17 +296,24 @@ export class Connection {
     this.#remove();
   }
 
+  /**
+   * Sends as much of the written data as it may. The rest goes back to `#written`, and a FIN waits until all is sent.
+   */
   readonly #flush = (): void => {
     if (!this.#isEstablished || this.#isRemoved) return;
+
     const written = this.#written.splice(0);
     const bytes = written.length === 1 ? (written[0] as Buffer) : this.#host.Buffer.concat(written);
     for (let at = 0; at < bytes.length; at += MAX_SEGMENT_BYTES) {
-      if (this.#bytesInFlight >= SEND_BUFFER_BYTES || (this.#isPeerFull && this.#bytesInFlight > 0))
-        return void this.#written.push(bytes.subarray(at));
-      if (this.#recovery !== undefined) return void this.#written.push(bytes.subarray(at));
+      const isWindowFull = this.#bytesInFlight >= SEND_BUFFER_BYTES || (this.#isPeerFull && this.#bytesInFlight > 0);
+      if (isWindowFull || this.#recovery !== undefined) {
+        this.#written.push(bytes.subarray(at));
+        return;
+      }
       const part = bytes.length > MAX_SEGMENT_BYTES ? bytes.subarray(at, at + MAX_SEGMENT_BYTES) : bytes;
-      this.#sendReliably(this.#carrying(part), part.length);
+      this.#sendReliably(this.#dataSegment(part), part.length);
     }
+
     if (this.#fin !== "wanted") return;
     this.#fin = "sent";
     this.#sendReliably(this.#numbered("FIN"), 0);
@@ -288,54 +329,67 @@ export class Connection {
     return { type, port: this.port, fromPort: this.localPort, id: this.#id, seq: this.#nextSeq, ack: 0 };
   }
 
-  #carrying(bytes: Buffer): Segment {
+  #dataSegment(bytes: Buffer): Segment {
     const { port, localPort: fromPort } = this;
-    const [id, seq] = [this.#id, this.#nextSeq];
+    const id = this.#id;
+    const seq = this.#nextSeq;
     if (this.#host.isLocal(this.address)) return { type: "TCP", bytes, port, fromPort, id, seq, ack: 0 };
+
     const { text, base64 = "" } = payloadOf(bytes);
     const type = this.#host.hasServers() ? serverMessageType(port, fromPort) : undefined;
     if (text === undefined) return { type: type ?? "TCP", base64, port, fromPort, id, seq, ack: 0 };
-    return { type: type ?? typeOf(text), text, port, fromPort, id, seq, ack: 0 };
+    return { type: type ?? messageTypeOfText(text), text, port, fromPort, id, seq, ack: 0 };
   }
 
+  /** Sends a numbered segment, and keeps it until it is acknowledged. */
   #sendReliably(segment: Segment, bytes: number): void {
     this.#nextSeq += 1;
     this.#bytesInFlight += bytes;
     if (this.isWriterBlocked) segment.urgent = true;
-    if (this.#unacknowledged.push({ segment, bytes }) === 1) this.#awaitAck();
+    this.#unacknowledged.push({ segment, bytes });
+    if (this.#unacknowledged.length === 1) this.#awaitAck();
     this.#send(segment);
   }
 
+  /** Every segment carries the current acknowledgement, which makes a delayed one unnecessary. */
   #send(segment: Segment): void {
     this.#host.cancelAlarm(this.#ackAlarm);
     this.#ackAlarm = undefined;
+
     segment.ack = this.#expected;
+    // A retransmitted segment may still have the flag from when it was first sent.
     if (this.#isFull || segment.full) segment.full = this.#isFull || undefined;
     this.#host.send(this.address, segment);
   }
 
   readonly #acknowledge = (): void => this.#send(this.#control("ACK"));
 
+  /** Sets the retransmission timer, with exponential backoff. It is set whenever a segment is unacknowledged. */
   #awaitAck(): void {
     const { firstNs, times } = retransmission[this.#isEstablished ? "data" : "handshake"];
     const sinceNs = this.#host.steadyNs();
     if (this.#retries === 0) this.#waitingSinceNs = sinceNs;
     const limitNs = this.#waitingSinceNs + this.userTimeoutNs;
+
     const retransmit = (): void => {
       this.#retries += 1;
       // A peer that answers window probes is alive, however long it does not read, unless there is a user timeout.
-      const isAlive = this.#isPeerFull && this.#heardNs >= sinceNs;
+      const isAlive = this.#isPeerFull && this.#lastReceivedNs >= sinceNs;
       const hasTimedOut =
         this.userTimeoutNs < Infinity ? this.#host.steadyNs() >= limitNs : this.#retries > times && !isAlive;
       if (hasTimedOut) return this.#fail("ETIMEDOUT");
+
       if (this.#isPeerFull) this.#probe();
-      else for (const one of (this.#recovery ??= new Recovery()).onTimeout(this.#unacknowledged)) this.#send(one);
+      else {
+        this.#recovery ??= new Recovery();
+        for (const segment of this.#recovery.onTimeout(this.#unacknowledged)) this.#send(segment);
+      }
       this.#awaitAck();
     };
-    this.#retransmitAlarm = this.#host.setAlarm(
-      Math.min(MAX_TIMEOUT_NS, firstNs * 2 ** this.#retries, limitNs > sinceNs ? limitNs - sinceNs : Infinity),
-      retransmit,
-    );
+
+    const backoffNs = firstNs * 2 ** this.#retries;
+    const untilUserTimeoutNs = limitNs > sinceNs ? limitNs - sinceNs : Infinity;
+    this.#retransmitAlarm = this.#host.setAlarm(Math.min(MAX_TIMEOUT_NS, backoffNs, untilUserTimeoutNs), retransmit);
   }
 
   #receive(segment: Segment): void {
@@ -343,17 +397,22 @@ export class Connection {
     // Linux also drops the handshake's last segment while the queue is full, and repeats its SYN-ACK.
     const isBeingAccepted = !this.#isEstablished && this.#expected > 0;
     if (isBeingAccepted && this.#host.isQueueFull?.(this.localPort, this.address, this.port)) return;
-    this.#heardNs = this.#host.steadyNs();
+
+    this.#lastReceivedNs = this.#host.steadyNs();
     this.#isPeerFull = segment.full === true;
     this.#onAcknowledged(segment.ack);
     if (segment.missing !== undefined) this.#retransmitFast(segment);
     if (segment.probe === true && this.#isEstablished) this.#acknowledge();
+
     if (segment.type === "SYN-ACK" && !this.#isEstablished) return this.#onAccepted();
     if (segment.ack > 0 && !this.#isEstablished) return this.#onHandshakeCompleted(segment);
     if (segment.seq !== undefined) this.#onNumbered(segment, segment.seq);
-    if (this.#hasPeerEnded && this.#fin === "sent" && this.#unacknowledged.length === 0) this.#remove();
+
+    const haveBothEnded = this.#hasPeerEnded && this.#fin === "sent";
+    if (haveBothEnded && this.#unacknowledged.length === 0) this.#remove();
   }
 
+  /** The connecting side has received the SYN-ACK. Its first data acknowledges that, or else a plain ACK does. */
   #onAccepted(): void {
     this.#isEstablished = true;
     this.#expected = 1;
@@ -364,93 +423,126 @@ export class Connection {
     });
   }
 
-  /** The segment's data arrives in a later callback than the connection. */
+  /** The accepting side's SYN-ACK has been acknowledged. Data in that segment arrives in a later callback. */
   #onHandshakeCompleted(segment: Segment): void {
     this.#isEstablished = true;
     const accept = this.#host.acceptorFor(this.localPort, this.address);
     if (accept === undefined) return this.reset();
-    if (segment.seq !== undefined) this.#host.queueIo(() => this.#isRemoved || this.#receive(segment));
+    if (segment.seq !== undefined) {
+      this.#host.queueIo(() => {
+        if (!this.#isRemoved) this.#receive(segment);
+      });
+    }
     accept(this);
   }
 
+  /**
+   * Releases the segments below `ack`. If there are any, restarts the retransmission timer and may unblock a writer.
+   */
   #onAcknowledged(ack: number): void {
-    const open = this.#unacknowledged;
-    if (!((open[0]?.segment.seq ?? Infinity) < ack)) return;
-    while ((open[0]?.segment.seq ?? Infinity) < ack) {
-      const bytes = open.shift()?.bytes ?? 0;
+    const unacknowledged = this.#unacknowledged;
+    const isProgress = (unacknowledged[0]?.segment.seq ?? Infinity) < ack;
+    if (!isProgress) return;
+
+    while ((unacknowledged[0]?.segment.seq ?? Infinity) < ack) {
+      const bytes = unacknowledged.shift()?.bytes ?? 0;
       this.#bufferedBytes -= bytes;
       this.#bytesInFlight -= bytes;
       if (bytes > 0) this.endpoint?.onAcknowledged?.(bytes);
     }
-    for (const one of this.#recovery?.onAcknowledged(open, this.#host.steadyNs()) ?? []) this.#send(one);
-    if (open.length === 0) this.#recovery = undefined;
+
+    for (const segment of this.#recovery?.onAcknowledged(unacknowledged, this.#host.steadyNs()) ?? []) {
+      this.#send(segment);
+    }
+    if (unacknowledged.length === 0) this.#recovery = undefined;
     if (this.#written.length > 0) this.#host.whenIdle(this.#flush);
+
     this.#retries = 0;
     this.#host.cancelAlarm(this.#retransmitAlarm);
-    if (open.length > 0) this.#awaitAck();
+    if (unacknowledged.length > 0) this.#awaitAck();
+
     if (this.#bufferedBytes >= SEND_BUFFER_BYTES) return;
     const onRoom = this.#onRoom;
     this.#onRoom = undefined;
     onRoom?.();
   }
 
+  /** Handles data, a FIN, or a duplicate of any numbered segment. */
   #onNumbered(segment: Segment, seq: number): void {
     if (seq < this.#expected) {
+      if (this.#isEstablished) return this.#acknowledge();
       // A repeated SYN means that the SYN-ACK was lost.
-      return this.#isEstablished ? this.#acknowledge() : this.#unacknowledged.forEach((one) => this.#send(one.segment));
+      return this.#unacknowledged.forEach((sent) => this.#send(sent.segment));
     }
-    this.#early.set(seq, segment);
+
+    this.#outOfOrder.set(seq, segment);
     this.#takeInOrder();
+    // Data for a closed socket is answered with a reset.
     if (this.#unreadBytes > 0 && this.endpoint === undefined) return this.reset();
+
     if (this.#hasPeerEnded || this.#isFull || segment.urgent) this.#acknowledge();
     else this.#ackAlarm ??= this.#host.setAlarm(DELAYED_ACK_NS, this.#acknowledge);
     this.#watchGaps(seq);
     this.#deliver();
   }
 
-  /** `seq` has just arrived. */
+  /** `seq` has just arrived. A gap before it is reported unless it closes within `REORDERING_NS`. */
   #watchGaps(seq: number): void {
-    if (this.#early.size === 0) {
+    if (this.#outOfOrder.size === 0) {
       this.#host.cancelAlarm(this.#gapAlarm);
       this.#gapAlarm = undefined;
-    } else if (!this.#early.has(this.#expected))
+    } else if (!this.#outOfOrder.has(this.#expected)) {
       this.#gapAlarm ??= this.#host.setAlarm(REORDERING_NS, () => this.#reportGaps(seq));
+    }
   }
 
+  /** Sends a selective acknowledgement of the gaps below `highest`, and goes on watching those above it. */
   #reportGaps(highest: number): void {
     this.#gapAlarm = undefined;
     const missing: number[] = [];
-    for (let seq = this.#expected; seq < highest; seq += 1) if (!this.#early.has(seq)) missing.push(seq);
+    for (let seq = this.#expected; seq < highest; seq += 1) if (!this.#outOfOrder.has(seq)) missing.push(seq);
     if (missing.length > 0) this.#send(Object.assign(this.#control("ACK"), { missing, highest }));
-    const latest = [...this.#early.keys()].reduce((a, b) => Math.max(a, b), highest);
+
+    const latest = [...this.#outOfOrder.keys()].reduce((a, b) => Math.max(a, b), highest);
     if (latest > highest) this.#watchGaps(latest);
   }
 
-  /** A transmission is lost if a later one has arrived (RFC 8985, §6.2). After a timeout, only the timer retransmits. */
+  /**
+   * A transmission is lost if a later one has arrived (RFC 8985, §6.2). After a timeout, only the timer retransmits.
+   */
   #retransmitFast({ missing = [], highest = 0 }: Segment): void {
     if (this.#retries > 0) return;
     const first = this.#unacknowledged[0]?.segment.seq ?? 0;
     for (const seq of missing) {
       const lost = this.#unacknowledged[seq - first];
+      // A segment that was already resent is lost again only if one sent after that has arrived.
       if (lost === undefined || highest < (lost.resentBefore ?? 0)) continue;
       lost.resentBefore = this.#nextSeq;
       this.#send(lost.segment);
     }
   }
 
-  /** A segment for which there is no room stays unacknowledged, so it keeps filling its sender's buffer. */
+  /**
+   * Moves consecutive segments into `#unread`. A segment for which there is no room stays unacknowledged, so it keeps
+   * filling its sender's buffer.
+   */
   #takeInOrder(): void {
-    for (let next; this.#hasRoom && (next = this.#early.get(this.#expected)) !== undefined; this.#expected += 1) {
-      this.#early.delete(this.#expected);
+    while (this.#hasRoom) {
+      const next = this.#outOfOrder.get(this.#expected);
+      if (next === undefined) return;
+
+      this.#outOfOrder.delete(this.#expected);
       if (next.type === "FIN") this.#hasPeerEnded = true;
       else {
         const bytes = next.bytes ?? bytesOf(next, this.#host.Buffer);
         this.#unread.push(bytes);
         this.#unreadBytes += bytes.length;
       }
+      this.#expected += 1;
     }
   }
 
+  /** Unless the reader is paused, gives it the unread data, then the end of the stream, then a pending error. */
   #deliver(): void {
     if (this.#isPaused) return;
     const parts = this.#unread.splice(0);
@@ -459,6 +551,7 @@ export class Connection {
       const bytes = parts.length === 1 ? (parts[0] as Buffer) : this.#host.Buffer.concat(parts);
       this.#isPaused = this.endpoint?.onData(bytes) === false;
     }
+
     if (this.#hasPeerEnded && !this.#hasReportedEnd) {
       this.#hasReportedEnd = true;
       this.endpoint?.onEnd();
@@ -468,6 +561,8 @@ export class Connection {
 
   #fail(code: ConnectionError): void {
     this.#remove();
+
+    // Both sides have ended and no write is waiting, so the error concerns no one.
     if (this.#hasPeerEnded && this.#fin !== "no" && this.#onRoom === undefined) return;
     if (this.#isPaused && this.#isProgram) {
       this.#isPaused = false;

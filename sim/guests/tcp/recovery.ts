@@ -30,7 +30,7 @@ export class Recovery<Segment extends { readonly seq?: number; urgent?: true }> 
       if (segment.seq! > this.#lastSeq) {
         if (this.#bytesInFlight >= this.#window.packets * PACKET_BYTES) {
           // Linux acknowledges at once after a loss.
-          for (const one of due) one.urgent = true;
+          for (const resent of due) resent.urgent = true;
           break;
         }
         due.push(segment);
