@@ -116,7 +116,8 @@ export class Sources {
     const file = this.#files.find((candidate) => shortName(candidate.name) === fileName);
 
     const lines = file?.text ? file.text.split(/\r?\n/) : [];
-    const row = line === undefined ? lines.findIndex((text) => /\bdefineNode\s*[(<]/.test(text)) : Number(line) - 1;
+    const isDefinition = (text: string): boolean => /\bdefineNode\s*[(<]/.test(text);
+    const row = line === undefined ? lines.findIndex(isDefinition) : Number(line) - 1;
     const excerpt = lines[row];
     const columnNumber = Number(column ?? 1);
     const identifier = /^[\w$.]+/.exec(excerpt?.slice(columnNumber - 1) ?? "")?.[0];

@@ -111,8 +111,10 @@ function operation(fields: Fields): ChannelRecord {
   const value = "value" in fields && { value: fields["value"] as Value };
   const common = { type: "operation", process: String(process), ...value } as const;
   if (step !== "invoke") return { ...common, step, error: isName(error) ? error : undefined };
+
   if (!isName(f)) return needsName("f");
-  return isScalar(key) ? { ...common, step, f, key: String(key) } : unreadable("`key` must be a number or a string");
+  if (!isScalar(key)) return unreadable("`key` must be a number or a string");
+  return { ...common, step, f, key: String(key) };
 }
 
 /** As numbers, two 64-bit hashes that differ only in their last digits would be equal. */
@@ -154,11 +156,16 @@ export function readRecord(line: string, isOfSdk: boolean): ChannelRecord {
   }
 
   const keys = ["always", "sometimes", "faultPoint"].filter((key) => key in fields);
-  if (isOfSdk && keys.every((key) => typeof fields[key] !== "string")) return { type: "event" };
+  const isSdkEvent = isOfSdk && keys.every((key) => typeof fields[key] !== "string");
+  if (isSdkEvent) return { type: "event" };
+
   const [key, other] = keys;
   if (other !== undefined) return unreadable(`it has both \`${key}\` and \`${other}\``);
   if (key === "always" || key === "sometimes") return nativeAssertion(key, fields);
-  if (key !== undefined) return isName(fields[key]) ? { type: "faultPoint", name: fields[key] } : needsName(key);
+  if (key === "faultPoint") {
+    const name = fields[key];
+    return isName(name) ? { type: "faultPoint", name } : needsName(key);
+  }
 
   return "type" in fields ? operation(fields) : stateRecord(fields, line);
 }

@@ -43,9 +43,11 @@ export const forEveryType = <Handler>(handler: Handler): { readonly [type: strin
 /** Clients are assigned to nodes round robin. The final reader `final-n2` talks to `n2`. */
 function nodeOf({ self, nodes }: Context): string {
   if (isFinalReader(self)) return self.slice(FINAL_READER_PREFIX.length);
-  return nodes[(Number.parseInt(self.slice(1), 10) - 1) % nodes.length] as string;
+  const clientNumber = Number.parseInt(self.slice(1), 10);
+  return nodes[(clientNumber - 1) % nodes.length] as string;
 }
 
+/** Sends a request to the client's node, and forgets the calls whose operations have ended. */
 function call(state: State, ctx: Context, request: Body, context: Pick<PendingCall, "operation" | "value">): void {
   state.lastId += 1;
   const id = state.lastId;
@@ -79,14 +81,16 @@ function onReply(workload: Workload, state: State, reply: Body, ctx: Context): v
   ctx.complete(operation, next);
 }
 
+/** Answers one request to the service that this endpoint runs. */
 function serve(state: State, request: Body, from: string, ctx: Context): void {
   // Answering an error could start an endless exchange of errors.
   if (request.type === "error") return;
 
   const service = services[ctx.self]!;
+  const [current] = state.service;
   const [next, reply] = service.serves.includes(request.type)
-    ? service.handle(state.service[0], request, from, (list) => ctx.pick(list))
-    : [state.service[0], errorBody("not-supported", `${ctx.self} serves ${service.serves.join(", ")}`)];
+    ? service.handle(current, request, from, (list) => ctx.pick(list))
+    : [current, errorBody("not-supported", `${ctx.self} serves ${service.serves.join(", ")}`)];
   state.service = [next];
   ctx.send(from, { ...reply, in_reply_to: request["msg_id"] ?? null });
 }
@@ -105,8 +109,10 @@ export function clientProgram(workload: Workload): ClientProgram<State, any, nev
     }
     call(state, ctx, workload.request(operation, state, isFinal), { operation });
   };
+
   const onMessage = (state: State, body: Body, from: string, ctx: Context): void =>
     serviceNames.includes(ctx.self) ? serve(state, body, from, ctx) : onReply(workload, state, body, ctx);
+
   return {
     services: serviceNames,
     generator(options, keys) {

@@ -36,12 +36,12 @@ function installedPaths(commands: readonly Command[], env: Variables, folders: r
   const { realpathSync } = builtin("fs");
   const words = commands.flatMap(wordsOf);
 
-  const namedFiles = [...words, ...Object.values(env)]
-    .flatMap((text) => text.match(ABSOLUTE_PATH) ?? [])
-    .filter(isFile);
+  const texts = [...words, ...Object.values(env)];
+  const namedFiles = texts.flatMap((text) => text.match(ABSOLUTE_PATH) ?? []).filter(isFile);
   const installations = Object.entries(env).flatMap(([name, value]) =>
     NAMES_INSTALLATION.test(name) ? value.split(":") : [],
   );
+  // Any word of a command may name a program on the PATH.
   const programs = words.flatMap((text) => text.split(/\s+/)).flatMap((word) => findIn([word], [...folders]) ?? []);
 
   const paths = [...folders, ...namedFiles, ...programs, ...installations.filter((path) => path.startsWith("/"))];
@@ -92,6 +92,8 @@ class Program {
     if (typeof command !== "string") {
       return { ...common, path: this.#find(command[0] ?? ""), argv: [...command, ...args] };
     }
+
+    // The shell passes `args` on as "$@". The "sh" before them becomes `$0`.
     const script = args.length === 0 ? [command] : [`${command.trimEnd()} "$@"`, "sh", ...args];
     return { ...common, path: "/bin/sh", argv: ["sh", "-c", ...script], isShell: true };
   }

@@ -1,4 +1,8 @@
-/** Words the reasons for which a supervisor ends a run. */
+/**
+ * Turns the report with which a supervisor ends a run into an error for the user. The report's id is an index into
+ * `refusals`. Its bytes are the program's name and a text, and its first value is a number whose meaning depends on
+ * the kind: a system call, an errno, a limit or a signal.
+ */
 import { InternalError } from "../../runtime/forbidden.ts";
 import { builtin } from "../../platform/machine.ts";
 import { ProgramError } from "./errors.ts";
@@ -32,8 +36,10 @@ const MAX_FRAMES = 8;
 export function withWhereabouts({ message, hint }: CpuLimitError, node: string, atNs: number, stack?: Stack): Error {
   const frames = (stack?.frames ?? []).slice(0, MAX_FRAMES).map(({ name, file, line }) => {
     const place = line > 0 ? `${file}:${line}` : file;
-    return `  at ${name && place ? `${name} (${place})` : name || place || "?"}`;
+    if (name && place) return `  at ${name} (${place})`;
+    return `  at ${name || place || "?"}`;
   });
+
   const where = frames.length === 0 ? ["Its stack cannot be read."] : ["Its stack:", ...frames];
   return new ProgramError(`${message}, on ${node} at ${formatInstant(atNs)}`, [hint, ...where].join("\n     "));
 }
@@ -59,6 +65,7 @@ export function refusalOf({ id, values, bytes }: Report, cpuLimitMs: number, las
   const [name = "", text = ""] = String(bytes).split("\0");
   const who = name === "" ? "the program" : `\`${name}\``;
   const number = values[0] | 0;
+
   switch (refusals[id]) {
     case "call":
       return new ProgramError(`${who} used ${callName(number, text)}, which is not simulated`, CALL_LIST);

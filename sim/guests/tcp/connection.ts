@@ -10,7 +10,8 @@
  *     receiver:  #outOfOrder → #unread → endpoint.onData
  *
  * Not modelled: round-trip estimation (timeouts start at fixed values), slow start on a new connection, Nagle's
- * algorithm, window sizes (a receiver is either full or not), splitting by the MTU, and TIME_WAIT.
+ * algorithm, window sizes (a receiver is either full or not), and splitting by the MTU. Only real programs have
+ * TIME_WAIT.
  *
  * This is the TCP of async nodes and real programs, whose socket states are in `programs/native/common/tcp.c`.
  * Protocols' TCP is in `world/network/tcp`, and both use `kernel/congestion-window.ts`.

@@ -40,12 +40,15 @@ const isBare = (specifier: string): boolean => !/^(\.\.?(\/|$)|\/)/.test(specifi
 /** The module's path, or "" if there is none. `key` is the specifier's key in `imports`. */
 function find(specifier: string, { path, imports }: Importer, isImport: boolean, key = specifier): string {
   if (typeof specifier !== "string") throw invalidType("id", "of type string", specifier);
-  return Object.hasOwn(imports, key) ? (imports[key] ?? "") : host.resolveModule(pathOfUrl(specifier), path, isImport);
+  if (Object.hasOwn(imports, key)) return imports[key] ?? "";
+  return host.resolveModule(pathOfUrl(specifier), path, isImport);
 }
 
+/** The path for an `import` statement or, with `isDynamic`, an `import()`. Throws if there is no such module. */
 export function resolveImport(specifier: string, importer: Importer, isDynamic = false): string {
   const found = find(specifier, importer, true, isDynamic ? `import:${specifier}` : specifier);
   if (found) return found;
+
   const name = pathOfUrl(specifier);
   const kind = isBare(name) ? "package" : "module";
   throw codedError("ERR_MODULE_NOT_FOUND", `Cannot find ${kind} '${name}' imported from ${importer.path}`);
@@ -53,8 +56,10 @@ export function resolveImport(specifier: string, importer: Importer, isDynamic =
 
 /** `Module._nodeModulePaths`, for an absolute path. */
 export function nodeModulePaths(folder: string): string[] {
-  const nearest = folder.endsWith("/node_modules") ? [] : [`${folder === "/" ? "" : folder}/node_modules`];
-  return folder === "/" ? nearest : [...nearest, ...nodeModulePaths(folderOf(folder))];
+  if (folder === "/") return ["/node_modules"];
+
+  const outer = nodeModulePaths(folderOf(folder));
+  return folder.endsWith("/node_modules") ? outer : [`${folder}/node_modules`, ...outer];
 }
 
 /** Searches the folders that the program has added to `module.paths`, and those of `NODE_PATH`. */
@@ -76,9 +81,11 @@ export function resolveFilename(
   _isMain?: boolean,
   options?: ResolveOptions,
 ): string {
-  const importer = (parent && importers.get(parent)) ?? importerAt(parent?.filename ?? "/app/index.js");
+  const knownImporter = parent ? importers.get(parent) : undefined;
+  const importer = knownImporter ?? importerAt(parent?.filename ?? "/app/index.js");
   if (isProvided(specifier) && !Object.hasOwn(importer.imports, specifier)) return specifier;
 
+  // With the option `paths`, the search starts in each of those folders, and not at the importer.
   const startingPoints = options?.paths?.map((folder) => importerAt(absolute(folder, "index.js"))) ?? [importer];
   for (const start of startingPoints) {
     let found = find(specifier, start, false);

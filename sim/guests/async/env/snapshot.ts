@@ -78,12 +78,18 @@ function isIntact({ object, prototype, wasExtensible, keys, descriptors }: Saved
     if (currentKeys[at] !== key) return false;
 
     // Such a property cannot change, and reading a sloppy function's `caller` walks the stack.
-    if (descriptor.configurable === false && descriptor.writable !== true) continue;
+    const isFrozen = descriptor.configurable === false && descriptor.writable !== true;
+    if (isFrozen) continue;
 
     // Most objects are functions with only these two properties, and a descriptor is slow to get.
-    if (isFunction && (key === "length" || key === "name")) {
-      if (!is((object as () => void)[key], descriptor.value) && descriptor.get === undefined) return false;
-    } else if (!isSame(getOwnPropertyDescriptor(object, key), descriptor)) return false;
+    const isFunctionField = isFunction && (key === "length" || key === "name");
+    if (isFunctionField) {
+      const hasChanged = !is((object as () => void)[key], descriptor.value);
+      if (hasChanged && descriptor.get === undefined) return false;
+      continue;
+    }
+
+    if (!isSame(getOwnPropertyDescriptor(object, key), descriptor)) return false;
   }
   return true;
 }

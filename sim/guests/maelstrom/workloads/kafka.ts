@@ -2,18 +2,19 @@
  * The kafka workload. A client polls all its assigned logs at once, commits what it received, and is sometimes assigned
  * other logs. A final read polls one log from offset 0 until nothing new comes.
  *
- * Operations have the form of Jepsen's: `[["send", key, message]]` completes as `[["send", key, [offset, message]]]`,
- * and `[["poll"]]` as `[["poll", batches]]`. A consumer's `positions` hold the next offset to poll in each assigned
- * log.
+ * Operations have Jepsen's form: `[["send", key, message]]` completes as `[["send", key, [offset, message]]]`, and
+ * `[["poll"]]` as `[["poll", batches]]`. A consumer's `positions` hold the next offset to poll in each assigned log.
  */
 import type { Operation, Value } from "../../../protocol.ts";
-import type { Fields } from "../json.ts";
 import type { Body } from "../messages.ts";
 import { integer, ok, type Consumer, type FieldRule, type Next, type Workload } from "./workload.ts";
 import { isRecord } from "../../../data/is-record.ts";
 
 type Batch = readonly (readonly [offset: number, message: Value])[];
 type Batches = { readonly [key: string]: Batch };
+/** The value of a `send` when it is invoked, and that of an ordinary `poll` when it has completed. */
+type SendValue = readonly [readonly [f: string, log: string, message: Value]];
+type PollValue = readonly [readonly [f: string, batches: Batches]];
 
 const mapOf = (must: string, test: (value: Value) => boolean): FieldRule => ({
   must: `an object that maps keys to ${must}`,
@@ -40,10 +41,8 @@ function lastOffsets(batches: Batches): { [key: string]: number } {
 
 /** The non-empty batches of a `poll_ok`, by the history's keys. */
 function batchesIn(reply: Body): Batches {
-  const batches = Object.entries(withKeysRenamed((reply["msgs"] ?? {}) as Fields, fromWire)) as [
-    string,
-    Batch | null,
-  ][];
+  const byWireKey = (reply["msgs"] ?? {}) as { readonly [key: string]: Batch | null };
+  const batches = Object.entries(withKeysRenamed(byWireKey, fromWire));
   return Object.fromEntries(batches.filter((entry): entry is [string, Batch] => (entry[1]?.length ?? 0) > 0));
 }
 
@@ -64,11 +63,9 @@ function onPolled({ key }: Operation, reply: Body, consumer: Consumer, isFinal: 
 
   const value = [["poll", batches]];
   if (Object.keys(batches).length === 0) return ok(value);
-  return {
-    type: "then",
-    request: { type: "commit_offsets", offsets: withKeysRenamed(lastOffsets(batches), toWire) },
-    value,
-  };
+
+  const offsets = withKeysRenamed(lastOffsets(batches), toWire);
+  return { type: "then", request: { type: "commit_offsets", offsets }, value };
 }
 
 export const kafka: Workload = {
@@ -100,14 +97,14 @@ export const kafka: Workload = {
       return { type: "poll", offsets: withKeysRenamed(offsets, toWire) };
     }
 
-    const [[, log, msg]] = value as readonly [readonly [string, string, Value]];
+    const [[, log, msg]] = value as SendValue;
     return { type: "send", key: toWire(log), msg };
   },
   onReply(operation, reply, consumer, isFinal) {
     const { f, value } = operation;
     if (f === "poll") return onPolled(operation, reply, consumer, isFinal);
     if (f === "send") {
-      const [[, log, message]] = value as readonly [readonly [string, string, Value]];
+      const [[, log, message]] = value as SendValue;
       return ok([["send", log, [reply["offset"] as number, message]]]);
     }
 
@@ -122,7 +119,7 @@ export const kafka: Workload = {
   onDone({ f, key }, value, consumer) {
     const isOrdinaryPoll = f === "poll" && key === "";
     if (!isOrdinaryPoll) return;
-    const [[, batches]] = value as readonly [readonly [string, Batches]];
+    const [[, batches]] = value as PollValue;
     advance(consumer, batches);
   },
 };

@@ -34,19 +34,26 @@ const unescaped = (text: string): string =>
 
 /** From the output of `faulthandler`, which lists every thread and escapes characters beyond ASCII. */
 export function pythonFrames(text: string): RawFrame[] {
-  const currentThread = text.split("Current thread").slice(1).at(-1)?.split("\n\n")[0] ?? "";
+  // The block of the current thread ends at the first empty line.
+  const afterHeading = text.split("Current thread").slice(1).at(-1) ?? "";
+  const [currentThread = ""] = afterHeading.split("\n\n");
   return framesIn(linesOf(currentThread), FRAME.python).map((frame) => ({ ...frame, file: unescaped(frame.file) }));
 }
 
 /** A method written in C is printed with the line of its caller, so of equal places only the outermost is kept. */
 export function rubyFrames(text: string): RawFrame[] {
   const frames = framesIn(linesOf(text), FRAME.ruby).toReversed();
-  return frames.filter(({ file, line }, at) => file !== frames[at + 1]?.file || line !== frames[at + 1]?.line);
+  const isAtCallersPlace = ({ file, line }: RawFrame, at: number): boolean => {
+    const caller = frames[at + 1];
+    return caller !== undefined && caller.file === file && caller.line === line;
+  };
+  return frames.filter((frame, at) => !isAtCallersPlace(frame, at));
 }
 
 function pathOfUrl(file: string): string {
+  if (!file.startsWith("file://")) return file;
   try {
-    return file.startsWith("file://") ? decodeURIComponent(file.slice("file://".length).replace(/\?.*/, "")) : file;
+    return decodeURIComponent(file.slice("file://".length).replace(/\?.*/, ""));
   } catch {
     return file;
   }
@@ -58,6 +65,8 @@ export const nodeFrames = (text: string): RawFrame[] => framesIn(linesOf(text), 
 export function javaFrames(text: string): RawFrame[] {
   // A compiler's thread cannot call Java, so the JVM prints a crash report.
   if (!text.startsWith("[")) return [];
+
+  // Rewrites the list as the lines of a traceback.
   const lines = linesOf(` at ${text.slice(1, -1).replaceAll("), ", ")\n at ")}`);
   return framesIn(lines, FRAME.java).map(({ file, line, name }) => {
     // A name such as `shop.Store.put` ends with the class and the method.
@@ -93,15 +102,18 @@ const GO_STANDARD =
 export function goFrames(lines: readonly string[], goRoot?: string): Goroutine["frames"] {
   return lines.flatMap((text, at) => {
     const [, file, line] = FRAME.go.exec(text) ?? [];
-    const [, name, values = ""] = /^(\S.*)\(([^()]*)\)$/.exec(lines[at - 1] ?? "") ?? [];
+    const [, name, argumentText = ""] = /^(\S.*)\(([^()]*)\)$/.exec(lines[at - 1] ?? "") ?? [];
     if (file === undefined || name === undefined || name.startsWith("created by ")) return [];
 
+    // A method's first argument is its receiver.
     const type = /^.*\(\*\w+\)/.exec(name)?.[0];
-    const address = /^0x[\da-f]{6,}/.exec(values)?.[0];
+    const address = /^0x[\da-f]{6,}/.exec(argumentText)?.[0];
+    const receiver = type && address && `${type} ${address}`;
+
     const isStandard = goRoot === undefined ? GO_STANDARD.test(name) : file.startsWith(goRoot);
     // A dependency's path has its version, and generated code has a name in angle brackets.
     const isLibrary = isStandard || /@v|^</.test(file);
-    return [{ file, line: Number(line), name, isLibrary, receiver: type && address && `${type} ${address}` }];
+    return [{ file, line: Number(line), name, isLibrary, receiver }];
   });
 }
 

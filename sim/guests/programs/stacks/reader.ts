@@ -52,11 +52,13 @@ function filesOf({ sandbox, folder, cwd = APP }: Code): ProgramFiles {
   // A file is in the private layer, or else in the innermost mount that contains it.
   const realPathsOf = (given: string): string[] => {
     const path = builtin("path").resolve(cwd, given);
-    const [layer] = layers
-      .filter((mount) => isBelow(path, mount.path))
-      .toSorted((a, b) => b.path.length - a.path.length);
-    const lower = (layer?.source ?? "") + path.slice(layer?.path.length);
-    return layer?.flags.includes("alias") === true ? realPathsOf(lower) : [`${sandbox.folder}/disk${path}`, lower];
+    const containing = layers.filter((mount) => isBelow(path, mount.path));
+    const [innermost] = containing.toSorted((a, b) => b.path.length - a.path.length);
+    const sourcePath = innermost === undefined ? path : innermost.source + path.slice(innermost.path.length);
+
+    // An alias leads to another path of the program, and not to a real one.
+    if (innermost?.flags.includes("alias")) return realPathsOf(sourcePath);
+    return [`${sandbox.folder}/disk${path}`, sourcePath];
   };
   return { project: builtin("fs").realpathSync(folder), isImage: layers[0]?.source !== "", realPathsOf };
 }
@@ -130,9 +132,8 @@ export class StackReader {
       this.#project ??= new Project(filesOf(this.#code));
       const project = this.#project;
       const frames = raw.map((frame) => project.locate(frame, runtime));
-      return frames.some(({ isOwn }) => isOwn)
-        ? { frames, runtime }
-        : { frames, runtime, noLine: whyNoLine(raw, runtime) };
+      if (frames.some(({ isOwn }) => isOwn)) return { frames, runtime };
+      return { frames, runtime, noLine: whyNoLine(raw, runtime) };
     });
   }
 
@@ -152,11 +153,12 @@ function atMonitor({ frames, runtime }: Stack): Stack["frames"] {
 
   const isCode = (text: string): boolean => !/^\s*(\/\/.*|\{)?\s*$/.test(text);
   const previousCodeLine = top.source.slice(0, top.line - 1).findLastIndex(isCode) + 1;
-  const line = [top.line, previousCodeLine].find((candidate) =>
-    /\bsynchronized\b/.test(top.source?.[candidate - 1] ?? ""),
-  );
+  const isSynchronized = (line: number): boolean => /\bsynchronized\b/.test(top.source?.[line - 1] ?? "");
+  const line = [top.line, previousCodeLine].find(isSynchronized);
+  if (line === undefined) return frames;
+
   const monitor = { file: "", line: 0, name: "monitorenter", isOwn: false };
-  return line === undefined ? frames : [monitor, { ...top, line }, ...callers];
+  return [monitor, { ...top, line }, ...callers];
 }
 
 /** Drops the callers of the innermost server loop. */
@@ -169,7 +171,11 @@ function untilServerLoop(frames: readonly RawFrame[]): readonly RawFrame[] {
 function whyNoLine(frames: readonly RawFrame[], runtime: Stack["runtime"]): NoLine {
   // The threads of Node.js that do its file operations have no stack of JavaScript.
   if (frames.length === 0) return runtime === "node" ? "library" : "unreadable";
-  const lacksLines = frames.some(({ file, isLibrary }) => file === "" && isLibrary !== true);
-  const hasLines = frames.some(({ file, isLibrary }) => file !== "" && isLibrary !== true);
-  return lacksLines && (runtime === "native" || !hasLines) ? "noDebugInfo" : "library";
+
+  const programFrames = frames.filter(({ isLibrary }) => isLibrary !== true);
+  const lacksLines = programFrames.some(({ file }) => file === "");
+  if (!lacksLines) return "library";
+
+  const hasLines = programFrames.some(({ file }) => file !== "");
+  return runtime === "native" || !hasLines ? "noDebugInfo" : "library";
 }

@@ -2,8 +2,7 @@
  * The file system's journal on the simulated disk. Every change is one entry, and a boot replays the entries that
  * survived. As on ext4, an fsync makes that file's data durable, and all earlier changes of names.
  *
- * Not modelled: delayed allocation, journal checkpoints (the journal only grows), and any difference between `fsync`
- * and `fdatasync`.
+ * Not modelled: journal checkpoints (the journal only grows), and any difference between `fsync` and `fdatasync`.
  */
 import { fileError } from "../errors.ts";
 import { host } from "../host.ts";

@@ -86,9 +86,9 @@ export function lookup(path: string): Inode | undefined {
 /** The absolute paths in a folder, sorted. */
 export function children(folder: string): string[] {
   const prefix = folder === "/" ? folder : `${folder}/`;
-  const loaded = [...names.keys()].filter(
-    (path) => path !== "/" && path.startsWith(prefix) && !path.includes("/", prefix.length),
-  );
+  const isChild = (path: string): boolean =>
+    path !== "/" && path.startsWith(prefix) && !path.includes("/", prefix.length);
+  const loaded = [...names.keys()].filter(isChild);
   const projectPaths = (JSON.parse(host.baseNames(folder)) as string[]).map((name) => prefix + name);
   const notLoaded = projectPaths.filter((path) => !hidden.has(path) && !names.has(path));
 
@@ -128,7 +128,8 @@ export function apply(change: Change): void {
 }
 
 function rename(from: string, to: string): void {
-  for (const path of lookup(from)?.isDirectory ? [from, ...below(from)] : [from]) {
+  const movedPaths = lookup(from)?.isDirectory ? [from, ...below(from)] : [from];
+  for (const path of movedPaths) {
     const inode = lookup(path);
     setName(path, undefined);
     if (inode !== undefined) setName(to + path.slice(from.length), inode);

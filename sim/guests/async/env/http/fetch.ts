@@ -67,7 +67,8 @@ function serializeRequest({ method, headers, body }: Hop, { pathname, search, ho
   }
   if (body !== null) head += `content-length: ${body.length}\r\n`;
   head += `Host: ${host}\r\n${headers.has("connection") ? "" : "Connection: keep-alive\r\n"}`;
-  if (body === null && !/^(GET|HEAD|DELETE|OPTIONS)$/.test(method)) head += "Content-Length: 0\r\n";
+  const expectsBody = !/^(GET|HEAD|DELETE|OPTIONS)$/.test(method);
+  if (body === null && expectsBody) head += "Content-Length: 0\r\n";
 
   const bytes = Buffer.from(`${head}\r\n`, "latin1");
   return body === null ? bytes : Buffer.concat([bytes, body]);
@@ -92,8 +93,10 @@ function responseOf(reply: Reply, { url, method }: Hop, redirected: boolean, sig
   const { statusCode: status, statusMessage: statusText, headers: rawHeaders } = reply.head as Head;
   noteResponse(status);
   // Names and values alternate in the list.
-  const encoding =
-    rawHeaders.find((_, at) => at % 2 === 1 && /^content-encoding$/i.test(rawHeaders[at - 1] as string)) ?? "";
+  const isEncodingValue = (_: string, at: number): boolean =>
+    at % 2 === 1 && /^content-encoding$/i.test(rawHeaders[at - 1] as string);
+  const encoding = rawHeaders.find(isEncodingValue) ?? "";
+
   const isEmpty = method === "HEAD" || status === 204 || status === 304;
   let body: Buffer | AsyncIterableIterator<Uint8Array> | null = null;
   if (!isEmpty) body = reply.isComplete ? Buffer.concat(reply.chunks) : chunksOf(reply, signal);

@@ -32,11 +32,13 @@ onReset(() => (Base.defaultMaxListeners = 10));
 Base.prototype.emit = function (this: any, name: string | symbol, ...values: unknown[]): boolean {
   if (name === "error" && this._events?.[errorMonitor] !== undefined) this.emit(errorMonitor, ...values);
   if (this[capturesRejections] !== true || name === "error") return emit.call(this, name, ...values);
+
   // With `captureRejections`, a promise that a listener returns is watched for rejection.
   const onRejected = (error: unknown): void =>
-    nextTick(() =>
-      this[captureRejectionSymbol] ? this[captureRejectionSymbol](error, name, ...values) : this.emit("error", error),
-    );
+    nextTick(() => {
+      if (this[captureRejectionSymbol]) this[captureRejectionSymbol](error, name, ...values);
+      else this.emit("error", error);
+    });
   const listeners = this.rawListeners(name);
   for (const listener of listeners) listener.apply(this, values)?.then?.(undefined, onRejected);
   return listeners.length > 0;
@@ -49,7 +51,10 @@ type Options = { readonly signal?: AbortSignal; readonly close?: readonly string
 function listen(source: any, name: string, listener: Listener): () => void {
   if (typeof source.on === "function") source.on(name, listener);
   else source.addEventListener(name, listener);
-  return () => (source.removeListener ?? source.removeEventListener).call(source, name, listener);
+  return () => {
+    const remove = source.removeListener ?? source.removeEventListener;
+    return remove.call(source, name, listener);
+  };
 }
 
 /** Also calls `onError` for an `error` event or an abort. Returns the functions that unsubscribe. */
@@ -87,6 +92,7 @@ async function once(source: unknown, name: string, { signal }: Options = {}): Pr
 export function on(source: unknown, name: string, { signal, close = [] }: Options = {}): AsyncIterableIterator<any[]> {
   const unreadEvents: unknown[][] = [];
   const pendingReads: Listener[] = [];
+  // Set once no more events can come.
   let end: { error?: unknown } | undefined;
 
   const finish = (how: { error?: unknown }): void => {

@@ -3,7 +3,7 @@
  * differ from zlib's bytes. Brotli is left to the host.
  *
  * Not modelled: compression levels and other tuning options (ignored); dictionaries, `params` and flushing a Brotli
- * stream (refused). Every error of gzip or deflate has the code `Z_DATA_ERROR`.
+ * stream (refused). Invalid or truncated input to gzip or deflate always has the error code `Z_DATA_ERROR`.
  */
 import { Buffer, toBuffer } from "./buffer.ts";
 import { codedError } from "../errors.ts";

@@ -3,7 +3,7 @@
  * rejection only to the host process, and only after the run. The bundler lowers async functions to use this class.
  *
  * The order of callbacks is observable, so the number of microtasks in each operation must not change.
- * Not modelled: promise hooks, the event `rejectionHandled`, and calling these methods on a foreign promise class.
+ * Not modelled: promise hooks, and the event `rejectionHandled`.
  */
 import { current, microtasks, noteOrigin, rejections, taskOf, watchers, type Scope, type Task } from "./tasks.ts";
 

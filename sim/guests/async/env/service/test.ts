@@ -1,6 +1,7 @@
 /**
  * Runs a scenario's `test` module. The host numbers each call of one of its functions (`setup`, `client`, `check`, an
- * operation, an action), and gets a "settled" report with that number when the call ends. Loading is call 0.
+ * operation, an action), and gets a "settled" report with that number when the call ends. A failure to load the module
+ * is reported as call 0.
  */
 import type { ServiceReport, TestError, TestFunction, TestOutcome } from "../../service-bridge.ts";
 import { framesOf, host } from "../host.ts";
@@ -36,8 +37,11 @@ const knownExportsIn = (module: TestModule | undefined): string[] =>
 const hasStage = (module: TestModule | undefined): boolean =>
   STAGES.some((name) => typeof module?.[name] === "function");
 
-const functionsIn = (table: TestModule["operations"]): string[] =>
-  Array.isArray(table) ? [] : Object.keys(table ?? {}).filter((f) => typeof table?.[f] === "function");
+/** The names of the functions in `operations` or `actions`. */
+function functionsIn(table: TestModule["operations"]): string[] {
+  if (Array.isArray(table)) return [];
+  return Object.keys(table ?? {}).filter((name) => typeof table?.[name] === "function");
+}
 
 /** Loads the module, and reports what it exports. */
 export async function loadTest(load: () => unknown): Promise<void> {
@@ -56,10 +60,9 @@ export async function loadTest(load: () => unknown): Promise<void> {
       {};
 
     const { operations, model } = functions;
-    const types = [...Object.keys(functions), ...knownExportsIn(functions)].map((name) => [
-      name,
-      typeof Reflect.get(functions, name),
-    ]);
+    // The keys do not include inherited functions, such as the methods of a class.
+    const names = [...Object.keys(functions), ...knownExportsIn(functions)];
+    const types = names.map((name) => [name, typeof Reflect.get(functions, name)]);
     report({
       type: "loaded",
       exports: Object.fromEntries(types.filter(([, type]) => type !== "undefined")),

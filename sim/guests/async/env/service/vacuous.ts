@@ -1,4 +1,12 @@
-/** Finds assertions that hold whatever the system does. */
+/**
+ * Finds vacuous assertions, which hold whatever the system does. Each has one of these reasons:
+ *
+ *     undefined   assert.equal(a.typo, b.typo)   compares undefined with undefined
+ *     function    assert(queue.isEmpty)          tests a function without calling it
+ *     message     assert(count, 3)               takes its second value as a message
+ *     array       assert(rows)                   tests an array, which is truthy even when empty
+ *     matcher     expect(count)                  calls no matcher
+ */
 import type { Oversights } from "../../service-bridge.ts";
 import { perBoot } from "../reset.ts";
 
@@ -9,7 +17,9 @@ type Reason = Vacuous["reason"];
 const reasons = perBoot(new Map<string, Reason | undefined>());
 
 export function noteEvaluation(place: string, reason: Reason | undefined): void {
-  if (place !== "" && (reason === undefined || !reasons.has(place))) reasons.set(place, reason);
+  if (place === "") return;
+  const isSound = reason === undefined;
+  if (isSound || !reasons.has(place)) reasons.set(place, reason);
 }
 
 export const vacuousAssertions = (): Vacuous[] =>
@@ -17,14 +27,15 @@ export const vacuousAssertions = (): Vacuous[] =>
     reason === undefined ? [] : [{ place: place.replace(/:\d+$/, ""), reason }],
   );
 
-const OF_TRUTH = new Set(["", "strict", "ok", "isOk"]);
-const OF_EQUALITY = new Set(["equal", "strictEqual", "deepEqual", "deepStrictEqual"]);
+const TRUTH_METHODS = new Set(["", "strict", "ok", "isOk"]);
+const EQUALITY_METHODS = new Set(["equal", "strictEqual", "deepEqual", "deepStrictEqual"]);
 
 /** `method` is a function of `assert`, or "" for `assert` itself. */
 export function flawOfAssert(method: string, [actual, second]: readonly unknown[]): Reason | undefined {
-  if (OF_EQUALITY.has(method)) return actual === undefined && second === undefined ? "undefined" : undefined;
-  if (!OF_TRUTH.has(method)) return undefined;
+  if (EQUALITY_METHODS.has(method)) return actual === undefined && second === undefined ? "undefined" : undefined;
+  if (!TRUTH_METHODS.has(method)) return undefined;
   if (typeof actual === "function") return "function";
+
   // `assert(response.ok, response.status)` is sound, so only two values of one kind look like a comparison.
   const pair = [actual, second];
   if (pair.every((value) => typeof value === "number") || pair.every(Array.isArray)) return "message";
@@ -42,24 +53,29 @@ function flawOfMatcher(matcher: PropertyKey, actual: unknown, parts: readonly un
  * that are getters, such as `.true`; these raise `evaluated`.
  */
 export function watchMatchers(chain: object, actual: unknown, place: string, evaluated: () => number): object {
+  // The place counts as lacking a matcher until one is called.
   noteEvaluation(place, "matcher");
-  const end = (reason?: Reason): void => {
+  const onMatcher = (reason?: Reason): void => {
     if (reasons.get(place) === "matcher") reasons.delete(place);
     noteEvaluation(place, reason);
   };
+
+  // `link` is one step of the chain, such as `.not`. It is the property `name` of `owner`.
   const follow = (link: object, owner?: object, name: PropertyKey = ""): object =>
     new Proxy(link, {
       get(_, key) {
-        const before = evaluated();
+        const countBefore = evaluated();
         try {
           const next: unknown = Reflect.get(link, key);
-          return Object(next) === next && evaluated() === before ? follow(next as object, link, key) : next;
+          const continuesChain = Object(next) === next && evaluated() === countBefore;
+          return continuesChain ? follow(next as object, link, key) : next;
         } finally {
-          if (evaluated() !== before) end();
+          const wasMatcher = evaluated() !== countBefore;
+          if (wasMatcher) onMatcher();
         }
       },
       apply(matcher, _, parts: unknown[]) {
-        end(flawOfMatcher(name, actual, parts));
+        onMatcher(flawOfMatcher(name, actual, parts));
         return Reflect.apply(matcher as () => unknown, owner, parts);
       },
     });
