@@ -1,4 +1,9 @@
-/** One Compose service as the keys of a scenario's service with an image. */
+/**
+ * Translates one Compose service into the keys of a scenario service that runs an image.
+ *
+ * Omitted: the retry limit of `restart: on-failure:3`, and builds that need a remote context, additional contexts,
+ * secrets or SSH. `support.ts` reports the other keys that are not simulated.
+ */
 import { builtin, displayPath } from "../../platform/machine.ts";
 import { isFile } from "./files.ts";
 import { isRemote } from "./long-form.ts";
@@ -8,7 +13,7 @@ import { findingsOfKeys, refusal, warning, type Finding } from "./support.ts";
 import { fieldsOf, isMap, isTrue, mapValues, textOf, type Fields } from "./values.ts";
 
 export interface Translated {
-  /** Those that are undefined or empty are to be left out. */
+  /** The caller omits the keys whose value is undefined or empty. */
   readonly keys: Fields;
   readonly findings: readonly Finding[];
 }
@@ -20,7 +25,8 @@ export function containerOf(service: Service, project: Project, relative: Relati
   const { fields } = service;
   const { mounts, volumes, findings } = storageOf(service, project);
   const image = imageOf(service, project, relative);
-  const missing = envFilesOf(service).filter(({ path, required }) => required && !isFile(path));
+  const missingEnvFiles = envFilesOf(service).filter(({ path, required }) => required && !isFile(path));
+
   const keys = {
     ...image.keys,
     command: wordsOf(fields["command"]),
@@ -38,13 +44,16 @@ export function containerOf(service: Service, project: Project, relative: Relati
     healthcheck: healthCheckOf(fields["healthcheck"]),
     restart: restartOf(fields),
   };
+
   return {
     keys,
     findings: [
       ...findingsOfKeys(service),
       ...image.findings,
       ...findings,
-      ...missing.map(({ path }) => refusal(service, "env_file", `needs ${displayPath(path)}, which does not exist`)),
+      ...missingEnvFiles.map(({ path }) =>
+        refusal(service, "env_file", `needs ${displayPath(path)}, which does not exist`),
+      ),
     ],
   };
 }
@@ -62,10 +71,11 @@ const wordsOf = (value: unknown): unknown => (Array.isArray(value) && value.leng
 export function builderOf(service: Service, { services }: Project): Service | undefined {
   const { image } = service.fields;
   const builders = [service, ...services.values()].filter(({ fields }) => fields["build"] !== undefined);
-  return builders.find((one) => one === service || (image !== undefined && one.fields["image"] === image));
+  const buildsSameImage = ({ fields }: Service): boolean => image !== undefined && fields["image"] === image;
+  return builders.find((builder) => builder === service || buildsSameImage(builder));
 }
 
-/** A built image has the name that Compose gives it. */
+/** The `image` and `build` keys. A built image without a name gets Compose's default name, `project-service`. */
 function imageOf(service: Service, project: Project, relative: Relative): Translated {
   const name = textOf(service.fields["image"]) || undefined;
   const builder = builderOf(service, project);
@@ -73,19 +83,21 @@ function imageOf(service: Service, project: Project, relative: Relative): Transl
     const findings = name === undefined ? [refusal(service, undefined, "has neither `image` nor `build`")] : [];
     return { keys: { image: name }, findings };
   }
+
   const image = name ?? `${project.name}-${service.name}`.toLowerCase();
   const build = fieldsOf(builder.fields["build"]);
   const context = textOf(build["context"]) ?? project.folder;
-  const unknown = ["additional_contexts", "secrets", "ssh"].find((key) => key in build);
-  if (isRemote(context) || unknown !== undefined) {
-    const reason = unknown === undefined ? "has a remote build context" : `has \`build.${unknown}\``;
-    // A name that the project gives it may be in a registry. Compose's own name is not.
+  const unsupportedKey = ["additional_contexts", "secrets", "ssh"].find((key) => key in build);
+  if (isRemote(context) || unsupportedKey !== undefined) {
+    const reason = unsupportedKey === undefined ? "has a remote build context" : `has \`build.${unsupportedKey}\``;
+    // An image that the project names may be in a registry. One with Compose's default name is not.
     const text = `${reason}, so --build does not build ${image}; use \`docker compose build\``;
     return {
       keys: { image, ...(name === undefined && { build: { external: true } }) },
       findings: builder === service ? [warning(service, "build", text)] : [],
     };
   }
+
   const inline = textOf(build["dockerfile_inline"]);
   const args = resolved(build["args"], builder);
   const settings = {
@@ -122,10 +134,14 @@ const NANOSECONDS: { readonly [unit: string]: number } = {
 };
 const DURATION_PART = /(\d+\.?\d*|\.\d+)(ns|us|µs|ms|s|m|h)/g;
 
-/** Compose writes `1m30s`. Anything else stays as it is, for the error that the scenario's reader then gives. */
+/** Converts a duration such as `1m30s` to nanoseconds. Invalid text is kept, so that the scenario reader reports it. */
 function durationOf(value: unknown): string | undefined {
   const text = textOf(value);
-  if (text === undefined || text === "" || text.replace(DURATION_PART, "") !== "") return text === "0" ? "0s" : text;
+  if (text === undefined || text === "") return text;
+  if (text === "0") return "0s";
+  const isDuration = text.replace(DURATION_PART, "") === "";
+  if (!isDuration) return text;
+
   const parts = Array.from(
     text.matchAll(DURATION_PART),
     ([, count, unit = ""]) => Number(count) * (NANOSECONDS[unit] ?? 1),
@@ -144,6 +160,6 @@ const RESTARTS: { readonly [word: string]: string } = {
 function restartOf({ restart, deploy }: Fields): string {
   const policy = fieldsOf(deploy)["restart_policy"];
   const written = policy === undefined ? textOf(restart) : (textOf(fieldsOf(policy)["condition"]) ?? "any");
-  const word = (written || "no").replace(/^on-failure:\d+$/, "on-failure");
-  return Object.hasOwn(RESTARTS, word) ? (RESTARTS[word] as string) : word;
+  const condition = (written || "no").replace(/^on-failure:\d+$/, "on-failure");
+  return Object.hasOwn(RESTARTS, condition) ? (RESTARTS[condition] as string) : condition;
 }

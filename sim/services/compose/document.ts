@@ -1,4 +1,7 @@
-/** One YAML document of a Compose file as plain data, with its variables expanded. */
+/**
+ * Converts each YAML document of a Compose file to plain data. Aliases and merge keys (`<<`) are resolved, variables
+ * are expanded, and the position of each key is recorded for error messages.
+ */
 import { isAlias, isMap, isScalar, isSeq, parseAllDocuments, visit, type Node, type Pair, type Scalar } from "yaml";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import type { Source } from "../../scenario/reading/document.ts";
@@ -17,19 +20,22 @@ export interface ComposeDocument {
 
 export type OnProblem = (problem: VariableProblem, place: Place) => void;
 
-/** Aliases can multiply a short file, or make it endless. */
+/** Aliases can expand a short file exponentially, or form a cycle. */
 const MAX_VALUES = 200_000;
 const MAX_DEPTH = 64;
 
-/** Throws an InputError. */
+/** Throws an InputError for invalid YAML, and for a document that is too large or too deeply nested. */
 export function documentsOf(source: Source, variables: Variables, onProblem: OnProblem): ComposeDocument[] {
   return parseAllDocuments(source.text, { prettyErrors: false, logLevel: "silent" }).map((document) => {
     const [error] = document.errors;
-    if (error !== undefined)
+    if (error !== undefined) {
       throw new InputError([source.diagnostic(...error.pos, `cannot read this file as YAML: ${error.message}`)]);
+    }
     const [from, to] = overnestedKey(document.contents)?.range ?? [];
     if (from !== undefined) throw errorAt({ source, from, to: to! }, "cannot read this file: its keys nest too deeply");
+
     const converter = new Converter(source, variables, onProblem);
+    // An alias refers to the latest anchor of that name above it.
     const anchors = new Map<string, Node>();
     visit(document, {
       Node(_, node) {
@@ -37,12 +43,14 @@ export function documentsOf(source: Source, variables: Variables, onProblem: OnP
         else if (node.anchor !== undefined) anchors.set(node.anchor, node);
       },
     });
+
     const data = fieldsOf(converter.valueOf(document.contents, []));
     return { data, cleared: converter.cleared, places: converter.places };
   });
 }
 
 class Converter {
+  /** The node that each alias refers to. */
   readonly aliases = new Map<Node, Node | undefined>();
   readonly cleared: string[][] = [];
   readonly places = new Map<string, Place>();
@@ -57,43 +65,53 @@ class Converter {
     this.#onProblem = onProblem;
   }
 
-  /** Undefined for a value that is reset. */
+  /** Converts the node at `path`. Returns undefined for a value that is tagged `!reset`. */
   valueOf(written: unknown, path: string[], depth = 0): unknown {
     const node = isAlias(written) ? this.aliases.get(written) : (written as Node | null);
     if (node === undefined) throw errorAt(this.#placeOf(written), "cannot read this alias: its anchor is not above it");
     if (node === null) return null;
+
     this.#count += 1;
-    if (this.#count > MAX_VALUES || depth > MAX_DEPTH)
+    if (this.#count > MAX_VALUES || depth > MAX_DEPTH) {
       throw errorAt(this.#placeOf(written), "cannot read this file: it nests too deeply, or has too many values");
+    }
+
     if (node.tag === "!reset" || node.tag === "!override") this.cleared.push(path);
     if (node.tag === "!reset") return undefined;
     if (isMap(node)) return this.#mapOf(node.items, path, depth + 1);
-    if (!isSeq(node)) return isScalar(node) ? this.#scalarOf(node) : null;
+    if (isScalar(node)) return this.#scalarOf(node);
+    if (!isSeq(node)) return null;
+
+    // The maps in `<<: [*a, *b]` are merged into the enclosing map, so they have its path.
     const isMerged = path.at(-1) === "<<";
     return node.items
       .map((item, at) => this.valueOf(item, isMerged ? path.slice(0, -1) : [...path, String(at)], depth + 1))
       .filter((item) => item !== undefined);
   }
 
-  /** The map's own keys win, and then earlier merges win over later ones. */
+  /** A key written in the map overrides a merged key, and an earlier merge overrides a later one. */
   #mapOf(pairs: readonly Pair[], path: string[], depth: number): Fields {
     const merged = pairs.filter(isMerge).flatMap(({ value }) => {
-      return listOf(this.valueOf(value, isSeq(value) ? [...path, "<<"] : path, depth)).map(fieldsOf);
+      const mergePath = isSeq(value) ? [...path, "<<"] : path;
+      return listOf(this.valueOf(value, mergePath, depth)).map(fieldsOf);
     });
-    const own = pairs
+    const explicitEntries = pairs
       .filter((pair) => !isMerge(pair))
       .map(({ key, value }): [string, unknown] => {
         const name = isScalar(key) ? (key.source ?? String(key.value)) : String(key);
         this.places.set([...path, name].join("."), this.#placeOf(key));
         return [name, this.valueOf(value, [...path, name], depth)];
       });
-    const all = new Map([...merged.toReversed().flatMap((one) => Object.entries(one)), ...own]);
-    return Object.fromEntries([...all].filter(([, value]) => value !== undefined));
+
+    const mergedEntries = merged.toReversed().flatMap((fields) => Object.entries(fields));
+    const entries = new Map([...mergedEntries, ...explicitEntries]);
+    return Object.fromEntries([...entries].filter(([, value]) => value !== undefined));
   }
 
   /** Compose's YAML parser takes `0755` for an octal number, and allows `1_000`. */
   #scalarOf(node: Scalar): unknown {
-    const plain = node.type === "PLAIN" && node.tag === undefined ? (node.source ?? "") : "";
+    const isPlain = node.type === "PLAIN" && node.tag === undefined;
+    const plain = isPlain ? (node.source ?? "") : "";
     if (/^0[0-7]+$/.test(plain)) return Number.parseInt(plain, 8);
     if (/^[1-9][\d_]*$/.test(plain)) return BigInt(plain.replaceAll("_", "")).toString();
     if (typeof node.value !== "string") return node.value;

@@ -1,4 +1,9 @@
-/** A service with its short syntax spelled out and its paths absolute, so that two files can be merged. */
+/**
+ * Expands a Compose service's short syntax and makes its paths absolute, so that two files can be merged key by key.
+ * For example, the volume `./data:/data:ro` becomes a `Volume` of the type `bind`.
+ *
+ * Omitted: volume options other than `ro` and `create_host_path`, and the owner and mode of a secret or config.
+ */
 import { splitWords } from "../../configuration/formats/words.ts";
 import { builtin } from "../../platform/machine.ts";
 import { hostPath } from "./files.ts";
@@ -6,17 +11,17 @@ import { commandOf, fieldsOf, isFalse, isMap, isTrue, listOf, mapValues, pairsOf
 import type { Fields } from "./values.ts";
 
 export interface Volume {
-  /** `bind`, `volume` or `tmpfs`, among those that can be simulated. */
+  /** Only `bind`, `volume` and `tmpfs` can be simulated. */
   readonly type: string;
   /** An absolute path, or a volume's name. An anonymous volume has none. */
   readonly source: string | undefined;
   readonly target: string;
   readonly read_only: boolean;
-  /** Docker creates a missing source as a folder. */
+  /** Whether Docker creates a missing source as a folder. */
   readonly creates: boolean;
 }
 
-/** A secret or a config. */
+/** A secret or config that the service is granted: its name, and its path in the container. */
 export interface Grant {
   readonly source: string;
   readonly target: string;
@@ -30,34 +35,37 @@ export interface EnvFile {
 
 export const isRemote = (context: string): boolean => /^([a-z][\w+.-]*:\/\/|git@|github\.com\/)/i.test(context);
 
-const named = (value: unknown): Fields =>
+/** Converts a list of names to a map with null values. A map is returned unchanged. */
+const asMapByName = (value: unknown): Fields =>
   isMap(value) ? value : Object.fromEntries(listOf(value).map((name) => [String(name), null]));
 
-/** A line that cannot be split stays as it is, for the error that the scenario's reader then gives. */
-const wordsOrText = (value: unknown): unknown =>
-  typeof value === "string" ? (splitWords(value) ?? value) : (commandOf(value) ?? null);
+/** Splits a command into words. A line that cannot be split is kept, so that the scenario reader reports it. */
+function wordsOrText(value: unknown): unknown {
+  if (typeof value === "string") return splitWords(value) ?? value;
+  return commandOf(value) ?? null;
+}
 
-const forms: { readonly [key: string]: (value: unknown, folder: string) => unknown } = {
+const expanders: { readonly [key: string]: (value: unknown, folder: string) => unknown } = {
   build: buildOf,
   command: wordsOrText,
   entrypoint: wordsOrText,
   environment: pairsOf,
-  env_file: (value, folder) => listOf(value).map((one) => envFileOf(one, folder)),
+  env_file: (value, folder) => listOf(value).map((item) => envFileOf(item, folder)),
   depends_on: (value) =>
-    mapValues(named(value), (one) => ({ condition: "service_started", required: true, ...fieldsOf(one) })),
-  networks: (value) => mapValues(named(value), fieldsOf),
+    mapValues(asMapByName(value), (item) => ({ condition: "service_started", required: true, ...fieldsOf(item) })),
+  networks: (value) => mapValues(asMapByName(value), fieldsOf),
   healthcheck(value) {
     const check = fieldsOf(value);
     return typeof check["test"] === "string" ? { ...check, test: ["CMD-SHELL", check["test"]] } : check;
   },
-  volumes: (value, folder) => listOf(value).map((one) => volumeOf(one, folder)),
-  secrets: (value) => listOf(value).map((one) => grantOf(one, "/run/secrets")),
-  configs: (value) => listOf(value).map((one) => grantOf(one, "/")),
+  volumes: (value, folder) => listOf(value).map((item) => volumeOf(item, folder)),
+  secrets: (value) => listOf(value).map((item) => grantOf(item, "/run/secrets")),
+  configs: (value) => listOf(value).map((item) => grantOf(item, "/")),
   tmpfs: listOf,
 };
 
 export const longForm = (service: Fields, folder: string): Fields =>
-  mapValues(service, (value, key) => (Object.hasOwn(forms, key) ? forms[key]?.(value, folder) : value));
+  mapValues(service, (value, key) => (Object.hasOwn(expanders, key) ? expanders[key]?.(value, folder) : value));
 
 function buildOf(value: unknown, folder: string): Fields {
   const build = isMap(value) ? value : { context: value };
@@ -74,7 +82,7 @@ function envFileOf(value: unknown, folder: string): EnvFile {
   return { path: hostPath(folder, textOf(path) ?? ""), required: !isFalse(required), format: textOf(format) };
 }
 
-const inContainer = (path: string): string => builtin("path").posix.resolve("/", path);
+const absoluteInContainer = (path: string): string => builtin("path").posix.resolve("/", path);
 
 function volumeOf(value: unknown, folder: string): Volume {
   if (isMap(value)) {
@@ -82,18 +90,20 @@ function volumeOf(value: unknown, folder: string): Volume {
     return {
       type,
       source: type === "bind" ? hostPath(folder, source ?? "") : source,
-      target: inContainer(target),
+      target: absoluteInContainer(target),
       read_only: isTrue(value["read_only"]),
       creates: isTrue(fieldsOf(value["bind"])["create_host_path"]),
     };
   }
+
+  // The short syntax is `[SOURCE:]TARGET[:MODES]`. A source that is a path makes it a bind mount.
   const [first = "", target, modes = ""] = String(value).split(":");
   const source = target === undefined || first === "" ? undefined : first;
   const isBind = source !== undefined && /^[./~\\]/.test(source);
   return {
     type: isBind ? "bind" : "volume",
     source: isBind ? hostPath(folder, source) : source,
-    target: inContainer(target ?? first),
+    target: absoluteInContainer(target ?? first),
     read_only: modes.split(",").includes("ro"),
     creates: true,
   };
@@ -101,5 +111,6 @@ function volumeOf(value: unknown, folder: string): Volume {
 
 function grantOf(value: unknown, folder: string): Grant {
   const source = textOf(value) ?? textOf(fieldsOf(value)["source"]) ?? "";
-  return { source, target: builtin("path").posix.resolve(folder, textOf(fieldsOf(value)["target"]) ?? source) };
+  const target = textOf(fieldsOf(value)["target"]) ?? source;
+  return { source, target: builtin("path").posix.resolve(folder, target) };
 }

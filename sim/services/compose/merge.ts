@@ -8,11 +8,12 @@ export function merged(base: Fields, later: Fields, parent = ""): Fields {
   const result = new Map(Object.entries(base));
   for (const [key, value] of Object.entries(later)) {
     const old = result.get(key);
+    // Null keeps the earlier value, except for a command or a variable.
+    const acceptsNull = REPLACED.has(key) || parent === "environment" || parent === "args";
     if (isMap(old) && isMap(value)) result.set(key, merged(old, value, key));
-    else if (Array.isArray(old) && Array.isArray(value) && !REPLACED.has(key))
+    else if (Array.isArray(old) && Array.isArray(value) && !REPLACED.has(key)) {
       result.set(key, unique([...old, ...value], key));
-    else if (value !== null || old === undefined || REPLACED.has(key) || parent === "environment" || parent === "args")
-      result.set(key, value);
+    } else if (value !== null || old === undefined || acceptsNull) result.set(key, value);
   }
   return Object.fromEntries(result);
 }

@@ -19,10 +19,12 @@ function longForm(text: string): Fields {
 }
 
 export function portsOf({ ports, expose }: Fields): string[] {
-  return [...listOf(ports), ...listOf(expose)].flatMap((one) => {
-    const { target, published, protocol = "tcp" } = isMap(one) ? one : longForm(String(one));
-    const outer = rangeOf(textOf(published));
-    const inner = String(protocol).toLowerCase() === "tcp" ? rangeOf(textOf(target)) : [];
-    return inner.map((port, at) => (outer[at] === undefined ? String(port) : `${outer[at]}:${port}`));
+  return [...listOf(ports), ...listOf(expose)].flatMap((entry) => {
+    const { target, published, protocol = "tcp" } = isMap(entry) ? entry : longForm(String(entry));
+    const publishedPorts = rangeOf(textOf(published));
+    const targetPorts = String(protocol).toLowerCase() === "tcp" ? rangeOf(textOf(target)) : [];
+    return targetPorts.map((port, at) =>
+      publishedPorts[at] === undefined ? String(port) : `${publishedPorts[at]}:${port}`,
+    );
   });
 }

@@ -1,4 +1,9 @@
-/** A Compose project as `docker compose config` shows it. The shell's variables are not read, so that runs repeat. */
+/**
+ * Reads a Compose project as `docker compose config` would show it: merged, with variables expanded, and with its
+ * services divided by the active profiles.
+ *
+ * Omitted: the shell's variables, so that runs are reproducible; and Compose's format 1, which has no `services`.
+ */
 import { inputError, type Diagnostic } from "../../scenario/reading/diagnostics.ts";
 import { builtin, displayPath } from "../../platform/machine.ts";
 import { parseDotEnv, parseRawEnv } from "./dotenv.ts";
@@ -21,7 +26,7 @@ export interface Service {
   readonly name: string;
   /** In long form. */
   readonly fields: Fields;
-  /** Those that its file can refer to. */
+  /** The variables that its Compose file can refer to. */
   readonly variables: Variables;
   /** The place of one of its keys, or else of its name. */
   readonly placeOf: (key?: string) => Place;
@@ -77,39 +82,53 @@ export function readProject({ paths, profiles, variables: given = {} }: Selectio
   const dotEnv = [hostPath(folder, ".env")].filter(isFile);
   const variables = variablesOf(dotEnv, { PWD: folder, ...given });
   const load = (name: string) => loadModel(files, folder, { ...variables, COMPOSE_PROJECT_NAME: name });
-  // The files may refer to the name that they set.
-  const usual = projectName(variables["COMPOSE_PROJECT_NAME"] || basename(folder));
-  const first = load(usual);
-  const name = variables["COMPOSE_PROJECT_NAME"] ? usual : projectName(textOf(first.model["name"]) || usual);
-  const { model, loader, unset, problems } = name === usual ? first : load(name);
-  const all = Object.entries(fieldsOf(model["services"])).map(([key, fields]) => serviceOf(key, fields, loader));
-  if (all.length === 0)
+
+  // The files may refer to the project name that they set, so they are loaded again if it is not the default.
+  const nameFromVariable = variables["COMPOSE_PROJECT_NAME"];
+  const defaultName = projectName(nameFromVariable || basename(folder));
+  const firstLoad = load(defaultName);
+  const name = nameFromVariable ? defaultName : projectName(textOf(firstLoad.model["name"]) || defaultName);
+  const { model, loader, unset, problems } = name === defaultName ? firstLoad : load(name);
+  const allServices = Object.entries(fieldsOf(model["services"])).map(([key, fields]) =>
+    serviceOf(key, fields, loader),
+  );
+  if (allServices.length === 0) {
     throw inputError(displayPath(files[0] as string), "this file has no `services`", "Compose's format 1 is not read");
-  const active = profiles ?? variables["COMPOSE_PROFILES"]?.split(",").map((one) => one.trim()) ?? [];
+  }
+
+  const active = profiles ?? variables["COMPOSE_PROFILES"]?.split(",").map((profile) => profile.trim()) ?? [];
   const isActive = ({ fields }: Service): boolean => {
-    const own = listOf(fields["profiles"]).map(String);
-    return own.length === 0 || active.includes("*") || own.some((profile) => active.includes(profile));
+    const serviceProfiles = listOf(fields["profiles"]).map(String);
+    return (
+      serviceProfiles.length === 0 ||
+      active.includes("*") ||
+      serviceProfiles.some((profile) => active.includes(profile))
+    );
   };
-  const byName = (services: Service[]): Map<string, Service> => new Map(services.map((one) => [one.name, one]));
-  const [services, inactive] = [byName(all.filter(isActive)), byName(all.filter((one) => !isActive(one)))];
+  const byName = (services: Service[]): Map<string, Service> =>
+    new Map(services.map((service) => [service.name, service]));
+  const services = byName(allServices.filter(isActive));
+  const inactive = byName(allServices.filter((service) => !isActive(service)));
   const hasDotEnv = dotEnv.length > 0;
   return { name, folder, files, hasDotEnv, profiles: active, services, inactive, definitions: model, unset, problems };
 }
 
+/** Loads the files and collects problems with variables. Each position in a file is reported once. */
 function loadModel(files: readonly string[], folder: string, variables: Variables) {
   const unset = new Set<string>();
   const problems = new Map<string, Diagnostic>();
   const loader = new ModelLoader((problem, place) => {
     if (problem.kind !== "malformed") unset.add(problem.name);
-    if (problem.kind !== "unset") problems.set(`${place.source.file}:${place.from}`, worded(problem, place));
+    if (problem.kind !== "unset") problems.set(`${place.source.file}:${place.from}`, diagnosticOf(problem, place));
   });
   const model = loader.load(files, { folder, variables });
   return { model, loader, unset: [...unset], problems: [...problems.values()] };
 }
 
-function worded(problem: Exclude<VariableProblem, { kind: "unset" }>, place: Place): Diagnostic {
-  if (problem.kind === "malformed")
+function diagnosticOf(problem: Exclude<VariableProblem, { kind: "unset" }>, place: Place): Diagnostic {
+  if (problem.kind === "malformed") {
     return problemAt(place, "this `${…}` is not valid in a Compose file", "write `$$` for a dollar sign");
+  }
   const message = `the variable ${problem.name} is required${problem.reason === "" ? "" : `: ${problem.reason}`}`;
   return problemAt(place, message, "set it in .env or in `compose.env`; your shell's variables are not read");
 }
@@ -136,7 +155,7 @@ export function resolved(pairs: unknown, { variables }: Service): Variables {
 export function envFileVariables(service: Service): Variables {
   const written = service.fields["environment"];
   let found: Variables = {};
-  for (const { path, format } of envFilesOf(service).filter((one) => isFile(one.path))) {
+  for (const { path, format } of envFilesOf(service).filter((file) => isFile(file.path))) {
     const outer = { ...resolved(written, service), ...service.variables };
     const source = readSource(path);
     found = { ...found, ...(format === "raw" ? parseRawEnv(source, outer) : parseDotEnv(source, outer, found)) };

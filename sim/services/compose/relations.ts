@@ -13,8 +13,8 @@ export interface Dependency {
 
 /** The service's name in a scenario. One that is renamed keeps its own as a host name. */
 export function validName(name: string): string {
-  const isValid = (one: string): boolean =>
-    nameProblem(one, []) === undefined && !RESERVED_NAMES.includes(one.toLowerCase());
+  const isValid = (candidate: string): boolean =>
+    nameProblem(candidate, []) === undefined && !RESERVED_NAMES.includes(candidate.toLowerCase());
   const plain = name.replace(/[^A-Za-z\d]+/g, "-");
   return [name, plain, `${plain}-service`].find(isValid) ?? `service-${plain}`;
 }
@@ -34,14 +34,18 @@ export function dependenciesOf(service: Service): Dependency[] {
 }
 
 /** Whether another service waits for it to exit. */
-export const isJob = ({ name }: Service, all: readonly Service[]): boolean =>
-  all.flatMap(dependenciesOf).some((one) => one.name === name && one.condition === "service_completed_successfully");
+export const isJob = ({ name }: Service, services: readonly Service[]): boolean =>
+  services
+    .flatMap(dependenciesOf)
+    .some((dependency) => dependency.name === name && dependency.condition === "service_completed_successfully");
 
-function aliasesOf({ name, fields }: Service, all: readonly Service[]): string[] {
-  const inNetworks = Object.values(fieldsOf(fields["networks"])).flatMap((one) => listOf(fieldsOf(one)["aliases"]));
-  const inLinks = all.flatMap(linksOf).flatMap(([target, alias]) => (target === name ? [alias] : []));
+function aliasesOf({ name, fields }: Service, services: readonly Service[]): string[] {
+  const inNetworks = Object.values(fieldsOf(fields["networks"])).flatMap((network) =>
+    listOf(fieldsOf(network)["aliases"]),
+  );
+  const inLinks = services.flatMap(linksOf).flatMap(([target, alias]) => (target === name ? [alias] : []));
   const names = [name, fields["container_name"], fields["hostname"], ...inNetworks, ...inLinks];
-  const hosts = names.flatMap((one) => textOf(one)?.toLowerCase() ?? []);
+  const hosts = names.flatMap((alias) => textOf(alias)?.toLowerCase() ?? []);
   return [...new Set(hosts)].filter((host) => host !== "" && !RESERVED_NAMES.includes(host));
 }
 

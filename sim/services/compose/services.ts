@@ -1,4 +1,7 @@
-/** A scenario's `compose`: the project's services as the scenario's own, and what cannot be simulated. */
+/**
+ * Implements a scenario's `compose` key: translates a Compose project's services into scenario services. A `Finding`
+ * reports what cannot be simulated, as a warning or as a reason to refuse the project.
+ */
 import { didYouMean, type Diagnostic } from "../../scenario/reading/diagnostics.ts";
 import type { Composed, ComposedService, ComposeRequest } from "../../scenario/services/composed.ts";
 import { builtin } from "../../platform/machine.ts";
@@ -40,49 +43,67 @@ export interface Translation {
 export function translate(request: ComposeRequest, folder: string): Translation {
   const { files, profiles, env, without = [], unshared = [], counts = {}, replaced = [] } = request;
   const project = readProject({ paths: files.map((path) => hostPath(folder, path)), profiles, variables: env });
-  const relative: Relative = (path) =>
-    `./${builtin("path").relative(folder, path).replaceAll(builtin("path").sep, "/")}`.replace(
-      /^\.\/(?=\.\.(\/|$))/,
-      "",
-    );
+  const relative: Relative = (path) => {
+    const fromFolder = builtin("path").relative(folder, path).replaceAll(builtin("path").sep, "/");
+    const leavesFolder = /^\.\.(\/|$)/.test(fromFolder);
+    return leavesFolder ? fromFolder : `./${fromFolder}`;
+  };
+
   const running = [...project.services.values()]
     .map((service) => ({ service, count: counts[validName(service.name)] ?? countOf(service) }))
     .filter(({ service, count }) => count !== 0 && !without.includes(service.name));
-  const all = running.map(({ service }) => service);
-  const hosts = hostsOf(all);
+  const runningServices = running.map(({ service }) => service);
+  const hosts = hostsOf(runningServices);
+
   const services = new Map<Service, Fields>();
   const findings: Finding[] = [];
   const hasImage = (service: Service): boolean => !replaced.includes(validName(service.name));
   for (const { service, count } of running) {
-    const own = hasImage(service) ? containerOf(service, project, relative) : { keys: {}, findings: [] };
-    const order = orderOf(service, all, project, without);
-    const common = { count, hosts: hosts.get(service.name), once: isJob(service, all) || undefined };
-    services.set(service, withoutEmpty({ ...own.keys, ...order.keys, ...common, ports: portsOf(service.fields) }));
-    findings.push(...own.findings, ...order.findings);
+    const container = hasImage(service) ? containerOf(service, project, relative) : { keys: {}, findings: [] };
+    const order = startOrderOf(service, runningServices, project, without);
+    const common = { count, hosts: hosts.get(service.name), once: isJob(service, runningServices) || undefined };
+    services.set(
+      service,
+      withoutEmpty({ ...container.keys, ...order.keys, ...common, ports: portsOf(service.fields) }),
+    );
+    findings.push(...container.findings, ...order.findings);
   }
-  const ofTest = [...project.services.values(), ...project.inactive.values()].find(({ name }) =>
+
+  // The test may use the image of a service that does not run.
+  const testService = [...project.services.values(), ...project.inactive.values()].find(({ name }) =>
     [name, validName(name)].includes(request.testService ?? ""),
   );
-  if (ofTest !== undefined && !services.has(ofTest)) {
-    const own = containerOf(ofTest, project, relative);
-    services.set(ofTest, withoutEmpty({ ...own.keys, hosts: [ofTest.name], testOnly: true }));
-    findings.push(...own.findings, ...orderOf(ofTest, all, project, without).findings);
+  if (testService !== undefined && !services.has(testService)) {
+    const container = containerOf(testService, project, relative);
+    services.set(testService, withoutEmpty({ ...container.keys, hosts: [testService.name], testOnly: true }));
+    findings.push(...container.findings, ...startOrderOf(testService, runningServices, project, without).findings);
   }
-  const users = running.filter(({ service }) => hasImage(service));
-  const sharing = users.map(({ service, count }) => ({ service, count, isJob: isJob(service, all) }));
+
+  const withImages = running.filter(({ service }) => hasImage(service));
+  const sharing = withImages.map(({ service, count }) => ({ service, count, isJob: isJob(service, runningServices) }));
   return { project, services, findings: [...findings, ...findingsOfSharing(sharing, project, unshared)] };
 }
 
-function orderOf(service: Service, all: readonly Service[], project: Project, without: readonly string[]): Translated {
+/** Translates `depends_on` to `after`. A dependency that is optional, excluded or scaled to 0 is dropped. */
+function startOrderOf(
+  service: Service,
+  running: readonly Service[],
+  project: Project,
+  without: readonly string[],
+): Translated {
   const after = new Map<string, string>();
   const findings: Finding[] = [];
   for (const { name, condition, isRequired } of dependenciesOf(service)) {
-    const refuse = (reason: string, hint?: string): void =>
-      void findings.push(refusal(service, "depends_on", `depends on \`${name}\`, ${reason}`, hint));
-    if (!Object.hasOwn(CONDITIONS, condition))
+    const refuse = (reason: string, hint?: string): void => {
+      findings.push(refusal(service, "depends_on", `depends on \`${name}\`, ${reason}`, hint));
+    };
+    const mayBeAbsent = !isRequired || without.includes(name) || project.services.has(name);
+
+    if (!Object.hasOwn(CONDITIONS, condition)) {
       refuse(`with the unknown condition \`${condition}\`${didYouMean(condition, Object.keys(CONDITIONS))}`);
-    else if (all.some((one) => one.name === name)) after.set(validName(name), CONDITIONS[condition] as string);
-    else if (!isRequired || without.includes(name) || project.services.has(name)) continue;
+    } else if (running.some((other) => other.name === name)) {
+      after.set(validName(name), CONDITIONS[condition] as string);
+    } else if (mayBeAbsent) continue;
     else if (project.inactive.has(name)) refuse("whose profile is not active", "add it to `compose.profiles`");
     else refuse(`which is not a service${didYouMean(name, [...project.services.keys()])}`);
   }
@@ -104,8 +125,9 @@ export function composed(request: ComposeRequest, folder: string): Composed {
   const { project, services, findings } = translate(request, folder);
   const refusals = findings
     .filter(({ severity }) => severity !== "warning")
-    .map((one): Diagnostic => problemAt(one.service.placeOf(one.key), sentenceOf(one), one.hint));
+    .map((finding): Diagnostic => problemAt(finding.service.placeOf(finding.key), sentenceOf(finding), finding.hint));
   const unset = `these variables are empty, because neither .env nor \`compose.env\` sets them: ${project.unset.join(", ")}`;
+
   return {
     services: [...services].map(([service, keys]): ComposedService => ({
       name: validName(service.name),

@@ -12,17 +12,21 @@ export interface Running {
 type User = Running & { readonly writes: boolean };
 
 /** The user accepts that the volumes in `unshared` are not shared. */
-export function findingsOfSharing(all: readonly Running[], project: Project, unshared: readonly string[]): Finding[] {
+export function findingsOfSharing(
+  running: readonly Running[],
+  project: Project,
+  unshared: readonly string[],
+): Finding[] {
   const users = new Map<string, User[]>();
-  for (const one of all) {
-    const volumes = volumesOf(one.service, project).filter(({ type }) => type === "volume");
+  for (const user of running) {
+    const volumes = volumesOf(user.service, project).filter(({ type }) => type === "volume");
     for (const name of new Set(volumes.flatMap(({ source }) => source ?? []))) {
       const writes = volumes.some(({ source, read_only }) => source === name && !read_only);
-      users.set(name, [...(users.get(name) ?? []), { ...one, writes }]);
+      users.set(name, [...(users.get(name) ?? []), { ...user, writes }]);
     }
   }
-  return [...users].flatMap(([name, those]) =>
-    unshared.includes(name) ? [] : findingsOf(name, those).map((one) => ({ ...one, volume: name })),
+  return [...users].flatMap(([name, volumeUsers]) =>
+    unshared.includes(name) ? [] : findingsOf(name, volumeUsers).map((finding) => ({ ...finding, volume: name })),
   );
 }
 
@@ -34,7 +38,10 @@ function findingsOf(name: string, users: readonly User[]): Finding[] {
   };
   if (first !== undefined && second !== undefined) return refuse(second, `and ${first.service.name} both`);
   if (first !== undefined && first.count > 1) return refuse(first, `has ${first.count} instances that`);
+
   const writer = users.find(({ writes, isJob }) => writes && isJob) ?? first;
   const text = `does not see what ${writer?.service.name} writes to the volume \`${name}\``;
-  return users.flatMap((one) => (writer === undefined || one === writer ? [] : warning(one.service, "volumes", text)));
+  return users.flatMap((user) =>
+    writer === undefined || user === writer ? [] : warning(user.service, "volumes", text),
+  );
 }

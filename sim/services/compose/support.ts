@@ -81,17 +81,22 @@ export const cannotSimulate = (service: Service, key: string, what: string): Fin
 });
 
 function findingOf(service: Service, key: string, value: unknown): Finding[] {
-  if (!ALL_KEYS.includes(key))
+  if (!ALL_KEYS.includes(key)) {
     return [refusal(service, key, `has \`${key}\`, which is not a key of Compose${didYouMean(key, ALL_KEYS)}`)];
+  }
   if (listOf(value).length === 0 || value === "" || isFalse(value)) return [];
+
   if (Object.hasOwn(REFUSED, key)) return [cannotSimulate(service, key, REFUSED[key] as string)];
   if (Object.hasOwn(WARNED, key)) return [warning(service, key, WARNED[key] as string)];
-  if (key === "pid" && value === "host")
+  if (key === "pid" && value === "host") {
     return [warning(service, key, "sees only its own processes, despite `pid: host`")];
-  if (Object.hasOwn(PRIVATE_MODES, key) && !PRIVATE_MODES[key]?.includes(String(value)))
+  }
+  if (Object.hasOwn(PRIVATE_MODES, key) && !PRIVATE_MODES[key]?.includes(String(value))) {
     return [cannotSimulate(service, key, `has \`${key}: ${textOf(value)}\``)];
+  }
+
   const addresses =
-    key === "networks" ? Object.values(fieldsOf(value)).map((one) => fieldsOf(one)["ipv4_address"]) : [];
+    key === "networks" ? Object.values(fieldsOf(value)).map((network) => fieldsOf(network)["ipv4_address"]) : [];
   return addresses.flatMap((address) =>
     address === undefined ? [] : warning(service, key, `is reached only by name, and not at ${textOf(address)}`),
   );

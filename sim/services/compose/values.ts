@@ -26,8 +26,9 @@ export function commandOf(value: unknown): string[] | undefined {
 
 /** A map, or a list of `NAME=VALUE`, as a map. A name without a value is null. */
 export function pairsOf(value: unknown): { readonly [name: string]: string | null } {
-  if (!Array.isArray(value))
-    return Object.fromEntries(Object.entries(fieldsOf(value)).map(([name, one]) => [name, textOf(one) ?? null]));
+  if (!Array.isArray(value)) {
+    return Object.fromEntries(Object.entries(fieldsOf(value)).map(([name, item]) => [name, textOf(item) ?? null]));
+  }
   return Object.fromEntries(
     value.map(String).map((line) => {
       const [name, ...rest] = line.split("=");
@@ -39,7 +40,7 @@ export function pairsOf(value: unknown): { readonly [name: string]: string | nul
 export const mapValues = <From, To>(
   record: { readonly [key: string]: From },
   change: (value: From, key: string) => To,
-): { [key: string]: To } => Object.fromEntries(Object.entries(record).map(([key, one]) => [key, change(one, key)]));
+): { [key: string]: To } => Object.fromEntries(Object.entries(record).map(([key, item]) => [key, change(item, key)]));
 
 /** A variable makes a boolean a string, and Compose also accepts the words of YAML 1.1. */
 export const isTrue = (value: unknown): boolean => /^(true|yes|on|y)$/i.test(textOf(value) ?? "");

@@ -15,7 +15,7 @@ export interface Container {
   readonly workdir: string;
   readonly entrypoint: readonly string[];
   readonly command: readonly string[];
-  /** Those of `environment`. */
+  /** The variables under `environment`. */
   readonly env: Variables;
   readonly envFiles: readonly string[];
   /** Later ones hide earlier ones. */
@@ -26,10 +26,12 @@ export interface Container {
 
 export function containerOf(service: Service, project: Project): Container {
   const { fields } = service;
-  const { context, image } = built(service, project);
+  const { context, image } = contextAndImage(service, project);
   const entrypoint = commandOf(fields["entrypoint"]);
-  const all = volumesOf(service, project);
-  const bound = all.filter(({ type, source = "" }) => type === "bind" && (isFile(source) || isFolder(source)));
+  const declaredVolumes = volumesOf(service, project);
+  const bound = declaredVolumes.filter(
+    ({ type, source = "" }) => type === "bind" && (isFile(source) || isFolder(source)),
+  );
   return {
     service,
     image,
@@ -41,11 +43,13 @@ export function containerOf(service: Service, project: Project): Container {
     env: resolved(fields["environment"], service),
     envFiles: envFilesOf(service).flatMap(({ path, required }) => (required || isFile(path) ? path : [])),
     mounts: [...image.mounts, ...bound.map(({ source = "", target }) => ({ source, target }))],
-    volumes: all.filter((one) => !bound.includes(one) && !one.read_only).map(({ target }) => target),
+    volumes: declaredVolumes
+      .filter((volume) => !bound.includes(volume) && !volume.read_only)
+      .map(({ target }) => target),
   };
 }
 
-function built(service: Service, project: Project): Pick<Container, "context" | "image"> {
+function contextAndImage(service: Service, project: Project): Pick<Container, "context" | "image"> {
   const builder = builderOf(service, project);
   if (builder === undefined) return { context: undefined, image: publicImage(textOf(service.fields["image"]) ?? "") };
   const build = fieldsOf(builder.fields["build"]);

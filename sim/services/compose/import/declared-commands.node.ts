@@ -1,4 +1,8 @@
-/** Finds the commands with which a project starts its test runners: in its scripts, its Makefile and its CI. */
+/**
+ * Finds the commands with which a project starts its test runners, in its shell scripts, Makefile and CI files.
+ * Nothing is executed: a script is split into commands, and each is matched against the known runners.
+ * For example, `DEBUG=1 pytest -x` has the variable `DEBUG=1`, the runner `pytest` and the argument `-x`.
+ */
 import { join, relative } from "node:path";
 import { parse } from "yaml";
 import { fieldsOf, textOf } from "../values.ts";
@@ -14,9 +18,9 @@ export interface DeclaredCommand {
   readonly runner: string;
   /** It runs in a service, through `docker compose exec` or `run`. */
   readonly usesCompose: boolean;
-  /** The shell's words, with their quotes. */
+  /** The assignments for the runner, as shell words with their quotes. */
   readonly variables: readonly string[];
-  /** Those that are left out, because they have an address outside the project or need the project's shell. */
+  /** Assignments that are omitted, because they have an address outside the project or need the project's shell. */
   readonly dropped?: readonly string[];
   readonly args: readonly string[];
 }
@@ -36,15 +40,18 @@ const RUNNERS: readonly (readonly [RegExp, DeclaredCommand["language"], runner?:
   [/(?<!\S)(npm|pnpm|yarn)( run)?(?= )/, "node"],
 ];
 const IN_SERVICE = /\bdocker[ -]compose\b.* (exec|run) /;
+/** A command that names a runner without running tests. */
 const ONLY_MENTIONS = /^(echo|printf|which|command)\b| (install|add|require) |--(version|help|collect-only)\b/;
 /** Coverage only slows a run. */
 const COVERAGE = / --(cov|cov-(report|config|fail-under)|coverage-\w+)(=\S*| [^\s-]\S*)?(?!\S)| --cov\S*/g;
+/** A script's or recipe's forwarded arguments, such as `"$@"` or `$(ARGS)`. */
 const FORWARDED = / "?\$([@*]|\{[@*]\}|\(\w*(args|opts|flags)\))"?/gi;
 const ASSIGNMENT = /^[A-Z_][A-Z\d_]*=/;
 const WORD = /(?:"[^"]*"|'[^']*'|[^\s"'])+/g;
 
 export const unquoted = (word: string): string => word.replace(/["']/g, "");
 
+/** The test commands of one script, which starts in the folder `start`. `cd` and `export` apply to later commands. */
 function commandsIn(script: string, source: string, start: string): DeclaredCommand[] {
   let workdir = start;
   const exported: string[] = [];
@@ -55,19 +62,24 @@ function commandsIn(script: string, source: string, start: string): DeclaredComm
       .trim();
     if (line.startsWith("export ")) exported.push(...(line.match(WORD) ?? []));
     if (/^cd [^$]+$/.test(line)) workdir = join(workdir, unquoted(line.slice("cd ".length)));
-    const [pattern, language, runner] = RUNNERS.find(([one]) => one.test(line)) ?? [];
+
+    const [pattern, language, runner] = RUNNERS.find(([candidate]) => candidate.test(line)) ?? [];
     const found = pattern?.exec(line);
-    if (!found || language === undefined || ONLY_MENTIONS.test(line)) return [];
+    if (!found || language === undefined) return [];
+    if (ONLY_MENTIONS.test(line)) return [];
     const rest = line.slice(found.index + found[0].length);
-    if (/[$`]/.test(rest)) return [];
+    const hasShellExpansion = /[$`]/.test(rest);
+    if (hasShellExpansion) return [];
+
     const before = [...exported, ...(line.slice(0, found.index).match(WORD) ?? [])];
     const usesCompose = IN_SERVICE.test(line);
     // An address in a variable is that of the developer's machine or of CI, unless it is passed into a service.
     // The test reaches the published ports on localhost.
     const variables = before.filter((word, at) => {
-      const isPassed = usesCompose && /^(-e|--env)$/.test(before[at - 1] ?? "");
-      const isKept = isPassed || /localhost|127\.0/.test(word) || !/[:@]/.test(word);
-      return ASSIGNMENT.test(word) && !/[$`]|^DOCKER_/.test(word) && isKept;
+      if (!ASSIGNMENT.test(word) || /[$`]|^DOCKER_/.test(word)) return false;
+      const isPassedToService = usesCompose && /^(-e|--env)$/.test(before[at - 1] ?? "");
+      const hasRemoteAddress = /[:@]/.test(word) && !/localhost|127\.0/.test(word);
+      return isPassedToService || !hasRemoteAddress;
     });
     const dropped = before.filter((word) => ASSIGNMENT.test(word) && !variables.includes(word));
     const args = rest.match(WORD) ?? [];
@@ -77,10 +89,10 @@ function commandsIn(script: string, source: string, start: string): DeclaredComm
 
 const joinedLines = (text: string): string => text.replaceAll("\r", "").replace(/[ \t]*\\\n\s*/g, " ");
 
-/** Each line of a recipe has its own shell. */
+/** The recipe lines of a Makefile, with simple variables expanded. Each line runs in its own shell. */
 function recipesOf(makefile: string): string[] {
   const values = new Map([...makefile.matchAll(/^(\w+) *[:?]?= *(.*)$/gm)].map(([, name, value]) => [name, value]));
-  const expanded = makefile.replace(/\$[({](\w+)[)}]/g, (whole, name: string) => values.get(name) ?? whole);
+  const expanded = makefile.replace(/\$[({](\w+)[)}]/g, (reference, name: string) => values.get(name) ?? reference);
   return expanded.split("\n").flatMap((line) => (line.startsWith("\t") ? line.replace(/^\s+[@-]*/, "") : []));
 }
 
@@ -91,11 +103,13 @@ function stepsOf(yaml: string): { readonly script: string; readonly folder: stri
     return Object.values(fieldsOf(file["jobs"] ?? file))
       .map(fieldsOf)
       .flatMap((job) => {
-        const defaults = [job, file].map((one) => fieldsOf(fieldsOf(one["defaults"])["run"]));
-        const steps = [job["steps"] ?? { run: [job["script"]].flat().join("\n") }].flat().map(fieldsOf);
+        const defaults = [job, file].map((scope) => fieldsOf(fieldsOf(scope["defaults"])["run"]));
+        // A GitLab job has a `script` in place of `steps`.
+        const written = job["steps"] ?? { run: [job["script"]].flat().join("\n") };
+        const steps = [written].flat().map(fieldsOf);
         return steps.map((step) => ({
           script: joinedLines(textOf(step["run"]) ?? ""),
-          folder: [step, ...defaults].map((one) => textOf(one["working-directory"])).find(Boolean) ?? ".",
+          folder: [step, ...defaults].map((scope) => textOf(scope["working-directory"])).find(Boolean) ?? ".",
         }));
       });
   } catch {
@@ -104,21 +118,32 @@ function stepsOf(yaml: string): { readonly script: string; readonly folder: stri
 }
 
 const pathsIn = (folder: string, name: RegExp): string[] =>
-  namesIn(folder).flatMap((one) => (name.test(one) ? join(folder, one) : []));
+  namesIn(folder).flatMap((entry) => (name.test(entry) ? join(folder, entry) : []));
 
-/** `home` is the folder of one package of the project. Its own commands come first. */
+const SCRIPT_FOLDERS = [".", "scripts", "script", "bin"];
+const TEST_SCRIPT = /^[\w-]*(test|e2e)[\w-]*(\.sh)?$/;
+
+/** `home` is the folder of one package. Its scripts and Makefile come first, then the root's, and then CI. */
 export function declaredCommands(root: string, home: string): DeclaredCommand[] {
   const sourceOf = (path: string): string => relative(root, path).replaceAll("\\", "/");
-  const local = [...new Set([home, root])].flatMap((folder) => [
-    ...[".", "scripts", "script", "bin"]
-      .flatMap((name) => pathsIn(join(folder, name), /^[\w-]*(test|e2e)[\w-]*(\.sh)?$/))
-      .flatMap((path) => commandsIn(joinedLines(textIn(path)), sourceOf(path), folder)),
-    ...pathsIn(folder, /^(gnu)?makefile$/i).flatMap((path) =>
-      recipesOf(joinedLines(textIn(path))).flatMap((line) => commandsIn(line, sourceOf(path), folder)),
-    ),
-  ]);
-  const ofCi = [...pathsIn(join(root, ".github/workflows"), /\.ya?ml$/), join(root, ".gitlab-ci.yml")].flatMap((path) =>
-    stepsOf(textIn(path)).flatMap(({ script, folder }) => commandsIn(script, sourceOf(path), join(root, folder))),
-  );
-  return [...local, ...ofCi];
+
+  const commands: DeclaredCommand[] = [];
+  const addCommands = (script: string, path: string, workdir: string): void => {
+    commands.push(...commandsIn(script, sourceOf(path), workdir));
+  };
+
+  for (const folder of new Set([home, root])) {
+    const scripts = SCRIPT_FOLDERS.flatMap((name) => pathsIn(join(folder, name), TEST_SCRIPT));
+    for (const path of scripts) addCommands(joinedLines(textIn(path)), path, folder);
+
+    for (const path of pathsIn(folder, /^(gnu)?makefile$/i)) {
+      for (const recipe of recipesOf(joinedLines(textIn(path)))) addCommands(recipe, path, folder);
+    }
+  }
+
+  const ciFiles = [...pathsIn(join(root, ".github/workflows"), /\.ya?ml$/), join(root, ".gitlab-ci.yml")];
+  for (const path of ciFiles) {
+    for (const { script, folder } of stepsOf(textIn(path))) addCommands(script, path, join(root, folder));
+  }
+  return commands;
 }

@@ -34,34 +34,40 @@ export function isStockServer(container: Container): boolean {
   return serves && SERVER_PORTS.some(([image]) => image.test(imageName(container)));
 }
 
-/** The URL of its health check, or else its first port. `all` has the project's containers. */
-export function endpointOf(container: Container, all: readonly Container[]): Endpoint | undefined {
+/** The URL of its health check, or else its first port. `containers` has all of the project's containers. */
+export function endpointOf(container: Container, containers: readonly Container[]): Endpoint | undefined {
   const { fields } = container.service;
   const check = listOf(fieldsOf(fields["healthcheck"])["test"]).join(" ");
-  const [isLocal, port = "80", path = "/"] =
+  const [localAddress, port = "80", path = "/"] =
     /(?<!https:\/\/)\b(?:localhost|127\.0\.0\.1)(?::(\d+)|(?=\/))(\/[\w./-]*)?/.exec(check) ?? [];
-  if (isLocal !== undefined && /\b(curl|wget|http)\b/.test(check)) return { port, path, isChecked: true };
+  if (localAddress !== undefined && /\b(curl|wget|http)\b/.test(check)) return { port, path, isChecked: true };
+
   const serverPort = SERVER_PORTS.find(([image]) => image.test(imageName(container)))?.[1];
-  const first = [...listOf(fields["ports"]), ...listOf(fields["expose"]), ...exposedPorts(container, all)]
-    .filter((one) => fieldsOf(one)["protocol"] !== "udp")
-    .flatMap((one) => /(?:^|:)(\d+)(?:\/tcp)?$/.exec(textOf(one) ?? String(fieldsOf(one)["target"]))?.[1] ?? [])
-    .filter((one) => !DEBUGGER_PORTS.has(one));
+  const declaredPorts = [
+    ...listOf(fields["ports"]),
+    ...listOf(fields["expose"]),
+    ...exposedPorts(container, containers),
+  ]
+    .filter((entry) => fieldsOf(entry)["protocol"] !== "udp")
+    .flatMap((entry) => /(?:^|:)(\d+)(?:\/tcp)?$/.exec(textOf(entry) ?? String(fieldsOf(entry)["target"]))?.[1] ?? [])
+    .filter((candidate) => !DEBUGGER_PORTS.has(candidate));
   if (serverPort !== undefined) {
     // With a command of its own it may be a client, such as psql, or listen elsewhere.
-    const isUsual = first.includes(serverPort) || [...container.entrypoint, ...container.command].length === 0;
+    const isUsual = declaredPorts.includes(serverPort) || [...container.entrypoint, ...container.command].length === 0;
     return isUsual ? { port: serverPort, path: undefined } : undefined;
   }
-  const found = first.find((one) => HTTP_PORTS.has(one)) ?? first[0];
+
+  const found = declaredPorts.find((candidate) => HTTP_PORTS.has(candidate)) ?? declaredPorts[0];
   if (found === undefined) return undefined;
-  const isOwn = container.context !== undefined || container.mounts.length > 0;
-  const speaksHttp = HTTP_PORTS.has(found) || (isOwn && !OTHER_PROTOCOLS.has(found));
+  const runsProjectCode = container.context !== undefined || container.mounts.length > 0;
+  const speaksHttp = HTTP_PORTS.has(found) || (runsProjectCode && !OTHER_PROTOCOLS.has(found));
   return { port: found, path: speaksHttp ? "/" : undefined };
 }
 
 /** A worker often shares the Dockerfile of a web server, and has another command that does not listen. */
-function exposedPorts(container: Container, all: readonly Container[]): readonly string[] {
+function exposedPorts(container: Container, containers: readonly Container[]): readonly string[] {
   const { context, image, service, entrypoint, command } = container;
-  const isShared = all.some((other) => other !== container && other.context === context);
+  const isShared = containers.some((other) => other !== container && other.context === context);
   const hasOwnCommand = [service.fields["command"], service.fields["entrypoint"]].some(Array.isArray);
   if (!isShared || !hasOwnCommand) return image.ports;
   // In `wait-for web:8000`, the port is another service's.

@@ -64,9 +64,9 @@ export async function check() {
 `;
 
 export function firstTest(endpoints: ReadonlyMap<string, Endpoint>): string {
-  const all = [...endpoints];
-  const urls = all.flatMap(([host, { port, path }]) => (path === undefined ? [] : `http://${host}:${port}${path}`));
-  const ports = all.flatMap(([host, { port, path }]) => (path === undefined ? [[host, Number(port)]] : []));
+  const entries = [...endpoints];
+  const urls = entries.flatMap(([host, { port, path }]) => (path === undefined ? [] : `http://${host}:${port}${path}`));
+  const ports = entries.flatMap(([host, { port, path }]) => (path === undefined ? [[host, Number(port)]] : []));
   return `// A first test: every service responds, and does so again after the faults.
 // Replace it with your own requests, and with assertions on what they must leave behind.
 import assert from "node:assert/strict";

@@ -1,4 +1,8 @@
-/** `splitbrain new services --from compose.yaml`: a scenario and a first test for an existing project. */
+/**
+ * `splitbrain new services --from compose.yaml`: generates a scenario and a first test for an existing project.
+ * A `Plan` has the scenario's keys, either for images or for installed programs. The first test calls each service's
+ * port, and the scenario uses it unless the plan has found the project's test suite.
+ */
 import { basename, dirname, resolve } from "node:path";
 import { Document, isMap, isScalar, visit } from "yaml";
 import { kindAt } from "../files.ts";
@@ -34,38 +38,44 @@ const COMMENT_COLUMNS = 110;
  * The Compose files to read. With `hasImages`, the default file comes with its override file, as in `docker compose`.
  */
 function filesOf(path: string, hasImages: boolean): string[] {
-  const [absolute, kind] = [resolve(path), kindAt(path)];
+  const absolute = resolve(path);
+  const kind = kindAt(path);
   if (kind === undefined) throw new UsageError(`there is no file ${path}`, "--from takes a file such as compose.yaml.");
   const usual = hasImages && USUAL_FILES.includes(basename(path)) ? filesIn(dirname(absolute)) : [];
   return usual[0] === absolute ? usual : [absolute];
 }
 
+/** Generates the files `name`.yaml and `name`.sim.ts for the folder `out`. `choice` is the value of `--test`. */
 export function importCompose(path: string, name: string, out: string, hasImages = false, choice?: string): Imported {
   const paths = filesOf(path, hasImages);
   const profiles = firstProfiles(readProject({ paths }));
   const project = readProject({ paths, profiles });
   const plan = hasImages ? imagesPlan(project, profiles !== undefined, choice) : installedPlan(project, path);
   const { endpoints, unused } = endpointsOf(plan);
-  const first = pathsFrom(plan.root).written(resolve(out, `${name}.sim.ts`));
-  const ofFirstTest = [
-    ...(endpoints.size === 0 ? [`${name}.sim.ts has no port to call, so it checks nothing until you add to it.`] : []),
-    ...suitesIn(plan.root, choice).flatMap((suite) => {
-      const command = JSON.stringify(commandFrom(plan.root, suite));
-      return [
-        `To run the project's own tests, write \`test: { client: ${command} }\`.`,
-        ...preparationOf(suite, plan.root),
-      ];
-    }),
-    ...notesOnSuites(plan.root, suitesIn(plan.root, choice)),
-  ];
+
+  const firstTestPath = pathsFrom(plan.root).written(resolve(out, `${name}.sim.ts`));
+  const suites = suitesIn(plan.root, choice);
+  const suiteAdvice = suites.flatMap((suite) => {
+    const command = JSON.stringify(commandFrom(plan.root, suite));
+    return [
+      `To run the project's own tests, write \`test: { client: ${command} }\`.`,
+      ...preparationOf(suite, plan.root),
+    ];
+  });
+  const firstTestNotes = [...suiteAdvice, ...notesOnSuites(plan.root, suites)];
+  if (endpoints.size === 0) {
+    firstTestNotes.unshift(`${name}.sim.ts has no port to call, so it checks nothing until you add to it.`);
+  }
+
   const notes = [
     ...(profiles ?? []).map((profile) => `Every service has a profile, so the scenario uses \`${profile}\`.`),
     ...plan.notes,
-    ...(plan.test ? [`To check only that each service responds, write \`test: ${first}\`.`] : ofFirstTest),
+    ...(plan.test ? [`To check only that each service responds, write \`test: ${firstTestPath}\`.`] : firstTestNotes),
     ...unused.map(
       (address) => `${name}.sim.ts does not call ${address}, because that service's files do not mention the port.`,
     ),
   ];
+
   const folder = pathsFrom(resolve(out)).written(plan.root);
   const scenario = {
     version: 2,
@@ -74,27 +84,31 @@ export function importCompose(path: string, name: string, out: string, hasImages
     ...plan.keys,
     ...(plan.test
       ? { date: "today", test: plan.test }
-      : { test: first, duration: "20s", workload: { clients: 2, rate: "2/s" } }),
+      : { test: firstTestPath, duration: "20s", workload: { clients: 2, rate: "2/s" } }),
   };
-  const named = (pick: (one: Mapped) => readonly string[] | undefined): string[] =>
-    [...plan.services].flatMap(([service, one]) => pick(one)?.map((note) => `${service}: ${note}`) ?? []);
-  const missing = named((one) => one.missing);
+
+  const serviceNotes = (pick: (mapped: Mapped) => readonly string[] | undefined): string[] =>
+    [...plan.services].flatMap(([service, mapped]) => pick(mapped)?.map((note) => `${service}: ${note}`) ?? []);
+  const missing = serviceNotes((mapped) => mapped.missing);
   return {
     files: [
       { name: `${name}.sim.ts`, text: firstTest(endpoints) },
       { name: `${name}.yaml`, text: scenarioText(scenario, notes, plan.services) },
     ],
-    notes: [...notes, ...named((one) => one.notes), ...missing],
+    notes: [...notes, ...serviceNotes((mapped) => mapped.notes), ...missing],
     missing,
     flags: plan.flags ?? [],
   };
 }
 
+/** The endpoints that the first test calls, by host name, and the addresses that probably have no listener. */
 function endpointsOf({ called }: Plan): { endpoints: Map<string, Endpoint>; unused: string[] } {
   const services = called.map(({ service }) => service);
-  const [endpoints, unused] = [new Map<string, Endpoint>(), [] as string[]];
+  const endpoints = new Map<string, Endpoint>();
+  const unused: string[] = [];
   for (const container of called.filter(({ service }) => !isJob(service, services))) {
-    const [name, endpoint] = [validName(container.service.name), endpointOf(container, called)];
+    const name = validName(container.service.name);
+    const endpoint = endpointOf(container, called);
     if (endpoint === undefined) continue;
     if (endpoint.isChecked === true || mayListenOn(endpoint.port, container)) endpoints.set(name, endpoint);
     else unused.push(`${name}:${endpoint.port}`);
@@ -102,20 +116,29 @@ function endpointsOf({ called }: Plan): { endpoints: Map<string, Endpoint>; unus
   return { endpoints, unused };
 }
 
+/** The scenario as YAML. `notes` become the opening comment, and each service's notes precede its key. */
 function scenarioText(scenario: object, notes: readonly string[], mapped: ReadonlyMap<string, Mapped>): string {
   const document = new Document(scenario, { aliasDuplicateObjects: false });
   const comment = (lines: readonly string[]): string | null =>
     lines.map((line) => ` ${wrap(line, COMMENT_COLUMNS, "   ")}`).join("\n") || null;
   document.commentBefore = comment(notes);
+
   const services = document.get("services");
-  for (const key of isMap(services) ? services.items.map((pair) => pair.key).filter(isScalar) : []) {
-    const one = mapped.get(String(key.value));
-    key.commentBefore = comment([...(one?.missing ?? []), ...(one?.notes ?? [])]);
+  const serviceKeys = isMap(services) ? services.items.map((pair) => pair.key).filter(isScalar) : [];
+  for (const key of serviceKeys) {
+    const service = mapped.get(String(key.value));
+    key.commentBefore = comment([...(service?.missing ?? []), ...(service?.notes ?? [])]);
   }
-  visit(document, { Seq: (_, list) => void (list.flow = true) });
+
+  visit(document, {
+    Seq(_, list) {
+      list.flow = true;
+    },
+  });
   return document.toString({ lineWidth: 0, flowCollectionPadding: false });
 }
 
+/** The message after an import: the files written, the notes, and the commands to run next. */
 export function importSteps(paths: readonly string[], { notes, missing, flags }: Imported, columns: number): string {
   const scenario = shellQuoted(paths.at(-1) as string);
   const list = (title: string, items: readonly string[]): string[] =>

@@ -14,17 +14,19 @@ export function installedPlan(project: Project, path: string): Plan {
   const contexts = containers.flatMap(({ context }) => context ?? []).filter(isFolder);
   const root = commonFolder(project.folder, contexts);
   const { mapped, notes: omitted } = servicesOf(containers, pathsFrom(root));
+
   const flag = "With --images, each service runs from its image instead, and nothing is copied from the Compose file.";
   const notes = [...notesOf(project), ...omitted, flag];
   if (mapped.size === 0) throw new UsageError(`no service of ${path} can be mapped`, notes.join("\n"));
-  const copies = project.hasDotEnv || containers.some(({ envFiles }) => envFiles.length > 0);
+  const mayCopySecrets = project.hasDotEnv || containers.some(({ envFiles }) => envFiles.length > 0);
   const secrets = "Values from .env or `env_file` may be copied here. Remove any secrets before you commit this file.";
-  const services = new Map([...mapped].map(([name, one]) => [validName(name), one]));
+
+  const services = new Map([...mapped].map(([name, mapping]) => [validName(name), mapping]));
   return {
     root,
     keys: { services: Object.fromEntries([...services].map(([name, { keys }]) => [name, keys])) },
     called: containers.filter(({ service }) => mapped.get(service.name)?.keys["command"] !== undefined),
-    notes: [...notes, ...(copies ? [secrets] : [])],
+    notes: [...notes, ...(mayCopySecrets ? [secrets] : [])],
     services,
   };
 }

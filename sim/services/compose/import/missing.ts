@@ -29,17 +29,19 @@ export function programsIn(words: readonly string[]): string[] {
   const at = words.findIndex((word) => !BEFORE_COMMAND.has(word) && !/^\w+=/.test(word));
   const [program, flag = "", script] = at < 0 ? [] : words.slice(at);
   if (program === undefined || BUILT_IN.has(program) || /^#|[$`<>*]/.test(program)) return [];
-  if (!/(^|\/)(ba|a|da)?sh$/.test(program) || !/^-\w*c$/.test(flag) || script === undefined) return [program];
+  const isShellCommand = /(^|\/)(ba|a|da)?sh$/.test(program) && /^-\w*c$/.test(flag);
+  if (!isShellCommand || script === undefined) return [program];
   return [program, ...(script.match(COMMAND) ?? []).flatMap((line) => programsIn(wordsOf(line)))];
 }
 
 /** A relative path, or one below /app, is the project's. */
 export function missingPrograms(words: readonly string[]): string[] {
   return [...new Set(programsIn(words))].flatMap((program) => {
-    if (program.startsWith("/"))
-      return program.startsWith("/app/") || isFile(program)
-        ? []
-        : `Only the image has ${program}. Build it, and put its path in \`command\`.`;
-    return program.includes("/") || findIn([program]) !== undefined ? [] : `\`${program}\` is not on the PATH.`;
+    if (program.startsWith("/")) {
+      const exists = program.startsWith("/app/") || isFile(program);
+      return exists ? [] : `Only the image has ${program}. Build it, and put its path in \`command\`.`;
+    }
+    const exists = program.includes("/") || findIn([program]) !== undefined;
+    return exists ? [] : `\`${program}\` is not on the PATH.`;
   });
 }

@@ -1,4 +1,8 @@
-/** Maps a container that runs the project's own code to a `command`. */
+/**
+ * Maps a container that runs the project's code to a `command` that runs with this machine's programs.
+ * Paths in the container are rewritten to the project's files. The image itself is not used, so its RUN steps and
+ * installed packages are omitted; the result lists what this machine lacks.
+ */
 import { dirname, join, posix } from "node:path";
 import { isFile, isFolder } from "../files.ts";
 import { envFileVariables } from "../project.ts";
@@ -17,56 +21,63 @@ const IMAGE_VARIABLE = /^(PATH|HOME|USER|VIRTUAL_ENV|PYTHONUSERBASE|GEM_HOME|BUN
 const INIT_PROCESS = /(^|\/)(tini|dumb-init|docker-entrypoint\.sh)$/;
 const ABSOLUTE_PATH = /(?<=^|[\s="'])\/[\w./-]+/g;
 
-/** A string says why it cannot be mapped. */
+/** Returns the reason as a string if the container cannot be mapped. */
 export function programOf(container: Container, paths: Paths): Mapped | string {
   const { context, image, workdir } = container;
   if (context !== undefined && !isFolder(context)) return `its build context ${paths.written(context)} is missing`;
   const folder = folderOf(container);
   const words = folder === undefined ? [] : startCommand(container, folder);
-  if (folder === undefined || words.length === 0 || (context === undefined && !RUNTIME.test(imageName(container))))
-    return `${image.base === "" ? "it has no image or Dockerfile" : `the image ${image.base} has its program`}. Install the program, and give its \`command\``;
+  const isThirdPartyImage = context === undefined && !RUNTIME.test(imageName(container));
+  if (folder === undefined || words.length === 0 || isThirdPartyImage) {
+    const reason = image.base === "" ? "it has no image or Dockerfile" : `the image ${image.base} has its program`;
+    return `${reason}. Install the program, and give its \`command\``;
+  }
 
-  const seen = (text: string): string =>
+  const withHostPaths = (text: string): string =>
     text.replace(ABSOLUTE_PATH, (path) => {
       // `COPY . .` without a WORKDIR would make every path one of the project's.
       const source = path === workdir && path !== "/" ? folder : sourceOf(path, container);
       return source === undefined ? path : paths.seen(source);
     });
+
   const envFiles = container.envFiles.filter(isFile);
   const fromFiles = envFileVariables(container.service);
   const fromImage = Object.entries(image.env).filter(([name]) => !IMAGE_VARIABLE.test(name) && !(name in fromFiles));
   const env = Object.fromEntries([
-    ...fromImage.map(([name, value]) => [name, seen(value)]),
+    ...fromImage.map(([name, value]) => [name, withHostPaths(value)]),
     ...Object.entries({ ...correctionsOf(container), ...container.env }),
   ]);
-  const missing = container.envFiles.filter((path) => !isFile(path));
-  const started = withoutWatcher(words).map(seen);
+
+  const missingEnvFiles = container.envFiles.filter((path) => !isFile(path));
+  const command = withoutWatcher(words).map(withHostPaths);
   // A volume inside the project, such as node_modules, is writable already.
-  const volumes = container.volumes.filter(
-    (path) => sourceOf(posix.dirname(path), container) === undefined || posix.dirname(path) === "/",
-  );
+  const volumes = container.volumes.filter((path) => {
+    const parent = posix.dirname(path);
+    return parent === "/" || sourceOf(parent, container) === undefined;
+  });
+
+  const notes: string[] = [];
+  if (image.hasBuildSteps) {
+    notes.push("Its Dockerfile's RUN steps are not run, so install and build it on this machine.");
+  }
+  if (words[0] === "nodemon" && command[0] === "node") notes.push("It runs without nodemon.");
   return {
     keys: {
-      command: commandLine(started, paths.written(folder)),
+      command: commandLine(command, paths.written(folder)),
       ...(volumes.length > 0 && { volumes }),
       ...(Object.keys(env).length > 0 && { env }),
       ...(envFiles.length > 0 && { envFile: envFiles.map(paths.written) }),
     },
-    notes: [
-      ...(image.hasBuildSteps
-        ? ["Its Dockerfile's RUN steps are not run, so install and build it on this machine."]
-        : []),
-      ...(words[0] === "nodemon" && started[0] === "node" ? ["It runs without nodemon."] : []),
-    ],
+    notes,
     missing: [
-      ...missingPrograms(started),
+      ...missingPrograms(command),
       ...missingPackages(folder, paths),
-      ...missing.map((path) => `${paths.written(path)} does not exist. Create it, and add it to \`envFile\`.`),
+      ...missingEnvFiles.map((path) => `${paths.written(path)} does not exist. Create it, and add it to \`envFile\`.`),
     ],
   };
 }
 
-/** The project's folder that stands for the working directory. */
+/** The project's folder that corresponds to the container's working directory. */
 function folderOf(container: Container): string | undefined {
   const { workdir, context } = container;
   const manifests = ["package.json", "requirements.txt"].flatMap(
@@ -75,12 +86,18 @@ function folderOf(container: Container): string | undefined {
   return sourceOf(workdir, container) ?? manifests.map((path) => dirname(path))[0] ?? context;
 }
 
+/**
+ * The words that start the program, without an init process such as tini. For Node.js, package.json is the
+ * fallback.
+ */
 function startCommand(container: Container, folder: string): string[] {
   const [first = "", ...rest] = container.entrypoint;
   const isInit = INIT_PROCESS.test(first) && sourceOf(posix.resolve(container.workdir, first), container) === undefined;
   const entrypoint = isInit ? rest.filter((word) => word !== "--") : container.entrypoint;
   const words = [...entrypoint, ...container.command];
-  if (words.length > 0 || !["", "node"].includes(imageName(container))) return words;
+  const mayBeNode = ["", "node"].includes(imageName(container));
+  if (words.length > 0 || !mayBeNode) return words;
+
   const { scripts, main } = manifestIn(folder);
   if (fieldsOf(scripts)["start"] !== undefined) return ["npm", "start"];
   return typeof main === "string" ? ["node", main] : [];
@@ -100,19 +117,22 @@ function correctionsOf({ service, envFiles }: Container): Variables {
   );
 }
 
+/** A shell line that runs `words` in `folder`. For `sh -c SCRIPT`, it is the script itself. */
 function commandLine(words: readonly string[], folder: string): string {
   const isScript = words.length === 3 && /^(\/bin\/)?sh$/.test(words[0] ?? "") && words[1] === "-c";
   const line = isScript ? (words[2] as string) : words.map(shellQuoted).join(" ");
-  return folder === "." ? line : `cd ${shellQuoted(folder)} && ${isScript ? "" : "exec "}${line}`;
+  if (folder === ".") return line;
+  return `cd ${shellQuoted(folder)} && ${isScript ? "" : "exec "}${line}`;
 }
 
 function missingPackages(folder: string, paths: Paths): string[] {
   const { dependencies } = manifestIn(folder);
   const requirements = join(folder, "requirements.txt");
-  if (dependencies !== undefined && !isFolder(join(folder, "node_modules")))
+  if (dependencies !== undefined && !isFolder(join(folder, "node_modules"))) {
     return [
       `Install its packages, and build it if it needs that: npm install --prefix ${shellQuoted(paths.written(folder))}`,
     ];
+  }
   return isFile(requirements)
     ? [`It needs its packages: pip install -r ${shellQuoted(paths.written(requirements))}`]
     : [];

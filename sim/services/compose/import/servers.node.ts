@@ -1,4 +1,10 @@
-/** Maps the images of PostgreSQL, Redis and MariaDB to the installed servers. */
+/**
+ * Maps a container of PostgreSQL, Redis or MariaDB to the server installed on this machine. It keeps the database,
+ * the PostgreSQL user, SQL init scripts and command-line settings.
+ *
+ * Omitted: the image's version and extensions, password variables, configuration files, init scripts that are not
+ * SQL, and settings for addresses and paths.
+ */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { isFile, isFolder } from "../files.ts";
@@ -10,30 +16,35 @@ import { imageName, type Container } from "./container.node.ts";
 import type { Mapped, Paths } from "./mapped.node.ts";
 
 const INIT_FOLDER = "/docker-entrypoint-initdb.d";
-const PLAIN = /^(postgres|postgresql|redis|valkey|mariadb)$/;
+const WITHOUT_EXTENSIONS = /^(postgres|postgresql|redis|valkey|mariadb)$/;
 const IMAGES: readonly (readonly [Product, RegExp])[] = [
   ["postgres", /^(postgres|postgresql|postgis|pgvector|timescaledb(-ha)?)$/],
   ["redis", /^(redis|valkey|redismod|redis-stack(-server)?)$/],
   ["mariadb", /^mariadb$/],
 ];
 /** Splitbrain chooses these itself. */
-const OWN_SETTINGS =
+const RESERVED_SETTINGS =
   /^(port|bind|dir|logfile|daemonize|protected-mode|listen_addresses|config_file|hba_file|data_directory|bind_address|datadir|socket|ssl.*)$/;
 
 /** Undefined for any other image, and for one that runs a client such as `psql`. */
 export function serverOf(container: Container, paths: Paths): Mapped | undefined {
   const name = imageName(container);
-  const words = [...container.entrypoint, ...container.command].flatMap((word, at, all) =>
-    all[at - 1] === "-c" && all[at - 2]?.endsWith("sh") === true ? wordsOf(word) : [word],
-  );
+  const words = [...container.entrypoint, ...container.command].flatMap((word, at, line) => {
+    const isShellScript = line[at - 1] === "-c" && line[at - 2]?.endsWith("sh") === true;
+    return isShellScript ? wordsOf(word) : [word];
+  });
+  // Without a command, or with only options, the image starts its server.
   const isServer =
     words.length === 0 ||
     words[0]?.startsWith("-") ||
     words.some((word) => /^(postgres|mysqld|mariadbd)$|-server$/.test(word));
   const product = IMAGES.find(([, pattern]) => pattern.test(name))?.[0];
   if (!isServer || words.includes("psql") || product === undefined) return undefined;
-  const { keys, notes } = product === "redis" ? redis(words) : sqlServer(product, container, words, paths);
-  const extensions = PLAIN.test(name) ? [] : [`The installed server needs the extensions of ${container.image.base}.`];
+
+  const { keys, notes } = product === "redis" ? redisServer(words) : sqlServer(product, container, words, paths);
+  const extensions = WITHOUT_EXTENSIONS.test(name)
+    ? []
+    : [`The installed server needs the extensions of ${container.image.base}.`];
   return { keys, notes: [...extensions, ...notes], missing: missingServer(product) };
 }
 
@@ -47,6 +58,7 @@ function missingServer(product: Product): string[] {
   }
 }
 
+/** The keys for PostgreSQL or MariaDB, from the image's variables, its init scripts and its command line. */
 function sqlServer(product: Product, container: Container, words: readonly string[], paths: Paths): Mapped {
   const env: Variables = { ...container.image.env, ...environmentOf(container.service) };
   // The installed MariaDB accepts any user.
@@ -55,28 +67,27 @@ function sqlServer(product: Product, container: Container, words: readonly strin
     product === "postgres"
       ? env["POSTGRES_DB"] || env["POSTGRESQL_DATABASE"]
       : env["MARIADB_DATABASE"] || env["MYSQL_DATABASE"];
+
   const scripts = container.mounts
     .filter(({ target }) => target.startsWith(INIT_FOLDER))
-    .toSorted((one, other) => (one.target < other.target ? -1 : 1))
+    .toSorted((first, second) => (first.target < second.target ? -1 : 1))
     .flatMap(({ source }) => (isFolder(source) ? filesIn(source) : [source]));
   const init = [...new Set(scripts)].filter((path) => path.endsWith(".sql") && isFile(path));
   const skipped = scripts.filter((path) => !init.includes(path)).map(paths.written);
+
+  // A setting is `--name=value` or `-c name=value`.
   const pairs = words.flatMap((word, at) => {
     const [, name, value] = /^(?:--|-c ?)?([\w.-]+)=(.*)$/s.exec(word) ?? [];
     const isSetting = word.startsWith("-") || words[at - 1] === "-c";
     return isSetting && name !== undefined ? [[name.replaceAll("-", "_"), value ?? ""] as const] : [];
   });
   const { keys, notes } = settingsOf(pairs);
+
   const spec = { ...(user && { user }), ...(database && { database }), ...keys };
-  return {
-    keys: { [product]: { ...spec, ...(init.length > 0 && { init: init.map(paths.written) }) } },
-    notes: [
-      ...notes,
-      ...(skipped.length > 0
-        ? [`Not run, because \`init\` takes only existing SQL files: ${skipped.join(", ")}.`]
-        : []),
-    ],
-  };
+  const skippedNotes =
+    skipped.length > 0 ? [`Not run, because \`init\` takes only existing SQL files: ${skipped.join(", ")}.`] : [];
+  if (init.length > 0) Object.assign(spec, { init: init.map(paths.written) });
+  return { keys: { [product]: spec }, notes: [...notes, ...skippedNotes] };
 }
 
 const filesIn = (folder: string): string[] =>
@@ -85,13 +96,16 @@ const filesIn = (folder: string): string[] =>
     .toSorted()
     .map((name) => join(folder, name));
 
-function redis(words: readonly string[]): Mapped {
+function redisServer(words: readonly string[]): Mapped {
+  // A directive is `--name`, followed by its values up to the next directive.
   const pairs = words.flatMap((word, at) => {
     if (!word.startsWith("--")) return [];
     const end = words.findIndex((other, index) => index > at && other.startsWith("--"));
-    const [name = "", ...values] = [...word.slice(2).split(" "), ...words.slice(at + 1, end < 0 ? undefined : end)];
+    const following = words.slice(at + 1, end < 0 ? undefined : end);
+    const [name = "", ...values] = [...word.slice(2).split(" "), ...following];
     return [[name, values.join(" ")] as const];
   });
+
   const { keys, notes } = settingsOf(pairs);
   const file = words.find((word) => word.endsWith(".conf"));
   const unread = file === undefined ? [] : [`${file} was not read. Put its directives under \`settings\`.`];
@@ -100,17 +114,19 @@ function redis(words: readonly string[]): Mapped {
 
 /** The installed server syncs every write unless the scenario says otherwise. */
 function durabilityNotes(given: ReadonlyMap<string, string>): string[] {
-  const hasLog = given.get("appendonly")?.toLowerCase();
-  if (hasLog === "no" || (hasLog !== undefined && given.has("appendfsync"))) return [];
-  const [ours, stock] =
-    hasLog === undefined ? ["logs every write", "appendonly: no"] : ["syncs every write", "appendfsync: everysec"];
+  const appendOnly = given.get("appendonly")?.toLowerCase();
+  if (appendOnly === "no") return [];
+  if (appendOnly !== undefined && given.has("appendfsync")) return [];
+
+  const behaviour = appendOnly === undefined ? "logs every write" : "syncs every write";
+  const stock = appendOnly === undefined ? "appendonly: no" : "appendfsync: everysec";
   return [
-    `This Redis ${ours}, so it is more durable than a stock image. To lose writes as that does, put \`${stock}\` under \`settings\`.`,
+    `This Redis ${behaviour}, so it is more durable than a stock image. To lose writes as that does, put \`${stock}\` under \`settings\`.`,
   ];
 }
 
 function settingsOf(pairs: readonly (readonly [string, string])[]): Mapped {
-  const kept = pairs.filter(([name]) => !OWN_SETTINGS.test(name));
+  const kept = pairs.filter(([name]) => !RESERVED_SETTINGS.test(name));
   const dropped = pairs.filter((pair) => !kept.includes(pair)).map((pair) => pair.join(" "));
   return {
     keys: kept.length > 0 ? { settings: Object.fromEntries(kept) } : {},

@@ -24,27 +24,28 @@ export function servicesOf(containers: readonly Container[], paths: Paths): Serv
   const notes: string[] = [];
   for (const container of containers) {
     const { service } = container;
-    const one =
+    const mapping =
       countOf(service) === 0 ? "it has 0 replicas" : (serverOf(container, paths) ?? programOf(container, paths));
-    if (typeof one === "string") notes.push(`${service.name} is left out: ${one}.`);
-    else found.set(container, one);
+    if (typeof mapping === "string") notes.push(`${service.name} is left out: ${mapping}.`);
+    else found.set(container, mapping);
   }
-  const all = containers.map(({ service }) => service);
+
+  const services = containers.map(({ service }) => service);
   const running = [...found.keys()].map(({ service }) => service);
   const aliases = hostsOf(running);
-  const mapped = [...found].map(([{ service }, one]): [string, Mapped] => {
+  const mapped = [...found].map(([{ service }, mapping]): [string, Mapped] => {
     const after = dependenciesOf(service).filter(({ name }) => running.some((other) => other.name === name));
     const hosts = aliases.get(service.name) ?? [];
     const unknown = Object.keys(service.fields).filter((key) => !KNOWN_KEYS.has(key) && !key.startsWith("x-"));
     const keys = {
-      ...one.keys,
+      ...mapping.keys,
       ...(countOf(service) > 1 && { count: countOf(service) }),
-      ...("command" in one.keys && isJob(service, all) && { once: true }),
+      ...("command" in mapping.keys && isJob(service, services) && { once: true }),
       ...(after.length > 0 && { after: after.map(({ name }) => validName(name)) }),
       ...(hosts.length > 0 && { hosts }),
     };
     const unmapped = unknown.length > 0 ? [`Not mapped: ${unknown.join(", ")}.`] : [];
-    return [service.name, { ...one, keys, notes: [...one.notes, ...unmapped] }];
+    return [service.name, { ...mapping, keys, notes: [...mapping.notes, ...unmapped] }];
   });
   return { mapped: new Map(mapped), notes };
 }

@@ -9,23 +9,25 @@ import { isStockServer } from "./endpoints.ts";
 
 /** Takes the services that run, with their keys. Returns a new `after` for those that must also wait for a server. */
 export function waitsForServers(services: ReadonlyMap<Container, Fields>): Fields {
-  const all = [...services].map(([container, keys]) => ({
+  const entries = [...services].map(([container, keys]) => ({
     name: validName(container.service.name),
     after: fieldsOf(keys["after"]),
     isServer: isStockServer(container) && keys["once"] !== true,
     restarts: keys["restart"] === "always",
   }));
-  const servers = all.filter(({ isServer }) => isServer).map(({ name }) => name);
+  const servers = entries.filter(({ isServer }) => isServer).map(({ name }) => name);
+
   // What a server waits for cannot wait for the servers.
-  const first = new Set(servers);
-  for (const name of first)
-    for (const other of Object.keys(all.find((one) => one.name === name)?.after ?? {})) first.add(other);
+  const exempt = new Set(servers);
+  for (const name of exempt) {
+    for (const other of Object.keys(entries.find((entry) => entry.name === name)?.after ?? {})) exempt.add(other);
+  }
+
   const waits = Object.fromEntries(servers.map((name) => [name, "healthy"]));
   return Object.fromEntries(
-    all
-      .filter(
-        ({ name, after, restarts }) => !first.has(name) && !restarts && servers.some((one) => after[one] !== "healthy"),
-      )
+    entries
+      .filter(({ name, restarts }) => !exempt.has(name) && !restarts)
+      .filter(({ after }) => servers.some((server) => after[server] !== "healthy"))
       .map(({ name, after }) => [name, { after: { ...after, ...waits } }]),
   );
 }

@@ -13,9 +13,11 @@ const READS_VARIABLE =
 
 function sourcesOf(folder: string): string[] {
   const paths = [folder];
-  for (const path of paths)
-    if (paths.length < MAX_FILES && isFolder(path))
+  for (const path of paths) {
+    if (paths.length < MAX_FILES && isFolder(path)) {
       paths.push(...namesIn(path).flatMap((name) => (SKIPPED.test(name) ? [] : join(path, name))));
+    }
+  }
   // pytest loads this file from the folder above, too.
   return [...paths.filter((path) => SOURCE.test(path)), join(folder, "..", "conftest.py")];
 }
@@ -24,8 +26,10 @@ function sourcesOf(folder: string): string[] {
 export function notesOnNeeds(root: string, folder: string, command: string): string[] {
   const files = sourcesOf(folder).map((path) => ({ path, text: textIn(path) }));
   const starter = files.find(({ text }) => STARTS_CONTAINERS.test(text));
-  const own = namesIn(folder).includes("package.json") ? [] : files;
-  const read = own.flatMap(({ text }) => [...text.matchAll(READS_VARIABLE)].map(([, one, other]) => one ?? other));
+  const testFiles = namesIn(folder).includes("package.json") ? [] : files;
+  const read = testFiles.flatMap(({ text }) =>
+    [...text.matchAll(READS_VARIABLE)].map(([, name, nodeName]) => name ?? nodeName),
+  );
   const unset = [...new Set(read)].filter((name) => !command.includes(`${name}=`)).slice(0, 10);
   const containers = (path: string): string =>
     `The suite starts its own containers (${relative(root, path).replaceAll("\\", "/")}). A run has no Docker ` +

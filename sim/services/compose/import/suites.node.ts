@@ -1,4 +1,8 @@
-/** Finds a project's own tests, by the usual names of their folders and scripts. */
+/**
+ * Finds a project's test suites by the usual names of their folders, files and npm scripts.
+ * A suite is a folder of tests and the command that runs them. End-to-end suites are preferred, since unit tests
+ * may never call the services. `--test` overrides the search.
+ */
 import { join, posix, relative, resolve, sep } from "node:path";
 import { UsageError } from "../../../input/usage-error.ts";
 import { isFolder } from "../files.ts";
@@ -12,7 +16,7 @@ import { END_TO_END, withProjectCommand } from "./suite-command.node.ts";
 import { notesOnNeeds } from "./suite-needs.node.ts";
 
 export const TEST_FOLDER = /^(tests?|__tests?__|spec|e2e)$/;
-/** That of `npm init`. */
+/** The test script that `npm init` writes contains this. */
 const PLACEHOLDER = "no test specified";
 export const SKIPPED = /^(\.|node_modules$|vendor$|venv$|site-packages$)/;
 const MAX_DEPTH = 3;
@@ -24,7 +28,7 @@ export interface Suite {
   readonly folder: string;
   /** All folders that its command runs. */
   readonly folders?: readonly string[];
-  /** Its name says so. Any other suite may have only unit tests. */
+  /** It is named as an end-to-end suite, or was selected with `--test`. Any other suite may have only unit tests. */
   readonly isEndToEnd: boolean;
   readonly needsBrowser?: boolean;
   /** The file that its command comes from. */
@@ -32,7 +36,7 @@ export interface Suite {
   /** That command, and all that the project has for this language, as the project wrote them. */
   readonly declared?: string;
   readonly allDeclared?: readonly string[];
-  /** The variables of that command which the scenario's lacks. */
+  /** The variables of the declared command that the scenario's command omits. */
   readonly dropped?: readonly string[];
   /** Go's build tags. */
   readonly tags?: readonly string[];
@@ -61,12 +65,16 @@ function scriptSuites(root: string, folder: string, names: readonly string[]): S
     .filter(([name, command]) => !/^(pre|post)|watch|debug/.test(name) && !String(command).includes(PLACEHOLDER))
     .map(([name]) => name);
   if (scripts.length === 0) return [];
+
   const called = declaredCommands(root, folder).flatMap(({ language, args }) => (language === "node" ? args : []));
   const isCalled = (name: string): boolean =>
     called.includes(name) && !/unit|lint|type|cov|setup|seed|migrat/.test(name);
   const usesBrowser = names.some((name) => /^(playwright|cypress)\.config\./.test(name));
   return scripts
-    .filter((name) => END_TO_END.test(name) || name === "test" || (/^test\b/.test(name) && isCalled(name)))
+    .filter((name) => {
+      const isCalledVariant = /^test\b/.test(name) && isCalled(name);
+      return END_TO_END.test(name) || name === "test" || isCalledVariant;
+    })
     .toSorted((a, b) => Number(isCalled(b)) - Number(isCalled(a)))
     .map((name) => ({
       ...scriptSuite(folder, name),
@@ -74,6 +82,7 @@ function scriptSuites(root: string, folder: string, names: readonly string[]): S
     }));
 }
 
+/** The suite that the files `names` form, if any. `path` has the segments of their folder, from the root. */
 function suiteOfFiles(
   root: string,
   path: readonly string[],
@@ -85,32 +94,41 @@ function suiteOfFiles(
     const command = (app: string): string => `pytest ${posixQuoted(`${app || "."}/tests.py`)}`;
     return { language: "python", folder: join(root, ...path), command, isEndToEnd: false };
   }
+
   const [, language, command] = runners.find(([file]) => names.some((name) => file.test(name))) ?? [];
   if (language === undefined || command === undefined) return undefined;
   const folder = join(root, ...path);
   const tags = goTags(folder, names);
   // Go keeps such tests beside the code, as in api_integration_test.go.
   const labels = [...path, ...tags, ...names.filter((name) => name.endsWith("_test.go"))];
-  if (isChosen || labels.some((name) => END_TO_END.test(name)))
+  if (isChosen || labels.some((name) => END_TO_END.test(name))) {
     return { language, folder, command, tags, isEndToEnd: true };
-  const top = path.findIndex((name) => TEST_FOLDER.test(name));
-  if (top < 0 || path.includes("unit") || language === "node") return undefined;
-  const whole = language === "go" ? folder : join(root, ...path.slice(0, top + 1));
-  return { language, folder: whole, command, tags, isEndToEnd: false };
+  }
+
+  const testFolderAt = path.findIndex((name) => TEST_FOLDER.test(name));
+  if (testFolderAt < 0 || path.includes("unit")) return undefined;
+  if (language === "node") return undefined;
+  const suiteFolder = language === "go" ? folder : join(root, ...path.slice(0, testFolderAt + 1));
+  return { language, folder: suiteFolder, command, tags, isEndToEnd: false };
 }
 
-/** `hasScript`: a folder above has a test script, which knows the runner of its JavaScript files. */
+/**
+ * The suites in a folder and its subfolders. The search does not descend below an end-to-end suite, except at the root.
+ * `hasScript`: a parent folder has an npm test script, so JavaScript files are left to that script.
+ */
 function suitesBelow(root: string, path: readonly string[], hasScript: boolean): Suite[] {
   const folder = join(root, ...path);
   const names = namesIn(folder);
   const scripts = scriptSuites(root, folder, names);
-  const usable = scripts.filter((one) => !one.needsBrowser);
+  const usable = scripts.filter((suite) => !suite.needsBrowser);
   const files = hasScript ? names.filter((name) => !name.endsWith("js")) : names;
-  const own = usable.length === 0 ? suiteOfFiles(root, path, files) : undefined;
-  const isLast = path.length >= MAX_DEPTH || ([own, ...usable].some((one) => one?.isEndToEnd) && path.length > 0);
-  const folders = isLast ? [] : names.filter((one) => !SKIPPED.test(one) && isFolder(join(folder, one)));
+  const fileSuite = usable.length === 0 ? suiteOfFiles(root, path, files) : undefined;
+
+  const isEndToEnd = [fileSuite, ...usable].some((suite) => suite?.isEndToEnd);
+  const stopsHere = path.length >= MAX_DEPTH || (isEndToEnd && path.length > 0);
+  const folders = stopsHere ? [] : names.filter((name) => !SKIPPED.test(name) && isFolder(join(folder, name)));
   const others = folders.flatMap((name) => suitesBelow(root, [...path, name], hasScript || usable.length > 0));
-  return [...scripts, ...(own === undefined ? [] : [withProjectCommand(own, root)]), ...others];
+  return [...scripts, ...(fileSuite === undefined ? [] : [withProjectCommand(fileSuite, root)]), ...others];
 }
 
 export const commandFrom = (root: string, { command, folder }: Suite): string =>
@@ -118,38 +136,45 @@ export const commandFrom = (root: string, { command, folder }: Suite): string =>
 
 /** One command may run several folders, such as all apps of a Django project. */
 function distinctSuites(root: string): Suite[] {
-  const all = suitesBelow(root, [], false);
-  const commands = all.map((suite) => commandFrom(root, suite));
+  const suites = suitesBelow(root, [], false);
+  const commands = suites.map((suite) => commandFrom(root, suite));
   return [...new Set(commands)].map((command) => {
-    const same = all.filter((_, at) => commands[at] === command);
+    const same = suites.filter((_, at) => commands[at] === command);
     return { ...(same[0] as Suite), folders: same.map(({ folder }) => folder) };
   });
 }
 
 const folderOf = (root: string, { folder }: Suite): string => relative(root, folder).replaceAll(sep, "/") || ".";
-const sourceOf = ({ source, folder, language }: Suite): string =>
-  source ??
-  (language === "node" && namesIn(folder).includes("package.json") ? "package.json" : "the names of its files");
+
+/** Where a suite's command comes from, for a note. */
+function sourceOf({ source, folder, language }: Suite): string {
+  if (source !== undefined) return source;
+  const isNpmScript = language === "node" && namesIn(folder).includes("package.json");
+  return isNpmScript ? "package.json" : "the names of its files";
+}
 
 /** What `--test` selects: the suite in a folder, or a command that runs in the project's folder. */
 function chosenSuite(root: string, choice: string): Suite {
-  const all = distinctSuites(root);
+  const suites = distinctSuites(root);
   const folder = resolve(root, choice);
-  const known = all.find((one) => resolve(one.folder) === folder || commandFrom(root, one) === choice);
+  const known = suites.find((suite) => resolve(suite.folder) === folder || commandFrom(root, suite) === choice);
   if (known !== undefined) return { ...known, isEndToEnd: true };
+
   if (isFolder(folder)) {
-    const own = suiteOfFiles(root, relative(root, folder).split(sep), namesIn(folder), true);
-    if (own !== undefined) return withProjectCommand(own, root);
-    const hint = `Suites found: ${all.map((one) => folderOf(root, one)).join(", ") || "none"}. A command works too.`;
+    const fileSuite = suiteOfFiles(root, relative(root, folder).split(sep), namesIn(folder), true);
+    if (fileSuite !== undefined) return withProjectCommand(fileSuite, root);
+    const hint = `Suites found: ${suites.map((suite) => folderOf(root, suite)).join(", ") || "none"}. A command works too.`;
     throw new UsageError(`--test found no tests in the folder '${choice}'`, hint);
   }
+
   if (!isValidShell(choice)) throw new UsageError(`--test is neither a folder nor a valid shell command: ${choice}`);
-  const named = all.find((one) => one.language !== "go" && choice.split(" ").includes(folderOf(root, one)));
+  // The command may name the folder of a known suite, which then gives the language.
+  const named = suites.find((suite) => suite.language !== "go" && choice.split(" ").includes(folderOf(root, suite)));
   const command = (path: string): string => {
     const start = posix.join(path, relative(named?.folder ?? root, root).replaceAll(sep, "/"));
     return start === "." ? choice : `cd ${posixQuoted(start)} && ${choice}`;
   };
-  const language = named?.language ?? all.find((one) => one.language !== "go")?.language ?? "python";
+  const language = named?.language ?? suites.find((suite) => suite.language !== "go")?.language ?? "python";
   return { language, folder: named?.folder ?? root, isEndToEnd: true, source: "--test", command };
 }
 
@@ -160,29 +185,33 @@ export function notesOnSuites(root: string, chosen: readonly Suite[]): string[] 
     .filter((suite) => !commands.includes(commandFrom(root, suite)))
     .map((suite) => `\`${commandFrom(root, suite)}\`${suite.needsBrowser ? " (a front end's tests)" : ""}`);
   const found = distinctSuites(root).map((suite) => `${folderOf(root, suite)} (from ${sourceOf(suite)})`);
+  const isMentioned = (text: string): boolean =>
+    chosen.some(({ declared }) => declared === text) || others.includes(`\`${text}\``);
   const unused = [...new Set(chosen.flatMap(({ allDeclared = [] }) => allDeclared))]
-    .filter((text) => !chosen.some(({ declared }) => declared === text) && !others.includes(`\`${text}\``))
+    .filter((text) => !isMentioned(text))
     .map((text) => `\`${text}\``);
-  return [
+
+  const notes = [
     ...chosen.flatMap(({ source }, at) => (source ? `The command \`${commands[at]}\` comes from ${source}.` : [])),
     ...chosen.flatMap(({ dropped = [] }) => (dropped.length > 0 ? `It leaves out ${dropped.join(" ")}.` : [])),
     ...chosen.flatMap((suite, at) => notesOnNeeds(root, suite.folder, commands[at] as string)),
-    ...(others.length > 0 ? [`Suites left out: ${others.join(", ")}.`] : []),
-    ...(found.length > 0
-      ? [`Suites found: ${found.join(", ")}. To choose, pass a folder or a command to --test.`]
-      : []),
-    ...(unused.length > 0 ? [`The project's other test commands, which are not used: ${unused.join(", ")}.`] : []),
   ];
+  if (others.length > 0) notes.push(`Suites left out: ${others.join(", ")}.`);
+  if (found.length > 0) {
+    notes.push(`Suites found: ${found.join(", ")}. To choose, pass a folder or a command to --test.`);
+  }
+  if (unused.length > 0) notes.push(`The project's other test commands, which are not used: ${unused.join(", ")}.`);
+  return notes;
 }
 
 /** The end-to-end suites, or else the others. Tests in a browser are left out. */
 export function suitesIn(root: string, choice?: string): Suite[] {
   if (choice !== undefined) return [chosenSuite(root, choice)];
-  const all = distinctSuites(root).filter((suite) => !suite.needsBrowser);
-  const endToEnd = all.filter(({ isEndToEnd }) => isEndToEnd);
-  // An integration test may cover only one adapter.
-  const isWhole = (one: Suite): number =>
-    Number(/e2e|end[_-]?to[_-]?end/i.test([commandFrom(root, one), folderOf(root, one), one.tags].join(" ")));
-  endToEnd.sort((a, b) => isWhole(b) - isWhole(a));
-  return (endToEnd.length > 0 ? endToEnd : all).slice(0, MAX_SUITES);
+  const suites = distinctSuites(root).filter((suite) => !suite.needsBrowser);
+  const endToEnd = suites.filter(({ isEndToEnd }) => isEndToEnd);
+  // Suites named "e2e" come first, because an integration test may cover only one adapter.
+  const fullStackRank = (suite: Suite): number =>
+    Number(/e2e|end[_-]?to[_-]?end/i.test([commandFrom(root, suite), folderOf(root, suite), suite.tags].join(" ")));
+  endToEnd.sort((a, b) => fullStackRank(b) - fullStackRank(a));
+  return (endToEnd.length > 0 ? endToEnd : suites).slice(0, MAX_SUITES);
 }
