@@ -160,9 +160,9 @@ function outlook(rerun: Rerun, { why, first }: Stop, name: string): string[] {
 /** `name` is the instance that a debugger attaches to. */
 export function announce(rerun: Rerun, stop: Stop, name: string, isQuiet: boolean, terminal: Terminal): void {
   const last = rerun.world.events - 1;
-  const checksums = stop.first?.log.all;
-  if (checksums !== undefined && checksums[last] !== rerun.checksums.all[last]) {
-    const first = rerun.checksums.all.findIndex((sum, event) => sum !== checksums[event]);
+  const checksums = stop.first?.log.sums;
+  if (checksums !== undefined && checksums[last] !== rerun.checksums.sums[last]) {
+    const first = rerun.checksums.sums.findIndex((sum, event) => sum !== checksums[event]);
     terminal.say(`warning: this run differs from the first one since event ${first}, so it may not show the failure`);
   }
 

@@ -1,7 +1,8 @@
 /**
- * Joins a port on this machine's loopback interface to a debugging server inside an instance. The run goes on only
- * while the debugger lets the program run. To answer the debugger in between, the program needs time, for its threads
- * sleep and poll. That time passes for it alone.
+ * Connects a port on this machine's loopback interface to a debugging server inside an instance.
+ *
+ * The run advances only while the debugger lets the program run. A paused program still needs time to reply, because
+ * its threads sleep and poll. So its clocks alone move ahead of the run (`aheadNs`), up to a timeout per request.
  */
 import { once } from "node:events";
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
@@ -22,7 +23,7 @@ import type { Target } from "./target.node.ts";
 
 const LOOPBACK = "127.0.0.1";
 /** The timeout for one request, and for the debugging server to start, in the program's virtual time. */
-const PATIENCE_NS = seconds(10);
+const TIMEOUT_NS = seconds(10);
 /** A debugger sends its first breakpoints one after another. The run starts once it has been silent for this long. */
 const SILENCE_MS = 300;
 
@@ -48,9 +49,10 @@ export class Bridge {
   #program!: ProgramProcess;
   #isOver = false;
   #hasStarted = false;
-  #heardMs = 0;
-  /** A reply is awaited until the program is this far ahead. */
-  #patientUntilNs = 0;
+  /** The real time of the debugger's last input. */
+  #lastInputMs = 0;
+  /** How far the program's clocks may move ahead of the run while a reply is awaited. */
+  #maxAheadNs = 0;
 
   static async open(kind: DebugServer, options: DebugOptions, terminal: DebugConsole): Promise<Bridge> {
     return new Bridge(kind, await listen(options.port ?? kind.port), options, terminal);
@@ -73,11 +75,13 @@ export class Bridge {
     this.#target = target;
     this.#program = target.requireProgram();
     this.#startServer();
+
     const { port } = this.#server.address() as AddressInfo;
     this.#terminal.say(`${this.#kind.title} of ${target.name} is listening on ${LOOPBACK}:${port}.`);
     const { workingFolder } = this.#program;
     const place = workingFolder === "/" ? "" : ` under ${workingFolder}`;
     this.#terminal.say(`Attach, and set a breakpoint${place}. The run then continues. Press Ctrl-C to stop.`);
+
     const release = this.#terminal.onInterrupt(() => this.#end());
     try {
       while (!this.#isOver && target.process === this.#program) await this.#turn();
@@ -89,59 +93,76 @@ export class Bridge {
 
   #end(): void {
     this.#isOver = true;
+    // Wakes the loop, if it is waiting for the inbox.
     this.#inbox.add(() => undefined);
   }
 
+  /** Makes the program start its debugging server, unless that is listening already. */
   #startServer(): void {
-    const [target, kind, boot] = [this.#target, this.#kind, this.#program.currentBoot];
+    const target = this.#target;
+    const kind = this.#kind;
+    const boot = this.#program.currentBoot;
     const chosen = target.choose(this.#options.process, kind.runtime);
     const isUp = (): boolean => boot.streams.ports.includes(kind.port);
     if (isUp()) return;
-    const before = boot.tail.lines.at(-1);
-    this.#patientUntilNs = boot.aheadNs + PATIENCE_NS;
+
+    const previousLine = boot.tail.lines.at(-1);
+    this.#maxAheadNs = boot.aheadNs + TIMEOUT_NS;
     if (kind.script !== undefined) writePythonScript(chosen, this.#program.sandbox.folder, kind.script);
     target.act(() => boot.request({ kind: "signal", id: kind.signal, values: [false, chosen.id] }));
+
     const hasFinished = (): boolean => boot.tail.lines.some((line) => kind.lastLine.test(line));
-    while (!hasFinished() && target.process === this.#program && this.#runAlone());
+    while (!hasFinished() && target.process === this.#program) {
+      if (!this.#runAlone()) break;
+    }
     if (isUp()) return;
+
     const last = boot.tail.lines.at(-1);
     throw new UsageError(
-      `${kind.title} did not start in ${target.name}${last === before ? "" : `: ${last}`}`,
+      `${kind.title} did not start in ${target.name}${last === previousLine ? "" : `: ${last}`}`,
       kind.hint,
     );
   }
 
-  /** Moves the program's own clocks to its next deadline. Returns false if that is too far away. */
+  /** Advances only this program's clocks, to its next deadline. Returns false if that would exceed the timeout. */
   #runAlone(): boolean {
     const boot = this.#program.currentBoot;
     const waitNs = Math.max(0, boot.deadlineNs - this.#target.node.steadyNow);
-    if (boot.aheadNs + waitNs > this.#patientUntilNs) return false;
+    if (boot.aheadNs + waitNs > this.#maxAheadNs) return false;
     boot.aheadNs += waitNs;
     boot.deadlineNs -= waitNs;
     this.#target.act(() => undefined);
     return true;
   }
 
+  /** Does one thing: forwards the debugger's input, advances the run, lets the paused program reply, or waits. */
   async #turn(): Promise<void> {
-    const all = [...this.#conversations.values()];
-    const act = this.#inbox.take();
-    if (act !== undefined) {
-      this.#patientUntilNs = this.#program.currentBoot.aheadNs + PATIENCE_NS;
-      this.#heardMs = performance.now();
-      return this.#target.act(act);
+    const conversations = [...this.#conversations.values()];
+    const action = this.#inbox.take();
+    if (action !== undefined) {
+      this.#maxAheadNs = this.#program.currentBoot.aheadNs + TIMEOUT_NS;
+      this.#lastInputMs = performance.now();
+      return this.#target.act(action);
     }
-    const isHeld = !this.#hasStarted || all.some(({ isPaused }) => isPaused);
+
+    const isHeld = !this.#hasStarted || conversations.some(({ isPaused }) => isPaused);
     if (!isHeld) return this.#advance();
-    if (all.some(({ isAwaitingReply }) => isAwaitingReply) && this.#runAlone()) return nextTurn();
-    if (this.#hasStarted || !all.some(({ isReady }) => isReady)) return this.#inbox.wait();
-    this.#hasStarted = performance.now() - this.#heardMs >= SILENCE_MS;
+
+    const isAwaitingReply = conversations.some((conversation) => conversation.isAwaitingReply);
+    if (isAwaitingReply && this.#runAlone()) return nextTurn();
+
+    const isAboutToStart = !this.#hasStarted && conversations.some(({ isReady }) => isReady);
+    if (!isAboutToStart) return this.#inbox.wait();
+    this.#hasStarted = performance.now() - this.#lastInputMs >= SILENCE_MS;
     if (!this.#hasStarted) await this.#inbox.wait(SILENCE_MS);
   }
 
+  /** Runs a slice of events, and stops early if the program pauses or ends. */
   async #advance(): Promise<void> {
     const { rerun } = this.#target;
-    const isPaused = (): boolean => [...this.#conversations.values()].some((one) => one.isPaused);
-    for (let steps = 0; steps < SLICE_STEPS && !isPaused() && this.#target.process === this.#program; steps += 1) {
+    const isPaused = (): boolean => [...this.#conversations.values()].some((other) => other.isPaused);
+    for (let steps = 0; steps < SLICE_STEPS; steps += 1) {
+      if (isPaused() || this.#target.process !== this.#program) break;
       if (rerun.run.advance(1)) continue;
       this.#isOver = true;
       return this.#terminal.say(endingText(rerun.finish()));
@@ -149,6 +170,7 @@ export class Bridge {
     await nextTurn();
   }
 
+  /** Relays a socket. Everything that enters the instance goes through the inbox, so that it happens in an event. */
   #onConnection(socket: Socket): void {
     const conversation = new Conversation();
     let connection: Connection;
@@ -162,8 +184,11 @@ export class Bridge {
       onEnd: () => void socket.end(),
       onError: () => void socket.destroy(),
     };
+
     this.#conversations.set(socket, conversation);
-    this.#inbox.add((boot) => void (connection = boot.streams.connectLocally(this.#kind.port, endpoint)));
+    this.#inbox.add((boot) => {
+      connection = boot.streams.connectLocally(this.#kind.port, endpoint);
+    });
     socket.on("data", (bytes: Buffer) =>
       this.#inbox.add(() => {
         conversation.onRequestBytes(bytes);
@@ -174,7 +199,8 @@ export class Bridge {
     socket.on("close", () => {
       this.#conversations.delete(socket);
       this.#inbox.add(() => connection.close());
-      if (conversation.isDebugger && ![...this.#conversations.values()].some((one) => one.isDebugger)) this.#end();
+      const hasOtherDebugger = [...this.#conversations.values()].some(({ isDebugger }) => isDebugger);
+      if (conversation.isDebugger && !hasOtherDebugger) this.#end();
     });
   }
 }

@@ -1,4 +1,7 @@
-/** A command or a shell inside an instance. Virtual time passes while it works, and not while it waits for input. */
+/**
+ * Runs a command or a shell inside an instance, connected to our standard streams. The test and the faults are
+ * suspended. Virtual time passes while the command works, but not while it waits for input.
+ */
 import { formatInstant, formatTime } from "../../explain/index.ts";
 import type { Execution, ExecutionResult } from "../../guests/programs/executions.ts";
 import { UsageError } from "../../input/usage-error.ts";
@@ -8,30 +11,38 @@ import { Inbox } from "./inbox.ts";
 import type { DebugConsole } from "./session.ts";
 import type { Target } from "./target.node.ts";
 
-const [SIGINT, SIGPIPE] = [2, 13];
-/** As with `timeout`. */
+const SIGINT = 2;
+const SIGPIPE = 13;
+/** The exit code of `timeout`. */
 const TIMED_OUT = 124;
 const NOT_FOUND = 127;
 const MAX_BACKLOG_BYTES = 1 << 20;
 const SHELL = "/bin/sh";
 
-const exitCodeOf = ({ status }: ExecutionResult): number => ((status & 127) === 0 ? status >> 8 : 128 + (status & 127));
+/** Converts a wait status to an exit code as a shell does: 128 plus the signal, if one ended the command. */
+function exitCodeOf({ status }: ExecutionResult): number {
+  const signal = status & 127;
+  return signal === 0 ? status >> 8 : 128 + signal;
+}
 
-/** Says what it had to do to an instance that cannot run a command as it is. */
-function prepare(target: Target, terminal: DebugConsole): void {
+/** Boots an instance that is down without its program, and prints a note if it was down or paused. */
+function prepareInstance(target: Target, terminal: DebugConsole): void {
   const { name, rerun } = target;
   if (target.process !== undefined) {
     if (target.node.isPaused) terminal.say(`note: ${name} is paused. It resumes when the command starts.`);
     return;
   }
+
   const { whyDown } = target;
-  if (target.bootEmpty())
+  if (target.bootEmpty()) {
     return terminal.say(`note: ${name} is down${whyDown}. Its files are there, but its program is not running.`);
-  if (target.isFinishedJob)
+  }
+  if (target.isFinishedJob) {
     throw new UsageError(
       `${name} has no files, because this job's result comes from the cache`,
       "Look at its servers.",
     );
+  }
   throw new UsageError(
     `${name} has not started by ${formatInstant(rerun.world.now)}`,
     "Choose a later moment with --at.",
@@ -64,9 +75,10 @@ export class CommandSession {
   /** Returns the command's exit code. */
   async run(target: Target): Promise<number> {
     target.rerun.holdTestAndFaults();
-    prepare(target, this.#terminal);
+    prepareInstance(target, this.#terminal);
     const execution = this.#start(target);
     target.resume();
+
     const interrupt = (): void => this.#inbox.add(() => execution.signal(SIGINT, "session"));
     const release = this.#isInteractive ? this.#terminal.onInterrupt(interrupt) : undefined;
     try {
@@ -79,9 +91,11 @@ export class CommandSession {
     } finally {
       release?.();
     }
+
     const result = this.#result as ExecutionResult;
-    if (this.#words.length === 0 && exitCodeOf(result) === NOT_FOUND && result.output.startsWith(`${SHELL}: not found`))
-      this.#terminal.say("This image has no shell. Name one of its programs after `--`.");
+    const isShellMissing =
+      this.#words.length === 0 && exitCodeOf(result) === NOT_FOUND && result.output.startsWith(`${SHELL}: not found`);
+    if (isShellMissing) this.#terminal.say("This image has no shell. Name one of its programs after `--`.");
     return exitCodeOf(result);
   }
 
@@ -95,35 +109,45 @@ export class CommandSession {
         hasInput: true,
         onOutput: (bytes) => void process.stdout.write(bytes),
         onErrors: (bytes) => void process.stderr.write(bytes),
-        onExit: (result) => void (this.#result = result),
+        onExit: (result) => {
+          this.#result = result;
+        },
       });
     });
     return this.#execution as Execution;
   }
 
-  /** Returns false if the command has worked for too long since its last input. */
+  /**
+   * Forwards input and advances the run until the command exits. Returns false if it times out first.
+   * The timeout is in virtual time, and starts again with each input.
+   */
   async #serve(target: Target, execution: Execution): Promise<boolean> {
     const { rerun } = target;
     const isOver = (): boolean => this.#result !== undefined || target.process === undefined;
-    for (let untilNs = rerun.world.now + this.#timeoutNs; !isOver(); await nextTurn()) {
+    let untilNs = rerun.world.now + this.#timeoutNs;
+    while (!isOver()) {
       if (process.stdout.errored) target.act(() => execution.signal(SIGPIPE, "session"));
       if (this.#unsentBytes + execution.backlogBytes < MAX_BACKLOG_BYTES) process.stdin.resume();
-      const act = this.#inbox.take();
-      if (act !== undefined) {
-        target.act(() => act(execution));
+
+      const action = this.#inbox.take();
+      if (action !== undefined) {
+        target.act(() => action(execution));
         untilNs = rerun.world.now + this.#timeoutNs;
       } else if (execution.isWaitingForInput) await this.#inbox.wait();
       else if (rerun.world.now >= untilNs) return false;
-      else if (!this.#passesBacklog(target, execution))
+      else if (!this.#flushBacklog(target, execution)) {
         rerun.step(untilNs, () => isOver() || execution.isWaitingForInput);
+      }
+      await nextTurn();
     }
+
     if (this.#result !== undefined) return true;
     const at = formatInstant(rerun.world.now);
     throw new AbortedError(`the program of ${target.name} ended at ${at}, and the command with it`);
   }
 
-  /** For a reader that waits in `epoll`, which cannot be seen. */
-  #passesBacklog(target: Target, execution: Execution): boolean {
+  /** Offers pending input again, and returns whether any was taken. We cannot see that a reader waits in `epoll`. */
+  #flushBacklog(target: Target, execution: Execution): boolean {
     const before = execution.backlogBytes;
     if (before > 0) target.act(() => execution.retryInput());
     return execution.backlogBytes < before;

@@ -38,7 +38,7 @@ export class Conversation {
   }
 
   #onRequest({ id, seq, method, command, arguments: given }: Message): void {
-    const name = [method, command].find((one) => typeof one === "string") ?? "";
+    const name = [method, command].find((field) => typeof field === "string") ?? "";
     const { breakpoints } = Object(given) as Message;
     this.#open.set(id ?? seq, name);
     this.isDebugger ||= name !== "";
@@ -49,11 +49,12 @@ export class Conversation {
   }
 
   #onReply({ id, request_seq: requestId, method, event }: Message): void {
-    const name = [method, event].find((one) => typeof one === "string");
+    const name = [method, event].find((field) => typeof field === "string");
     if (name === undefined) this.#open.delete(id ?? requestId);
     else if (PAUSED.includes(name) || RESUMED.includes(name)) this.isPaused = PAUSED.includes(name);
     // The reply to `attach` comes only after the debugger has sent its breakpoints.
-    else if (name === "initialized")
+    else if (name === "initialized") {
       for (const [key, request] of this.#open) if (request === "attach") this.#open.delete(key);
+    }
   }
 }

@@ -17,12 +17,20 @@ function headedUnit(bytes: Buffer): Unit {
 /** RFC 6455, section 5.2. */
 function webSocketFrame(bytes: Buffer): Unit {
   const [first = 0, second = 0] = bytes;
-  const [short, isMasked] = [second & 127, second >= 128];
-  const maskAt = short === 127 ? 10 : short === 126 ? 4 : 2;
+  const short = second & 127;
+  const isMasked = second >= 128;
+  // A length of 126 or 127 means that the real one follows, in 2 or 8 bytes.
+  let maskAt = 2;
+  if (short === 126) maskAt = 4;
+  if (short === 127) maskAt = 10;
   const start = maskAt + (isMasked ? 4 : 0);
   if (bytes.length < start) return undefined;
-  const size = short === 127 ? Number(bytes.readBigUInt64BE(2)) : short === 126 ? bytes.readUInt16BE(2) : short;
+
+  let size = short;
+  if (short === 126) size = bytes.readUInt16BE(2);
+  if (short === 127) size = Number(bytes.readBigUInt64BE(2));
   if (bytes.length < start + size) return undefined;
+
   const isControl = (first & 8) !== 0;
   if (isControl) return { length: start + size };
   const payload = Buffer.from(bytes.subarray(start, start + size));
@@ -49,7 +57,9 @@ export class MessageReader {
   add(bytes: Buffer): Message[] {
     const messages: Message[] = [];
     this.#bytes = Buffer.concat([this.#bytes, bytes]);
-    for (let unit; (unit = (this.#isWebSocket ? webSocketFrame : headedUnit)(this.#bytes)) !== undefined;) {
+    for (;;) {
+      const unit = this.#isWebSocket ? webSocketFrame(this.#bytes) : headedUnit(this.#bytes);
+      if (unit === undefined) break;
       const { length, payload, isContinued = false } = unit;
       this.#isWebSocket ||= /^upgrade: *websocket/im.test(this.#bytes.toString("latin1", 0, length));
       this.#bytes = this.#bytes.subarray(length);

@@ -23,7 +23,8 @@ export function findGdb(): string {
 
 /** gdb needs the shim to unwind a stack. With their own names, `break dispatch` would stop in its functions too. */
 function shimFor({ realId }: ProcessEntry, folder: string): string {
-  const [shim, copy] = [`/proc/${realId}/exe`, `${folder}/shim`];
+  const shim = `/proc/${realId}/exe`;
+  const copy = `${folder}/shim`;
   const steps = [
     ["--prefix-symbols=splitbrain_", shim, copy],
     ["--redefine-sym=splitbrain___restore_rt=__restore_rt", copy],
@@ -53,7 +54,7 @@ function argumentsFor(chosen: ProcessEntry, target: Target, marker: string): str
     `directory ${quoted(target.project)}`,
     `shell touch ${shellQuoted(marker)}`,
   ];
-  const commands = [...before.flatMap((one) => ["-iex", one]), ...after.flatMap((one) => ["-ex", one])];
+  const commands = [...before.flatMap((command) => ["-iex", command]), ...after.flatMap((command) => ["-ex", command])];
   return ["-q", ...commands, "-se", chosen.executable, "-p", String(chosen.realId)];
 }
 
@@ -82,16 +83,23 @@ export async function runGdb(
   let code: number | null | undefined;
   const child = spawn(gdb, words, { stdio: "inherit" });
   const exited = new Promise<void>((resolve, reject) => {
-    child.on("error", reject).on("exit", (exitCode) => resolve(void (code = exitCode)));
+    child.on("error", reject).on("exit", (exitCode) => {
+      code = exitCode;
+      resolve();
+    });
   });
   // The terminal sends Ctrl-C to gdb as well.
   const release = terminal.onInterrupt(() => undefined);
   try {
-    while (code === undefined && (!existsSync(marker) || statusOf(chosen.realId).isHeld))
+    while (code === undefined && (!existsSync(marker) || statusOf(chosen.realId).isHeld)) {
       await Promise.race([exited, sleep(POLL_MS)]);
+    }
     let isGoingOn = true;
-    while (code === undefined && statusOf(chosen.realId).isTraced && (isGoingOn = rerun.run.advance(SLICE_STEPS)))
+    while (code === undefined && statusOf(chosen.realId).isTraced) {
+      isGoingOn = rerun.run.advance(SLICE_STEPS);
+      if (!isGoingOn) break;
       await nextTurn();
+    }
     if (!isGoingOn) {
       terminal.say(endingText(rerun.finish()));
       // Otherwise gdb would wait for the process for ever.

@@ -1,4 +1,4 @@
-/** What `debug` could show of a failed run. */
+/** Chooses the `debug` command that the report of a failed run suggests: which instance to open, and `--stacks`. */
 import { heaviest } from "../../explain/data/story.ts";
 import type { RunResult } from "../../result/result.ts";
 import type { Deployment } from "../../scenario/services/config.ts";
@@ -12,10 +12,13 @@ export interface DebugOffer {
   readonly hangs?: true | undefined;
 }
 
-/** A trace may come from anyone, and its names end up in a command. */
+/** A trace is untrusted, and its names end up in a shell command. */
 const PLAIN_WORD = /^\w[\w.-]*$/;
 
-/** That of the cause's last important step, or else one of the user's own. A trace has no `deployment`. */
+/**
+ * The instance that the failure points to: the one that its account names, or else that of the cause's most important
+ * step. The fallback is the last service that runs the user's program. A trace has no `deployment`.
+ */
 function instanceToOffer(deployment: Deployment | undefined, result: ServicesResult | undefined): string | undefined {
   const marked = result?.failures[0]?.story?.steps.filter(({ lane, mark }) => lane !== undefined && mark !== undefined);
   const reporter = result?.realInstances?.find((name) => name === result.account?.node);
@@ -24,9 +27,13 @@ function instanceToOffer(deployment: Deployment | undefined, result: ServicesRes
     const names = result?.realInstances?.filter((name) => PLAIN_WORD.test(name));
     return names?.find((name) => name === blamed) ?? names?.at(-1);
   }
-  if (deployment.services.some(({ isJob, instances }) => !isJob && instances.includes(blamed ?? ""))) return blamed;
-  const real = deployment.services.filter(({ kind, isJob }) => kind !== "run" && !isJob);
-  return (real.findLast((one) => !isServer(one) && !one.isReliable) ?? real[0])?.instances[0];
+
+  const longRunning = deployment.services.filter(({ isJob }) => !isJob);
+  if (longRunning.some(({ instances }) => instances.includes(blamed ?? ""))) return blamed;
+
+  const realPrograms = longRunning.filter(({ kind }) => kind !== "run");
+  const usersProgram = realPrograms.findLast((service) => !isServer(service) && !service.isReliable);
+  return (usersProgram ?? realPrograms[0])?.instances[0];
 }
 
 /** Empty if the run has no real program. */

@@ -1,4 +1,7 @@
-/** Runs a scenario to a moment, and from there on if a debugger asks for that. */
+/**
+ * Repeats a scenario's run up to a moment, which is a virtual time or an event's number. From there a debugger may
+ * continue it, or a command may run while the test and the faults are suspended.
+ */
 import { formatInstant } from "../../explain/index.ts";
 import { runningServicesOf } from "../host/protocol.ts";
 import { ms } from "../../protocol.ts";
@@ -15,7 +18,7 @@ import type { Moment } from "../../trace/moment.ts";
 import { openRun } from "../../run/probe.ts";
 import { OBSERVERS } from "../../observe/index.ts";
 
-/** Between two slices, signals and input are heard. */
+/** The number of steps in a slice. Signals and input are handled between slices. */
 export const SLICE_STEPS = 200;
 
 /** Computing takes little virtual time, so only a program that sleeps or waits takes longer. */
@@ -24,12 +27,12 @@ const READY_POLL_NS = ms(10);
 
 /** For each event, a checksum of the run up to it. */
 export class Checksums implements TraceSink {
-  readonly all: number[] = [];
+  readonly sums: number[] = [];
 
   event({ kind, time, node, cause, bytes }: TraceEvent): void {
-    let sum = this.all.at(-1) ?? 0;
+    let sum = this.sums.at(-1) ?? 0;
     for (const value of [kind.length, time % 2 ** 32, node, cause, bytes]) sum = Math.imul(sum ^ value, 0x01000193);
-    this.all.push(sum);
+    this.sums.push(sum);
   }
 }
 
@@ -39,7 +42,7 @@ export interface FaultInEffect {
   readonly nodes: readonly string[];
 }
 
-/** The network, the disks and the services' own timers go on. The test, the faults and restarts do not. */
+/** While a command runs, the network, disks and services' timers continue. The test, faults and restarts do not. */
 function isHeldBack(event: WorldEvent, world: World): boolean {
   if (event.type === "timer") return world.isClient(event.node);
   if (event.type === "deliver") return world.isClient(event.to);
@@ -53,11 +56,12 @@ export class Rerun {
   readonly #faults = new Map<number, FaultInEffect>();
   /** By node: the event of its last boot. */
   readonly lastBoots = new Map<number, number>();
+  /** The event at which `advanceTo` must stop. */
   #lastEvent = Infinity;
   #isFinished = false;
 
   constructor(scenario: Scenario, programs?: RunOptions["programs"]) {
-    const sinks = [this.checksums, { event: (one: TraceEvent) => this.#onEvent(one) }];
+    const sinks = [this.checksums, { event: (event: TraceEvent) => this.#onEvent(event) }];
     this.run = openRun(scenario, OBSERVERS, { purpose: "control", programs, sinks });
     this.world = this.run.world;
   }
@@ -84,14 +88,17 @@ export class Rerun {
     const { run, world } = this;
     const untilNs = moment !== undefined && "timeNs" in moment ? moment.timeNs : Infinity;
     this.#lastEvent = moment !== undefined && "event" in moment ? moment.event : Infinity;
-    const hasArrived = (): boolean =>
-      world.events > this.#lastEvent ||
-      (world.now >= untilNs && world.nextEventAt > untilNs) ||
-      (awaited !== undefined && this.isReady(awaited));
+
+    const hasArrived = (): boolean => {
+      if (world.events > this.#lastEvent) return true;
+      if (world.now >= untilNs && world.nextEventAt > untilNs) return true;
+      return awaited !== undefined && this.isReady(awaited);
+    };
     const advance = (): boolean =>
       awaited === undefined
         ? run.advance(SLICE_STEPS, untilNs)
         : run.advance(1, Math.min(untilNs, world.now + READY_POLL_NS));
+
     try {
       while (!hasArrived() && advance()) {
         progress.show();
@@ -107,23 +114,28 @@ export class Rerun {
 
   endedBefore(moment: Moment): UsageError {
     const { events, now } = this.world;
-    if ("event" in moment)
+    if ("event" in moment) {
       return new UsageError(`the run has no event ${moment.event}`, `Its events are numbered 0 to ${events}.`);
+    }
     return new UsageError(`the run ends before ${formatInstant(moment.timeNs)}`, `It ends at ${formatInstant(now)}.`);
   }
 
-  /** From now on the run has no end, and only the services move. */
+  /** From now on the run does not end, and only the services make progress. */
   holdTestAndFaults(): void {
     this.world.supervisor.holdsBack = (event) => isHeldBack(event, this.world);
   }
 
-  /** Handles up to a slice of events, until `isDone`. If none is due by `untilNs`, the time becomes that. */
+  /** Handles up to a slice of events, until `isDone`. If no event is due by `untilNs`, the clock advances to it. */
   step(untilNs: number, isDone: () => boolean): void {
     const { world } = this;
     withoutMachine(() => {
-      for (let steps = 0; steps < SLICE_STEPS && !isDone(); steps += 1)
-        if (world.nextEventAt <= untilNs) world.step();
-        else return void world.runUntil(untilNs);
+      for (let steps = 0; steps < SLICE_STEPS && !isDone(); steps += 1) {
+        if (world.nextEventAt > untilNs) {
+          world.runUntil(untilNs);
+          return;
+        }
+        world.step();
+      }
     });
   }
 
@@ -143,8 +155,8 @@ export class Rerun {
     if (kind === "boot") this.lastBoots.set(node, id);
     if (kind === "faultEnd") this.#faults.delete(fault);
     if (kind !== "fault") return;
-    const { nodes, did } = data as { nodes: readonly string[]; did: boolean };
-    if (did) this.#faults.set(fault, { id: fault, kind: name, nodes });
+    const { nodes, did: tookEffect } = data as { nodes: readonly string[]; did: boolean };
+    if (tookEffect) this.#faults.set(fault, { id: fault, kind: name, nodes });
   }
 }
 

@@ -1,4 +1,4 @@
-/** One instance of a run that has stopped. */
+/** The instance that `debug` inspects in a stopped run: its processes, its folders, and a way to act inside it. */
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { formatInstant } from "../../explain/index.ts";
@@ -27,6 +27,7 @@ export interface ProcessEntry {
 
 const MAX_TITLE_LENGTH = 70;
 
+/** A process's command line, shortened. */
 export function titleOf({ realId }: Pick<ProcessEntry, "realId">): string {
   const words = readFileSync(`/proc/${realId}/cmdline`, "utf8");
   return words
@@ -57,7 +58,7 @@ export class Target {
     return process instanceof ProgramProcess && process.crash === undefined ? process : undefined;
   }
 
-  /** For one that is down: how its process ended by itself, as the end of a sentence. Empty if a fault ended it. */
+  /** How its process exited, as the end of a sentence such as "api is down". Empty if a fault ended it. */
   get whyDown(): string {
     const { world, lastBoots } = this.rerun;
     const exit = world.supervisor.notes.findLast(({ type, node }) => type === "exit" && node === this.name);
@@ -82,7 +83,7 @@ export class Target {
     return imageFor(image === undefined ? container : { image }, this.#services.workspace).root;
   }
 
-  /** A rerun may have been answered from the first run. This brings the real processes and files to the present. */
+  /** A rerun may have replayed the first run's recording. This brings the real processes and files up to date. */
   catchUp(): void {
     try {
       existingHost(this.#services, this.name)?.sandbox.supervisor.leave();
@@ -127,23 +128,30 @@ export class Target {
     return reports.map(({ id, values: [parent, realId], bytes }) => ({ id, parent, realId, executable: `${bytes}` }));
   }
 
-  /** Without an id, launchers such as `sh -c` and `npm` are passed over: they have a child that fits. */
+  /**
+   * The process with `id`, or else the only candidate that is not an ancestor of another. That skips launchers such as
+   * `sh -c` and `npm`. With a `runtime`, only its processes are candidates. Throws a UsageError unless one remains.
+   */
   choose(id: number | undefined, runtime?: { readonly title: string; readonly executable: RegExp }): ProcessEntry {
-    const all = this.processes();
-    const fitting = all.filter(({ executable }) => runtime?.executable.test(basename(executable)) !== false);
-    const isBelow = (one: ProcessEntry | undefined, ancestor: number): boolean =>
-      one !== undefined &&
-      (one.parent === ancestor ||
-        isBelow(
-          all.find((other) => other.id === one.parent),
-          ancestor,
-        ));
-    const chosen = fitting.filter((one) => (id ? one.id === id : !fitting.some((other) => isBelow(other, one.id))));
+    const processes = this.processes();
+    const candidates = processes.filter(({ executable }) => runtime?.executable.test(basename(executable)) !== false);
+    const isDescendant = (entry: ProcessEntry | undefined, ancestor: number): boolean => {
+      if (entry === undefined) return false;
+      if (entry.parent === ancestor) return true;
+      const parent = processes.find((other) => other.id === entry.parent);
+      return isDescendant(parent, ancestor);
+    };
+    const isLauncher = (entry: ProcessEntry): boolean => candidates.some((other) => isDescendant(other, entry.id));
+    const chosen = candidates.filter((entry) => (id ? entry.id === id : !isLauncher(entry)));
     if (chosen.length === 1) return chosen[0] as ProcessEntry;
+
     const what = runtime === undefined ? "process" : `${runtime.title} process`;
-    const list = (fitting.length > 0 ? fitting : all).map((one) => `\n${one.id}  ${titleOf(one)}`).join("");
-    if (fitting.length === 0)
+    const list = (candidates.length > 0 ? candidates : processes)
+      .map((entry) => `\n${entry.id}  ${titleOf(entry)}`)
+      .join("");
+    if (candidates.length === 0) {
       throw new UsageError(`${this.name} has no ${what}`, `If it starts later, pass --at. Its processes are:${list}`);
+    }
     const problem = id === undefined ? `has more than one ${what}` : `has no ${what} ${id}`;
     throw new UsageError(`${this.name} ${problem}`, `Pass --process with one of these ids:${list}`);
   }
