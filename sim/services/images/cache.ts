@@ -1,4 +1,10 @@
-/** Unpacked images by their digests, and the names under which they were found. */
+/**
+ * The cache of unpacked images. Its folder has:
+ *
+ * - `DIGEST/root` and `DIGEST/image.json`: an image's files and description;
+ * - `names/HASH`: an alias, which records the digest that a name or path last resolved to;
+ * - `draft-PID-*`: temporary folders, which can be removed once that process has exited.
+ */
 import { builtin } from "../../platform/machine.ts";
 import { cacheFolder, hashOfListing, shortHash } from "../../guests/programs/cache.ts";
 import { ProgramError } from "../../guests/programs/errors.ts";
@@ -46,12 +52,12 @@ export function isUnpacked(folder: string): boolean {
 }
 
 /** The folders whose files this process has checked. */
-const checked = new Set<string>();
+const verifiedFolders = new Set<string>();
 
 export function isCached(digest: string): boolean {
   const folder = folderOf(digest);
-  if (!checked.has(folder) && isUnpacked(folder)) checked.add(folder);
-  return checked.has(folder) && cachedImage(digest) !== undefined;
+  if (!verifiedFolders.has(folder) && isUnpacked(folder)) verifiedFolders.add(folder);
+  return verifiedFolders.has(folder) && cachedImage(digest) !== undefined;
 }
 
 export function cachedImage(digest: string): CachedImage | undefined {
@@ -77,7 +83,7 @@ function unpackerPath(): string {
   return `${root}/.dist/unpack-image.js`;
 }
 
-/** Returns the digest. `label` is the image as the scenario names it. */
+/** Unpacks an archive in a child process, and returns its digest. `label` is the image as the scenario names it. */
 export function unpack(archive: string, label: string, showsProgress: boolean): string {
   const { stdout, signal } = builtin("child_process").spawnSync(
     process.execPath,
@@ -86,26 +92,28 @@ export function unpack(archive: string, label: string, showsProgress: boolean): 
   );
   const outcome: Unpacked = stdout ? JSON.parse(stdout) : { problem: `it was ended by ${signal ?? "an error"}` };
   if ("digest" in outcome) return outcome.digest;
+
   if (outcome.isRefused) throw new ProgramError(`the image ${label} is refused: ${outcome.problem}`);
   const hint = `The cache is ${imageCache()}. \`splitbrain images --clear\` empties it.`;
   throw new ProgramError(`the image ${label} cannot be unpacked: ${outcome.problem}`, hint);
 }
 
-function isRunning(id: number): boolean {
-  return statusOf(`/proc/${id}`) !== undefined;
+function isRunning(pid: number): boolean {
+  return statusOf(`/proc/${pid}`) !== undefined;
 }
 
-/** Calls `act` with an empty folder in the cache. It also removes those that interrupted processes have left. */
-export function withDraft<T>(act: (folder: string) => T): T {
+/** Calls `useFolder` with an empty temporary folder. It first removes the drafts that interrupted processes left. */
+export function withDraft<T>(useFolder: (folder: string) => T): T {
   const { mkdtempSync, readdirSync, rmSync } = builtin("fs");
   const cache = imageCache();
   for (const name of readdirSync(cache)) {
-    const [, id] = /^draft-(\d+)-/.exec(name) ?? [];
-    if (id !== undefined && !isRunning(Number(id))) rmSync(`${cache}/${name}`, { recursive: true, force: true });
+    const [, pid] = /^draft-(\d+)-/.exec(name) ?? [];
+    if (pid !== undefined && !isRunning(Number(pid))) rmSync(`${cache}/${name}`, { recursive: true, force: true });
   }
+
   const draft = mkdtempSync(`${cache}/draft-${process.pid}-`);
   try {
-    return act(draft);
+    return useFolder(draft);
   } finally {
     rmSync(draft, { recursive: true, force: true });
   }
@@ -114,7 +122,7 @@ export function withDraft<T>(act: (folder: string) => T): T {
 export interface Listed {
   readonly digest: string;
   readonly bytes: number;
-  /** None once each of its names has another image. */
+  /** Empty if all of its names now refer to other images. */
   readonly names: readonly string[];
 }
 
@@ -134,7 +142,8 @@ export function clearImages(): void {
   const { readdirSync, renameSync } = builtin("fs");
   const cache = imageCache();
   withDraft((draft) => {
-    for (const name of readdirSync(cache))
+    for (const name of readdirSync(cache)) {
       if (!name.startsWith("draft-")) renameSync(`${cache}/${name}`, `${draft}/${name}`);
+    }
   });
 }

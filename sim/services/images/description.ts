@@ -61,11 +61,11 @@ function healthCheckOf(value: unknown): HealthCheck | undefined {
 /** The keys are those of the OCI image specification, and Docker's `Healthcheck`. */
 export function settingsOf({ configuration }: Description): ImageSettings {
   const config = fieldsOf(configuration["config"]);
-  const variables = textsOf(config["Env"]).filter((one) => one.indexOf("=") > 0);
+  const variables = textsOf(config["Env"]).filter((assignment) => assignment.indexOf("=") > 0);
   return {
     entrypoint: textsOf(config["Entrypoint"]),
     command: textsOf(config["Cmd"]),
-    env: Object.fromEntries(variables.map((one) => one.split(/=(.*)/s, 2))),
+    env: Object.fromEntries(variables.map((assignment) => assignment.split(/=(.*)/s, 2))),
     user: textOf(config["User"]),
     workdir: textOf(config["WorkingDir"]),
     stopSignal: signalNumber(textOf(config["StopSignal"])),

@@ -1,4 +1,10 @@
-/** From what a scenario says about an image to its digest in the cache. */
+/**
+ * Resolves a scenario's `image` or `build` to a digest in the cache. A path is unpacked directly. A name is built if
+ * `--build` allows it, or else looked up in the tools' local stores and then in the cache, and finally pulled if
+ * `--pull` allows it. A tool is Docker, Podman, Buildah or Skopeo.
+ *
+ * Unlike Docker, it never pulls or builds without a flag. Even `--pull` does not update a named image that is here.
+ */
 import type { Build, Container } from "../../scenario/services/config.ts";
 import { isImagePath, parseImageName, type ImageName } from "../../scenario/services/image-names.ts";
 import { builtin, displayPath } from "../../platform/machine.ts";
@@ -49,39 +55,46 @@ export function nameOf({ image, build }: ImageSource, folder: string): string {
   return `splitbrain-build/${shortHash(JSON.stringify({ ...build, context: resolvePath(folder, build.context) }))}`;
 }
 
-/** Podman would otherwise ask which registry is meant. */
-function qualified(name: string): string {
+/** The name with its registry and its tag or digest. Podman would otherwise ask which registry is meant. */
+function qualifiedName(name: string): string {
   const { registry, repository, tag = "latest", digest } = parseImageName(name) as ImageName;
   return `${registry}/${repository}${digest === undefined ? `:${tag}` : `@${digest}`}`;
 }
 
+/** Unpacks an archive or folder, unless its size and timestamps are the same as last time. */
 function fromPath(path: string, label: string, { say }: ImageOptions): string {
-  const marks = ["", "/manifest.json", "/index.json"].map((name) => statusOf(path + name));
-  if (marks[0] === undefined) throw new ProgramError(`there is no file or folder \`${label}\``);
-  const version = JSON.stringify(marks.map((status) => [status?.size, status?.mtimeMs, status?.ctimeMs]));
-  const known = aliasOf(path);
-  if (known?.version === version) return known.digest;
+  const statuses = ["", "/manifest.json", "/index.json"].map((name) => statusOf(path + name));
+  if (statuses[0] === undefined) throw new ProgramError(`there is no file or folder \`${label}\``);
+  const version = JSON.stringify(statuses.map((status) => [status?.size, status?.mtimeMs, status?.ctimeMs]));
+  const alias = aliasOf(path);
+  if (alias?.version === version) return alias.digest;
+
   const digest = withDraft(() => unpack(path, label, say !== undefined));
   storeAlias({ name: path, version, digest });
   return digest;
 }
 
-/** An id is the digest of the configuration, except in Docker's containerd store. */
+/**
+ * Exports an image from a tool's local store, unless the cache has it. Undefined if the store lacks it.
+ * A tool's image id is the digest of the configuration, except in Docker's containerd store.
+ */
 function fromStore(tool: Tool, name: string, label: string, { say }: ImageOptions): string | undefined {
   const id = localId(tool, name);
   if (id === undefined) return undefined;
-  const known = aliasOf(name);
-  if (known?.version === id) return known.digest;
-  const exported = (draft: string): string => {
+  const alias = aliasOf(name);
+  if (alias?.version === id) return alias.digest;
+
+  const exportImage = (draft: string): string => {
     say?.(`Exporting ${label} from ${tool.name}`);
     runTool(tool, tool.store?.save(id, `${draft}/image.tar`) ?? [], false, `cannot export ${label}`);
     return unpack(`${draft}/image.tar`, label, say !== undefined);
   };
-  const digest = isCached(`sha256:${id}`) ? `sha256:${id}` : withDraft(exported);
+  const digest = isCached(`sha256:${id}`) ? `sha256:${id}` : withDraft(exportImage);
   storeAlias({ name, version: id, digest });
   return digest;
 }
 
+/** The image from the first store that has it, or else the cached image that last had this name. */
 function fromAnyStore(name: string, label: string, options: ImageOptions): string | undefined {
   for (const tool of installedTools()) {
     const digest = fromStore(tool, name, label, options);
@@ -94,75 +107,87 @@ function workingTool(job: "pull" | "build", label: string): Tool {
   const installed = installedTools().filter(({ store }) => job === "pull" || store !== undefined);
   const tool = installed.find(works);
   if (tool !== undefined) return tool;
+
   const [first] = installed;
   const needed = job === "pull" ? "Docker, Podman, Buildah or Skopeo" : "Docker, Podman or Buildah";
-  if (first === undefined)
+  if (first === undefined) {
     throw new ProgramError(`--${job} needs ${needed} for ${label}`, `${INSTALL}.${serverHint(label)}`);
+  }
   throw new ProgramError(`${first.name} cannot ${job} ${label}`, `\`${first.name} info\` fails, and says why.`);
 }
 
+/** The image that a tool has just pulled or built. */
 function fromTool(tool: Tool, name: string, label: string, options: ImageOptions): string {
   const digest = fromStore(tool, name, label, options);
   if (digest === undefined) throw new ProgramError(`${tool.name} succeeded, but has no image ${name}`);
   return digest;
 }
 
-function pulled(name: string, options: ImageOptions): string {
+function pullImage(name: string, options: ImageOptions): string {
   const { say } = options;
   const tool = workingTool("pull", name);
   const run = (...args: string[]): void => runTool(tool, args, say !== undefined, `cannot pull ${name}`);
   say?.(`Pulling ${name} with ${tool.name}`);
   if (tool.store !== undefined) {
-    run("pull", qualified(name));
+    run("pull", qualifiedName(name));
     return fromTool(tool, name, name, options);
   }
+
+  // A tool without a store copies the image to an archive.
   const digest = withDraft((draft) => {
-    run("copy", `docker://${qualified(name)}`, `docker-archive:${draft}/image.tar`);
+    run("copy", `docker://${qualifiedName(name)}`, `docker-archive:${draft}/image.tar`);
     return unpack(`${draft}/image.tar`, name, say !== undefined);
   });
   storeAlias({ name, version: digest, digest });
   return digest;
 }
 
-function built(name: string, label: string, build: Build, folder: string, options: ImageOptions): string {
+function buildImage(name: string, label: string, build: Build, folder: string, options: ImageOptions): string {
   const context = resolvePath(folder, build.context);
   const file = resolvePath(context, build.dockerfile);
   if (!isFile(file)) throw new ProgramError(`${label} cannot be built, because there is no file ${displayPath(file)}`);
+
   const tool = workingTool("build", label);
   const hint = options.pull || tool.name === "docker" ? undefined : "If a base image is missing, add --pull.";
   options.say?.(`Building ${label} with ${tool.name}`);
   const args = buildArguments(tool, name, build, context, options.pull);
   runTool(tool, args, options.say !== undefined, `cannot build ${label}`, hint);
+
   const digest = fromTool(tool, name, label, options);
   storeAlias({ ...(aliasOf(name) as Alias), builtMs: new Date().getTime() });
   return digest;
 }
 
+/** Suggests the installed server, if the image is of one that Splitbrain supports. */
 function serverHint(name: string): string {
   const key = SERVER_KEYS.get(parseImageName(name)?.repository.split("/").at(-1) ?? "");
   return key === undefined ? "" : ` For the installed server, write \`${key}: {}\` in place of \`image\`.`;
 }
 
-function missing(name: string, label: string, build: Build | undefined): ProgramError {
-  if (build?.external === true)
+function missingImageError(name: string, label: string, build: Build | undefined): ProgramError {
+  if (build?.external === true) {
     return new ProgramError(
       `${label} is not on this machine, and --build cannot build it`,
       "Run `docker compose build`.",
     );
+  }
+
   const isBuilt = build !== undefined;
   const [tool] = installedTools().filter(({ store }) => !isBuilt || store !== undefined);
   const flag = isBuilt ? "--build" : "--pull";
-  const command = isBuilt || tool?.store === undefined ? "" : `, or run \`${tool.name} pull ${qualified(name)}\``;
-  const advice = tool === undefined ? `${INSTALL}, and pass ${flag}.` : `Pass ${flag}${command}.`;
-  const state = isBuilt ? `${label} has not been built` : `the image ${label} is not`;
-  return new ProgramError(`${state} on this machine`, advice + (isBuilt ? "" : serverHint(name)));
+  const installOrFlag = tool === undefined ? `${INSTALL}, and pass ${flag}.` : undefined;
+  if (isBuilt) return new ProgramError(`${label} has not been built on this machine`, installOrFlag ?? `Pass ${flag}.`);
+
+  const command = tool?.store === undefined ? "" : `, or run \`${tool.name} pull ${qualifiedName(name)}\``;
+  const advice = installOrFlag ?? `Pass ${flag}${command}.`;
+  return new ProgramError(`the image ${label} is not on this machine`, advice + serverHint(name));
 }
 
-/** Also if one name has a default that the other leaves out, such as `:latest`. */
-export function isSameImage(one: ImageSource, other: ImageSource): boolean {
-  const [a, b] = [one, other].map((source) => {
+/** Compares names with their defaults filled in, so that `redis` equals `redis:latest`. */
+export function isSameImage(first: ImageSource, second: ImageSource): boolean {
+  const [a, b] = [first, second].map((source) => {
     const label = labelOf(source);
-    return source.image === undefined || isImagePath(label) ? label : qualified(label);
+    return source.image === undefined || isImagePath(label) ? label : qualifiedName(label);
   });
   return a === b;
 }
@@ -170,20 +195,28 @@ export function isSameImage(one: ImageSource, other: ImageSource): boolean {
 /** Throws the ProgramError of `findImage` for an image that is missing, and exports nothing. */
 export function requireImage(source: ImageSource, folder: string, options: ImageOptions): void {
   requirePlatform("`image`");
-  const [name, { build }] = [nameOf(source, folder), source];
-  if (isImagePath(name) || (build === undefined ? options.pull : options.build) || aliasOf(name) !== undefined) return;
-  if (installedTools().every((tool) => localId(tool, name) === undefined)) throw missing(name, labelOf(source), build);
+  const name = nameOf(source, folder);
+  const { build } = source;
+  const mayFetch = build === undefined ? options.pull : options.build;
+  if (isImagePath(name) || mayFetch || aliasOf(name) !== undefined) return;
+  if (installedTools().every((tool) => localId(tool, name) === undefined)) {
+    throw missingImageError(name, labelOf(source), build);
+  }
 }
 
-/** `folder` is where paths start. Throws a ProgramError. */
+/** Returns the image's digest. Relative paths start at `folder`. Throws a ProgramError. */
 export function findImage(source: ImageSource, folder: string, options: ImageOptions): string {
   requirePlatform("`image`");
-  const [name, label, { build }] = [nameOf(source, folder), labelOf(source), source];
+  const name = nameOf(source, folder);
+  const label = labelOf(source);
+  const { build } = source;
   if (isImagePath(name)) return fromPath(resolvePath(folder, name), label, options);
-  if (build !== undefined && build.external !== true && options.build)
-    return built(name, label, build, folder, options);
+
+  const isBuildable = build !== undefined && build.external !== true;
+  if (isBuildable && options.build) return buildImage(name, label, build, folder, options);
+
   const digest = fromAnyStore(name, label, options);
   if (digest !== undefined) return digest;
-  if (build === undefined && options.pull) return pulled(name, options);
-  throw missing(name, label, build);
+  if (build === undefined && options.pull) return pullImage(name, options);
+  throw missingImageError(name, label, build);
 }

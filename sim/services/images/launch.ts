@@ -54,12 +54,13 @@ export class Release {
     return this.#common.user;
   }
 
-  /** The image's variables override `machine`, and `own` override those. */
-  launch(words: readonly string[], machine: Variables, own: Variables): Launch {
+  /** The image's variables override `machine`, and `serviceEnv` overrides both. */
+  launch(words: readonly string[], machine: Variables, serviceEnv: Variables): Launch {
     const [path] = words;
-    if (path === undefined || path === "")
+    if (path === undefined || path === "") {
       throw new ProgramError("the image has no ENTRYPOINT or CMD to run", "Give the service a `command`.");
-    return { ...this.#common, path, argv: words, env: { ...machine, ...this.#common.env, ...own } };
+    }
+    return { ...this.#common, path, argv: words, env: { ...machine, ...this.#common.env, ...serviceEnv } };
   }
 
   /** A new entry point also drops the image's CMD. */

@@ -26,12 +26,16 @@ export function userOf(spec: string, passwd: string, group: string): User {
   const groups = rowsOf(group);
   const user = rowOf(rowsOf(passwd), userKey || "0");
   const named = rowOf(groups, groupKey);
-  if (user === undefined && userKey !== "" && !isId(userKey))
+  if (user === undefined && userKey !== "" && !isId(userKey)) {
     throw new ProgramError(`the image's /etc/passwd has no user ${JSON.stringify(userKey)}`);
-  if (groupKey !== "" && named === undefined && !isId(groupKey))
+  }
+  if (groupKey !== "" && named === undefined && !isId(groupKey)) {
     throw new ProgramError(`the image's /etc/group has no group ${JSON.stringify(groupKey)}`);
+  }
+
   const [name, , uid = userKey, ownGroup, , home] = user ?? [];
-  const gid = Number(groupKey === "" ? (isId(ownGroup) ? ownGroup : 0) : (named?.[2] ?? groupKey));
+  const primaryGroup = isId(ownGroup) ? ownGroup : 0;
+  const gid = Number(groupKey === "" ? primaryGroup : (named?.[2] ?? groupKey));
   const memberships = groups.filter(([, , , members = ""]) => name !== undefined && members.split(",").includes(name));
   const others = groupKey === "" ? memberships.map(([, , id]) => Number(id)) : [];
   return { uid: Number(uid), gid, groups: [...new Set([gid, ...others])], home: home || "/" };

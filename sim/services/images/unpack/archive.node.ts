@@ -1,4 +1,9 @@
-/** Finds an image's configuration and layers in a docker-archive or an OCI layout. Each may be a tar file or a folder. */
+/**
+ * Finds an image's configuration and layers in a docker-archive or an OCI layout, each as a tar file or a folder.
+ * The archive is untrusted: malformed content throws a Refusal.
+ *
+ * Omitted: archives with several images, digests other than SHA-256, and platforms other than this machine's.
+ */
 import { createHash } from "node:crypto";
 import { createWriteStream, realpathSync, statSync } from "node:fs";
 import { posix } from "node:path";
@@ -6,7 +11,7 @@ import { pipeline } from "node:stream/promises";
 import { Refusal, shown } from "./refusal.ts";
 import { bytesOf, collect, compressionOf, decompressed, readTar, type Extent } from "./streams.node.ts";
 
-/** Undefined if the archive has no such file. */
+/** Looks up a file of the archive by name. Undefined if there is none. */
 type Members = (name: string) => Extent | undefined;
 type Json = { readonly [key: string]: unknown };
 
@@ -33,6 +38,7 @@ const fieldsOf = (value: unknown): Json => Object(value) as Json;
 const listOf = (value: unknown): unknown[] => (Array.isArray(value) ? value : []);
 const wholeFile = (path: string): Extent => ({ path, start: 0, size: statSync(path).size });
 
+/** The files of an archive that is a folder. A name or link that leads outside it is refused. */
 function folderMembers(path: string): Members {
   const folder = realpathSync(path);
   return (name) => {
@@ -43,19 +49,25 @@ function folderMembers(path: string): Members {
   };
 }
 
-async function tarMembers(path: string, scratch: string): Promise<Members> {
-  let whole = wholeFile(path);
-  if ((await compressionOf(whole)) !== undefined) {
-    await pipeline(decompressed(whole), createWriteStream(`${scratch}/archive`));
-    whole = wholeFile(`${scratch}/archive`);
+/** Indexes a tar file by byte offsets. A compressed one is first decompressed into `scratchFolder`. */
+async function tarMembers(path: string, scratchFolder: string): Promise<Members> {
+  let archive = wholeFile(path);
+  if ((await compressionOf(archive)) !== undefined) {
+    await pipeline(decompressed(archive), createWriteStream(`${scratchFolder}/archive`));
+    archive = wholeFile(`${scratchFolder}/archive`);
   }
+
   const files = new Map<string, Extent>();
   // `docker save` writes a repeated layer as a link.
   const links = new Map<string, string>();
-  await readTar(bytesOf(whole), ({ name, type, linkname, size, byteOffset }) => {
+  await readTar(bytesOf(archive), ({ name, type, linkname, size, byteOffset }) => {
     const key = posix.normalize(name);
-    if (type === "file") files.set(key, { path: whole.path, start: byteOffset, size });
-    else if (linkname) links.set(key, posix.join(type === "symlink" ? posix.dirname(key) : ".", linkname));
+    if (type === "file") files.set(key, { path: archive.path, start: byteOffset, size });
+    else if (linkname) {
+      // A symbolic link is relative to its folder, and a hard link to the archive's root.
+      const base = type === "symlink" ? posix.dirname(key) : ".";
+      links.set(key, posix.join(base, linkname));
+    }
   });
   return (name) => files.get(links.get(posix.normalize(name)) ?? posix.normalize(name));
 }
@@ -66,14 +78,18 @@ function memberOf(members: Members, name: string): Extent {
   return extent;
 }
 
-/** A file that is named after a digest must have it. */
+/** Parses a JSON file. If its name ends in a digest, the content must match that digest. */
 async function readJson(members: Members, name: string): Promise<{ value: unknown; digest: string }> {
   const extent = memberOf(members, name);
   if (extent.size > MAX_JSON_BYTES) throw new Refusal(`its ${shown(name)} has over 16 MiB`);
+
   const bytes = await collect(bytesOf(extent));
   const hash = createHash("sha256").update(bytes).digest("hex");
-  const named = /([\da-f]{64})(\.json)?$/.exec(name)?.[1] ?? hash;
-  if (named !== hash) throw new Refusal(`its ${shown(name)} is damaged: the content has the digest sha256:${hash}`);
+  const expectedHash = /([\da-f]{64})(\.json)?$/.exec(name)?.[1] ?? hash;
+  if (expectedHash !== hash) {
+    throw new Refusal(`its ${shown(name)} is damaged: the content has the digest sha256:${hash}`);
+  }
+
   try {
     return { value: JSON.parse(String(bytes)), digest: `sha256:${hash}` };
   } catch {
@@ -81,6 +97,7 @@ async function readJson(members: Members, name: string): Promise<{ value: unknow
   }
 }
 
+/** The path in an OCI layout of the blob that a descriptor refers to. */
 function blobOf(descriptor: unknown): string {
   const digest = String(fieldsOf(descriptor)["digest"]);
   if (!DIGEST.test(digest)) throw new Refusal(`${shown(digest)} is not a SHA-256 digest`);
@@ -103,37 +120,44 @@ async function ociManifests(members: Members, name: string, seen = new Set<strin
   seen.add(name);
   const { manifests, config, layers } = fieldsOf((await readJson(members, name)).value);
   if (manifests === undefined) return [{ configuration: blobOf(config), layers: listOf(layers).map(blobOf) }];
+
   const found: Manifest[] = [];
-  for (const descriptor of forThisMachine(listOf(manifests)))
+  for (const descriptor of forThisMachine(listOf(manifests))) {
     found.push(...(await ociManifests(members, blobOf(descriptor), seen, depth + 1)));
+  }
   return found;
 }
 
 async function manifestsOf(members: Members): Promise<Manifest[]> {
-  if (members("manifest.json") !== undefined)
+  if (members("manifest.json") !== undefined) {
     return listOf((await readJson(members, "manifest.json")).value)
       .map(fieldsOf)
-      .map((one) => ({ configuration: String(one["Config"]), layers: listOf(one["Layers"]).map(String) }));
+      .map((entry) => ({ configuration: String(entry["Config"]), layers: listOf(entry["Layers"]).map(String) }));
+  }
   if (members("index.json") !== undefined) return ociManifests(members, "index.json");
   throw new Refusal("it has neither the manifest.json of `docker save` nor the index.json of an OCI layout");
 }
 
-/** A compressed archive is written to `scratch` first. */
-export async function openArchive(path: string, scratch: string): Promise<Archive> {
-  const members = statSync(path).isDirectory() ? folderMembers(path) : await tarMembers(path, scratch);
+/** Opens an archive with exactly one image for this machine. A compressed one is decompressed into `scratchFolder`. */
+export async function openArchive(path: string, scratchFolder: string): Promise<Archive> {
+  const members = statSync(path).isDirectory() ? folderMembers(path) : await tarMembers(path, scratchFolder);
   const manifests = await manifestsOf(members);
   const [manifest] = manifests;
   const count = new Set(manifests.map(({ configuration }) => configuration)).size;
   if (manifest === undefined) throw new Refusal(`it has no image for linux/${ARCHITECTURE}`);
   if (count > 1) throw new Refusal(`it has ${count} images, and must have one`);
+
   const { value, digest } = await readJson(members, manifest.configuration);
   const configuration = fieldsOf(value);
   const platform = `${String(configuration["os"] || "linux")}/${String(configuration["architecture"] || ARCHITECTURE)}`;
-  if (platform !== `linux/${ARCHITECTURE}`)
+  if (platform !== `linux/${ARCHITECTURE}`) {
     throw new Refusal(`it is built for ${shown(platform)}, and this machine is linux/${ARCHITECTURE}`);
+  }
+
   const digests = listOf(fieldsOf(configuration["rootfs"])["diff_ids"]);
-  if (digests.length !== manifest.layers.length)
+  if (digests.length !== manifest.layers.length) {
     throw new Refusal("its manifest and its configuration differ in the number of layers");
+  }
   const layers = manifest.layers.map((name, at) => ({ extent: memberOf(members, name), digest: String(digests[at]) }));
   return { digest, configuration, layers };
 }

@@ -1,6 +1,9 @@
 /**
  * An image's files in memory, as its layers leave them (OCI image specification, "Applying changesets"). Paths and links
  * are resolved here, so that no write to the real disk passes through a link.
+ *
+ * A whiteout is an entry that deletes files of earlier layers: `.wh.NAME` deletes NAME, and `.wh..wh..opq` everything
+ * in its folder. Omitted: devices, FIFOs and extended attributes.
  */
 import { Refusal, shown } from "./refusal.ts";
 
@@ -17,7 +20,7 @@ export type Content =
   | { readonly type: "link"; readonly target: string }
   | { readonly type: "folder"; readonly children: Map<string, TreeNode> };
 
-/** `layer` is the last one that named it, or something in it. */
+/** `layer` is the last layer that had an entry for the node, or for something inside it. */
 export type TreeNode = Content & { attributes: Attributes; layer: number };
 export type Folder = Extract<TreeNode, { type: "folder" }>;
 
@@ -27,16 +30,17 @@ const OPAQUE = ".wh..wh..opq";
 const MAX_LINKS = 40;
 const MAX_NAME_BYTES = 255;
 const MAX_DEPTH = 256;
-const IMPLIED: Attributes = { uid: 0, gid: 0, mode: 0o755, mtimeSeconds: 0 };
+const IMPLICIT_FOLDER: Attributes = { uid: 0, gid: 0, mode: 0o755, mtimeSeconds: 0 };
 
 const partsOf = (path: string): string[] => path.split("/").filter((name) => name !== "" && name !== ".");
 
-/** The names from the root on. Undefined if `..` leads above it. */
+/** The path's segments, with `.` and `..` resolved. Undefined if `..` leads above the root. */
 function normalized(path: string): string[] | undefined {
   const names: string[] = [];
-  for (const name of partsOf(path))
+  for (const name of partsOf(path)) {
     if (name !== "..") names.push(name);
     else if (names.pop() === undefined) return undefined;
+  }
   return names;
 }
 
@@ -46,47 +50,52 @@ function namesOf(path: string): string[] {
   return names;
 }
 
-/** Removes what earlier layers put into a folder. */
-function removeLower(folder: Folder, layer: number, only?: string): void {
+/** Removes from a folder what earlier layers added, and keeps what `layer` added. `only` limits this to one child. */
+function removeEarlierLayers(folder: Folder, layer: number, only?: string): void {
   for (const name of only === undefined ? folder.children.keys() : [only]) {
     const child = folder.children.get(name);
     if (child?.layer !== layer) folder.children.delete(name);
-    else if (child.type === "folder") removeLower(child, layer);
+    else if (child.type === "folder") removeEarlierLayers(child, layer);
   }
 }
 
 export class Tree {
-  readonly root: Folder = { type: "folder", children: new Map(), attributes: IMPLIED, layer: 0 };
+  readonly root: Folder = { type: "folder", children: new Map(), attributes: IMPLICIT_FOLDER, layer: 0 };
   #layer = 0;
 
   startLayer(): void {
     this.#layer += 1;
   }
 
-  /** Applies the entry if it is a whiteout, which hides files of earlier layers. */
+  /** Applies the entry if it is a whiteout, and returns whether it was one. */
   applyWhiteout(path: string): boolean {
     const names = namesOf(path);
     const at = names.findIndex((name) => name.startsWith(WHITEOUT));
     const name = names[at];
     if (name === undefined) return false;
     // Anything below such a name is the bookkeeping of AUFS.
-    const folder = at === names.length - 1 ? this.#walk(names.slice(0, at), path, false)?.at(-1) : undefined;
-    if (folder !== undefined)
-      removeLower(folder, this.#layer, name === OPAQUE ? undefined : name.slice(WHITEOUT.length));
+    if (at < names.length - 1) return true;
+
+    const folder = this.#walk(names.slice(0, at), path, false)?.at(-1);
+    const deletedName = name === OPAQUE ? undefined : name.slice(WHITEOUT.length);
+    if (folder !== undefined) removeEarlierLayers(folder, this.#layer, deletedName);
     return true;
   }
 
+  /** Adds or replaces an entry, and creates its parents. A folder that replaces a folder keeps the old children. */
   add(path: string, content: Content, attributes: Attributes): void {
     const names = namesOf(path);
     const name = names.pop();
     if (name === undefined) {
       if (content.type !== "folder") throw new Refusal("its root is not a folder");
-      return void (this.root.attributes = attributes);
+      this.root.attributes = attributes;
+      return;
     }
+
     const folders = this.#walk(names, path, true) as Folder[];
     if (content.type === "link" && content.target === "") throw new Refusal(`the link ${shown(path)} has no target`);
     const { children } = folders.at(-1) as Folder;
-    const old = children.get(checked(name, path));
+    const old = children.get(checkedName(name, path));
     const kept = old?.type === "folder" && content.type === "folder" ? old : content;
     children.set(name, { ...kept, attributes, layer: this.#layer });
   }
@@ -108,35 +117,52 @@ export class Tree {
     this.#walk(names, path, false)?.at(-1)?.children.delete(name);
   }
 
-  /** The folders from the root to the last of `names`. Undefined if one is missing, and is not to be created. */
+  /**
+   * Resolves `names` and returns the folders from the root to the last one. Undefined if a folder is missing and
+   * `creates` is false. `path` is for error messages.
+   *
+   * Invariant: `folders` is a chain of real folders that starts at the root, and `remaining` has the unresolved names,
+   * with the next one last. A link is replaced by its target's names, so no path can leave the tree.
+   */
   #walk(names: readonly string[], path: string, creates: boolean): Folder[] | undefined {
     const folders = [this.root];
-    const rest = names.toReversed();
-    for (let links = 0, name = rest.pop(); name !== undefined; name = rest.pop()) {
+    const remaining = names.toReversed();
+    let linksFollowed = 0;
+    for (let name = remaining.pop(); name !== undefined; name = remaining.pop()) {
       const { children } = folders.at(-1) as Folder;
       if (name === "..") {
         // As on Linux, the root is its own parent.
         if (folders.length > 1) folders.pop();
         continue;
       }
-      if (creates && !children.has(name))
-        children.set(checked(name, path), { type: "folder", children: new Map(), attributes: IMPLIED, layer: 0 });
+
+      if (creates && !children.has(name)) {
+        children.set(checkedName(name, path), {
+          type: "folder",
+          children: new Map(),
+          attributes: IMPLICIT_FOLDER,
+          layer: 0,
+        });
+      }
+
       const node = children.get(name);
       if (node?.type === "folder") folders.push(node);
       else if (node?.type === "link") {
-        if ((links += 1) > MAX_LINKS) throw new Refusal(`the path ${shown(path)} has a loop of links`);
+        linksFollowed += 1;
+        if (linksFollowed > MAX_LINKS) throw new Refusal(`the path ${shown(path)} has a loop of links`);
         if (node.target.startsWith("/")) folders.length = 1;
-        rest.push(...partsOf(node.target).toReversed());
+        remaining.push(...partsOf(node.target).toReversed());
       } else if (creates) throw new Refusal(`the path ${shown(path)} passes through a file`);
       else return undefined;
       if (folders.length > MAX_DEPTH) throw new Refusal(`the path ${shown(path)} is over ${MAX_DEPTH} folders deep`);
     }
+
     if (creates) for (const folder of folders) folder.layer = this.#layer;
     return folders;
   }
 }
 
-function checked(name: string, path: string): string {
+function checkedName(name: string, path: string): string {
   if (Buffer.byteLength(name) <= MAX_NAME_BYTES) return name;
   throw new Refusal(`the path ${shown(path)} has a name of over ${MAX_NAME_BYTES} bytes`);
 }

@@ -1,4 +1,10 @@
-/** Unpacks an image into the cache. Nothing is written outside a draft folder, which is renamed once it is complete. */
+/**
+ * Unpacks an image into the cache in two passes. The first applies the layers to a tree in memory, and stages each
+ * file's content under a number. The second writes that tree to disk. Both write only inside a draft folder, and the
+ * result is renamed into the cache when complete.
+ *
+ * Omitted: devices and FIFOs are skipped, and sparse files are refused. Owners are recorded, not applied.
+ */
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import type { Header } from "tar-stream";
@@ -13,17 +19,18 @@ import { hashOfListing } from "../../../guests/programs/cache.ts";
 const MAX_ENTRIES = 2_000_000;
 const MAX_ID = 2 ** 32 - 2;
 
+/** A PAX extended header overrides the fields of the basic tar header. */
 function attributesOf(header: Header): Attributes {
   const pax = Object(header.pax) as { readonly [key: string]: string | undefined };
-  const within = (value: unknown, max: number): number => {
+  const inRangeOrZero = (value: unknown, max: number): number => {
     const number = Math.floor(Number(value));
     return number >= 0 && number <= max ? number : 0;
   };
   return {
-    uid: within(pax["uid"] ?? header.uid, MAX_ID),
-    gid: within(pax["gid"] ?? header.gid, MAX_ID),
+    uid: inRangeOrZero(pax["uid"] ?? header.uid, MAX_ID),
+    gid: inRangeOrZero(pax["gid"] ?? header.gid, MAX_ID),
     mode: header.mode & 0o7777,
-    mtimeSeconds: within(pax["mtime"] ?? header.mtime.getTime() / 1000, 2 ** 33),
+    mtimeSeconds: inRangeOrZero(pax["mtime"] ?? header.mtime.getTime() / 1000, 2 ** 33),
   };
 }
 
@@ -45,6 +52,7 @@ class Staging {
         yield chunk;
       }
     }
+
     this.tree.startLayer();
     await readTar(hashed(), (header, content) => this.#addEntry(header, content));
     const actual = `sha256:${hash.digest("hex")}`;
@@ -54,15 +62,21 @@ class Staging {
   async #addEntry(header: Header, content: Bytes): Promise<void> {
     const { tree } = this;
     const { name, type } = header;
-    const [target, attributes] = [header.linkname ?? "", attributesOf(header)];
-    if ((this.#count += 1) > MAX_ENTRIES) throw new Refusal("the image has over 2,000,000 files");
+    const target = header.linkname ?? "";
+    const attributes = attributesOf(header);
+    this.#count += 1;
+    if (this.#count > MAX_ENTRIES) throw new Refusal("the image has over 2,000,000 files");
+
     if (tree.applyWhiteout(name)) return;
     if (type === "directory") return tree.add(name, { type: "folder", children: new Map() }, attributes);
     if (type === "symlink") return tree.add(name, { type: "link", target }, { ...attributes, mode: 0o777 });
     if (type === "link") return tree.addHardLink(name, target);
-    if (type === null || Object.keys(Object(header.pax)).some((key) => key.startsWith("GNU.sparse.")))
+
+    if (type === null || Object.keys(Object(header.pax)).some((key) => key.startsWith("GNU.sparse."))) {
       throw new Refusal(`${shown(name)} is a sparse file, or of an unknown type`);
+    }
     if (type !== "file" && type !== "contiguous-file") return tree.remove(name);
+
     const blob = `${this.#folder}/${this.#count}`;
     tree.add(name, { type: "file", blob }, attributes);
     const file = fs.openSync(blob, "wx", 0o600);
@@ -79,32 +93,41 @@ function realMode({ type, attributes: { mode } }: TreeNode): number {
   return (mode & 0o777) | (type === "folder" ? 0o700 : 0o600);
 }
 
-/** Each folder is new, so no path passes through a link. */
+/**
+ * Writes the tree below `root`. Each folder is newly created, so no path passes through a link. Returns the size,
+ * and the entries whose owner or mode on disk is not the image's.
+ */
 function writeTree(tree: Tree, root: string): Pick<Description, "entries" | "bytes"> {
   const entries: Entry[] = [];
   let bytes = 0;
   const write = (node: TreeNode, path: string): void => {
     const { uid, gid, mode, mtimeSeconds } = node.attributes;
-    const real = root + path;
+    const diskPath = root + path;
     if (uid !== 0 || gid !== 0 || mode !== realMode(node)) entries.push({ path: path || "/", uid, gid, mode });
-    if (node.type === "link") fs.symlinkSync(node.target, real);
+
+    if (node.type === "link") fs.symlinkSync(node.target, diskPath);
     else if (node.type === "file") {
       const { nlink, size } = fs.statSync(node.blob);
+      // The first link to a staged file counts its size. Further hard links do not.
       if (nlink === 1) bytes += size;
-      fs.linkSync(node.blob, real);
+      fs.linkSync(node.blob, diskPath);
     } else {
-      fs.mkdirSync(real);
+      fs.mkdirSync(diskPath);
       for (const [name, child] of node.children) write(child, `${path}/${name}`);
     }
-    if (node.type !== "link") fs.chmodSync(real, realMode(node));
-    fs.lutimesSync(real, mtimeSeconds, mtimeSeconds);
+
+    if (node.type !== "link") fs.chmodSync(diskPath, realMode(node));
+    fs.lutimesSync(diskPath, mtimeSeconds, mtimeSeconds);
   };
   write(tree.root, "");
   return { entries, bytes };
 }
 
-/** The libraries' errors about their input have no `syscall`. */
-async function refusing<T>(prefix: string, work: Promise<T>): Promise<T> {
+/**
+ * Rethrows an error about the archive's content as a Refusal. An error with a `syscall` is the machine's, and is
+ * kept.
+ */
+async function asRefusal<T>(prefix: string, work: Promise<T>): Promise<T> {
   try {
     return await work;
   } catch (error) {
@@ -113,13 +136,18 @@ async function refusing<T>(prefix: string, work: Promise<T>): Promise<T> {
   }
 }
 
-async function fill(archive: Archive, draft: string, onLayer: (number: number, count: number) => void): Promise<void> {
+async function unpackIntoDraft(
+  archive: Archive,
+  draft: string,
+  onLayer: (number: number, count: number) => void,
+): Promise<void> {
   const { digest, configuration, layers } = archive;
   const staging = new Staging(draft);
   for (const [at, layer] of layers.entries()) {
     onLayer(at + 1, layers.length);
-    await refusing(`layer ${at + 1} of ${layers.length}: `, staging.addLayer(layer));
+    await asRefusal(`layer ${at + 1} of ${layers.length}: `, staging.addLayer(layer));
   }
+
   fs.mkdirSync(`${draft}/image`);
   const files = writeTree(staging.tree, `${draft}/image/root`);
   const description: Description = { digest, configuration, ...files, listing: hashOfListing(`${draft}/image/root`) };
@@ -134,12 +162,13 @@ export async function unpackImage(
 ): Promise<string> {
   const draft = fs.mkdtempSync(`${cache}/draft-${process.pid}-`);
   try {
-    const archive = await refusing("", openArchive(path, draft));
+    const archive = await asRefusal("", openArchive(path, draft));
     const folder = `${cache}/${archive.digest.slice("sha256:".length)}`;
     if (fs.existsSync(folder) && !isUnpacked(folder)) fs.rmSync(folder, { recursive: true, force: true });
     if (fs.existsSync(folder)) return archive.digest;
-    await fill(archive, draft, onLayer);
-    // Another process may have been first.
+
+    await unpackIntoDraft(archive, draft, onLayer);
+    // Another process may have unpacked the same image in the meantime.
     await fs.promises.rename(`${draft}/image`, folder).catch((error: unknown) => {
       if (!fs.existsSync(folder)) throw error;
     });
