@@ -34,7 +34,7 @@ export const unobserved: Observer = {
 };
 
 export function refuseSettings(settings: Settings, reserved: RegExp, chosen = "files and sockets"): void {
-  const name = Object.keys(settings).find((one) => reserved.test(one) || !/^\w[\w.-]*$/.test(one));
+  const name = Object.keys(settings).find((setting) => reserved.test(setting) || !/^\w[\w.-]*$/.test(setting));
   if (name === undefined) return;
   const hint = `Splitbrain chooses the server's ${chosen}. To choose them yourself, start it with \`command\`.`;
   throw new ProgramError(`the setting \`${name}\` cannot be changed`, hint);

@@ -1,4 +1,11 @@
-/** The servers as kinds of service. Nothing starts before the first boot, so a trace opens without a server. */
+/**
+ * The `postgres`, `redis` and `mariadb` kinds of service, which run the servers installed on this machine.
+ * An engine is one server with one configuration. Its data is prepared and then copied for further instances.
+ * Nothing starts before the first boot, so a trace can be opened without the server.
+ *
+ * No Docker image or entry script runs. Of the images' variables, only those for PostgreSQL's user and for the
+ * database's name are read here.
+ */
 import { wholeText } from "../../input/decode.ts";
 import { withMachine } from "../../platform/guard.ts";
 import { inputError } from "../../scenario/reading/diagnostics.ts";
@@ -43,6 +50,7 @@ function imageOf(key: string, engine: Engine, afterJobs: string | undefined, cpu
   return image;
 }
 
+/** The folder with the data that the scenario's jobs left for this instance, if any. */
 function dataAfterJobs({ service, run, ctx }: Instance): string | undefined {
   if (service.replication === undefined) return run.dataAfterJobs(ctx.self);
   return startsFromOneCopy(service) ? run.dataAfterJobs(service.name) : undefined;
@@ -57,9 +65,11 @@ function startServer(key: string, engine: Engine, instance: Instance): ProgramPr
   return new (engine.Process ?? ProgramProcess)(instance, host, { launch: engine.launch, observe });
 }
 
+/** The engine is created at first use, and shared by services with equal `configuration` and server paths. */
 function openServer(service: ServiceConfig, configuration: unknown, create: () => Engine): OpenService {
   const { SPLITBRAIN_POSTGRES, SPLITBRAIN_REDIS, SPLITBRAIN_MARIADB } = process.env;
   const key = shortHash(JSON.stringify([configuration, SPLITBRAIN_POSTGRES, SPLITBRAIN_REDIS, SPLITBRAIN_MARIADB]));
+
   const withEngine = <Result>(act: (engine: Engine) => Result): Result => {
     try {
       requirePermission();
@@ -79,14 +89,17 @@ function openServer(service: ServiceConfig, configuration: unknown, create: () =
 function readInit(path: string, workspace: ProjectFolder): InitFile[] {
   const { readFileSync, readdirSync, statSync } = builtin("fs");
   const absolute = workspace.resolve(path);
-  const read = (one: string): InitFile => ({
-    file: displayPath(one),
-    text: wholeText([readFileSync(one)], displayPath(one)),
+  const read = (file: string): InitFile => ({
+    file: displayPath(file),
+    text: wholeText([readFileSync(file)], displayPath(file)),
   });
+
   if (!statSync(absolute).isDirectory()) return [read(absolute)];
-  const all = readdirSync(absolute, { recursive: true, encoding: "utf8" });
-  const names = all.filter((name) => /\.sql$/i.test(name) && !/(^|[/._-])(down|undo)\.sql$/i.test(name));
+  const entries = readdirSync(absolute, { recursive: true, encoding: "utf8" });
+  // Migrations that undo others, such as `001.down.sql`, are skipped.
+  const names = entries.filter((name) => /\.sql$/i.test(name) && !/(^|[/._-])(down|undo)\.sql$/i.test(name));
   if (names.length === 0) throw inputError(displayPath(absolute), "this `init` folder has no .sql file");
+
   const sortKey = (name: string): string => name.replace(/\d+/g, (digits) => digits.padStart(20, "0"));
   return names.sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1)).map((name) => read(`${absolute}/${name}`));
 }
@@ -94,10 +107,10 @@ function readInit(path: string, workspace: ProjectFolder): InitFile[] {
 export const postgres: ServiceKind = {
   open(service, workspace) {
     const { spec, env } = service;
-    const { init = [], settings = {}, ...named } = spec as PostgresSpec;
+    const { init = [], settings = {}, ...rest } = spec as PostgresSpec;
     // These defaults are those of the Docker image.
-    const user = named.user ?? env["POSTGRES_USER"] ?? SUPERUSER;
-    const database = named.database ?? env["POSTGRES_DB"] ?? user;
+    const user = rest.user ?? env["POSTGRES_USER"] ?? SUPERUSER;
+    const database = rest.database ?? env["POSTGRES_DB"] ?? user;
     const initial = { user, database, files: init.flatMap((path) => readInit(path, workspace)) };
     const isReplicated = service.replication !== undefined;
     const configuration = ["postgres", initial, settings, isReplicated];
@@ -115,9 +128,9 @@ export const redis: ServiceKind = {
 
 export const mariadb: ServiceKind = {
   open(service, workspace) {
-    const { init = [], settings = {}, ...named } = service.spec as MariadbSpec;
+    const { init = [], settings = {}, ...rest } = service.spec as MariadbSpec;
     // This default follows the Docker image's variables.
-    const database = named.database ?? service.env["MARIADB_DATABASE"] ?? service.env["MYSQL_DATABASE"] ?? "test";
+    const database = rest.database ?? service.env["MARIADB_DATABASE"] ?? service.env["MYSQL_DATABASE"] ?? "test";
     const files = init.flatMap((path) => readInit(path, workspace));
     return openServer(service, ["mariadb", database, files, settings], () => mariadbEngine(database, files, settings));
   },

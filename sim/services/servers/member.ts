@@ -1,4 +1,10 @@
-/** One boot of an instance of a replicated server, with the agent beside it that follows its role. */
+/**
+ * One boot of an instance of a replicated server, together with its agent. The agent is our code beside the server: it
+ * configures the server's role before the boot, and then polls the server on a timer over a loopback connection.
+ *
+ * The agent is not a separate process, so it cannot fail on its own. Agents share their `ReplicaSet` in memory; the
+ * store that real agents would keep it in is not modelled.
+ */
 import { ms } from "../../protocol.ts";
 import { ELECTED, type Replication } from "../../scenario/services/config.ts";
 import type { Boot } from "../../guests/programs/boot.ts";
@@ -12,10 +18,10 @@ import type { ReplicaSet } from "./replica-set.ts";
 export type ServerBehaviour = Required<Pick<Behaviour, "launch" | "observe">>;
 
 const TICK = "agent";
-/** How often the agent looks while it waits for its server. */
+/** The polling interval while the agent waits for its server. */
 export const BUSY_TICK_NS = ms(50);
 
-/** Replication and monitoring are not the statements of clients. */
+/** Hides the connections of replicas and sentinels from an observer, so that it reports only clients' statements. */
 function ofClientsOnly(observer: Observer, isPeer: (address: string) => boolean): Observer {
   const clients = new Set<number>();
   return {
@@ -24,9 +30,15 @@ function ofClientsOnly(observer: Observer, isPeer: (address: string) => boolean)
       clients.add(connection);
       observer.onOpen(connection, address);
     },
-    onInput: (connection, bytes) => void (clients.has(connection) && observer.onInput(connection, bytes)),
-    onOutput: (connection, bytes) => void (clients.has(connection) && observer.onOutput(connection, bytes)),
-    onClose: (connection) => void (clients.delete(connection) && observer.onClose(connection)),
+    onInput(connection, bytes) {
+      if (clients.has(connection)) observer.onInput(connection, bytes);
+    },
+    onOutput(connection, bytes) {
+      if (clients.has(connection)) observer.onOutput(connection, bytes);
+    },
+    onClose(connection) {
+      if (clients.delete(connection)) observer.onClose(connection);
+    },
     onSync: (process) => observer.onSync(process),
     onIdle: () => observer.onIdle(),
     get lastRequest() {
@@ -41,7 +53,8 @@ export abstract class MemberProcess extends ProgramProcess {
   protected readonly set: ReplicaSet;
   protected server!: Boot;
   #connection: Connection | undefined;
-  #asking: { received: Buffer[]; onReply: (bytes: Buffer) => boolean; isLast: boolean } | undefined;
+  /** The agent's request in flight. There is at most one. */
+  #pending: { received: Buffer[]; onReply: (bytes: Buffer) => boolean; isLast: boolean } | undefined;
 
   constructor(instance: Instance, host: Host, { launch, observe }: ServerBehaviour, set: ReplicaSet) {
     super(instance, host, { launch, observe: (observed) => this.#beforeStart(observed, observe) });
@@ -52,7 +65,7 @@ export abstract class MemberProcess extends ProgramProcess {
 
   /** Writes the files that give the server its role. The previous boot's processes are gone. */
   protected abstract configure(): void;
-  /** Returns the time until the next call. */
+  /** One step of the agent. Returns the time until the next. */
   protected abstract tick(): number;
 
   protected get isReady(): boolean {
@@ -87,28 +100,34 @@ export abstract class MemberProcess extends ProgramProcess {
   }
 
   /**
-   * Sends a request over a loopback connection, unless one is in flight. `onReply` gets all that has arrived, and
-   * returns whether that was complete. The connection is used again, unless the request ends it.
+   * Sends a request over a loopback connection, unless one is in flight. `onReply` gets all bytes received so far, and
+   * returns whether the reply is complete. The connection is reused, unless `isLast` is set.
    */
   protected ask(port: number, request: Buffer, onReply: (bytes: Buffer) => boolean, isLast = false): void {
-    if (this.#asking !== undefined) return;
+    if (this.#pending !== undefined) return;
     if (this.#connection === undefined && !this.server.streams.isListening) return;
-    this.#asking = { received: [], onReply, isLast };
-    (this.#connection ??= this.#connect(port)).write(request, () => undefined);
+
+    this.#pending = { received: [], onReply, isLast };
+    this.#connection ??= this.#connect(port);
+    this.#connection.write(request, () => undefined);
   }
 
   #connect(port: number): Connection {
     const close = (): void => {
       if (this.#connection !== connection) return;
-      this.#connection = this.#asking = undefined;
+      this.#connection = undefined;
+      this.#pending = undefined;
       connection.close();
     };
     const onData = (bytes: Buffer): boolean => {
-      const asking = this.#asking;
-      asking?.received.push(bytes);
-      if (asking?.onReply(Buffer.concat(asking.received)) !== true) return true;
-      this.#asking = undefined;
-      if (asking.isLast) close();
+      const pending = this.#pending;
+      if (pending === undefined) return true;
+      pending.received.push(bytes);
+      const isComplete = pending.onReply(Buffer.concat(pending.received));
+      if (!isComplete) return true;
+
+      this.#pending = undefined;
+      if (pending.isLast) close();
       return true;
     };
     const endpoint = { onConnect() {}, onData, onEnd: close, onError: close };
@@ -116,15 +135,18 @@ export abstract class MemberProcess extends ProgramProcess {
     return connection;
   }
 
-  /** Only one service's primary is the selector `leader`. */
-  protected showRole(more: { readonly [name: string]: boolean } = {}): void {
+  /** Shows the role in the node's state. Only one service's primary is called `leader`, which that selector matches. */
+  protected showRole(extraFields: { readonly [name: string]: boolean } = {}): void {
     const { ctx, state, run } = this.instance;
     const { set, self } = this;
     const [primary, replica] = run.showsLeader(self) ? ["leader", "follower"] : ["primary", "replica"];
-    const role = set.isPrimary(self) ? primary : set.acceptsWrites(self) ? "former primary" : replica;
+    let role = replica;
+    if (set.isPrimary(self)) role = primary;
+    else if (set.acceptsWrites(self)) role = "former primary";
+
     const shown = state.shown as { role?: string };
     if (role === "leader" && shown.role !== role) ctx.emit(ELECTED);
-    Object.assign(shown, { role }, more);
+    Object.assign(shown, { role }, extraFields);
   }
 
   #beforeStart(observed: Observed, observe: ServerBehaviour["observe"]): Observer {

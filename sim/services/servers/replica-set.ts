@@ -39,7 +39,7 @@ export class ReplicaSet {
 
   setAcceptsWrites(instance: string, accepts: boolean): void {
     if (accepts === this.acceptsWrites(instance)) return;
-    this.#writers = accepts ? [...this.#writers, instance] : this.#writers.filter((one) => one !== instance);
+    this.#writers = accepts ? [...this.#writers, instance] : this.#writers.filter((writer) => writer !== instance);
     const primary = this.#writers.at(-1) ?? this.#primary;
     if (primary !== this.#primary) this.term += 1;
     this.#primary = primary;
@@ -51,7 +51,7 @@ export class ReplicaSet {
     const { replicaHost } = this.#replication;
     if (replicaHost === undefined) return;
     for (const host of [name, ...hosts]) this.#run.pointHost(host, [this.#primary]);
-    const replicas = instances.filter((one) => !this.acceptsWrites(one));
+    const replicas = instances.filter((instance) => !this.acceptsWrites(instance));
     this.#run.pointHost(replicaHost, replicas.length > 0 ? replicas : [this.#primary]);
   }
 }

@@ -23,8 +23,13 @@ function packets(payload: Buffer, sequence: number): Buffer {
 
 function payloadsOf(bytes: Buffer): Buffer[] {
   const payloads: Buffer[] = [];
-  for (let at = 0, end; at + 4 <= bytes.length && (end = at + 4 + bytes.readUIntLE(at, 3)) <= bytes.length; at = end)
-    payloads.push(bytes.subarray(at + 4, end));
+  let start = 0;
+  while (start + 4 <= bytes.length) {
+    const end = start + 4 + bytes.readUIntLE(start, 3);
+    if (end > bytes.length) break;
+    payloads.push(bytes.subarray(start + 4, end));
+    start = end;
+  }
   return payloads;
 }
 
@@ -33,7 +38,10 @@ export function withoutDelimiters(script: string): string {
   let delimiter = ";";
   const convert = (line: string): string => {
     const next = /^\s*DELIMITER\s+(\S+)\s*$/i.exec(line)?.[1];
-    if (next !== undefined) return (delimiter = next) && "";
+    if (next !== undefined) {
+      delimiter = next;
+      return "";
+    }
     return delimiter !== ";" && line.trimEnd().endsWith(delimiter)
       ? `${line.trimEnd().slice(0, -delimiter.length)};`
       : line;
@@ -60,7 +68,7 @@ export class Session {
     // Only the reply to a second command shows where the results of the first end.
     const request = Buffer.concat([query, packets(Buffer.of(COM_STATISTICS), 0)]);
     const reply = this.#server.send(request, (bytes) => String(payloadsOf(bytes).at(-1)).startsWith("Uptime: "));
-    const error = payloadsOf(reply).find((one) => one[0] === ERROR && one.readUInt16LE(1) !== EMPTY_QUERY);
+    const error = payloadsOf(reply).find((payload) => payload[0] === ERROR && payload.readUInt16LE(1) !== EMPTY_QUERY);
     if (error === undefined) return reply.toString("latin1");
     const where = file === undefined ? "" : ` for ${file}`;
     throw new ProgramError(`MariaDB reports${where}: ${error.toString("utf8", 9)}`);

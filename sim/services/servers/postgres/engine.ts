@@ -1,4 +1,7 @@
-/** How PostgreSQL is set up and started. */
+/**
+ * How PostgreSQL is set up and started. The real server runs, but without TLS, Unix sockets or passwords.
+ * By default it also runs without autovacuum, JIT and parallel workers.
+ */
 import { builtin } from "../../../platform/machine.ts";
 import { buildFolder } from "../../../guests/programs/build.ts";
 import { cacheFolder, ensureEntry, shortHash } from "../../../guests/programs/cache.ts";
@@ -73,11 +76,22 @@ function removeEmptyLockFile(sandbox: Sandbox): void {
 
 export function postgresEngine(initial: Initial, settings: Settings, isReplicated: boolean): Engine {
   refuseSettings(settings, RESERVED);
-  if (isReplicated)
+  if (isReplicated) {
     refuseSettings(settings, /^(primary.(conninfo|slot.name)|hot.standby)$/i, "replication connections");
+  }
   const program = findProgram("postgres");
-  const all = Object.entries({ ...defaults, ...(isReplicated && replicationDefaults), ...settings, ...fixed(program) });
-  const argv = [program.path, "-D", "/data", ...all.flatMap(([name, value]) => ["-c", `${name}=${value}`])];
+  const effectiveSettings = Object.entries({
+    ...defaults,
+    ...(isReplicated && replicationDefaults),
+    ...settings,
+    ...fixed(program),
+  });
+  const argv = [
+    program.path,
+    "-D",
+    "/data",
+    ...effectiveSettings.flatMap(([name, value]) => ["-c", `${name}=${value}`]),
+  ];
   const slots = Number(settings["max_connections"] ?? 100) - Number(settings["superuser_reserved_connections"] ?? 3);
   const clientEnv = {
     PATH: clientPath(program),

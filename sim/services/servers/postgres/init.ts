@@ -1,4 +1,9 @@
-/** Creates the scenario's role and database, and runs its `init` files. */
+/**
+ * Creates the scenario's role and database, and runs its `init` files over the wire protocol, in place of psql.
+ *
+ * Omitted: psql's variables and its commands other than `\connect`. Commands that only affect psql's output are
+ * skipped, and the rest are errors. Loading stops at the first SQL error.
+ */
 import { fieldsOf, valuesOf, type Frame } from "../../../wire/postgres/messages.ts";
 import { ProgramError } from "../../../guests/programs/errors.ts";
 import { EPOCH_SECONDS } from "../../../guests/programs/messages.ts";
@@ -28,21 +33,22 @@ const CONNECT = /^\\c(?:onnect)?\s+(?:"([^"]+)"|([^\s;=-][^\s;=]*))\s*;?\s*$/;
 const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 
 /** Where a statement starts, in a file with these lines. */
-interface Start {
+interface StatementStart {
   readonly file: string;
   readonly line: number;
   readonly lines: readonly string[];
 }
 
-/** PostgreSQL's `position` counts characters of the statement from 1. */
-function placeOf({ file, line, lines }: Start, sql: string, position: number): ProgramError["place"] {
-  const before = Array.from(sql)
+/** The file position of an error. PostgreSQL's `position` counts characters of the statement from 1. */
+function placeOf({ file, line, lines }: StatementStart, sql: string, position: number): ProgramError["place"] {
+  const linesBefore = Array.from(sql)
     .slice(0, position - 1)
     .join("")
     .split("\n");
-  const excerpt = lines[line + before.length - 2] ?? "";
-  const indent = before.length === 1 ? Math.max(0, excerpt.indexOf(sql.split(/\r?\n/, 1)[0] ?? "")) : 0;
-  return { file, line: line + before.length - 1, column: indent + (before.at(-1) ?? "").length + 1, excerpt };
+  const excerpt = lines[line + linesBefore.length - 2] ?? "";
+  // On its first line, the statement may follow indentation or another statement.
+  const indent = linesBefore.length === 1 ? Math.max(0, excerpt.indexOf(sql.split(/\r?\n/, 1)[0] ?? "")) : 0;
+  return { file, line: line + linesBefore.length - 1, column: indent + (linesBefore.at(-1) ?? "").length + 1, excerpt };
 }
 
 /** ParameterStatus reports every change of the encoding, whichever command made it. */
@@ -50,7 +56,7 @@ const leavesUtf8 = ({ type, body }: Frame): boolean =>
   type === "S" && body.startsWith("client_encoding\0") && body !== "client_encoding\0UTF8\0";
 
 class InitSession {
-  /** `T` in a transaction. */
+  /** The transaction status in the last ReadyForQuery: `I` for idle, `T` in a transaction. */
   status = "I";
   readonly #server: SetUp;
 
@@ -58,17 +64,22 @@ class InitSession {
     this.#server = server;
   }
 
-  connect(user: string, database: string, place?: Start): void {
+  connect(user: string, database: string, place?: StatementStart): void {
     this.#server.connect(PORT);
     this.#send(startup(user, database), "", place);
   }
 
-  run({ text, rows }: Omit<Statement, "line">, place?: Start): Frame[] {
+  run({ text, rows }: Omit<Statement, "line">, place?: StatementStart): Frame[] {
+    // The rows of a COPY follow as CopyData and CopyDone.
     const copy = rows === undefined ? [] : [message("d", rows), message("c")];
     return this.#send(Buffer.concat([query(text), ...copy]), text, place);
   }
 
-  #send(bytes: Buffer, sql: string, place: Start | undefined): Frame[] {
+  /**
+   * Sends a request and returns the replies up to ReadyForQuery (`Z`). An ErrorResponse (`E`) throws a
+   * ProgramError.
+   */
+  #send(bytes: Buffer, sql: string, place: StatementStart | undefined): Frame[] {
     const frames = framesOf(this.#server.send(bytes, (reply) => framesOf(reply).at(-1)?.type === "Z"));
     this.status = frames.at(-1)?.body ?? "";
     const error = frames.find(({ type }) => type === "E");
@@ -77,18 +88,21 @@ class InitSession {
       if (frames.some(leavesUtf8)) this.run({ text: "SET client_encoding = 'UTF8'" }, place);
       return frames;
     }
+
     const { M: full = "", D: detail, H: hint, P: position } = fieldsOf(error.body);
     // After an unterminated comment or string, the server quotes the rest of the file.
     const text = full.replace(/(at or near ".*)\r?\n[^]*"$/, '$1…"');
-    const advice = [detail, hint].filter((one) => one !== undefined).join(" ") || undefined;
+    const advice = [detail, hint].filter((text) => text !== undefined).join(" ") || undefined;
     throw new ProgramError(`PostgreSQL reports: ${text}`, advice, place && placeOf(place, sql, Number(position ?? 1)));
   }
 }
 
+/** Checks that the server follows virtual time: sleeping advances it, and the server's clock agrees within 1 ms. */
 function checkClock(server: SetUp, session: InitSession, program: Installation): void {
-  const row = session.run({ text: "SELECT pg_sleep(0.5), extract(epoch FROM clock_timestamp())" });
-  const seconds = Number(valuesOf(row.find(({ type }) => type === "D")?.body ?? "")[1]);
-  requireVirtualTime(program, server.nowNs > 0 && Math.abs(seconds - EPOCH_SECONDS - server.nowNs / 1e9) < 0.001);
+  const frames = session.run({ text: "SELECT pg_sleep(0.5), extract(epoch FROM clock_timestamp())" });
+  const seconds = Number(valuesOf(frames.find(({ type }) => type === "D")?.body ?? "")[1]);
+  const clockError = Math.abs(seconds - EPOCH_SECONDS - server.nowNs / 1e9);
+  requireVirtualTime(program, server.nowNs > 0 && clockError < 0.001);
 }
 
 function runFile(session: InitSession, { file, text }: InitFile, { user, database }: Initial): void {
@@ -108,6 +122,7 @@ function runFile(session: InitSession, { file, text }: InitFile, { user, databas
       );
     }
   }
+
   const end = { file, line: text.trimEnd().split("\n").length };
   if (session.status === "T") throw new ProgramError("the file ends inside a transaction", "Add COMMIT.", end);
 }
@@ -119,7 +134,8 @@ export function initialize(server: SetUp, initial: Initial, program: Installatio
   if (user !== SUPERUSER) session.run({ text: `CREATE ROLE ${quoted(user)} LOGIN SUPERUSER` });
   if (database !== "postgres") session.run({ text: `CREATE DATABASE ${quoted(database)} OWNER ${quoted(user)}` });
   for (const file of files) runFile(session, file, initial);
-  // Last, so that the rows from `init` are not dated after the start of a run.
+
+  // The clock check advances time. It comes last, so that rows from `init` are not dated after the start of a run.
   session.connect(SUPERUSER, "template1");
   session.run({ text: "SET statement_timeout = 0" });
   checkClock(server, session, program);

@@ -1,4 +1,10 @@
-/** A primary or a streaming standby. Its agent sends or awaits heartbeats, promotes it, and makes it follow a new primary. */
+/**
+ * A PostgreSQL primary or streaming standby. Its agent sends or awaits heartbeats, promotes the server, and makes it
+ * follow a new primary. The fork is the WAL position at which the current primary was promoted.
+ *
+ * Omitted: pg_rewind and pg_basebackup. A server that cannot follow the new primary is stopped and gets a copy of the
+ * primary's data folder, which takes no time and does not use the network.
+ */
 import { crashFor } from "../../../guests/common/guest.ts";
 import { valuesOf } from "../../../wire/postgres/messages.ts";
 import type { AnyMessage } from "../../../protocol.ts";
@@ -67,16 +73,23 @@ export class PostgresMember extends MemberProcess {
   }
 
   protected override tick(): number {
-    const [failover, node, { now }] = [this.#failover, this.#node, this.#orchestrator];
-    // While it was down or paused, it could not have heard the primary.
+    const failover = this.#failover;
+    const node = this.#node;
+    const { now } = this.#orchestrator;
+
+    // A node that was down or paused could not receive heartbeats, so its timeout starts again.
     if (!failover.isRunning(node, now)) Object.assign(node, { heardNs: now, position: undefined });
     node.aliveNs = now;
     if (this.#isStandby) this.#watchPrimary(now);
     else failover.ready.add(this.self);
+
     if (failover.primary !== this.self) return failover.heartbeatNs;
     if (failover.fork !== undefined) this.#sendHeartbeats();
-    else
-      this.#query(PROMOTION, (fork) => (failover.primary === this.self ? (failover.fork = BigInt(fork)) : undefined));
+    else {
+      this.#query(PROMOTION, (fork) => {
+        if (failover.primary === this.self) failover.fork = BigInt(fork);
+      });
+    }
     return failover.fork === undefined ? BUSY_TICK_NS : failover.heartbeatNs;
   }
 
@@ -88,23 +101,40 @@ export class PostgresMember extends MemberProcess {
     return !this.#failover.acceptsWrites(this.self);
   }
 
+  /** A standby's step: promote it, reload its settings, report its WAL position, or check whether it is streaming. */
   #watchPrimary(nowNs: number): void {
-    const [failover, node] = [this.#failover, this.#node];
+    const failover = this.#failover;
+    const node = this.#node;
     if (failover.successor(nowNs) === this.self) failover.promote(this.self);
-    else if (this.#needsReload) this.#query("SELECT pg_reload_conf()", () => (this.#needsReload = false));
-    else if (failover.missesPrimary(node, nowNs)) this.#query(WAL_END, (end) => (node.position = BigInt(end)));
-    else if (!this.isReady) this.#query(IS_STREAMING, (answer) => answer === "t" && failover.ready.add(this.self));
+    else if (this.#needsReload) {
+      this.#query("SELECT pg_reload_conf()", () => {
+        this.#needsReload = false;
+      });
+    } else if (failover.missesPrimary(node, nowNs)) {
+      this.#query(WAL_END, (end) => {
+        node.position = BigInt(end);
+      });
+    } else if (!this.isReady) {
+      this.#query(IS_STREAMING, (isStreaming) => {
+        if (isStreaming === "t") failover.ready.add(this.self);
+      });
+    }
   }
 
   #sendHeartbeats(): void {
     const { nodes, afterNs, term } = this.#failover;
     if (!this.isListening) return;
-    for (const [name, node] of nodes)
-      if (name !== this.self && (afterNs < Infinity || node.term < term))
-        this.instance.ctx.send(name, { type: HEARTBEAT });
+    const hasFailoverTimeout = afterNs < Infinity;
+    for (const [name, node] of nodes) {
+      const needsHeartbeat = hasFailoverTimeout || node.term < term;
+      if (name !== this.self && needsHeartbeat) this.instance.ctx.send(name, { type: HEARTBEAT });
+    }
   }
 
-  /** Only a standby that has no WAL beyond the fork can switch to the new timeline. */
+  /**
+   * Invariant: a server switches to the new timeline only if it is a standby of the previous term and has no WAL beyond
+   * the fork. Any other server may have diverged, and is rebuilt.
+   */
   #followNewPrimary(): void {
     const { primary, term, fork } = this.#failover;
     if (fork === undefined) return;
@@ -118,6 +148,7 @@ export class PostgresMember extends MemberProcess {
     });
   }
 
+  /** Stops the server. Its next boot replaces its data with a copy of the primary's. */
   #rebuild(): void {
     this.#node.needsCopy = true;
     this.#orchestrator.setTimer(this.self, SIGTERM, 0);
@@ -129,6 +160,7 @@ export class PostgresMember extends MemberProcess {
     const { primary, term, nodes } = this.#failover;
     this.#node.needsCopy = false;
     if (primary === this.self) return;
+
     // A later crash must not undo the old server's changes in the copy.
     this.#files.flush();
     for (const name of readdirSync(this.dataFolder)) rmSync(`${this.dataFolder}/${name}`, { recursive: true });
@@ -138,7 +170,7 @@ export class PostgresMember extends MemberProcess {
     this.#failover.setAcceptsWrites(this.self, false);
   }
 
-  /** The file's last value counts. */
+  /** Appends `primary_conninfo`. PostgreSQL uses the last value in the file. */
   #writeUpstream(): void {
     const connection = `host=${this.#node.upstream} user=${SUPERUSER} application_name=${this.self}`;
     builtin("fs").appendFileSync(`${this.dataFolder}/postgresql.auto.conf`, `primary_conninfo = '${connection}'\n`);

@@ -1,4 +1,10 @@
-/** Follows each connection's statements, and emits commits, errors and lock waits. */
+/**
+ * Decodes each client connection's traffic, and emits events for statements, commits, errors and lock waits.
+ * If the server is idle while a statement is running, a monitor (our own connection) asks which lock it waits for.
+ *
+ * Omitted: commits of read-only transactions, and waits for anything but a lock. Whether a transaction wrote is
+ * inferred from its statements' text, their command tags and the backend's disk syncs.
+ */
 import type { Operation } from "../../../wire/operation.ts";
 import { PostgresDecoder } from "../../../wire/postgres/decoder.ts";
 import { describeStatement } from "../../../wire/postgres/messages.ts";
@@ -9,11 +15,13 @@ import { describeLock, LockMonitor, type LockRow } from "./lock-monitor.ts";
 interface Session {
   readonly client: string;
   readonly decoder: PostgresDecoder;
+  /** The current transaction is known to have written. */
   hasWritten: boolean;
+  /** The current statements have failed or rolled back. */
   hasFailed: boolean;
   /** A COMMIT of the current statements has ended a transaction that wrote. Another one may have begun since. */
   hasCommitted: boolean;
-  /** The last lock wait that was emitted for its statement. */
+  /** The lock that its statement was last seen waiting for, "no lock", or "" if that has not been checked. */
   wait: string;
 }
 
@@ -61,13 +69,13 @@ export class PostgresObserver implements Observer {
     this.#freeSlots();
   }
 
-  /** Near the limit, our connections last only for one question, so that they take no client's slot. */
+  /** Near the connection limit, monitors close after each query, so that they take no client's slot. */
   #freeSlots(): void {
     if (this.#sessions.size + this.#monitors.size < this.#slots) return;
     for (const monitor of this.#monitors.values()) monitor.closeWhenAnswered();
   }
 
-  /** Our connection leaves a database with its last client, so that the database can be dropped. */
+  /** A database's monitor closes with its last client, so that the database can be dropped. */
   onClose(connection: number): void {
     const { database } = (this.#sessions.get(connection) as Session).decoder;
     this.#sessions.delete(connection);
@@ -89,46 +97,59 @@ export class PostgresObserver implements Observer {
     this.#sessions.get(connection)?.decoder.onReply(bytes.toString("latin1"), at);
   }
 
+  /** A backend that syncs during a statement has written. */
   onSync(process: number): void {
-    for (const session of this.#sessions.values())
+    for (const session of this.#sessions.values()) {
       session.hasWritten ||= session.decoder.process === process && isRunning(session);
+    }
   }
 
+  /** Asks which lock each running statement waits for. It asks again only after locks may have been released. */
   onIdle(): void {
     const syncing = this.#observed.boot.syncingThreads;
-    const running = [...this.#sessions.values()].filter((one) => isRunning(one) && !syncing.has(one.decoder.process));
-    const unexplained = this.#mayHaveNewWaits ? running : running.filter(({ wait }) => wait === "");
+    const running = [...this.#sessions.values()].filter(
+      (session) => isRunning(session) && !syncing.has(session.decoder.process),
+    );
+    const toCheck = this.#mayHaveNewWaits ? running : running.filter(({ wait }) => wait === "");
     this.#mayHaveNewWaits = false;
-    for (const database of new Set(unexplained.map(({ decoder }) => decoder.database))) {
-      const sessions = unexplained.filter((one) => one.decoder.database === database);
+
+    for (const database of new Set(toCheck.map(({ decoder }) => decoder.database))) {
+      const sessions = toCheck.filter((session) => session.decoder.database === database);
       for (const session of sessions) session.wait ||= "no lock";
       this.#monitorOf(database).ask((rows) => {
-        for (const session of sessions.filter(isRunning))
-          this.#onWait(
-            session,
-            rows.find(([pid]) => Number(pid) === session.decoder.process),
-          );
+        for (const session of sessions.filter(isRunning)) {
+          const row = rows.find(([pid]) => Number(pid) === session.decoder.process);
+          this.#onWait(session, row);
+        }
       });
     }
     this.#freeSlots();
   }
 
+  /** Handles ReadyForQuery. `status` is `I` outside a transaction, `T` inside one, and `E` inside a failed one. */
   #onReady(session: Session, statements: readonly Operation[] | undefined, status: string): void {
-    const hasCommitted = session.hasCommitted || (session.hasWritten && !session.hasFailed && status === "I");
+    const hasAutocommitted = session.hasWritten && !session.hasFailed && status === "I";
+    const hasCommitted = session.hasCommitted || hasAutocommitted;
     session.hasCommitted = false;
-    if (hasCommitted && statements !== undefined)
+    if (hasCommitted && statements !== undefined) {
       this.#emit("postgres.commit", session, { statement: textOf(statements) });
+    }
+
     // The end of a transaction passes its locks on, so the remaining waiters may wait for another session.
     this.#mayHaveNewWaits ||= status !== "T" || hasCommitted;
-    Object.assign(session, { hasWritten: session.hasWritten && status !== "I", hasFailed: false, wait: "" });
+    if (status === "I") session.hasWritten = false;
+    session.hasFailed = false;
+    session.wait = "";
   }
 
+  /** Emits a lock wait, unless it is the same as the last one for this statement. */
   #onWait(session: Session, row: LockRow | undefined): void {
-    const before = session.wait;
+    const previousWait = session.wait;
     session.wait = row?.join() ?? "no lock";
-    if (row === undefined || session.wait === before) return;
+    if (row === undefined || session.wait === previousWait) return;
+
     const holders = [...new Set((row[3] ?? "").split(" "))].map((pid) => {
-      const holder = [...this.#sessions.values()].find((one) => one.decoder.process === Number(pid));
+      const holder = [...this.#sessions.values()].find((candidate) => candidate.decoder.process === Number(pid));
       return `${holder?.client ?? "a closed connection"} (process ${pid})`;
     });
     const fields = {
@@ -140,8 +161,9 @@ export class PostgresObserver implements Observer {
   }
 
   #monitorOf(database: string): LockMonitor {
-    if (this.#monitors.get(database)?.isOpen !== true)
+    if (this.#monitors.get(database)?.isOpen !== true) {
       this.#monitors.set(database, new LockMonitor(this.#observed.boot, database));
+    }
     return this.#monitors.get(database) as LockMonitor;
   }
 
@@ -150,6 +172,7 @@ export class PostgresObserver implements Observer {
   }
 }
 
+/** Handles CommandComplete, whose tag is such as `UPDATE 3`. */
 function onComplete(session: Session, tag: string): void {
   if (!READING_TAG.test(tag)) session.hasWritten = true;
   if (tag.startsWith("ROLLBACK")) session.hasFailed = true;

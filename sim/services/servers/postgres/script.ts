@@ -27,8 +27,11 @@ const TOKEN = new RegExp(
 function commentEnd(script: string, start: number): number | undefined {
   const marks = /\/\*|\*\//g;
   marks.lastIndex = start;
-  for (let depth = 0, mark; (mark = marks.exec(script)) !== null;)
-    if ((depth += mark[0] === "/*" ? 1 : -1) === 0) return marks.lastIndex;
+  let depth = 0;
+  for (let mark = marks.exec(script); mark !== null; mark = marks.exec(script)) {
+    depth += mark[0] === "/*" ? 1 : -1;
+    if (depth === 0) return marks.lastIndex;
+  }
   return undefined;
 }
 
@@ -45,7 +48,10 @@ const isOpenComment = (token: string): boolean => token.startsWith("/*") && comm
 
 /** A semicolon ends a statement unless it is in parentheses, or in the `BEGIN ATOMIC … END` of a function. */
 function statementEnd(script: string, start: number): number {
-  let [at, parentheses, blocks, previous] = [start, 0, 0, ""];
+  let at = start;
+  let parentheses = 0;
+  let blocks = 0;
+  let previous = "";
   while (at < script.length) {
     const token = tokenAt(script, at);
     at += token.length;
@@ -67,9 +73,9 @@ export function splitScript(script: string): Statement[] {
     let end = isBlank(token) || token.startsWith("\\") ? at + token.length : statementEnd(script, at);
     const text = script.slice(at, end);
     if (/^copy\b[^]*\bfrom\s+stdin\b/i.test(text)) {
-      const [all = "", rows = ""] = /^.*\r?\n([^]*?)(?:(?<=\n)\\\.(?=\r?\n|$)|$)/.exec(script.slice(end)) ?? [];
+      const [copyData = "", rows = ""] = /^.*\r?\n([^]*?)(?:(?<=\n)\\\.(?=\r?\n|$)|$)/.exec(script.slice(end)) ?? [];
       statements.push({ line, text, rows });
-      end += all.length;
+      end += copyData.length;
     } else if (!isBlank(token) || isOpenComment(token)) statements.push({ line, text });
     line += script.slice(at, end).split("\n").length - 1;
     at = end;

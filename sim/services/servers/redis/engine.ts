@@ -1,4 +1,9 @@
-/** How Redis is set up and started. */
+/**
+ * How Redis and Redis Sentinel are set up and started. The real server runs, but without TLS or Unix sockets.
+ * Unlike stock Redis, by default it syncs every write to its append-only file, and never rewrites that automatically.
+ *
+ * `replicaLag` runs no replica. After a crash, it discards the most recent writes from the append-only file.
+ */
 import { readValue } from "../../../wire/redis/values.ts";
 import { seconds } from "../../../protocol.ts";
 import { SENTINEL_SETTINGS, type RedisSpec } from "../../../scenario/services/servers.ts";
@@ -27,13 +32,14 @@ const defaults: Settings = {
   "protected-mode": "no",
   "jemalloc-bg-thread": "no",
 };
-const stock: Settings = { appendonly: "no", appendfsync: "everysec" };
+const stockDefaults: Settings = { appendonly: "no", appendfsync: "everysec" };
 
 const fixed: Settings = { port: PORT, dir: "/data" };
 
 const RESERVED =
   /^(port|bind|tls-.*|dir|unixsocket.*|append(filename|dirname)|daemonize|supervised|include|.*file(name)?|replicaof|slaveof|cluster-(enabled|port|announce-.*)|sentinel|enable-protected-configs)$/i;
 
+/** Checks that the server follows virtual time: a 2-second blocking read advances it, and TIME agrees. */
 function checkClock(server: SetUp, program: Installation, password: unknown): void {
   const send = (...words: string[]): string =>
     String(server.send(command(...words), (reply) => readValue(reply.toString("latin1")) !== undefined));
@@ -45,13 +51,17 @@ function checkClock(server: SetUp, program: Installation, password: unknown): vo
   requireVirtualTime(program, isOnTime && send("TIME").includes(`${EPOCH_SECONDS + Math.floor(server.nowNs / 1e9)}\r`));
 }
 
-/** Stock Redis would have lost writes in this restart. Killing only the process loses none once there is an append-only file. */
+/**
+ * Notes that our defaults kept writes that stock Redis could have lost in this restart. `appendfsync` matters only if
+ * the machine crashed: with an append-only file, killing just the process loses nothing.
+ */
 function noteDurability({ instance, crashedAtNs }: Observed, settings: Settings): void {
   const relevant = crashedAtNs === undefined ? ["appendonly"] : ["appendonly", "appendfsync"];
   const changed = relevant.filter((name) => settings[name] === undefined);
   // A scenario that sets `appendfsync` has chosen an append-only file, and how much a crash may lose.
   if (changed.length === 0 || settings["appendfsync"] !== undefined) return;
-  const values = changed.map((name) => ({ name, ours: String(defaults[name]), stock: String(stock[name]) }));
+
+  const values = changed.map((name) => ({ name, ours: String(defaults[name]), stock: String(stockDefaults[name]) }));
   instance.ctx.machine.orchestrator?.note({ type: "keptByDefault", node: instance.ctx.self, settings: values });
 }
 
@@ -75,6 +85,12 @@ function argumentsOf(name: string, value: string): string[] {
   return [`--${name}`, ...words];
 }
 
+/** Redis writes booleans as `yes` and `no`. */
+const settingText = (value: unknown): string =>
+  String(value)
+    .replace(/^true$/, "yes")
+    .replace(/^false$/, "no");
+
 /** With `replicaLag`, a crash is a failover to a replica that lags by so much. */
 export function redisEngine(spec: RedisSpec): Engine {
   const { replicaLag: replicaLagNs, replicas = 0, cluster } = spec;
@@ -83,23 +99,25 @@ export function redisEngine(spec: RedisSpec): Engine {
   );
   const isReplicated = replicas > 0 || cluster !== undefined;
   refuseSettings(settings, RESERVED);
-  const text = (value: unknown): string =>
-    String(value)
-      .replace(/^true$/, "yes")
-      .replace(/^false$/, "no");
-  const all = { ...defaults, ...(isReplicated && replicationDefaults(spec)), ...settings, ...fixed };
-  if (replicaLagNs !== undefined && text(all["appendonly"]) !== "yes")
+
+  const effectiveSettings = { ...defaults, ...(isReplicated && replicationDefaults(spec)), ...settings, ...fixed };
+  if (replicaLagNs !== undefined && settingText(effectiveSettings["appendonly"]) !== "yes") {
     throw new ProgramError("`replicaLag` needs the setting `appendonly`, because that file stands in for the replica");
+  }
+
   const program = findProgram("redis");
-  const argv = [program.path, ...Object.entries(all).flatMap(([name, value]) => argumentsOf(name, text(value)))];
+  const flags = Object.entries(effectiveSettings).flatMap(([name, value]) => argumentsOf(name, settingText(value)));
+  const argv = [program.path, ...flags];
   const password = settings["requirepass"];
   const clientEnv = { PATH: clientPath(program), ...(password !== undefined && { REDISCLI_AUTH: String(password) }) };
   const launch = { path: program.path, argv, env: {}, clientEnv, stopSignal: SIGTERM };
+
   // Arguments override the file, which holds only what a failover changes.
-  const member = [`/data/${CONFIG_FILE}`, ...argv.slice(1), "--cluster-enabled", text(cluster !== undefined)];
+  const isCluster = cluster !== undefined;
+  const memberArgv = [program.path, `/data/${CONFIG_FILE}`, ...flags, "--cluster-enabled", settingText(isCluster)];
   return {
     program,
-    launch: isReplicated ? { ...launch, argv: [program.path, ...member], isStaggered: cluster !== undefined } : launch,
+    launch: isReplicated ? { ...launch, argv: memberArgv, isStaggered: isCluster } : launch,
     Process: isReplicated ? RedisMember : undefined,
     prepare(sandbox, cpuLimitMs) {
       const server = new SetUp(sandbox, launch, program.version, cpuLimitMs);
@@ -111,9 +129,9 @@ export function redisEngine(spec: RedisSpec): Engine {
       const log = new WriteLog(sandbox);
       return (observed) => {
         const { crashedAtNs } = observed;
-        if (replicaLagNs !== undefined && crashedAtNs !== undefined)
+        if (replicaLagNs !== undefined && crashedAtNs !== undefined) {
           observed.emit("redis.failover", { lostWrites: log.discardAfter(crashedAtNs - replicaLagNs) });
-        else if (log.hasWrites && !observed.wasStopped) noteDurability(observed, settings);
+        } else if (log.hasWrites && !observed.wasStopped) noteDurability(observed, settings);
         log.onBoot();
         return new RedisObserver(observed, isReplicated ? new AofGrowth(sandbox.data) : log);
       };
@@ -122,8 +140,10 @@ export function redisEngine(spec: RedisSpec): Engine {
 }
 
 export function sentinelEngine({ settings = {} }: RedisSpec): Engine {
-  const wrong = Object.keys(settings).find((name) => isForSentinels(name) && !/^[1-9]\d*$/.test(settings[name] ?? ""));
-  if (wrong !== undefined) throw new ProgramError(`the setting \`${wrong}\` must be a positive integer`);
+  const invalid = Object.keys(settings).find(
+    (name) => isForSentinels(name) && !/^[1-9]\d*$/.test(settings[name] ?? ""),
+  );
+  if (invalid !== undefined) throw new ProgramError(`the setting \`${invalid}\` must be a positive integer`);
   const program = findProgram("redis");
   const argv = [program.path, `/data/${CONFIG_FILE}`, "--sentinel", "--jemalloc-bg-thread", "no"];
   return {

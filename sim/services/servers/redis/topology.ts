@@ -21,8 +21,8 @@ const sentinelDefaults: Settings = {
 const idOf = (name: string): string => builtin("crypto").createHash("sha1").update(name).digest("hex");
 
 function sentinelLines({ ctx }: Instance, { name, servers, sentinels }: Replication, settings: Settings): string[] {
-  const [primary, ...replicas] = servers.map((one) => `${addressFor(one, ctx.nodes)} ${PORT}`);
-  const others = sentinels.filter((one) => one !== ctx.self);
+  const [primary, ...replicas] = servers.map((server) => `${addressFor(server, ctx.nodes)} ${PORT}`);
+  const others = sentinels.filter((sentinel) => sentinel !== ctx.self);
   const { quorum = (sentinels.length >> 1) + 1, requirepass } = settings;
   const directives = [
     `myid ${idOf(ctx.self)}`,
@@ -30,9 +30,16 @@ function sentinelLines({ ctx }: Instance, { name, servers, sentinels }: Replicat
     ...Object.entries(sentinelDefaults).map(([key, value]) => `${key} ${name} ${settings[key] ?? value}`),
     ...(requirepass === undefined ? [] : [`auth-pass ${name} ${JSON.stringify(String(requirepass))}`]),
     ...replicas.map((replica) => `known-replica ${name} ${replica}`),
-    ...others.map((one) => `known-sentinel ${name} ${addressFor(one, ctx.nodes)} ${SENTINEL_PORT} ${idOf(one)}`),
+    ...others.map(
+      (sentinel) => `known-sentinel ${name} ${addressFor(sentinel, ctx.nodes)} ${SENTINEL_PORT} ${idOf(sentinel)}`,
+    ),
   ];
-  return [`port ${SENTINEL_PORT}`, "dir /data", "protected-mode no", ...directives.map((one) => `sentinel ${one}`)];
+  return [
+    `port ${SENTINEL_PORT}`,
+    "dir /data",
+    "protected-mode no",
+    ...directives.map((directive) => `sentinel ${directive}`),
+  ];
 }
 
 /** The first instances are the primaries, and the slots are divided as by `redis-cli --cluster create`. */

@@ -36,9 +36,11 @@ export class WriteLog {
 
   /** Returns the number of writes that were lost. A script, a transaction or a pipeline counts once. */
   discardAfter(timeNs: number): number {
-    const [count, size] = [this.#writes.length, this.#size()];
-    if (size === undefined)
+    const count = this.#writes.length;
+    const size = this.#size();
+    if (size === undefined) {
       throw new ProgramError("a failover cannot be simulated after a client has rewritten the append-only file");
+    }
     this.#writes = this.#writes.filter((write) => write.atNs <= timeNs && write.size <= size);
     builtin("fs").truncateSync(`${this.#sandbox.data}/${FILE}`, this.#knownSize);
     return count - this.#writes.length;

@@ -16,8 +16,9 @@ async function issueInvoice() {
   await sleep(50); // Renders the invoice.
   // The bug: the lock may have expired by now. With the fix, the store checks the token when it writes.
   if (!process.env.FIXED) await redis.rpush("invoices", number);
-  else if (!(await redis.eval(ifLocked("'RPUSH', KEYS[2], ARGV[2]"), 2, "lock", "invoices", token, number)))
+  else if (!(await redis.eval(ifLocked("'RPUSH', KEYS[2], ARGV[2]"), 2, "lock", "invoices", token, number))) {
     throw new Error("the lock has expired");
+  }
   await redis.eval(ifLocked("'DEL', KEYS[1]"), 1, "lock", token);
 }
 

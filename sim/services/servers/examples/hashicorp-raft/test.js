@@ -42,13 +42,13 @@ export async function setup() {
 }
 
 export async function check() {
-  const all = await Promise.all(nodes.map(async (node) => (await fetch(`http://${node}:8080/status`)).json()));
+  const statuses = await Promise.all(nodes.map(async (node) => (await fetch(`http://${node}:8080/status`)).json()));
   assert.ok(
-    all.every((one) => one.index === all[0].index),
-    `a replica is behind: ${all.map((one) => one.index)}`,
+    statuses.every((status) => status.index === statuses[0].index),
+    `a replica is behind: ${statuses.map((status) => status.index)}`,
   );
   assert.ok(
-    all.every((one) => one.hash === all[0].hash),
+    statuses.every((status) => status.hash === statuses[0].hash),
     "the replicas applied different commands",
   );
 }

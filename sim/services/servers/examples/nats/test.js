@@ -36,7 +36,7 @@ export async function check() {
   for (const { seq, message } of acknowledged) {
     const get = (node) => request(node, "$JS.API.DIRECT.GET.orders", JSON.stringify({ seq }));
     const stored = await Promise.all([...NODES, ...NODES].map(get));
-    const other = stored.find((one) => one !== "" && one !== message);
+    const other = stored.find((value) => value !== "" && value !== message);
     if (other) divergence ??= `${message} was acknowledged as message ${seq}, but a replica has ${other} there`;
     assert.ok(!divergence, divergence);
     assert.ok(!stored.includes(""), `${message} was acknowledged as message ${seq}, but is missing`);

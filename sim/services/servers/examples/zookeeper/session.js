@@ -16,8 +16,9 @@ async function open(node, onClose) {
   socket.on("close", () => (onClose(), waiting.forEach(({ reject }) => reject(new Error("connection lost")))));
   socket.on("data", (bytes) => {
     input = Buffer.concat([input, bytes]);
-    for (let end; input.length >= 4 && input.length >= (end = 4 + input.readInt32BE()); input = input.subarray(end))
+    for (let end; input.length >= 4 && input.length >= (end = 4 + input.readInt32BE()); input = input.subarray(end)) {
       waiting.shift().resolve(input.subarray(4, end));
+    }
   });
   // The protocol's version, the last zxid, a timeout, and an empty session id and password.
   await exchange(Buffer.alloc(12), int(10_000), Buffer.alloc(8), int(16), Buffer.alloc(16));
@@ -30,11 +31,12 @@ async function open(node, onClose) {
 const sessions = new Map();
 
 export async function request(node, type, ...body) {
-  if (!sessions.has(node))
+  if (!sessions.has(node)) {
     sessions.set(
       node,
       open(node, () => sessions.delete(node)),
     );
+  }
   return (await sessions.get(node))(type, ...body);
 }
 

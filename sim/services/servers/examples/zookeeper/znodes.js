@@ -15,7 +15,8 @@ export async function read({ key, node }) {
 
 export async function write({ key, value, node }) {
   let { error } = await request(node, SET_DATA, text(`/${key}`), text(value), int(-1));
-  if (error === NO_NODE)
+  if (error === NO_NODE) {
     ({ error } = await request(node, CREATE, text(`/${key}`), text(value), ...OPEN_TO_ALL, int(0)));
+  }
   if (error) throw new Error(`error ${error}`);
 }
