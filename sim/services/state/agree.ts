@@ -12,10 +12,10 @@ const MAX_NAMES = 5;
 
 /** The order of an object's fields means nothing. */
 export const canonical = (value: unknown): string =>
-  JSON.stringify(value, (_, one: unknown) =>
-    typeof one === "object" && one !== null && !Array.isArray(one)
-      ? Object.fromEntries(Object.entries(one).sort(([a], [b]) => (a < b ? -1 : 1)))
-      : one,
+  JSON.stringify(value, (_, item: unknown) =>
+    typeof item === "object" && item !== null && !Array.isArray(item)
+      ? Object.fromEntries(Object.entries(item).sort(([a], [b]) => (a < b ? -1 : 1)))
+      : item,
   );
 
 export const quoted = (value: unknown): string => shorten(canonical(value), MAX_QUOTED_LENGTH);
@@ -40,12 +40,12 @@ export function judgeAgreement(claims: readonly Claim[]): ExpectationResult[] {
     if (canonical(first.value) !== canonical(claim.value)) return [disagreement(first, claim)];
     if (first.node !== claim.node) compared.add(first);
   }
-  const lone = new Set(claims.map(({ name }) => name));
-  for (const { name } of compared) lone.delete(name);
-  const names = listOf([...lone].slice(0, MAX_NAMES).map((name) => `“${plainText(name)}”`));
+  const uncompared = new Set(claims.map(({ name }) => name));
+  for (const { name } of compared) uncompared.delete(name);
+  const names = listOf([...uncompared].slice(0, MAX_NAMES).map((name) => `“${plainText(name)}”`));
   const detail = [
     ...(compared.size > 0 ? [`Two or more instances agreed on ${countOf(compared.size, "key")}.`] : []),
-    ...(lone.size > 0 ? [`No two instances reported the same key of ${names}.`] : []),
+    ...(uncompared.size > 0 ? [`No two instances reported the same key of ${names}.`] : []),
   ].join(" ");
   const examined = { count: compared.size, noun: "key" };
   return [{ name: "agree", verdict: compared.size > 0 ? "pass" : "unknown", detail, examined }];

@@ -15,19 +15,26 @@ function gapIn({ name, evaluations, missingFields }: InvariantEvidence): string[
 }
 
 export function judgeOwnInvariants(list: readonly Invariant[], run: ServicesFacts): ExpectationResult {
-  const [name, reports] = ["state", run.notesOf("state")];
+  const name = "state";
+  const reports = run.notesOf("state");
   let current = reports[0] as NoteOf<"state">;
   const nodes = run.scenario.world.nodes
     .filter((id) => reports.some(({ node }) => node === id))
     .map((id, index) => ({ index, id, isUp: false, incarnation: 0, reportedNs: 0, show: () => current.state }));
   const added = list.map((invariant) => asAdded(invariant, false));
   const invariants = new Invariants(added, nodes, () => undefined);
+
   for (current of reports) {
     const { node: id, boot, event, atNs } = current;
     // An instance that has restarted counts as down until it reports again, because its last state is out of date.
-    for (const one of nodes)
-      one.isUp &&= !run.lifetimes.hasEndedIn(run.scenario.world.nodes.indexOf(one.id), one.reportedNs, atNs);
-    const node = nodes.find((one) => one.id === id) as (typeof nodes)[number];
+    for (const candidate of nodes) {
+      candidate.isUp &&= !run.lifetimes.hasEndedIn(
+        run.scenario.world.nodes.indexOf(candidate.id),
+        candidate.reportedNs,
+        atNs,
+      );
+    }
+    const node = nodes.find((candidate) => candidate.id === id) as (typeof nodes)[number];
     Object.assign(node, { isUp: true, incarnation: boot, reportedNs: atNs });
     invariants.observe(node);
     invariants.checkChange(node, event, atNs);
@@ -36,6 +43,7 @@ export function judgeOwnInvariants(list: readonly Invariant[], run: ServicesFact
     const detail = `“${first.invariant}” was violated at ${formatInstant(atNs)}: ${first.message}.`;
     return { name, verdict: "fail", detail, symptom: first.invariant, event, atNs };
   }
+
   const gaps = list.length === 0 ? ["The invariants are not loaded."] : invariants.evidence.flatMap(gapIn);
   for (const skipped of invariants.skippedWithoutTime) {
     gaps.push(`“${skipped.name}” reads the time, and the reports of services have no clocks.`);

@@ -12,10 +12,11 @@ export interface Finding {
 
 export const read = ({ update }: Report, field: Counter): number => update[field] as number;
 export const at = ({ atNs }: Report | Entry): string => `at ${formatInstant(atNs)}`;
+/** Whether the report's update has all of these fields. `listing` selects such reports. */
 export const lists = ({ update }: Report, ...fields: Counter[]): boolean =>
   fields.every((field) => typeof update[field] === "number");
 export const listing = (reports: readonly Report[], ...fields: Counter[]): Report[] =>
-  reports.filter((one) => lists(one, ...fields));
+  reports.filter((report) => lists(report, ...fields));
 export const ofLeaders = (reports: readonly Report[]): Report[] =>
   reports.filter(({ update }) => update["role"] === "leader");
 export const violated = (report: Report | Entry, text: string): Finding => ({ count: 1, violation: { report, text } });

@@ -13,15 +13,17 @@ export interface Group {
   readonly entries: readonly Entry[];
 }
 
-export function groupOf(instances: readonly string[], all: readonly (Report | Entry)[]): Group {
-  const records = all.filter(({ node }) => instances.includes(node));
-  const reports = records.filter((one) => one.type === "state");
-  return { instances, records, reports, entries: records.filter((one) => one.type === "entry") };
+export function groupOf(instances: readonly string[], allRecords: readonly (Report | Entry)[]): Group {
+  const records = allRecords.filter(({ node }) => instances.includes(node));
+  const reports = records.filter((record) => record.type === "state");
+  return { instances, records, reports, entries: records.filter((record) => record.type === "entry") };
 }
 
 export function groupsIn({ notes, services }: ServicesFacts, untilNs = Infinity): Group[] {
-  const all = notes.filter((one) => one.type === "state" || one.type === "entry").filter(({ atNs }) => atNs <= untilNs);
-  return services.map(({ instances }) => groupOf(instances, all));
+  const allRecords = notes
+    .filter((record) => record.type === "state" || record.type === "entry")
+    .filter(({ atNs }) => atNs <= untilNs);
+  return services.map(({ instances }) => groupOf(instances, allRecords));
 }
 
 export const reportsOf = (run: ServicesFacts, instances: readonly string[]): Report[] =>

@@ -1,4 +1,8 @@
-/** A cluster that keeps electing or has no leader, or an instance that keeps installing snapshots, after the faults. */
+/**
+ * Checks that a cluster settles after the faults. It does not if it keeps electing, has no leader, or an instance
+ * keeps installing snapshots. A loop is a series of such repeats in the fault-free period. A loop that a correct
+ * cluster could also show is not certain, and only warns.
+ */
 import { countOf, formatDuration, formatInstant } from "../../explain/index.ts";
 import { seconds } from "../../kernel/time.ts";
 import type { ExpectationResult, UncheckedHarm } from "../../result/result.ts";
@@ -10,7 +14,7 @@ import { electionsIn, installsIn, reportsOf, rises, type Report } from "./report
 /** Loops are counted from this long after the last fault, action or restart. */
 const GRACE_NS = seconds(2);
 /** A cluster has settled if the run ends with this long under one leader. */
-const REST_NS = seconds(1);
+const STABLE_NS = seconds(1);
 const REPEATS = 5;
 /** Five split votes in a row are rare, but a hunt has many runs. */
 const FAILED_ELECTIONS = 10;
@@ -32,24 +36,28 @@ interface Loop {
   readonly isUnprovoked?: boolean;
 }
 
-/** TCP and most clients double their delays, so a connection can stay silent for as long again as a fault lasted. */
+/**
+ * When connections should have recovered from all faults. TCP and most clients double their retry delays, so a
+ * connection can stay silent after a fault for as long as the fault lasted.
+ */
 const reconnectedNs = ({ faults }: ServicesFacts): number =>
   Math.max(0, ...faults.map(({ did, fromNs, untilNs }) => (did ? 2 * (untilNs ?? fromNs) - fromNs : 0)));
 
 const upSinceNs = ({ lifetimes, scenario }: ServicesFacts, node: string): number =>
   lifetimes.upSinceNs(scenario.world.nodes.indexOf(node));
 
+/** The last role that each instance reported in its current boot, or undefined. */
 function lastRoles(run: ServicesFacts, instances: readonly string[]): unknown[] {
   const reports = reportsOf(run, instances);
   return instances.map(
-    (node) => reports.findLast((one) => one.node === node && one.atNs >= upSinceNs(run, node))?.state["role"],
+    (node) => reports.findLast((report) => report.node === node && report.atNs >= upSinceNs(run, node))?.state["role"],
   );
 }
 
 const limitsElections = ({ scenario }: ServicesFacts): boolean =>
-  scenario.expect.some((one) => one.type === "metric" && ELECTION_METRICS.includes(one.metric));
+  scenario.expect.some((expectation) => expectation.type === "metric" && ELECTION_METRICS.includes(expectation.metric));
 
-/** A removed member may campaign for ever. That counts only if it deposes leaders, or if there is no leader. */
+/** A removed member may campaign forever. That counts only if it deposes leaders, or if there is no leader. */
 function electionLoops(run: ServicesFacts, { name, instances }: ServiceConfig, fromNs: number): Loop[] {
   if (limitsElections(run)) return [];
   const reports = reportsOf(run, instances);
@@ -57,37 +65,43 @@ function electionLoops(run: ServicesFacts, { name, instances }: ServiceConfig, f
     const isCertain = isEnough && (repeats.at(-1)?.atNs ?? 0) > reconnectedNs(run);
     return { name: "elections", claim: `${name} kept electing`, noun, repeats, isCertain };
   };
+
   const won = electionsIn(reports).filter(({ atNs }) => atNs >= fromNs);
   const failed = rises(reports, "term").filter(({ atNs }) => atNs > (won.at(-1)?.atNs ?? fromNs));
   // An instance without a role is down, which may leave no quorum, or does not report whether it leads.
   const isLeaderless = lastRoles(run, instances).every((role) => role !== undefined && role !== "leader");
-  return [
-    { ...loop("new leader", won, true), isUnprovoked: (won.at(-REPEATS)?.atNs ?? 0) > reconnectedNs(run) },
-    ...(isLeaderless ? [loop("failed election", failed, failed.length >= FAILED_ELECTIONS)] : []),
-  ];
+  const isUnprovoked = (won.at(-REPEATS)?.atNs ?? 0) > reconnectedNs(run);
+  const loops: Loop[] = [{ ...loop("new leader", won, true), isUnprovoked }];
+  if (isLeaderless) loops.push(loop("failed election", failed, failed.length >= FAILED_ELECTIONS));
+  return loops;
 }
 
-/** Under load, a slow follower may need one snapshot after another. It does not while nothing is committed. */
+/**
+ * Under load, a slow follower may need one snapshot after another. So a loop is certain only if `REPEATS` consecutive
+ * installs happen with no commit between them, or with no call if commits are not reported.
+ */
 function snapshotLoops(run: ServicesFacts, { instances }: ServiceConfig, fromNs: number): Loop[] {
   const reports = reportsOf(run, instances);
   const commits = rises(reports, "commit").map(({ atNs }) => ({ fromNs: atNs, untilNs: atNs }));
   const load = commits.length > 0 ? commits : run.calls.all;
   const isIdle = (first: Report, last: Report): boolean =>
-    !load.some((one) => one.fromNs <= last.atNs && first.atNs <= one.untilNs);
+    !load.some((period) => period.fromNs <= last.atNs && first.atNs <= period.untilNs);
+
   const installs = installsIn(reports).filter(({ atNs }) => atNs >= fromNs);
   return instances.map((node) => {
-    const repeats = installs.filter((one) => one.node === node);
+    const repeats = installs.filter((install) => install.node === node);
     const isCertain = repeats.slice(REPEATS - 1).some((last, at) => isIdle(repeats[at] as Report, last));
     return { name: "snapshots", claim: `${node} kept installing snapshots`, noun: "time", repeats, isCertain };
   });
 }
 
-function calmSinceNs(run: ServicesFacts, { instances }: ServiceConfig): number {
+/** The start of the period in which loops count: after the last fault, boot and first report, plus a grace period. */
+function faultFreeSinceNs(run: ServicesFacts, { instances }: ServiceConfig): number {
   const bootsNs = instances.map((node) => upSinceNs(run, node)).filter(Number.isFinite);
   return Math.max(run.calls.lastFaultEndNs, run.notesOf("state")[0]?.atNs ?? 0, ...bootsNs) + GRACE_NS;
 }
 
-/** With pre-vote, failed elections leave the term as it is, so only the time without a leader shows them. */
+/** The services that end without a leader. With pre-vote, failed elections keep the term, so only this shows them. */
 function leaderlessEnds(run: ServicesFacts): { text: string; isCertain: boolean; last: Report }[] {
   if (limitsElections(run)) return [];
   return run.services.flatMap((service) => {
@@ -95,25 +109,28 @@ function leaderlessEnds(run: ServicesFacts): { text: string; isCertain: boolean;
     const reports = reportsOf(run, service.instances);
     const elects = electionsIn(reports).length > 0 || roles.some((role) => String(role).endsWith("candidate"));
     if (!elects || roles.some((role) => role === undefined || role === "leader")) return [];
+
     const { nowNs } = run.lifetimes;
     const steppedDown = reports.findLast(({ changes }) => changes.includes("steppedDown"));
-    const fromNs = Math.max(calmSinceNs(run, service), reconnectedNs(run), steppedDown?.atNs ?? 0);
+    const fromNs = Math.max(faultFreeSinceNs(run, service), reconnectedNs(run), steppedDown?.atNs ?? 0);
     if (nowNs - fromNs < LEADERLESS_NS / 2) return [];
+
     const period = `from ${formatInstant(fromNs)} to the end of the run (${formatInstant(nowNs)})`;
     const text = `${service.name} had no leader ${period}, although every instance was up and no fault was active`;
     return [{ text, isCertain: nowNs - fromNs >= LEADERLESS_NS, last: reports.at(-1) as Report }];
   });
 }
 
+/** The loops that are unprovoked, or that repeat often enough and continue until late in the run. */
 function loopsIn(run: ServicesFacts): Loop[] {
   if (run.notesOf("state").length === 0) return [];
   return run.services.flatMap((service) => {
-    const fromNs = calmSinceNs(run, service);
+    const fromNs = faultFreeSinceNs(run, service);
     const lateNs = fromNs + LATE_SHARE * (run.lifetimes.nowNs - fromNs);
-    return [...electionLoops(run, service, fromNs), ...snapshotLoops(run, service, fromNs)].filter(
-      ({ repeats, isUnprovoked }) =>
-        isUnprovoked || (repeats.length >= REPEATS && (repeats.at(-1) as Report).atNs >= lateNs),
-    );
+    const isPersistent = ({ repeats }: Loop): boolean =>
+      repeats.length >= REPEATS && (repeats.at(-1) as Report).atNs >= lateNs;
+    const loops = [...electionLoops(run, service, fromNs), ...snapshotLoops(run, service, fromNs)];
+    return loops.filter((loop) => loop.isUnprovoked || isPersistent(loop));
   });
 }
 
@@ -122,14 +139,15 @@ function textOf({ claim, noun, repeats }: Loop): string {
   return `${claim} while no fault was active: ${countOf(repeats.length, noun)} from ${from} to ${to}`;
 }
 
-/** A run that ends during a fault or an election shows neither that the cluster settles, nor that it does not. */
-function judgeRest(run: ServicesFacts): ExpectationResult[] {
+/** Passes if the run ends with a stable leader. One that ends during a fault or an election has no result. */
+function judgeStableEnd(run: ServicesFacts): ExpectationResult[] {
   const groups = run.services.filter(({ instances }) => reportsOf(run, instances).length > 0);
   const reports = run.notesOf("state");
-  const changesNs = [electionsIn(reports), installsIn(reports)].map((all) => all.at(-1)?.atNs ?? 0);
+  const changesNs = [electionsIn(reports), installsIn(reports)].map((changes) => changes.at(-1)?.atNs ?? 0);
   const quietNs = run.lifetimes.nowNs - Math.max(run.calls.lastFaultEndNs, ...changesNs);
   const isLed = groups.length > 0 && groups.every(({ instances }) => lastRoles(run, instances).includes("leader"));
-  if (!isLed || quietNs < REST_NS) return [];
+  if (!isLed || quietNs < STABLE_NS) return [];
+
   const detail = `The leader stayed the same, and no snapshot was installed, in the last ${formatDuration(quietNs)}.`;
   return [{ name: SETTLES, verdict: "pass", detail, examined: { count: reports.length, noun: "report" } }];
 }
@@ -139,15 +157,18 @@ export function judgeSettling(run: ServicesFacts): ExpectationResult[] {
   const loops = loopsIn(run);
   const loop = loops.find(({ isCertain }) => isCertain);
   const leaderless = leaderlessEnds(run).find(({ isCertain }) => isCertain);
+
   if (loop === undefined && leaderless !== undefined) {
     const { event, atNs } = leaderless.last;
     return [{ name: SETTLES, verdict: "fail", detail: `${leaderless.text}.`, symptom: "elections", event, atNs }];
   }
-  if (loop === undefined) return loops.length === 0 ? judgeRest(run) : [];
+  if (loop === undefined) return loops.length === 0 ? judgeStableEnd(run) : [];
+
   const { event, atNs } = loop.repeats[REPEATS - 1] as Report;
   return [{ name: SETTLES, verdict: "fail", detail: `${textOf(loop)}.`, symptom: loop.name, event, atNs }];
 }
 
+/** Every loop and leaderless end, certain or not, as a warning. */
 export function unsettledClusters(run: ServicesFacts): UncheckedHarm[] {
   const loops = loopsIn(run).map((loop) => ({ name: loop.name, text: textOf(loop) }));
   if (loops.some(({ name }) => name === "elections")) return loops;

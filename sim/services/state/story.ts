@@ -35,15 +35,15 @@ function depositions(reports: readonly Report[]): StateStep[] {
   });
 }
 
-const seriesOf = (own: readonly Report[]) => ({
-  ...placeOf(own[0] as Report),
-  count: own.length,
-  untilNs: (own.at(-1) as Report).atNs,
+const seriesOf = (repeats: readonly Report[]) => ({
+  ...placeOf(repeats[0] as Report),
+  count: repeats.length,
+  untilNs: (repeats.at(-1) as Report).atNs,
 });
 
 function snapshots(installs: readonly Report[]): StateStep[] {
   const nodes = [...new Set(installs.map(({ node }) => node))];
-  return nodes.map((node) => ({ type: "snapshot", ...seriesOf(installs.filter((one) => one.node === node)) }));
+  return nodes.map((node) => ({ type: "snapshot", ...seriesOf(installs.filter((install) => install.node === node)) }));
 }
 
 /** One step for all that an instance has lost between one leader and the next. */
@@ -59,13 +59,13 @@ function lostElections(reports: readonly Report[]): StateStep[] {
   }
   return [...series.values()]
     .filter(({ length }) => length >= MIN_LOST_ELECTIONS)
-    .map((own) => ({ type: "campaign", ...seriesOf(own) }));
+    .map((repeats) => ({ type: "campaign", ...seriesOf(repeats) }));
 }
 
 function stepsOf({ reports, entries }: Group): StateStep[] {
   const truncations = entries
     .filter(({ replaced }) => replaced > 0)
-    .map((one): StateStep => ({ type: "truncation", ...placeOf(one), index: one.index, count: one.replaced }));
+    .map((entry): StateStep => ({ type: "truncation", ...placeOf(entry), index: entry.index, count: entry.replaced }));
   return [
     depositions(reports),
     truncations,
@@ -79,7 +79,7 @@ export function reportedCourse(run: ServicesFacts, untilNs: number): ReportedCou
   const groups = groupsIn(run, untilNs);
   const elections = groups.flatMap(({ reports }) => electionsIn(reports));
   return {
-    leaders: elections.map((one) => ({ ...placeOf(one), position: positionOf(one) })),
+    leaders: elections.map((election) => ({ ...placeOf(election), position: positionOf(election) })),
     steps: groups.flatMap(stepsOf),
   };
 }

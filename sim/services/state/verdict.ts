@@ -13,7 +13,8 @@ import { judgeSettling } from "./settling.ts";
 function judgeInvariants(run: ServicesFacts): ExpectationResult[] {
   const { deployment, protocol, invariants: mode } = run.scenario;
   if (deployment?.invariants === undefined || mode === "off") return [];
-  const [hasState, entries] = [run.notesOf("state").length > 0, run.notesOf("entry")];
+  const hasState = run.notesOf("state").length > 0;
+  const entries = run.notesOf("entry");
   const detail = "No instance reported its state. Set the service's `state`, or write to SPLITBRAIN_ASSERTIONS.";
   const unknown = (name: string): ExpectationResult => ({ name, verdict: "unknown", detail });
   return deployment.invariants.flatMap((name) => {
@@ -24,9 +25,9 @@ function judgeInvariants(run: ServicesFacts): ExpectationResult[] {
 
 /** The earliest violation comes first, because it often causes the others. */
 export function judgeState(run: ServicesFacts): ExpectationResult[] {
-  const all = [...judgeAgreement(run.notesOf("agree")), ...judgeInvariants(run)];
+  const results = [...judgeAgreement(run.notesOf("agree")), ...judgeInvariants(run)];
   const timeOf = ({ atNs = Number.MAX_VALUE }: ExpectationResult): number => atNs;
-  return all.sort((a, b) => timeOf(a) - timeOf(b));
+  return results.sort((a, b) => timeOf(a) - timeOf(b));
 }
 
 export const unmatchedPatterns = (run: ServicesFacts): Worded[] =>
