@@ -34,29 +34,41 @@ declare module "../campaign/jobs/job.ts" {
   }
 }
 
-/** The expectations that are unknown if a process, a health check, a job or the test's `setup` never got going. */
+/**
+ * The expectations that are unknown if a process, a health check, a job or the test's `setup` did not start or
+ * finish.
+ */
 const STARTUP = ["startup", "health", "jobs", "setup"];
 
-/** Those about faults count only in a run that has none but the scenario's own, because a hunt's often miss. */
+/**
+ * The remarks of one run for a campaign. Generated faults often miss their target, so remarks about faults are kept
+ * only if the hunt added none. Remarks about harm are always kept.
+ */
 function remarksOf(result: RunResult, { world, random }: Scenario, plan?: CampaignPlan): Remark[] {
-  const listed = world.faults.filter((_, at) => random?.isGenerated[at] !== true).length;
-  const hasPatterns = plan?.search ? listed > plan.search.ownFaults.length : plan?.cluster !== undefined;
-  const isOwn = !hasPatterns && (random === undefined || result.faults.some(({ did }) => did));
-  const others = (result.remarks ?? []).filter(
-    (one) => one.kind !== "services.summary" && (isOwn || one.severity === "harm" || appliesTo("generated", one)),
-  );
+  const listedCount = world.faults.filter((_, at) => random?.isGenerated[at] !== true).length;
+  const hasHuntFaults = plan?.search ? listedCount > plan.search.ownFaults.length : plan?.cluster !== undefined;
+  const keepsEveryRemark = !hasHuntFaults && (random === undefined || result.faults.some(({ did }) => did));
+
+  const others = (result.remarks ?? []).filter((entry) => {
+    if (entry.kind === "services.summary") return false;
+    return keepsEveryRemark || entry.severity === "harm" || appliesTo("generated", entry);
+  });
   return [...findingsOf(result.services!).map(({ key, text }) => remark("services.warning", key, text)), ...others];
 }
 
+/** What a campaign keeps of one run: what was checked, which faults and statements were covered, and counts. */
 function outcomeOf(result: RunResult, scenario: Scenario): Partial<Outcome> {
   const { verdict, expectations, faults, metrics, recoveryCalls, services } = result as Required<RunResult>;
   const { assertions, faultsDuringCalls, namedAssertions, statements = [] } = services;
   // A call of `client` that throws may never have reached a service.
   const calls = { invoked: metrics["operations.invoked"] ?? 0, answered: metrics["operations.ok"] ?? 0 };
-  const hasNotStarted = expectations.some((one) => one.verdict === "unknown" && STARTUP.includes(one.name));
+  const hasNotStarted = expectations.some(
+    (expectation) => expectation.verdict === "unknown" && STARTUP.includes(expectation.name),
+  );
+
   return {
     // A test's exports, and with them what is checked, are known only once it has run.
-    checked: expectations.filter((one) => one.verdict !== "unknown").map(({ name }) => name),
+    checked: expectations.filter((expectation) => expectation.verdict !== "unknown").map(({ name }) => name),
     covered: [...targetsCovered(faults, scenario.deployment?.services), ...statementsCovered(statements)],
     operations: { ...calls, assertions, faultsDuringCalls, ...(recoveryCalls && { recoveryCalls }) },
     ...(verdict === "pass" && services.failedRestarts && { hasFailedRestart: true }),
@@ -84,7 +96,7 @@ export const servicesSubject: Subject = {
     busyNodeOf: ({ services }) => services?.busyInstance,
     delayNsOf: ({ services }) => services?.delayNs,
     wordsOfFailure({ services }, name) {
-      const thrown = services?.failures.find((one) => one.name === name);
+      const thrown = services?.failures.find((failure) => failure.name === name);
       return thrown === undefined ? {} : { words: wordsOfMessage(thrown.message) };
     },
     profiler: (scenario) => new Profiler(scenario),

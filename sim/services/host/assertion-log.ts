@@ -36,7 +36,8 @@ export class AssertionLog {
   add(record: AssertionRecord, ctx: Pick<GuestCtx, "self" | "log" | "sometimes">): void {
     const { kind, name, holds, place, isOptional } = record;
     this.isInUse = true;
-    const [held, failed] = [Number(holds === true), Number(holds === false)];
+    const held = Number(holds === true);
+    const failed = Number(holds === false);
     const count = this.#count({ kind, name, held, failed, ...(place && { place }), ...(isOptional && { isOptional }) });
     if (kind === "always") this.#evaluations += held;
     if (kind === "sometimes" && held === 1 && count.held === 1) ctx.sometimes(name);
@@ -71,8 +72,9 @@ export class AssertionLog {
   /** `declared` are the names that the source files show. */
   finish(declared: readonly Marks[]): void {
     const orchestrator = this.#orchestrator;
-    for (const kind of ["always", "sometimes"] as const)
-      for (const name of declared.flatMap((one) => one[kind])) this.#count({ kind, name, held: 0, failed: 0 });
+    for (const kind of ["always", "sometimes"] as const) {
+      for (const name of declared.flatMap((marks) => marks[kind])) this.#count({ kind, name, held: 0, failed: 0 });
+    }
     if (this.#counts.size > 0) orchestrator.note({ type: "assertions", node: "", counts: [...this.#counts.values()] });
     if (this.#evaluations > 0) orchestrator.note({ type: "evaluated", node: "", count: this.#evaluations });
   }

@@ -15,7 +15,7 @@ export function isAtRest({ notes, now }: Pick<Orchestrator, "notes" | "now">): b
     if (now - note.atNs < REST_NS && WATCHED.some((field) => note.state[field] !== before?.[field])) return false;
     latest.set(note.node, note.state);
   }
-  const all = (field: string): unknown[] => [...latest.values()].flatMap((state) => state[field] ?? []);
-  const contenders = all("role").filter((role) => role === "leader" || String(role).endsWith("candidate"));
-  return contenders.join() === "leader" && new Set(all("term")).size <= 1;
+  const valuesOf = (field: string): unknown[] => [...latest.values()].flatMap((state) => state[field] ?? []);
+  const contenders = valuesOf("role").filter((role) => role === "leader" || String(role).endsWith("candidate"));
+  return contenders.join() === "leader" && new Set(valuesOf("term")).size <= 1;
 }

@@ -19,9 +19,11 @@ function tokensOf(name: string, text: string): readonly Token[] {
 export function bareCode({ name, text }: { readonly name: string; readonly text: string }): string {
   if (!known.has(text)) {
     let code = "";
-    for (const { type, start, end } of tokensOf(name, text))
-      if (PROSE.has(typeof type === "string" ? type : type.label))
+    for (const { type, start, end } of tokensOf(name, text)) {
+      if (PROSE.has(typeof type === "string" ? type : type.label)) {
         code += text.slice(code.length, start) + text.slice(start, end).replace(/./g, " ");
+      }
+    }
     known.set(text, code + text.slice(code.length));
   }
   return known.get(text) as string;

@@ -49,10 +49,15 @@ export class CheckSchedule {
       this.racing = this.#callsInFlight().filter((startedNs) => now < startedNs + timeoutNs).length;
       this.#isRunning = this.racing === 0 || now >= this.#deadlineNs;
     }
-    if (!this.#isRunning) this.#after(POLL_NS);
-    else [this.attempts, this.#isStale] = [this.attempts + 1, false];
-    if (this.#isRunning) this.#run.requests.lateWrites.onAttempt();
-    return this.#isRunning;
+    if (!this.#isRunning) {
+      this.#after(POLL_NS);
+      return false;
+    }
+
+    this.attempts += 1;
+    this.#isStale = false;
+    this.#run.requests.lateWrites.onAttempt();
+    return true;
   }
 
   /** `isFinal`: a retry could only hide the error, as one in the test's own code. */
@@ -87,8 +92,9 @@ export class CheckSchedule {
   /** A search skips to the last attempt once a failure has stopped changing, because only that one decides. */
   #retryDelayNs(error: UserError | undefined): number {
     const { isSearching, now } = this.#run.orchestrator;
-    if (this.#run.options.originalDurationNs !== undefined && now >= this.#endNs)
+    if (this.#run.options.originalDurationNs !== undefined && now >= this.#endNs) {
       return Math.max(RETRY_NS.max, Math.round((now - this.#endNs) / LATE_BACKOFF_DIVISOR));
+    }
     const isSame = error !== undefined && error.message === this.#lastFailure.message && this.racing === 0;
     this.#lastFailure = { message: error?.message, repeats: isSame ? this.#lastFailure.repeats + 1 : 0 };
     const usualNs = Math.min(RETRY_NS.max, RETRY_NS.first * 2 ** (this.attempts - 1));

@@ -5,7 +5,7 @@ import type { Cluster } from "../../scenario/services/config.ts";
 /** The `typeof` of each export. */
 export type Exports = { readonly [name: string]: string };
 
-const KNOWN: Exports = {
+const EXPECTED_TYPES: Exports = {
   setup: "function",
   client: "function",
   check: "function",
@@ -14,16 +14,19 @@ const KNOWN: Exports = {
 };
 /** `leader` is left out, because `loader`, `reader` and `header` are likelier helpers than misspellings. */
 const STAGES = ["setup", "client", "check"];
-const LIST = "A test exports `setup`, `client` or `operations`, `check` and `leader`.";
+const EXPORTS_HINT = "A test exports `setup`, `client` or `operations`, `check` and `leader`.";
 
+/** The exported functions that Splitbrain does not call. */
 export const helpersIn = (exports: Exports): string[] =>
-  Object.keys(exports).filter((name) => exports[name] === "function" && !Object.hasOwn(KNOWN, name));
+  Object.keys(exports).filter((name) => exports[name] === "function" && !Object.hasOwn(EXPECTED_TYPES, name));
 
-/** Beside `client` or `check`, an `operations` or a `leader` that the scenario does not use is the test's own affair. */
+/** A test with `client` or `check` may export `operations` or `leader` for itself. They are dropped unless in use. */
 export function withoutUnrelated(exports: Exports, cluster: Cluster | undefined): Exports {
-  if (cluster?.hasOperations === true || !("client" in exports || "check" in exports)) return exports;
-  const isUnrelated = (name: string): boolean =>
-    name === "operations" || (name === "leader" && (cluster?.hasLeader !== true || exports[name] !== "function"));
+  const isPlainTest = "client" in exports || "check" in exports;
+  if (cluster?.hasOperations === true || !isPlainTest) return exports;
+
+  const usesLeader = cluster?.hasLeader === true && exports["leader"] === "function";
+  const isUnrelated = (name: string): boolean => name === "operations" || (name === "leader" && !usesLeader);
   return Object.fromEntries(Object.entries(exports).filter(([name]) => !isUnrelated(name)));
 }
 
@@ -35,23 +38,31 @@ const notFound = (name: string): Problem => [
 ];
 
 function problemWithOperations(exports: Exports, cluster: Cluster | undefined): Problem | undefined {
-  if ((exports["model"] ?? "string") !== "string")
+  if ((exports["model"] ?? "string") !== "string") {
     return ["the test's `model` is not a name", "For a model of your own, put its path in the scenario's `model`."];
+  }
   return cluster?.hasOperations === true ? undefined : notFound("operations");
 }
 
+/** The first problem with the exports. `cluster` has what was detected in the test when the scenario was read. */
 export function problemWithExports(exports: Exports, cluster: Cluster | undefined): Problem | undefined {
   if (exports["leader"] === "function" && cluster?.hasLeader !== true) return notFound("leader");
-  for (const [name, type] of Object.entries(exports))
-    if (Object.hasOwn(KNOWN, name) && type !== KNOWN[name])
-      return [`the test's export \`${name}\` has the type ${type}, not ${KNOWN[name]}`, LIST];
-  const missing = STAGES.filter((stage) => !(stage in exports) && !(stage === "client" && "operations" in exports));
+  for (const [name, type] of Object.entries(exports)) {
+    if (Object.hasOwn(EXPECTED_TYPES, name) && type !== EXPECTED_TYPES[name]) {
+      return [`the test's export \`${name}\` has the type ${type}, not ${EXPECTED_TYPES[name]}`, EXPORTS_HINT];
+    }
+  }
+
+  const isProvided = (stage: string): boolean => stage in exports || (stage === "client" && "operations" in exports);
+  const missing = STAGES.filter((stage) => !isProvided(stage));
   const misspelt = helpersIn(exports).find((name) => closest(name, missing) !== undefined);
-  if (misspelt !== undefined)
+  if (misspelt !== undefined) {
     return [
       `the test exports \`${misspelt}\`, which would never be called${didYouMean(misspelt, missing)}`,
-      `${LIST} If this is a helper, rename it or remove \`export\`.`,
+      `${EXPORTS_HINT} If this is a helper, rename it or remove \`export\`.`,
     ];
+  }
+
   if ("operations" in exports) return problemWithOperations(exports, cluster);
   if ("client" in exports || "check" in exports) return undefined;
   return [

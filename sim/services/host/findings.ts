@@ -18,8 +18,8 @@ export function noteFindings(
   const counts = JSON.parse(service.named()) as AssertionCount[];
   if (counts.length > 0) orchestrator.note({ type: "assertions", node, counts });
   const places = new Map<string, { count: number; sinceNs: number }>();
-  const all = minAgeNs === Infinity ? [] : (JSON.parse(service.unsettled()) as Unsettled[]);
-  for (const { place, ageNs } of all.filter((one) => one.ageNs >= minAgeNs)) {
+  const unsettled = minAgeNs === Infinity ? [] : (JSON.parse(service.unsettled()) as Unsettled[]);
+  for (const { place, ageNs } of unsettled.filter((promise) => promise.ageNs >= minAgeNs)) {
     const { count = 0, sinceNs = orchestrator.now - ageNs } = places.get(place) ?? {};
     places.set(place, { count: count + 1, sinceNs });
   }

@@ -61,7 +61,7 @@ export function resultOfFirstBoot(
   protocolFor: (setUp: JobSetUp) => AnyProtocol,
 ): string {
   const { name, container, args } = service;
-  const others = deployment.services.flatMap((one) => (one.name === name ? [] : hostNamesOf(one)));
+  const others = deployment.services.flatMap((other) => (other.name === name ? [] : hostNamesOf(other)));
   const mounts = (container?.mounts ?? []).map(({ from }) => builtin("fs").realpathSync(workspace.resolve(from)));
   const key = JSON.stringify([
     VERSION,

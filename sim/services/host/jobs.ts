@@ -1,6 +1,8 @@
 /**
  * Runs the jobs that need only servers in a simulation of their own, and caches the servers' data afterwards. Every run
  * starts from that data, until a file that a job looked at changes.
+ *
+ * A job is a service that runs once, such as a migration. An early job waits only for servers and other early jobs.
  */
 import { seconds } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
@@ -31,27 +33,29 @@ const JOB_LIMIT_NS = seconds(600);
 const STEPS = 50;
 const KEPT_LINES = 100;
 
-/** The jobs that wait only for servers and for each other. One in an image is part of every run. */
+/** The early jobs. A job in an image is never one, and so is part of every run. */
 function earlyJobs({ services }: Deployment): ServiceConfig[] {
-  const isEarly = (service: ServiceConfig): boolean =>
-    isServer(service) ||
-    (service.isJob &&
-      service.container === undefined &&
-      services.filter(({ name }) => service.after.includes(name)).every(isEarly));
+  const isEarly = (service: ServiceConfig): boolean => {
+    if (isServer(service)) return true;
+    if (!service.isJob || service.container !== undefined) return false;
+    const dependencies = services.filter(({ name }) => service.after.includes(name));
+    return dependencies.every(isEarly);
+  };
   return services.filter((service) => service.isJob && isEarly(service));
 }
 
-function fileOf(service: ServiceConfig): object {
+/** A service as a scenario file writes it, without empty lists and maps. */
+function scenarioKeysOf(service: ServiceConfig): object {
   const { kind, spec, instances, isJob, env, after, args, envFile, files, hosts, volumes = [] } = service;
   const lists = Object.entries({ env, after, args, envFile, files, hosts, volumes }).filter(
-    ([, one]) => Object.keys(one).length > 0,
+    ([, list]) => Object.keys(list).length > 0,
   );
   // `replicaLag` has been converted, and only matters in a crash.
   const value = kind === "redis" ? { ...(spec as object), replicaLag: undefined } : spec;
   return { [kind]: value, count: instances.length, ...Object.fromEntries(lists), ...(isJob && { once: true }) };
 }
 
-/** False if the time is up first. */
+/** Returns false if the run ends first. */
 function advanceUntil(run: Run, steps: number, isDone: () => boolean): boolean {
   while (!isDone()) if (!run.advance(steps)) return false;
   return true;
@@ -67,27 +71,34 @@ function copyServers(run: Run, { members, orchestrator }: RunningServices, folde
   }
 }
 
+/** Runs the scenario in `text` and caches its result. Undefined if a job did not finish, or looked up `otherHosts`. */
 function runJobs(
   key: string,
   text: string,
   protocol: AnyProtocol,
   setUp: JobSetUp,
-  others: readonly string[],
+  otherHosts: readonly string[],
 ): JobResult | undefined {
   const scenario = loadFor(protocol, text, "jobs");
   const output: { [instance: string]: string[] } = {};
-  const annotation = (one: Annotation): void => {
-    if (one.type === "log" && one.level !== "debug")
-      (output[scenario.world.nodes[one.node] as string] ??= []).push(one.text);
+  const annotation = (entry: Annotation): void => {
+    if (entry.type !== "log" || entry.level === "debug") return;
+    const instance = scenario.world.nodes[entry.node] as string;
+    output[instance] ??= [];
+    output[instance].push(entry.text);
   };
+
   return probe(scenario, OBSERVERS, { purpose: "control", sinks: [{ event() {}, annotation }] }, (run) => {
     const services = setUp.run as RunningServices;
     const jobs = [...services.members].filter(([, { service }]) => service.isJob);
     const isOver = (): boolean =>
       jobs.every(([, { job }]) => job === "finished") || jobs.some(([, { job }]) => job === "failed");
     interruptibly(() => advanceUntil(run, STEPS, isOver));
-    if (jobs.some(([, { job }]) => job !== "finished") || others.some((host) => setUp.hosts.has(host)))
-      return undefined;
+
+    const hasUnfinishedJob = jobs.some(([, { job }]) => job !== "finished");
+    const usesOtherService = otherHosts.some((host) => setUp.hosts.has(host));
+    if (hasUnfinishedJob || usesOtherService) return undefined;
+
     // The last line says that the job has exited.
     const lines = Object.fromEntries(jobs.map(([name]) => [name, output[name]?.slice(-KEPT_LINES - 1, -1) ?? []]));
     return storeJobResult(key, services.workspace.folder, [...setUp.inputs], lines, (folder) =>
@@ -97,8 +108,8 @@ function runJobs(
 }
 
 /**
- * Undefined if there is no such job, or if one fails or reaches for another service. They are then part of every run,
- * whose report shows what went wrong.
+ * The servers' data after the early jobs. Undefined if there is no such job, or if one fails or looks up another
+ * service. The jobs are then part of every run, whose report shows what went wrong.
  */
 export function resultOfJobs(
   deployment: Deployment,
@@ -109,10 +120,13 @@ export function resultOfJobs(
   const included = deployment.services
     .map((service) => (startsFromOneCopy(service) ? withoutReplicas(service) : service))
     .filter((service) => (isServer(service) && service.replication === undefined) || jobs.includes(service));
-  if (jobs.length === 0 || included.some((service) => isServer(service) && service.after.length > 0)) return undefined;
-  const isMissing = (name: string): boolean => !included.some((service) => service.name === name);
-  if (jobs.some(({ after }) => after.some(isMissing))) return undefined;
-  const services = Object.fromEntries(included.map((service) => [service.name, fileOf(service)]));
+  if (jobs.length === 0) return undefined;
+  const hasWaitingServer = included.some((service) => isServer(service) && service.after.length > 0);
+  if (hasWaitingServer) return undefined;
+  const isExcluded = (name: string): boolean => !included.some((service) => service.name === name);
+  if (jobs.some(({ after }) => after.some(isExcluded))) return undefined;
+
+  const services = Object.fromEntries(included.map((service) => [service.name, scenarioKeysOf(service)]));
   const text = JSON.stringify({
     version: 1,
     name: "jobs",
@@ -121,20 +135,20 @@ export function resultOfJobs(
     duration: `${JOB_LIMIT_NS}ns`,
     services,
   });
-  const own = included.flatMap(hostNamesOf);
-  const others = deployment.services
+
+  const includedHosts = included.flatMap(hostNamesOf);
+  const otherHosts = deployment.services
     .flatMap(hostNamesOf)
-    .filter((host) => !own.includes(host))
+    .filter((host) => !includedHosts.includes(host))
     .map((host) => host.toLowerCase());
+
   const workspace = loader.workspace(deployment.folder);
-  const known = JSON.stringify([workspace.folder, text, others]);
-  if (!loader.jobResults.has(known)) {
-    const key = known + included.map((service) => loader.open(service, workspace).fingerprint()).join();
+  const memoKey = JSON.stringify([workspace.folder, text, otherHosts]);
+  if (!loader.jobResults.has(memoKey)) {
+    const key = memoKey + included.map((service) => loader.open(service, workspace).fingerprint()).join();
     const setUp: JobSetUp = { inputs: new Set(), hosts: new Set() };
-    loader.jobResults.set(
-      known,
-      findJobResult(key, workspace.folder) ?? runJobs(key, text, protocolFor(setUp), setUp, others),
-    );
+    const result = findJobResult(key, workspace.folder) ?? runJobs(key, text, protocolFor(setUp), setUp, otherHosts);
+    loader.jobResults.set(memoKey, result);
   }
-  return loader.jobResults.get(known);
+  return loader.jobResults.get(memoKey);
 }

@@ -1,4 +1,7 @@
-/** Finds the writes with which services change what `check` has read, after it has passed. */
+/**
+ * Finds a late write: one with which a service changes data that `check` read, after `check` has passed. For example,
+ * a retry that arrives late may duplicate an order that `check` has already counted.
+ */
 import type { LateWrite } from "../../runtime/process.ts";
 import { abridge } from "../../wire/bytes.ts";
 import { isAcknowledgement, isReceive, readsOf, writesOf, type Access, type Operation } from "../../wire/operation.ts";
@@ -6,7 +9,7 @@ import { overlaps } from "../../wire/overlap.ts";
 import { isIdentifier, tokensIn } from "../cause/data/tokens.ts";
 
 const MAX_TEXT = 60;
-/** Each write is compared with each read. */
+/** Limits the reads and writes that are kept, because each write is compared with each read. */
 const MAX_KEPT = 2_000;
 
 interface Write {
@@ -18,10 +21,11 @@ interface Write {
 export class LateWrites {
   #stage: "workload" | "checking" | "passed" = "workload";
   #passedNs = 0;
-  /** What the test has sent, whose ids tell its data from a service's housekeeping. */
-  readonly #ofTest: Operation[] = [];
+  /** The test's requests. Their ids distinguish the test's data from a service's housekeeping. */
+  readonly #testRequests: Operation[] = [];
   /** What was read during the last attempt of `check`. */
   #reads: Operation[] = [];
+  /** The services' writes since `check` passed. */
   #writes: Write[] = [];
   /** The earlier writes that only assign. Repeating one is taken to change nothing, as in a periodic sync. */
   readonly #assigned: Operation[] = [];
@@ -39,43 +43,45 @@ export class LateWrites {
 
   /** `node` is unset for a request of the test. */
   onRequest(operation: Operation, node: string | undefined, atNs: number): void {
-    if (node === undefined) this.#ofTest.push(operation);
+    if (node === undefined) this.#testRequests.push(operation);
     if (this.#stage === "checking" && this.#reads.length < MAX_KEPT) this.#reads.push(operation);
     if (node === undefined || writesOf(operation).length === 0) return;
+
     if (this.#stage !== "passed" && onlyAssigns(operation)) this.#assigned.push(operation);
     if (this.#stage === "passed" && this.#writes.length < MAX_KEPT) this.#writes.push({ operation, node, atNs });
   }
 
-  /** Call it at the end of the run, when it is known which writes took effect. */
+  /** The first late write. Call it at the end of the run, when it is known which writes took effect. */
   first(): LateWrite | undefined {
     if (this.#writes.length === 0) return undefined;
-    const read = this.#reads.flatMap(readsOf);
-    const ids = new Set(this.#ofTest.flatMap(({ values }) => tokensIn(values).filter(isIdentifier)));
+
+    const readAccesses = this.#reads.flatMap(readsOf);
+    const testIds = new Set(this.#testRequests.flatMap(({ values }) => tokensIn(values).filter(isIdentifier)));
     const isSameItem = (a: Access, b: Access): boolean => a.store === b.store && a.name === b.name;
     const changesRead = (operation: Operation): boolean => {
-      const hasId = tokensIn(operation.values).some((token) => ids.has(token));
-      // A script may only be polling, which its reply does not show.
-      const isKnown = operation.script === undefined;
-      return writesOf(operation).some((write) =>
-        read.some((one) => (hasId ? isSameItem(write, one) : isKnown && overlaps(write, one))),
-      );
+      const hasTestId = tokensIn(operation.values).some((token) => testIds.has(token));
+      const affects = (write: Access, read: Access): boolean => {
+        if (hasTestId) return isSameItem(write, read);
+        // A script may only be polling, which its reply does not show.
+        return operation.script === undefined && overlaps(write, read);
+      };
+      return writesOf(operation).some((write) => readAccesses.some((read) => affects(write, read)));
     };
-    const late = this.#writes.find(
-      ({ operation }) =>
-        operation.applied !== undefined &&
-        !isReceive(operation) &&
-        !isAcknowledgement(operation) &&
-        changesRead(operation) &&
-        !this.#isRepeat(operation),
-    );
+
+    const late = this.#writes.find(({ operation }) => {
+      if (operation.applied === undefined) return false;
+      if (isReceive(operation) || isAcknowledgement(operation)) return false;
+      return changesRead(operation) && !this.#isRepeat(operation);
+    });
     if (late === undefined) return undefined;
     return { node: late.node, atNs: late.atNs, text: abridge(late.operation.text, MAX_TEXT), passedNs: this.#passedNs };
   }
 
+  /** Whether it is an assignment with the same text as the last earlier one that was applied to the same data. */
   #isRepeat(operation: Operation): boolean {
-    const isRival = (one: Operation): boolean =>
-      one.applied !== undefined && writesOf(one).some((a) => writesOf(operation).some((b) => overlaps(a, b)));
-    return onlyAssigns(operation) && this.#assigned.findLast(isRival)?.text === operation.text;
+    const wroteSameData = (earlier: Operation): boolean =>
+      earlier.applied !== undefined && writesOf(earlier).some((a) => writesOf(operation).some((b) => overlaps(a, b)));
+    return onlyAssigns(operation) && this.#assigned.findLast(wroteSameData)?.text === operation.text;
   }
 }
 

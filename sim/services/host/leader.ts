@@ -49,12 +49,12 @@ export class LeaderWatch {
     // A paused leader cannot answer. It has not stepped down, and its return is no election.
     if (leader === undefined && this.#leader !== undefined && orchestrator.isPaused(this.#leader)) return;
     if (leader !== this.#leader) this.#unsettledNs = orchestrator.now;
-    [this.#leader, this.#askedNs] = [leader, askedNs];
+    this.#leader = leader;
+    this.#askedNs = askedNs;
+
     // The old leader steps down before the new one appears.
-    for (const name of [
-      ...this.#instances.filter((one) => one !== leader),
-      ...(leader === undefined ? [] : [leader]),
-    ]) {
+    const followers = this.#instances.filter((name) => name !== leader);
+    for (const name of leader === undefined ? followers : [...followers, leader]) {
       const { bootedNs } = members.get(name) as Member;
       const role = name === leader ? "leader" : "follower";
       const shown = this.#shown.get(name);

@@ -1,4 +1,7 @@
-/** Finds, bundles and opens what a scenario's services name. Its caches last as long as the scenario's protocol. */
+/**
+ * Gives the scenario reader and the runs access to the files that a scenario's services name. It checks paths, reads
+ * Compose projects, bundles programs and opens services. Its caches last as long as the scenario's protocol.
+ */
 import type { CodeFacts, Deployment, DeploymentLoader, ServiceConfig } from "../../scenario/services/config.ts";
 import type { TestInterface } from "../../scenario/services/config.ts";
 import type { Composed, ComposeRequest } from "../../scenario/services/composed.ts";
@@ -34,8 +37,9 @@ export class Loader implements DeploymentLoader {
   }
 
   workspace(folder: string): Workspace {
-    if (!this.#workspaces.has(folder))
+    if (!this.#workspaces.has(folder)) {
       this.#workspaces.set(folder, new Workspace(builtin("path").resolve(this.base, folder), this.cache));
+    }
     return this.#workspaces.get(folder) as Workspace;
   }
 
@@ -47,10 +51,10 @@ export class Loader implements DeploymentLoader {
     return problemWithTemplate(this.workspace(folder).resolve(path), path);
   }
 
-  interfaceOf(folder: string, test: string, isAsked: boolean): TestInterface | undefined {
+  interfaceOf(folder: string, test: string, wantsCluster: boolean): TestInterface | undefined {
     const workspace = this.workspace(folder);
     if (workspace.problemWith(test, false) !== undefined) return undefined;
-    return testInterfaceOf(workspace.testProgram(test), isAsked);
+    return testInterfaceOf(workspace.testProgram(test), wantsCluster);
   }
 
   compose(folder: string, request: ComposeRequest): Composed {
@@ -59,13 +63,14 @@ export class Loader implements DeploymentLoader {
     return this.#composed.get(key) as Composed;
   }
 
+  /** The values that may be secret: those in env files, and the Compose project's secrets. */
   secretsOf({ folder, services, test }: Deployment): readonly string[] {
     const workspace = this.workspace(folder);
     const users = typeof test === "object" ? [...services, test, test.inherited] : services;
-    // One by one, because a later file may override a value that another service uses.
+    // Each file is read separately, because a later one may override a value that another service uses.
     const files = users.flatMap((user) => user?.envFile ?? []).map((path) => workspace.readEnv([path]));
-    const ofCompose = [...this.#composed.values()].flatMap(({ secrets }) => secrets);
-    return [...files.flatMap((variables) => Object.values(variables)), ...ofCompose];
+    const composeSecrets = [...this.#composed.values()].flatMap(({ secrets }) => secrets);
+    return [...files.flatMap((variables) => Object.values(variables)), ...composeSecrets];
   }
 
   open(service: ServiceConfig, workspace: Workspace): OpenService {
@@ -74,37 +79,42 @@ export class Loader implements DeploymentLoader {
     return this.#opened.get(key) as OpenService;
   }
 
+  /** The lines of `file`, if it is a source of a `run` service, a release or the test. */
   sourceOf({ folder, services, test, releases }: Deployment, file: string): readonly string[] | undefined {
     const workspace = this.workspace(folder);
     const entries = [...services.filter(({ kind }) => kind === "run").map(({ spec }) => spec as string), ...releases];
     const programs = entries.map((entry) => workspace.program(entry));
     if (typeof test === "string") programs.push(workspace.testProgram(test));
+
     const found = programs
       .flatMap(({ sources }) => sources.own)
       .find(({ name, text }) => text !== "" && builtin("querystring").unescape(name) === file);
     return found?.text.replace(/^\uFEFF/, "").split(/\r\n?|\n/);
   }
 
+  /** Opens every service, and returns what their source code declares. */
   load(deployment: Deployment): CodeFacts {
     const { folder, services, test, releases } = deployment;
     const workspace = this.workspace(folder);
     for (const service of services) this.open(service, workspace);
     const commands = programsOfTest(deployment);
     if (commands !== undefined) this.open(serviceOfTest(commands), workspace);
+
     const declared = runsCommands(deployment) ? declaredIn(workspace) : undefined;
     const programs = services.filter(({ kind }) => kind === "run").map(({ spec }) => spec as string);
     const facts = [...programs, ...releases].map((entry) => factsOf(workspace.program(entry)));
-    const tested = typeof test === "string" ? factsOf(workspace.testProgram(test)).sometimes : [];
-    const pointsOf = ({ kind, spec, instances }: ServiceConfig): readonly string[] => {
+    const testMarks = typeof test === "string" ? factsOf(workspace.testProgram(test)).sometimes : [];
+    const faultPointsOf = ({ kind, spec, instances }: ServiceConfig): readonly string[] => {
       if (kind === "run") return factsOf(workspace.program(spec as string)).faultPoints;
-      const isOwn = kind === "command" && !stockInstances(deployment).includes(instances[0]!);
-      return (isOwn && declared?.faultPoints) || [];
+      const isUsersProgram = kind === "command" && !stockInstances(deployment).includes(instances[0]!);
+      return isUsersProgram ? (declared?.faultPoints ?? []) : [];
     };
+
     return {
-      faultPointsOf: Object.fromEntries(services.map((service) => [service.name, pointsOf(service)])),
-      faultPoints: [...new Set([...facts, declared].flatMap((one) => one?.faultPoints ?? []))],
+      faultPointsOf: Object.fromEntries(services.map((service) => [service.name, faultPointsOf(service)])),
+      faultPoints: [...new Set([...facts, declared].flatMap((marks) => marks?.faultPoints ?? []))],
       hasHiddenFaultPoints: declared?.usesChannel === true || services.some(({ container }) => container !== undefined),
-      sometimes: [...new Set([...facts.flatMap(({ sometimes }) => sometimes), ...tested])],
+      sometimes: [...new Set([...facts.flatMap(({ sometimes }) => sometimes), ...testMarks])],
       usesDisk: facts.some(({ usesDisk }) => usesDisk) || services.some(({ kind }) => kind === "command"),
     };
   }

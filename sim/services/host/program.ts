@@ -1,4 +1,7 @@
-/** The service kind `run`: an unchanged Node.js program in a simulated context. */
+/**
+ * The service kind `run`: an unchanged Node.js program in a simulated context. The program is bundled once, and each
+ * boot runs it in a new guest. No operating-system process or shell is involved.
+ */
 import type { Crash } from "../../guests/common/guest.ts";
 import type { AnyMessage, LogLevel, Value } from "../../protocol.ts";
 import type { Orchestrator, Packet } from "../../runtime/process.ts";
@@ -19,32 +22,39 @@ export const program: ServiceKind<Workspace> = {
     const env = { ...workspace.readEnv(service.envFile), ...service.env };
     const { bundle } = workspace.program(service.spec as string, service.files);
     const fingerprint = (): string =>
-      JSON.stringify([bundle.text, env, service.files.map((path) => contentsOf(workspace.resolve(path)))]);
+      JSON.stringify([bundle.text, env, service.files.map((path) => fileMetadataOf(workspace.resolve(path)))]);
+
     const start = (instance: Instance): ServiceProcess => {
       const { self, nodes, machine } = instance.ctx;
       const entry = machine.orchestrator?.deployedOn(self) ?? (service.spec as string);
       const code = workspace.program(entry, service.files);
-      const own = instanceVariables(service, self, nodes, addressFor(self, nodes, machine.orchestrator?.movesOf(self)));
-      const argv = [mainPath(code), ...service.args.map((word) => expanded(word, own))];
-      const boot = { argv, env: { ...own, ...env }, isTest: false, epochMs: instance.run.epochMs };
+      const instanceEnv = instanceVariables(
+        service,
+        self,
+        nodes,
+        addressFor(self, nodes, machine.orchestrator?.movesOf(self)),
+      );
+      const argv = [mainPath(code), ...service.args.map((word) => expandVariables(word, instanceEnv))];
+      const boot = { argv, env: { ...instanceEnv, ...env }, isTest: false, epochMs: instance.run.epochMs };
       return new SimulatedNodeProcess(code, instance, boot);
     };
     return { start, fingerprint };
   },
 };
 
-/** No shell starts the program, so nothing else would replace these variables in its arguments. */
-const expanded = (word: string, variables: Partial<Variables>): string =>
-  word.replace(/\$(?:(\w+)|\{(\w+)\})/g, (whole, bare?: string, braced = "") =>
-    Object.hasOwn(variables, bare ?? braced) ? (variables[bare ?? braced] as string) : whole,
-  );
+/** Replaces `$NAME` and `${NAME}` in an argument, because no shell does. Unknown variables are left as they are. */
+const expandVariables = (word: string, variables: Partial<Variables>): string =>
+  word.replace(/\$(?:(\w+)|\{(\w+)\})/g, (reference, bare?: string, braced = "") => {
+    const name = bare ?? braced;
+    return Object.hasOwn(variables, name) ? (variables[name] as string) : reference;
+  });
 
 /** The names, sizes and times of a file, or of everything in a folder. */
-function contentsOf(path: string): unknown {
+function fileMetadataOf(path: string): unknown {
   const { readdirSync, statSync } = builtin("fs");
   const status = statSync(path);
   return status.isDirectory()
-    ? readdirSync(path).map((name) => [name, contentsOf(`${path}/${name}`)])
+    ? readdirSync(path).map((name) => [name, fileMetadataOf(`${path}/${name}`)])
     : [status.size, status.mtimeMs];
 }
 
@@ -54,8 +64,9 @@ const mainPaths = new WeakMap<Program, string>();
 function mainPath(code: Program): string {
   const { existsSync, realpathSync } = builtin("fs");
   const { path } = code.bundle;
-  if (!mainPaths.has(code))
+  if (!mainPaths.has(code)) {
     mainPaths.set(code, code.sources.layout.pathOf(existsSync(path) ? realpathSync(path) : path));
+  }
   return mainPaths.get(code) as string;
 }
 
@@ -71,6 +82,7 @@ class SimulatedNodeProcess implements ServiceProcess {
     this.#node = ctx.self;
     this.#orchestrator = ctx.machine.orchestrator as Orchestrator;
     this.#errors = new ErrorWatch(ctx, true);
+
     const hooks = {
       log: (level: LogLevel, text: string) => {
         ctx.log(level, text);
@@ -78,12 +90,14 @@ class SimulatedNodeProcess implements ServiceProcess {
           run.states?.onLine(line, ctx);
           run.steps?.onStep(this.#node, "logged", line);
         }
+        // A stack trace has several lines. In a JSON log, their breaks are escaped.
         if (text.includes("\n") || text.includes("\\n")) this.#errors.onText(text);
       },
       hasNode: (name: string) => run.hasMachine(name),
       resolveService: (name: string) => run.resolve(name).join(" "),
       report: (json: string) => this.#onReport(JSON.parse(json) as ServiceReport),
     };
+
     this.#guest = new Guest(code, ctx, state, { name: undefined, isProbe: false, service }, hooks);
     this.#guest.maySend = (to, segment) => run.requests.onSend(this.#node, to, segment);
   }
@@ -122,7 +136,7 @@ class SimulatedNodeProcess implements ServiceProcess {
 
   close(): readonly Packet[] {
     if (this.crash !== undefined) this.#errors.onCrash(this.crash);
-    // A process whose event loop ran empty may have waited for a promise.
+    // A process that exited because its event loop was empty may have been waiting for a promise that never settles.
     const isStuck = this.crash?.isIdle === true && !this.#guest.isTerminating;
     noteFindings(this.#guest, this.#node, this.#orchestrator, isStuck ? 0 : Infinity);
     return this.#guest.sockets.close();
@@ -133,7 +147,8 @@ class SimulatedNodeProcess implements ServiceProcess {
   }
 
   #onReport(report: ServiceReport): void {
-    if (report.type === "violated")
+    if (report.type === "violated") {
       this.#orchestrator.note({ type: "failed", stage: "always", node: this.#node, ...report.error });
+    }
   }
 }

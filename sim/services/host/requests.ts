@@ -1,4 +1,8 @@
-/** Follows the requests between machines. It starts the faults that wait for one, and notes which were interrupted. */
+/**
+ * Decodes the segments between machines into requests. It starts the faults that wait for a request, and records which
+ * requests were delayed or abandoned. A fault can wait for three steps: `sending` (before the request leaves), `sent`
+ * and `received`. A recovery is a process's first few distinct writes after a restart or a reconnection.
+ */
 import { ms } from "../../kernel/time.ts";
 import type { AnyMessage } from "../../protocol.ts";
 import type { Orchestrator, RequestRecord, RequestStep } from "../../runtime/process.ts";
@@ -73,7 +77,7 @@ export class RequestWatch {
 
   onBoot(node: string): void {
     this.#killed.delete(node);
-    this.#abandon((one) => one === node);
+    this.#abandon((other) => other === node);
     if (this.#orchestrator.hasStarted) this.#recoveries.set(node, []);
     this.#lostPeers.set(node, new Set());
   }
@@ -83,22 +87,30 @@ export class RequestWatch {
     if (this.#killed.has(from)) return false;
     if (!isSegment(message)) return true;
     const { type } = message;
-    if (type === "SYN" && this.#lostPeers.get(from)?.delete(to) === true) this.#recoveries.set(from, []);
+
+    const isReconnecting = type === "SYN" && this.#lostPeers.get(from)?.delete(to) === true;
+    if (isReconnecting) this.#recoveries.set(from, []);
+
     const { now } = this.#orchestrator;
     const sent = this.#conversations.onSend({ type, from, to, segment: message }, { event: -1, timeNs: now });
-    if (sent?.isRepeated === true && sent.isRequest && type !== "FIN") this.#lostPeers.get(from)?.add(to);
+    const hasStalled = sent?.isRepeated === true && sent.isRequest && type !== "FIN";
+    if (hasStalled) this.#lostPeers.get(from)?.add(to);
     if (sent?.transmission === undefined || sent.isRepeated) return true;
+
     for (const request of this.#requestsOf(sent.transmission)) request.repliedNs ??= now;
     // Only now is the body of each request known.
-    for (const one of sent.transmission.answered)
-      this.#orchestrator.timers?.add(to, "expiry", one.statement ?? one.shape, expiryNsOf(one) ?? 0);
+    for (const operation of sent.transmission.answered) {
+      this.#orchestrator.timers?.add(to, "expiry", operation.statement ?? operation.shape, expiryNsOf(operation) ?? 0);
+    }
     return this.#onRequest(from, to, message, sent.transmission);
   }
 
   onReceive(to: string, from: string, message: AnyMessage): void {
     if (!isSegment(message)) return;
     const { type } = message;
-    if (type === "RST" || (type === "FIN" && !this.#isUp(from))) this.#lostPeers.get(to)?.add(from);
+    const isBroken = type === "RST" || (type === "FIN" && !this.#isUp(from));
+    if (isBroken) this.#lostPeers.get(to)?.add(from);
+
     const { now } = this.#orchestrator;
     if (!this.#services.has(to)) this.answers.onSegment(to, type, now);
     for (const transmission of this.#conversations.onDeliver({ type, from, to, segment: message })) {
@@ -117,21 +129,27 @@ export class RequestWatch {
     return status >= 400 ? status : undefined;
   }
 
+  /** Records the errors and HTTP statuses in the replies that `to` has received. */
   #noteReplies(to: string, { answered }: Transmission<string>): void {
-    for (const one of answered) {
-      const request = this.#byOperation.get(one);
-      if (request !== undefined) request.isReplyRead = true;
-      if (request !== undefined && one.reply?.type === "error") request.error ??= one.reply.message;
-      if (one.reply?.type !== "status") continue;
-      if (request !== undefined) request.status = one.reply.status;
-      if (this.#services.has(to)) continue;
-      this.answers.onStatus(to, one.reply.status, this.#orchestrator.now);
+    for (const operation of answered) {
+      const { reply } = operation;
+      const request = this.#byOperation.get(operation);
+      if (request !== undefined) {
+        request.isReplyRead = true;
+        if (reply?.type === "error") request.error ??= reply.message;
+        if (reply?.type === "status") request.status = reply.status;
+      }
+
+      // The rest is about the statuses that the test receives.
+      if (reply?.type !== "status" || this.#services.has(to)) continue;
+      this.answers.onStatus(to, reply.status, this.#orchestrator.now);
       if (request === undefined) continue;
-      const { operation } = request;
-      this.#bestStatuses.set(operation, Math.min(one.reply.status, this.#bestStatuses.get(operation) ?? Infinity));
+      const best = this.#bestStatuses.get(request.operation) ?? Infinity;
+      this.#bestStatuses.set(request.operation, Math.min(reply.status, best));
     }
   }
 
+  /** Marks the requests that arrived and have no reply, if the process at either end has ended. */
   #abandon(hasEnded: (node: string) => boolean): void {
     for (const request of this.#requests) {
       const isOpen = request.arrivedNs !== undefined && request.repliedNs === undefined;
@@ -139,7 +157,7 @@ export class RequestWatch {
     }
   }
 
-  /** Those that it answers. */
+  /** The requests that a transmission replies to. */
   #requestsOf({ answered }: Transmission<string>): Request[] {
     return answered.flatMap((operation) => this.#byOperation.get(operation) ?? []);
   }
@@ -148,26 +166,45 @@ export class RequestWatch {
     return !this.#services.has(node) || this.#orchestrator.isUp(node);
   }
 
+  /**
+   * Records the request that a transmission starts, if any. Returns false if a fault kills the sender before it
+   * leaves.
+   */
   #onRequest(from: string, to: string, segment: Watched["segment"], transmission: Transmission<string>): boolean {
     const { started, conversation, isRequest } = transmission;
     const { now, serving, hasStarted } = this.#orchestrator;
     const statements = started.flatMap(({ statement }) => statement ?? []);
     const isAwaited = isRequest && this.#named.some((trigger) => namesPort(trigger, segment));
-    if ((statements.length === 0 && !isAwaited) || !hasStarted) return true;
+    if (!hasStarted) return true;
+    if (statements.length === 0 && !isAwaited) return true;
+
     const type = protocols[conversation.protocol].requestType;
     const request: Request = { type, statements, from, to, operation: serving.operation, sentNs: now };
     for (const operation of started) this.#byOperation.set(operation, request);
+
     const sender = this.#services.get(from);
     // What the instances of one service send each other is replication.
-    if (isRequest && sender !== this.#services.get(to))
+    if (isRequest && sender !== this.#services.get(to)) {
       for (const operation of started) this.lateWrites.onRequest(operation, sender && from, now);
+    }
+
+    const stored = started.find(
+      (operation) => operation.statement !== undefined && !isRead(operation) && !isReceive(operation),
+    );
+    if (stored?.statement !== undefined) request.write = stored.statement;
+
     const recovery = this.#recoveries.get(from);
-    const writes = started.flatMap((one) => (one.isPushed === true || isRead(one) ? [] : (one.statement ?? [])));
-    const stored = started.find((one) => one.statement !== undefined && !isRead(one) && !isReceive(one))?.statement;
-    if (stored !== undefined) request.write = stored;
-    const write = writes.find((one) => recovery?.includes(one) === false);
-    if (write !== undefined && recovery !== undefined && recovery.length < RECOVERY_WRITES)
-      request.recoveryRank = recovery.push(write);
+    if (recovery !== undefined && recovery.length < RECOVERY_WRITES) {
+      const writes = started
+        .filter((operation) => operation.isPushed !== true && !isRead(operation))
+        .flatMap(({ statement }) => statement ?? []);
+      const newWrite = writes.find((statement) => !recovery.includes(statement));
+      if (newWrite !== undefined) {
+        recovery.push(newWrite);
+        request.recoveryRank = recovery.length;
+      }
+    }
+
     this.#requests.push(request);
     const watched = { request, segment, operations: started };
     this.#trigger("sending", watched, from);
@@ -177,6 +214,10 @@ export class RequestWatch {
     return true;
   }
 
+  /**
+   * Starts the faults that wait for this step of a request: by name, as any step, as a distinct one, or in a
+   * recovery.
+   */
   #trigger(step: RequestStep, watched: Watched, node: string): void {
     if (this.#named.length === 0 && !this.#steps.awaitsAny) return;
     const { request } = watched;
@@ -186,32 +227,47 @@ export class RequestWatch {
         if (isKill && step !== "received" && this.#services.has(node)) this.#killed.add(node);
       }
     };
+
     for (const trigger of this.#named) {
       const statement = trigger.step === step ? matchOf(trigger, watched) : undefined;
       if (statement !== undefined) emit(triggerText(trigger), statement);
     }
-    for (const one of step === "received" ? [] : request.statements)
-      for (const [event, key] of this.#steps.occurrencesOf(node, `${step} ${one}`)) emit(event, one, key);
+
+    if (step !== "received") {
+      for (const statement of request.statements) {
+        for (const [event, key] of this.#steps.occurrencesOf(node, `${step} ${statement}`)) emit(event, statement, key);
+      }
+    }
+
+    // `received` counts for requests of services and of the workload. The other steps need a sender that faults target.
     const sender = this.#services.get(request.from);
     const isTarget = sender !== undefined && !sender.isReliable && !sender.isJob;
-    if (step === "received" ? sender === undefined && request.operation < 0 : !isTarget) return;
-    for (const one of request.statements) emit(triggerText({ step, type: DISTINCT }), one, `${sender?.name} ${one}`);
+    const counts = step === "received" ? sender !== undefined || request.operation >= 0 : isTarget;
+    if (!counts) return;
+    for (const statement of request.statements) {
+      emit(triggerText({ step, type: DISTINCT }), statement, `${sender?.name} ${statement}`);
+    }
     if (request.recoveryRank !== undefined) emit(triggerText({ step, type: RECOVERY }), request.statements[0] ?? "");
   }
 
+  /** At the end of the run, notes every request. `isBefore` marks a late request, and `isAfter` a late reply. */
   #noteRequests(): void {
     const { now } = this.#orchestrator;
     this.#abandon((node) => !this.#isUp(node));
     const requests = this.#requests.map(({ arrivedNs, repliedNs, completedNs, ...request }): RequestRecord => {
       if (repliedNs !== undefined) request.isAnswered = true;
-      const delays = [(arrivedNs ?? now) - request.sentNs, (completedNs ?? now) - (repliedNs ?? Infinity)];
-      const [isBefore, isAfter] = delays.map((one) => one >= LATE_NS);
+      const requestDelayNs = (arrivedNs ?? now) - request.sentNs;
+      const replyDelayNs = (completedNs ?? now) - (repliedNs ?? Infinity);
+      const delays = [requestDelayNs, replyDelayNs];
+      const [isBefore, isAfter] = delays.map((delayNs) => delayNs >= LATE_NS);
       if (!isBefore && !isAfter) return request;
       return { ...request, ...(isBefore && { isBefore }), ...(isAfter && { isAfter }), delayNs: Math.max(...delays) };
     });
+
     const encrypted = [...this.#conversations].filter(({ protocol }) => protocol === "tls");
-    for (const [node, port] of new Map(encrypted.map(({ server, serverPort }) => [server, serverPort])))
+    for (const [node, port] of new Map(encrypted.map(({ server, serverPort }) => [server, serverPort]))) {
       this.#orchestrator.note({ type: "encrypted", node, port });
+    }
     const messages = this.#conversations.messages.consumptions();
     this.#orchestrator.note({ type: "requests", node: "", requests, messages, lateWrite: this.lateWrites.first() });
   }
@@ -226,8 +282,9 @@ function matchOf(trigger: RequestTrigger, { request, segment, operations }: Watc
   const { step, type, statement: start } = trigger;
   if (namesPort(trigger, segment)) return start;
   if (type !== request.type && type !== segment.type) return undefined;
+
   const isNamed = ({ statement, formerStatement }: Operation): boolean =>
-    [statement, formerStatement].some((one) => one !== undefined && startsStatement(start ?? "", one));
+    [statement, formerStatement].some((text) => text !== undefined && startsStatement(start ?? "", text));
   if (start !== undefined) return operations.find(isNamed)?.statement;
   // The network itself starts the faults that wait for a type of segment.
   return step !== "sending" && type === segment.type ? undefined : request.statements[0];

@@ -1,4 +1,9 @@
-/** What the services of one run share: their names, their processes, and the delays of their restarts. */
+/**
+ * What the services of one run share: their instances, host names, readiness and restart delays.
+ *
+ * Restarts and name resolution follow Docker. Omitted: a limit on the number of restarts, and separate networks, so
+ * every host name resolves on every machine. Without a health check, readiness is inferred from listening and traffic.
+ */
 import { ms, seconds } from "../../kernel/time.ts";
 import type { Orchestrator } from "../../runtime/process.ts";
 import {
@@ -24,7 +29,7 @@ import { SilentClients } from "./silent-clients.ts";
 import { StepWatch } from "./steps.ts";
 import type { Workspace } from "./workspace.ts";
 
-/** As Docker's: the delay doubles with each exit, and is reset once a process has run for a while. */
+/** As in Docker, the delay doubles with each exit, and is reset once a process has run for a while. */
 const RESTART = { firstNs: ms(100), maxNs: seconds(5), resetAfterNs: seconds(10) };
 /** A process that does not listen is idle once it has received nothing for this long. */
 const QUIET_NS = ms(200);
@@ -36,6 +41,7 @@ export class Member {
   readonly service: ServiceConfig;
   process: ServiceProcess | undefined;
   bootedNs = 0;
+  /** When it last booted or received a message. */
   activeNs = 0;
   isTerminating = false;
   hasExitedForGood = false;
@@ -60,7 +66,7 @@ export class Member {
     return delayNs;
   }
 
-  /** One of them is enough, because a project also declares ports that it seldom opens, such as a debugger's. */
+  /** Whether it listens on none of its declared ports. Projects also declare ports that they seldom open. */
   get #lacksDeclaredPort(): boolean {
     const { kind, ports } = this.service;
     if (kind !== "command" || ports === undefined || this.hasExitedForGood) return false;
@@ -70,29 +76,42 @@ export class Member {
   /** It looks like a server, or is down, and does not listen. */
   get isAwaited(): boolean {
     if (this.isLate || this.process?.health !== undefined) return false;
-    return !this.hasExitedForGood && this.process?.isListening !== true && this.process?.mayListen !== false;
+    if (this.hasExitedForGood) return false;
+    return this.process?.isListening !== true && this.process?.mayListen !== false;
   }
 
-  isReady(nowNs: number, patienceNs: number): boolean {
+  /**
+   * Whether others may stop waiting for it. A job must have finished, and a health check must have a result. Any other
+   * process is ready when it listens, is idle and no server, or has used up its wait. `startupLimitNs` shortens that
+   * wait, except for a `command`.
+   */
+  isReady(nowNs: number, startupLimitNs: number): boolean {
     const { process } = this;
     if (this.isLate) return true;
     if (this.service.isJob || this.startedNs === undefined) return this.job === "finished";
     if (process?.health !== undefined) return process.health.state !== "starting";
+
     if (this.#lacksDeclaredPort) return nowNs - this.startedNs >= MAX_WAIT_NS.image;
     if (this.hasExitedForGood || process?.isListening === true) return true;
     const mayListen = process?.mayListen !== false;
     if (!mayListen && nowNs - this.activeNs >= QUIET_NS) return true;
-    const limitNs = MAX_WAIT_NS[mayListen ? (this.service.container ? "image" : "server") : "other"];
-    return nowNs - this.startedNs >= (this.service.kind === "command" ? limitNs : Math.min(patienceNs, limitNs));
+
+    let limitNs = MAX_WAIT_NS.other;
+    if (mayListen) limitNs = this.service.container ? MAX_WAIT_NS.image : MAX_WAIT_NS.server;
+    if (this.service.kind !== "command") limitNs = Math.min(startupLimitNs, limitNs);
+    return nowNs - this.startedNs >= limitNs;
   }
 
-  /** Without a condition, it must be ready. */
+  /**
+   * Whether it meets another service's condition in `after`. Without a condition or a health check, it must be
+   * ready.
+   */
   hasReached(condition: Condition | undefined, nowNs: number): boolean {
     if (this.isLate) return true;
     if (condition === "started") return this.startedNs !== undefined;
     this.#hasHealthCheck ||= this.process?.health !== undefined;
-    if (condition !== "healthy" || !this.#hasHealthCheck || this.service.isJob) return this.isReady(nowNs, Infinity);
-    return this.process?.health?.state === "healthy";
+    const usesHealthCheck = condition === "healthy" && this.#hasHealthCheck && !this.service.isJob;
+    return usesHealthCheck ? this.process?.health?.state === "healthy" : this.isReady(nowNs, Infinity);
   }
 }
 
@@ -111,9 +130,11 @@ export class RunningServices implements ServicesRun {
   readonly states: ReportedStates;
   readonly silentClients = new SilentClients();
   readonly members = new Map<string, Member>();
+  /** The instances of each host name, which is in lower case. */
   readonly #hosts = new Map<string, readonly string[]>();
   /** The test's machines, as they boot. */
   readonly #clients = new Set<string>();
+  /** The instances that were listening when the test stopped waiting for the services. */
   readonly #firstListeners = new Set<string>();
   readonly #failedLookups = new Map<string, number>();
 
@@ -133,11 +154,15 @@ export class RunningServices implements ServicesRun {
     this.requests = new RequestWatch(orchestrator, options.deployment.services, this.steps);
     this.assertions = new AssertionLog(orchestrator);
     this.states = new ReportedStates(orchestrator, options.deployment);
+
     for (const service of options.deployment.services) {
       for (const name of service.instances) this.members.set(name, new Member(service, orchestrator.isAway(name)));
-      const only = service.instances.filter((one) => one === options.onlyInstance);
-      for (const host of [service.name, ...service.hosts]) this.pointHost(host, only[0] ? only : service.instances);
+      const selected = service.instances.filter((name) => name === options.onlyInstance);
+      for (const host of [service.name, ...service.hosts]) {
+        this.pointHost(host, selected[0] ? selected : service.instances);
+      }
     }
+
     orchestrator.onEnd(() => this.#noteClosedPorts());
     orchestrator.onEnd(() => this.members.forEach(({ process }) => process?.onRunEnd?.()));
     orchestrator.onEnd(() => this.#noteUnfinishedJobs());
@@ -156,12 +181,12 @@ export class RunningServices implements ServicesRun {
 
   /** Whether a service's own code can fail the run at any time. */
   get callsAlways(): boolean {
-    if (this.states.isInUse) return true;
-    if (this.assertions.isInUse || (runsCommands(this.options.deployment) && declaredIn(this.workspace).usesChannel))
-      return true;
-    return this.#hasAlways;
+    if (this.states.isInUse || this.assertions.isInUse) return true;
+    const mayAssert = runsCommands(this.options.deployment) && declaredIn(this.workspace).usesChannel;
+    return mayAssert || this.#hasAlways;
   }
 
+  /** Whether a `run` service calls `always`. With releases, it is assumed that one does. */
   get #hasAlways(): boolean {
     const { services, releases } = this.options.deployment;
     return services.some(
@@ -170,6 +195,7 @@ export class RunningServices implements ServicesRun {
     );
   }
 
+  /** The assertions and marks that the source files declare. */
   get #declared(): Marks[] {
     const { workspace, options } = this;
     const { services, test } = options.deployment;
@@ -184,19 +210,22 @@ export class RunningServices implements ServicesRun {
     return this.jobResult && `${this.jobResult.folder}/${instance}`;
   }
 
+  /** In a run that fills a cache: a callback that records the files that the instance reads. Undefined for a server. */
   inputsOf(instance: string): ((path: string) => void) | undefined {
     const service = this.members.get(instance)?.service;
     const inputs = service === undefined || isServer(service) ? undefined : this.jobSetUp?.inputs;
     return inputs && ((path) => void inputs.add(path));
   }
 
-  /** Whether the services in its `after` are ready. A job also waits for the servers. */
+  /** Whether the services in its `after` are ready. A job also waits for the servers that have no `after`. */
   mayStart({ service }: Member): boolean {
-    const isNeeded = (other: ServiceConfig): boolean =>
-      service.after.includes(other.name) || (service.isJob && isServer(other) && other.after.length === 0);
+    const isNeeded = (other: ServiceConfig): boolean => {
+      const isIndependentServer = isServer(other) && other.after.length === 0;
+      return service.after.includes(other.name) || (service.isJob && isIndependentServer);
+    };
     const { now } = this.orchestrator;
     return [...this.members.values()].every(
-      (one) => !isNeeded(one.service) || one.hasReached(service.conditions?.[one.service.name], now),
+      (member) => !isNeeded(member.service) || member.hasReached(service.conditions?.[member.service.name], now),
     );
   }
 
@@ -205,15 +234,15 @@ export class RunningServices implements ServicesRun {
     return !this.orchestrator.hasStarted || [...this.members.values()].some(isWaiting);
   }
 
-  /** The services that never started because one that they wait for never became healthy. */
+  /** Notes each instance that blocks other services because it is not healthy. */
   #noteBlockedServices(): void {
     const waiting = [...this.members.values()].flatMap(({ service, startedNs }) =>
       startedNs === undefined ? service : [],
     );
     for (const [node, member] of this.members) {
       const blocked = waiting.filter(({ conditions }) => conditions?.[member.service.name] === "healthy");
-      if (blocked.length === 0 || member.startedNs === undefined || member.hasReached("healthy", this.orchestrator.now))
-        continue;
+      if (blocked.length === 0 || member.startedNs === undefined) continue;
+      if (member.hasReached("healthy", this.orchestrator.now)) continue;
       const services = [...new Set(blocked.map(({ name }) => name))];
       this.orchestrator.note({ type: "neverHealthy", node, services, failure: member.process?.health?.failure });
     }
@@ -221,23 +250,27 @@ export class RunningServices implements ServicesRun {
 
   #noteClosedPorts(): void {
     for (const [node, { process, service }] of this.members) {
-      const haveAllListened = service.instances.every((one) => this.#firstListeners.has(one));
+      const haveAllListened = service.instances.every((name) => this.#firstListeners.has(name));
       if (process?.isListening !== true) this.orchestrator.note({ type: "notListening", node, haveAllListened });
     }
   }
 
-  /** A name with a domain is outside the system, such as that of a service for telemetry. */
+  /** Notes a host name that repeatedly fails to resolve. One with a domain is external, such as for telemetry. */
   #onFailedLookup(host: string): void {
-    if (!/^[a-z][\w-]*$/.test(host) || host === "localhost" || this.hasMachine(host) || this.isStarting) return;
+    const isServiceName = /^[a-z][\w-]*$/.test(host) && host !== "localhost";
+    if (!isServiceName || this.hasMachine(host) || this.isStarting) return;
+
     const count = (this.#failedLookups.get(host) ?? 0) + 1;
     this.#failedLookups.set(host, count);
     if (count === MANY_LOOKUPS) this.orchestrator.note({ type: "unknownHost", node: "", host });
   }
 
   #noteUnfinishedJobs(): void {
-    for (const [node, { service, startedNs, job }] of this.members)
-      if (service.isJob && startedNs !== undefined && job === undefined)
+    for (const [node, { service, startedNs, job }] of this.members) {
+      if (service.isJob && startedNs !== undefined && job === undefined) {
         this.orchestrator.note({ type: "unfinishedJob", node });
+      }
+    }
   }
 
   addClient(name: string): void {
@@ -261,6 +294,7 @@ export class RunningServices implements ServicesRun {
     this.#hosts.set(host.toLowerCase(), instances);
   }
 
+  /** Whether the instance belongs to the one replicated server whose primary is shown as `leader`. */
   showsLeader(instance: string): boolean {
     const { cluster, services } = this.options.deployment;
     const leading = cluster?.hasPrimary === true ? cluster : services.find(hasPrimary);

@@ -1,4 +1,8 @@
-/** Follows the log lines, syncs and renames of the services, and starts the faults that wait for one. */
+/**
+ * Follows the steps of services, and starts the faults that wait for one. A step is a log line, a sync or a rename.
+ * A fault waits either for a step that matches a pattern, or for any step (`step(…)`) of a category: each distinct one,
+ * one that is new since the first fault, or one of the first after a restart, which is a recovery.
+ */
 import type { Orchestrator, StepRecord } from "../../runtime/process.ts";
 import type { ServiceConfig } from "../../scenario/services/config.ts";
 import { isServer } from "../../scenario/services/kinds.ts";
@@ -17,24 +21,31 @@ export class StepWatch {
   readonly #services = new Map<string, string>();
   /** Jobs and the commands of the test start no fault. */
   readonly #instances: ReadonlySet<string>;
+  /** The awaited steps that have a pattern. */
   readonly #named;
   readonly #awaitsAny: boolean;
   /** The steps between the start of the workload and the first fault. */
   readonly #usual = new Set<string>();
   readonly #booted = new Set<string>();
+  /** By instance: the distinct steps since its last restart. */
   readonly #recoveries = new Map<string, Set<string>>();
   readonly #records: StepRecord[] = [];
 
   constructor(orchestrator: Orchestrator, services: readonly ServiceConfig[]) {
     this.#orchestrator = orchestrator;
     this.#instances = new Set(services.flatMap(({ isJob, instances }) => (isJob ? [] : instances)));
-    for (const service of services.filter((one) => !one.isReliable && !one.isJob && !isServer(one)))
+    for (const service of services.filter(
+      (candidate) => !candidate.isReliable && !candidate.isJob && !isServer(candidate),
+    )) {
       for (const node of service.instances) this.#services.set(node, service.name);
+    }
+
     const triggers = orchestrator.awaitedEvents.flatMap((event) => parseStep(event) ?? []);
     this.#named = triggers.filter(({ kind }) => kind !== "step");
     this.#awaitsAny = this.#named.length < triggers.length;
-    if (triggers.length > 0)
+    if (triggers.length > 0) {
       orchestrator.onEnd(() => orchestrator.note({ type: "steps", node: "", steps: this.#records }));
+    }
   }
 
   get awaitsAny(): boolean {
@@ -56,35 +67,52 @@ export class StepWatch {
   onStep(node: string, kind: FileStep | "logged", subject: string): boolean {
     if (!this.#awaitsAny && this.#named.length === 0) return false;
     if (!this.#orchestrator.hasStarted || !this.#instances.has(node)) return false;
-    const matching = this.#named.filter((trigger) => trigger.kind === kind && matchesStep(trigger, subject));
-    const events = new Map(matching.map(({ pattern }): [string, Occurrence[]] => [`${kind}(${pattern})`, []]));
-    for (const [event, occurrences] of events) occurrences.push([event]);
-    if (this.#awaitsAny && this.#services.has(node) && subject.trim() !== "") {
+
+    // The occurrences, by the event name under which they are recorded.
+    const events = new Map<string, Occurrence[]>();
+    for (const trigger of this.#named) {
+      if (trigger.kind !== kind || !matchesStep(trigger, subject)) continue;
+      const event = `${kind}(${trigger.pattern})`;
+      events.set(event, [[event]]);
+    }
+    const countsAsAnyStep = this.#awaitsAny && this.#services.has(node) && subject.trim() !== "";
+    if (countsAsAnyStep) {
       const template = templateOf(kind, subject);
       events.set(template, [...(events.get(template) ?? []), ...this.occurrencesOf(node, template)]);
     }
-    return [...events].filter(([event, occurrences]) => this.#trigger(node, event, occurrences)).length > 0;
+
+    let startsFault = false;
+    for (const [event, occurrences] of events) {
+      if (this.#trigger(node, event, occurrences)) startsFault = true;
+    }
+    return startsFault;
   }
 
-  /** The events `step(…)` that this step of an instance is. */
+  /** Records a step of an instance, and returns the `step(…)` events that it counts as. */
   occurrencesOf(node: string, step: string): Occurrence[] {
     const service = this.#services.get(node);
     if (!this.#awaitsAny || service === undefined) return [];
+
     const key = `${service} ${step}`;
     if (!this.#orchestrator.hasHadFault) this.#usual.add(key);
     const occurrences: Occurrence[] = [[anyStep.distinct, key]];
     if (!this.#usual.has(key)) occurrences.push([anyStep.new, key]);
+
     const recovery = this.#recoveries.get(node);
     if (recovery === undefined || recovery.has(step) || recovery.size >= RECOVERY_STEPS) return occurrences;
     recovery.add(step);
     return [...occurrences, [anyStep.recovery]];
   }
 
+  /** Triggers the occurrences and records the step. Returns whether a fault started. */
   #trigger(node: string, event: string, occurrences: readonly Occurrence[]): boolean {
     const orchestrator = this.#orchestrator;
-    const faults = occurrences.flatMap(([one, key]) => orchestrator.trigger(one, node, key).map(({ fault }) => fault));
-    if (faults.length > 0 || this.#records.length < MAX_RECORDS)
+    const faults = occurrences.flatMap(([name, key]) =>
+      orchestrator.trigger(name, node, key).map(({ fault }) => fault),
+    );
+    if (faults.length > 0 || this.#records.length < MAX_RECORDS) {
       this.#records.push({ event, operation: orchestrator.serving.operation, atNs: orchestrator.now, faults });
+    }
     return faults.length > 0;
   }
 }

@@ -1,4 +1,11 @@
-/** Decides when the test's `setup`, `client` and `check` are called, and records how each call ends. */
+/**
+ * Schedules a test in JavaScript, and records how each call ends. When the services are ready, it loads the module and
+ * calls `setup`. With a cluster, it then waits for a first write or a leader. The workload calls `client` or
+ * `operations`, and `check` is retried afterwards until it passes.
+ *
+ * In the workload, an error of the kind `other`, such as a refused connection, is expected under faults and affects
+ * only its operation. Any other kind, such as a failed assertion, is noted as a failure of the test.
+ */
 import { UnsupportedError } from "../../guests/common/guest.ts";
 import { ms, NS_PER_MS, seconds } from "../../kernel/time.ts";
 import type { AnyMessage, Completion, Operation } from "../../protocol.ts";
@@ -71,6 +78,7 @@ export class TestDriver {
   readonly #run: RunningServices;
   readonly #orchestrator: Orchestrator;
   readonly #schedule: CheckSchedule;
+  /** The calls in flight, by id. Id 0 is the loading of the module. */
   readonly #calls = new Map<number, Call>();
   /** Set with request templates or `workload.retry`. */
   readonly #client: ClusterClient | undefined;
@@ -88,7 +96,7 @@ export class TestDriver {
   #setupEndNs = 0;
   #hasFoundLeader = false;
   #leaderError: UserError | undefined;
-  /** The assertions that were evaluated outside `setup` and `check`, and all up to the last start or end of those. */
+  /** Counts of evaluated assertions: those outside `setup` and `check`, and the total at the last `#newAssertions`. */
   readonly #assertions = { ofClients: 0, seen: 0 };
   /** How many messages the test had sent at the start of the workload, and at the first attempt of `check`. */
   readonly #sent: { atStart?: number | undefined; atCheck?: number | undefined } = {};
@@ -134,6 +142,7 @@ export class TestDriver {
     const { calls = 0, next = 0 } = this.#progress.get(ctx.self) ?? {};
     const { iteration = next, random = [] } = this.#orchestrator.pinsOf(ctx.self, calls) ?? {};
     this.#progress.set(ctx.self, { calls: calls + 1, next: iteration + 1 });
+
     const timeoutMs = this.#run.options.timeoutNs / NS_PER_MS;
     const argument =
       operation.node === undefined
@@ -148,37 +157,45 @@ export class TestDriver {
     return (this.#process?.sent ?? 0) + (this.#commands?.sent ?? 0);
   }
 
+  /** Runs an operation through the cluster's client, which may make several attempts. */
   #invoke(client: ClusterClient, call: Call): void {
-    const number = (this.#lastCall += 1);
+    this.#lastCall += 1;
+    const callId = this.#lastCall;
     const operation = call.operation as Required<NonNullable<Call["operation"]>>;
-    this.#calls.set(number, call);
+    this.#calls.set(callId, call);
     client.invoke(call.machine, operation, ({ outcome, node, ...attempts }: Served) => {
-      this.#calls.delete(number);
-      this.#onClientSettled(number, { ...call, operation: { ...operation, node }, ...attempts }, outcome);
+      this.#calls.delete(callId);
+      this.#onClientSettled(callId, { ...call, operation: { ...operation, node }, ...attempts }, outcome);
     });
   }
 
   readonly #attempt: CallTest = (stage, argument, onEnd) => {
-    this.#attempts.set((this.#lastCall += 1), onEnd);
+    this.#lastCall += 1;
+    this.#attempts.set(this.#lastCall, onEnd);
     this.#process?.call(this.#lastCall, stage, argument);
   };
 
-  /** The module is loaded this late because its top level may connect to a service. */
+  /**
+   * Polls until the services are ready, and only then loads the module, whose top level may connect to one.
+   * It runs once more when the module has loaded, to call `setup`.
+   */
   #onReady(ctx: ClientCtx): void {
     if (this.#exports !== undefined) this.#checkExports(this.#exports);
     if (this.#process !== undefined) return this.#enter(ctx, () => this.#call({ stage: "setup" }));
     if (!this.#run.isReady) return ctx.setTimer(READY, POLL_NS);
+
     this.#run.noteUnready();
     this.#process = new TestProcess(this.#run, ctx, (report) => this.#onReport(report));
     this.#calls.set(0, { stage: "setup", machine: TEST_MACHINE, startedNs: this.#orchestrator.now });
     this.#enter(ctx, ({ guest }) => guest.boot());
   }
 
-  #enter(ctx: ClientCtx, act: (process: TestProcess) => void): void {
+  /** Runs `action` in the test's process, if that is alive. If the process crashes, the test fails. */
+  #enter(ctx: ClientCtx, action: (process: TestProcess) => void): void {
     const process = this.#process;
     process?.enter(ctx);
     if (process === undefined || process.guest.crash !== undefined) return;
-    act(process);
+    action(process);
     const { crash } = process.guest as TestProcess["guest"];
     if (crash !== undefined) this.#fail("client", ctx.self, { ...crash, message: `the test ${crash.message}` });
   }
@@ -192,7 +209,8 @@ export class TestDriver {
   }
 
   #call(call: Pick<Call, "stage"> & Partial<Call>, argument = {}): void {
-    this.#calls.set((this.#lastCall += 1), { machine: TEST_MACHINE, ...call, startedNs: this.#orchestrator.now });
+    this.#lastCall += 1;
+    this.#calls.set(this.#lastCall, { machine: TEST_MACHINE, ...call, startedNs: this.#orchestrator.now });
     const stage = call.operation?.node === undefined ? call.stage : "operation";
     this.#process?.call(this.#lastCall, stage, argument, call.random);
   }
@@ -200,34 +218,44 @@ export class TestDriver {
   #onReport(report: ServiceReport): void {
     const node = TEST_MACHINE;
     if (report.type === "settled") return this.#onSettled(report.call, report);
-    if (report.type === "violated")
+    if (report.type === "violated") {
       return this.#orchestrator.note({ ...report.error, type: "failed", stage: "always", node });
+    }
     if (report.type === "uncaught" && report.error.kind !== "other") return this.#fail("client", node, report.error);
     if (report.type === "uncaught") return this.#orchestrator.note({ ...report.error, type: "uncaught", node });
+
+    // The module has loaded.
     this.#calls.delete(0);
     this.#exports = withoutUnrelated(report.exports, this.#run.options.deployment.cluster);
     this.#orchestrator.note({ type: "loaded", stages: STAGES.filter((stage) => stage in report.exports), node });
     this.#orchestrator.setTimer(node, READY, 0);
   }
 
-  #onSettled(number: number, outcome: TestOutcome): void {
+  #onSettled(callId: number, outcome: TestOutcome): void {
     const { error } = outcome;
-    const onAttempt = this.#attempts.get(number);
-    if (this.#attempts.delete(number)) return onAttempt?.(outcome);
-    const call = this.#calls.get(number) as Call;
+    const onAttempt = this.#attempts.get(callId);
+    if (this.#attempts.delete(callId)) return onAttempt?.(outcome);
+
+    const call = this.#calls.get(callId) as Call;
     const { stage } = call;
-    this.#calls.delete(number);
-    if (stage === "client") return this.#onClientSettled(number, call, outcome);
+    this.#calls.delete(callId);
+    if (stage === "client") return this.#onClientSettled(callId, call, outcome);
     if (stage === "action") return this.#onActed(call.action as TestAction, outcome);
     if (stage === "leader") return this.#onLeader(call, outcome);
-    const [node, assertions] = [TEST_MACHINE, this.#newAssertions()];
+
+    // What remains is `setup` or `check`.
+    const node = TEST_MACHINE;
+    const assertions = this.#newAssertions();
     if (error === undefined) this.#orchestrator.note({ type: "passed", stage, node, assertions });
     else {
       const facts = { isOrdinary: error.kind === "other", racing: error.kind === "bug" ? 0 : this.#schedule.racing };
       this.#orchestrator.note({ type: "failed", stage, node, message: error.message, stack: error.stack, ...facts });
     }
     this.#process?.on(TEST_MACHINE, (ctx) => ctx.emit(`test.${stage}`, { passed: error === undefined }));
-    if (stage === "setup") return error === undefined ? this.#afterSetup() : undefined;
+    if (stage === "setup") {
+      if (error === undefined) this.#afterSetup();
+      return;
+    }
     // A retry could only hide an error in the test's own code.
     this.#schedule.onAttemptEnd(error, error?.kind === "bug");
   }
@@ -256,22 +284,27 @@ export class TestDriver {
 
   /** Calls may overlap, because one that asks a paused instance never returns. */
   #askLeader(): void {
-    const patienceNs = Math.min(FIRST_LEADER_NS, startupLimitOf(this.#run.options));
-    if (!this.#hasStarted && this.#orchestrator.now - this.#setupEndNs >= patienceNs) this.#start();
+    const limitNs = Math.min(FIRST_LEADER_NS, startupLimitOf(this.#run.options));
+    if (!this.#hasStarted && this.#orchestrator.now - this.#setupEndNs >= limitNs) this.#start();
     this.#orchestrator.setTimer(TEST_MACHINE, LEADER_TIMER, (this.leadership as LeaderWatch).nextPollNs());
     this.#call({ stage: "leader" }, { nodes: this.#run.options.deployment.cluster?.instances });
   }
 
+  /** Handles the result of the test's `leader`. */
   #onLeader({ startedNs }: Call, { error, result }: TestOutcome): void {
     const { instances = [], isGuessed = false } = this.#run.options.deployment.cluster ?? {};
     const leader = instances.find((name) => name === result);
-    const isMisused = (leader === undefined && Boolean(result)) || (error !== undefined && error.kind !== "other");
-    if (isGuessed && isMisused && !this.#hasFoundLeader) return this.#stopAskingLeader();
-    if (leader === undefined && Boolean(result)) {
+    const isInvalidName = leader === undefined && Boolean(result);
+    const isFailure = error !== undefined && error.kind !== "other";
+    const mayBeHelper = isGuessed && !this.#hasFoundLeader;
+    if (mayBeHelper && (isInvalidName || isFailure)) return this.#stopAskingLeader();
+
+    if (isInvalidName) {
       const message = `\`leader\` returned ${JSON.stringify(result)}, but must return one of ${instances.join(", ")}, or nothing`;
       this.#fail("client", TEST_MACHINE, { message, stack: "" });
     }
-    if (error !== undefined && error.kind !== "other") this.#fail("client", TEST_MACHINE, error);
+    if (isFailure) this.#fail("client", TEST_MACHINE, error);
+
     this.#leaderError = error;
     this.#hasFoundLeader ||= leader !== undefined;
     // An error says only that the test could not ask.
@@ -291,11 +324,16 @@ export class TestDriver {
     const { name, node } = action;
     const refusal = ignoredStatus ? `got HTTP ${ignoredStatus}` : hasReturnedFalse && "returned false";
     const failure = error ? `threw ${error.message}` : refusal;
-    if (!failure) return void this.#actionFailures.set(name, undefined);
+    if (!failure) {
+      this.#actionFailures.set(name, undefined);
+      return;
+    }
+
     if (error && error.kind !== "other") this.#fail("client", TEST_MACHINE, error, `the action ${name}`, action);
     this.#process?.on(TEST_MACHINE, (ctx) => ctx.log("warn", `the action ${name} for ${node} ${failure}`));
-    if (this.#actionFailures.get(name) !== undefined)
+    if (this.#actionFailures.get(name) !== undefined) {
       this.#actionFailures.set(name, `never succeeded; last, it ${failure.split("\n")[0]}`);
+    }
   }
 
   /** The export has turned out to be an unrelated helper. */
@@ -312,6 +350,7 @@ export class TestDriver {
     if ("check" in exports) this.#schedule.plan();
   }
 
+  /** Notes a call of the workload. Its iteration and random numbers are included only if the test uses them. */
   #noteCall(
     { machine, startedNs, operation, iteration, sentBefore, random = [], refusals, lastRequest }: Call,
     outcome: CallOutcome,
@@ -320,42 +359,52 @@ export class TestDriver {
     const { workspace, options } = this.#run;
     const { usesIteration, usesRandom } = factsOf(workspace.testProgram(options.deployment.test as string));
     const inputs = { ...(usesIteration && { iteration }), ...(usesRandom && random.length > 0 && { random }) };
-    const [isSilent, hasNoResult] = [sentBefore === this.#sentSoFar, result === undefined];
-    const ofOperation = operation?.node !== undefined &&
+    const isSilent = sentBefore === this.#sentSoFar;
+    const hasNoResult = result === undefined;
+    const operationFields = operation?.node !== undefined &&
       refusal === undefined && { f: operation.f, isSilent, hasNoResult };
-    const chosen = {
+    const details = {
       operation: operation?.operation,
       target: operation?.node,
       key: operation?.key,
       hasReturnedFalse,
       ...(refusals && { refusals, isUnreadable }),
       ...(error && lastRequest !== undefined && { error: { ...error, request: lastRequest } }),
-      ...ofOperation,
+      ...operationFields,
       ...inputs,
     };
-    this.#orchestrator.note({ type: "call", node: machine, startedNs, outcome, error, ignoredStatus, ...chosen });
+    this.#orchestrator.note({ type: "call", node: machine, startedNs, outcome, error, ignoredStatus, ...details });
   }
 
-  #onClientSettled(number: number, call: Call, outcome: TestOutcome): void {
-    const [{ machine, operation, iteration }, { error }] = [call, outcome];
+  #onClientSettled(callId: number, call: Call, outcome: TestOutcome): void {
+    const { machine, operation, iteration } = call;
+    const { error } = outcome;
     const isOperation = operation?.node !== undefined;
     const isFailure = error !== undefined && error.kind !== "other";
     if (isFailure) this.#fail("client", machine, error, isOperation ? `a ${operation.f}` : `iteration ${iteration}`);
+
     // A follower may refuse a plain operation, but a cluster's client has tried every instance.
     const isUnserved = this.#client !== undefined && isRefused(outcome);
     if (isUnserved) this.#noteCall(call, "error", { ...outcome, ...unknownOutcome(`a refusal: ${outcome.refusal}`) });
-    else this.#noteCall(call, error === undefined ? "ok" : isFailure ? "failed" : "error", outcome);
+    else if (error === undefined) this.#noteCall(call, "ok", outcome);
+    else this.#noteCall(call, isFailure ? "failed" : "error", outcome);
+
     this.#process?.on(machine, (ctx) => ctx.complete(operation as Operation, completionOf(outcome, isOperation)));
-    if (isOperation && operation.f === "dequeue") this.#noteDequeued(number, call, outcome);
+    if (isOperation && operation.f === "dequeue") this.#noteDequeued(callId, call, outcome);
     this.#schedule.onCallEnd();
     if (machine.startsWith(FINAL)) this.#afterFinalRead();
   }
 
-  /** A `check` runs again, and then concludes by itself. The timer lets the last read reach the history first. */
+  /**
+   * Schedules the end of the run after the last final read. A test with `check` concludes when that passes instead.
+   * The timer lets the last read reach the history first.
+   */
   #afterFinalRead(): void {
     if (this.#orchestrator.hasFinalReads === undefined || "check" in (this.#exports as Exports)) return;
-    if (this.#pending("client").length === 0 && (!this.#run.callsAlways || this.#run.endsAtRest))
+    const mayConclude = (): boolean => !this.#run.callsAlways || this.#run.endsAtRest;
+    if (this.#pending("client").length === 0 && mayConclude()) {
       this.#orchestrator.setTimer(TEST_MACHINE, CONCLUDE, POLL_NS);
+    }
   }
 
   /** A final read may have been retried since the timer was set. Its end sets the timer again. */
@@ -363,13 +412,16 @@ export class TestDriver {
     if (this.#pending("client").length === 0) this.#schedule.conclude();
   }
 
-  /** A dequeue that timed out or threw may have removed a message, unless it returned after all, or sent nothing. */
-  #noteDequeued(number: number, { machine, operation, startedNs, sentBefore }: Call, outcome: TestOutcome): void {
+  /**
+   * A dequeue that timed out or threw may have removed a message. This emits what it removed if that is known after
+   * all: it returned after its timeout, or it threw without having sent data.
+   */
+  #noteDequeued(callId: number, { machine, operation, startedNs, sentBefore }: Call, outcome: TestOutcome): void {
     const process = this.#process as TestProcess;
     const isKnown =
       outcome.error === undefined
         ? this.#orchestrator.now - startedNs >= this.#run.options.timeoutNs
-        : sentBefore === process.sent || process.hasOnlyConnected(number);
+        : sentBefore === process.sent || process.hasOnlyConnected(callId);
     const fields = { operation: (operation as Operation).operation, value: outcome.result ?? null };
     if (isKnown) process.on(machine, (ctx) => ctx.emit(DEQUEUED, fields));
   }
@@ -397,18 +449,23 @@ export class TestDriver {
     this.#call({ stage: "check" });
   }
 
+  /** At the end of the run, notes what the test did and asserted, from which the verdict decides what a pass shows. */
   #noteEvidence({ guest }: TestProcess): void {
     noteFindings(guest, TEST_MACHINE, this.#orchestrator);
-    for (const [name, failure] of this.#actionFailures)
+    for (const [name, failure] of this.#actionFailures) {
       this.#orchestrator.note({ type: "action", node: TEST_MACHINE, name, failure });
+    }
     for (const call of this.#pending("client")) this.#noteCall(call, "pending");
-    if (this.#asksForLeader && this.#hasStarted && !this.#hasFoundLeader)
+    if (this.#asksForLeader && this.#hasStarted && !this.#hasFoundLeader) {
       this.#orchestrator.note({ type: "leaderless", node: TEST_MACHINE, error: this.#leaderError });
+    }
+
     const count = this.#assertions.ofClients + (this.#pending("check").length > 0 ? 0 : this.#newAssertions());
     const caught = JSON.parse(guest.entries.service.caught()) as TestError[];
     const program = this.#run.workspace.testProgram(this.#run.options.deployment.test as string);
     const canThrow = mayThrow(program.sources.own);
     this.#orchestrator.note({ type: "asserted", node: TEST_MACHINE, count, caught, canThrow });
+
     const found = JSON.parse(guest.entries.service.oversights()) as Oversights;
     const oversights = checkedAgainstSource(found, this.#exports ?? {}, program.sources.own);
     const hasSent = (this.#sent.atCheck ?? this.#sentSoFar) > (this.#sent.atStart ?? 0);

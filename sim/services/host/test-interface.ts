@@ -1,4 +1,8 @@
-/** Finds out, before any run, which operations and which model a test exports, and whether it exports `leader`. */
+/**
+ * Determines a test's interface before any run: its `operations`, `model`, `leader` and `actions` exports.
+ * The module is loaded alone if possible. If its top level needs a service, the source text is searched instead.
+ * A plain test may export these names for its own purposes, so heuristics decide whether they are meant for us.
+ */
 import { UnsupportedError } from "../../guests/common/guest.ts";
 import { closest } from "../../scenario/reading/diagnostics.ts";
 import type { TestInterface } from "../../scenario/services/config.ts";
@@ -16,48 +20,53 @@ interface Exported extends TestInterface {
   readonly hasCheck: boolean;
 }
 
-/** Without and with a scenario that asks for a cluster. */
-const known = new WeakMap<Program, readonly (TestInterface | undefined)[]>();
+/** Two results for each program: for a scenario that does not ask for a cluster, and for one that does. */
+const cache = new WeakMap<Program, readonly (TestInterface | undefined)[]>();
 
 /** Undefined if it exports none of `operations`, `leader` and `actions`, or only unrelated things of those names. */
-export function testInterfaceOf(program: Program, isAsked: boolean): TestInterface | undefined {
-  if (!known.has(program)) {
-    const text = program.sources.own.map((one) => one.text).join("\n");
-    const found = /\b(operations|leader|actions)\b/.test(text) ? (byLoading(program) ?? byReading(text)) : undefined;
-    const meant = (asks: boolean) => found && withActions(meantOf(found, text, asks), found, text);
-    known.set(program, [meant(false), meant(true)]);
+export function testInterfaceOf(program: Program, wantsCluster: boolean): TestInterface | undefined {
+  if (!cache.has(program)) {
+    const text = program.sources.own.map((source) => source.text).join("\n");
+    const mentionsInterface = /\b(operations|leader|actions)\b/.test(text);
+    const found = mentionsInterface ? (exportsByLoading(program) ?? exportsByReading(text)) : undefined;
+    const interfaceFor = (forCluster: boolean) =>
+      found && withActions(intendedInterface(found, text, forCluster), found, text);
+    cache.set(program, [interfaceFor(false), interfaceFor(true)]);
   }
-  return known.get(program)?.[Number(isAsked)];
+  return cache.get(program)?.[Number(wantsCluster)];
 }
 
-/** A test with `client` or `check` may use both names for its own purposes. */
-function meantOf(found: Exported, text: string, isAsked: boolean): TestInterface | undefined {
+/** The exports that are meant as an interface. A test with `client` or `check` may use the names for other things. */
+function intendedInterface(found: Exported, text: string, wantsCluster: boolean): TestInterface | undefined {
   const { operations, model, hasLeader, hasClient, hasCheck } = found;
-  const isOfModel =
+  const matchesModel =
     model !== undefined || operations?.some((f) => ["kv", "list-append"].flatMap(operationsOfModel).includes(f));
-  if (operations !== undefined && !hasClient && (isAsked || !hasCheck || isOfModel))
-    return { operations, model, hasLeader };
-  const isHelper = !isAsked && /(?<!function\s+|[.\w$])leader\s*\((?![^)]*\)\s*\{)/.test(text);
-  return hasLeader && !isHelper
-    ? { operations: undefined, model: undefined, hasLeader, isGuessed: !isAsked }
-    : undefined;
+  const drivesOperations = !hasClient && (wantsCluster || !hasCheck || matchesModel);
+  if (operations !== undefined && drivesOperations) return { operations, model, hasLeader };
+
+  const isHelper = !wantsCluster && CALL_OF_LEADER.test(text);
+  if (!hasLeader || isHelper) return undefined;
+  return { operations: undefined, model: undefined, hasLeader, isGuessed: !wantsCluster };
 }
 
+/** A call of `leader()` in the test itself, as opposed to its definition. */
+const CALL_OF_LEADER = /(?<!function\s+|[.\w$])leader\s*\((?![^)]*\)\s*\{)/;
 const COMMENT = /\/\*[^]*?\*\/|(?<=^|\s)\/\/.*/g;
 const USE_OF_ACTIONS = /\bactions(\??\.[\w[]|\[)|([(=]|\bin|\.\.\.)\s*actions\b|,\s*actions\s*\)/;
 
-function withActions(meant: TestInterface | undefined, { actions = [], misspeltActions }: Exported, text: string) {
-  if (actions.length === 0) return meant && misspeltActions ? { ...meant, misspeltActions } : meant;
+/** Adds the exported actions to an interface. If there are none, it adds an export that may have been meant as them. */
+function withActions(intended: TestInterface | undefined, { actions = [], misspeltActions }: Exported, text: string) {
+  if (actions.length === 0) return intended && misspeltActions ? { ...intended, misspeltActions } : intended;
   const usesActions = USE_OF_ACTIONS.test(text.replace(COMMENT, ""));
-  return { operations: undefined, model: undefined, hasLeader: false, ...meant, actions, usesActions };
+  return { operations: undefined, model: undefined, hasLeader: false, ...intended, actions, usesActions };
 }
 
 /** Undefined if the module's top level fails or waits, because it needs a service. */
-function byLoading(program: Program): Exported | undefined {
+function exportsByLoading(program: Program): Exported | undefined {
   let loaded: Loaded | undefined;
   const report = (json: string): void => {
-    const one = JSON.parse(json) as ServiceReport;
-    if (one.type === "loaded") loaded = one;
+    const message = JSON.parse(json) as ServiceReport;
+    if (message.type === "loaded") loaded = message;
   };
   try {
     runAlone(program, { name: undefined, isProbe: false, service: TEST_BOOT }, {}, () => loaded !== undefined, {
@@ -67,18 +76,20 @@ function byLoading(program: Program): Exported | undefined {
     // The run reports it.
     if (!(error instanceof UnsupportedError)) throw error;
   }
+
   const { operations, model, actions, exports } = (loaded ?? {}) as Partial<Loaded>;
   if (exports === undefined) return undefined;
   const has = (name: string): boolean => exports[name] === "function";
   const stages = { hasLeader: has("leader"), hasClient: has("client"), hasCheck: has("check") };
-  const misspeltActions = Object.keys(exports).find(
-    (name) => name === "actions" || (exports[name] === "object" && /^a/i.test(name) && closest(name, ["actions"])),
-  );
+  const resemblesActions = (name: string) =>
+    exports[name] === "object" && /^a/i.test(name) && closest(name, ["actions"]);
+  const misspeltActions = Object.keys(exports).find((name) => name === "actions" || resemblesActions(name));
   return { operations: operations?.length ? operations : undefined, model, actions, misspeltActions, ...stages };
 }
 
 /** Finds only the operations that the model defines. The run checks the result against the real exports. */
-function byReading(text: string): Exported {
+function exportsByReading(text: string): Exported {
+  // Matches an export, and captures all the text after its name.
   const exported = (name: string): RegExp =>
     new RegExp(`(?:\\bexport\\s+(?:async\\s+)?(?:const|let|function)\\s+|\\bexports\\.)${name}\\b([^]*)`);
   const model = /^[^=]*=\s*["'`]([\w-]+)/.exec(exported("model").exec(text)?.[1] ?? "")?.[1];
@@ -86,6 +97,7 @@ function byReading(text: string): Exported {
   const defined = operationsOfModel(model ?? "kv");
   const code = body.replace(/(?<=[\s{,])\/\/.*/g, "");
   const operations = defined.filter((f) => new RegExp(`[{,]\\s*(async\\s+)?${f}\\s*[(:,}]`).test(code));
+
   return {
     operations: operations.length > 0 ? operations : undefined,
     model,

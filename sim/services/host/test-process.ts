@@ -1,6 +1,9 @@
 /**
  * The test's one JavaScript context, spread over several machines. Clients share the module's variables, as the calls of
  * an ordinary test do, but each connection belongs to the machine whose call opened it.
+ *
+ * An event happens on one machine. If the test then sends or logs for another, that action is queued, and a timer with
+ * no delay runs it on the right machine.
  */
 import type { GuestCtx } from "../../guests/common/guest.ts";
 import { Log, type AnyMessage, type Completion, type Operation, type Value } from "../../protocol.ts";
@@ -17,8 +20,9 @@ type Action = (ctx: ClientCtx) => void;
 /** Runs what another machine's event has queued for this one. */
 const WAKE = "wake";
 const SYNCED = "synced";
+/** How many random numbers of a call are recorded for replay. */
 const MAX_SAMPLES = 12;
-const WITHOUT_DATA = new Set(["SYN", "SYN-ACK", "ACK", "FIN", "RST"]);
+const CONTROL_SEGMENTS = new Set(["SYN", "SYN-ACK", "ACK", "FIN", "RST"]);
 
 export class TestProcess {
   static readonly timers = [WAKE, SYNCED, ...timerKinds];
@@ -33,9 +37,11 @@ export class TestProcess {
   readonly #openers = new Map<number, number | undefined>();
   /** For each call that has opened a connection or sent data: whether it has sent data. */
   readonly #hasSent = new Map<number | undefined, boolean>();
+  /** The tokens of the disk syncs that the next SYNCED timer completes. */
   readonly #syncs: number[] = [];
   /** The context of the event in progress. */
   #ctx: ClientCtx;
+  /** The recorded random numbers of the call in progress, and how many it has used. */
   #samples: { readonly values: number[]; used: number } | undefined;
 
   constructor(run: RunningServices, ctx: ClientCtx, onReport: (report: ServiceReport) => void) {
@@ -43,6 +49,7 @@ export class TestProcess {
     const entry = options.deployment.test as string;
     this.#run = run;
     this.#ctx = ctx;
+
     const hooks = {
       hasNode: (name: string) => run.members.has(name) || name === TEST_MACHINE,
       resolveService: (name: string) => run.resolve(name).join(" "),
@@ -53,18 +60,22 @@ export class TestProcess {
     this.guest = new Guest(workspace.testProgram(entry), this.#sharedCtx(), { shown: {}, syncs: 0 }, boot, hooks);
   }
 
-  /** Begins an event on a machine. */
+  /** Begins an event on a machine, and runs the actions queued for it. */
   enter(ctx: ClientCtx): void {
     this.#ctx = ctx;
     for (const action of this.#queued.get(ctx.self)?.splice(0) ?? []) action(ctx);
   }
 
-  /** Acts on a machine: at once if the event in progress is its own, and otherwise at the same instant. */
+  /**
+   * Runs an action on a machine: immediately if the current event is there, or else in a new event at the same
+   * time.
+   */
   on(machine: string, action: Action): void {
     if (machine === this.#ctx.self) return action(this.#ctx);
     const queue = this.#queued.get(machine) ?? [];
     this.#queued.set(machine, queue);
-    if (queue.push(action) === 1) this.#run.orchestrator.setTimer(machine, WAKE, 0);
+    queue.push(action);
+    if (queue.length === 1) this.#run.orchestrator.setTimer(machine, WAKE, 0);
   }
 
   /** The call's first random numbers are `random`, which also receives any further ones until the call waits. */
@@ -74,10 +85,14 @@ export class TestProcess {
     this.#samples = undefined;
   }
 
+  /** Replays the call's next recorded random number, or else records `fresh` and returns it. */
   #sample(fresh: number): number {
     const samples = this.#samples;
     if (samples === undefined || samples.used === MAX_SAMPLES) return fresh;
-    return (samples.values[samples.used++] ??= fresh);
+    const index = samples.used;
+    samples.used += 1;
+    samples.values[index] ??= fresh;
+    return samples.values[index];
   }
 
   onTimer(name: string): void {
@@ -90,23 +105,28 @@ export class TestProcess {
     return this.#hasSent.get(call) === false;
   }
 
+  /** Records an outgoing message. Data counts for the running call, and for the call that opened the port. */
   #count(type: string, port: number): void {
     if (type === "SYN" && !this.#openers.has(port)) {
       const call = this.guest.entries.service.runningCall();
       this.#openers.set(port, call);
       if (!this.#hasSent.has(call)) this.#hasSent.set(call, false);
     }
-    if (WITHOUT_DATA.has(type)) return;
+
+    if (CONTROL_SEGMENTS.has(type)) return;
     this.sent += 1;
-    this.#hasSent.set(this.guest.entries.service.runningCall(), true).set(this.#openers.get(port), true);
+    this.#hasSent.set(this.guest.entries.service.runningCall(), true);
+    this.#hasSent.set(this.#openers.get(port), true);
   }
 
   #send(to: string, message: AnyMessage): void {
     const { fromPort } = message as AnyMessage & { readonly fromPort: number };
     this.#count(message.type, fromPort);
-    const isNew = message.type === "SYN" || message.type === "UDP";
-    if (isNew && !this.#owners.has(fromPort))
+
+    const opensPort = message.type === "SYN" || message.type === "UDP";
+    if (opensPort && !this.#owners.has(fromPort)) {
       this.#owners.set(fromPort, this.guest.entries.service.machine() ?? this.#ctx.self);
+    }
     this.on(this.#owners.get(fromPort) ?? this.#ctx.self, (ctx) => {
       if (this.#run.requests.onSend(ctx.self, to, message)) ctx.send(to, message);
     });

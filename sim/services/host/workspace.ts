@@ -39,8 +39,9 @@ export class Workspace {
     const { basename, dirname } = builtin("path");
     const absolute = this.resolve(path);
     if (this.#cache.bundles.has(absolute) || this.#cache.envFiles.has(absolute)) return undefined;
-    if (existsSync(absolute))
+    if (existsSync(absolute)) {
       return !mayBeFolder && statSync(absolute).isDirectory() ? `\`${path}\` is a folder, not a file` : undefined;
+    }
     const parent = dirname(absolute);
     const isFolder = existsSync(parent) && statSync(parent).isDirectory();
     const prefix = path.slice(0, path.length - basename(absolute).length);
@@ -87,7 +88,7 @@ export class Workspace {
     if (!this.#programs.has(key)) {
       const { bundles } = this.#cache;
       const path = this.resolve(entry);
-      const files = listed.map((one) => this.resolve(one));
+      const files = listed.map((file) => this.resolve(file));
       for (const file of files) this.#cache.files.add(file);
       if (!bundles.has(path)) bundles.set(path, bundle(path));
       this.#programs.set(key, new Program(bundles.get(path) as NodeBundle, { files }));

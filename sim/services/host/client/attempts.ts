@@ -37,10 +37,14 @@ export function attemptInTurn(first: NodeRequest, route: Route, onEnd: (served: 
   const refusals: Refusal[] = [];
   let redirects = 0;
   const nextAfter = (node: string, { redirect }: NodeOutcome): NodeOutcome["redirect"] => {
-    if (redirect !== undefined && (route.retries || redirect.node === node) && (redirects += 1) <= MAX_REDIRECTS)
-      return redirect;
+    if (redirect !== undefined && (route.retries || redirect.node === node)) {
+      redirects += 1;
+      if (redirects <= MAX_REDIRECTS) return redirect;
+    }
+
     const order = [route.leader(), ...instances.slice(start + 1), ...instances];
-    const untried = order.find((one) => one !== undefined && one !== node && !refusals.some((r) => r.node === one));
+    const wasTried = (name: string): boolean => name === node || refusals.some((refusal) => refusal.node === name);
+    const untried = order.find((name) => name !== undefined && !wasTried(name));
     return untried === undefined || !route.retries ? undefined : { node: untried, url: undefined };
   };
   const attempt = (request: NodeRequest, isRedirected = false): void =>

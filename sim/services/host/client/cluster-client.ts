@@ -2,6 +2,9 @@
  * The client of a replicated store, for request templates and for `workload.retry`. Besides the workload's operations
  * it sends probes, on a key that the history does not have: before the workload, until a write succeeds and can be
  * read back, and later to find the leader.
+ *
+ * A round is one probe to each instance. The leader is inferred from which instance accepts a certain operation, such
+ * as a write or the `leader` request. If followers turn out to accept that too, the inference is switched off.
  */
 import { ms, seconds } from "../../../kernel/time.ts";
 import type { Operation } from "../../../protocol.ts";
@@ -19,7 +22,7 @@ import { isAccepted, Writers } from "./writers.ts";
 const PROBE_TIMER = "probe";
 const PROBE = { key: "probe", value: PROBE_VALUE, pauseNs: ms(200) };
 /** How long it tries to get a first write accepted, and then to read it. */
-const PATIENCE_NS = { write: seconds(30), read: seconds(5) };
+const TIMEOUT_NS = { write: seconds(30), read: seconds(5) };
 
 /** Outcomes by instance. */
 type Round = ReadonlyMap<string, NodeOutcome>;
@@ -81,10 +84,10 @@ export class ClusterClient {
   #send(request: NodeRequest, onEnd: OnOutcome): void {
     const bootedNs = this.#bootedNsOf(request.node);
     this.#sender.send(request, (outcome) => {
-      const isOwnRedirect = outcome.redirect?.node === request.node;
+      const redirectsToItself = outcome.redirect?.node === request.node;
       // A delayed reply may come from the process before a restart.
       const isSameBoot = bootedNs === this.#bootedNsOf(request.node);
-      if (request.f === this.#leaderSign && !isOwnRedirect && isSameBoot) this.#onLeaderSign(request.node, outcome);
+      if (request.f === this.#leaderSign && !redirectsToItself && isSameBoot) this.#onLeaderSign(request.node, outcome);
       onEnd(outcome);
     });
   }
@@ -93,6 +96,7 @@ export class ClusterClient {
     return this.#run.members.get(node)?.bootedNs;
   }
 
+  /** Sends one probe to one instance. It is not retried on another. */
   #probe(f: string, node: string, onEnd: OnOutcome): void {
     const value = f === "write" ? PROBE.value : null;
     const request = { f, key: PROBE.key, value, node, machine: TEST_MACHINE, operation: -1, ...this.#firstAttempt() };
@@ -105,8 +109,12 @@ export class ClusterClient {
     const nodes = this.#instances.filter((node) => !orchestrator.isAway(node));
     const round = new Map<string, NodeOutcome>();
     orchestrator.awaitStart(options.timeoutNs + 2 * PROBE.pauseNs);
-    for (const node of nodes)
-      this.#probe(f, node, (outcome) => round.set(node, outcome).size === nodes.length && onEnd(round));
+    for (const node of nodes) {
+      this.#probe(f, node, (outcome) => {
+        round.set(node, outcome);
+        if (round.size === nodes.length) onEnd(round);
+      });
+    }
   }
 
   #after(delayNs: number, action: () => void): void {
@@ -114,22 +122,31 @@ export class ClusterClient {
     this.#run.orchestrator.setTimer(TEST_MACHINE, PROBE_TIMER, delayNs);
   }
 
+  /**
+   * Repeats rounds, with growing pauses, until `isDone`. On a timeout it notes the last replies, and never calls
+   * `next`.
+   */
   #repeat(f: "write" | "read", isDone: (round: Round) => boolean, next: () => void): void {
     const { orchestrator } = this.#run;
     const fromNs = orchestrator.now;
     const onRound = (round: Round): void => {
       if (isDone(round)) return next();
+
       const waitedNs = orchestrator.now - fromNs;
       const pauseNs = Math.max(PROBE.pauseNs, Math.floor(waitedNs / 10));
       orchestrator.awaitStart(pauseNs + PROBE.pauseNs);
-      if (waitedNs < PATIENCE_NS[f]) return this.#after(pauseNs, () => this.#probeAll(f, onRound));
+      if (waitedNs < TIMEOUT_NS[f]) return this.#after(pauseNs, () => this.#probeAll(f, onRound));
+
       const replies = [...round].map(([node, outcome]) => ({ node, reason: reasonOf(outcome) }));
       orchestrator.note({ type: "noFirstWrite", node: TEST_MACHINE, f, value: PROBE.value, waitedNs, replies });
     };
     this.#probeAll(f, onRound);
   }
 
-  /** A follower that forwards writes refuses them until it has heard of the leader, so this comes a little later. */
+  /**
+   * Probes all instances to see whether exactly one accepts, and if so starts polling for the leader. It pauses first,
+   * because a follower that forwards writes refuses them until it knows the leader.
+   */
   #findLeader(start: () => void): void {
     const { leaderFrom } = this.#policy;
     if (leaderFrom === undefined) return start();
@@ -148,11 +165,14 @@ export class ClusterClient {
     this.#after(PROBE.pauseNs, () => this.#probeAll(leaderFrom, onRound));
   }
 
+  /** Updates the inferred leader with an outcome of the operation that shows it. */
   #onLeaderSign(node: string, outcome: NodeOutcome): void {
     const { orchestrator } = this.#run;
     this.#writers.forgetRestarted();
     const isSecondWriter = isAccepted(outcome) && this.#writers.has(node) && node !== this.#writers.leader;
+    // Without a fault, two instances that keep accepting mean that acceptance does not identify the leader.
     if (isSecondWriter && this.#leaderSign !== LEADER && !orchestrator.hasHadFault) this.#leaderSign = undefined;
+
     this.#writers.onOutcome(node, outcome);
     this.#leadership?.onResult(this.#leaderSign && this.#writers.leader, orchestrator.now);
   }
@@ -160,13 +180,18 @@ export class ClusterClient {
   /** Writes go only to instances that should refuse them, so that probes do not repair or hide a fault's damage. */
   #poll(): void {
     const { orchestrator } = this.#run;
-    const [f, leadership] = [this.#leaderSign, this.#leadership];
+    const f = this.#leaderSign;
+    const leadership = this.#leadership;
     if (f === undefined || leadership === undefined) return;
+
     this.#writers.forgetRestarted();
     for (const node of this.#instances) {
-      if (!orchestrator.isUp(node)) this.#writers.forget(node);
-      const isKnown = f !== LEADER && this.#writers.has(node);
-      if (!orchestrator.isUp(node) || isKnown || this.#probed.has(node)) continue;
+      if (!orchestrator.isUp(node)) {
+        this.#writers.forget(node);
+        continue;
+      }
+      const isKnownWriter = f !== LEADER && this.#writers.has(node);
+      if (isKnownWriter || this.#probed.has(node)) continue;
       this.#probed.add(node);
       this.#probe(f, node, () => this.#probed.delete(node));
     }

@@ -37,7 +37,10 @@ const unknownReply = (reply: string, message: string): TestOutcome => ({
 const compact = (text: string): string => text.replace(/"\s*:\s*/g, '":');
 const escaped = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
 
-/** A text matches whole words, so `OK` is not in `NOT_OK`. A line over TCP has no status, and may start with a code. */
+/**
+ * Whether the reply matches one of a template's items. A number matches the status, if the reply has one; a line over
+ * TCP does not. Any other item matches entire words, so `OK` does not match `NOT_OK`.
+ */
 function isDeclared(items: readonly string[] | undefined, { status, text }: StoreReply): boolean {
   return (items ?? []).some((item) => {
     if (status !== undefined && /^\d+$/.test(item)) return Number(item) === status;
@@ -57,44 +60,55 @@ function parseJson(text: string): unknown {
 /** A command may log before it prints its result, and some protocols send a length first. */
 const lastLineOf = (text: string): string => text.trim().split("\n").at(-1)!.trim();
 
-/** The part of a reply that `value` selects; undefined if there is none. */
-function selected(text: string, { value, request }: RequestTemplate): unknown {
+/**
+ * The part of a reply that the template's `value` selects, or undefined. `value` is either a pattern such as
+ * `result={value}`, or a JSON path such as `data.value`.
+ */
+function selectedValue(text: string, { value, request }: RequestTemplate): unknown {
   const main = request.type === "http" ? text.trim() : lastLineOf(text);
   if (value === undefined) return parseJson(main) ?? main;
   if (value.includes("{value}")) {
     const [before = "", after = ""] = value.split("{value}").map(compact).map(escaped);
-    return new RegExp(`${before}(${after === "" ? "\\S*" : ".*?"})${after}`).exec(compact(text))?.[1];
+    const capture = after === "" ? "\\S*" : ".*?";
+    return new RegExp(`${before}(${capture})${after}`).exec(compact(text))?.[1];
   }
-  const field = (holder: unknown, name: string): unknown =>
-    typeof holder === "object" && holder !== null && Object.hasOwn(holder, name)
-      ? Reflect.get(holder, name)
-      : undefined;
+
+  const field = (parent: unknown, name: string): unknown => {
+    if (typeof parent !== "object" || parent === null) return undefined;
+    return Object.hasOwn(parent, name) ? Reflect.get(parent, name) : undefined;
+  };
   return value.split(".").reduce(field, parseJson(text) ?? parseJson(main));
 }
 
+/** The keys that lead to the first leaf of `json` that `isWanted` accepts. */
 function pathTo(json: unknown, isWanted: (text: string) => boolean, depth = 0): string[] | undefined {
   if (typeof json !== "object" || json === null) return isWanted(String(json)) ? [] : undefined;
-  for (const [name, inner] of depth < MAX_DEPTH ? Object.entries(json) : []) {
+  if (depth >= MAX_DEPTH) return undefined;
+  for (const [name, inner] of Object.entries(json)) {
     const rest = pathTo(inner, isWanted, depth + 1);
     if (rest !== undefined) return [name, ...rest];
   }
   return undefined;
 }
 
+/** Suggests a `value` for the template, by looking for a written value in a reply that could not be read. */
 function adviceOn(text: string, written: ReadonlyMap<string, Value>): string {
-  const path = pathTo(parseJson(text) ?? parseJson(lastLineOf(text)), (one) => written.has(one));
-  if (path?.[0] !== undefined) return `give \`read\` the key \`value: ${path.join(".")}\``;
+  const jsonPath = pathTo(parseJson(text) ?? parseJson(lastLineOf(text)), (leaf) => written.has(leaf));
+  if (jsonPath?.[0] !== undefined) return `give \`read\` the key \`value: ${jsonPath.join(".")}\``;
+
   const found = [...text.matchAll(/\d+/g)].findLast(([digits]) => written.has(digits));
   if (found === undefined) return "if it means that the key has no value, list it under `missing` of `read`";
-  // The key itself differs from one read to the next.
-  const before = /[^\d\n]*$/.exec(text.slice(Math.max(0, found.index - 20), found.index))?.[0].replace(/^.*probe/, "");
+
+  // The pattern must not contain the key, which differs from one read to the next.
+  const preceding = text.slice(Math.max(0, found.index - 20), found.index);
+  const before = /[^\d\n]*$/.exec(preceding)?.[0].replace(/^.*probe/, "");
   const after = /^\S?/.exec(text.slice(found.index + found[0].length))?.[0];
   return `give \`read\` the key \`value: ${JSON.stringify(`${before}{value}${after}`)}\``;
 }
 
 /** The text of the value in some output: empty if it has none, and `?` if it is no plain value. */
 function valueText(output: string, template: RequestTemplate): string {
-  const part = output.trim() === "" ? null : selected(output, template);
+  const part = output.trim() === "" ? null : selectedValue(output, template);
   if (part === null) return "";
   return typeof part === "string" || typeof part === "number" ? String(part).trim() : "?";
 }
@@ -117,13 +131,15 @@ function outcomeOfRead(reply: StoreReply, template: RequestTemplate, written: Re
 
   if (written.has(text)) return { result: written.get(text) as Value };
   if (NUMBER.test(text)) return { result: Number(text) };
-  if ((text === "" || text === "null") && !FAILURE.test(compact(reply.text))) return { result: null };
+  const isEmpty = text === "" || text === "null";
+  if (isEmpty && !FAILURE.test(compact(reply.text))) return { result: null };
 
   const advice = hasOnlyStderr && text === "" ? ADVICE_ON_STDERR : adviceOn(output, written);
   const quote = quoted(reply, template);
   return { ...unknownReply(quote, `the reply to a read cannot be read: ${quote}; ${advice}`), isUnreadable: true };
 }
 
+/** Without `ok` in the template, a TCP reply must start with OK, and any other must not look like a failure. */
 function isAcknowledged(reply: StoreReply, { ok, request }: RequestTemplate): boolean {
   if (ok !== undefined) return isDeclared(ok, reply);
   return request.type === "tcp" ? /^\+?OK\b/i.test(lastLineOf(reply.text)) : !FAILURE.test(compact(reply.text));
@@ -139,13 +155,19 @@ export function outcomeOfReply(
   const { status } = reply;
   const isHttp = template.request.type === "http";
   const isSuccess = status === undefined || (isHttp ? status >= 200 && status < 300 : status === 0);
+
   if (f === LEADER) return isDeclared(template.ok, reply) ? {} : { refusal: quoted(reply, template) };
   if (isDeclared(template.refused, reply)) return { refusal: quoted(reply, template) };
   if (isDeclared(template.mismatch, reply)) return { refusal: MISMATCH };
-  if (f === "read" && (isDeclared(template.missing, reply) || (isHttp && status === 404))) return { result: null };
-  if (f === "read" && isSuccess) return outcomeOfRead(reply, template, written);
-  if (f !== "read" && isSuccess && isAcknowledged(reply, template)) return {};
-  const keys = f === "read" ? "`refused` or `missing`" : isSuccess ? "`refused` or `ok`" : "`refused`";
+  if (f === "read") {
+    const isMissing = isDeclared(template.missing, reply) || (isHttp && status === 404);
+    if (isMissing) return { result: null };
+    if (isSuccess) return outcomeOfRead(reply, template, written);
+  } else if (isSuccess && isAcknowledged(reply, template)) return {};
+
+  let keys = "`refused`";
+  if (f === "read") keys += " or `missing`";
+  else if (isSuccess) keys += " or `ok`";
   const quote = quoted(reply, template);
   return unknownReply(quote, `the reply to a ${f} was ${quote}, which is not listed under ${keys}`);
 }

@@ -1,4 +1,8 @@
-/** Sends one operation to one instance: by its template, or through the test's own `operations`. */
+/**
+ * Sends one attempt of an operation to one instance, through the scenario's request template or else the test's
+ * `operations`. It does not retry or follow redirects. A redirect is returned as a refusal that names the next
+ * instance.
+ */
 import type { StoreReply, TestFunction, TestOutcome } from "../../../guests/async/service-bridge.ts";
 import { addressFor } from "../../../guests/tcp/addresses.ts";
 import { NS_PER_MS } from "../../../kernel/time.ts";
@@ -54,7 +58,9 @@ export class Sender {
   readonly #run: RunningServices;
   readonly #callTest: CallTest;
   readonly #commands: RequestCommands | undefined;
+  /** Each value that a template has sent, by its text. */
   readonly #written = new Map<string, Value>();
+  /** By machine: the requests that wait for their event. */
   readonly #queued = new Map<string, ((ctx: ClientCtx) => void)[]>();
   #lastId = 0;
 
@@ -65,7 +71,8 @@ export class Sender {
   }
 
   nextId(): number {
-    return (this.#lastId += 1);
+    this.#lastId += 1;
+    return this.#lastId;
   }
 
   /** The test's process cannot be called while it reports an outcome, so each request is a separate event. */
@@ -76,8 +83,9 @@ export class Sender {
   }
 
   onTimer(ctx: ClientCtx): void {
-    const start = this.#queued.get(ctx.self)?.shift();
-    if (this.#queued.get(ctx.self)?.[0] !== undefined) this.#run.orchestrator.setTimer(ctx.self, NEXT, 0);
+    const queue = this.#queued.get(ctx.self);
+    const start = queue?.shift();
+    if (queue?.[0] !== undefined) this.#run.orchestrator.setTimer(ctx.self, NEXT, 0);
     start?.(ctx);
   }
 
@@ -87,11 +95,13 @@ export class Sender {
     const timeoutMs = Math.ceil((deadlineNs - orchestrator.now) / NS_PER_MS);
     if (timeoutMs <= 0) return onEnd(unknownOutcome("no reply in time"));
     if (operation >= 0) orchestrator.serving = { operation, attempt };
+
     const template = options.deployment.requests?.templates[f];
     if (template === undefined) {
       const argument = { f, key, value, node, operation, attempt, client: ctx.self, timeoutMs };
       return this.#callTest("operation", argument, onEnd);
     }
+
     const filled = this.#filled(template, request);
     const onReply = ({ reply, ...rest }: TestOutcome): void => {
       const outcome = reply === undefined ? rest : this.#outcomeOf(reply, { ...template, request: filled }, request);
@@ -101,12 +111,13 @@ export class Sender {
     else this.#callTest("request", { ...filled, timeoutMs }, onReply);
   }
 
+  /** Fills in a template's placeholders, and records the value that it writes. */
   #filled({ request }: RequestTemplate, { f, key, value, node, id, url }: NodeRequest): StoreRequest {
     const { services, cluster } = this.#run.options.deployment;
     const [expected, written = null] = f === "cas" ? (value as readonly Value[]) : [null, value];
     if (written !== null) this.#written.set(textOf(written), written);
-    const ofNode = placeholdersOf(node, cluster?.instances ?? [], services);
-    const values = { ...ofNode, key, value: textOf(written), expected: textOf(expected), id: String(id) };
+    const nodePlaceholders = placeholdersOf(node, cluster?.instances ?? [], services);
+    const values = { ...nodePlaceholders, key, value: textOf(written), expected: textOf(expected), id: String(id) };
     return { ...filledRequest(request, values), ...(url !== undefined && { url }) };
   }
 
@@ -114,30 +125,34 @@ export class Sender {
   #outcomeOf(reply: StoreReply, template: RequestTemplate, { f, value, node }: NodeRequest): NodeOutcome {
     const { status = 0, location } = reply;
     const { request } = template;
-    if (request.type === "http" && (REDIRECTS.includes(status) || (status === SEE_OTHER && f === "read"))) {
+    const isRedirect = REDIRECTS.includes(status) || (status === SEE_OTHER && f === "read");
+    if (request.type === "http" && isRedirect) {
       const redirect = location === undefined ? undefined : this.#redirectTo(location, request.url, node);
       const refusal = location === undefined ? quoted(reply, template) : `HTTP ${status} to ${location}`;
       return { refusal, ...(redirect && { redirect }) };
     }
+
     const outcome = outcomeOfReply(f, reply, template, this.#written);
     const expectsNothing = f === "cas" && (value as readonly Value[])[0] === null;
     return outcome.refusal === MISMATCH && expectsNothing ? { refusal: NOTHING_TO_COMPARE } : outcome;
   }
 
-  /** Undefined if it leads to no instance, as `localhost` does not. */
-  #redirectTo(location: string, from: string, sender: string): NodeOutcome["redirect"] {
+  /** The instance that a `Location` header names. Undefined if it names none, such as `localhost` on another port. */
+  #redirectTo(location: string, from: string, repliedNode: string): NodeOutcome["redirect"] {
     if (!URL.canParse(location, from)) return undefined;
     const { members, orchestrator, options } = this.#run;
     const url = new URL(location, from);
     const isAt = (name: string): boolean => {
       const { hosts = [], instances = [] } = members.get(name)?.service ?? {};
       const address = addressFor(name, [...members.keys()], orchestrator.movesOf(name));
-      return [name, address, ...(instances.length === 1 ? hosts : [])].some(
-        (one) => one.toLowerCase() === url.hostname,
-      );
+      const hostNames = [name, address, ...(instances.length === 1 ? hosts : [])];
+      return hostNames.some((host) => host.toLowerCase() === url.hostname);
     };
-    const node = url.host === new URL(from).host ? sender : options.deployment.cluster?.instances.find(isAt);
+    const node = url.host === new URL(from).host ? repliedNode : options.deployment.cluster?.instances.find(isAt);
+    if (node === undefined) return undefined;
+
     // Some stores name only their leader, and not the resource.
-    return node === undefined ? undefined : { node, url: url.pathname + url.search === "/" ? undefined : url.href };
+    const namesOnlyHost = url.pathname + url.search === "/";
+    return { node, url: namesOnlyHost ? undefined : url.href };
   }
 }

@@ -45,6 +45,6 @@ export class Writers {
 
   /** Without the leader, what is known of earlier ones is too old. */
   forget(node: string): void {
-    this.#accepting = node === this.leader ? [] : this.#accepting.filter((one) => one !== node);
+    this.#accepting = node === this.leader ? [] : this.#accepting.filter((other) => other !== node);
   }
 }

@@ -1,4 +1,7 @@
-/** The workload of a test that is made of commands: each of its calls runs `client`, or a template's driver. */
+/**
+ * The workload of a test that is made of commands. A call is one operation of a client: it runs the `client` command,
+ * or a driver of an Antithesis template. Calls wait in order until they may start, and are killed at their timeout.
+ */
 import { ms } from "../../../kernel/time.ts";
 import type { Operation } from "../../../protocol.ts";
 import type { CallOutcome, UserError } from "../../../runtime/process.ts";
@@ -60,6 +63,7 @@ export class CommandCalls {
     return [...this.#calls].map(({ startedNs }) => startedNs);
   }
 
+  /** Counts a call, and returns its iteration number. `pinned` overrides the client's next number. */
   takeIteration(client: string, pinned?: number): number {
     const { calls = 0, next = 0 } = this.#progress.get(client) ?? {};
     this.#progress.set(client, { calls: calls + 1, next: (pinned ?? next) + 1 });
@@ -69,13 +73,19 @@ export class CommandCalls {
   onOperation(ctx: ClientCtx, invoked: Operation): void {
     const { orchestrator, options } = this.#run;
     const { drivers, isSingleton } = this.#plan;
-    if (isSingleton && this.#progress.size > 0) return ctx.complete(invoked, { type: "fail", error: "skipped" });
-    if (isSingleton) orchestrator.start(false);
+    if (isSingleton) {
+      const hasCalled = this.#progress.size > 0;
+      if (hasCalled) return ctx.complete(invoked, { type: "fail", error: "skipped" });
+      orchestrator.start(false);
+    }
+
+    // Pins are the iteration and the random choice that the scenario fixes for this call.
     const pins = orchestrator.pinsOf(ctx.self, this.#progress.get(ctx.self)?.calls ?? 0);
     const random = drivers.length > 1 ? [pins?.random?.[0] ?? ctx.machine.random()] : undefined;
     const driver = drivers[Math.floor((random?.[0] ?? 0) * drivers.length) % drivers.length] as Driver;
     const isFirst = !this.#progress.has(ctx.self);
     const iteration = this.takeIteration(ctx.self, pins?.iteration);
+
     const { operation } = invoked;
     const common = { stage: "client", machine: ctx.self, startedNs: orchestrator.now, isRunning: false } as const;
     this.#calls.add({ ...common, ...driver, iteration, invoked, operation, random, isFirst });
@@ -84,8 +94,8 @@ export class CommandCalls {
   }
 
   onTimeout(key: string): void {
-    const late = [...this.#calls].find(({ operation }) => String(operation) === key);
-    if (late !== undefined) this.#stop(late);
+    const timedOut = [...this.#calls].find(({ operation }) => String(operation) === key);
+    if (timedOut !== undefined) this.#stop(timedOut);
   }
 
   stopAll(): void {
@@ -103,14 +113,17 @@ export class CommandCalls {
     machine.wake(() => machine.ctx.complete(call.invoked, { type: "fail", error: "it never started" }));
   }
 
-  /** A call waits while its client has no room, and an exclusive one runs alone. They start in their order. */
+  /**
+   * Starts the calls that may run. Invariant: a client's calls start in order, with a limit on how many run at
+   * once, and an exclusive call starts only when all earlier calls have ended, and blocks all later ones.
+   */
   #startWaiting(current: string): void {
-    const room = this.#test.overlap ? Math.floor(MAX_RUNNING_COMMANDS / this.#launcher.clients) : 1;
+    const callsPerClient = this.#test.overlap ? Math.floor(MAX_RUNNING_COMMANDS / this.#launcher.clients) : 1;
     const earlier = new Map<string, number>();
     for (const call of this.#calls) {
       const ahead = earlier.get(call.machine) ?? 0;
       if (call.isExclusive && earlier.size > 0) return;
-      if (!call.isRunning && ahead < Math.max(1, room)) this.#start(call, current);
+      if (!call.isRunning && ahead < Math.max(1, callsPerClient)) this.#start(call, current);
       if (call.isExclusive) return;
       earlier.set(call.machine, ahead + 1);
     }
@@ -124,21 +137,27 @@ export class CommandCalls {
     else this.#launcher.machine(call.machine).wake(start);
   }
 
+  /** Records how a call ended, completes its operation, and starts the calls that waited for it. */
   #finish(call: Call, { error, tests, doubt }: Outcome, { exit, systemCalls, operations, hasSent }: Ending): void {
     const { ctx } = this.#launcher.machine(call.machine);
     const { now } = this.#run.orchestrator;
     this.#calls.delete(call);
     ctx.cancelTimer(TIMEOUT, String(call.operation));
+
     const isLate = now - call.startedNs >= this.#run.options.timeoutNs;
     // A test in a JUnit report may expect an error, and a recorded read of a missing key may get a 404.
     const isUnchecked = error === undefined && tests === undefined && operations === 0;
     const ignoredStatus = isUnchecked ? this.#run.requests.errorStatusOf(call.invoked.operation) : undefined;
     // A driver that is stopped for `eventually_` has neither failed nor succeeded.
-    if (exit !== undefined || isLate)
+    if (exit !== undefined || isLate) {
       this.#note(call, error === undefined ? "ok" : "error", { error, ignoredStatus, doubt });
-    if (exit !== undefined && error !== undefined) this.#suspect(call, error);
-    if (exit !== undefined && error !== undefined && !hasSent) this.#onSilentFailure(call);
+    }
+    if (exit !== undefined && error !== undefined) {
+      this.#noteEarlyFailure(call, error);
+      if (!hasSent) this.#onSilentFailure(call);
+    }
     if (error === undefined) this.evidence += tests ?? 1;
+
     const costNs = Math.max(PACE_NS.least, realTimeOf(systemCalls));
     if (!this.#test.isPaced) this.#run.orchestrator.holdClient(call.machine, call.startedNs + costNs);
     ctx.complete(call.invoked, error === undefined ? { type: "ok" } : { type: "fail", error: error.message });
@@ -146,6 +165,7 @@ export class CommandCalls {
     this.#onEnd();
   }
 
+  /** Stops the workload if a suite's only call failed without sending a packet, while no fault was active. */
   #onSilentFailure({ isFirst }: Call): void {
     const isAlone = isFirst && this.#launcher.clients === 1 && !this.#test.overlap;
     if (!isAlone || !this.#plan.checksWithClient || this.#run.orchestrator.hasActiveFaults) return;
@@ -153,8 +173,8 @@ export class CommandCalls {
     this.#run.orchestrator.start(false);
   }
 
-  /** The verdict counts such a failure only if no fault preceded it. */
-  #suspect({ machine: node, iteration, isFirst }: Call, error: UserError): void {
+  /** Notes the failure of a client's first call, or of a template's driver. It counts only if no fault preceded it. */
+  #noteEarlyFailure({ machine: node, iteration, isFirst }: Call, error: UserError): void {
     if (!isFirst && this.#test.template === undefined) return;
     const call = `iteration ${iteration}`;
     this.#run.orchestrator.note({ type: "failed", stage: "client", node, call, ...error });

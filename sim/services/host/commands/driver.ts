@@ -1,4 +1,8 @@
-/** Decides when the commands of a test run, and reports them in the terms of a test in JavaScript. */
+/**
+ * Schedules a test that is made of commands. When the services are ready it runs `setup`, then the workload, and then
+ * `check`, which is retried. An Antithesis template's `anytime_` commands run beside the workload, and its
+ * `eventually_` or `finally_` command runs once before `check`. It writes the same notes as a test in JavaScript.
+ */
 import { ms, seconds } from "../../../kernel/time.ts";
 import type { AnyMessage, Operation } from "../../../protocol.ts";
 import type { Orchestrator, TestStage } from "../../../runtime/process.ts";
@@ -17,7 +21,8 @@ import { planOfCommands, planOfTemplate, type Plan } from "./plan.ts";
 import type { TestSite } from "./running-command.ts";
 import { SharedFolder } from "./shared-folder.ts";
 
-const [READY, ANYTIME] = ["ready", "anytime"];
+const READY = "ready";
+const ANYTIME = "anytime";
 const ENDING = "ending";
 const POLL_NS = ms(10);
 /** The pause between two of a template's `anytime_` commands. */
@@ -81,18 +86,21 @@ export class CommandDriver {
     this.#calls.onOperation(ctx, operation);
   }
 
+  /** Polls until the services are ready, and then runs `setup`. */
   #onReady(ctx: ClientCtx): void {
     const { assertions } = this.#run;
     const awaitsSdk = this.#test.template !== undefined && assertions.awaitsSetup === true;
-    if (!this.#run.isReady || (awaitsSdk && this.#orchestrator.now < MAX_SETUP_WAIT_NS))
-      return ctx.setTimer(READY, POLL_NS);
+    const waitsForSdk = awaitsSdk && this.#orchestrator.now < MAX_SETUP_WAIT_NS;
+    if (!this.#run.isReady || waitsForSdk) return ctx.setTimer(READY, POLL_NS);
+
     this.#isWaiting = false;
     this.#run.noteUnready();
     const { setup, drivers, check } = this.#plan;
-    const stages = Object.entries({ setup, client: drivers, check }).flatMap(([stage, { length }]) =>
-      length > 0 ? (stage as TestStage) : [],
+    const stages = Object.entries({ setup, client: drivers, check }).flatMap(([stage, commands]) =>
+      commands.length > 0 ? (stage as TestStage) : [],
     );
     this.#orchestrator.note({ type: "loaded", stages, node: TEST_MACHINE });
+
     this.#inTurn(setup, { stage: "setup", machine: TEST_MACHINE }, (outcome) => {
       // Unlike `check`, `setup` is not meant to test anything.
       this.#report("setup", TEST_MACHINE, { ...outcome, tests: 0 });
@@ -100,7 +108,7 @@ export class CommandDriver {
     });
   }
 
-  /** Runs the commands one after another, until one fails. `tests` then counts one for each without a report. */
+  /** Runs the commands in sequence until one fails. `tests` sums their tests, with 1 for a command without a report. */
   #inTurn(
     commands: readonly Command[],
     launch: Omit<CommandStart, "command">,
@@ -109,9 +117,10 @@ export class CommandDriver {
   ): void {
     const [command, ...rest] = commands;
     if (command === undefined) return onEnd({ error: undefined, tests });
-    this.#launcher.start({ ...launch, command }, (outcome) =>
-      outcome.error === undefined ? this.#inTurn(rest, launch, onEnd, tests + (outcome.tests ?? 1)) : onEnd(outcome),
-    );
+    this.#launcher.start({ ...launch, command }, (outcome) => {
+      if (outcome.error !== undefined) return onEnd(outcome);
+      this.#inTurn(rest, launch, onEnd, tests + (outcome.tests ?? 1));
+    });
   }
 
   #report(stage: "setup" | "check", node: string, { error, tests = 0 }: Outcome): void {
@@ -130,6 +139,7 @@ export class CommandDriver {
     if (check.length > 0) this.#schedule.plan();
   }
 
+  /** Starts a random `anytime_` command, and schedules the next one when it ends. */
   #runAnytime(ctx: ClientCtx): void {
     const { background } = this.#plan;
     const { now, delayNs } = this.#orchestrator;
@@ -142,6 +152,7 @@ export class CommandDriver {
   #tryCheck(): void {
     if (this.#plan.stopsDrivers && !this.#orchestrator.hasActiveFaults) this.#calls.stopAll();
     if (!this.#schedule.begin()) return;
+
     this.#isEnding = true;
     this.#sent.atCheck ??= this.#site.sent;
     const { endingDelayNs } = this.#run.options;
@@ -149,13 +160,16 @@ export class CommandDriver {
     else this.#orchestrator.setTimer(TEST_MACHINE, ENDING, endingDelayNs);
   }
 
+  /** One attempt of `check`. A template's commands run only in the first attempt, and their failure is final. */
   #check(): void {
     const { check, checksOnce, checksWithClient } = this.#plan;
     const isOnClient = checksWithClient && this.#run.hasMachine(FIRST_CLIENT) && this.#orchestrator.isUp(FIRST_CLIENT);
     const machine = isOnClient ? FIRST_CLIENT : TEST_MACHINE;
     const iteration = checksWithClient ? this.#calls.takeIteration(FIRST_CLIENT) : undefined;
     const launch = { stage: "check", machine, iteration } as const;
-    const [once, retried] = [this.#schedule.attempts === 1 ? check.slice(0, checksOnce) : [], check.slice(checksOnce)];
+    const once = this.#schedule.attempts === 1 ? check.slice(0, checksOnce) : [];
+    const retried = check.slice(checksOnce);
+
     const end = (outcome: Outcome, isFinal = this.#calls.cannotStart): void => {
       this.#report("check", machine, outcome);
       this.#schedule.onAttemptEnd(outcome.error, isFinal);
@@ -171,18 +185,22 @@ export class CommandDriver {
   }
 
   #onRunEnd(): void {
-    const [orchestrator, node] = [this.#orchestrator, TEST_MACHINE];
+    const orchestrator = this.#orchestrator;
+    const node = TEST_MACHINE;
     if (this.#isWaiting) this.#run.noteUnready();
     this.#launcher.onRunEnd();
     this.#calls.onRunEnd();
+
     orchestrator.note({ type: "asserted", node, count: this.#calls.evidence, caught: [] });
     const hasSent = (this.#sent.atCheck ?? this.#site.sent) > (this.#sent.atStart ?? 0);
     orchestrator.note({ type: "overlooked", node, hasSent, swallowed: [], unawaited: [], vacuous: [] });
+
     for (const stage of ["setup", "client", "check"] as const) {
-      const count = this.#launcher.running.filter((one) => one.stage === stage).length;
+      const count = this.#launcher.running.filter((command) => command.stage === stage).length;
       if (count > 0) orchestrator.note({ type: "unfinished", node, stage, count });
     }
-    if (this.#hasStarted && this.#schedule.attempts === 0)
+    if (this.#hasStarted && this.#schedule.attempts === 0) {
       orchestrator.note({ type: "unfinished", node, stage: "check", count: 0, reason: this.#schedule.whyNotStarted });
+    }
   }
 }

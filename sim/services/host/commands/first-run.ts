@@ -1,4 +1,7 @@
-/** A project's suite gets its pace and the scenario's duration from one call without faults. */
+/**
+ * Derives `duration`, `workload.until` and `workload.think` for a scenario that runs a project's suite and has no
+ * `duration`. It runs the suite once without faults, and scales the settings to how long that call took.
+ */
 import { shorten } from "../../../text/shorten.ts";
 import { interruptibly } from "../../../guests/programs/interrupts.ts";
 import { ms, seconds } from "../../../kernel/time.ts";
@@ -20,69 +23,100 @@ import type { RunOptions } from "../../../run/options.ts";
 const LIMIT_NS = seconds(600);
 const STEPS = 20;
 const QUOTED = { lines: 2, length: 160 };
-/** Each is as long as this many calls, or longer. The end has room for a call in flight, the last run and its retries. */
+/**
+ * The workload and the time after it each last at least this many calls, and at least `leastNs`. The time after it has
+ * room for a call in flight, the last run and its retries.
+ */
 const WORKLOAD = { calls: 3, leastNs: seconds(5) };
 const END = { calls: 4, leastNs: seconds(5) };
 /** A fast suite would otherwise cost its start-up hundreds of times in a run. */
 const PACE_NS = { leastPeriod: ms(500), leastPause: ms(100) };
 
-const setting = (path: string, ns: number): Override => ({ path, value: formatDuration(Math.ceil(ns / 1e8) * 1e8) });
+/** Rounds up to 100 ms. */
+const durationSetting = (path: string, ns: number): Override => ({
+  path,
+  value: formatDuration(Math.ceil(ns / 1e8) * 1e8),
+});
 
-const isDecisive = (note: ProcessNote): boolean =>
-  note.type === "failedJob" || (note.type === "commandEnded" && (note.stage === "client" || note.error !== undefined));
+/** Whether the measurement ends with this note: the first call has ended, or a job or another command has failed. */
+function isDecisive(note: ProcessNote): boolean {
+  if (note.type === "failedJob") return true;
+  return note.type === "commandEnded" && (note.stage === "client" || note.error !== undefined);
+}
 
 /** Keeps the end of the test's output in `lines`. */
 function outputSink({ world }: Scenario, lines: string[]): TraceSink {
-  const annotation = (one: Annotation): void => {
-    if (one.type !== "log" || one.level !== "info" || one.node < world.nodes.length || one.text.trim() === "") return;
-    const line = shorten(plainText(one.text).trim(), QUOTED.length);
-    if (line !== lines.at(-1) && lines.push(line) > QUOTED.lines) lines.shift();
+  const annotation = (entry: Annotation): void => {
+    if (entry.type !== "log" || entry.level !== "info") return;
+    const isFromService = entry.node < world.nodes.length;
+    if (isFromService || entry.text.trim() === "") return;
+
+    const line = shorten(plainText(entry.text).trim(), QUOTED.length);
+    if (line === lines.at(-1)) return;
+    lines.push(line);
+    if (lines.length > QUOTED.lines) lines.shift();
   };
   return { event() {}, annotation, takesAnnotations: "lines" };
 }
 
-/** 0 if the services never became ready, which the run itself then reports. */
+/**
+ * The first call's virtual time, and an estimate of its time on a real machine. Both are 0 if the services never became
+ * ready, which the actual run then reports.
+ */
 function timeOfFirstCall(scenario: Scenario): { callNs: number; realNs: number } {
   const lines: string[] = [];
   const options: RunOptions = { purpose: "search", sinks: [outputSink(scenario, lines)] };
   return probe(withoutFaults(scenario), OBSERVERS, options, (run) => {
     const { supervisor } = run.world;
     interruptibly(() => {
-      while (!supervisor.notes.some(isDecisive) && run.advance(STEPS));
+      while (!supervisor.notes.some(isDecisive)) {
+        if (!run.advance(STEPS)) break;
+      }
     });
+
     const ended = supervisor.notes.find(isDecisive);
-    if (ended?.type === "commandEnded")
+    if (ended?.type === "commandEnded") {
       return { callNs: ended.atNs - ended.startedNs, realNs: realTimeOf(ended.systemCalls ?? 0) };
-    if (ended !== undefined || !supervisor.notes.some(({ type }) => type === "loaded")) return { callNs: 0, realNs: 0 };
+    }
+    const hasLoaded = supervisor.notes.some(({ type }) => type === "loaded");
+    if (ended !== undefined || !hasLoaded) return { callNs: 0, realNs: 0 };
+
     const output = lines.length === 0 ? "" : `. Its last output was “${lines.join(" ")}”`;
     const message = `the test did not end within ${formatDuration(LIMIT_NS)} of virtual time, without faults${output}`;
     throw inputError(scenario.file, message, "set `duration`, and see what it waits for with `--log-level info`");
   });
 }
 
-/** None if the scenario has a `duration`. `parse` reads it again with further settings. */
-export function measuredSettings(scenario: Scenario, parse: (more: readonly Override[]) => Scenario): Override[] {
+/**
+ * The settings to add; none unless the scenario runs a suite and has no `duration`. `parse` rereads it with
+ * overrides.
+ */
+export function measuredSettings(scenario: Scenario, parse: (overrides: readonly Override[]) => Scenario): Override[] {
   const test = commandsOf(scenario.deployment);
   if (test?.client === undefined || scenario.experiment !== undefined) return [];
+
   const written = scenario.random?.undrawn ?? scenario.written ?? scenario.source;
   const { yaml } = new ScenarioDocument(written, scenario.file);
-  const has = (key: string): boolean => yaml.hasIn(["workload", key]);
-  if (yaml.has("duration") || has("script")) return [];
+  const workloadHas = (key: string): boolean => yaml.hasIn(["workload", key]);
+  if (yaml.has("duration") || workloadHas("script")) return [];
   // Any of these keys may have been written for the default duration.
-  const isBare = test.check === undefined && !["workload", "faults", "expect"].some((key) => yaml.has(key));
-  if (test.service === undefined && !(yaml.has("compose") && isBare)) return [];
-  const { callNs, realNs } = timeOfFirstCall(parse([setting("duration", LIMIT_NS)]));
+  const usesOnlyDefaults = test.check === undefined && !["workload", "faults", "expect"].some((key) => yaml.has(key));
+  const runsProjectSuite = test.service !== undefined || (yaml.has("compose") && usesOnlyDefaults);
+  if (!runsProjectSuite) return [];
+
+  const { callNs, realNs } = timeOfFirstCall(parse([durationSetting("duration", LIMIT_NS)]));
   const { faults, duration, workload } = scenario.world;
   // Its faults were checked against the default duration.
   const faultsNs = faults.length > 0 ? duration : 0;
   const neededNs = workload.from + Math.max(WORKLOAD.leastNs, WORKLOAD.calls * callNs, faultsNs);
-  const untilNs = has("until") ? workload.until : neededNs;
+  const untilNs = workloadHas("until") ? workload.until : neededNs;
+
   // A pause also precedes the first call.
   const longestNs = (untilNs - workload.from) / (WORKLOAD.calls + 1);
   const periodNs = Math.max(PACE_NS.leastPeriod, Math.min(realNs, longestNs));
   return [
-    setting("duration", Math.max(untilNs, faultsNs) + Math.max(END.leastNs, END.calls * callNs)),
-    ...(has("until") ? [] : [setting("workload.until", untilNs)]),
-    ...(test.isPaced ? [] : [setting("workload.think", Math.max(PACE_NS.leastPause, periodNs - callNs))]),
+    durationSetting("duration", Math.max(untilNs, faultsNs) + Math.max(END.leastNs, END.calls * callNs)),
+    ...(workloadHas("until") ? [] : [durationSetting("workload.until", untilNs)]),
+    ...(test.isPaced ? [] : [durationSetting("workload.think", Math.max(PACE_NS.leastPause, periodNs - callNs))]),
   ];
 }

@@ -25,14 +25,17 @@ const PLACE =
   /([\w@./-]{1,300}\.(?:py|go|[cm]?[jt]sx?|rb|rs|php|java|kt|scala|cs|exs?|c|cc|cpp|sh|bats|feature)):(\d+)\b/g;
 const LIBRARY = /node_modules\/|(site|dist)-packages\/|\/usr\/lib\/|\/gems\/|^Assert\w*\.java$/;
 
-const childrenOf = (element: XmlElement): XmlElement[] => element.children.filter((one) => one instanceof XmlElement);
+const childrenOf = (element: XmlElement): XmlElement[] =>
+  element.children.filter((child) => child instanceof XmlElement);
 
 const problemOf = (test: XmlElement) => childrenOf(test).find(({ name }) => name === "failure" || name === "error");
 const identityOf = ({ attributes: { file, classname, name } }: XmlElement) => JSON.stringify([file, classname, name]);
 
 function casesIn(root: XmlElement): XmlElement[] {
   const found = [root];
-  for (const element of found) if (element.name !== "testcase") for (const one of childrenOf(element)) found.push(one);
+  for (const element of found) {
+    if (element.name !== "testcase") for (const child of childrenOf(element)) found.push(child);
+  }
   return found.filter(({ name }) => name === "testcase");
 }
 
@@ -68,13 +71,14 @@ export function readJunit(text: string): JunitReport | undefined {
     return undefined;
   }
   if (root === null || !/^testsuites?$/.test(root.name)) return undefined;
-  const ran = casesIn(root).filter((one) => !childrenOf(one).some(({ name }) => name === "skipped"));
-  const lastEntries = new Map(ran.map((one) => [identityOf(one), one]));
-  const failures = ran.flatMap((one): FailedTest[] => {
-    const [problem, last] = [problemOf(one), lastEntries.get(identityOf(one)) as XmlElement];
+  const ran = casesIn(root).filter((test) => !childrenOf(test).some(({ name }) => name === "skipped"));
+  const lastEntries = new Map(ran.map((test) => [identityOf(test), test]));
+  const failures = ran.flatMap((test): FailedTest[] => {
+    const problem = problemOf(test);
+    const last = lastEntries.get(identityOf(test)) as XmlElement;
     if (problem === undefined) return [];
-    const hasPassedLater = last.parent === one.parent && problemOf(last) === undefined;
-    return [{ ...failedTest(one, problem), ...(hasPassedLater && { hasPassedLater }) }];
+    const hasPassedLater = last.parent === test.parent && problemOf(last) === undefined;
+    return [{ ...failedTest(test, problem), ...(hasPassedLater && { hasPassedLater }) }];
   });
   return { tests: ran.length, failures };
 }

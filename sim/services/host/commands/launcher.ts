@@ -63,8 +63,9 @@ export class Launcher {
       const outcome = outcomeOf(command, ending, doubt ?? rejection);
       const facts = { stage, command: commandText(command), startedNs, iteration, operations, wasServed, ...outcome };
       const hasSummary = summaryIn(ending.output) === "passed";
-      if (ending.exit !== undefined)
+      if (ending.exit !== undefined) {
         orchestrator.note({ type: "commandEnded", node, systemCalls: ending.systemCalls, hasSummary, ...facts });
+      }
       onEnd(outcome, ending);
     };
     const request = { command, env: { SPLITBRAIN_TEST_DIR: TEST_DIR, ...ofClient }, operation, onEnd: finish };

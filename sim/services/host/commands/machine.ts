@@ -20,7 +20,7 @@ export class TestMachine {
   }
 
   get #commands(): RunningCommand[] {
-    return this.#slots.filter((one) => one !== undefined);
+    return this.#slots.filter((command) => command !== undefined);
   }
 
   get running(): number {
@@ -55,12 +55,15 @@ export class TestMachine {
   }
 
   owns(message: AnyMessage): boolean {
-    return this.#commands.some((one) => one.owns(message));
+    return this.#commands.some((command) => command.owns(message));
   }
 
   onMessage(message: AnyMessage, from: string): void {
-    const all = this.#commands;
-    const command = all.find((one) => one.owns(message)) ?? all.find(({ isListening }) => isListening) ?? all[0];
+    const commands = this.#commands;
+    const command =
+      commands.find((candidate) => candidate.owns(message)) ??
+      commands.find(({ isListening }) => isListening) ??
+      commands[0];
     if (command !== undefined) return this.#enter(command, () => command.onMessage(message, from));
     const reset = refuseSegment(message);
     if (reset !== undefined) this.ctx.send(from, reset);

@@ -23,17 +23,22 @@ export class OperationRecorder {
   add(record: OperationRecord): string | undefined {
     const open = this.#open.get(record.process);
     if (record.step === "invoke") {
-      if (!this.#known.includes(record.f))
+      if (!this.#known.includes(record.f)) {
         return `the model has no operation \`${record.f}\`, only ${this.#known.join(", ")}; set \`model\` in the scenario`;
-      if (open !== undefined)
+      }
+      if (open !== undefined) {
         return `a ${open.f} is still in progress; complete it, or give concurrent operations different \`process\` values`;
+      }
       this.count += 1;
-      return void this.#open.set(record.process, this.#ctx.invoke(record.f, record.key, record.value ?? null));
+      this.#open.set(record.process, this.#ctx.invoke(record.f, record.key, record.value ?? null));
+      return undefined;
     }
+
     if (open === undefined) return "no operation with this `process` is in progress";
     const { step, value, error } = record;
-    if (step === "ok" && value === undefined && (open.f === "read" || open.f === "txn"))
+    if (step === "ok" && value === undefined && (open.f === "read" || open.f === "txn")) {
       return `the result of a ${open.f} needs a \`value\`, which may be null`;
+    }
     this.#open.delete(record.process);
     if (step === "ok") this.#ctx.complete(open, { type: step, ...(value !== undefined && { value }) });
     else this.#ctx.complete(open, { type: step, error: error ?? (step === "fail" ? "failed" : "unknown") });

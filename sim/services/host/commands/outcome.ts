@@ -1,4 +1,7 @@
-/** Decides what a command's exit, its JUnit reports and its output show. */
+/**
+ * Decides whether a test's command passed, and words its error. JUnit reports take precedence, and then the exit code.
+ * After an exit with 0, output that suggests a failure or skipped tests is only a `Doubt`.
+ */
 import { countOf } from "../../../text/units.ts";
 import type { Doubt } from "../../../runtime/assertions.ts";
 import type { UserError } from "../../../runtime/process.ts";
@@ -34,6 +37,7 @@ export function commandText(command: Command): string {
   return text.length > MAX_COMMAND_LENGTH ? `${text.slice(0, MAX_COMMAND_LENGTH)}…` : text;
 }
 
+/** Empty unless `path` is a regular file of limited size. */
 function textOf(path: string): string {
   const { lstatSync, readFileSync } = builtin("fs");
   const status = lstatSync(path, { throwIfNoEntry: false });
@@ -49,11 +53,12 @@ function reportsOf({ xmlFiles, output }: Pick<Ending, "xmlFiles" | "output">): J
   const last = output.findLastIndex((line) => /<\/testsuites?>$/.test(line));
   const printed = first < 0 ? "" : output.slice(first, last + 1).join("\n");
   const written = xmlFiles.flatMap((path) => readJunit(textOf(path)) ?? []);
-  return written.length > 0 ? written : [readJunit(printed)].filter((one) => one !== undefined);
+  return written.length > 0 ? written : [readJunit(printed)].filter((report) => report !== undefined);
 }
 
 const frameAt = (place: string | undefined): string => (place === undefined ? "" : `    at ${withColumn(place)}`);
 
+/** An error with the first failed test's message, and the names of a few others. */
 function errorOfTests([first, ...others]: readonly [FailedTest, ...FailedTest[]]): UserError {
   const names = others.slice(0, MAX_OTHER_NAMES).map(({ name }) => name);
   const rest = `${names.join(", ")}${others.length > names.length ? ", …" : ""}`;
@@ -69,47 +74,62 @@ function errorOfTests([first, ...others]: readonly [FailedTest, ...FailedTest[]]
 function causeIn(output: readonly string[]): UserError {
   const block = failureBlockIn(output);
   if (block !== undefined) return errorOfTests([block]);
-  const at = output.findIndex((line) => FAILED_TEST.test(line));
-  const tail = new OutputTail();
-  for (const line of output) tail.add(line);
-  if (at < 0) return { message: tail.likeliestCause, quoted: tail.likeliestCause, stack: "" };
+
+  const testAt = output.findIndex((line) => FAILED_TEST.test(line));
+  if (testAt < 0) {
+    const tail = new OutputTail();
+    for (const line of output) tail.add(line);
+    return { message: tail.likeliestCause, quoted: tail.likeliestCause, stack: "" };
+  }
+
   // Go prints the test's message after its name.
-  const lines = output.slice(at, /^\s+\S+\.go:\d+: /.test(output[at + 1] ?? "") ? at + 2 : at + 1);
-  const named = lines.map((line) => line.trim()).join(" ");
-  // pytest cuts its summary at the terminal's width, and unittest's has no message.
-  const reason = output.findIndex((line) => ASSERTION.test(line));
-  // unittest puts the test's own message after the diff.
-  const afterDiff = output.slice(reason + 1).find((line) => !/^([-+? ] |$)/.test(line));
-  const quoted = output[reason]?.replace(/^E +/, "").concat(afterDiff?.startsWith(" : ") ? afterDiff : "");
-  const isPartial = quoted !== undefined && lines.length === 1 && !named.includes(quoted);
-  const message = isPartial ? `${named.replace(/ - .*/, "")}: ${quoted}` : named;
-  const place = placeInText(lines.join("\n")) ?? (reason < 0 ? undefined : placeAround(output, reason));
-  return { message, quoted: quoted ?? named, stack: frameAt(place) };
+  const hasGoMessage = /^\s+\S+\.go:\d+: /.test(output[testAt + 1] ?? "");
+  const lines = output.slice(testAt, testAt + (hasGoMessage ? 2 : 1));
+  const summary = lines.map((line) => line.trim()).join(" ");
+
+  // pytest truncates its summary at the terminal's width, and unittest's has no message, so look for the assertion.
+  const assertionAt = output.findIndex((line) => ASSERTION.test(line));
+  // unittest puts the test's message after the diff.
+  const afterDiff = output.slice(assertionAt + 1).find((line) => !/^([-+? ] |$)/.test(line));
+  const suffix = afterDiff?.startsWith(" : ") ? afterDiff : "";
+  const assertion = output[assertionAt]?.replace(/^E +/, "").concat(suffix);
+
+  const lacksAssertion = assertion !== undefined && lines.length === 1 && !summary.includes(assertion);
+  const message = lacksAssertion ? `${summary.replace(/ - .*/, "")}: ${assertion}` : summary;
+  const place = placeInText(lines.join("\n")) ?? (assertionAt < 0 ? undefined : placeAround(output, assertionAt));
+  return { message, quoted: assertion ?? summary, stack: frameAt(place) };
 }
 
 /** pytest prints the place after the assertion's message, and Python's traceback has it before. */
 function placeAround(output: readonly string[], at: number): string | undefined {
-  const after = output.slice(at).map((line) => /^(?:\/app\/)?(\S+\.py:\d+): \w+$/.exec(line)?.[1]);
-  const before = output.slice(0, at).map((line) => /^ +File "(?:\/app\/)?([^/"][^"]*)", line (\d+)/.exec(line));
-  return output[at]?.startsWith("E ") === true ? after.find(Boolean) : before.findLast(Boolean)?.slice(1).join(":");
+  const isPytest = output[at]?.startsWith("E ") === true;
+  if (isPytest) {
+    const places = output.slice(at).map((line) => /^(?:\/app\/)?(\S+\.py:\d+): \w+$/.exec(line)?.[1]);
+    return places.find(Boolean);
+  }
+  const frames = output.slice(0, at).map((line) => /^ +File "(?:\/app\/)?([^/"][^"]*)", line (\d+)/.exec(line));
+  return frames.findLast(Boolean)?.slice(1).join(":");
 }
 
 /** A failed test in a report counts even after an exit with 0, which `pytest | tee log` always has. */
-export function outcomeOf(command: Command, ending: Omit<Ending, "hasSent">, ofTraffic?: Doubt): Outcome {
+export function outcomeOf(command: Command, ending: Omit<Ending, "hasSent">, trafficDoubt?: Doubt): Outcome {
   const { exit, output } = ending;
   const name = `\`${commandText(command)}\``;
   if (exit === undefined) return { error: { message: `${name} was killed`, stack: "" }, tests: undefined };
+
   const reports = reportsOf(ending);
   const tests = reports.length === 0 ? undefined : reports.reduce((sum, report) => sum + report.tests, 0);
   const isSuccess = exit.ending.type === "exit" && exit.ending.code === 0;
   const failed = reports.flatMap(({ failures }) => failures);
   const [first, ...others] = failed.filter(({ hasPassedLater }) => !(isSuccess && hasPassedLater));
   if (first !== undefined) return { error: errorOfTests([first, ...others]), tests };
+
   if (isSuccess) {
     // A test that its runner reports as passed may expect an error, and a recorded operation may have failed.
     const summary = tests || ending.operations > 0 ? "passed" : summaryIn(output);
-    return { error: undefined, tests, doubt: summary === "passed" ? undefined : (summary ?? ofTraffic) };
+    return { error: undefined, tests, doubt: summary === "passed" ? undefined : (summary ?? trafficDoubt) };
   }
+
   const { message, ...rest } = causeIn(output);
   return { error: { message: `${name} ${exit.reason}${message && ": "}${message}`, ...rest }, tests };
 }

@@ -30,7 +30,7 @@ function onMachine(test: TestCommands, workspace: Workspace): Placement {
   const relative = builtin("path").relative(workspace.folder, real);
   const isOutside = relative === ".." || relative.startsWith("../");
   const folder = isOutside ? real : `./${relative}`.replace(/\/$/, "");
-  return { service, templates: { all: templatesIn(real), folder } };
+  return { service, templates: { found: templatesIn(real), folder } };
 }
 
 /** A stock image, such as `python`, gets the project. One that was built for the test has its own files. */
@@ -52,12 +52,12 @@ function inImage(test: TestCommands, given: Container, workspace: Workspace): Pl
     const folder = `${TEMPLATES}/${builtin("path").basename(real)}`;
     const mounts = [...container.mounts, { from: template, to: folder, readOnly: false }];
     const service = serviceOfTest({ ...test, container: { ...container, mounts } });
-    return { service, templates: { all: templatesIn(real), folder } };
+    return { service, templates: { found: templatesIn(real), folder } };
   }
   const real = resolveIn(image.root, template);
   const problem = problemWithTemplate(real, template);
   if (problem !== undefined) throw new ProgramError(`in the test's image, ${problem}`);
-  const templates = { all: templatesIn(real), folder: template.replace(/\/+$/, "") };
+  const templates = { found: templatesIn(real), folder: template.replace(/\/+$/, "") };
   return { service: serviceOfTest({ ...test, container }), templates };
 }
 

@@ -42,12 +42,12 @@ export function planOfCommands({ setup, client, check }: TestCommands): Plan {
   };
 }
 
-export function planOfTemplate(test: TestCommands, { all, folder }: Templates, random: () => number): Plan {
+export function planOfTemplate(test: TestCommands, { found, folder }: Templates, random: () => number): Plan {
   const pick = <Item>(items: readonly Item[]): Item[] => items.slice(Math.floor(random() * items.length)).slice(0, 1);
   const commandOf = (path: string): Command => [`${folder}/${path}`];
   const driversOf = (paths: readonly string[], isExclusive: boolean): Driver[] =>
     paths.map((path) => ({ command: commandOf(path), isExclusive }));
-  const [template] = pick(all) as [Template];
+  const [template] = pick(found) as [Template];
   const repeated = [...driversOf(template.serial_driver, true), ...driversOf(template.parallel_driver, false)];
   const choices = [...template.singleton_driver, ...repeated.map(() => undefined)];
   const [singleton] = pick(choices);

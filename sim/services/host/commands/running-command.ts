@@ -159,13 +159,14 @@ export class RunningCommand {
 
   /** As a test in JavaScript, it has an exact clock, and a disk that no fault affects. */
   #ownCtx(): GuestCtx {
-    const [ctx, slot] = [this.#ctx, this.#slot];
+    const ctx = this.#ctx;
+    const slot = this.#slot;
     const orchestrator = ctx.machine.orchestrator as Orchestrator;
     const sync = (token: Value): void => {
       this.#syncs.push(token);
       ctx.setTimer(SYNCED, 10_000, slot);
     };
-    const own: Partial<GuestCtx> = {
+    const commandCtx: Partial<GuestCtx> = {
       self: ctx.self,
       nodes: ctx.nodes,
       get now() {
@@ -189,6 +190,6 @@ export class RunningCommand {
       sometimes: (name) => ctx.sometimes(name),
       log: (level, text) => this.#log(level, text),
     };
-    return own as GuestCtx;
+    return commandCtx as GuestCtx;
   }
 }

@@ -33,14 +33,14 @@ function templateAt(folder: string, prefix: string): Template {
 
 /** The folder's own template, or else those of its subfolders, as in /opt/antithesis/test/v1. */
 export function templatesIn(folder: string): Template[] {
-  const own = templateAt(folder, "");
-  if (hasWorkload(own)) return [own];
+  const topLevel = templateAt(folder, "");
+  if (hasWorkload(topLevel)) return [topLevel];
   const subfolders = entriesOf(folder).filter((entry) => entry.isDirectory());
   return subfolders.map(({ name }) => templateAt(folder, `${name}/`)).filter(hasWorkload);
 }
 
 export interface Templates {
-  readonly all: readonly Template[];
+  readonly found: readonly Template[];
   /** As programs see it. */
   readonly folder: string;
 }
@@ -50,8 +50,9 @@ export function problemWithTemplate(folder: string, shown: string): string | und
   const { statSync } = builtin("fs");
   if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) return `there is no folder \`${shown}\``;
   const commands = templatesIn(folder).flatMap((template) => Object.values(template).flat());
-  if (commands.length === 0)
+  if (commands.length === 0) {
     return `\`${shown}\` has no file whose name starts with parallel_driver_, serial_driver_, singleton_driver_ or anytime_`;
+  }
   const plain = commands.find(
     (path) => ((statSync(`${folder}/${path}`, { throwIfNoEntry: false })?.mode ?? 0o111) & 0o111) === 0,
   );

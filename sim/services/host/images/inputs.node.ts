@@ -39,6 +39,6 @@ export function buildInputs(build: Build, users: readonly Container[], folder: s
     const name = relative(context, path);
     if (path === dockerfile) return true;
     if (isIgnored(name) || !copied.some((pattern) => pattern.test(name))) return false;
-    return MANIFEST.test(basename(path)) || !users.every((one) => isMounted(path, one));
+    return MANIFEST.test(basename(path)) || !users.every((container) => isMounted(path, container));
   };
 }

@@ -13,51 +13,61 @@ import { digestWarnings, type Digests } from "./digests.ts";
 import { buildInputs } from "./inputs.node.ts";
 
 /** A service, or the test, that runs an image. */
-interface User {
+interface ImageUser {
   readonly name?: string;
   readonly container: Container;
   readonly place?: ServiceConfig["place"];
 }
 
-interface Needed {
+interface NeededImage {
   readonly source: ImageSource;
-  readonly users: readonly User[];
+  readonly users: readonly ImageUser[];
 }
 
 /** Builds come first, because another service may name the image that one of them builds. */
-function imagesOf(deployment: Deployment): Needed[] {
+function imagesOf(deployment: Deployment): NeededImage[] {
   const { services, imageReleases = [] } = deployment;
   const owners = [...services, ...[programsOfTest(deployment) ?? []].flat()];
   const users = owners
-    .flatMap(({ container, ...owner }): User[] => (container === undefined ? [] : [{ ...owner, container }]))
+    .flatMap(({ container, ...owner }): ImageUser[] => (container === undefined ? [] : [{ ...owner, container }]))
     .toSorted((a, b) => Number(a.container.build === undefined) - Number(b.container.build === undefined));
-  return [...users.map(({ container }): ImageSource => container), ...imageReleases.map((image) => ({ image }))]
-    .filter((source, at, all) => all.findIndex((one) => labelOf(one) === labelOf(source)) === at)
+  const sources = [
+    ...users.map(({ container }): ImageSource => container),
+    ...imageReleases.map((image) => ({ image })),
+  ];
+  const labels = sources.map(labelOf);
+  return sources
+    .filter((source, at) => labels.indexOf(labelOf(source)) === at)
     .map((source) => ({ source, users: users.filter(({ container }) => labelOf(container) === labelOf(source)) }));
 }
 
-/** The message of a ProgramError, at the first service with that image. */
-function problemsOf(attempt: () => void, { users }: Needed, file: string, canLeaveOut = false): Diagnostic[] {
+/** Runs `attempt`, and converts its ProgramError to a diagnostic at the first service that uses the image. */
+function problemsOf(attempt: () => void, { users }: NeededImage, file: string, canLeaveOut = false): Diagnostic[] {
   try {
     attempt();
     return [];
   } catch (error) {
     if (!(error instanceof ProgramError)) throw error;
+
     const place = users[0]?.place ?? { file, line: 1, column: 1 };
     // Only a Compose project has services in another file.
-    const isComposed = canLeaveOut && users.length > 0 && users.every((one) => (one.place?.file ?? file) !== file);
+    const isComposed = canLeaveOut && users.length > 0 && users.every((user) => (user.place?.file ?? file) !== file);
     const without = `To run without it, add ${users.map(({ name }) => name).join(", ")} to \`compose.without\` in ${file}.`;
     const hint = [error.hint ?? [], isComposed ? without : []].flat().join(" ");
     return [{ ...place, message: error.message, ...(hint !== "" && { hint }) }];
   }
 }
 
-function noteNewerSource({ source, users }: Needed, folder: string, digest: string, options: ImageOptions): void {
-  if (options.build || options.say === undefined || source.build === undefined || source.build.external) return;
+/** Prints a note if a source file is newer than the image that was built from it. */
+function noteNewerSource({ source, users }: NeededImage, folder: string, digest: string, options: ImageOptions): void {
+  if (options.build || options.say === undefined) return;
+  if (source.build === undefined || source.build.external) return;
+
   const containers = users.map(({ container }) => container);
   const newer = newerSource(source, folder, digest, buildInputs(source.build, containers, folder));
-  if (newer !== undefined)
+  if (newer !== undefined) {
     options.say(`note: ${displayPath(newer)} is newer than ${labelOf(source)}; --build rebuilds it`);
+  }
 }
 
 /** Throws an InputError that lists each image that is missing, before any is built, pulled or exported. */
@@ -65,22 +75,25 @@ export function provideImages(scenario: Scenario, options: ImageOptions): { scen
   const { deployment, protocol, file, warnings = [] } = scenario;
   const needed = deployment === undefined ? [] : imagesOf(deployment);
   if (deployment === undefined || needed.length === 0) return { scenario };
+
   const workspace = (loaderOf(protocol) as Loader).workspace(deployment.folder);
-  const willBeBuilt = ({ source }: Needed): boolean =>
-    options.build && needed.some((one) => one.source.build !== undefined && isSameImage(one.source, source));
+  const willBeBuilt = ({ source }: NeededImage): boolean =>
+    options.build && needed.some((other) => other.source.build !== undefined && isSameImage(other.source, source));
   const missing = needed
-    .filter((one) => !willBeBuilt(one))
-    .flatMap((one) => problemsOf(() => requireImage(one.source, workspace.folder, options), one, file, true));
+    .filter((image) => !willBeBuilt(image))
+    .flatMap((image) => problemsOf(() => requireImage(image.source, workspace.folder, options), image, file, true));
+
   // An archive shows its problems only when it is read.
   const wanted = missing.length === 0 ? needed : needed.filter(({ source }) => isImagePath(source.image ?? ""));
   const found: [label: string, digest: string][] = [];
-  const provide = (one: Needed): void => {
-    const digest = workspace.digestOf(one.source, options);
-    noteNewerSource(one, workspace.folder, digest, options);
-    found.push([labelOf(one.source), digest]);
+  const provide = (image: NeededImage): void => {
+    const digest = workspace.digestOf(image.source, options);
+    noteNewerSource(image, workspace.folder, digest, options);
+    found.push([labelOf(image.source), digest]);
   };
-  const problems = [...missing, ...wanted.flatMap((one) => problemsOf(() => provide(one), one, file))];
+  const problems = [...missing, ...wanted.flatMap((image) => problemsOf(() => provide(image), image, file))];
   if (problems.length > 0) throw new InputError(problems);
+
   const digests = Object.fromEntries(found);
   const changes = digestWarnings(deployment.imageDigests ?? {}, digests);
   return { scenario: changes.length === 0 ? scenario : { ...scenario, warnings: [...warnings, ...changes] }, digests };
