@@ -34,8 +34,9 @@ export default defineArchitecture({
   every: { "cron.expire": ms(500) },
   eventually: {
     "charged orders are paid"({ db, intents }, check) {
-      for (const { key, value } of intents.scan("order/"))
+      for (const { key, value } of intents.scan("order/")) {
         if (value === "charged") check(db.get(key)?.status === "paid", `${key} was charged, but is not paid`, key);
+      }
     },
   },
 });
