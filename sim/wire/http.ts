@@ -30,6 +30,11 @@ const isUpgrade = (head: string): boolean => head.startsWith("HTTP/1.1 101") && 
 const isDecodable = ({ head, bytes }: Message): boolean =>
   isSqs(head) || (bytes.length <= MAX_BODY && !isBinary(bytes));
 
+/** A chunk's size in hexadecimal and its extensions, after the line break that ends the previous chunk. */
+const CHUNK_HEAD = /^(?:\r\n)?0*([1-9a-f][\da-f]*)[^\r]*\r\n/i;
+/** The empty chunk that ends a body, its trailer fields and an empty line (RFC 9112, §7.1). */
+const LAST_CHUNK = /^(?:\r\n)?0+(?:[ \t]*;[^\r]*)?\r\n(?:[^\r]+\r\n)*\r\n/;
+
 /** One direction of a connection. */
 class MessageReader {
   maxBody = MAX_BODY;
@@ -99,8 +104,7 @@ class MessageReader {
       this.#left -= part.length;
       if (this.#left > 0 || !this.#isChunked) return this.#left === 0;
 
-      // The next chunk's size in hexadecimal, or the empty chunk that ends the body.
-      const [line, size] = /^(?:\r\n)?(?:0\r\n\r\n|0*([1-9a-f][\da-f]*)[^\r]*\r\n)/i.exec(this.#rest) ?? [];
+      const [line, size] = CHUNK_HEAD.exec(this.#rest) ?? LAST_CHUNK.exec(this.#rest) ?? [];
       if (line === undefined) return false;
       this.#rest = this.#rest.slice(line.length);
       if (size === undefined) return true;

@@ -145,3 +145,16 @@ test("an unknown protocol shows its text, and TLS only its size", () => {
   ];
   expect(linesOf(pieces)).toEqual(["9 bytes of TLS"]);
 });
+
+test.each(["0\r\n\r\n", "0\r\nServer-Timing: db;dur=5\r\n\r\n", "000;done\r\n\r\n"])(
+  "the next HTTP response is decoded after a chunked body that ends with %j",
+  (ending) => {
+    const lines = linesOf([
+      [1, true, "GET /a HTTP/1.1\r\n\r\n"],
+      [1, false, `HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nfirst\r\n${ending}`],
+      [1, true, "GET /b HTTP/1.1\r\n\r\n"],
+      [1, false, "HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\nsecond"],
+    ]);
+    expect(lines).toEqual([expect.stringMatching(/\/a => .*first/), expect.stringMatching(/\/b => .*second/)]);
+  },
+);
