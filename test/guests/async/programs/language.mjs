@@ -1,6 +1,6 @@
 // What compiling must not change, and the members of `fs`, `events` and `crypto` that packages rely on.
 import crypto from "node:crypto";
-import { EventEmitter, errorMonitor, once } from "node:events";
+import { addAbortListener, EventEmitter, errorMonitor, once } from "node:events";
 import fs from "node:fs";
 import { types } from "node:util";
 import zlib from "node:zlib";
@@ -27,8 +27,13 @@ console.log(await attempt(() => fs.readSync(fs.openSync("a"), Buffer.alloc(2), 0
 console.log(await attempt(() => fs.promises.writeFile("c", "x", { signal: AbortSignal.abort() })), fs.existsSync("c"));
 fs.cpSync("a", "d/e/f");
 fs.cpSync("d", "g", { recursive: true });
+console.log(await attempt(() => fs.cpSync("d", "d/copy", { recursive: true })));
 for await (const entry of await fs.promises.opendir("g/e"))
   console.log(entry.name, await attempt(() => fs.readlinkSync("a")));
+
+addAbortListener(AbortSignal.abort(), () => console.log("already aborted"));
+console.log("listening");
+await null;
 
 const emitter = new EventEmitter({ captureRejections: true }).on("job", async () => Promise.reject(new Error("lost")));
 emitter.on(errorMonitor, ({ message }) => console.log("monitor", message)).emit("job");

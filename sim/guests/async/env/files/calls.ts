@@ -266,6 +266,9 @@ export function cp(from: unknown, to: unknown, options: any = {}): void {
   if (isDirectory && !recursive) {
     throw codedError("ERR_FS_EISDIR", `Path is a directory: cp returned EISDIR ${pathText(from)}`);
   }
+  if (isDirectory && `${absolute(to)}/`.startsWith(`${absolute(from)}/`)) {
+    throw codedError("ERR_FS_CP_EINVAL", `Invalid src or dest: cp returned EINVAL ${pathText(to)}`);
+  }
 
   mkdir(isDirectory ? to : paths.dirname(absolute(to)), { recursive: true });
   if (isDirectory) {

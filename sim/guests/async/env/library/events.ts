@@ -6,7 +6,7 @@ import type * as NodeEvents from "node:events";
 import { abortError } from "../errors.ts";
 import { onReset } from "../reset.ts";
 import { watchers } from "../scheduling/tasks.ts";
-import { nextTick } from "../scheduling/timers.ts";
+import { nextTick, queueMicrotask } from "../scheduling/timers.ts";
 
 const Base = require("events/") as typeof NodeEvents.EventEmitter;
 const errorMonitor = Symbol("events.errorMonitor");
@@ -46,6 +46,12 @@ Base.prototype.emit = function (this: any, name: string | symbol, ...values: unk
 
 type Listener = (...parameters: any[]) => void;
 type Options = { readonly signal?: AbortSignal; readonly close?: readonly string[] };
+
+function addAbortListener(signal: AbortSignal, listener: Listener): Disposable {
+  // The event has passed, so Node.js calls the listener from a microtask.
+  if (signal.aborted) queueMicrotask(() => listener());
+  return { [Symbol.dispose]: listen(signal, "abort", listener) };
+}
 
 /** Subscribes to an emitter or an event target. Returns a function that unsubscribes. */
 function listen(source: any, name: string, listener: Listener): () => void {
@@ -139,7 +145,5 @@ Object.assign(EventEmitter, {
   getMaxListeners: (emitter: any) => emitter.getMaxListeners?.() ?? 10,
   setMaxListeners: (count: number, ...emitters: any[]) =>
     emitters.forEach((emitter) => emitter.setMaxListeners?.(count)),
-  addAbortListener: (signal: AbortSignal, listener: Listener) => ({
-    [Symbol.dispose]: listen(signal, "abort", listener),
-  }),
+  addAbortListener,
 });
