@@ -33,7 +33,7 @@ for await (const entry of await fs.promises.opendir("g/e"))
 
 addAbortListener(AbortSignal.abort(), () => console.log("already aborted"));
 console.log("listening");
-await null;
+await Promise.resolve();
 
 const emitter = new EventEmitter({ captureRejections: true }).on("job", async () => Promise.reject(new Error("lost")));
 emitter.on(errorMonitor, ({ message }) => console.log("monitor", message)).emit("job");
