@@ -17,10 +17,15 @@ function withoutPrefix(name: string, names: readonly string[]): string {
   const family = names.filter((other) => other.startsWith(words[0]!) && other !== name);
   if (family.length === 0 || [name, ...family].every(({ length }) => length <= FITS_LABEL)) return name;
 
+  // Every name keeps its last word, and what remains of it must not start with a digit.
   const familyWords = [words, ...family.map(wordsOf)];
+  const isSharedWord = (at: number): boolean =>
+    familyWords.every((other) => at < other.length - 1 && other[at] === words[at]);
+  const isNumberInAny = (at: number): boolean => familyWords.some((other) => /^\d/.test(other[at]!));
+
   let shared = 0;
-  while (familyWords.every((other) => shared < other.length - 1 && other[shared] === words[shared])) shared += 1;
-  while (shared > 0 && familyWords.some((other) => /^\d/.test(other[shared]!))) shared -= 1;
+  while (isSharedWord(shared)) shared += 1;
+  while (shared > 0 && isNumberInAny(shared)) shared -= 1;
   return words.slice(shared).join("");
 }
 
@@ -54,14 +59,14 @@ export function discNames(nodes: readonly string[], clients: readonly string[], 
 export function initialsOf(name: string, others: readonly string[] = []): string {
   const withoutDigits = (text: string): string => text.replace(/\d/g, "");
   const rivals = [...new Set(["c", ...others].map(withoutDigits))].filter((other) => other !== withoutDigits(name));
-  const isClear = (length: number): boolean =>
-    rivals.every((other) => abbreviated(other, length) !== withoutDigits(abbreviated(name, length)));
-  return abbreviated(name, [1, 2].find(isClear) ?? 3);
+  const isUnambiguous = (lettersPerWord: number): boolean =>
+    rivals.every((other) => abbreviated(other, lettersPerWord) !== withoutDigits(abbreviated(name, lettersPerWord)));
+  return abbreviated(name, [1, 2].find(isUnambiguous) ?? 3);
 }
 
 /**
- * The first letters of each word, and each number in full. `controller` becomes `ctl`, because it starts like
- * `consumer` and `coordinator`. A long result loses its middle, because names differ most at their ends.
+ * The first letters of each word, and each number in full. With several letters, `controller` becomes `ctl`, because it
+ * starts like `consumer` and `coordinator`. A long result loses its middle, because names differ most at their ends.
  */
 function abbreviated(name: string, lettersPerWord: number): string {
   const parts = name.match(/\d+|[A-Za-z][a-z]*|[^\s\-_.:/]+/g) ?? [name];

@@ -63,8 +63,9 @@ export function arrangeRing(order: readonly number[], room: Area, offers: readon
       const spacing = order.length > LINKED_UP_TO ? 2 * radius + 1 : MIN_LINK * radius;
       const collide = (a: number, b: number): boolean => {
         if (Math.hypot(places[a]!.x - places[b]!.x, places[a]!.y - places[b]!.y) < spacing) return true;
+        if (offer.height <= 0) return false;
         const obstacles = [labels[b]!, rectangleAt(places[b]!, 2 * (radius + HALO))];
-        return offer.height > 0 && obstacles.some((box) => intersects(labels[a]!, box));
+        return obstacles.some((box) => intersects(labels[a]!, box));
       };
 
       const shifts = places.map(({ x }) => {

@@ -26,7 +26,7 @@ import { useLabelsOf } from "../labels.ts";
 import { differencesOf, tradeSentences } from "../../sim/explain/figure/sentences.ts";
 import { figureIn } from "../panels/plot/outline.ts";
 import { effectOf, type Effect } from "./effect.ts";
-import { runNames } from "./settings.ts";
+import { runNames, type RunNames } from "./settings.ts";
 
 type Period = { readonly fromNs: number; readonly untilNs: number };
 
@@ -94,18 +94,15 @@ export class Comparison {
     this.#compared = compared;
     this.#merged = new Merged(compared);
     this.#sides = [new Side("a", a.viewer, closed, invalidate), new Side("b", b.viewer, closed, invalidate)];
+    for (const side of this.#sides) useTimeAxisUntil(closed, side);
+
     const [first, second] = this.#sides;
     const isFirstLonger = first.run.endNs > second.run.endNs;
     this.#lead = isFirstLonger ? first : second;
     this.viewer = isFirstLonger ? a.viewer : b.viewer;
-
-    for (const { session } of this.#sides) {
-      const { kind } = session.axis;
-      session.setAxis("time");
-      closed.addEventListener("abort", () => session.setAxis(kind), { once: true });
-    }
     this.#selected = this.#lead.session.selectedNode;
 
+    // The clusters, the timelines, the list of events, and the playback controls.
     const stages = this.#sides.map((side) => stageOf(side, options));
     this.#strips = stripsPanel(this.#sides, this.#lead.session, this.#merged, compared.parting?.timeNs);
     this.#rows = new RowsPanel({
@@ -119,17 +116,15 @@ export class Comparison {
       step: (by) => this.#step(by),
       difference: (by) => this.#goToDifference(by),
     });
-
     const stories = storiesOf(this.#sides);
+
     const names = runNames(compared.differences);
-    const outcomeOf = ({ run: { outcome }, name }: Side) => ({
-      ...outcome,
-      checks: [...outcome.checks, ...compared.added[name]],
-    });
-    const figureDifferences = differencesOf(figureIn(first.run), figureIn(second.run));
-    const effect = effectOf(outcomeOf(first), outcomeOf(second), figureDifferences, this.#isChange, names);
+    const effect = this.#effect(names);
     const figures = figuresPanel(this.#sides, this.#lead.session, names, tradeSentences(effect.differences));
-    this.#panels = [figures, ...(stories?.panels ?? []), ...stages.flatMap(({ panels }) => panels)];
+
+    const storyPanels = stories?.panels ?? [];
+    const stagePanels = stages.flatMap(({ panels }) => panels);
+    this.#panels = [figures, ...storyPanels, ...stagePanels];
 
     const stage = h("div", { class: "compare-stage" }, ...stages.map(({ element }) => element));
     this.#bar.element.append(this.#toggle);
@@ -139,6 +134,17 @@ export class Comparison {
     onThemeChange(() => this.#resize(), closed);
     window.addEventListener("hashchange", () => this.#followAddress(), { signal: closed });
     closed.addEventListener("abort", () => this.#close(), { once: true });
+  }
+
+  /** Whether the second run turned out better. Each run's outcome includes the checks that the comparison added. */
+  #effect(names: RunNames): Effect {
+    const [first, second] = this.#sides;
+    const outcomeOf = ({ run: { outcome }, name }: Side) => ({
+      ...outcome,
+      checks: [...outcome.checks, ...this.#compared.added[name]],
+    });
+    const figureDifferences = differencesOf(figureIn(first.run), figureIn(second.run));
+    return effectOf(outcomeOf(first), outcomeOf(second), figureDifferences, this.#isChange, names);
   }
 
   /** Call this once the element is in the page. */
@@ -366,6 +372,13 @@ export class Comparison {
       if (text !== location.hash) history.replaceState(null, "", text);
     }, ADDRESS_MS);
   }
+}
+
+/** Switches a run to the time axis, and restores its own axis when the comparison closes. */
+function useTimeAxisUntil(closed: AbortSignal, { session }: Side): void {
+  const { kind } = session.axis;
+  session.setAxis("time");
+  closed.addEventListener("abort", () => session.setAxis(kind), { once: true });
 }
 
 /** Different protocols have no events in common, so their stories replace the list of events. */

@@ -86,39 +86,36 @@ function recentRequests({ field }: Shard): Data[] {
 
 const signed = (amount: number): string => `${amount < 0 ? "−" : "+"}${Math.abs(amount)}`;
 
+/** A transaction's steps, such as `read k1, k2 = 5`. More than two steps that all read are only counted. */
 function stepsText(steps: readonly any[]): string {
   if (steps.length > 2 && steps.every(([f]) => f === "r")) return `read ${countOf(steps.length, "key")}`;
   const texts = steps.map(([f, key, value]) => {
     if (f === "r") return `read ${key}`;
-    return f === "add" ? `${key} ${signed(value)}` : `${key} ${f === "w" ? "=" : f} ${plainText(value)}`;
+    if (f === "add") return `${key} ${signed(value)}`;
+    return `${key} ${f === "w" ? "=" : f} ${plainText(value)}`;
   });
   return listText(texts);
 }
 
 /** One row for each recent transaction, and one column for each shard. `requests` is indexed like the shards. */
 function transactionTable(allShards: readonly Shard[], requests: readonly Data[][]): Table {
-  const ids = new Set(requests.flat().flatMap(({ id, steps }) => (steps ? [id as string] : [])));
-  const rows = [...ids].toReversed().map((id) => [
-    id,
-    ...allShards.map(({ field }, at): Cell => {
-      const steps = requests[at]!.find((request) => request["id"] === id && request["steps"])?.["steps"];
-      const description = steps === undefined ? "" : stepsText(steps);
-      if (field("prepared")[id]) return { text: `${description}\nprepared`.trim(), tone: "active" };
+  const cellOf = (id: string, { field }: Shard, shardRequests: readonly Data[]): Cell => {
+    const steps = shardRequests.find((request) => request["id"] === id && request["steps"])?.["steps"];
+    const description = steps === undefined ? "" : stepsText(steps);
+    if (field("prepared")[id]) return { text: `${description}\nprepared`.trim(), tone: "active" };
 
-      const isCommitted = field("decisions")[id]?.isCommitted;
-      if (isCommitted === undefined) return description || "–";
-      return {
-        text: `${description}\n${isCommitted ? "committed" : "aborted"}`.trim(),
-        tone: isCommitted ? "good" : "warn",
-      };
-    }),
-  ]);
-  return {
-    title: "Recent transactions",
-    columns: ["id", ...allShards.map(({ name }) => name)],
-    rows,
-    empty: "None yet.",
+    const isCommitted = field("decisions")[id]?.isCommitted;
+    if (isCommitted === undefined) return description || "–";
+    if (isCommitted) return { text: `${description}\ncommitted`.trim(), tone: "good" };
+    return { text: `${description}\naborted`.trim(), tone: "warn" };
   };
+
+  const ids = new Set(requests.flat().flatMap(({ id, steps }) => (steps ? [id as string] : [])));
+  const rows = [...ids]
+    .toReversed()
+    .map((id) => [id, ...allShards.map((shard, at) => cellOf(id, shard, requests[at]!))]);
+  const columns = ["id", ...allShards.map(({ name }) => name)];
+  return { title: "Recent transactions", columns, rows, empty: "None yet." };
 }
 
 function locksOf({ field }: Shard): Cell {

@@ -69,9 +69,9 @@ export class MatchPainter {
   /** The painted event nearest to a point. */
   at(x: number, y: number): number | undefined {
     const near = this.#places
-      .map((place) => ({ event: place.event, far: Math.hypot(place.x - x, place.y - y) }))
-      .filter(({ far: distance }) => distance <= REACH);
-    return near.sort((a, b) => a.far - b.far)[0]?.event;
+      .map((place) => ({ event: place.event, distance: Math.hypot(place.x - x, place.y - y) }))
+      .filter(({ distance }) => distance <= REACH);
+    return near.sort((a, b) => a.distance - b.distance)[0]?.event;
   }
 
   /** Paints each match's message line, and records the match's position for `paintDots` and `at`. */

@@ -70,17 +70,20 @@ export const uncheckedReasons = (names: readonly string[]): string[] => [
   "That can be decided only at the end of a run, and a live cluster has no end. splitbrain run checks it.",
 ];
 
-const failuresOf = ({ checks: checkNames }: SideView): CheckView[] =>
-  checkNames.filter(({ verdict }) => verdict === "fail");
+const failuresOf = ({ checks }: SideView): CheckView[] => checks.filter(({ verdict }) => verdict === "fail");
 
+/** A side's results in one line, such as `3 of 5 completed, 1 waiting, 1 stale read`. */
 export function tallyText(side: SideView): string {
   const { ok, ended, pending, stale } = side.tally;
-  const harm = failuresOf(side)
-    .filter(({ name }) => stale === 0 || name !== "linearizable")
-    .map(checkText);
-  const notes = [pending > 0 && `${pending} waiting`, stale > 0 && countOf(stale, "stale read"), ...harm];
-  if (ended > 0 && side.checks.some(({ needsRead }) => needsRead)) notes.push("no read result to check");
-  return [`${ok} of ${ended + pending} completed`, ...notes].filter(Boolean).join(", ");
+  // The count of stale reads replaces the failed `linearizable` check.
+  const failures = failuresOf(side).filter(({ name }) => stale === 0 || name !== "linearizable");
+
+  const parts = [`${ok} of ${ended + pending} completed`];
+  if (pending > 0) parts.push(`${pending} waiting`);
+  if (stale > 0) parts.push(countOf(stale, "stale read"));
+  parts.push(...failures.map(checkText));
+  if (ended > 0 && side.checks.some(({ needsRead }) => needsRead)) parts.push("no read result to check");
+  return parts.filter(Boolean).join(", ");
 }
 
 /** The side's failed checks, as a phrase that follows its name. */
@@ -121,18 +124,19 @@ export function tradeOff(sides: readonly SideView[]): string | undefined {
       : `${harmsOf(sides)}.`;
   }
 
-  const atRisk = sides.filter(({ checks: checkNames }) => checkNames.some(({ isMissing }) => isMissing));
+  const atRisk = sides.filter(({ checks }) => checks.some(({ isMissing }) => isMissing));
   if (atRisk.length > 0) return `In ${named(atRisk)}, an acknowledged write is on no running node.`;
   if (broken.length === 0) {
     return best.length < sides.length
       ? `No check has failed so far, and ${named(best)} completed the most.${uncheckedNote}`
       : `No check has failed so far.${uncheckedNote}`;
   }
+
   // Some sides failed and some did not. That is a fair comparison only if the intact ones had the same checks.
   const failed = broken.flatMap(failuresOf).filter(({ name }) => name !== "invariants");
-  const hasFailedChecks = ({ checks: checkNames }: SideView): boolean =>
-    failed.every(({ name }) => checkNames.some((check) => check.name === name));
-  if (!intact.every(hasFailedChecks)) return undefined;
+  const hasSameChecks = ({ checks }: SideView): boolean =>
+    failed.every(({ name }) => checks.some((check) => check.name === name));
+  if (!intact.every(hasSameChecks)) return undefined;
 
   const isFaster = ({ tally }: SideView) => intact.every((other) => other.tally.meanNs > CLEARLY_SLOWER * tally.meanNs);
   const times = (subset: readonly SideView[]): string =>

@@ -1,7 +1,6 @@
 /**
- * Lists what a service did: client operations, HTTP requests, statements, file changes and log lines. It sees the
- * trace's events in order, and makes one row for each. The row of an HTTP request is completed in `rows`, once its
- * response is known.
+ * Lists what a service did, a row for each client operation, HTTP request, statement, file change and log line. It
+ * sees the trace's events in order. The row of an HTTP request is completed in `rows`, once its response is known.
  */
 import { ClusterRecorder } from "../../sim/explain/cluster/recorder.ts";
 import { describeCall, faultPhrase } from "../../sim/explain/event.ts";
@@ -129,6 +128,7 @@ export class Requests implements TraceSink {
     // A test's successful `call` adds nothing to the rows of its requests.
     if (kind === "ok" && call === "call") return;
 
+    // A result that only repeats the call's argument is shown as "ok".
     const isEcho = name !== "read" && describeCall(name, key, data) === call;
     const success = isEcho ? "ok" : `${name === "send" ? "offset " : ""}${formatValue(data)}`;
     const failure = kind === "fail" ? "failed" : "outcome unknown";

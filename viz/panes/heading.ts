@@ -63,7 +63,10 @@ function handlerSentences(view: View): HandlerSentence {
   };
 }
 
-/** `words` is the step's own text. It is undefined for an operation that was selected by itself. */
+/**
+ * The heading of a mechanism that has a spread. `words` is the step's own text, or undefined for an operation that was
+ * selected by itself.
+ */
 function spreadHeading(mechanism: Mechanism, words: string | undefined, run: View["run"]): Heading {
   const { nodes } = run;
   const spread = mechanism.spread!;
@@ -72,18 +75,19 @@ function spreadHeading(mechanism: Mechanism, words: string | undefined, run: Vie
 
   const detail = followedText(spread);
   const [operation] = mechanism.operations;
-  const read = missText(spread, operation);
-  if (words === undefined && read !== undefined) return [read, detail];
+  const staleReadText = missText(spread, operation);
+  if (words === undefined && staleReadText !== undefined) return [staleReadText, detail];
 
-  const stepText = (words ?? "").split(/\.(?: |$)/)[0]!;
-  if (spread.query.type === "catchUp") return [`At ${formatInstant(spread.query.untilNs)}, ${stepText}`, detail];
+  const firstSentence = (words ?? "").split(/\.(?: |$)/)[0]!;
+  if (spread.query.type === "catchUp") return [`At ${formatInstant(spread.query.untilNs)}, ${firstSentence}`, detail];
 
-  const stepTitle = capital(stepText, nodes);
-  if (read === undefined) return [stepTitle, detail];
-  if (mechanism.example === undefined) return [stepTitle, `${read}. ${detail}`];
-  // The age of a sum is only a lower bound, so another read may be staler.
+  const stepTitle = capital(firstSentence, nodes);
+  if (staleReadText === undefined) return [stepTitle, detail];
+  if (mechanism.example === undefined) return [stepTitle, `${staleReadText}. ${detail}`];
+
+  // The step sums up a period, and this read is its example. Where ages are only lower bounds, another may be staler.
   const isStalest = operation!.stale?.missed !== undefined && !mayBeStaler(figureIn(run));
-  return [stepTitle, `${isStalest ? "The stalest" : "For example"}: ${read}. ${detail}`];
+  return [stepTitle, `${isStalest ? "The stalest" : "For example"}: ${staleReadText}. ${detail}`];
 }
 
 /** What led to the selection. With `hasOutcome`, it begins with how the operation ended. */
@@ -92,6 +96,7 @@ function causesText(mechanism: Mechanism, hasOutcome: boolean, handlerSentence: 
   const text = mechanismText(mechanism, hasOutcome);
   if (handler === undefined) return text;
 
+  // The handler's sentence goes last if it ran after the selected event of a lost election.
   const isHandlerLater = isLostElection && handler > (example ?? event);
   if (isHandlerLater) return `${text} ${handlerSentence(handler)}`.trim();
   if (cause !== undefined || operations.length > 0) return text;
@@ -107,33 +112,40 @@ function isOutageStep({ session, run }: View): boolean {
 /** `words` is the text of the step, or else of the event. */
 function headingOf(view: View, words: string, handlerSentence: HandlerSentence): Heading {
   const { session, run } = view;
-  const { nodes } = run;
   const { mechanism, playing, event, caption } = session;
+  const isStep = caption !== undefined;
+
+  // While paused, a mechanism describes the selection only at its own event or at its example.
   const isCurrent = mechanism !== undefined && (playing || mechanism.event === event || mechanism.example === event);
   if (isCurrent && mechanism.spread) {
-    const isOperation = caption === undefined || session.operation !== undefined;
+    const isOperation = !isStep || session.operation !== undefined;
     const isReadAlone = isOperation && mechanism.spread.query.type === "read";
     return spreadHeading(mechanism, isReadAlone ? undefined : words, run);
   }
 
-  const [clause, rest] = caption === undefined ? [words, ""] : firstClause(words);
-  const title = capital(clause, nodes);
-  const restOfStep = rest && `${capital(rest.slice(2), nodes)}.`;
+  // A step's first clause is the title, and the rest begins the detail. An event's sentence is all title.
+  const [clause, rest] = isStep ? firstClause(words) : [words, ""];
+  const title = capital(clause, run.nodes);
+  const restOfStep = rest === "" ? "" : `${capital(rest.slice(2), run.nodes)}.`;
   if (!isCurrent) return [title, restOfStep];
 
   // The headline and the list of steps have an outage's length, so its title is the operation that the diagram shows.
-  const example = mechanism.example === undefined ? undefined : operationText(mechanism);
-  if (caption !== undefined && example !== undefined && isOutageStep(view)) {
-    return [`During the outage, ${example}`, `${restOfStep} ${causesText(mechanism, false, handlerSentence)}`.trim()];
+  const hasExample = mechanism.example !== undefined;
+  const exampleText = hasExample ? operationText(mechanism) : undefined;
+  if (isStep && exampleText !== undefined && isOutageStep(view)) {
+    const detail = `${restOfStep} ${causesText(mechanism, false, handlerSentence)}`;
+    return [`During the outage, ${exampleText}`, detail.trim()];
   }
 
-  // An operation's outcome says more than its last event.
-  const outcome = caption === undefined ? operationText(mechanism) : undefined;
-  const causes = causesText(mechanism, outcome === undefined && !isOutcomeInStep(mechanism), handlerSentence);
+  // An operation's outcome is a better title than its last event. The detail states it only if no title does.
+  const outcomeTitle = isStep ? undefined : operationText(mechanism);
+  const needsOutcome = outcomeTitle === undefined && !isOutcomeInStep(mechanism);
+  const causes = sentencesOf(causesText(mechanism, needsOutcome, handlerSentence));
+
   // A step that sums up a period may quote its example already.
-  const added = sentencesOf(causes).filter((sentence) => !restOfStep.toLowerCase().includes(sentence.toLowerCase()));
-  const lead = mechanism.example !== undefined && added.length > 0 ? "Shown below:" : "";
-  return [outcome ?? title, [restOfStep, lead, ...added].filter(Boolean).join(" ")];
+  const newCauses = causes.filter((sentence) => !restOfStep.toLowerCase().includes(sentence.toLowerCase()));
+  const introduction = hasExample && newCauses.length > 0 ? "Shown below:" : "";
+  return [outcomeTitle ?? title, [restOfStep, introduction, ...newCauses].filter(Boolean).join(" ")];
 }
 
 export function headingPanel(view: View): Panel {

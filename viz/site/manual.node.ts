@@ -1,7 +1,7 @@
 /**
- * Reads the manual from the repository: every Markdown file, and whatever those link to. A linked source file, picture
- * or folder gets a generated page, so that the link also works on the site. A "staged" path is a file's path in the
- * VitePress project.
+ * Reads the manual from the repository: the Markdown files at its top and in `FOLDERS`, and whatever those link to. A
+ * linked source file, picture or folder gets a generated page, so that the link also works on the site. A "staged" path
+ * is a file's path in the VitePress project.
  */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join, posix } from "node:path";

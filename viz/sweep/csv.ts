@@ -10,14 +10,16 @@ import { estimateOf } from "./format.ts";
 
 type Row = readonly (string | number | boolean | null | undefined)[];
 
+const lineOf = (row: Row): string => `${row.map((value) => csvCell(String(value ?? ""))).join(",")}\n`;
+
 /** A table whose first columns are each cell's settings, followed by `head`. */
 function csvOf({ axes, cells }: SweepPage, head: Row, rowsOf: (cell: CellData) => Row[]): string {
   const rows = cells.flatMap((cell) => {
     const settings = cell.at.map((value, axis) => axes[axis]!.values[value]);
     return rowsOf(cell).map((row) => [...settings, ...row]);
   });
-  const line = (row: Row): string => `${row.map((value) => csvCell(String(value ?? ""))).join(",")}\n`;
-  return [[...axes.map(({ path }) => path), ...head], ...rows].map(line).join("");
+  const settingNames = axes.map(({ path }) => path);
+  return [[...settingNames, ...head], ...rows].map(lineOf).join("");
 }
 
 function unitOf({ metrics }: SweepPage, metric: string): string {
@@ -31,8 +33,10 @@ export function estimatesCsv(page: SweepPage, metrics: readonly string[]): strin
     metrics.map((metric) => {
       const figures = cell.figures[metric] ?? undefined;
       const { value, ci95, isLowerBound } = figures === undefined ? {} : estimateOf(figures);
-      const subject = [metric, unitOf(page, metric), cell.runs, figures?.measured ?? 0];
-      return [...subject, figures?.pooled ? "pooled" : "mean", value, ci95?.[0], ci95?.[1], isLowerBound];
+      const measured = figures?.measured ?? 0;
+      const statistic = figures?.pooled ? "pooled" : "mean";
+      const [low, high] = ci95 ?? [];
+      return [metric, unitOf(page, metric), cell.runs, measured, statistic, value, low, high, isLowerBound];
     }),
   );
 }
@@ -61,7 +65,7 @@ export function rankingCsv({ metrics }: SweepPage, { rows, objective, against, s
     const figures = [row.objective, row.against].flatMap((figure) => [figure?.value, figure?.isLowerBound]);
     return [row.label, row.standing, ...figures, row.isOnFrontier, row.reason];
   });
-  return [head, ...lines].map((line) => `${line.map((value) => csvCell(String(value ?? ""))).join(",")}\n`).join("");
+  return [head, ...lines].map(lineOf).join("");
 }
 
 /** `factor` converts a curve's values to the metric's unit. */

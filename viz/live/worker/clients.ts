@@ -1,34 +1,48 @@
-/** The clients that the user sees and acts through. */
+/**
+ * The clients that the user sees and acts through. Either each serving node has a local client of its own, or the
+ * clients are "free": they belong to no node. A client is identified by its index in the workload, and its endpoint
+ * number follows those of the nodes.
+ */
 import type { CallAction, ClientView } from "../wire.ts";
 import type { LiveCluster } from "./cluster.ts";
 
-/** A scenario may have hundreds, and the stage has one row for those that belong to no node. */
+/** The most free clients shown. A scenario may have hundreds, and the stage has one row for them. */
 const MOST_FREE = 6;
 
-/** By their position in the workload. Clients of each kind are among them. */
+/** The indexes of the clients to show. Free clients without operations get up to half of the row, or what is left. */
 export function shownClients({ world, prepared }: LiveCluster): number[] {
   const { clients, members } = world.config.workload;
   const indexes = Array.from({ length: clients }, (_, client) => client);
   if (prepared.hasLocalClients) return indexes;
+
   const present = indexes.filter((client) => world.processOf(world.nodes.length + client)?.isThere !== false);
-  const driven = present.filter((client) => members?.[client]?.operations.length !== 0);
-  const others = present.filter((client) => !driven.includes(client));
-  return [...driven.slice(0, Math.max(MOST_FREE / 2, MOST_FREE - others.length)), ...others].slice(0, MOST_FREE);
+  const withOperations = present.filter((client) => members?.[client]?.operations.length !== 0);
+  const others = present.filter((client) => !withOperations.includes(client));
+  const mostWithOperations = Math.max(MOST_FREE / 2, MOST_FREE - others.length);
+  return [...withOperations.slice(0, mostWithOperations), ...others].slice(0, MOST_FREE);
 }
 
+/** The cluster's operations that this client can start. That is all of them, unless the workload lists its own. */
 export function operationsOfClient({ world, prepared }: LiveCluster, client: number): readonly string[] {
-  const member = world.config.workload.members?.[client];
-  return prepared.operations.filter((f) => member?.operations.some((operation) => operation.f === f) !== false);
+  const listed = world.config.workload.members?.[client]?.operations;
+  return prepared.operations.filter((f) => listed === undefined || listed.some((operation) => operation.f === f));
 }
 
+/**
+ * The client that makes a call: the node's local client, if there are such. Otherwise it is one that has the
+ * operation: the named one, or else one that is up and reaches the node, or else the first.
+ */
 export function clientFor(cluster: LiveCluster, { slot, f, client: name }: CallAction): number | undefined {
   const { world, prepared, header } = cluster;
   if (prepared.hasLocalClients) return slot;
-  const able = shownClients(cluster).filter((client) => operationsOfClient(cluster, client).includes(f));
-  const reaches = (client: number): boolean =>
-    world.isUp(world.nodes.length + client) &&
-    world.network.cutBy(world.nodes.length + client, prepared.slots[slot]!) < 0;
-  return able.find((client) => header.clients[client] === name) ?? able.find(reaches) ?? able[0];
+
+  const candidates = shownClients(cluster).filter((client) => operationsOfClient(cluster, client).includes(f));
+  const reachesNode = (client: number): boolean => {
+    const endpoint = world.nodes.length + client;
+    return world.isUp(endpoint) && world.network.cutBy(endpoint, prepared.slots[slot]!) < 0;
+  };
+  const named = candidates.find((client) => header.clients[client] === name);
+  return named ?? candidates.find(reachesNode) ?? candidates[0];
 }
 
 /** Those of the views that are shown, each with the state of its process. */

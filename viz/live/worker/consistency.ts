@@ -109,7 +109,8 @@ export class Consistency {
 
   /**
    * Adds the level's violations to `rejections`. A checker reports only one. A read has no effect, so leaving out a
-   * rejected read uncovers the next violation. The search stops at a culprit that is not a read.
+   * rejected read uncovers the next violation. The search stops at a culprit that is not a read. It returns the
+   * verdict of its last check, unless that check failed or there was none.
    */
   #search(level: string, checks: InterimChecks, calls: readonly Call[]): Omit<CheckView, "name"> | undefined {
     const ended = calls.filter(({ completion }) => completion !== undefined).length;
@@ -120,11 +121,13 @@ export class Consistency {
     while (checked < MOST_RECHECKED) {
       const culprits = this.rejections.filter((rejection) => rejection.level === level).map(({ culprit }) => culprit);
       if (culprits.some((culprit) => culprit?.f !== "read")) break;
-      const omitted = new Set(culprits.flatMap((culprit) => [culprit?.invokeEvent, culprit?.returnEvent]));
-      const relevant = culprits.length === 0 ? history : withoutGeneratedReads(history, calls);
-      const rest = relevant.filter(({ event }) => !omitted.has(event));
+
+      const omittedEvents = new Set(culprits.flatMap((culprit) => [culprit?.invokeEvent, culprit?.returnEvent]));
+      const isViolated = culprits.length > 0;
+      const relevant = isViolated ? withoutGeneratedReads(history, calls) : history;
+      const rest = relevant.filter(({ event }) => !omittedEvents.has(event));
       checked += rest.length;
-      if (culprits.length > 0) this.#searched.set(level, ended);
+      if (isViolated) this.#searched.set(level, ended);
 
       const hasResultToCheck = rest.some(
         ({ type, f, error }) => (type === "ok" && f !== "write") || error === "mismatch",
@@ -136,7 +139,8 @@ export class Consistency {
 
       const guarantee = this.levels.get(level)!;
       const blamed = this.#blame(found, operationsOf(rest), checks);
-      const at = (level === "linearizable" ? blamed.culprit?.returnedAt : undefined) ?? history.at(-1)!.time!;
+      const revealedAt = level === "linearizable" ? blamed.culprit?.returnedAt : undefined;
+      const at = revealedAt ?? history.at(-1)!.time!;
       this.rejections.push({ level, detail, guarantee, at, ...blamed });
       this.#searched.delete(level);
     }
@@ -147,12 +151,16 @@ export class Consistency {
   #blame({ failure }: Verdict, operations: readonly Operation[], checks: InterimChecks) {
     const model = this.#model;
     const culprit = operations.find(({ returnEvent }) => returnEvent >= 0 && returnEvent === failure?.event);
-    const isPlausible = culprit?.f === "read" && STORES.includes(model) && !isInvented(culprit, operations, model);
+
+    // A plausible read returned something that was written, so it is stale unless the replicas agreed.
+    const isStoreRead = culprit?.f === "read" && STORES.includes(model);
+    const isPlausible = isStoreRead && !isInvented(culprit, operations, model);
     const isMerged = isPlausible && MERGING.includes(model) && checks.invokedInAgreement.has(culprit.invokeEvent);
     const isStale = isPlausible && !isMerged;
 
     const positions = isStale ? (failure?.operations ?? []) : [];
     const involved = positions.map((position) => operations[position]!);
+    // The missed write has another value, and completed before the read began.
     const missed = involved.find(
       ({ f, input, returned }) => f === "write" && input !== culprit!.output && returned < culprit!.invoked,
     );
@@ -171,10 +179,13 @@ function withoutGeneratedReads(history: readonly HistoryEvent[], calls: readonly
 function isInvented({ key, output, returned }: Operation, operations: readonly Operation[], model: unknown): boolean {
   const updates = operations.filter((update) => update.key === key && update.f !== "read" && update.invoked < returned);
   if (model === "counter") {
-    return Math.abs(Number(output)) > updates.reduce((sum, { input }) => sum + Math.abs(Number(input ?? 1)), 0);
+    const largestPossible = updates.reduce((sum, { input }) => sum + Math.abs(Number(input ?? 1)), 0);
+    return Math.abs(Number(output)) > largestPossible;
   }
+
   const written = new Set(updates.flatMap(({ input }) => input));
-  return [output ?? []].flat().some((value) => !written.has(value));
+  const readValues = [output ?? []].flat();
+  return readValues.some((value) => !written.has(value));
 }
 
 /** Whether a read of a counter or a set would be stale if it returned this value now. */
@@ -183,6 +194,7 @@ export function isBehind(checks: InterimChecks, { model }: Scenario, key: string
   if (checks.historyLength > SHORT_HISTORY) return false;
   const updates = checks.history.filter((event) => event.key === key && event.f !== "read");
   if (updates.length === 0) return false;
+
   // Appends an imaginary read by a new process, and checks that history.
   const process = Math.max(...updates.map((event) => Number(event.process))) + 1;
   const read = { process, f: "read", key, time: updates.at(-1)!.time! + 1 };

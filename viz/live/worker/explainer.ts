@@ -28,6 +28,7 @@ const EFFECT_KINDS = ["send", "persist", "write", "emit", "fault", "faultEnd"];
 
 const MOST_IDLE_STEPS = 100;
 
+/** Whether the entry is a timer whose handlers all did nothing. */
 const isIdleTimer = ({ event, calls }: Entry): boolean =>
   event.kind === "timer" && calls.length > 0 && calls.every((call) => !call.thrown && handledOf(call).isIgnored);
 
@@ -82,6 +83,7 @@ export class Explainer {
     return { step: this.#explained(entry), contents: readable(send?.data) };
   }
 
+  /** The entries, unless the world has had events since that were not followed. */
   #current(world: World): readonly Entry[] {
     return world.events === this.#eventCount ? this.#entries : [];
   }
@@ -133,6 +135,8 @@ export function stepPastIdle(clusters: Parameters<typeof explained>[0], step: ()
   for (let count = 0; count < MOST_IDLE_STEPS; count += 1) {
     explained(clusters, step);
     const explainers = clusters.map(({ explainer }) => explainer);
-    if (explainers.some(({ wasActive }) => wasActive) || !explainers.some(({ wasIdle }) => wasIdle)) return;
+    const wasAnyActive = explainers.some(({ wasActive }) => wasActive);
+    const wasAnyIdle = explainers.some(({ wasIdle }) => wasIdle);
+    if (wasAnyActive || !wasAnyIdle) return;
   }
 }

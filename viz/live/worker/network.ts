@@ -1,8 +1,11 @@
-/** Which nodes reach each other, by slot. */
+/**
+ * Which nodes of a live session reach each other. Nodes are indexed by slot. A group is one side of a partition, and a
+ * cut is a directed link that is down within a group.
+ */
 import type { Action, SideView } from "../wire.ts";
 import type { LiveCluster } from "./cluster.ts";
 
-/** The user's latest partition, or else the scenario's in the first cluster. */
+/** The group of each slot: from the user's latest partition, or else from the first cluster's network. */
 export function groupsOf(clusters: readonly LiveCluster[], applied: readonly Action[]): number[] {
   const latest = applied.findLast(({ type }) => type === "partition" || type === "heal");
   const groups = latest?.type === "partition" ? latest.groups : componentsOf(clusters[0]!);
@@ -17,16 +20,23 @@ function componentsOf({ world, prepared: { slots } }: LiveCluster): number[] {
     return fault !== undefined && fault.kind !== "block";
   };
 
+  // Each slot starts with a label of its own. An absent node joins the first one that is present.
   const present = [...slots.entries()].filter(([, node]) => world.node(node).isThere);
-  let labels = slots.map((node, slot) => (world.node(node).isThere ? slot : (present[0]?.[0] ?? 0)));
-  for (const [a, from] of present) {
-    for (const [b, to] of present) {
-      if (!isPartitioned(from, to)) labels = labels.map((label, _, old) => (label === old[b] ? old[a]! : label));
+  const firstPresentSlot = present[0]?.[0] ?? 0;
+  let labels = slots.map((node, slot) => (world.node(node).isThere ? slot : firstPresentSlot));
+
+  // An open link merges the components of its ends.
+  for (const [fromSlot, from] of present) {
+    for (const [toSlot, to] of present) {
+      if (isPartitioned(from, to)) continue;
+      const kept = labels[fromSlot]!;
+      const replaced = labels[toSlot];
+      labels = labels.map((label) => (label === replaced ? kept : label));
     }
   }
 
-  const order = [...new Set(labels)];
-  return labels.map((label) => order.indexOf(label));
+  const distinctLabels = [...new Set(labels)];
+  return labels.map((label) => distinctLabels.indexOf(label));
 }
 
 /** The directed links that are cut within a group. */

@@ -72,13 +72,14 @@ export function standingOf(shown: Shown, node: number, { protocol, config }: Wor
   const term = shown[`${prefix}term`];
 
   const { first, others, last } = protocol.drawn?.roles ?? {};
-  let placed = node === config.nodes.length - 1 ? last : undefined;
-  if (node === 0) placed = first;
-  placed ??= others;
+  let byPosition: string | undefined;
+  if (node === 0) byPosition = first;
+  else if (node === config.nodes.length - 1) byPosition = last;
+  const fallbackRole = declared ?? byPosition ?? others ?? "";
 
   return {
     part,
-    role: typeof role === "string" ? role : (declared ?? placed ?? ""),
+    role: typeof role === "string" ? role : fallbackRole,
     term: typeof term === "number" ? term : -1,
   };
 }
@@ -126,8 +127,10 @@ function overwrittenValues({ scripted, calls }: LiveCluster, key: string): Set<u
   const latest = writes.at(-1)?.invocation;
   if (latest === undefined) return new Set();
 
+  // The key's initial value, null, is stale too, unless a delete may have restored it.
   const older = writes.filter(({ completion }) => completion!.id < latest.id).map(({ invocation }) => invocation.data);
-  const stale = new Set(ofKey.some(({ invocation }) => invocation.name === "delete") ? older : [null, ...older]);
+  const hasDelete = ofKey.some(({ invocation }) => invocation.name === "delete");
+  const stale = new Set(hasDelete ? older : [null, ...older]);
 
   // An old value may have been written again.
   for (const { invocation, completion } of ofKey) {

@@ -44,6 +44,7 @@ function validatorsOf(sides: number): {
   };
 }
 
+/** Throws a LiveError if the recording is invalid. The setups are validated in full only when they are parsed. */
 export function checkRecording(recording: Recording): void {
   const { setups, actions, now = 0, key } = Object(recording);
   const damaged = new LiveError("the session in this link is damaged, or comes from a newer version");
@@ -53,10 +54,11 @@ export function checkRecording(recording: Recording): void {
     throw new LiveError(`a live session has 1 to ${MOST_SIDES} protocols, not ${setups.length}`);
   }
 
-  if (!setups.every((setup) => isText(setup?.protocol) && optional(isIndexBelow(Infinity))(setup.takeover))) {
-    throw damaged;
-  }
+  const isValidTakeover = optional(isIndexBelow(Infinity));
+  if (!setups.every((setup) => isText(setup?.protocol) && isValidTakeover(setup.takeover))) throw damaged;
   if (!optional(isKey)(key)) throw damaged;
+
+  // A session that continues a scenario may last longer, by the time until the takeover.
   const continuesScenario = setups.some(({ takeover }) => takeover !== undefined);
   if (!continuesScenario && Math.max(now, actions.at(-1)?.at ?? 0) > LONGEST_NS) throw damaged;
 

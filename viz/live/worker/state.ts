@@ -50,9 +50,12 @@ function spanOf({ world }: LiveCluster, values: Values, node: number): Span {
 /** The leader of this log with the highest term. Undefined if some log has entries from a later term than that. */
 function newestLeader(nodes: readonly Values[], field: string): Leader | undefined {
   const part = field.replace(/[^/]*$/, "");
-  const logs = nodes.flatMap(({ [field]: log, [`${part}role`]: role, [`${part}term`]: shown }, node) => {
-    const term = typeof shown === "number" ? shown : -1;
-    return isLog(log) ? [{ node, term, role: String(role), last: epochOf(log.at(log.length - 1)) }] : [];
+  const logs = nodes.flatMap((values, node) => {
+    const log = values[field];
+    if (!isLog(log)) return [];
+    const shownTerm = values[`${part}term`];
+    const term = typeof shownTerm === "number" ? shownTerm : -1;
+    return [{ node, term, role: String(values[`${part}role`]), last: epochOf(log.at(log.length - 1)) }];
   });
 
   const leaders = logs.filter(({ role }) => isLeading(role));
@@ -64,8 +67,8 @@ function newestLeader(nodes: readonly Values[], field: string): Leader | undefin
 }
 
 /**
- * A node that runs parts is named by those, or by `title`, a preset's word for its role. Leading a controller's log is
- * not leading the data.
+ * The caption of a node that runs a part: the part's name, or else `title`, a preset's word for the node's role. The
+ * leader of the controllers' log is not drawn as a leader, because it does not lead the data.
  */
 function partCaption({ part, role, term }: Span, values: Values, nodes: readonly Values[], title?: string): Caption {
   if (part === undefined) return {};
@@ -88,23 +91,44 @@ function partCaption({ part, role, term }: Span, values: Values, nodes: readonly
   return claimed.length === 0 ? { role } : leaderCaption(claimed, isReplaced);
 }
 
+/** The fields of the trace header that the panels read. */
+function panelHeaderOf({ header }: LiveCluster) {
+  const { protocol, nodes, clients, roles, drawn, architecture } = header;
+  const declared = { ...(roles && { roles }), ...(drawn && { drawn }), ...(architecture && { architecture }) };
+  return { protocol, nodes, clients, ...declared };
+}
+
+/** One cluster's present state for the selected key. Without a `look`, the first tab is open. */
 export function stateOf(cluster: LiveCluster, key: string, look: Look | undefined): LiveState {
   const { world, prepared } = cluster;
-  const { protocol, nodes: names, clients, roles, drawn, architecture } = cluster.header;
-  const declared = { ...(roles && { roles }), ...(drawn && { drawn }), ...(architecture && { architecture }) };
-  const header = { protocol, nodes: names, clients, ...declared };
+  const header = panelHeaderOf(cluster);
+  const { nodes: names, clients, roles, drawn } = header;
 
+  // Clients have state only if they run programs.
   const endpoints = [...names, ...(world.topology.hasPrograms ? clients : [])];
   const valuesByEndpoint = endpoints.map((_, endpoint) => attempt(() => valuesOf(cluster, endpoint)) ?? {});
-  const nodes = valuesByEndpoint.slice(0, names.length);
-  const hasClientState = valuesByEndpoint.slice(names.length).some((values) => Object.keys(values).length > 0);
-  const overviewTabs = [...stateTabs(header), ...(hasClientState ? [CLIENTS_TAB] : [])];
+  const nodeValues = valuesByEndpoint.slice(0, names.length);
+  const clientValues = valuesByEndpoint.slice(names.length);
 
-  const story = { header, fields: fieldsIn(nodes) };
+  const hasClientState = clientValues.some((values) => Object.keys(values).length > 0);
+  const overviewTabs = [...stateTabs(header), ...(hasClientState ? [CLIENTS_TAB] : [])];
+  const story = { header, fields: fieldsIn(nodeValues) };
   const shownLook = look ?? { field: firstTab({ story, overviewTabs }), top: "parting", rows: 0, node: undefined };
-  const spans = nodes.map((values, node) => spanOf(cluster, values, node));
-  const crashed = [...endpoints.keys()].filter((at) => attempt(() => !world.simulated(at).isUp) && !spans[at]?.away);
-  const members = nodes.map((state, node) => ({ name: names[node]!, isDown: crashed.includes(node), state }));
+
+  // A node that has left, or has not joined yet, does not count as crashed.
+  const spans = nodeValues.map((values, node) => spanOf(cluster, values, node));
+  const isDown = (endpoint: number) => attempt(() => !world.simulated(endpoint).isUp);
+  const crashed = [...endpoints.keys()].filter((endpoint) => isDown(endpoint) && !spans[endpoint]?.away);
+
+  // What the protocol's display says overrides the caption of a part.
+  const members = nodeValues.map((state, node) => ({ name: names[node]!, isDown: crashed.includes(node), state }));
+  const captionOf = (values: Values, node: number): Caption => {
+    const roleTitle = Object(drawn?.["roleNames"])[roles?.[node] ?? ""];
+    return {
+      ...partCaption(spans[node]!, values, nodeValues, roleTitle),
+      ...displayed(header, ({ caption }) => caption?.(members[node]!, members, header)),
+    };
+  };
 
   const source = {
     header,
@@ -121,11 +145,8 @@ export function stateOf(cluster: LiveCluster, key: string, look: Look | undefine
     overviewTabs,
     spans,
     nodeOrder: [...new Set([...prepared.slots, ...names.keys()])],
-    leader: newestLeader(nodes, shownLook.field ?? ""),
+    leader: newestLeader(nodeValues, shownLook.field ?? ""),
     shown: shownIn({ ...shownLook, event: world.events, key, crashed }, source),
-    captions: nodes.map((state, node) => ({
-      ...partCaption(spans[node]!, state, nodes, Object(drawn?.["roleNames"])[roles?.[node] ?? ""]),
-      ...displayed(header, ({ caption }) => caption?.(members[node]!, members, header)),
-    })),
+    captions: nodeValues.map(captionOf),
   };
 }

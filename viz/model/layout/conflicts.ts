@@ -19,17 +19,19 @@ export interface Leader {
 const isPromotion = ({ role, term }: Span, before: Span | undefined): boolean =>
   isLeading(role) && (before?.role !== role || before.term !== term);
 
+/** The periods in which a node became the leader of the log in this field. */
+function leadersOf({ story, partitionLeaders }: Run, field: string): (Leader & { readonly from: number })[] {
+  const isLogOfPart = field.includes("/");
+  if (isLogOfPart) return story.partLeaders.filter(({ part }) => field.startsWith(`${part}/`));
+
+  const promotions = story.spans.flatMap((spans) => spans.filter((span, at) => isPromotion(span, spans[at - 1])));
+  const ofPartition = partitionLeaders.filter(({ label }) => label.split(", ").includes(field));
+  return [...promotions, ...ofPartition.map((span) => ({ ...span, term: -1 }))];
+}
+
 /** The leader of the highest term so far, even if it has since crashed or stepped down. */
-export function newestLeader({ story, partitionLeaders }: Run, field: string, event: number): Leader | undefined {
-  const leaders = field.includes("/")
-    ? story.partLeaders.filter(({ part }) => field.startsWith(`${part}/`))
-    : [
-        ...story.spans.flatMap((spans) => spans.filter((span, at) => isPromotion(span, spans[at - 1]))),
-        ...partitionLeaders
-          .filter(({ label }) => label.split(", ").includes(field))
-          .map((span) => ({ ...span, term: -1 })),
-      ];
-  const earlier = leaders.filter(({ from }) => from <= event);
+export function newestLeader(run: Run, field: string, event: number): Leader | undefined {
+  const earlier = leadersOf(run, field).filter(({ from }) => from <= event);
   return earlier.sort((a, b) => a.term - b.term || a.from - b.from).at(-1);
 }
 
@@ -66,14 +68,14 @@ export function conflictsAt(position: number, { of, top, parting }: LogRows, lea
     return log.entries[position - top] ?? undefined;
   });
   const variant = variants(entries);
-  const log = leader && of[leader.node];
+  const leaderLog = leader && of[leader.node];
 
   return entries.map((entry, node) => {
     if (entry === undefined) return false;
     if (leader !== undefined && entries[leader.node] !== undefined) return variant[node] !== variant[leader.node];
-    if (leader === undefined || log?.type !== "log" || position < log.length) {
-      return variant.some((number) => number > 0);
-    }
+
+    const isPastLeaderLog = leader !== undefined && leaderLog?.type === "log" && position >= leaderLog.length;
+    if (!isPastLeaderLog) return variant.some((number) => number > 0);
 
     // Past the end of the leader's log, it will overwrite the entries of earlier terms.
     const hasTerms = termOf(entry) >= 0 && leader.term >= 0;

@@ -28,8 +28,9 @@ export function openingOf(run: Run): number {
   const effectiveFaults = faults.filter((fault) => fault.did);
   const trouble = troubleToShow(troubles, effectiveFaults);
   const focus = summary?.steps[openingStep(summary)];
-  const isOverlooked = trouble?.type === "violation" && !trouble.expected && summary?.kind !== "violation";
-  if (focus !== undefined && !isOverlooked) return focus.event;
+  const isUnexpectedViolation = trouble?.type === "violation" && !trouble.expected;
+  const summaryOmitsViolation = isUnexpectedViolation && summary?.kind !== "violation";
+  if (focus !== undefined && !summaryOmitsViolation) return focus.event;
   if (trouble !== undefined) return trouble.event;
   if (effectiveFaults.length > 0 && divergence !== undefined) return divergence;
 
@@ -53,7 +54,7 @@ function troubleToShow(troubles: readonly Trouble[], faults: readonly FaultSpan[
   return mostImportant.find(isDuringFault) ?? first;
 }
 
-/** The first operation that succeeded while every node was up. */
+/** The event at which an operation first succeeded while every node was up. */
 function firstServed(run: Run): number | undefined {
   const { count, end } = run.operations;
   let first = NEVER;
@@ -83,20 +84,24 @@ const MESSAGES_WITH_STEPS = 1_200;
 /** The first and the last event that the timeline shows at first. Undefined: the surroundings of the opening event. */
 export function openingSpanOf(run: Run): readonly [first: number, last: number] | undefined {
   const { summary } = run.story;
-  const events = summary?.steps.map(({ event }) => event).filter((event) => event < run.count - 1) ?? [];
+  const lastEvent = run.count - 1;
+  if (summary?.kind === "metric" || run.story.result?.alerts !== undefined) return [0, lastEvent];
+
+  const stepEvents = (summary?.steps ?? []).map(({ event }) => event).filter((event) => event < lastEvent);
+  if (run.flights.count <= FEW_MESSAGES) {
+    // The end of a run may come long after its last message.
+    const lastSend = run.flights.start.at(-1) ?? lastEvent;
+    return [0, Math.max(...stepEvents, lastSend)];
+  }
+
   const focus = summary?.steps[summary.focus]?.event;
-
-  if (summary?.kind === "metric" || run.story.result?.alerts !== undefined) return [0, run.count - 1];
-  // The end of a run may come long after its last message.
-  if (run.flights.count <= FEW_MESSAGES) return [0, Math.max(...events, run.flights.start.at(-1) ?? run.count - 1)];
-
   if (focus === undefined) return undefined;
   if (summary?.kind === "none") {
-    return run.story.faults.length > 0 ? [Math.min(...events), Math.max(...events)] : undefined;
+    return run.story.faults.length > 0 ? [Math.min(...stepEvents), Math.max(...stepEvents)] : undefined;
   }
-  const earlierSteps = events.filter(
-    (event) => event < focus && run.flights.countBegunIn(event, focus) < MESSAGES_WITH_STEPS,
-  );
+
+  const isNearFocus = (event: number): boolean => run.flights.countBegunIn(event, focus) < MESSAGES_WITH_STEPS;
+  const earlierSteps = stepEvents.filter((event) => event < focus && isNearFocus(event));
   return earlierSteps.length === 0 ? undefined : [Math.min(...earlierSteps), focus];
 }
 

@@ -134,10 +134,13 @@ export class StoryEvents {
     let effects = [...shown.values()].toReversed();
     for (let depth = 0; depth < MOST_CAUSES; depth += 1) {
       effects = effects.flatMap((effect) => {
-        const cause = effect.kind === "timer" || effect.kind === "boot" ? undefined : this.#inputBefore(effect);
-        if (cause === undefined || shown.has(cause.id) || shown.size >= MOST_ROWS) return [];
+        if (effect.kind === "timer" || effect.kind === "boot") return [];
+        const cause = this.#inputBefore(effect);
+        if (cause === undefined || shown.has(cause.id)) return [];
+
         const endpoints = [...shown.values(), cause].flatMap(({ node, peer }) => [node, peer]);
-        if (new Set(endpoints.filter((endpoint) => endpoint >= 0)).size > MOST_LIFELINES) return [];
+        const lifelines = new Set(endpoints.filter((endpoint) => endpoint >= 0));
+        if (shown.size >= MOST_ROWS || lifelines.size > MOST_LIFELINES) return [];
         shown.set(cause.id, cause);
         return [cause];
       });
