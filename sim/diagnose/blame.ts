@@ -2,6 +2,9 @@
  * Decides which fault a failure depends on, by running the scenario again without it. The suspect is removed first. If
  * the failure remains, all faults are removed, and then each of a few other faults, the latest first. A fault is
  * `harmless` if the failure also occurs without it.
+ *
+ * `trouble` is the failure. Its kind is `wait` for an outage, and `level` for a violated consistency level. `Remains`
+ * is what a rerun shows of it. A repair is an entry among the faults that only ends another one.
  */
 import {
   firstFailing,
@@ -79,6 +82,7 @@ async function blameInRun(
   const later = laterFaults(trouble, faults);
   const rerunWithout = (fault: FaultResult) =>
     rerun.remainsWith(rerun.faultsWithout([fault, ...later], result), trouble, result);
+  // `did`: the fault had an effect.
   const preceding = faults.filter((fault) => fault.did && fault.fromNs <= (trouble.atNs ?? Infinity));
   const candidates = preceding
     .filter((fault) => fault !== suspect)

@@ -1,4 +1,9 @@
-/** Reruns of the explained scenario that watch it more closely than a trace does, or leave out a fault. */
+/**
+ * Reruns of the explained scenario that watch it more closely than a trace does, or leave out a fault.
+ *
+ * `trouble` is the failure being explained, of kind `wait` for an outage, and `before` is the original run's result.
+ * A run with the purpose `control` only serves as a comparison.
+ */
 import { failuresOf } from "../campaign/hunt/failures.ts";
 import { failsAlike } from "../campaign/hunt/fault-free.ts";
 import { askingFor, cameAgain, remainsIn, type Remains, type Trouble } from "../campaign/hunt/trouble.ts";
@@ -29,17 +34,19 @@ export class Rerun {
     this.#loaded = loaded;
   }
 
+  /** The scenario's faults without these occurrences, which are from the given result. */
   faultsWithout(removed: readonly FaultResult[], { faults, services }: RunResult): FaultConfig[] {
     const spans = this.faults.flatMap((listed) => listed.spans).filter(({ index }) => removed.includes(faults[index]!));
     return withoutFaults(this.faults, spans, services?.delayNs);
   }
 
-  /** The explanation again, now that these remedies are evidence for a suspect. */
+  /** Explains the failure again. The `confirmed` remedies are evidence for which call has the bug. */
   async explained(confirmed: readonly string[]): Promise<RunOutcome["story"]> {
     return (await this.#run(this.scenario, { purpose: "report", story: finderFor(this.#loaded, { confirmed }) }))
       ?.story;
   }
 
+  /** Runs just past `untilNs`, and shows `tracer` the events and the user's code behind them. */
   async traced(tracer: CodeTracer & TraceSink, untilNs: number): Promise<void> {
     await this.#run(endingAt(this.scenario, untilNs, []), { sinks: [tracer], tracer, purpose: "control" });
   }
@@ -64,6 +71,7 @@ export class Rerun {
     if (trouble.kind !== "wait" || first === undefined || outcome.result.givenUp !== undefined) {
       return remainsIn(outcome, trouble, before);
     }
+    // An outage remains if the rerun is unavailable for more than half of its period.
     // The post-mortem is about the first outage, and other faults may cause later ones.
     const overlapNs = (outcome.result.outages ?? []).reduce(
       (sum, { fromNs, untilNs }) =>

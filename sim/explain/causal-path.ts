@@ -1,6 +1,9 @@
 /**
- * The events that a failure is about, and what connects them: the operations of its counterexample, the messages that led to
- * it, the elections and crashes of the nodes involved, and the faults behind those.
+ * The events that a failure is about, and what connects them: the operations of its counterexample, the messages that
+ * led to it, the elections and crashes of the nodes involved, and the faults behind those.
+ *
+ * Events are referred to by their ids in the trace. `Reading` is the opened trace, `Broken` is the failed check, and
+ * `Told` is an event with its text. Endpoints are numbered with the nodes first, and then the clients.
  */
 import type { TraceEvent, TraceSink } from "../trace/event.ts";
 import { pathFromFault, pathTo } from "./causes/causes.ts";

@@ -1,6 +1,8 @@
 /**
- * The story of a change in an architecture: the handlers and calls that its requests led to. If several
- * requests took part, each has a letter, which starts the lines of its steps.
+ * Types and wording for the explanation of a failure in an architecture (a design of services and stores).
+ *
+ * Its "story" lists what happened to one key: the handlers and calls that the requests for it led to. If several
+ * requests took part, each has a letter, which starts its lines: `A: api calls db.write(k1, 5) [shop.ts:12]`.
  */
 import type { CallEnded, CallStarted, HandlerReceived } from "../trace/architecture.ts";
 import { formatInstant } from "../text/times.ts";
@@ -88,6 +90,7 @@ export function callText({ target, method, key, value, conditions, items }: Call
     return `calls ${target}.batch(${items.map((item) => formatValue(item, LONGEST_VALUE)).join(", ")})`;
   }
 
+  // These targets are built-in calls, and not stores or services.
   if (target === "sleep") return `sleeps for ${formatDuration(value as number)}`;
   if (target === "assert") return `fails an assertion: ${value as string}`;
   if (target === "now" || target === "crash") return `calls ${target}()`;
@@ -176,7 +179,7 @@ export function changeStepLine(step: ChangeStep, { requests }: ChangeStory): str
   return `${letter}${changeStepText(step)}${step.place === undefined ? "" : ` [${step.place}]`}`;
 }
 
-/** As the steps that `explain`, a hunt and the replay list, with the violation among them. */
+/** Converts the story to the steps that `explain`, a hunt and the replay list. `focus` is the violation's index. */
 export function stepsOfChange(story: ChangeStory, violation: { event: number; atNs: number; message: string }) {
   const { event, atNs: timeNs, message: text } = violation;
   const steps: Step[] = story.steps.map((step) => ({

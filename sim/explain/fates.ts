@@ -1,6 +1,9 @@
 /**
  * Reads each operation's fate from a trace: how it ended, its attempts, and whether it was stale, lost or discarded.
  * What the events do not show comes from the notes in the run's result. It runs in the browser too.
+ *
+ * The operation log is stored by column: `log.ids[row]`, `log.startsNs[row]` and so on. An operation's id is that of
+ * its invocation's event. `model` names the data type, such as `counter`. `Updates` decides whether a read is stale.
  */
 import { Fates } from "../metrics/fates/fates.ts";
 import { RunRecord } from "../record/record.ts";
@@ -71,8 +74,8 @@ export function fatesOf(trace: Source, model = trace.header.model): OperationFat
   const fates = new Fates(reader.record, notes?.rules ?? {}, reader.nowNs);
 
   const writeNotes = writeNotesOf(notes);
-  const lacked = new Map(notes?.copies?.missed);
-  if (model === "counter" && !Object(trace.footer.result).understatesStaleness) log.dateStaleReads(lacked);
+  const oldestLackedByRead = new Map(notes?.copies?.missed);
+  if (model === "counter" && !Object(trace.footer.result).understatesStaleness) log.dateStaleReads(oldestLackedByRead);
 
   const declared = notes?.reasons.filter(({ isOfAttempts }) => !isOfAttempts);
   const reasons = new Map(declared?.flatMap(({ text, ids }) => ids.map((id) => [id, text] as const)));
@@ -82,7 +85,7 @@ export function fatesOf(trace: Source, model = trace.header.model): OperationFat
     const lag = log.lags.get(row);
     // A read's result shows which update would have changed it, unless it is a sum. The oldest update that its replica
     // lacked may change nothing, such as a second removal of one element.
-    const missed = model === "counter" ? lacked.get(id) : invocationByAck.get(lag?.missedAck ?? NaN);
+    const missed = model === "counter" ? oldestLackedByRead.get(id) : invocationByAck.get(lag?.missedAck ?? NaN);
     return {
       id,
       endEvent: log.endEvents[row]!,

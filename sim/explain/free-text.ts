@@ -1,6 +1,10 @@
 /**
  * The only module that interprets sentences: those that users wrote (messages, titles, and the descriptions of a
  * protocol's events and metrics), and those that traces store in place of fields. All other code reads typed facts.
+ *
+ * It has three independent sections: messages of failures, a protocol's descriptions, and text in stored files. The
+ * first mostly serves to recognize the same failure in two runs. A template is a message without the details that vary:
+ * "n1 and n2 lead term 3" becomes "# lead term #".
  */
 import type { Counted } from "../metrics/metric.ts";
 import type { ProcessEnding } from "../trace/ending.ts";
@@ -75,7 +79,7 @@ export function wordsOfMessage(message: string): WordCounts {
   return [...counts].slice(0, MAX_WORDS);
 }
 
-/** A word is gone, and another one has become more frequent. */
+/** Whether a word of `before` is gone from `after`, and another word has become more frequent. */
 function isReplacedIn(before: WordCounts, after: WordCounts): boolean {
   const earlier = new Map(before);
   const later = new Map(after);
@@ -115,7 +119,10 @@ export function mentionsIn(message: string): Mentions {
 
 export const firstSentence = (text: string): string => text.replace(/(?<=\.) \p{Lu}.*/su, "");
 
-/** What "Jobs that took effect twice." counts. Undefined if the description is no short noun phrase. */
+/**
+ * What a metric counts, from its description. "Jobs that took effect twice." gives the `things` "jobs", and `that`
+ * "took effect twice". Undefined if the description is no short noun phrase.
+ */
 export function countedIn(summary: string): Counted | undefined {
   const nounPhrase =
     /^(?:The number of |The )?((?!The |An? |How |number )[^,:;(`]{1,100}?)(?:[,:]|\.(?: |$)| \(| although )/;
@@ -164,6 +171,7 @@ export function phraseOfMeaning(
 
   const remaining = fields.filter(([field, text]) => !used.has(field) && text !== emitter && text !== "null");
   const isNoted = ([field]: Field): boolean => notes.split(/\W+/).includes(field);
+  // `notes` are the meaning's later sentences. An identifier is a value such as `job-7`.
   const noted = remaining.filter(isNoted);
   const identifiers = remaining.filter((field) => !noted.includes(field) && /^[a-z]\S*\d/i.test(field[1]));
   const unused = fields.some(isNoted) ? [...identifiers.slice(0, 1), ...noted] : remaining;
@@ -189,8 +197,9 @@ export function phraseOfMeaning(
 }
 
 /**
- * An event's phrase with the event that an observer derived from it: `…, so a write is rolled back`. If the phrase
- * counts several of those things, it is not known how many of them that holds for.
+ * Appends to an event's phrase the event `name` that an observer derived from it: `write.rolled-back` gives
+ * `…, so a write is rolled back`. If the phrase counts several writes, it is not known how many that applies to, so
+ * the subject is "at least one".
  */
 export function withConsequence(phrase: string, name: string): string {
   if (phrase.includes(name.split(".").at(-1)!)) return phrase;
@@ -244,7 +253,10 @@ export const isGeneratedDescription = (text: string): boolean => text.startsWith
 /** A scenario from before the key `catches` names its mutant only in its description or a comment. */
 export const mutantMentionedIn = (source: string): string | undefined => /--mutant[\s=]+([\w/-]+)/.exec(source)?.[1];
 
-/** The facts that results before revision 2 have only in an expectation's `detail`. The limit is still text. */
+/**
+ * Recovers the fields of an expectation's result from its `detail` sentence, for results before revision 2, which lack
+ * them. The limit is still text.
+ */
 export function factsInDetail(name: string, detail: string) {
   const finding = detail
     .replace(/^(?:Violated, as expected|As expected, it does not hold): /, "")

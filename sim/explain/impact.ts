@@ -4,6 +4,9 @@
  * A group (`FaultImpact`) is one fault, or several that overlap or repeat. Its text has a title, a table of the
  * operations in each phase (before, during and after the faults), and two notes: what the clients saw, and how the
  * replicas caught up. Background faults are earlier faults that never ended.
+ *
+ * The entry point is `impactText`. A group's `effect` is `some` or `none`, or `untested` if no operation ran during its
+ * faults. A side is a set of clients or of target nodes whose figures differ from the others'.
  */
 import { harmedIn, hasSlowerMaximum, hasSlowerMedian, isStaler } from "../metrics/impact/compare.ts";
 import { phases, type FaultImpact, type Impact, type LagUnit } from "../metrics/impact/record.ts";

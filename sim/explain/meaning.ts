@@ -1,4 +1,8 @@
-/** A protocol's event in the words that the protocol declares for it. */
+/**
+ * Describes an event that a protocol emitted, in the words that the protocol declares for it. Its `timeline` has
+ * functions that write a sentence. Its `events` have a "meaning" for each, such as "A node declares `member` dead.",
+ * which is the fallback.
+ */
 import type { TraceEvent } from "../trace/event.ts";
 import { phraseOfMeaning } from "./free-text.ts";
 import { endpointName, fieldLabel, type Names } from "./names.ts";
@@ -26,6 +30,7 @@ export interface Timeline {
 
 const MOST_FIELDS = 4;
 
+/** The sentence of the event's `timeline` entry, if it has one. `source` is the emitting node. */
 export function timelineText(timeline: Timeline, name: string, fields: unknown, source: string): string | undefined {
   if (!Object.hasOwn(timeline, name)) return undefined;
   try {

@@ -4,6 +4,9 @@
  * An outage's scope says what was not served: every operation, writes, reads, some clients, or a share of the
  * operations. It is uniform if its symptom lasted throughout, and is otherwise called a disruption. A silence is a
  * time in which no operation succeeded.
+ *
+ * A fact is a finding in the report's summary, whose first sentence is the headline. `longestNs` is the longest stretch
+ * of an outage in which its symptom lasted without a break.
  */
 import { lengthOf, overlapOf, type Outage } from "../metrics/outages/outage.ts";
 import { formatInstant } from "../text/times.ts";
@@ -28,8 +31,9 @@ export function outageFactIn(
 }
 
 /**
- * A listed outage starts with the first operation that was not served, and `unavailable.longest` with the last success
- * before that. Whatever shows an outage beside the headline gives it the headline's length, which is the metric's.
+ * Gives an outage the length that the headline states, so that a reader does not see two lengths for it. They differ
+ * because a listed outage starts with the first operation that was not served, and the headline's metric,
+ * `unavailable.longest`, with the last success before that.
  */
 export function withStatedLength(outage: Outage, facts: readonly Fact[] | undefined): Outage {
   const totalFact = outage.silenceNs === undefined ? undefined : outageFactIn(outage, "all", facts);

@@ -51,8 +51,8 @@ export function readThrough(trace: Trace, { words = {}, refusals, timeline }: De
 const MOST_CAUSES = 12;
 
 /**
- * The events that may have decided a failure, in time order: the run's main steps, the path from a fault, and the last
- * causes.
+ * The events that may have decided a failure (its turning points), in time order: the run's main steps, the path from a
+ * fault, and the last causes. `broken` is the failure, and each `Told` is an event with its sentence.
  */
 export function turnsBefore(broken: Broken, run: Reading): readonly Told[] {
   const stepsByEvent = new Map<number, Told>();

@@ -1,3 +1,4 @@
+/** Wording for how busy a CPU, a disk or a link was. `share` is the part of the time in which it was busy. */
 import { SATURATED_SHARE, type Utilization } from "../metrics/utilization.ts";
 import { formatDuration } from "../text/units.ts";
 

@@ -32,7 +32,7 @@ export interface ReadRun {
   readonly events: { at(event: number): TraceEvent | undefined };
 }
 
-/** The path from a fault to the failure, in time order. It is empty if no fault leads there. */
+/** The path (or "way") from a fault to the failure, in time order. It is empty if no fault leads there. */
 export function wayTo({ kind, event, name, atNs }: Broken, { causes, events, waits, header, words }: ReadRun): Told[] {
   // A violation found at the end is attributed to the run's last event, which is unrelated to it.
   if (kind === "violation" && atNs === header.durationNs) return [];

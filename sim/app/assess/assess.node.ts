@@ -1,4 +1,10 @@
-/** `assess`: planned, run with a sweep's workers and journals, and its scenarios written. */
+/**
+ * `splitbrain assess` on Node.js: loads the user's input, plans the assessment, runs its sweeps, and writes the
+ * results.
+ *
+ * An assessment is a table with one row for each failure mode. `assessOn` computes it, and this file supplies the
+ * workers and the files. Each sweep records its runs in a journal, from which `--resume` continues.
+ */
 import { existsSync, renameSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { ExecutorError } from "../../campaign/jobs/executor.ts";
@@ -33,8 +39,11 @@ export interface Assessed {
   readonly loaded: LoadedScenario;
 }
 
-/** The caller renders the page. */
-function written(assessment: Assessment, loaded: LoadedScenario, base: string): Assessed["assessment"] {
+/**
+ * Writes each row's scenario into the folder `base`, the cluster's scenario to `base.yaml`, and the result to
+ * `base.json`. Returns the assessment with those paths. The caller renders `base.html`.
+ */
+function writeResults(assessment: Assessment, loaded: LoadedScenario, base: string): Assessed["assessment"] {
   prepareFolder(base, { isShared: true });
   const rows = assessment.rows.map((row) => {
     const file = join(base, `${row.name}.yaml`);
@@ -50,19 +59,23 @@ function written(assessment: Assessment, loaded: LoadedScenario, base: string): 
     );
   }
   const files = { page: `${base}.html`, result: `${base}.json`, scenarios: base, ...(cluster && { cluster }) };
-  const whole = { ...assessment, rows, files };
-  writeWhole(whole.files.result, `${JSON.stringify(whole, null, 2)}\n`, "the result");
-  return whole;
+  const withFiles = { ...assessment, rows, files };
+  writeWhole(withFiles.files.result, `${JSON.stringify(withFiles, null, 2)}\n`, "the result");
+  return withFiles;
 }
 
-/** Each release plans its own rows, so the runs of another cannot always fill the table. */
+/**
+ * Renames a journal of another release, and returns whether it did. Each release plans its own rows, so the runs of
+ * another cannot always fill the table.
+ */
 function setAsideIfOlder(path: string, caller: Caller): boolean {
   const { program = VERSION } = readJournalFile(path)?.header ?? {};
-  const kept = path.replace(/\.sweep\.jsonl$/, `.${slugOf(program)}$&`);
-  if (program === VERSION || existsSync(kept)) return false;
-  renameSync(path, kept);
+  // `x.sweep.jsonl` becomes `x.RELEASE.sweep.jsonl`.
+  const olderPath = path.replace(/\.sweep\.jsonl$/, `.${slugOf(program)}$&`);
+  if (program === VERSION || existsSync(olderPath)) return false;
+  renameSync(path, olderPath);
   caller.note(
-    `the runs of ${program} differ from today's, so they are repeated; \`merge\` reads the old ones in ${kept}`,
+    `the runs of ${program} differ from today's, so they are repeated; \`merge\` reads the old ones in ${olderPath}`,
   );
   return true;
 }
@@ -77,6 +90,7 @@ export async function assess(target: AssessTarget, settings: CampaignSettings, c
   const { budget, mostEvents, folder } = settings;
   const slug = `${loaded.slug ?? slugOf(scenario.name)}${scenario.mutant ? `-${slugOf(scenario.mutant)}` : ""}`;
   const common = { file: source.file, runs: target.runs ?? USUAL_SEEDS, budget, mostEvents, ...plannedModules(loaded) };
+  // Returns a function that cleans up if the assessment fails.
   const removeFolder = prepareFolder(folder, { isShared: true });
   try {
     const planned = planFor(scenario, registry, common, source.derivation?.layout);
@@ -95,7 +109,7 @@ export async function assess(target: AssessTarget, settings: CampaignSettings, c
     };
     const storage = source.derivation ? undefined : storageOfScenario(source, target.overrides, scenario.protocol);
     const assessment = await assessOn(planned, { ...target, sweep }, source.derivation, storage);
-    return { assessment: written(assessment, loaded, join(folder, `${slug}.assess`)), loaded };
+    return { assessment: writeResults(assessment, loaded, join(folder, `${slug}.assess`)), loaded };
   } catch (error) {
     removeFolder();
     if (error instanceof JournalError || error instanceof ExecutorError) {

@@ -36,12 +36,16 @@ const isFile = (name: string): boolean => statSync(name, { throwIfNoEntry: false
 
 function generated(protocol: string, given: GivenFiles, overrides: readonly Override[]): AssessedSource {
   const fileName = basename(Object.keys(given.texts)[0] ?? protocol);
+  // Without the extension. A name such as `.env` stays whole.
   const slug = slugOf(fileName.replace(/(?<=.)\.\w+$/, "")) || "files";
   const read = (name: string) => (isFile(name) ? readText(name, name) : undefined);
   return { ...generatedScenario(protocol, { ...given, read }, overrides), file: "assess", folder: process.cwd(), slug };
 }
 
-/** Throws a UsageError if it is unclear what is meant. */
+/**
+ * Returns the scenario to assess. `protocol` is the value of `--protocol`. Throws a UsageError if the input is
+ * unclear.
+ */
 export async function findSubject(
   names: readonly string[],
   protocol: string | undefined,
@@ -57,6 +61,7 @@ export async function findSubject(
       return generated(module, { texts: {} }, overrides);
     }
 
+    // "-" is standard input.
     if (first === "-") return findScenario(first);
     const namesScenario = isFile(first)
       ? isScenario(readText(first, first))

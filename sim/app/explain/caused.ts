@@ -14,6 +14,7 @@ export async function isCausedBy(
   { events, result }: Evidence,
   rerun: Rerun | undefined,
 ): Promise<boolean> {
+  // The trace names the fault for some events, by its index.
   if (event.fault >= 0) return result.faults[event.fault] === fault;
   if (rerun === undefined) return false;
   const isAlike = ({ kind, name, time }: TraceEvent): boolean =>
@@ -27,12 +28,12 @@ export async function isCausedBy(
 
   const { scenario } = rerun;
   const world = { ...scenario.world, faults: rerun.faultsWithout([fault], result) };
-  let without = 0;
+  let withoutFault = 0;
   const sink = {
     event(other: TraceEvent): void {
-      if (isAlike(other)) without += 1;
+      if (isAlike(other)) withoutFault += 1;
     },
   };
   await rerun.watched({ ...scenario, world }, [sink], 2 * event.time - fault.fromNs);
-  return without < withFault;
+  return withoutFault < withFault;
 }

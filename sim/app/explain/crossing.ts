@@ -42,10 +42,13 @@ export async function firstCrossing(
     }
   }
 
+  // It is a crossing only if the expectation held before, or had no verdict yet and is not a minimum.
   // A count that must reach a minimum is too low from the start.
   const hasHeld = before?.verdict === "pass" || (before !== undefined && !expectation.comparison.startsWith(">"));
   if (after === undefined || !hasHeld) return trouble;
 
+  // Choose the event to blame: the one that the failing result names, if it is at this time, or else the first
+  // measurement at this time, or else the original one.
   const atNs = eventAt(high).time;
   let id = high;
   while (events.at(id)?.time === atNs && !MEASURING.has(eventAt(id).kind)) id += 1;

@@ -1,4 +1,10 @@
-/** Watches async nodes and services during a rerun, for the user's line behind each message and each file operation. */
+/**
+ * Watches async nodes and services during a rerun, for the user's line (the "site") behind each message and each file
+ * operation, and for the file operations that crashes undid.
+ *
+ * The runtime calls `onOutput` when the user's code makes a message or a journal entry, and `event` follows with the
+ * same object as its data. `onMount` comes at each boot, with the number of journal entries that survived.
+ */
 import type { CodeOrigin, CodeTracer } from "../../runtime/process.ts";
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 
@@ -20,6 +26,7 @@ export interface FileOperation {
   readonly site: string | undefined;
 }
 
+/** The file operations that one crash undid. */
 export interface Undone {
   /** The crash's event. */
   readonly crash: number;
@@ -27,6 +34,7 @@ export interface Undone {
   readonly operations: readonly FileOperation[];
 }
 
+/** The file operations of one node, in the order of its file system's journal. */
 class Journal {
   operations: FileOperation[] = [];
   /** The last crash that lost unsynced writes, until the next boot reads the journal. */
@@ -54,6 +62,7 @@ class Journal {
   recover(length: number): FileOperation[] {
     const beforeCrash = this.operations;
     this.operations = beforeCrash.slice(0, length);
+    // The operations since the last mount. A write among them is lost if only other files were synced after it.
     const boot = this.operations.slice(this.operations.findLastIndex(({ entry }) => entry.op === "mount") + 1);
     const lastSyncs = new Map(boot.flatMap(({ entry }, at) => (entry.op === "fsync" ? [[entry.inode, at]] : [])));
     const lastSync = Math.max(-1, ...lastSyncs.values());
@@ -70,6 +79,7 @@ export class GuestProbe implements TraceSink, CodeTracer {
   readonly sites = new Map<number, string>();
   readonly undone: Undone[] = [];
   readonly #names: readonly string[];
+  /** The site of each output, for when its event arrives. */
   readonly #pending = new WeakMap<object, string>();
   readonly #journals = new Map<number, Journal>();
 
@@ -95,6 +105,7 @@ export class GuestProbe implements TraceSink, CodeTracer {
     const site = kind === "send" || kind === "write" ? this.#pending.get(Object(data) as object) : undefined;
     if (kind === "send" && site !== undefined) this.sites.set(id, site);
     else if (kind === "write") this.#journalOf(node).add(event, site);
+    // A crash's name says what it lost.
     else if (kind === "crash" && name !== "nothing") this.#journalOf(node).crash ??= id;
   }
 

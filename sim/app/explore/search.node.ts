@@ -13,6 +13,7 @@ import { expectLargeHeap } from "../run/engine.node.ts";
 export interface Limits {
   readonly timeMs: number;
   readonly memoryBytes: number;
+  /** The longest that a handler or an invariant may take, in wall-clock time. */
   readonly stallMs: number;
 }
 
@@ -21,6 +22,7 @@ const FIRST_PROGRESS_MS = 1000;
 /** An estimate of the most new states that one expanded state adds. */
 const FAN_OUT = 10;
 
+/** Advances the exploration until it ends, reaches a limit or is interrupted. The results stay in `exploration`. */
 export async function searchWithin(
   exploration: Exploration,
   limits: Limits,
@@ -37,6 +39,7 @@ export async function searchWithin(
   });
   const advance = () => exploration.advance(pace.steps);
   try {
+    // `guard` runs one slice under the watchdog, and returns whether there is more to do. `pace` sizes the slices.
     for (let sliceMs = begunMs; guard(advance, () => ""); sliceMs = performance.now()) {
       pace.took(performance.now() - sliceMs);
       const elapsedMs = performance.now() - begunMs;
@@ -52,6 +55,7 @@ export async function searchWithin(
   return { wallTimeMs: Math.round(performance.now() - begunMs), ...(isInterrupted ? { interrupted: true } : {}) };
 }
 
+/** The bytes that the search's tables would allocate to hold this many more states. */
 const growthOf = ({ round }: Exploration, states: number): number =>
   round.search.growthBytes(states) + (round.stuck?.continuations.growthBytes(states) ?? 0);
 
@@ -60,7 +64,7 @@ function usedBytes(): number {
   return heap + buffers;
 }
 
-/** `growthBytes`: what the next slice may allocate at once. */
+/** Why the search must stop, or undefined. `growthBytes` is what the next slice may allocate at once. */
 function exceeded({ timeMs, memoryBytes }: Limits, elapsedMs: number, growthBytes: number): string | undefined {
   if (elapsedMs >= timeMs) return `it reached the time limit of ${formatTime(timeMs * 1e6)} (raise it with --time)`;
   if (usedBytes() + growthBytes > memoryBytes) {

@@ -1,8 +1,15 @@
-/** Before 0.14, the name of a journal kept only ASCII letters and digits. */
+/**
+ * Lets `--resume` find a journal that an older release wrote. A journal's file is named by a slug, such as
+ * `raft-faults`. Before 0.14, a slug kept only ASCII letters and digits, so a scenario with other letters in its name
+ * had another slug.
+ */
 import { JournalError, type JournalHeader } from "../../campaign/journal/journal.ts";
 import { slugOf } from "../../text/slug.ts";
 
-/** A slug is the scenario's, followed by a mutant or a stage. Only the first part became `scenario` if it was empty. */
+/**
+ * The slugs that an older release may have used. A slug is the scenario's, followed by a mutant or a stage. It does not
+ * show where the scenario's part ends, so each split is tried. That part became `scenario` if nothing was left of it.
+ */
 function olderSlugs(slug: string): string[] {
   const words = slug.split("-");
   const ascii = (parts: readonly string[]): string => slugOf(parts.join("-").replace(/[^a-z0-9]/g, "-"));

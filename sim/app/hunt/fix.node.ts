@@ -1,4 +1,7 @@
-/** `run` also checks an outage's fix, so a hunt runs it once. If the fix fails, so does the hunt. */
+/**
+ * A scenario that reproduces an outage may also state its fix. `run` checks that fix, so a hunt runs it once too. If
+ * the fix fails, so does the hunt.
+ */
 import type { PlannedHunt } from "./scenario-plan.ts";
 import type { CampaignSettings } from "./settings.ts";
 import { Spending, usualMemoryMiB } from "../run/budget.node.ts";
@@ -13,7 +16,10 @@ import { restoreMachine } from "../../platform/guard.ts";
 import type { ExpectationResult } from "../../result/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 
-/** `asWritten` is the run of the scenario as written, if that has anything to report. */
+/**
+ * Adds the fix's failures and remarks to `asWritten`, and returns it. That is the outcome of the scenario as the user
+ * wrote it, without random faults, or undefined if that run has nothing to report.
+ */
 export async function withFixVerdict(
   asWritten: Outcome | undefined,
   { fix, firstSeed }: PlannedHunt,
@@ -34,6 +40,7 @@ function failureOfFix({ name, detail }: ExpectationResult): Failure {
   return { name, message: `With the fix: ${detail}`, shape: `${name} with the fix`, symptom: FAILED_FIX, event: -1 };
 }
 
+/** Runs the scenario with the fix. An error or an aborted run becomes a remark, not a failure. */
 async function judgeFix(
   fix: Scenario,
   settings: CampaignSettings,

@@ -1,4 +1,7 @@
-/** A hunt's remarks, and the fields of its result that are derived from them. */
+/**
+ * A hunt's remarks, and the fields of its result that are derived from them. A remark is a note beside the verdict.
+ * `explain/remarks/remark.ts` defines its severities.
+ */
 import type { HuntReport } from "../../campaign/hunt/tally.ts";
 import { huntRemarks } from "../../campaign/tally/hunt.ts";
 import type { VerdictKind } from "../../check/verdict.ts";
@@ -7,6 +10,7 @@ import { linesBelowVerdict, remarkLines, remarkText, type RemarkLine } from "../
 import { isExcused } from "../../services/hunt/actions.ts";
 import type { HuntResult } from "./result.ts";
 
+/** `given` are the caller's remarks, which join those of the runs. `unchecked` lists the ones of severity `harm`. */
 export function huntRemarkFields(
   report: HuntReport,
   verdict: VerdictKind,

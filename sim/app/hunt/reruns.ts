@@ -12,7 +12,10 @@ import type { TraceEvent } from "../../trace/event.ts";
 import { inTurns } from "../run/simulate.node.ts";
 import { OBSERVERS } from "../../observe/index.ts";
 
-/** Repeats a failure of real programs from nothing. Undefined for any other, and if it is abandoned. */
+/**
+ * Runs a failure of real programs again from their boot, to see whether it repeats. Undefined if the scenario has no
+ * real programs, or if the run is abandoned.
+ */
 export async function confirm(
   found: Scenario,
   failure: FoundFailure,
@@ -46,8 +49,10 @@ export function faultFreeIn(
   const started: Promise<Outcome>[] = [];
   return firstFailing(runs, async (run) => {
     const at = runs.indexOf(run);
+    // Start this run and the next ones early, but read their outcomes in order.
     for (const upcoming of runs.slice(started.length, at + trials.width)) {
       const outcome = trials.run({ data: upcoming.data, target, isSearching: true, isControl: true });
+      // Prevents an unhandled rejection, since a run that was started early may never be awaited.
       outcome.catch(() => undefined);
       started.push(outcome);
     }

@@ -1,4 +1,7 @@
-/** `shrink`: a failing scenario file, shrunk and written as a hunt's failure is. */
+/**
+ * `splitbrain shrink`: runs a scenario once to find its failure, shrinks it, and writes the result as a hunt does.
+ * A `*.failure.yaml` keeps its name, and any other scenario is written as `NAME-shrunk.failure.yaml`.
+ */
 import { basename, dirname } from "node:path";
 import { foundFailure } from "../../campaign/hunt/found.ts";
 import type { CampaignPlan, Failure } from "../../campaign/jobs/job.ts";
@@ -76,6 +79,7 @@ export async function shrink(
 
 type Size = Pick<HuntFailure, "faults" | "operations" | "pinnedFaults">;
 
+/** Runs the scenario. Returns the failure to preserve, the size before shrinking, and the plan for the workers. */
 function failureOf({ scenario, registry }: LoadedScenario, { mostEvents, stallMs }: CampaignSettings) {
   const plan: CampaignPlan = { text: scenario.source, file: scenario.file, overrides: [], mostEvents };
   const job = { index: 0, seed: scenario.world.seed };

@@ -1,4 +1,10 @@
-/** What a hunt leaves of runs without a verdict, such as hangs: a scenario, and the command that repeats it. */
+/**
+ * Lists a hunt's runs that had no verdict, such as hangs, and writes a scenario and a command to repeat each.
+ *
+ * Besides its runs with random faults, a hunt runs the scenario once "as written", without them. A seed may also start
+ * other searches, such as a walk (a short random schedule). A scenario file does not repeat a crash in one of those, so
+ * the message then says how to repeat the hunt.
+ */
 import { isBareSearch } from "../../protocol/search/bare-search.ts";
 import { isAborted, planFor, writtenJob } from "../../campaign/hunt/as-written.ts";
 import type { HuntReport } from "../../campaign/hunt/tally.ts";
@@ -41,7 +47,10 @@ export function undecidedRuns({ withoutVerdict, asWritten }: HuntReport): Undeci
 
 const MACHINE_LIMITS = ["--run-timeout", "--run-memory"];
 
-/** `run` has higher limits than a campaign, whose arguments are in `command`. */
+/**
+ * The flags that give `splitbrain run` the hunt's limits, because its own are higher. `command` has the hunt's
+ * arguments, from which each limit is copied with its value.
+ */
 export function limitFlags(kind: OutcomeKind, mostEvents: number, command: readonly string[]): string[] {
   const given = command.flatMap((word, at) => (MACHINE_LIMITS.includes(word) ? command.slice(at, at + 2) : []));
   return kind === "endless" ? ["--run-events", String(mostEvents), ...given] : given;

@@ -7,7 +7,10 @@ import { PROTOCOL_FIELDS } from "../../scenario/protocol/protocol-fields.ts";
 export const looksLikeProtocol = (value: unknown): boolean =>
   typeof value === "object" && value !== null && ("onMessage" in value || "onRequest" in value) && "name" in value;
 
-/** By name: `module.exports` itself, or else the default export, or else each export that looks like a protocol. */
+/**
+ * The candidates for the protocol, each with its export's name: `module.exports` itself (named ""), or else the default
+ * export, or else each export that looks like a protocol.
+ */
 export function protocolExports(exports: { readonly [name: string]: unknown }): [name: string, value: unknown][] {
   if (looksLikeProtocol(exports)) return [["", exports]];
   const entries = Object.entries(exports);

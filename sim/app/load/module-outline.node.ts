@@ -10,6 +10,7 @@ export interface ModuleOutline {
   readonly protocolNames: readonly unknown[];
 }
 
+/** The types of syntax node whose value cannot be a protocol. */
 const NO_PROTOCOL = /Function|Class|ArrayExpression|Literal/;
 
 function nameOf(node: AnyNode): unknown {

@@ -113,8 +113,9 @@ function withSeparateModules(renew: () => AnyProtocol): AnyProtocol {
   const shared = renew();
   const byNode = new Map<string, AnyProtocol>();
   const protocolOf = (ctx: Ctx): AnyProtocol => byNode.get(ctx.self) ?? shared;
+  // Each handler is routed to its node's copy of the module. `ctxPosition` is the index of `ctx` among its arguments.
   type Handler = (...args: any[]) => unknown;
-  const table = (name: "onMessage" | "onTimer" | "onRequest", ctxPosition: number) =>
+  const routedTable = (name: "onMessage" | "onTimer" | "onRequest", ctxPosition: number) =>
     Object.fromEntries(
       Object.keys(shared[name] ?? {}).map((key) => [
         key,
@@ -122,7 +123,10 @@ function withSeparateModules(renew: () => AnyProtocol): AnyProtocol {
           ((protocolOf(args[ctxPosition] as Ctx)[name] as Record<string, Handler>)[key] as Handler)(...args),
       ]),
     );
-  const single = (name: "onStart" | "onSynced" | "onDisconnect" | "onDiskError" | "onAnswer", ctxPosition: number) =>
+  const routedHook = (
+    name: "onStart" | "onSynced" | "onDisconnect" | "onDiskError" | "onAnswer",
+    ctxPosition: number,
+  ) =>
     shared[name] === undefined
       ? {}
       : { [name]: (...args: any[]) => (protocolOf(args[ctxPosition] as Ctx)[name] as Handler)(...args) };
@@ -133,18 +137,21 @@ function withSeparateModules(renew: () => AnyProtocol): AnyProtocol {
       byNode.set(ctx.self, fresh);
       return fresh.boot(ctx) as object;
     },
-    onMessage: table("onMessage", 3),
-    onTimer: table("onTimer", 1),
-    onRequest: table("onRequest", 2),
-    ...single("onStart", 1),
-    ...single("onSynced", 2),
-    ...single("onDisconnect", 3),
-    ...single("onDiskError", 2),
-    ...single("onAnswer", 2),
+    onMessage: routedTable("onMessage", 3),
+    onTimer: routedTable("onTimer", 1),
+    onRequest: routedTable("onRequest", 2),
+    ...routedHook("onStart", 1),
+    ...routedHook("onSynced", 2),
+    ...routedHook("onDisconnect", 3),
+    ...routedHook("onDiskError", 2),
+    ...routedHook("onAnswer", 2),
   };
 }
 
-/** What follows the name of a constant that cannot change, whatever happens to a parameter of the same name. */
+/**
+ * Matches what follows the name of a primitive constant: ` = 5;`, `: string = "a"` or ` = ms(50)`. Such a constant
+ * cannot change, whatever happens to a parameter of the same name.
+ */
 const IS_PRIMITIVE =
   /^\s*(?::\s*\w+\s*)?=\s*(?:-?\d[\w.]*|"[^"\n]*"|'[^'\n]*'|true|false|(?:us|ms|seconds)\([\d._]+\))\s*(?:;|\n|$)/;
 
@@ -156,11 +163,14 @@ export function variablesIn({ name: file, text }: SourceFile): string[] {
     const rest = text.slice(index + declaration.length);
     if (kind === "const" && IS_PRIMITIVE.test(rest)) return [];
     const escaped = name.replaceAll("$", "\\$");
-    const set = "(?:=(?![=>])|\\+\\+|--|[-+*/%|&^?]{1,2}=)";
+    // `=`, `++`, `--` or a compound assignment such as `+=`, but not `==` or `=>`.
+    const assignment = "(?:=(?![=>])|\\+\\+|--|[-+*/%|&^?]{1,2}=)";
+    // `votes = …`, other than in the declaration.
     const isReplaced =
-      kind !== "const" && new RegExp(`(?<![.\\w$])${escaped}\\s*${set}`).test(rest.replace(/^[^=\n]*=/, ""));
+      kind !== "const" && new RegExp(`(?<![.\\w$])${escaped}\\s*${assignment}`).test(rest.replace(/^[^=\n]*=/, ""));
+    // `votes.add(…)`, `votes[id] = …` or `votes.count += 1`.
     const isChanged = new RegExp(
-      `(?<![.\\w$])${escaped}(?:\\.(?:set|add|delete|clear|push|pop|shift|unshift|splice|sort)\\(|(?:\\[[^\\]]*\\]|\\.[\\w$]+)+\\s*${set})`,
+      `(?<![.\\w$])${escaped}(?:\\.(?:set|add|delete|clear|push|pop|shift|unshift|splice|sort)\\(|(?:\\[[^\\]]*\\]|\\.[\\w$]+)+\\s*${assignment})`,
     ).test(text);
     return isReplaced || isChanged ? [`${name} (${file}:${text.slice(0, index).split("\n").length})`] : [];
   });

@@ -27,7 +27,7 @@ export const rootsFor = (folder: string): string[] => [
   ]),
 ];
 
-/** Without comments, which have the paths of installed packages. */
+/** A hash of a bundled module. It ignores lines of comment, which have the paths of installed packages. */
 export const codeDigest = ({ text }: Pick<PlannedModule, "text">): string =>
   createHash("sha256")
     .update(text.replace(/^\/\/ .*$/gm, ""))

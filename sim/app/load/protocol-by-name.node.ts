@@ -9,10 +9,13 @@ import { UsageError } from "../../input/usage-error.ts";
 import { rootsFor } from "./project.node.ts";
 
 const MAX_FILES = 500;
+/** A call that defines a protocol, such as `defineProtocol(` or `raftWith<`. */
 const DEFINITION =
   /\b(?:define(?:Protocol|System|Node|Crdt|Architecture)|(?:raft|multiPaxos|viewstamped|epaxos|hotStuff)With)\s*[<(]/g;
+/** Captures the path in `from "./a.ts"` or `import("../b")`. */
 const RELATIVE_IMPORT = /\b(?:from|import)\s*\(?["'](\.{1,2}(?:\/[^"']*)?)["']/g;
 
+/** The comment in which `assertProperty` records its test's path in a scenario. */
 const TEST_LINE = /^# test: (.+)$/m;
 const TEST_FILE = /\.(test|spec)\.\w+$/;
 

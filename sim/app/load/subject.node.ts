@@ -22,7 +22,10 @@ import { isBefore } from "../../scenario/versions/release.ts";
 import { rootsFor } from "./project.node.ts";
 import { asFile, type ScenarioSource } from "./scenario-source.node.ts";
 
-/** `what` is a scenario's name or a trace's path. Throws an error for the user if it is missing or invalid. */
+/**
+ * `what` is a scenario's name or a trace's path. Unless `mayHaveCommands`, a trace whose scenario would run commands is
+ * refused. Throws an error for the user if the subject is missing or invalid.
+ */
 export function loadSubject(what: string, options: LoadOptions, mayHaveCommands: boolean): Promise<LoadedScenario> {
   return isTraceFile(what) ? scenarioIn(what, options, mayHaveCommands) : loadScenario(what, options);
 }
@@ -64,6 +67,7 @@ export function sourceOfTrace(header: TraceHeader, path: string): ScenarioSource
 
 /** The folder in which to rerun a trace's scenario. Throws an InputError if its services' files are not there. */
 export function folderOfTrace({ protocol, source, origin }: TraceHeader, path: string): string {
+  // First try the folder that the trace recorded, relative to each possible root of the project.
   const recorded = origin === undefined ? [] : rootsFor(dirname(path)).map((root) => resolve(root, origin.folder));
   const names =
     protocol === SERVICES
@@ -74,6 +78,7 @@ export function folderOfTrace({ protocol, source, origin }: TraceHeader, path: s
   const found = recorded.find(hasModule);
   if (found !== undefined) return found;
 
+  // Otherwise guess, by a file that the scenario names.
   if (isModuleName(protocol)) return guessFolder(protocol, path);
   if (protocol !== SERVICES) return guessFolder(String(readData(source)["invariants"] ?? protocol), path);
 

@@ -1,4 +1,9 @@
-/** `mutate`: generates mutants of a protocol, and hunts each one. */
+/**
+ * `splitbrain mutate`: generates mutants of a protocol, each a small change of its source, and hunts each one.
+ *
+ * The caller passes the result of `selectMutations` to `mutate`. That instruments one module with all the selected
+ * mutations, runs the original protocol `runs` times, and then each mutant up to `runsPerMutant` times.
+ */
 import { analyse, type Analysis } from "../../campaign/mutation/analysis.ts";
 import { generateMutations } from "../../campaign/mutation/generate.node.ts";
 import { instrument } from "../../campaign/mutation/instrument.ts";

@@ -1,4 +1,4 @@
-/** What `mutate --json` prints (version 1; fields are only ever added), and the exit code. */
+/** The result of `mutate`, as `--json` prints it (version 1; fields are only ever added). */
 import { isUsable, type Analysis, type MutantVerdict } from "../../campaign/mutation/analysis.ts";
 import type { Mutation } from "../../campaign/mutation/mutation.ts";
 import { likelyShares } from "../../explain/chances.ts";
@@ -78,6 +78,7 @@ export function mutateResult(
     survived: count("survived"),
     notExecuted: count("not-executed"),
     score: hunted === 0 ? null : caught / hunted,
+    // `likelyShares` gives the interval for `same` successes among `runs`.
     ...(hunted > 0 &&
       hunted < subject.generated && { interval: likelyShares({ fromNs: 0, runs: hunted, same: caught }) }),
     cpuMs: Math.round(cpuMs),

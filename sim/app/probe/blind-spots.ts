@@ -6,6 +6,9 @@
  * - `word`: it compares a field with a string that the field never had;
  * - `filter`: its `fields` lists only constants, so no change triggers it;
  * - `unlisted`: its `fields` omits a field whose change would have shown a violation.
+ *
+ * An invariant's `fields` lists the state fields whose changes trigger it. The evidence comes from `Trials`, which
+ * has a pool for each field that the invariant read: the values that it had in the recorded runs.
  */
 import type { BlindSpot } from "../../explain/remarks/untested-checks.ts";
 import type { Invariant, View } from "../../protocol.ts";

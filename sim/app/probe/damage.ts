@@ -21,7 +21,7 @@ const MOST_DAMAGED = 50;
 
 export const pick = <Item>(items: readonly Item[], random: Stream): Item => items[random.below(items.length)]!;
 
-/** `pool` has the values that the same field had in the recorded runs. */
+/** Returns a damaged version of `value`. `pool` has the values that the same field had in the recorded runs. */
 export function damaged(value: unknown, pool: ValuePool, random: Stream): unknown {
   const recorded = [...pool.scalars, ...pool.objects];
   if (recorded.length > 0) {
@@ -30,6 +30,7 @@ export function damaged(value: unknown, pool: ValuePool, random: Stream): unknow
     if (value == null || random.below(odds) > 0) return pick(recorded, random);
   }
 
+  // The invariant tests whether this missing field exists, so make it exist.
   if (value === undefined && pool.isTested) return UNUSED_TEXT;
   // Unlike undefined or NaN, null is `>=` itself, so a value that is compared with itself still passes.
   const isScalar = !isObject(value) && value !== undefined;
@@ -55,6 +56,7 @@ function damagedEntries(container: object, pool: ValuePool, random: Stream): Ent
 
   const isRecord = !Array.isArray(container) && isPlain(container);
   const hasFixedKeys = isRecord && !pool.hasVaryingKeys && !/\d/.test(key);
+  // 0 alters one entry, 1 alters the last ones, 2 removes one, 3 truncates, 4 reverses, and 5 adds copies.
   const choice = random.below(hasFixedKeys ? 2 : 6);
   if (choice === 0) return entries.with(position, altered(entries[position]!));
   if (choice === 1) return entries.map((entry, nth) => (nth >= entries.length - MOST_DAMAGED ? altered(entry) : entry));

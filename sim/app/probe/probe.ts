@@ -3,6 +3,8 @@
  * states (`trials.ts`). It remarks on an invariant that never reports a violation, or that has a blind spot
  * (`blind-spots.ts`).
  *
+ * An invariant "rejects" a state when it reports a violation. It is unsettled while it needs more trials.
+ *
  * The limits count steps and trials, so the result is the same on any machine, unless the invariant does not
  * return.
  */

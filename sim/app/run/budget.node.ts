@@ -1,4 +1,4 @@
-/** The memory limit of a single run. It has the same options as a hunt's runs, with a higher default. */
+/** The limits of a single run on events and memory. It has the same options as a hunt's runs, with higher defaults. */
 import { setFlagsFromString, getHeapStatistics } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { countOf, formatCount } from "../../explain/index.ts";
@@ -15,6 +15,7 @@ export interface Budget {
 const MIB = 2 ** 20;
 /** The share of the heap that a run may use by default. The rest is left for checking its history. */
 export const USUAL_SHARE = 0.8;
+/** Above this much memory in use, the engine is told to expect a large heap. */
 const LARGE_MIB = 200;
 
 export function usualMemoryMiB(): number {

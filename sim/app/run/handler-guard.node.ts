@@ -1,4 +1,10 @@
-/** Ends a run in this process whose handler loops or fills the memory. */
+/**
+ * Ends a run in this process whose handler loops or fills the memory.
+ *
+ * A `Guard` runs one slice of the simulation (`part`). While that is busy, a monitor calls `inspect` from time to time,
+ * and stops the slice if it returns an error. `whereabouts` describes the handler that is running (the `place`). Where
+ * no monitor is available, a watchdog enforces only the time limit.
+ */
 import { watchdog } from "../../campaign/workers/watchdog.ts";
 import { UsageError } from "../../input/usage-error.ts";
 import { restoreMachine } from "../../platform/guard.ts";
@@ -29,32 +35,37 @@ export function handlerGuard(budget: Budget, spending: Spending): Guard {
   }
   return (part, whereabouts, scenario, input) => {
     const isStart = input?.() === START;
-    let first: { place: string; runningMs: number; memoryMiB: number; cpu: NodeJS.CpuUsage } | undefined;
-    let catchSignals: (() => void) | undefined;
+    // The readings from when the current place was first seen.
+    let baseline: { place: string; runningMs: number; memoryMiB: number; cpu: NodeJS.CpuUsage } | undefined;
+    let restoreSignals: (() => void) | undefined;
     let reason: Error | undefined;
     const inspect = (runningMs: number): Error | undefined => {
       const place = whereabouts();
-      if (first?.place !== place) first = { place, runningMs, memoryMiB: usedMiB(), cpu: process.cpuUsage() };
+      if (baseline?.place !== place) baseline = { place, runningMs, memoryMiB: usedMiB(), cpu: process.cpuUsage() };
       // All nodes boot within the first call, so there the limit applies to each boot.
-      const spentMs = isStart ? runningMs - first.runningMs : runningMs;
+      const spentMs = isStart ? runningMs - baseline.runningMs : runningMs;
       if (spentMs >= wallLimitMs(budget.stallMs, scenario)) return stalled(budget, place);
+      // Let Ctrl-C end the process during a long handler, except with real programs.
       // Real programs must be cleaned up, and their code does not run in this thread.
-      if (process.cpuUsage(first.cpu).user > SIGNAL_WAIT_MS * 1000 && !(scenario && hasRealPrograms(scenario))) {
-        catchSignals ??= releaseSignals();
+      if (process.cpuUsage(baseline.cpu).user > SIGNAL_WAIT_MS * 1000 && !(scenario && hasRealPrograms(scenario))) {
+        restoreSignals ??= releaseSignals();
       }
-      const excess = usedMiB() > first.memoryMiB + HANDLER_MIB ? spending.exceeded(0) : undefined;
+      const excess = usedMiB() > baseline.memoryMiB + HANDLER_MIB ? spending.exceeded(0) : undefined;
       return excess === undefined ? undefined : new UsageError(`a handler was stopped because ${excess}: ${place}`);
     };
     try {
       return monitored(part, (runningMs) => (reason = inspect(runningMs)));
     } finally {
       if (reason !== undefined) restoreMachine();
-      catchSignals?.();
+      restoreSignals?.();
     }
   };
 }
 
-/** A listener needs the event loop. Without one, the signal ends the process. Returns a function that restores them. */
+/**
+ * Removes the listeners of SIGINT and SIGTERM, which cannot run while a handler blocks the event loop. The signal then
+ * ends the process. Returns a function that restores them.
+ */
 function releaseSignals(): () => void {
   const removed = (["SIGINT", "SIGTERM"] as const).flatMap((signal) =>
     process.listeners(signal).map((listener) => ({ signal, listener })),

@@ -11,6 +11,7 @@ export interface StateChange {
   readonly after: unknown;
 }
 
+/** A record at this depth is reported whole. */
 const DEEPEST = 4;
 
 export const changedFields = (before: State, after: State): string[] =>
@@ -45,7 +46,7 @@ function logChanges(before: Log<unknown>, after: Log<unknown>, path: string): St
   return changes;
 }
 
-/** Without `Log` and `SortedMap`. */
+/** A copy as JSON data, without `Log` and `SortedMap`. */
 export const plain = (value: unknown): unknown =>
   typeof value === "object" ? JSON.parse(JSON.stringify(value)) : value;
 

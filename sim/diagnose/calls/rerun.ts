@@ -1,4 +1,7 @@
-/** Repeats a scenario's run up to any event, and records that event's handlers. A trace has less than they show. */
+/**
+ * Repeats a scenario's run up to any event, and records the handlers that the event called, with details that a trace
+ * lacks. Moving forwards continues the same simulation, and moving backwards resumes from a checkpoint.
+ */
 import type { Luck } from "../../scenario/cluster/luck.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { World } from "../../world/world.ts";
@@ -46,6 +49,7 @@ export class HandlerRerun {
     });
   }
 
+  /** Saves a copy of the world every `everyEvents` events, once it is near the wanted event. Not for a schedule. */
   #checkpointBefore(event: number): void {
     const { events, stepper } = this.#position.world;
     const { everyEvents, most } = CHECKPOINTS;
@@ -55,6 +59,7 @@ export class HandlerRerun {
     }
   }
 
+  /** A copy of a position, or the start of the run. The scenario's `luck` lists its changes of seed. */
   #resume(from: Position | undefined): Position {
     const { world: config, luck = [] } = this.#scenario;
     const options = { sinks: [this.#recorder], invariants: false };

@@ -1,6 +1,9 @@
 /**
  * Describes a handler's call in words. It uses the protocol's own sentence if `sentences` has one, and otherwise
  * says what the call changed and sent: "n2 receives Vote from n1. It changes votes, and sends Append to n1 and n3."
+ *
+ * A call's `hook` and `entry` name the handler, as in `onMessage.Vote`. `input` has its arguments, and `effects` the
+ * methods that it called on its context, such as `send`. `part` is set if it belongs to an embedded protocol.
  */
 import { describeCall } from "../../explain/event.ts";
 import { shorten } from "../../text/shorten.ts";
@@ -35,6 +38,7 @@ export function grantOf(protocol: AnyProtocol, name: string, message: unknown): 
   return attempt(() => codeOf(protocol, insideOf(protocol.parts, name)?.part).sentences?.grants?.(message));
 }
 
+/** The full description: the call's sentence, then its events or declared consequences, and then its replies. */
 export function sentenceOf(call: HandlerCall, protocol: AnyProtocol): string {
   if (call.thrown !== undefined) return `${openingOf(call)}, and crashes: ${call.name} threw ${call.thrown}.`;
 

@@ -1,4 +1,7 @@
-/** Every handler's call in a part of any run, in the words of "What happened". It reruns the scenario. */
+/**
+ * Describes every handler's call in a period of any run, in the words of the report's "What happened". A trace does not
+ * have the calls, so this reruns the scenario.
+ */
 import { withoutConsole } from "../../platform/console.ts";
 import { isAsyncNode } from "../../runtime/async-node.ts";
 import { commandOf } from "../../runtime/process.ts";
@@ -69,6 +72,7 @@ export function callLogOf(
   return { calls: byEvent, steps: stepsOf(world), truncatedAtNs: until < end ? events.at(until)!.time : undefined };
 }
 
+/** The id of the first event at or after this time. */
 function firstAt(timeNs: number, events: EventLookup): number {
   let low = 0;
   for (let high = events.count; low < high;) {

@@ -9,7 +9,9 @@ import { sourceOf } from "../../protocol/variants/function-source.ts";
 import { displayPath } from "../../platform/display-path.node.ts";
 import type { SourceFrame, SourceLine } from "../../explain/steps/index.ts";
 
+/** A line of a stack: `at name (file:12:3)` or `at file:12:3`. */
 const FRAME = /^\s+at (?:.*? \()?(.+?):(\d+):(\d+)\)?$/gm;
+/** The file names under which a user's bundled module is evaluated. */
 const MODULE_FRAME = /^splitbrain(-module-\d+\.js|:bundle)$/;
 const BUNDLED_SOURCE = /^(?:\.\.\/)*(protocols\/.*)$/;
 
@@ -28,7 +30,10 @@ export class SourceLines {
     return lines.filter(({ file, line }, at) => file !== lines[at - 1]?.file || line !== lines[at - 1]?.line);
   }
 
-  /** Where the module, whose bundled text this is, defines a function. Equal functions are told apart by `name`. */
+  /**
+   * Where the user's module defines the function `code`. `text` is the module's bundle. Functions with the same source
+   * are distinguished by `name`. Undefined if it is not found, or is ambiguous.
+   */
   ofFunction(text: string, name: string, code: unknown): SourceLine | undefined {
     if (typeof code !== "function") return undefined;
     const source = sourceOf(code);

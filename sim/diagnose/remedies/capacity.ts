@@ -19,6 +19,7 @@ type Resource = (factor: number) => readonly (Override & { readonly label?: stri
 const IS_PARALLELISM = /partitions|workers|relays|consumers|concurrency|parallel|threads|pool|connections|slots/i;
 const IS_SERVICE_TIME = /^work$|(work|process|processing|service|handling|job|task)(time|duration)/i;
 
+/** One `Scaling` for each resource: a function from a factor to the changed scenario. */
 export function capacityScalings(loaded: Rerunnable): Scaling[] {
   return resourcesOf(loaded.scenario).map((resource) => ({
     async by(factor) {
@@ -34,6 +35,7 @@ export function capacityScalings(loaded: Rerunnable): Scaling[] {
 function resourcesOf(scenario: Scenario): Resource[] {
   const { cpu, network } = scenario.world;
   const hasCpu = readData(scenario.source)["cpu"] !== undefined;
+  // Numbers of workers, consumers and the like. They are tried all at once (`together`), and one by one.
   const counts = [
     ...consumerResources(scenario),
     ...optionResources(scenario, "integer", IS_PARALLELISM, (value, factor) => String(value * factor)),

@@ -14,6 +14,7 @@ const LEAST_FAILURES = 7;
 
 export const CONFIRMATION = `A change is confirmed by ${LEAST_SEEDS} or more seeds, at least ${LEAST_FAILURES} of which fail without it`;
 
+/** A change that has been tried with one seed. `what` describes it, as in "with preVote: true". */
 export interface Candidate {
   readonly what: string;
   readonly scenario: Scenario;
@@ -53,7 +54,10 @@ export function effectOf({ outcome, outageRatio = 1, seeds }: Remedy): Remedy["o
   return outageRatio * NOTABLE_RATIO < 1 ? "shorter" : outcome;
 }
 
-/** `runs`: how many more may be made. */
+/**
+ * Tries each candidate that prevented the failure with more seeds, until it fails or is confirmed. Returns a remedy for
+ * every candidate. `runs` is the budget: each seed takes one run for each such candidate, and one without any change.
+ */
 export async function confirm(
   candidates: readonly Candidate[],
   trials: Trials,
@@ -86,7 +90,7 @@ export async function confirm(
       if (remains === "interrupted") return remains;
       remedies.set(
         candidate,
-        withSeed(remedies.get(candidate) as Remedy, seed, remains, cameAgain(unchanged) === true),
+        withSeedCounted(remedies.get(candidate) as Remedy, seed, remains, cameAgain(unchanged) === true),
       );
     }
     unsettled = unsettled.filter((candidate) => {
@@ -99,7 +103,8 @@ export async function confirm(
 
 const clause = (sentence: string): string => sentence.replace(/\.$/, "");
 
-function withSeed(remedy: Remedy, seed: number, { outcome, detail }: Remains, failsUnchanged: boolean): Remedy {
+/** Adds the result of one more seed. A seed without a verdict does not count. */
+function withSeedCounted(remedy: Remedy, seed: number, { outcome, detail }: Remains, failsUnchanged: boolean): Remedy {
   if (outcome === "unknown") return remedy;
   const counted = { ...remedy, seeds: remedy.seeds + 1, failingSeeds: remedy.failingSeeds + Number(failsUnchanged) };
   if (outcome === "gone") return counted;
@@ -113,6 +118,7 @@ function withSeed(remedy: Remedy, seed: number, { outcome, detail }: Remains, fa
 const isConfirmed = ({ seeds, failingSeeds }: Remedy): boolean =>
   seeds >= LEAST_SEEDS && failingSeeds >= LEAST_FAILURES;
 
+/** Downgrades `gone` to `unconfirmed` if the evidence is too little, and adds the counts to the detail. */
 function concluded(remedy: Remedy, { trouble }: Trials): Remedy {
   const { outcome, detail, seeds, failingSeeds } = remedy;
   if (outcome !== "gone") return remedy;

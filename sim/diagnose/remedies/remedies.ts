@@ -2,6 +2,10 @@
  * Finds what would have helped, by repeating the run with one change at a time: without the mutant or a fault, with
  * another option, or with a remedy that the protocol declares. For a missed expectation or an outage, it also scales
  * timeouts and capacities (`scaling.ts`). Every change is tested by a run.
+ *
+ * `Trials` has the explained run (`before`), its problem (`trouble`, of kind `wait` for an outage), and the means to
+ * rerun it. A `Change` becomes a `Candidate` once it has been run, and a `Remedy` after `confirm` has tried other
+ * seeds.
  */
 import { countOf, formatInstant } from "../../explain/index.ts";
 import { remediesOf } from "../../campaign/assess/remedies.ts";

@@ -20,6 +20,7 @@ export interface Scaling {
   readonly combines?: readonly Scaling[];
 }
 
+/** The largest first: if that does not prevent the failure, the smaller ones are not tried. */
 const FACTORS = [8, 4, 2];
 
 /** For each scaling, the smallest factor that prevents the failure, or else the largest that is valid. */
@@ -33,18 +34,18 @@ export async function scaledCandidates(
   let used = 0;
   for (const scaling of scalings) {
     if (scaling.combines?.some((single) => helpful.has(single))) continue;
-    let last: Candidate | undefined;
+    let best: Candidate | undefined;
     for (const factor of FACTORS) {
       const change = used < runs ? await scaling.by(factor) : undefined;
       if (change === undefined) continue;
       used += 1;
       const remains = await tryRemedy(change.scenario, trials);
       if (remains === "interrupted") return remains;
-      if (last === undefined || remains.outcome === "gone") last = { ...change, remains };
+      if (best === undefined || remains.outcome === "gone") best = { ...change, remains };
       if (remains.outcome !== "gone") break;
       helpful.add(scaling);
     }
-    if (last !== undefined) candidates.push(last);
+    if (best !== undefined) candidates.push(best);
   }
   return { candidates, runs: used };
 }

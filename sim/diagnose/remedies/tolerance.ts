@@ -14,7 +14,10 @@ interface Limit {
 
 const MOST_NAMED = 3;
 
-/** One for each name, such as every step's `startToClose`, and one for all, because one limit may hide another. */
+/**
+ * One scaling for each option's name, such as every step's `startToClose`, and one that raises them all, because one
+ * limit may hide another.
+ */
 export function toleranceScalings(scenario: Scenario): Scaling[] {
   const limits = limitsIn({ type: "fields", fields: scenario.protocol.options ?? {} }, scenario.world.options, []);
   const names = [...new Set(limits.map(({ path }) => path.at(-1)))];
@@ -25,7 +28,7 @@ export function toleranceScalings(scenario: Scenario): Scaling[] {
   return singles.length > 1 ? [...singles, combined] : singles;
 }
 
-/** Those that are set. 0 means unlimited. */
+/** The limits within an option's value, found by following its declared shape. A 0 means unlimited, and is skipped. */
 function limitsIn(shape: Shape, value: unknown, path: readonly string[]): Limit[] {
   if (shape.type === "either") return limitsIn(shape.map, value, path);
   if (typeof value === "number" && value > 0 && "tolerance" in shape && shape.tolerance === true) {

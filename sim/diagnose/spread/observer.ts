@@ -1,4 +1,7 @@
-/** Says which write a replica missed, if `converged` is violated. That takes another run, so only a report asks. */
+/**
+ * If `converged` is violated, adds a sentence to that expectation on which write a replica missed. A write's "spread"
+ * is how it travelled between the replicas. Finding it takes another run, so this observer serves only reports.
+ */
 import { divergenceQuery } from "../../explain/spread/model.ts";
 import { spreadSentence } from "../../explain/spread/words.ts";
 import type { Run } from "../../run/run.ts";

@@ -4,6 +4,10 @@
  * The cause is a timeout, a missing message, a slow hop, an election whose replies were late, or a split vote. A hop
  * is one step in a chain of causes: a message in flight, or a wait within a node. Elections are referred to by their
  * index in `trace.elections`, which lists both starts and wins.
+ *
+ * Every event has a `cause`: the id of the input whose handler produced it. A timer's cause is the event that set it.
+ * `pathTo` follows causes backwards, so a path starts with the latest event. A missing message is one that had not been
+ * handled when the wait ended, and its `fate` says why, such as `lost` or `late`.
  */
 import { groupBy } from "../../data/group-by.ts";
 import { sum } from "../../data/sum.ts";
@@ -183,8 +187,11 @@ function causeOfElection(trace: CausalTrace, index: number): FoundCause | undefi
   return { cause: { type: "splitVote", event: start.id, candidates }, rounds: rivals.map(({ cause }) => cause) };
 }
 
-/** A piece of an operation's time. Pieces with the same `key` have the same cause, and the key "" means no known cause. */
-interface Part {
+/**
+ * A piece of an operation's time: a hop, or the wait after one attempt. Pieces with the same `key` have the same cause,
+ * and the key "" means no known cause.
+ */
+interface TimePiece {
   readonly key: string;
   readonly ns: number;
   readonly hop?: Hop;
@@ -193,10 +200,10 @@ interface Part {
 }
 
 /**
- * Divides an operation's time into parts: the hops that led to its end, as far back as the client last waited, and
+ * Divides an operation's time into pieces: the hops that led to its end, as far back as the client last waited, and
  * before them one wait for each attempt.
  */
-function partsOf(trace: CausalTrace, invoke: CausalEvent, attempts: CausalEvent[], end: CausalEvent): Part[] {
+function timePiecesOf(trace: CausalTrace, invoke: CausalEvent, attempts: CausalEvent[], end: CausalEvent): TimePiece[] {
   const pathHops = hopsOf(pathTo(trace, end.id));
   // Another operation's request may have set off the round that completed this one.
   const isOtherRequest = ({ node, operation }: CausalEvent): boolean =>
@@ -229,7 +236,7 @@ function partsOf(trace: CausalTrace, invoke: CausalEvent, attempts: CausalEvent[
   ];
 }
 
-/** Why a hop took time, as the key of a `Part`. */
+/** Why a hop took time, as the key of a `TimePiece`. */
 function keyOfHop(trace: CausalTrace, { from, to, isMessage }: Hop): string {
   if (isMessage) return trace.isRetransmitted(from, to.id) ? "retransmitted" : "flight";
   if (trace.pausesWithin(from.node, from.time, to.time)) return "";
@@ -252,11 +259,11 @@ function missingAfter(trace: CausalTrace, attempt: CausalEvent, until: number): 
 }
 
 /** The cause that covers more than half of an operation's time, if one does. */
-function causeOfOperation(trace: CausalTrace, invoke: CausalEvent): (FoundCause & Part) | undefined {
+function causeOfOperation(trace: CausalTrace, invoke: CausalEvent): (FoundCause & TimePiece) | undefined {
   const { attempts, end = trace.at(trace.last)! } = trace.courseOf(invoke);
   const ns = end.time - invoke.time;
   const hasEnded = end.operation === invoke.operation && end.node === invoke.node;
-  const parts = partsOf(trace, invoke, attempts, hasEnded ? end : { ...end, id: trace.last + 1 });
+  const parts = timePiecesOf(trace, invoke, attempts, hasEnded ? end : { ...end, id: trace.last + 1 });
 
   const partsByCause = [...groupBy(parts, ({ key }) => key).values()];
   const main = partsByCause.find((sameCause) => 2 * sum(sameCause.map((part) => part.ns)) > ns);
@@ -288,7 +295,10 @@ function causeOfOperation(trace: CausalTrace, invoke: CausalEvent): (FoundCause 
   return { key, ns, cause: { type: "slow", event: invoke.id, hops: slow }, hops };
 }
 
-/** If more than half of an even sample of operations have the same cause: that of the slowest. `invokes` are in order. */
+/**
+ * Examines an evenly spaced sample of the operations. If more than half have the same cause, returns that of the
+ * slowest of them. `invokes` are the ids of their invocations, in order.
+ */
 export function causeOfOperations(trace: CausalTrace, invokes: readonly number[]): Cause | undefined {
   const length = Math.min(SAMPLES, invokes.length);
   const sample = Array.from({ length }, (_, index) =>

@@ -1,4 +1,7 @@
-/** Wording for a cause, which the report and the replay's heading share. A missing message is never called the reason. */
+/**
+ * Wording for the cause of a wait, which the report and the replay's heading share. For example: "n2's election timer
+ * fired after 300ms. Meanwhile, n1 crashed." A missing message is only reported, and never called the reason.
+ */
 import type { Absence, Cause, MessageFate, SlowHop, Timeout } from "../../record/causes.ts";
 import { byCount, countOf, formatCount, formatDuration } from "../../text/units.ts";
 import { listOf } from "../value.ts";
@@ -18,6 +21,7 @@ export const FATE_WORDS: Readonly<Record<MessageFate, string>> = {
 const nodesText = (names: readonly string[]): string =>
   names.length > MOST_NAMED ? countOf(names.length, "node") : listOf(names);
 
+/** Describes the messages of one type that had not arrived when a wait ended. */
 function absenceText({ name, fate, count, from, to, lateNs }: Absence): string {
   const isSingle = count === 1;
   const subject = isSingle ? `one ${name}` : `${formatCount(count)} ${name} messages`;
@@ -29,6 +33,7 @@ function absenceText({ name, fate, count, from, to, lateNs }: Absence): string {
   return `${subject} from ${nodesText(from)} to ${nodesText(to)} ${isSingle ? "was" : "were"} ${FATE_WORDS[fate]}${detail}`;
 }
 
+/** `heard` is the peer's message that set the timer, and `heard.stop` says that this peer then crashed or paused. */
 function timeoutText({ node, timer, waitedNs, heard, missing }: Timeout): string {
   const wait = formatDuration(waitedNs);
   const when = heard ? `${wait} after ${heard.name} from ${heard.from}` : `after ${wait}`;

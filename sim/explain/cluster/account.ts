@@ -1,8 +1,12 @@
 /**
- * A real cluster's failure as about ten steps of plain data: faults, changes of leader, and the operations that matter.
+ * Summarizes the failure of a real cluster (real server programs, run in the simulator) as its "account": about ten
+ * steps of plain data, with the faults, the changes of leader, and the operations that matter.
  *
  * Every candidate step gets a weight (see `WEIGHT`), and the heaviest are kept. A suspect is an operation that the
  * failure names. `atNs` is the time of the failure, and `firstNs` the start of the period that the account is about.
+ *
+ * An instance is one server, and a call is one operation of the test. A `Moment` is an event's id with its time. Some
+ * instances report their state (term, log indexes), so a failure may be a wrong state (`isOfState`) that no client saw.
  */
 import { hasEffect } from "../../faults/kinds.ts";
 import type { Moment } from "../data/exchange.ts";
@@ -44,9 +48,10 @@ export interface CallStep extends Moment {
   readonly isSuspect: boolean;
 }
 
-/** As much as an instance has reported. */
+/** An instance's term, commit index and last log index, as far as it has reported them. */
 export type Position = { readonly [field in "term" | "commit" | "last"]?: number };
 
+/** A change in reported state. `deposition`: a stale leader steps down. `campaign`: a node keeps losing elections. */
 export type StateStep = Moment & { readonly node: string } & (
     | { readonly type: "deposition"; readonly position: Position }
     | { readonly type: "truncation"; readonly index: number; readonly count: number }
@@ -108,7 +113,10 @@ const AFTERMATH_NS = 3_000_000_000;
 /** Up to this many actions, bursts and slow links keep their weight: a shrunk run has few, and needs each of them. */
 const FEW_ACTIONS = 3;
 const MAX_VALUE = 200;
-/** How much each kind of step matters. A `distant` step is not kept for its weight. */
+/**
+ * How much each kind of step matters. `log` is for important changes of a log, and `repeat` for a fault that recurs
+ * later. Small offsets from these only order steps among themselves. A `distant` step is not kept for its weight.
+ */
 const WEIGHT = {
   suspect: 100,
   fault: 80,
@@ -190,6 +198,7 @@ function faultSteps(
     const affectsInstance = (call: CallStep): boolean =>
       call.instances.some((instance) => data.nodes?.includes(instance));
     const isDirect = calls.some((call) => isActive(call) && affectsInstance(call));
+    // Among at most three faults, none counts as distant.
     const isNear = faults.length <= 3 || untilNs + AFTERMATH_NS >= firstNs;
 
     let weight = WEIGHT.distant;
@@ -274,6 +283,7 @@ function chosenSteps(weighed: readonly Weighed[], leadersFromNs: number): Cluste
   return weighed.flatMap((entry) => (heaviest.includes(entry) || isLaterLeader(entry) ? entry[0] : []));
 }
 
+/** The entry point: chooses the operations, weighs all candidate steps, and keeps the heaviest. */
 export function accountOf(
   recorder: ClusterRecorder,
   failure: ClusterFailure,
@@ -288,6 +298,7 @@ export function accountOf(
   const suspects = suspectsOf(candidates, failure);
   const atNs = Math.max(failure.atNs, ...[...suspects.keys()].map(({ start }) => start.timeNs));
   const earlier = allCalls.filter(({ start, isFinal }) => start.timeNs <= atNs && !isFinal);
+  // With fewer than two suspects, operations next to faults and elections serve as context.
   const landmarks = suspects.size < 2 && !failure.isOfState ? landmarksOf(earlier, recorder).slice(-3) : [];
   const context = earlier.length <= FEW_CALLS ? earlier : landmarks;
   const calls = [...new Set([...suspects.keys(), ...context])].map((call): CallStep => {

@@ -32,6 +32,7 @@ const MIN_VALUE = 100_000;
 const MAX_SEGMENTS = 100_000;
 /** How many characters before the value an excerpt has. It has a third as many after it. */
 const CONTEXT = 36;
+/** A run of at least 8 characters that could be base64. */
 const BASE64 = /(?:[A-Za-z\d+/]{4}){2,}(?:[A-Za-z\d+/]{2,3}={1,2})?/g;
 
 /** The printable text around a value in a segment, or in base64 within it. Undefined if the value is not there. */
@@ -49,6 +50,7 @@ function excerptOf({ text, base64 = "" }: Segment, value: number): string | unde
   return `${from === position - CONTEXT ? "…" : ""}${printable.trim()}${until < content.length ? "…" : ""}`;
 }
 
+/** Call `event` with every event of the run, and then `carrying`. */
 export class PeerMessages {
   readonly #nodes: readonly string[];
   /** By the `message` of their events. */
@@ -63,6 +65,7 @@ export class PeerMessages {
     const delivered = kind === "deliver" ? this.#sent.get(message) : undefined;
     if (delivered !== undefined) delivered.arrivedNs ??= time;
 
+    // Endpoints are numbered with the replicas first, and then the clients.
     const isBetweenReplicas = Math.max(node, peer) < this.#nodes.length;
     if (kind !== "send" || !isBetweenReplicas) return;
     const { text, base64 } = Object(data) as Partial<Segment>;

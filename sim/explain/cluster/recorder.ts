@@ -1,4 +1,11 @@
-/** Records a real cluster's run as seen from outside: its faults, its leaders, and the test's operations. */
+/**
+ * Records a real cluster's run as seen from outside: its faults, its leaders, and the test's operations. `account.ts`
+ * explains a failure from this record.
+ *
+ * A test has either `operations`, such as read and write, or a `client` function, whose calls have `f` = "call".
+ * Endpoints are numbered with the cluster's nodes first, so a higher number is the test's. A `Moment` is an event's id
+ * with its time.
+ */
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { ELECTED } from "../../trace/service-names.ts";
 import { momentOf, type Moment } from "../data/exchange.ts";
@@ -97,6 +104,7 @@ export class ClusterRecorder implements TraceSink {
       const list = name === ELECTED ? this.elections : this.resignations;
       list.push({ ...momentOf(event), node: endpointName(node, this.#names) });
     } else if (kind === "fault" && Object(data).did !== false) {
+      // A fault with `did: false` had no effect, and is skipped.
       this.faults.set(event.fault, { name, data: data as FaultData, from: momentOf(event) });
     } else if (kind === "damage") {
       this.#onDamage(event);

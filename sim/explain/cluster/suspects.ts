@@ -1,6 +1,9 @@
 /**
  * The few operations that a real cluster's failure is about (its suspects): those of a checker's counterexample, the
  * writes behind their results, and those that sent an identifier from a failed assertion's message.
+ *
+ * A call is one operation of the test. The final reads follow the workload, and the expectation `converged` fails if
+ * they return different results.
  */
 import { groupBy } from "../../data/group-by.ts";
 import { hasEffect } from "../../faults/kinds.ts";
@@ -79,6 +82,7 @@ export function culpritOf(
 const finalReadsOf = (calls: readonly RecordedCall[], key: string | undefined): RecordedCall[] =>
   calls.filter((call) => call.key === key && call.isFinal && call.end?.outcome === "ok");
 
+/** The entry point. `calls` are the candidates, in the order of their invocations. */
 export function suspectsOf(calls: readonly RecordedCall[], failure: ClusterFailure): Suspects {
   const { name, invocations = [], event, key, message = "", operation } = failure;
   const onKey = calls.filter((call) => call.key === key);

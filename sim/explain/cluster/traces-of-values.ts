@@ -1,4 +1,7 @@
-/** Adds to a cluster's account what happened to its values: the messages that carried them, and the files lost in crashes. */
+/**
+ * Adds evidence to the steps that explain a real cluster's failure (`account.ts`): the messages that carried the values
+ * in question, and the files lost in crashes. A suspect is an operation that the failure names.
+ */
 import type { CallStep, ClusterStep } from "./account.ts";
 import type { ClusterRecorder } from "./recorder.ts";
 

@@ -1,4 +1,8 @@
-/** The account of a real cluster's failure in words: as lines of a report, and as the steps of `explain` and the replay. */
+/**
+ * Wording for the steps that explain a real cluster's failure (its "account", from `account.ts`): as lines of a report,
+ * and as the steps of `explain` and the replay. An operation reads `c1 → n2 (leader): write k1 = 3 ⇒ ok`. Its `f` is
+ * its name, or "call" for a call of the test's `client` function.
+ */
 import { hasEffect } from "../../faults/kinds.ts";
 import { describeLostFiles } from "../disks.ts";
 import { describeCall } from "../event.ts";
@@ -120,7 +124,7 @@ export function accountLines(account: ClusterAccount): string[] {
 
 const KINDS: { readonly [type in ClusterStep["type"]]?: Step["kind"] } = { fault: "fault", faultEnd: "recovery" };
 
-/** The account as numbered steps. `failure` is added to them, unless an operation's step has its event. */
+/** The account as numbered steps. `failure` becomes a step of kind `harm`, unless an operation's step has its event. */
 export function stepsOfAccount(account: ClusterAccount, failure: Step): Steps {
   const accountSteps = account.steps.map((step): Step => {
     const { type, event, timeNs } = step;

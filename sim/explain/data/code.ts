@@ -2,6 +2,10 @@
  * The user's code around a story's most important steps, as lines of text. An excerpt is a piece of source that the
  * run stored. Passages of the excerpts are added in order of importance, each only if it still fits within the limit
  * of lines.
+ *
+ * A story is the explanation of a failed test of services (`story.ts`), and a lane is one request or job in it. An own
+ * frame is a stack frame in the user's code, and a step's `helpers` counts the innermost ones in shared helper
+ * functions.
  */
 import { shorten } from "../../text/shorten.ts";
 import { isOwnFrame, type OwnFrame } from "./source.ts";
@@ -115,7 +119,7 @@ function scriptLines(steps: readonly DataStep[]): string[] {
   });
 }
 
-/** `steps` has the most important first. Empty if the run stored no source. */
+/** The entry point: the code to print. `steps` has the most important first. Empty if the run stored no source. */
 export function codeLines(story: DataStory, steps: readonly DataStep[]): string[] {
   const rows = new Map<string, Row>();
   for (const { excerpt = -1, from, to, sites } of passagesOf(story, steps)) {

@@ -4,6 +4,9 @@
  *
  * A lane is one request or job, named by a letter. A step's role is its part in the pattern, such as `read` or
  * `otherWrite`, and its site is the line of the user's code that sent it.
+ *
+ * The story is the explanation of a failed test of services (`story.ts`), and an exchange is a step that sends a
+ * request to a server. `report.ts` prints `leadOf` above the steps, and `experimentOf` and `fixOf` below them.
  */
 import { shorten, shortenAmong } from "../../text/shorten.ts";
 import { formatInstant } from "../../text/times.ts";
@@ -137,6 +140,7 @@ function duplicateText(roles: Roles): string {
   return `Duplicate work: ${bothLanes(write, otherWrite)} both made the same write ${where(otherWrite, write)}${novelty}.${reason ?? ""}`;
 }
 
+/** What happened, for each pattern. The roles `other…` belong to the second lane. */
 const SENTENCES: { readonly [name in PatternName]: (roles: Roles) => string } = {
   "lost-update": (roles) => {
     const { read, write, otherRead, otherWrite } = roles;
@@ -294,6 +298,7 @@ export function leadOf(story: DataStory): string[] {
   return hasCause ? [...causeOf(story), ...values] : [...values, ...causeOf(story)];
 }
 
+/** Sentences on the cause: two rival patterns, one pattern, a stuck job, or an error that lasts. */
 function causeOf(story: DataStory): string[] {
   const { pattern, possiblePatterns, lastingError, job } = story;
   if (possiblePatterns !== undefined) return rivalsText(possiblePatterns, story.steps);
@@ -345,7 +350,7 @@ export function experimentOf({ experiment, repeats, lanes }: DataStory): string 
   return `A rerun passes if ${racing.length > 0 ? `${listOf(racing)} run in sequence` : CHANGES[type]}${control}.`;
 }
 
-/** Undefined without a pattern. */
+/** The usual fix for the pattern. A few roles call for a more specific one. Undefined without a pattern. */
 export function fixOf({ pattern, steps }: DataStory): string | undefined {
   const write = steps.find((step): step is ExchangeStep => step.type === "exchange" && step.role === "write");
   const has = (role: Role): boolean => steps.some((step) => step.type === "exchange" && step.role === role);

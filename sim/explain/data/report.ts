@@ -1,6 +1,9 @@
 /**
  * A service's failure as lines of text: a sentence on the cause, the interleaved steps, and the usual fix. Each
  * request is a lane with a letter, and the gutter before a step shows its lane: `A ·` or `· B`.
+ *
+ * The input is a story (`story.ts`). Its `pattern` is the known kind of bug that it matches, if any. Each step has a
+ * weight: `ESSENTIAL` ones are shown first, and `ROUTINE` ones only if their lane would otherwise be empty.
  */
 import { leadingWords, shortenAmong } from "../../text/shorten.ts";
 import { formatInstant } from "../../text/times.ts";
@@ -104,6 +107,7 @@ function partsOf(story: DataStory): { head: string[]; steps: DataStep[]; tail: s
   // Essential steps are kept even if they exceed the room.
   const targetLines = story.pattern === undefined ? LINES.unnamed : LINES.named;
   const headLines = story.job ? 2 : head.length;
+  // One line is for the legend.
   const room = targetLines - headLines - 1 - tail.length;
   const essential = story.steps.filter(({ weight }) => weight >= ESSENTIAL).length;
   const stepCount = Math.max(room, Math.min(essential, MAX_ESSENTIAL));
@@ -125,6 +129,7 @@ export function storyCode(story: DataStory | undefined): string[] {
   return codeLines(story, story.pattern === undefined ? ranked : ranked.filter(({ weight }) => weight >= ESSENTIAL));
 }
 
+/** The entry point: the cause, the legend of lanes, the steps, and the fix. */
 export function storyLines(story: DataStory): string[] {
   const { head, steps, tail } = partsOf(story);
   const lanes = legendOf(story);

@@ -2,6 +2,9 @@
  * Sentences on a job that never finished, on an error that lasts, and on whether a longer run recovers. A take is the
  * request that handed a job to a worker, the holder is the process that then had the job, and a blocker is another
  * unfinished job of the same queue.
+ *
+ * These explain a failed test of services. `stuck.ts` defines the data. A job's `missing` write is one that a finished
+ * job has and it lacks, and a `sighting` is a request or reply that has its id.
  */
 import { faultRecord } from "../../faults/kinds.ts";
 import { shorten } from "../../text/shorten.ts";

@@ -1,6 +1,9 @@
 /**
  * The steps and lanes of a service's failure in words. A lane is one request or job, named by a letter. An exchange is
  * a request to a server, with its reply.
+ *
+ * A step's `frames` are `file:line` in the user's code, the innermost first. The first `helpers` of them are in shared
+ * helper functions, and the next one is the step's site.
  */
 import { describeLostFiles } from "../disks.ts";
 import { describeFault } from "../fault.ts";
@@ -129,6 +132,7 @@ export function stepParts(
   if (step.type === "missing") return [`never completes its next step, like another request's ${step.text}`, ""];
   if (step.type === "response") return [`responds ${replyText(step.reply)}`, step.isLost ? "(never received)" : ""];
 
+  // The step is an exchange.
   const { protocol, server, text, reply, servedAt } = step;
   const isNamed = /^(http|grpc|tcp)$/.test(protocol) || (withServer && protocol !== "file");
   const remarks = [

@@ -1,6 +1,9 @@
 /**
  * The facts about operations and work that were not served, or served late: their figures and their wording. A
  * `…Clause` function gives the bare finding, and a `…Text` function the full wording with its context.
+ *
+ * A fact is one finding in a run's summary, such as "3 of 200 writes timed out, while n1 was down". `Share` is its
+ * `count` out of a total (`of`), and `state` is what was wrong with the cluster at the time.
  */
 import type { Utilization } from "../../metrics/utilization.ts";
 import { formatInstant } from "../../text/times.ts";

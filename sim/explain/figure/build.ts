@@ -2,6 +2,9 @@
  * Arranges a run's facts as a figure. Each operation gets a mark, which is how its outcome is drawn, and a row: that
  * of its name, or that of the side of a partition that it was sent to. Counts cover every operation, but a long run
  * keeps only a sample for drawing.
+ *
+ * `facts` come from `readFacts`, and `model.ts` describes the fields of the result. An outline is the figure of a trace
+ * that was too long to read, and has only the operations' times and outcomes.
  */
 import { lengthOf } from "../../metrics/outages/outage.ts";
 import type { TraceHeader } from "../../trace/event.ts";
@@ -38,6 +41,7 @@ export function buildFigure(
   const counts = countsOf(operations);
   const lostWrites = Math.max(counts.lost, result.metrics?.["writes.lost"] ?? 0);
   const latencyPowers = operations.map((operation) => Math.log10(plottedLatency(operation))).filter(Number.isFinite);
+  // Without any operation, the latency axis starts at 10^6 ns, which is 1 ms.
   const lowestPower = Math.floor(latencyPowers.reduce((a, b) => Math.min(a, b), latencyPowers[0] ?? 6));
 
   return {

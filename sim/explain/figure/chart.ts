@@ -1,6 +1,8 @@
 /**
  * The chart above the latencies. For a run with items of work, it shows how long each item waited. Otherwise it shows
  * the values that the reads of one key returned, with a line for what had been written.
+ *
+ * An item of work is a job or the like. `Frame` maps times to x, and `canvas.y` is where the next drawing starts.
  */
 import { formatInstant } from "../../text/times.ts";
 import { formatCount } from "../../text/units.ts";
@@ -20,7 +22,7 @@ const SIDES: readonly Look[] = [
 const MOST_RECOVERIES = 4;
 const LINE: Look = { shape: "m-4 0h8", stroke: "ink-2" };
 
-/** Returns the operations or items that a click can select. */
+/** Draws the chart, and returns the points that a click can select. The figure must have `work` or `values`. */
 export function drawChart(canvas: Canvas, frame: Frame, figure: RunFigure, height: number): Point[] {
   const { work, values } = figure;
   const bottom = canvas.y + height;
@@ -28,6 +30,7 @@ export function drawChart(canvas: Canvas, frame: Frame, figure: RunFigure, heigh
 
   const items = work.items.filter(({ sentNs }) => frame.shows(sentNs));
   const waits = items.map(({ sentNs, endNs }) => endNs - sentNs);
+  // The scale covers at least 0 to 1 ms.
   const yOf = drawScale(canvas, frame, [work.noun, "wait"], [0, 1e6, ...waits], bottom, durationTick);
   const points = items.map((operation, at) => ({ x: frame.x(operation.sentNs), y: yOf(waits[at]!), operation }));
 

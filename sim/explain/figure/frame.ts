@@ -13,6 +13,7 @@ export interface Projection {
   tickText(position: number, step: number): string;
 }
 
+/** Maps the times in `range` to the pixels from `left` to `right`. */
 export class Frame {
   /** Where the rows' names begin. */
   readonly margin: number;
@@ -65,6 +66,7 @@ export class Frame {
     return joined.map(([from, to]) => box(from, top, to, height)).join("");
   }
 
+  /** Draws the ticks and their labels, and moves the canvas below them. */
   drawAxis(canvas: Canvas): void {
     const [from, to] = this.#axis.window;
     const spacing = Math.max(TICK_SPACING, 12 + textWidth(this.#axis.tickText(to, (to - from) / 20)));
@@ -85,7 +87,7 @@ export function roundStep(rough: number): number {
   return [1, 2, 5].map((factor) => factor * power).find((step) => step >= rough) ?? 10 * power;
 }
 
-/** Puts each extent into the first row that is free where it begins. They must be in order of their start. */
+/** Returns a row for each extent: the first that is free where it begins. They must be in order of their start. */
 export function packed(extents: readonly (readonly [from: number, to: number])[]): number[] {
   const ends: number[] = [];
   return extents.map(([from, to]) => {

@@ -2,6 +2,8 @@
  * A node's or a consumer's lane: its role and term, its downtime, how far it was behind, and its steps.
  *
  * A span is a period with one role or value, and is drawn as a bar. In a large cluster, several nodes share a lane.
+ * A lane is one horizontal strip of the figure. A replica's lag is sampled every `stepNs`, and drawn as an area. The
+ * steps are the numbered events of the run's explanation. A `LabelLine` reserves places, so that labels do not overlap.
  */
 import { countOf } from "../../text/units.ts";
 import { lagText } from "../impact.ts";
@@ -86,6 +88,7 @@ export const isValue = ({ type }: RoleSpan): boolean => /^(holds|stale|differs|h
 export function labelsOfSpan(span: RoleSpan, text = span.label): string[] {
   if (span.type === "hint") return [text, text.split(": ")[0]!, span.type];
   if (isValue(span)) return span.type === "holds" ? [text] : [text, span.type];
+  // `leader, term 2` shortens to `term 2`, and `a: b` to `a`.
   return [text, span.type === "owns" ? text : text.replace(/^.*?, /, ""), text.split(": ")[0]!];
 }
 

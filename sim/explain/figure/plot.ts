@@ -5,6 +5,8 @@
  * - the chart, of work or of one key's values, if the run has one;
  * - the operations, by latency;
  * - a lane for each node.
+ *
+ * `layoutOf` or `fittedLayout` computes the heights, in pixels, and `drawPlot` then draws.
  */
 import { lengthOf, type Outage } from "../../metrics/outages/outage.ts";
 import { formatDuration } from "../../text/units.ts";
@@ -20,6 +22,7 @@ import { drawRows, type Point } from "./rows.ts";
 import { MOST_STEPS, shownSteps, STEP_COLOURS } from "./steps.ts";
 
 const MOST_FAULT_LINES = 4;
+/** The limits of a lane's height. */
 const LANE = { least: 15, most: 48 };
 /** The least height of the operations. The chart has twice that. */
 const MIN_PLOT = 33;
@@ -76,16 +79,26 @@ export function layoutOf(frame: Frame, figure: RunFigure, lanes: readonly Lane[]
   const room = height - PERIOD_HEIGHT * lines.length;
   const shares = (rows.length > 0 ? 1 : 0) + ((work ?? values) ? 2 : 0);
   const leastShare = shares === 1 ? 1.5 * MIN_PLOT : MIN_PLOT;
+  // The lanes' part is everything without plots, 53% beside the operations alone, and 30% if there is a chart.
   const lanesPart = [1, 0.53][shares] ?? 0.3;
   const wantedLane = Math.floor((room * lanesPart) / Math.max(1, lanes.length));
   const largestLane = Math.floor((room - shares * leastShare) / Math.max(1, lanes.length));
-  const lane = Math.max(LANE.least, Math.min(LANE.most, wantedLane, largestLane));
+  const laneHeight = Math.max(LANE.least, Math.min(LANE.most, wantedLane, largestLane));
 
-  const share = Math.max(leastShare, Math.floor((room - lane * lanes.length) / (shares || 1)));
-  const operations = rows.length > 0 ? share : 0;
-  const chart = shares * share - operations;
-  const lanesTop = PERIOD_HEIGHT * lines.length + chart + operations;
-  return { lineOf, lines, chart, operations, lanes, lane, lanesTop, height: lanesTop + lane * lanes.length };
+  const shareHeight = Math.max(leastShare, Math.floor((room - laneHeight * lanes.length) / (shares || 1)));
+  const operationsHeight = rows.length > 0 ? shareHeight : 0;
+  const chartHeight = shares * shareHeight - operationsHeight;
+  const lanesTop = PERIOD_HEIGHT * lines.length + chartHeight + operationsHeight;
+  return {
+    lineOf,
+    lines,
+    chart: chartHeight,
+    operations: operationsHeight,
+    lanes,
+    lane: laneHeight,
+    lanesTop,
+    height: lanesTop + laneHeight * lanes.length,
+  };
 }
 
 /** Stays within `height`: first nodes share a lane, and then the latencies, the chart and the leader gaps are left out. */
@@ -113,7 +126,7 @@ export function fittedLayout(
 
 /** Returns the operations that a click can select. */
 export function drawPlot(canvas: Canvas, frame: Frame, figure: RunFigure, layout: PlotLayout): Point[] {
-  const { lines, chart, operations, lanes, lane, lanesTop, height } = layout;
+  const { lines, chart: chartHeight, operations: operationsHeight, lanes, lane: laneHeight, lanesTop, height } = layout;
   const top = canvas.y;
 
   // A fault shades the plots, and the lanes of the nodes that it affects.
@@ -121,7 +134,10 @@ export function drawPlot(canvas: Canvas, frame: Frame, figure: RunFigure, layout
   canvas.path(frame.boxes(faults, top, lanesTop), { fill: "fault", opacity: 0.08 });
   lanes.forEach(({ nodes }, index) => {
     const laneFaults = faults.filter((fault) => fault.nodes!.some((node) => nodes.includes(node)));
-    canvas.path(frame.boxes(laneFaults, top + lanesTop + index * lane, lane), { fill: "fault", opacity: 0.08 });
+    canvas.path(frame.boxes(laneFaults, top + lanesTop + index * laneHeight, laneHeight), {
+      fill: "fault",
+      opacity: 0.08,
+    });
   });
 
   for (const [name, colour, periods] of lines) {
@@ -136,9 +152,9 @@ export function drawPlot(canvas: Canvas, frame: Frame, figure: RunFigure, layout
     });
   }
 
-  const chartPoints = chart > 0 ? drawChart(canvas, frame, figure, chart) : [];
-  if (chart > 0) canvas.path(`M${frame.margin} ${canvas.y}H${frame.right}`, { stroke: "line-2", width: 0.5 });
-  const rowPoints = operations > 0 ? drawRows(canvas, frame, figure, operations) : [];
-  drawLanes(canvas, frame, figure, lanes, lane);
+  const chartPoints = chartHeight > 0 ? drawChart(canvas, frame, figure, chartHeight) : [];
+  if (chartHeight > 0) canvas.path(`M${frame.margin} ${canvas.y}H${frame.right}`, { stroke: "line-2", width: 0.5 });
+  const rowPoints = operationsHeight > 0 ? drawRows(canvas, frame, figure, operationsHeight) : [];
+  drawLanes(canvas, frame, figure, lanes, laneHeight);
   return [...chartPoints, ...rowPoints];
 }

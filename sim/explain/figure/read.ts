@@ -28,6 +28,7 @@ export interface ReadOptions {
   readonly work?: readonly WorkItems[];
 }
 
+/** The input of `buildFigure`. `options.steps` are the numbered events of the run's explanation. */
 export function readFacts(trace: Pick<Trace, "header" | "footer" | "forEach">, options: ReadOptions): FigureFacts {
   const { header, footer } = trace;
   const { model, work = [] } = options;
@@ -50,6 +51,7 @@ export function readFacts(trace: Pick<Trace, "header" | "footer" | "forEach">, o
     });
   const fates = fatesOf({ header, footer, forEach }, model);
 
+  // An item of work ends as lost if the run's result lists its id among the lost writes.
   const recordedLosses = (Object(footer.result).fates as FateNotes | undefined)?.copies?.losses ?? [];
   for (const { watch } of work) watch.endLost((id) => recordedLosses.find(({ ids }) => isInRanges(ids, id)));
   const { nowNs: endNs, losses, texts, stepNodes, trigger } = reader;

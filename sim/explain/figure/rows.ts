@@ -1,6 +1,10 @@
 /**
  * Draws the operations. Each is a mark at the time of its invocation, at a height that shows its latency on a
  * logarithmic scale. Zoomed in far enough, each is instead a bar from its start to its end.
+ *
+ * A `Mark` is the symbol for an operation's outcome, and `marks` lists them from harmless to worst. An operation's
+ * `row` is its group in the figure, or -1 if it is not part of the workload. `decades` are the powers of ten on the
+ * scale.
  */
 import { countOf, formatCount, formatDuration } from "../../text/units.ts";
 import { groupsBy } from "./groups.ts";
@@ -25,6 +29,7 @@ const LABELLED_BAR = 13;
 /** With less height for each, all operations share one row. */
 const MIN_ROW = 40;
 
+/** Each `shape` is an SVG path relative to the point. `h.01` is a dot as large as the stroke is wide. */
 export const LOOKS: Readonly<Record<Mark, Look>> = {
   served: { shape: "h.01", stroke: "good", width: 3.4, opacity: 0.6 },
   pending: { shape: "m-2 0h4", stroke: "ink-2", width: 1.5 },
@@ -177,6 +182,7 @@ export function drawMarks(canvas: Canvas, points: readonly Point[], maxPoints = 
   for (let size = 2; kept.length > maxPoints; size += 1) {
     const cells = new Map<number, Point>();
     for (const point of kept) {
+      // One number identifies the cell, assuming fewer than 4096 cells vertically.
       const cell = Math.round(point.x / size) * 4096 + Math.round(point.y / size);
       const other = cells.get(cell);
       if (other === undefined || rank(point) > rank(other)) cells.set(cell, point);

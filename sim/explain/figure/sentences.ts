@@ -1,6 +1,9 @@
 /**
  * The sentences above a figure: the harm in one run, and what a change gained and cost between two runs. If the
  * report's summary is available (`stated`), they start with it, and add only what it does not count.
+ *
+ * Harm is any bad outcome for clients, such as a lost write or an outage. `counts` has the number of operations with
+ * each mark (outcome). A fact is one finding of the report's summary. Items of work are jobs and the like.
  */
 import { lengthOf } from "../../metrics/outages/outage.ts";
 import { byCount, countOf, formatCount, formatDuration } from "../../text/units.ts";

@@ -1,4 +1,4 @@
-/** The numbers of a run's steps, above the drawing. */
+/** Draws the numbered badges of a run's steps, which are the events that its explanation lists. */
 import type { Canvas, Colour } from "./canvas.ts";
 import type { Frame } from "./frame.ts";
 import type { FigureStep, RunFigure } from "./model.ts";
@@ -10,6 +10,7 @@ export const STEP_COLOURS = { fault: "fault", harm: "bad", recovery: "good", eve
   Colour
 >;
 
+/** A badge that a click can select. `at` is the step's index. */
 export interface StepTarget {
   readonly x: number;
   readonly y: number;
@@ -33,7 +34,7 @@ export function drawStepNumbers(canvas: Canvas, frame: Frame, figure: RunFigure)
   const candidates = shownSteps(figure, frame, figure.violation === undefined ? Infinity : room);
   const xs = candidates.map(([, { timeNs, event }]) => frame.x(timeNs, event));
 
-  // Among many steps, a cluster keeps its first one, its faults and its harm.
+  // If there are many steps, an ordinary one within 3 pixels of the previous step is left out.
   const areFew = 2 * candidates.length <= room;
   const startsCluster = (index: number): boolean => index === 0 || xs[index]! - xs[index - 1]! > 3;
   const isKept = ([, { kind }]: [number, FigureStep], index: number): boolean =>

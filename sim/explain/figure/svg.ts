@@ -1,4 +1,10 @@
-/** The figure of a run, or of two, as SVG. The replay shows these drawings, and `export --to svg` writes them. */
+/**
+ * The figure of a run, or of two, as SVG. The replay shows these drawings, and `export --to svg` writes them.
+ *
+ * A figure plots the operations over time, above a lane for each node (`plot.ts`). A mark is the symbol for an
+ * operation's outcome, and the steps are the numbered events of the run's explanation. An excerpt is the figure
+ * recounted for a range of time. Drawing proceeds downwards from `canvas.y`.
+ */
 import { shorten } from "../../text/shorten.ts";
 import { formatStepTimes } from "../../text/times.ts";
 import { countOf, formatDuration } from "../../text/units.ts";
@@ -121,7 +127,10 @@ export function figureSvg(
   return documentOf(canvas, width, brief(leadSentence(figure)), [brief(figure.violation ?? ""), ...steps, ...notes]);
 }
 
-/** Two runs on the same scales, below what the second gained and paid. With a `height`, it is for the page. */
+/**
+ * Two runs on the same scales, below `trade`: the sentences on what the second gained and paid. With a `height`, it is
+ * for the page rather than a file.
+ */
 export function comparisonDrawing(
   runs: readonly LabelledFigure[],
   trade: string[],

@@ -1,4 +1,10 @@
-/** Explains one operation in sentences: the reason for its outcome, the outcome, its attempts and the active faults. */
+/**
+ * Explains one operation in sentences: the reason for its outcome, the outcome, its attempts and the active faults.
+ *
+ * Its `fate` is how it ended for the client, and its `mark` also covers what was found later, such as `stale` or
+ * `lost`. `related` is the write that a stale read missed, or that won a conflict. `spans` are the nodes' roles over
+ * time. An outline is a figure that has only the operations' times and outcomes.
+ */
 import { formatInstant } from "../../text/times.ts";
 import { countOf, formatDuration } from "../../text/units.ts";
 import { outageText } from "../outages.ts";
@@ -11,7 +17,7 @@ const MOST_FAULTS = 3;
 export const operationTitle = ({ client, text, sentNs }: DescribedOperation): string =>
   `${client === "" ? "" : `${client}: `}${text} at ${formatInstant(sentNs)}`;
 
-/** The explanation as labelled sentences. An item of work brings its own. */
+/** The explanation as labelled sentences. An item of work, such as a job, has them ready in `account`. */
 export function explainOperation(figure: RunFigure, operation: FigureOperation): [label: string, text: string][] {
   const rows: [string, string][] = operation.account ?? [
     ["Why", reasonOf(figure, operation)],

@@ -1,6 +1,8 @@
 /**
  * Items of work, such as jobs, as marks of the figure. Each has an account: labelled sentences on when it was
  * accepted, how it ended, and when it was done again.
+ *
+ * An item is presented as a `FigureOperation`, so that it is drawn like one. `record.watch` tracks the items' statuses.
  */
 import type { WorkItems, WorkMoment } from "../../metrics/work/items.ts";
 import { formatInstant } from "../../text/times.ts";
@@ -58,7 +60,7 @@ export function workOf(
   return items.length === 0 || record.hasBatches || record.watch.problem ? undefined : { noun, items };
 }
 
-/** The times at which a late item completed, and left no other one waiting that was late or never completed. */
+/** The times at which a backlog cleared: a late item completed, and no other long wait was in progress. */
 export function lateEndsOf(items: readonly FigureOperation[]): number[] {
   const waitOf = ({ sentNs, endNs }: FigureOperation): number => endNs - sentNs;
   const shortestLateNs = items.reduce(

@@ -1,4 +1,10 @@
-/** Folds repeated events as they arrive, so that counts are exact in bounded memory. */
+/**
+ * Folds repeated events of a run's timeline into one step, such as "… (the first of 40, until 3s)". Events are folded
+ * as they arrive, so that counts are exact in bounded memory.
+ *
+ * A `Moment` is one step of the timeline. An event's source is the node that emitted it, and its subject is its
+ * sentence without the source. So "n1 suspects n3" and "n2 suspects n3" have one subject.
+ */
 import { formatInstant } from "../../text/times.ts";
 import { countOf, formatCount } from "../../text/units.ts";
 import type { Moment } from "./moment.ts";
@@ -54,7 +60,10 @@ export class EventSeries {
     }
   }
 
-  /** `hasFewOperations`: the run is small, so each subject belongs to one of its operations. */
+  /**
+   * The steps for the events added so far, of which there must be at least one. `hasFewOperations`: the run is small,
+   * so each subject belongs to one of its operations.
+   */
   steps(hasFewOperations: boolean): Moment[] {
     const subjects = [...this.#subjects.values()];
     const { first } = subjects[0]!;
@@ -94,11 +103,15 @@ export function leaderSteps(moments: readonly Moment[], violationNs = -1): Momen
   const early = moments.filter(({ timeNs }) => timeNs <= violationNs);
   const first = early.filter(({ effect }) => effect === "election").at(-MOST_BEFORE_VIOLATION);
   const from = first === undefined ? 0 : early.indexOf(first);
-  return [...folded(early.slice(0, from)), ...early.slice(from), ...folded(moments.slice(early.length))];
+  return [
+    ...withElectionsFolded(early.slice(0, from)),
+    ...early.slice(from),
+    ...withElectionsFolded(moments.slice(early.length)),
+  ];
 }
 
 /** Of many elections, keeps only the first and the last, and nothing between them. */
-function folded(moments: readonly Moment[]): readonly Moment[] {
+function withElectionsFolded(moments: readonly Moment[]): readonly Moment[] {
   const elections = moments.filter(({ effect }) => effect === "election");
   if (elections.length <= MOST_ALIKE) return moments;
   const first = elections[0]!;

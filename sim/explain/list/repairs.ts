@@ -1,4 +1,10 @@
-/** Finds where a node drops entries of its log for another node's. It needs entries with a `term`, `view` or `epoch`. */
+/**
+ * Finds log repairs for a run's timeline: a node handles a message, and replaces entries of its log with entries of
+ * another term. It needs entries with a `term`, `view` or `epoch`.
+ *
+ * The logs are followed through the trace's `change` annotations. A change of type `log` keeps the first `from`
+ * entries and appends `entries`, and one of type `set` replaces the whole field.
+ */
 import { countOf, formatCount } from "../../text/units.ts";
 import type { Annotation, TraceEvent, TraceSink } from "../../trace/event.ts";
 import { endpointName, termName, type Names } from "../names.ts";
@@ -16,6 +22,7 @@ export class LogRepairs implements TraceSink {
   /** By node and field: the term of each entry. */
   readonly #logs = new Map<string, (number | undefined)[]>();
   readonly #steps: Moment[] = [];
+  /** The latest delivery of a message. */
   readonly #delivery = { event: -1, timeNs: 0, from: -1, type: "" };
 
   constructor(names: Names) {
@@ -48,7 +55,7 @@ export class LogRepairs implements TraceSink {
     }
   }
 
-  #note(node: number, terms: readonly unknown[], kept: number): void {
+  #note(node: number, terms: readonly unknown[], keptEntries: number): void {
     const { event, timeNs, from, type } = this.#delivery;
     const names = this.#names;
     const entries = terms.length === 1 ? "1 log entry" : `${formatCount(terms.length)} log entries`;
@@ -59,12 +66,15 @@ export class LogRepairs implements TraceSink {
       timeNs,
       kind: "node",
       text,
-      details: [`it keeps its log up to index ${kept}`],
+      details: [`it keeps its log up to index ${keptEntries}`],
       isDetail: true,
     });
   }
 
-  /** The first few that the protocol does not report itself. `keptAll`: the copies show that no write was lost. */
+  /**
+   * Steps for the first few repairs, except those at the times `reportedNs`, which the protocol reports itself.
+   * `keptAll`: it is known that no acknowledged write was lost.
+   */
   stepsBesides(reportedNs: readonly number[], keptAll: boolean): Moment[] {
     const unreported = this.#steps.filter(({ timeNs }) => !reportedNs.includes(timeNs));
     return unreported.slice(0, MOST_REPAIRS).map((step, index) => {

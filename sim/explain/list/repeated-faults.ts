@@ -1,6 +1,9 @@
 /**
  * Folds a repeating fault in a run's list: its first occurrence is described in full, and one line sums up the others.
  * A series is a run of occurrences that do not overlap, between two starts or ends of any other fault.
+ *
+ * The list is the run's timeline, and a `Moment` is one of its entries. A disruption is a period with one kind of harm
+ * to clients, such as unserved operations or stale reads. An occurrence's `did` says whether it had an effect.
  */
 import { groupBy } from "../../data/group-by.ts";
 import { HARMS, type Disruption, type HarmCounts } from "../../metrics/disruptions/disruption.ts";
@@ -64,6 +67,7 @@ function splitAtNewEffects(
   facts: SeriesFacts,
 ): Occurrence[][] {
   const groups: Occurrence[][] = [];
+  // The keys are `kind effect`, or a disruption's type. A fault that did no harm (`served`) is nothing new.
   const seen = new Set(["served", "outage served"]);
   for (const [index, occurrence] of series.entries()) {
     const isInPeriod = (ns: number): boolean => ns >= occurrence.fromNs && ns < (series[index + 1]?.fromNs ?? endNs);

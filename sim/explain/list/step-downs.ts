@@ -1,15 +1,20 @@
-/** Why the newest leader stepped down: the message or the timer that its handler had as input. */
+/**
+ * Finds why the newest leader stepped down: the message or the timer that its handler had as input. For example,
+ * ", because n2 has a higher term (4)". The caller passes it each handler's `input`, state `change`s and `event`s.
+ */
 import { leaderChangeOf } from "../../record/leaders.ts";
 import type { Change, TraceEvent } from "../../trace/event.ts";
 import { endpointName, termName, type Names } from "../names.ts";
 
 export class StepDowns {
   readonly #names: Names;
+  /** Whether a clause may name the timer that fired. */
   readonly #namesTimers: boolean;
   #leader = "";
   /** The input of the current handler. A timer has no sender. */
   #input = -1;
   #name = "";
+  /** Negative for a timer. */
   #sender = -1;
   /** The term that this handler adopted. */
   #term: unknown;

@@ -1,4 +1,7 @@
-/** A result lists its remarks, and repeats their texts in one field for each severity. */
+/**
+ * A result lists its remarks (notes that qualify its verdict), and repeats their texts by severity: `warnings`,
+ * `notes`, and `unchecked` for harm that no expectation covers.
+ */
 import type { Severity } from "./kinds.ts";
 import { bySeverity, harmRemark, remark, type Remark } from "./remark.ts";
 

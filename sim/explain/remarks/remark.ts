@@ -54,6 +54,7 @@ export const rowOf = ({ kind }: Remark): RemarkRow<never> => remarkKinds[kind] ?
 
 export const remarkKey = ({ kind, subject }: Remark): string => `${kind} ${subject}`;
 
+/** Whether a remark applies to a run of this scope: as written, under random faults, or generated, in this order. */
 export const appliesTo = (scope: RemarkScope, remark: Remark): boolean =>
   SCOPES.indexOf(scope) <= SCOPES.indexOf(rowOf(remark).scope);
 
@@ -71,6 +72,6 @@ const HARM_KINDS = new Map<string, Extract<RemarkKind, `harm.${"lostWrites" | "d
   ["faults", "harm.untested"],
 ]);
 
-/** `name` is the expectation or metric that would cover the harm. */
+/** A remark on harm, such as lost writes, that the scenario does not check. `name` is the expectation that would. */
 export const harmRemark = ({ name, text }: { readonly name: string; readonly text: string }): Remark =>
   remark(HARM_KINDS.get(name) ?? "harm.other", name, text);

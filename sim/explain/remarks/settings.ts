@@ -1,4 +1,7 @@
-/** Words for the remarks on a real system's configuration files, such as settings that were ignored or not read. */
+/**
+ * Words for the remarks on a real system's configuration files, such as settings that were ignored or not read. Apart
+ * from `placeText`, each function is the wording of one kind in `kinds.ts`, called with a remark's subject and figures.
+ */
 import { countOf } from "../../text/units.ts";
 import { listOf } from "../value.ts";
 

@@ -1,4 +1,7 @@
-/** The wording for a user's check that passes without testing anything. */
+/**
+ * The wording for a user's check that passes without testing anything. `app/probe` finds most of them, by calling each
+ * invariant on deliberately damaged states. A variant is a protocol that is derived from another, its base.
+ */
 import { countOf } from "../../text/units.ts";
 import { listOf } from "../value.ts";
 import type { Remark } from "./remark.ts";

@@ -1,6 +1,10 @@
 /**
  * How reports word a list of remarks: the most serious in the verdict line, and the others below it. With `hasKeys`,
  * the text of a harm also says what to add to `expect`.
+ *
+ * A remark qualifies a verdict. Three severities appear in the verdict line: `unmet` (an expectation that a hunt does
+ * not enforce), `harm` (such as lost writes that nothing checks), and `reservation` (a limit on what a pass means).
+ * "As written" is a hunt's one run of the scenario without random faults.
  */
 import { uncheckedText } from "../unchecked.ts";
 import { countOf, formatCount } from "../../text/units.ts";

@@ -57,7 +57,10 @@ export function describeFileChange(event: TraceEvent): string | undefined {
 export const describeServiceTimer = ({ name, key }: TraceEvent): string | undefined =>
   key === "" && Object.hasOwn(timers, name) ? timers[name] : undefined;
 
-/** Follows the journals, to find the path of the file that each entry changes. */
+/**
+ * Follows the nodes' file system journals, to find the path of the file that each entry changes. An entry `base` gives
+ * the path of a file that came with the project, just before the first entry that changes it.
+ */
 export class FilePaths implements TraceSink {
   /** By node, then by inode. */
   readonly #names = new Map<number, Map<number, string>>();

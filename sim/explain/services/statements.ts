@@ -1,6 +1,10 @@
 /**
  * The statements and commands that servers received, in the order in which they executed them, each with its reply.
  * A request's row is added when it arrives. A prompt reply shares that row, and a later one gets a separate row.
+ *
+ * `Traffic` decodes the trace's segments. A conversation is one connection, and a transmission is the decoded content
+ * of one segment, with the operations that it `started` or `answered`. After each event, `traffic.sent` has what was
+ * just sent, and `traffic.readable` what has just arrived.
  */
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { TEST_MACHINE } from "../../trace/service-names.ts";
@@ -215,7 +219,7 @@ export class Statements implements TraceSink {
 export const isListed = ({ conversation }: Transmission<number>): boolean =>
   !["http", "plain", "tls"].includes(conversation.protocol);
 
-/** Its replies come in the order of its requests, so a row stands for a whole segment. */
+/** Whether a connection's replies come in the order of its requests. A row then stands for a whole segment. */
 const isOrdered = ({ protocol }: Conversation<number>): boolean => ["postgresql", "mysql", "redis"].includes(protocol);
 
 const processOf = ({ decoder }: Conversation<number>): number | undefined =>

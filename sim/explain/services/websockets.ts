@@ -1,6 +1,10 @@
 /**
  * A run's WebSocket messages in the order of sending, for the report of a failure. It keeps the first rows and the
  * last, and from between them only a few crashes and lost messages.
+ *
+ * `Traffic` decodes the trace's segments. A conversation is one connection, and a transmission is the decoded content
+ * of one segment. After each event, `traffic.sent` has what was just sent, and `traffic.readable` what has just
+ * arrived.
  */
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { abridge } from "../../wire/bytes.ts";
@@ -28,6 +32,7 @@ const MIDDLE_ROWS = 6;
 const LATE_NS = 200_000_000;
 
 const timeText = (ns: number): string => `${(ns / 1e9).toFixed(3)}s`;
+/** The sum of the ports makes the key the same in both directions. */
 const connectionOf = ({ id, port, fromPort }: Segment): string => `${id} ${port + fromPort}`;
 
 export class WebSocketLog implements TraceSink {
@@ -72,6 +77,7 @@ export class WebSocketLog implements TraceSink {
     if (change === "fsync") this.#unsynced.delete(event.node);
   }
 
+  /** A crash event's name says what the node loses. */
   #onCrash({ node, time: timeNs, reason, name: lose }: TraceEvent): void {
     const writes = lose === "nothing" ? undefined : this.#unsynced.get(node);
     if (writes !== undefined) this.#unsynced.delete(node);
@@ -97,6 +103,7 @@ export class WebSocketLog implements TraceSink {
     }
 
     if (transmission === undefined) return;
+    // The answered request is the handshake, so the sender is the server.
     if (transmission.answered.length > 0) {
       this.#open.add(conversation);
       this.#add({ timeNs, text: `${to} connects to ${from}` });

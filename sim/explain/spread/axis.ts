@@ -1,6 +1,9 @@
 /**
  * A spread's time axis. It is linear, unless a few waits would leave no room for the messages between them. Those
  * waits are folded: each gets between one and two times the width of all the linear parts together.
+ *
+ * A spread is how one write travelled between the replicas (`model.ts`), with a lane for each. Its `defeat` is a
+ * conflict that the write lost. Positions are shares of the axis, from 0 to 1.
  */
 import { sum } from "../../data/sum.ts";
 import type { AxisSegment } from "../figure/mechanism/folds.ts";

@@ -2,6 +2,11 @@
  * Draws a write's spread: a time axis, a lane for each replica in order of arrival, and a legend (the foot). A lane's
  * bar shows whether the replica has the write, and arrows show the messages that brought it or were lost. The
  * subject is the replica that the spread is about, and the winner is the write that beat this one in a conflict.
+ *
+ * A spread is how one write travelled between the replicas (`model.ts`), and its `defeat` is such a conflict. A lane's
+ * `changes` say what the replica was `holding` from each time on: this write (`own`), a `newer` value, or `none`. A
+ * hint is a write that a node stores for another. A fold is a long wait that the axis compresses. Labels are placed
+ * in order of importance, and one that finds no free `space` is left out.
  */
 import { groupBy } from "../../data/group-by.ts";
 import { formatInstant } from "../../text/times.ts";
@@ -24,9 +29,11 @@ const AXIS_HEIGHT = 26;
 /** The foot has a row for the messages, and one for the bars. */
 const FOOT_HEIGHT = 38;
 const FOOT_ROW = 16;
+/** The limits of a lane's height, in pixels. */
 const LANE = { least: 13, most: 72 };
 /** Of more similar messages than this, evenly spaced ones are drawn. */
 const MOST_ALIKE = 8;
+/** Up to this many lanes all show their values. */
 const MOST_WITH_VALUES = 8;
 /** The line styles that distinguish the types of message. */
 const DASHES = [undefined, [4, 3], [1, 3]];
@@ -66,12 +73,12 @@ export function drawSpread(canvas: Canvas, figure: RunFigure, mechanism: Mechani
 
   const room = height - AXIS_HEIGHT - FOOT_HEIGHT;
   const lanes = lanesWithin(spread, Math.floor(room / LANE.least));
-  const lane = Math.max(LANE.least, Math.min(LANE.most, Math.floor(room / lanes.length)));
+  const laneHeight = Math.max(LANE.least, Math.min(LANE.most, Math.floor(room / lanes.length)));
   const yOf = (name: string): number =>
-    Math.round(top + AXIS_HEIGHT + lane * (0.5 + lanes.findIndex(({ node }) => node === name)));
-  const footY = top + AXIS_HEIGHT + lane * lanes.length + (FOOT_HEIGHT - FOOT_ROW) / 2;
+    Math.round(top + AXIS_HEIGHT + laneHeight * (0.5 + lanes.findIndex(({ node }) => node === name)));
+  const footY = top + AXIS_HEIGHT + laneHeight * lanes.length + (FOOT_HEIGHT - FOOT_ROW) / 2;
   const space = new LabelSpace({ left: MARGIN, right: right + 4, top, bottom: footY + FOOT_HEIGHT });
-  const sheet = { canvas, frame, space, yOf, lane, bar: Math.min(16, lane - 3), spread };
+  const sheet = { canvas, frame, space, yOf, lane: laneHeight, bar: Math.min(16, laneHeight - 3), spread };
 
   drawTimes(sheet, axis, top, footY - (FOOT_HEIGHT - FOOT_ROW) / 2);
   for (const replica of lanes) {
@@ -160,7 +167,7 @@ function barLegendOf({ write, defeat, lanes }: Spread): [text: string, colour: C
 
 /** Draws a replica's bars, in the colours that `barLegendOf` explains, and outlines its faults. */
 function drawBars(sheet: Sheet, figure: RunFigure, replica: SpreadLane): void {
-  const { canvas, frame, bar, lane, spread } = sheet;
+  const { canvas, frame, bar, lane: laneHeight, spread } = sheet;
   const y = sheet.yOf(replica.node);
   const fill = (fromNs: number, untilNs: number, colour: Colour, opacity: number): void => {
     const [left, right] = frame.extent({ fromNs, untilNs });
@@ -205,7 +212,10 @@ function drawBars(sheet: Sheet, figure: RunFigure, replica: SpreadLane): void {
   canvas.path([...notches].map((x) => `M${x} ${y - bar / 2}v${bar}`).join(""), { stroke: "panel", width: 1.5 });
 
   for (const period of faultsOn(sheet, figure, replica)) {
-    canvas.path(pill(...frame.extent(period), y, Math.min(lane - 1, bar + 8), 6), { stroke: "fault", dash: [3, 4] });
+    canvas.path(pill(...frame.extent(period), y, Math.min(laneHeight - 1, bar + 8), 6), {
+      stroke: "fault",
+      dash: [3, 4],
+    });
   }
 }
 
@@ -309,8 +319,8 @@ function writeLost(sheet: Sheet, alike: readonly SpreadMessage[], drawnCount: nu
 }
 
 /** The heights for a label: above or below a bar if its lane has room, and otherwise on it. */
-const besideBar = ({ lane, bar }: Sheet, y: number): number[] =>
-  lane >= 2 * bar + 8 ? [y - bar - 3, y + bar + 3] : [y];
+const besideBar = ({ lane: laneHeight, bar }: Sheet, y: number): number[] =>
+  laneHeight >= 2 * bar + 8 ? [y - bar - 3, y + bar + 3] : [y];
 
 /** Labels how it ended for a replica. This comes before other labels, because one that finds no room is left out. */
 function writeOutcome(sheet: Sheet, replica: SpreadLane): void {

@@ -1,10 +1,14 @@
-/** A spread as the mechanism of a step, so that the replay's playhead, cluster and play follow its messages. */
+/**
+ * Converts a spread (how one write travelled between the replicas) into a `Mechanism` (the messages that led to a
+ * step). The replay can then follow its messages as it does those of any other step.
+ */
 import type { CausalMessage, Mechanism, MechanismQuery } from "../figure/mechanism/model.ts";
 import { defeatMessages, type Spread, type SpreadMessage } from "./model.ts";
 
 /** In a large cluster, only the subject's message is on the path, which has arrows. */
 function causalMessage(message: SpreadMessage, { subject }: Spread): CausalMessage {
   const { name, from, to, events, fromNs, untilNs, fate, dropped } = message;
+  // A spread's message has a `fate` only if it did not arrive in time.
   const deliveredRole = to === subject ? "path" : "round";
   const undroppedFate = fate === undefined ? "delivered" : "inFlight";
   return {

@@ -5,6 +5,11 @@
  * text is about, such as the last to get the write. A defeat is a conflict in which the write lost, or became a
  * sibling. A replica may store a message and apply the write only when a later message releases it: the first is the
  * arrival's `source`, and the second its `message`.
+ *
+ * The `query` says why the write is followed: for itself, for a stale read, for a catch-up after a fault, or for a
+ * divergence. A lane's `holding` is `own` if the replica has this write, and `newer` if it has a later value. An
+ * erasure is a replica's loss of the write, and `unapplied` is a message that brought the write without effect at
+ * that time.
  */
 import type { ConflictRule } from "../../record/copies/notes.ts";
 import { formatInstant } from "../../text/times.ts";

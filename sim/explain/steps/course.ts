@@ -3,6 +3,7 @@
  *
  * The run is divided into equal intervals. Latency, availability and throughput are computed from the operations of
  * each interval. Other metrics are measured again and sampled after each interval, or taken from the run's result.
+ * A slice restricts a metric to some clients or a period. A step is one numbered event of the run's explanation.
  */
 import { extraPercentiles, Metrics, type MetricUnit } from "../../metrics/index.ts";
 import { electionTimeAt, isElectionTime } from "../../metrics/leaderless.ts";
@@ -169,6 +170,7 @@ export class CourseRecorder implements TraceSink {
     if (successes.length === 0) return null;
 
     if (this.#name.endsWith(".mean")) return successes.reduce((sum, latency) => sum + latency) / successes.length;
+    // The digits of `p99` give 0.99, and `max` has none.
     const quantile = this.#latency[2] === undefined ? 1 : Number(`0.${this.#latency[2]}`);
     return successes[Math.ceil(quantile * successes.length) - 1]!;
   }
@@ -178,7 +180,8 @@ export class CourseRecorder implements TraceSink {
 const isTotal = (name: string): boolean => /\.(count|sum|falseAlarms|perNode|residue)$/.test(name);
 
 /**
- * Where the metric crossed its limit, was worst, and came back. `isHarmHigh`: whether high values are the bad ones.
+ * The steps at which the metric was worst, crossed its limit, and came back, with the worst one first. `survey` maps
+ * times to events. `isHarmHigh`: whether high values are the bad ones.
  */
 export function courseSteps(course: MetricCourse, survey: Survey, isHarmHigh: boolean): Step[] {
   const { name, unit, everyNs, values, type, limit, isBeyond } = course;

@@ -1,6 +1,7 @@
 /**
- * Faults as the story of a failure shows them, and what they did to nodes and their disks. `lastEvent` is where the
- * story ends: a later fault is left out, and a fault that ends later is shown without its length.
+ * The steps for faults in the explanation of a failure, and what they did to nodes and their disks. `Survey` has what
+ * one pass over the trace collected. `lastEvent` is where the explanation ends: a later fault is left out, and a fault
+ * that ends later is shown without its length.
  */
 import { hasEffect } from "../../faults/kinds.ts";
 import type { EventLookup } from "../../trace/lookup.ts";
@@ -25,6 +26,7 @@ export function phaseSteps(survey: Survey, lastEvent: number): Moment[] | undefi
 
 /** Each fault that took effect up to an event, with its length if it had ended by then. */
 export function everyFault(survey: Survey, lastEvent: number): Step[] {
+  // A fault that had no effect has `did: false`.
   return [...survey.faults.values()]
     .filter(({ start }) => start.id <= lastEvent && Object(start.data).did !== false)
     .map((fault) => {

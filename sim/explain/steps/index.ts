@@ -4,6 +4,9 @@
  * The run's list (`RunSteps`) is its general timeline. The subject is what the steps lead to: a failure at some event,
  * a metric, or nothing in particular. The evidence for the subject is merged with the list, and one step, the focus,
  * is marked as the one that the run is about.
+ *
+ * A step is one numbered sentence of the explanation, and a `Moment` is one entry of the list. A story is a failure's
+ * whole explanation. If a rerun has recorded the handlers' calls (`lastCall`), only the steps around those are chosen.
  */
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { EventLookup, type Searchable } from "../../trace/lookup.ts";

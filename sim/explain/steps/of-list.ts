@@ -1,6 +1,9 @@
 /**
  * Turns a run's list, its general timeline, into the steps that the replay, figures and `explain` show. An entry of
  * the list is a `Moment`. One with `isAtTime` belongs to a time rather than to an event.
+ *
+ * `Sources` has the run's result (in `facts`), its events, and the `survey` that one pass over the trace collected. A
+ * gap is a period without a leader.
  */
 import type { LeaderGap } from "../../metrics/leader-gap.ts";
 import { withinPart } from "../../record/leaders.ts";
@@ -114,7 +117,10 @@ function kindOf({ kind, effect, severity }: Moment, areWritesKept: boolean): Ste
   return severity || kind === "violation" || isHarmfulLoss ? "harm" : "event";
 }
 
-/** From the first fault on: the first harm, or else the first change of leader, or else the last event or step. */
+/**
+ * The step that the run is about. From the first fault on: the first harm, or else change of leader, or else the
+ * last.
+ */
 export function focusOf(listed: readonly Listed[]): Step | undefined {
   const faultNs = listed.find(({ step }) => step.kind === "fault")?.step.timeNs ?? 0;
   const later = listed.filter(({ step }) => step.timeNs >= faultNs);

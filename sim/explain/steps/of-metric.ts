@@ -1,4 +1,7 @@
-/** The steps that a run's list gets if the run is about a metric: where it crossed its limit, or first counted an event. */
+/**
+ * The steps that a run's timeline (its list) gets if the run is about a metric: where the metric crossed its limit, or
+ * first counted an event. Its course is its value over time. A report is an event that a node emitted.
+ */
 import { formatCount } from "../../text/units.ts";
 import { courseSteps, type MetricCourse } from "./course.ts";
 import type { Sources } from "./sources.ts";
@@ -44,6 +47,7 @@ export function metricSteps(course: MetricCourse | undefined, sources: Sources):
 /** The first event that a declared metric counts, such as `NAME.count`. Undefined for other metrics. */
 function firstCounted({ facts: { metric, metrics }, survey }: Sources): Report | undefined {
   const { emitted, faults } = survey;
+  // `NAME` in `NAME.count` or `NAME(…).falseAlarms`.
   const [, family] = /^([^(]+)(?:\(.*\))?\.(?:count|falseAlarms)$/.exec(metric?.name ?? "") ?? [];
   if (family === undefined) return undefined;
 

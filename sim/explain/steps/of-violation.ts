@@ -1,4 +1,10 @@
-/** The steps of a run that violates an invariant, a consistency level or a check, if no calls were recorded. */
+/**
+ * The steps that explain a violated invariant, consistency level or check, from the trace alone. It is used if no rerun
+ * recorded the handlers' calls.
+ *
+ * The subject is the failed check, and its counterexample is the operations that show the violation. The list is the
+ * run's general timeline. Events are referred to by their ids. `index.ts` sorts the steps, and removes duplicates.
+ */
 import type { StepList } from "../list/run-steps.ts";
 import { briefText, circleName } from "../refutation.ts";
 import { listOf } from "../value.ts";
@@ -84,6 +90,7 @@ export function withFailure(operations: readonly Step[], event: number, { facts,
   const { message, brief, anomaly = "", key, mentions: named } = facts.subject;
   const last = operations.find((step) => step.event === event);
 
+  // `brief` is the checker's finding in two parts: the offending `read`, and the `rest`. `cycle` names an anomaly.
   const sentence = operations.length > 0 && brief ? briefText(brief) : message.replace(/\.$/, "");
   const cycle = circleName({ anomaly });
   let text = sentence;

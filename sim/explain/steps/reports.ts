@@ -3,6 +3,7 @@
  *
  * A report with an empty name is a line of text. An identifier is a word such as `order-17`, and its history is the
  * reports that mention it.
+ * A report with an `origin` was derived from that event by an observer, and one with a `receiver` is an HTTP message.
  */
 import { mentionsIn, tokensOf, withConsequence } from "../free-text.ts";
 import { describeEmitted } from "../meaning.ts";
@@ -104,6 +105,7 @@ export class Reports {
       return report.name === "" || report === sameName[0] || report === sameName.at(-1);
     });
 
+    // Lower ranks come first.
     const rank = (report: Report): number => {
       if (report.name !== "") return count(report);
       // The same line from two nodes, or at two times, may show a duplicate.

@@ -18,7 +18,10 @@ const MOST_SCANNED = 50_000;
 /** A message that takes longer is shown with its delay. */
 const LATE_NS = 100_000_000;
 
-/** `n1 acknowledges c1's write k1 = 1`, at the operation's completion, or at its start if that is after `upTo`. */
+/**
+ * A step for each operation, such as `n1 acknowledges c1's write k1 = 1`. It is at the operation's completion, or at
+ * its start if it has not completed by the event `upTo`. `invocations` are the ids of the operations' first events.
+ */
 export function operationSteps(
   invocations: readonly number[],
   survey: Survey,

@@ -12,6 +12,8 @@ export interface Mount {
 /** `definitions` are the project's named volumes. A volume may be in its short or its long form. */
 export function mountsOfService(fields: Fields, definitions: Fields): Mount[] {
   const volumes = listOf(fields["volumes"]).flatMap((given): Mount | [] => {
+    // The short form is `source:target:modes`, or only the target. A Windows drive such as `C:\` is dropped first,
+    // because of its colon.
     const [first, second = first, modes = ""] =
       textOf(given)
         ?.replace(/^\w:\\/, "/")
@@ -26,9 +28,13 @@ export function mountsOfService(fields: Fields, definitions: Fields): Mount[] {
   return [...volumes, ...targets.map((target): Mount => ({ target, volume: "tmpfs", key: "tmpfs" }))];
 }
 
+/** The kinds of Kubernetes volume that only supply configuration. */
 const READ_ONLY = ["configMap", "secret", "projected", "downwardAPI"];
 
-/** A name that the pod does not define is a claim's template. A volume without a source is an `emptyDir`. */
+/**
+ * The writable mounts of a pod's container. A volume that the pod does not define comes from a StatefulSet's
+ * `volumeClaimTemplates`. A volume with nothing but a name is an `emptyDir`.
+ */
 export function mountsOfContainer(container: Fields, pod: Fields): Mount[] {
   const volumes = listOf(pod["volumes"]).map(fieldsOf);
   return listOf(container["volumeMounts"]).flatMap((mount): Mount | [] => {

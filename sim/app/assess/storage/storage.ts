@@ -37,6 +37,7 @@ const pathsIn = (text: string): string[] =>
 const isInside = (path: string, folder: string): boolean => `${path}/`.startsWith(folder.replace(/\/*$/, "/"));
 
 /** The data directories in a container's flags and environment. */
+// `--dir /data`, `--dbpath=/data`, or Kafka's `--override log.dirs=/data`.
 function directoriesSetBy({ environment, command }: LocatedContainer, { setting }: DataSigns): string[] {
   const flags = Array.from(command.matchAll(/(?:--override |--)([\w.-]+)[= ]+(\S+)/g), ([, name, text]) => [
     name,
@@ -72,12 +73,14 @@ function volumeOf(
   // No volume contains a known directory. Unless the container sets that itself, the data may be on any other volume.
   const mayBeElsewhere = ofContainer.length === 0;
   const volatile = volumes.find(({ volume, target }) => volume !== "persistent" && !SCRATCH.test(target));
+  // In Docker, data outside any volume survives a restart. In a pod it does not, which is the volume "none".
   if (!isInPod) return volatile && mayBeElsewhere ? [{ ...volatile, owner: "other" }] : [];
   if (mayBeElsewhere && volumes.some(({ volume }) => volume === "persistent")) return [];
   return [!isStated && volatile ? { ...volatile, owner } : { volume: "none", place, owner }];
 }
 
 /** The keys that choose a volume in charts and operators. The first group of each is the section that has the key. */
+// For example `master.persistence.enabled`, `spec.kafka.storage.type` and `spec.storage.emptyDir`, in this order.
 const PERSISTENCE = /^(.*\.|)(?:persistence|persistentVolume|persistentVolumes\.data)\.enabled$/;
 const STRIMZI = /^(spec\.(?:\w+\.)?)storage(?:\.volumes\.\d+)?\.type$/;
 const OPERATOR = /^(.*\.)(?:storage|volumeSpec)\.(emptyDir|persistentVolumeClaim)(?:\.|$)/;
@@ -115,6 +118,7 @@ function volumesOfValues(manifest: Manifest, signs: DataSigns): FoundVolume[] {
 }
 
 const SHARED_MEMORY = /^\/(dev|run)\/shm(\/|$)/;
+/** Captures `/data` in the value of `--mount type=tmpfs,destination=/data`. */
 const TMPFS_MOUNT = /^(?=\S*\btype=tmpfs)\S*\b(?:destination|dst|target)=([^\s,]+)/;
 
 /** A data directory in shared memory, or a flag of `docker run` or `helm` that asks for a volatile volume. */
@@ -138,7 +142,10 @@ function isVolatile(entry: FileEntry, signs: DataSigns, directories: readonly st
   return !SCRATCH.test(target) || directories.some((path) => isInside(path, target));
 }
 
-/** `voters` are etcd's members beside Patroni. */
+/**
+ * The entry point. `system` is a protocol's name, `manifests` are the user's parsed files, and `voters` are etcd's
+ * members beside Patroni, whose volumes are not simulated.
+ */
 export function storageOf(
   system: string,
   servers: readonly LocatedContainer[],

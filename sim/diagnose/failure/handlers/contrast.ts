@@ -25,7 +25,7 @@ const SHORT_LIST = 24;
 /** For a path and its value, so that a suspect's sentence fits on one line. */
 const LONGEST_ENTRY = 56;
 
-/** Descends to the first entry that differs. Returns `path = value` for each side. */
+/** Descends to the first entry that differs. Returns `path = value` for each side. `name` is the path's last field. */
 function firstDifference(path: string, name: string, left: unknown, other: unknown): string[] {
   const sides: any[] = [left, other].map((value) => (value instanceof SortedMap ? value.toJSON() : value));
   const isList = sides.every((value): boolean => Array.isArray(value) || value instanceof Log);
@@ -68,8 +68,9 @@ function outputContrast(output: HandlerEffect, others: readonly HandlerEffect[])
 }
 
 /**
- * Prefers a difference that the failure needs, and then a state entry to an output. Timers are not compared, because
- * another delay only shifts the run.
+ * The difference to show, or undefined if there is none. `need` has the writes and outputs of the call that the failure
+ * depends on. One of those is preferred, and then a state entry to an output. `named` may rename an entry for display.
+ * Timers are not compared, because another delay only shifts the run.
  */
 export function contrastOf(
   failing: Repeated,

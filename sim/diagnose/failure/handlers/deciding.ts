@@ -2,6 +2,11 @@
  * Finds the calls that decided a failed check. A write is deciding if, with it undone, the check passes or the call
  * that failed acts differently. An output is deciding if the check looked at it: a checked event or reply, or a
  * response in the counterexample of a history.
+ *
+ * A call is one recorded run of a handler, and its `owner` is the node and part whose state it has. A write is its
+ * change of one entry of that state. The slice (`slice.ts`) has the calls that the failure depends on, and `Start`
+ * (`start.ts`) those at which that search began. A history's counterexample is typically a write, and then a read that
+ * misses it.
  */
 import { equal } from "../../../protocol.ts";
 import { outside } from "../../../protocol/parts.ts";
@@ -25,7 +30,7 @@ const MOST_DECIDERS = 4;
 /** The maximum number of entries that are undone on each node. The most recently changed come first. */
 const MOST_ENTRIES = 200;
 
-/** The most direct come first. The slice must be closed. */
+/** Returns a few deciders, the most direct first. The slice must be closed: all its dependencies have been added. */
 export function decidersOf(failure: Failure, slice: Slice, start: Start): Decider[] {
   const candidates =
     failure.subject.kind === "violation"
@@ -146,6 +151,7 @@ function historyDeciders({ operations, calls }: Failure, slice: Slice, answers: 
     );
   };
 
+  // The first operation is the update, and the second the read.
   const [update] = requestsOf(answers.at(-2));
   const reading = [...requestsOf(answers.at(-1)).filter((call) => slice.needs.has(call)), ...answers.slice(-1)];
   const lost = update === undefined ? [] : lossesOf(update.input[0], slice).slice(0, 1);

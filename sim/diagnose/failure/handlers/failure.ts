@@ -1,6 +1,9 @@
 /**
- * Reruns a failing run, and records the calls before its failure. The limits count events, so they hold on any
- * machine.
+ * Reruns a failing run, and records the handlers' calls in a window before its failure. The limits count events, so
+ * they hold on any machine.
+ *
+ * `Subject` is the failed check: a `violation` of an invariant, a consistency `level`, or another expectation. A stall
+ * is a failure in which the run stops making progress.
  */
 import type { Subject } from "../../../explain/steps/index.ts";
 import type { Run } from "../../../run/run.ts";
@@ -25,7 +28,7 @@ const isAtEndOf = (result: RunResult, { kind, name }: Subject): boolean =>
 export const reportedIn = (result: RunResult, subject: Subject): number =>
   isAtEndOf(result, subject) ? result.events : subject.event!;
 
-/** Undefined if the rerun goes differently. */
+/** Returns the recorded calls, with what is needed to analyse them. Undefined if the rerun goes differently. */
 export function recordFailure(run: Run, result: RunResult, subject: Subject, guard?: Guard): Failure | undefined {
   const { scenario, world } = run;
   const { protocol } = scenario;
@@ -33,6 +36,7 @@ export function recordFailure(run: Run, result: RunResult, subject: Subject, gua
   const stallStart = stallStartOf(subject);
   // A stall gets the calls on both sides of its start.
   const reported = Math.min(reportedIn(result, subject), (stallStart ?? Infinity) + Math.ceil(window / 2));
+  // Notes what the violated invariant reads.
   const invariant = new ViolationReads(subject);
   const chunks: Uint8Array[] = [];
 
@@ -57,6 +61,7 @@ export function recordFailure(run: Run, result: RunResult, subject: Subject, gua
 
   const events = new EventLookup(traceOf(chunks), 16);
   const { atNs } = result.violations[0] ?? result.expectations.find(({ name }) => name === subject.name) ?? {};
+  // A rerun that stopped early has no final digest, so the time of the failure's event is compared instead.
   const reachedEnd = again.result.events < reported + WINDOW;
   const isSameRun = reachedEnd
     ? again.result.digest === result.digest
@@ -64,9 +69,9 @@ export function recordFailure(run: Run, result: RunResult, subject: Subject, gua
   if (!isSameRun) return undefined;
 
   const operations = subject.kind === "violation" ? [] : operationsOf(subject, again.calls, events);
-  const isPart = (call: Call): boolean =>
+  const isRelevant = (call: Call): boolean =>
     call.event <= reported || answeredBy(call).some((operation) => operations.includes(operation));
-  const calls = again.calls.slice(0, again.calls.findLastIndex(isPart) + 1);
+  const calls = again.calls.slice(0, again.calls.findLastIndex(isRelevant) + 1);
   const isAtEnd = isAtEndOf(result, subject);
   const rerun = { scenario, steps: world.steps(), isPartial: reported > window, guard };
   const assertion = world.stepper?.failedAssertions[0];

@@ -1,4 +1,7 @@
-/** A step for each loss, duplicate, stall or long delay that the scenario pins. The trace has no fault for them. */
+/**
+ * A step of the explanation for each pin. A pin is an entry under a scenario's `timing` that fixes one loss, duplicate,
+ * stall or long delay. The trace has no fault for it, so it is matched to the event that it affected.
+ */
 import { endpointName } from "../../../explain/names.ts";
 import type { Step } from "../../../explain/steps/index.ts";
 import { listOf } from "../../../explain/value.ts";
@@ -11,7 +14,10 @@ import type { Failure } from "./start.ts";
 /** With more, the run has not been shrunk, and the rest are counted. */
 const MOST_SHOWN = 12;
 
-/** A sync starts at a `persist`, or when the one before it ends. */
+/**
+ * For each kind of pin, the kinds of event at which it applies. A sync starts at a `persist`, or when the one before it
+ * ends.
+ */
 const STARTS = { message: ["send"], sync: ["persist", "synced"], cpu: ["deliver", "timer"], timer: [], choice: [] };
 
 function pinText({ subject, isLost, duplicateNs, value }: Pin, receivers: readonly string[]): string {
@@ -34,6 +40,7 @@ export function pinSteps(pins: readonly Pin[], { events }: Failure, end: number)
     nameOf(node) === subject.node &&
     (subject.kind !== "message" || (name === subject.name && nameOf(peer) === subject.to));
 
+  // Pins with the same time and text, apart from the receiver, are one broadcast.
   const groups = new Map<string, { pin: Pin; event: TraceEvent }[]>();
   for (let id = 0; id < Math.min(end, events.count) && waiting.size > 0; id += 1) {
     const event = events.at(id)!;

@@ -1,6 +1,9 @@
 /**
  * Finds an operation that took effect twice, through two of its attempts. A second acknowledgement does not show that,
  * so this looks in the states for the changes that each attempt made to the failure's key.
+ *
+ * For example, a client retries `write x=1`. The first attempt is applied, then another client's `write x=2`, and then
+ * the second attempt. `slice.needs` has the handlers' calls that the failure depends on.
  */
 import { equal, type Request } from "../../../protocol.ts";
 import { formatInstant } from "../../../text/times.ts";

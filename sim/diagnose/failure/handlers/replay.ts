@@ -3,6 +3,10 @@
  * recorded input was produced again, with the same values. It only selects calls, and none of its states is shown.
  * It saves only about 4% of the steps of long explanations, because it cannot omit a call that advances a counter which
  * later messages carry, such as the id of a Kafka fetch.
+ *
+ * The slice has the calls that the failure depends on, and a call's `Need` says for which writes and outputs. Pinned
+ * calls must be kept. A call's `owner` is the node and part whose state it has, and its origin is the call that sent
+ * its message or set its timer.
  */
 import { equal, type AnyProtocol } from "../../../protocol.ts";
 import { repeatCall, type Repeated } from "../../calls/repeat.ts";

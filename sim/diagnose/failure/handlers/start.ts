@@ -6,6 +6,11 @@
  * - a schedule's assertion: the last change of the asserted field;
  * - a consistency level: the calls that handled the counterexample's operations;
  * - convergence: also the writers of the entries in which the replicas differ.
+ *
+ * A call is one recorded run of a handler, and a write is its change of one entry of the state. The slice is the set of
+ * calls that the failure depends on, found by following causes backwards from the marked ones. `Subject` is the failed
+ * check. An invariant's memory is what it keeps between events. A stall is a run that stops making progress, and a turn
+ * is one call of a loop that keeps running, such as a timer's.
  */
 import type { Subject, ViolatedState } from "../../../explain/steps/index.ts";
 import { equal, type AnyProtocol } from "../../../protocol.ts";
@@ -24,6 +29,7 @@ import { deltaOf, writesBetween, type Write } from "./writes.ts";
 import { addTokens } from "./tokens.ts";
 import { contains, isTable, pathOf } from "./entries.ts";
 
+/** A failure with its recorded calls, from `recordFailure`. */
 export interface Failure {
   readonly subject: Subject;
   readonly scenario: Scenario;
@@ -67,6 +73,7 @@ export interface Start {
   readonly answers?: readonly Call[];
 }
 
+/** Marks the first calls in `slice`, and returns those that the explanation is built around. */
 export function markStart(failure: Failure, slice: Slice): Start {
   const { kind, name } = failure.subject;
   if (kind === "violation") return markViolation(failure, slice);
@@ -140,6 +147,7 @@ function markFields(failure: Failure, read: readonly ViolatedState[], last: Call
   return otherWriters.sort((a, b) => a.index - b.index);
 }
 
+/** Marks the call in which an invariant failed, and looks for the earlier call that it conflicts with. */
 function markViolation(failure: Failure, slice: Slice): Start {
   const { subject, calls, invariant, isAtEnd } = failure;
   const { nodes = [], event = -1 } = subject;

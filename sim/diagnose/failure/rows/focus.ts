@@ -5,6 +5,11 @@
  * The central calls decided the failed check, and their causes are one step behind them. A stall is a run that
  * stops making progress, and a turn is one call of a loop that keeps running, such as a timer's. The suspect is the
  * call that most likely has the bug. The sides are the two calls that conflict.
+ *
+ * A call is one recorded run of a handler, and a write is its change of one entry of the state. The slice has the calls
+ * that the failure depends on ("needed" ones). A decider is a call with the writes or outputs that made the check fail.
+ * A call's root is the first call in the chain of messages that led to it. A divergence is a failure in which the
+ * replicas end with different data.
  */
 import { groupBy } from "../../../data/group-by.ts";
 import { equal, type AnyProtocol } from "../../../protocol.ts";
@@ -139,7 +144,10 @@ function detailedCalls(
   return new Set([...detailed, ...overtaken]);
 }
 
-/** The last writes of diverged replicas are usually correct, so one of them is enough, and a suspect needs none. */
+/**
+ * The calls that the explanation is about. The last writes of diverged replicas are usually correct, so one of them is
+ * enough, and a suspect needs none.
+ */
 function centralCalls(findings: Findings, checked: ReadonlySet<Write>): Set<Call> {
   const { failure, start, deciders, suspect, stall, turns } = findings;
   if (stall !== undefined) return new Set([...distinctTurns(turns), ...(suspect ? [suspect.call] : [])]);
@@ -278,6 +286,7 @@ function checkedWrites({ failure, start, deciders }: Findings): Set<Write> {
   return new Set(checked.flat().map(({ write }) => write));
 }
 
+/** The fields of `state` that the check read, as it sees them. */
 function fieldsRead({ read }: Start, protocol: AnyProtocol, call: Call, state: State): unknown {
   const isRead = (name: string): boolean =>
     read.some(({ field }) => field === (call.part === undefined ? name : outside(call.part, name)));

@@ -2,6 +2,11 @@
  * Draws a mechanism's messages as arrows, its operations and syncs as boxes, and its timers as hourglasses, over lanes
  * that the caller has placed. Labels must avoid the arrows, so the functions that draw a box or a timer return a
  * function that writes its label afterwards.
+ *
+ * A mechanism is the messages, syncs and timers that led to one event, drawn as a sequence diagram with time from left
+ * to right. A message's `role` is `path` if it is in the chain of causes, `heard` if it set the timer that fired,
+ * `missing` if it was awaited and did not arrive in time, and `round` if it is only context. Its `events` are the ids
+ * of its send and its end.
  */
 import { formatDuration } from "../../../text/units.ts";
 import type { Canvas, Colour, TextStyle } from "../canvas.ts";

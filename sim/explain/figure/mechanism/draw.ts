@@ -2,6 +2,10 @@
  * Draws a mechanism (the messages, syncs and timers that led to a step) on its folded axis. The replay and a saved
  * figure both use this. From the top: steps and durations, operations, the names of the rounds, and a lane for each
  * node or client.
+ *
+ * The folded axis compresses long waits (`folds.ts`). A round is a batch of requests of one type, with their replies.
+ * The path is the chain of causes, and a message with the role `round` is only context. A span is a period in which a
+ * node had one role or value. A fault's `look` has its label (`words`) and the lanes that it is drawn on (`at`).
  */
 import { fitted, termColour, Canvas } from "../canvas.ts";
 import { Frame, MARGIN } from "../frame.ts";
@@ -17,6 +21,7 @@ import type { Mechanism, SyncWait } from "./model.ts";
 import { mechanismText } from "./words.ts";
 
 /** The height of the axis and the row of operations. */
+/** The limits of a lane's height, in pixels. */
 export const HEADER_HEIGHT = 59;
 const LANE = { least: 15, most: 64 };
 /** In a larger cluster, only the path's nodes have their own lanes. */
@@ -77,11 +82,11 @@ export function drawMechanism(canvas: Canvas, figure: RunFigure, mechanism: Mech
   const lanesTop = top + HEADER_HEIGHT + gap + 2 + ROUND_HEIGHT * new Set(rounds.map(({ row }) => row)).size;
   const room = top + height - lanesTop - 2;
   const lanes = lanesOf(figure, mechanism, axis.range, Math.floor(room / LANE.least));
-  const lane = Math.max(LANE.least, Math.min(LANE.most, Math.floor(room / lanes.length)));
+  const laneHeight = Math.max(LANE.least, Math.min(LANE.most, Math.floor(room / lanes.length)));
   const yOf = (name: string): number =>
-    Math.round(lanesTop + lane * (0.5 + lanes.findIndex(({ nodes }) => nodes.includes(name))));
+    Math.round(lanesTop + laneHeight * (0.5 + lanes.findIndex(({ nodes }) => nodes.includes(name))));
   const space = new LabelSpace({ left: left - 4, right: right + 4, top, bottom: top + height });
-  const sheet = { canvas, frame, space, yOf, lane, bar: lane < 26 ? 13 : 16 };
+  const sheet = { canvas, frame, space, yOf, lane: laneHeight, bar: laneHeight < 26 ? 13 : 16 };
 
   drawFolds(sheet, axis, top, height);
   const steps = drawStepsAndDurations(sheet, axis, figure, top + 14);
@@ -117,7 +122,7 @@ export function drawMechanism(canvas: Canvas, figure: RunFigure, mechanism: Mech
 
 /** Draws a lane's name, faults and spans. Returns a function that writes the labels, which have to avoid the arrows. */
 function drawLane(sheet: LaneSheet, figure: RunFigure, { nodes, spans, label }: Lane): () => void {
-  const { canvas, frame, bar, lane } = sheet;
+  const { canvas, frame, bar, lane: laneHeight } = sheet;
   const y = sheet.yOf(nodes[0]!);
   const isShared = nodes.length > 1;
   const isNode = !isShared && figure.nodes.includes(nodes[0]!);
@@ -132,7 +137,7 @@ function drawLane(sheet: LaneSheet, figure: RunFigure, { nodes, spans, label }: 
   canvas.path(`M${frame.left} ${y}H${frame.right}`, { stroke: "line-2", width: isShared ? 5 : 1 });
 
   for (const fault of isShared ? [] : faults) {
-    const outline = pill(...frame.extent(fault), y, Math.min(lane, bar + 10), 6);
+    const outline = pill(...frame.extent(fault), y, Math.min(laneHeight, bar + 10), 6);
     canvas.path(outline, { fill: "fault", opacity: 0.08 });
     canvas.path(outline, { stroke: "fault", dash: [3, 4] });
   }
@@ -153,7 +158,7 @@ function drawLane(sheet: LaneSheet, figure: RunFigure, { nodes, spans, label }: 
     writeSpanLabels(sheet, layers, y);
     for (const { look, untilNs } of faults) {
       const count = isShared ? `${look!.at.filter((name) => nodes.includes(name)).length} of them ` : "";
-      const onSeparateLane = lane < 40 ? [y] : [y - bar - 4, y + bar + 4];
+      const onSeparateLane = laneHeight < 40 ? [y] : [y - bar - 4, y + bar + 4];
       const ys = isShared ? [y + 12] : onSeparateLane;
       writeBetween(sheet, count + look!.words, [frame.x(untilNs) - 3, frame.left], ys, FAULT_TEXT);
     }

@@ -3,6 +3,9 @@
  *
  * The axis is a list of segments between two margins. A linear segment is as wide as its time, and a fold is
  * compressed logarithmically. Positions are shares of the axis, from 0 to 1.
+ *
+ * A mechanism is the messages, syncs and timers that led to one event. A message's role is `path` if it is in the chain
+ * of causes, and `missing` if it was awaited and did not arrive in time. `absence` then says why.
  */
 import { sum } from "../../../data/sum.ts";
 import { lengthOf } from "../../../metrics/outages/outage.ts";
@@ -71,6 +74,7 @@ export class FoldedAxis {
   readonly range: Period;
 
   constructor(mechanism: Mechanism) {
+    // The drawing of how one write spread between the replicas has its own segments.
     if (mechanism.spread !== undefined) {
       this.segments = spreadSegments(mechanism.spread);
       this.range = { fromNs: this.segments[0]!.fromNs, untilNs: this.segments.at(-1)!.untilNs };

@@ -1,4 +1,9 @@
-/** The rows above a mechanism's lanes: steps and durations, operations, and the names of the rounds. */
+/**
+ * The rows above the lanes of a mechanism, which is the drawing of the messages and timers that led to one event. From
+ * the top: the steps' numbers and the durations, the time axis, the operations, and the names of the rounds.
+ *
+ * A round is a batch of requests of one type, with their replies. A fold is a long wait that the axis compresses.
+ */
 import { formatInstant } from "../../../text/times.ts";
 import { formatDuration } from "../../../text/units.ts";
 import { box, type Canvas } from "../canvas.ts";
@@ -87,7 +92,7 @@ export function drawOperations(sheet: LaneSheet, { operations, outages }: RunFig
   return points;
 }
 
-/** Crosses that are closer than this are drawn as one. */
+/** A cross marks the end of a dropped message. Crosses that are closer than this are drawn as one. */
 const CROSS_WIDTH = 9;
 
 /** Adds a note if crosses overlap, because the round's count would then seem to disagree with the crosses below it. */

@@ -4,6 +4,9 @@
  * The anchor is the event to explain, and the path is the chain of causes that leads back from it. Each selected
  * message has a role (see `CausalMessage`). Events and handlers are identified by event ids: a handler's id is that
  * of its input, and is the `cause` of everything that it sends.
+ *
+ * The roles are `path`, `heard` (it set the timer that fired), `missing` (it was awaited and did not arrive in time)
+ * and `round` (context, such as the rest of a broadcast). The result, a `Mechanism`, is drawn as a sequence diagram.
  */
 import { awaited, fateOf, hopsOf, mainMissing, MOST_MESSAGES, pathTo, type Missing } from "../../causes/causes.ts";
 import type { CausalEvent, CausalTrace } from "../../causes/trace.ts";
@@ -17,7 +20,10 @@ const MOST_HOPS = 8;
 /** Whether the message with this send grants or denies a request, if the protocol declares that. */
 type GrantOf = (send: number) => boolean | undefined;
 
-/** Undefined if neither a message nor a timer led to the event. */
+/**
+ * The query names an event, an operation, or a stale read and then the write that it missed. Undefined if neither a
+ * message nor a timer led to the event.
+ */
 export function mechanismOf(trace: CausalTrace, query: MechanismQuery, grantOf: GrantOf): Mechanism | undefined {
   const [operation, missed] = query.operations;
   const anchor = trace.at(query.example ?? query.event);

@@ -1,6 +1,11 @@
 /**
  * The names of a mechanism's rounds, and its summary in sentences. A round is a run of consecutive requests of one
  * type, with their replies. Missing messages form separate rounds.
+ *
+ * A mechanism is the messages, syncs and timers that led to one event (`select.ts`). A message's `role` is `path` if it
+ * is in the chain of causes, `heard` if it set the timer that fired, `missing` if it was awaited and did not arrive in
+ * time, and `round` if it is only context. Its `events` are the ids of its send and its end, and `replyTo` is the id of
+ * its request's send. `operations` has the explained operation, and for a stale read then the write that it missed.
  */
 import { floorsFor, lengthOf } from "../../../metrics/outages/outage.ts";
 import { byCount, countOf, formatDuration } from "../../../text/units.ts";
@@ -58,6 +63,7 @@ function groupRequests(requests: readonly CausalMessage[], timers: Mechanism["ti
   return rounds.length > MOST_ROUNDS ? groupsBy(requests, keyOf).map(([, sameType]) => sameType) : rounds;
 }
 
+/** Labels a round, as in `3 × AppendEntries dropped`, and finds its period. */
 function describeRound(
   requests: CausalMessage[],
   replies: CausalMessage[],
