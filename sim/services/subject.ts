@@ -1,5 +1,7 @@
 /**
- * Services as the subject of runs and campaigns.
+ * Connects services to the generic code for runs, hunts and shrinking. That code calls a `Subject` for whatever depends
+ * on the kind of system under test, and `servicesSubject` is the one for scenarios with services. A campaign is a
+ * series of runs, such as a hunt.
  *
  * When a run ends, `ServicesFacts` collects what was observed, and `Judge.judge` turns that into results without
  * another run. `review` then calls `Judge.control` and `Judge.explain`, which repeat the run with changes, for example
@@ -41,13 +43,17 @@ declare module "../campaign/jobs/job.ts" {
 const STARTUP = ["startup", "health", "jobs", "setup"];
 
 /**
- * The remarks of one run for a campaign. Generated faults often miss their target, so remarks about faults are kept
- * only if the hunt added none. Remarks about harm are always kept.
+ * The remarks (warnings and notes for the report) that a campaign keeps from one run.
+ *
+ * A hunt's faults often have no effect, which is not worth a remark. So if the hunt added faults, or the scenario has
+ * random ones and no fault took effect, only remarks about harm and those that apply to generated runs are kept.
  */
 function remarksOf(result: RunResult, { world, random }: Scenario, plan?: CampaignPlan): Remark[] {
+  // Faults that are listed beyond the scenario's own were added by the hunt.
   const listedCount = world.faults.filter((_, at) => random?.isGenerated[at] !== true).length;
   const hasHuntFaults = plan?.search ? listedCount > plan.search.ownFaults.length : plan?.cluster !== undefined;
-  const keepsEveryRemark = !hasHuntFaults && (random === undefined || result.faults.some(({ did }) => did));
+  const hasEffectiveFault = (): boolean => result.faults.some(({ did: tookEffect }) => tookEffect);
+  const keepsEveryRemark = !hasHuntFaults && (random === undefined || hasEffectiveFault());
 
   const others = (result.remarks ?? []).filter((entry) => {
     if (entry.kind === "services.summary") return false;
@@ -62,9 +68,7 @@ function outcomeOf(result: RunResult, scenario: Scenario): Partial<Outcome> {
   const { assertions, faultsDuringCalls, namedAssertions, statements = [] } = services;
   // A call of `client` that throws may never have reached a service.
   const calls = { invoked: metrics["operations.invoked"] ?? 0, answered: metrics["operations.ok"] ?? 0 };
-  const hasNotStarted = expectations.some(
-    (expectation) => expectation.verdict === "unknown" && STARTUP.includes(expectation.name),
-  );
+  const hasNotStarted = expectations.some(({ verdict: found, name }) => found === "unknown" && STARTUP.includes(name));
 
   return {
     // A test's exports, and with them what is checked, are known only once it has run.

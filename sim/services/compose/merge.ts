@@ -1,9 +1,11 @@
 /** Merges a Compose file into an earlier one, or a service into the one that it extends. Both are in long form. */
 import { fieldsOf, isMap, type Fields } from "./values.ts";
 
+/** A later list replaces these. Other lists are appended. */
 const REPLACED = new Set(["command", "entrypoint", "test"]);
 const UNIQUE_BY_TARGET = new Set(["volumes", "secrets", "configs"]);
 
+/** Merges maps recursively, and otherwise prefers `later`. `parent` is the key that the two maps are under. */
 export function merged(base: Fields, later: Fields, parent = ""): Fields {
   const result = new Map(Object.entries(base));
   for (const [key, value] of Object.entries(later)) {

@@ -1,4 +1,10 @@
-/** Each instance has its own disk, so none sees what another writes to a named volume. */
+/**
+ * Reports the named volumes that several instances mount. In a simulation each instance has its own disk, so none sees
+ * what another writes there.
+ *
+ * Two long-running writers are refused. With one, or with a job that writes, the other services get a warning.
+ * A job is a service that others wait for to exit, such as a migration.
+ */
 import type { Project, Service } from "./project.ts";
 import { volumesOf } from "./storage.ts";
 import { refusal, warning, type Finding } from "./support.ts";
@@ -9,15 +15,15 @@ export interface Running {
   readonly isJob: boolean;
 }
 
-type User = Running & { readonly writes: boolean };
+type VolumeUser = Running & { readonly writes: boolean };
 
-/** The user accepts that the volumes in `unshared` are not shared. */
+/** Volumes in `unshared` are skipped: the scenario accepts that each instance has its own copy. */
 export function findingsOfSharing(
   running: readonly Running[],
   project: Project,
   unshared: readonly string[],
 ): Finding[] {
-  const users = new Map<string, User[]>();
+  const users = new Map<string, VolumeUser[]>();
   for (const user of running) {
     const volumes = volumesOf(user.service, project).filter(({ type }) => type === "volume");
     for (const name of new Set(volumes.flatMap(({ source }) => source ?? []))) {
@@ -30,9 +36,11 @@ export function findingsOfSharing(
   );
 }
 
-function findingsOf(name: string, users: readonly User[]): Finding[] {
+/** The findings for the volume `name`. `users` are the services that mount it. */
+function findingsOf(name: string, users: readonly VolumeUser[]): Finding[] {
   const [first, second] = users.filter(({ writes, isJob }) => writes && !isJob);
-  const refuse = ({ service }: User, subject: string): Finding[] => {
+  // The text follows the service's name: "worker and api both write to the volume …".
+  const refuse = ({ service }: VolumeUser, subject: string): Finding[] => {
     const hint = `if they need not see each other's files, write \`compose.unshared: [${name}]\``;
     return [refusal(service, "volumes", `${subject} write to the volume \`${name}\`, which cannot be simulated`, hint)];
   };

@@ -1,8 +1,8 @@
 /**
  * Translates a Compose service's volumes, bind mounts, secrets and configs into a scenario's `volumes` and `mounts`.
  *
- * Omitted: a tmpfs keeps its files over a restart, an `external` volume has no existing data, and volume drivers are
- * ignored unless they bind a folder. The Docker socket and the host's system folders cannot be mounted.
+ * Unlike in Docker, a tmpfs keeps its files over a restart, an `external` volume has no existing data, and volume
+ * drivers are ignored unless they bind a folder. The Docker socket and the host's system folders cannot be mounted.
  */
 import type { Mount } from "../../scenario/services/config.ts";
 import { builtin, displayPath } from "../../platform/machine.ts";
@@ -89,6 +89,7 @@ function addBindMount(storage: Storage, { source = "", target, read_only, create
 
 /** A volume starts with the image's files, even if it is `external`. Its `driver_opts` can make it a bind mount. */
 function addVolume(storage: Storage, volume: Volume, service: Service, { definitions, folder }: Project): void {
+  // Here the source of an anonymous volume starts with "/", and it needs no definition.
   const { source = "/", target } = volume;
   const definedVolumes = fieldsOf(definitions["volumes"]);
   const { o: options, device } = fieldsOf(fieldsOf(definedVolumes[source])["driver_opts"]);

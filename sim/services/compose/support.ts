@@ -1,4 +1,4 @@
-/** What each key of a Compose service means for a simulation. */
+/** Classifies each key of a Compose service: it is applied, ignored, ignored with a warning, or refused. */
 import { didYouMean } from "../../scenario/reading/diagnostics.ts";
 import type { Service } from "./project.ts";
 import { fieldsOf, isFalse, listOf, textOf } from "./values.ts";
@@ -8,11 +8,11 @@ export interface Finding {
   readonly service: Service;
   /** The Compose key that it concerns. */
   readonly key: string | undefined;
-  /** `unsimulated` also refuses the project, although Compose would run it. */
+  /** `mistake` is an error in the project. `unsimulated` also refuses it, although Compose would run it. */
   readonly severity: "warning" | "mistake" | "unsimulated";
   /** The named volume that it is about. */
   readonly volume?: string;
-  /** It follows the service's name. */
+  /** The rest of a sentence that starts with the service's name, such as "uses `gpus`". */
   readonly text: string;
   readonly hint?: string;
 }
@@ -84,6 +84,7 @@ function findingOf(service: Service, key: string, value: unknown): Finding[] {
   if (!ALL_KEYS.includes(key)) {
     return [refusal(service, key, `has \`${key}\`, which is not a key of Compose${didYouMean(key, ALL_KEYS)}`)];
   }
+  // A key that is empty or false has no effect.
   if (listOf(value).length === 0 || value === "" || isFalse(value)) return [];
 
   if (Object.hasOwn(REFUSED, key)) return [cannotSimulate(service, key, REFUSED[key] as string)];

@@ -4,6 +4,7 @@
  */
 import { MessageReader, type Message } from "./framing.ts";
 
+/** Requests that resume the program, and that may make it stop later. Then the events that confirm each state. */
 const RESUMES = /^(Debugger\.(resume|step\w+|continueToLocation|restartFrame|disable)|continue|next|stepIn|stepOut)$/;
 const MAY_STOP = /^(Debugger\.(setBreakpoint(ByUrl|OnFunctionCall)?|pause)|pause)$/;
 const PAUSED = ["Debugger.paused", "stopped"];
@@ -49,6 +50,7 @@ export class Conversation {
   }
 
   #onReply({ id, request_seq: requestId, method, event }: Message): void {
+    // A reply has no name, and an event has one.
     const name = [method, event].find((field) => typeof field === "string");
     if (name === undefined) this.#open.delete(id ?? requestId);
     else if (PAUSED.includes(name) || RESUMED.includes(name)) this.isPaused = PAUSED.includes(name);

@@ -31,6 +31,7 @@ function webSocketFrame(bytes: Buffer): Unit {
   if (short === 127) size = Number(bytes.readBigUInt64BE(2));
   if (bytes.length < start + size) return undefined;
 
+  // In the first byte, the bit 8 marks a control frame such as a ping, and the bit 128 the last fragment.
   const isControl = (first & 8) !== 0;
   if (isControl) return { length: start + size };
   const payload = Buffer.from(bytes.subarray(start, start + size));

@@ -21,7 +21,10 @@ export function findGdb(): string {
   throw new UsageError("gdb is not installed", "Install it with `sudo apt-get install gdb`.");
 }
 
-/** gdb needs the shim to unwind a stack. With their own names, `break dispatch` would stop in its functions too. */
+/**
+ * The file with the symbols of the shim, our program that loads every real program. gdb needs them to unwind a stack.
+ * They get a prefix, or else `break dispatch` would stop in the shim's function too.
+ */
 function shimFor({ realId }: ProcessEntry, folder: string): string {
   const shim = `/proc/${realId}/exe`;
   const copy = `${folder}/shim`;
@@ -91,6 +94,7 @@ export async function runGdb(
   // The terminal sends Ctrl-C to gdb as well.
   const release = terminal.onInterrupt(() => undefined);
   try {
+    // gdb creates `marker` when it has attached. Wait for that, and for the user to continue the process.
     while (code === undefined && (!existsSync(marker) || statusOf(chosen.realId).isHeld)) {
       await Promise.race([exited, sleep(POLL_MS)]);
     }

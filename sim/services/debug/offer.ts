@@ -16,13 +16,17 @@ export interface DebugOffer {
 const PLAIN_WORD = /^\w[\w.-]*$/;
 
 /**
- * The instance that the failure points to: the one that its account names, or else that of the cause's most important
- * step. The fallback is the last service that runs the user's program. A trace has no `deployment`.
+ * The instance that the failure points to. That is the node in the explanation of a cluster's failure (`account`), or
+ * else the node of the most important step in the explanation of the first failure (`story`). The fallback is the last
+ * service that runs the user's program. `deployment` is undefined if the result was read from a trace.
  */
 function instanceToOffer(deployment: Deployment | undefined, result: ServicesResult | undefined): string | undefined {
-  const marked = result?.failures[0]?.story?.steps.filter(({ lane, mark }) => lane !== undefined && mark !== undefined);
-  const reporter = result?.realInstances?.find((name) => name === result.account?.node);
-  const blamed = reporter ?? heaviest(marked ?? [], 1)[0]?.mark?.node;
+  // A step has a `mark` if a real program took it. Faults and the test's reads have no `lane`.
+  const steps = result?.failures[0]?.story?.steps ?? [];
+  const programSteps = steps.filter(({ lane, mark }) => lane !== undefined && mark !== undefined);
+  const clusterNode = result?.realInstances?.find((name) => name === result.account?.node);
+  const blamed = clusterNode ?? heaviest(programSteps, 1)[0]?.mark?.node;
+
   if (deployment === undefined) {
     const names = result?.realInstances?.filter((name) => PLAIN_WORD.test(name));
     return names?.find((name) => name === blamed) ?? names?.at(-1);
@@ -31,6 +35,7 @@ function instanceToOffer(deployment: Deployment | undefined, result: ServicesRes
   const longRunning = deployment.services.filter(({ isJob }) => !isJob);
   if (longRunning.some(({ instances }) => instances.includes(blamed ?? ""))) return blamed;
 
+  // A `run` service has no operating-system process to open a shell beside.
   const realPrograms = longRunning.filter(({ kind }) => kind !== "run");
   const usersProgram = realPrograms.findLast((service) => !isServer(service) && !service.isReliable);
   return (usersProgram ?? realPrograms[0])?.instances[0];

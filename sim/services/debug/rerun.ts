@@ -21,7 +21,7 @@ import { OBSERVERS } from "../../observe/index.ts";
 /** The number of steps in a slice. Signals and input are handled between slices. */
 export const SLICE_STEPS = 200;
 
-/** Computing takes little virtual time, so only a program that sleeps or waits takes longer. */
+/** The time that a program gets to load. Computing takes little virtual time, so only one that waits takes longer. */
 const LOADING_NS = ms(100);
 const READY_POLL_NS = ms(10);
 
@@ -31,6 +31,7 @@ export class Checksums implements TraceSink {
 
   event({ kind, time, node, cause, bytes }: TraceEvent): void {
     let sum = this.sums.at(-1) ?? 0;
+    // Mixes the fields as the FNV-1a hash does.
     for (const value of [kind.length, time % 2 ** 32, node, cause, bytes]) sum = Math.imul(sum ^ value, 0x01000193);
     this.sums.push(sum);
   }
@@ -104,7 +105,7 @@ export class Rerun {
         progress.show();
         await nextTurn();
       }
-      // The last event of a trace is its end.
+      // The run may also end just before the requested event, because the last event of a trace is the end itself.
       return moment === undefined || hasArrived() || world.events === this.#lastEvent;
     } finally {
       progress.clear();

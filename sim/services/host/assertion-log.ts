@@ -1,4 +1,8 @@
-/** Counts the named assertions of one run, and reports those that fail. */
+/**
+ * Counts the named assertions of one run, and reports those that fail. Real programs send them as records, each of
+ * which says whether one assertion held. `always` must hold every time, `unreachable` must never be reached, and
+ * `sometimes` only records that it held. `finish` adds the totals to the run's report.
+ */
 import type { GuestCtx } from "../../guests/common/guest.ts";
 import type { AssertionCount } from "../../runtime/assertions.ts";
 import type { Orchestrator } from "../../runtime/process.ts";
@@ -27,12 +31,14 @@ export class AssertionLog {
   awaitsSetup: boolean | undefined;
   readonly #orchestrator: Orchestrator;
   readonly #counts = new Map<string, Count>();
+  /** How many times an `always` assertion has held. */
   #evaluations = 0;
 
   constructor(orchestrator: Orchestrator) {
     this.#orchestrator = orchestrator;
   }
 
+  /** Counts a record. Only the first success of a `sometimes`, and the first failure of another kind, is reported. */
   add(record: AssertionRecord, ctx: Pick<GuestCtx, "self" | "log" | "sometimes">): void {
     const { kind, name, holds, place, isOptional } = record;
     this.isInUse = true;
@@ -41,35 +47,39 @@ export class AssertionLog {
     const count = this.#count({ kind, name, held, failed, ...(place && { place }), ...(isOptional && { isOptional }) });
     if (kind === "always") this.#evaluations += held;
     if (kind === "sometimes" && held === 1 && count.held === 1) ctx.sometimes(name);
-    if (kind === "sometimes" || failed === 0 || count.failed > 1) return;
+
+    const isFirstFailure = kind !== "sometimes" && failed === 1 && count.failed <= 1;
+    if (!isFirstFailure) return;
     const error = { message: messageOf(record), stack: place === undefined ? "" : `    at ${withColumn(place)}` };
     ctx.log("error", `assertion failed: ${error.message}`);
     this.#orchestrator.note({ type: "failed", stage: "always", node: ctx.self, ...error });
   }
 
-  /** Returns the sum so far. */
-  #count(more: AssertionCount): AssertionCount {
-    const key = `${more.kind} ${more.name}`;
+  /** Adds to an assertion's counts, and returns its totals. Beyond `MAX_ASSERTIONS`, new names are not kept. */
+  #count(increment: AssertionCount): AssertionCount {
+    const key = `${increment.kind} ${increment.name}`;
     const known = this.#counts.get(key);
-    if (known === undefined && this.#counts.size < MAX_ASSERTIONS) this.#counts.set(key, { ...more });
-    if (known === undefined) return more;
-    known.held += more.held;
-    known.failed += more.failed;
-    if (more.place !== undefined) known.place ??= more.place;
+    if (known === undefined && this.#counts.size < MAX_ASSERTIONS) this.#counts.set(key, { ...increment });
+    if (known === undefined) return increment;
+    known.held += increment.held;
+    known.failed += increment.failed;
+    if (increment.place !== undefined) known.place ??= increment.place;
     return known;
   }
 
+  /** An SDK has started, or a program has called `setup_complete`. After the latter, `awaitsSetup` stays false. */
   onLifecycle(type: "sdk" | "setupComplete"): void {
     this.isInUse = true;
     this.awaitsSetup = type === "sdk" && this.awaitsSetup !== false;
   }
 
+  /** Notes a line that is not a valid record. */
   refuse(node: string, line: string, reason: string, isInterrupted = false): void {
     const facts = { line: truncated(line, MAX_QUOTED_LENGTH), reason, isInterrupted };
     this.#orchestrator.note({ type: "unreadable", node, ...facts });
   }
 
-  /** `declared` are the names that the source files show. */
+  /** Notes the totals. `declared` has the names in the source files, so that those never reached appear with 0. */
   finish(declared: readonly Marks[]): void {
     const orchestrator = this.#orchestrator;
     for (const kind of ["always", "sometimes"] as const) {
@@ -80,5 +90,5 @@ export class AssertionLog {
   }
 }
 
-/** A frame of a stack has a column. */
+/** Turns `file:line` into `file:line:1`, because a stack frame needs a column. */
 export const withColumn = (place: string): string => (/:\d+:\d+$/.test(place) ? place : `${place}:1`);

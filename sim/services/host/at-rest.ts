@@ -1,4 +1,7 @@
-/** When a Raft cluster has nothing more to show, so that a hunt's run can end. */
+/**
+ * Decides whether a Raft cluster is stable, from the state that it has reported, so that
+ * a hunt's run can end early.
+ */
 import { seconds } from "../../kernel/time.ts";
 import type { ReportedState } from "../../runtime/assertions.ts";
 import type { Orchestrator } from "../../runtime/process.ts";

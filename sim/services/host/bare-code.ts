@@ -4,7 +4,7 @@ import { parse, type ParserPlugin } from "@babel/parser";
 type Token = { readonly type: string | { readonly label: string }; readonly start: number; readonly end: number };
 
 const PROSE = new Set(["CommentLine", "CommentBlock", "string", "template", "regexp", "jsxText"]);
-const known = new Map<string, string>();
+const bareCodeByText = new Map<string, string>();
 
 function tokensOf(name: string, text: string): readonly Token[] {
   const plugins: ParserPlugin[] = ["typescript", "decorators-legacy", ...(name.endsWith("x") ? ["jsx" as const] : [])];
@@ -15,16 +15,16 @@ function tokensOf(name: string, text: string): readonly Token[] {
   }
 }
 
-/** Lines and columns stay. */
+/** Replaces comments, strings and regular expressions with spaces, so that lines and columns stay the same. */
 export function bareCode({ name, text }: { readonly name: string; readonly text: string }): string {
-  if (!known.has(text)) {
+  if (!bareCodeByText.has(text)) {
     let code = "";
     for (const { type, start, end } of tokensOf(name, text)) {
       if (PROSE.has(typeof type === "string" ? type : type.label)) {
         code += text.slice(code.length, start) + text.slice(start, end).replace(/./g, " ");
       }
     }
-    known.set(text, code + text.slice(code.length));
+    bareCodeByText.set(text, code + text.slice(code.length));
   }
-  return known.get(text) as string;
+  return bareCodeByText.get(text) as string;
 }

@@ -1,4 +1,11 @@
-/** Decides when a test's `check` is attempted: after the workload, the faults and the calls, and again until it passes. */
+/**
+ * Decides when a test's `check` is attempted: after the workload, the faults and the calls of `client`, and again with
+ * growing pauses until it passes. A call that ends during or after an attempt causes another.
+ *
+ * The test's driver calls `plan` once, `begin` at each CHECK timer, and `onAttemptEnd` after each attempt. A search is
+ * a run that may end as soon as its verdict is known. A longer rerun repeats a failed run with more time, to see
+ * whether it recovers.
+ */
 import { ms, seconds } from "../../kernel/time.ts";
 import type { UserError } from "../../runtime/process.ts";
 import { TEST_MACHINE } from "../../scenario/services/config.ts";
@@ -10,8 +17,9 @@ export const CHECK = "check";
 const POLL_NS = ms(100);
 const FIRST_WAIT_NS = ms(10);
 const RETRY_NS = { first: ms(100), max: seconds(1) };
+/** A failure has stopped changing once it has repeated this often with the same message. */
 const STABLE_REPEATS = 2;
-/** A longer rerun waits for this part of the time that it has added. */
+/** After the original end, a longer rerun pauses for a quarter of the time since that end. */
 const LATE_BACKOFF_DIVISOR = 4;
 
 export class CheckSchedule {
@@ -60,7 +68,7 @@ export class CheckSchedule {
     return true;
   }
 
-  /** `isFinal`: a retry could only hide the error, as one in the test's own code. */
+  /** `isFinal` forbids retries, such as after a bug in the test's own code, which a retry could only hide. */
   onAttemptEnd(error: UserError | undefined, isFinal = false): void {
     this.#isRunning = false;
     if (error === undefined) this.#run.requests.lateWrites.onPass(this.#run.orchestrator.now);
@@ -69,7 +77,7 @@ export class CheckSchedule {
     else if (this.#callsInFlight().length === 0) this.conclude();
   }
 
-  /** Called when the checks have passed. Ends a run that is only searching, unless something else can still fail it. */
+  /** Called when the checks have passed. Ends a search, unless a service's assertions or state can still fail it. */
   conclude(): void {
     const { orchestrator, callsAlways, endsAtRest } = this.#run;
     if (!callsAlways) orchestrator.conclude();
@@ -82,7 +90,7 @@ export class CheckSchedule {
     if (!this.#isRunning) this.#after(POLL_NS);
   }
 
-  /** At the end of the run, if no attempt has started. */
+  /** Why no attempt has started by the end of the run. */
   get whyNotStarted(): string {
     const { checkFromNs, durationNs } = this.#run.options;
     const isLate = checkFromNs >= durationNs || !this.#run.orchestrator.hasActiveFaults;
@@ -103,7 +111,7 @@ export class CheckSchedule {
     return Math.max(RETRY_NS.max, this.#endNs - RETRY_NS.max - now);
   }
 
-  /** A longer rerun keeps the original's schedule up to here. */
+  /** The end of the run. In a longer rerun it is the original end, up to which the schedule stays the same. */
   get #endNs(): number {
     const { durationNs, originalDurationNs = durationNs } = this.#run.options;
     return originalDurationNs + this.#run.orchestrator.delayNs;

@@ -1,4 +1,10 @@
-/** Checks what a test module exports. A misspelt name would be a check that never runs. */
+/**
+ * Checks what a test module exports, once it has loaded in a run. A misspelt name, such as `chek`, would be a check
+ * that never runs.
+ *
+ * `cluster` is set for a replicated store. It says whether the test's `operations` and `leader` were detected earlier,
+ * when the scenario was read (see test-interface.ts). The run cannot use one that was not.
+ */
 import { closest, didYouMean } from "../../scenario/reading/diagnostics.ts";
 import type { Cluster } from "../../scenario/services/config.ts";
 
@@ -37,6 +43,7 @@ const notFound = (name: string): Problem => [
   `Declare it with \`export const ${name} = …\`, and connect to services in \`setup\`, not at the top level.`,
 ];
 
+/** For a test that exports `operations`: its `model` must be a name, and the export must have been detected. */
 function problemWithOperations(exports: Exports, cluster: Cluster | undefined): Problem | undefined {
   if ((exports["model"] ?? "string") !== "string") {
     return ["the test's `model` is not a name", "For a model of your own, put its path in the scenario's `model`."];

@@ -8,6 +8,7 @@ import type { Unsettled } from "../../guests/async/service-bridge.ts";
 /** A younger promise may belong to work that is still in progress. */
 const MIN_AGE_NS = seconds(2);
 
+/** Notes a JavaScript process's assertions, and its promises pending for `minAgeNs` or more. Infinity skips those. */
 export function noteFindings(
   { entries: { service } }: Guest,
   node: string,

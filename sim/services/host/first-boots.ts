@@ -31,6 +31,7 @@ const SETTLING_NS = seconds(1);
 /** Its clock is an hour behind, so that no time in its files is later than the start of a run. */
 function scenarioOf(service: ServiceConfig, { folder, date }: Deployment, protocol: AnyProtocol): Scenario {
   const file = { version: 1, name: "first boot", folder, duration: `${LIMIT_NS}ns`, clocks: { offset: "-1h" } };
+  // The placeholder command only makes the text load. The real service replaces it below.
   const text = JSON.stringify({ ...file, date, services: { [service.name]: { command: "true" } } });
   const scenario = loadFor(protocol, text, "first boot");
   const deployment = { ...(scenario.deployment as Deployment), services: [service] };
@@ -51,8 +52,9 @@ function startAndStop(run: Run, { members, orchestrator }: RunningServices, name
 }
 
 /**
- * Returns a folder for `afterFirstBoot`. It is empty if the boot failed or looked up another service, so that it is part
- * of every run, whose report shows what went wrong. `fingerprint` covers the image and the environment.
+ * Returns the folder with the files that the first boot left, for `afterFirstBoot`. It is empty if the boot failed or
+ * looked up another service. The first boot is then part of every run, whose report shows what went wrong.
+ * `fingerprint` covers the image and the environment.
  */
 export function resultOfFirstBoot(
   { options: { deployment }, workspace }: RunningServices,

@@ -1,6 +1,9 @@
 /**
  * Finds a late write: one with which a service changes data that `check` read, after `check` has passed. For example,
  * a retry that arrives late may duplicate an order that `check` has already counted.
+ *
+ * `onRequest` gets each decoded request. `onAttempt` and `onPass` mark the start and the success of an attempt of
+ * `check`, and a new attempt starts the search again.
  */
 import type { LateWrite } from "../../runtime/process.ts";
 import { abridge } from "../../wire/bytes.ts";
@@ -59,6 +62,7 @@ export class LateWrites {
     const testIds = new Set(this.#testRequests.flatMap(({ values }) => tokensIn(values).filter(isIdentifier)));
     const isSameItem = (a: Access, b: Access): boolean => a.store === b.store && a.name === b.name;
     const changesRead = (operation: Operation): boolean => {
+      // A write with one of the test's ids need only be to the same item, such as a table. Others must overlap a read.
       const hasTestId = tokensIn(operation.values).some((token) => testIds.has(token));
       const affects = (write: Access, read: Access): boolean => {
         if (hasTestId) return isSameItem(write, read);
@@ -70,6 +74,7 @@ export class LateWrites {
 
     const late = this.#writes.find(({ operation }) => {
       if (operation.applied === undefined) return false;
+      // Taking or acknowledging a message stores no data.
       if (isReceive(operation) || isAcknowledgement(operation)) return false;
       return changesRead(operation) && !this.#isRepeat(operation);
     });

@@ -15,8 +15,9 @@ export class LeaderWatch {
   readonly #run: RunningServices;
   readonly #instances: readonly string[];
   #leader: string | undefined;
-  /** When the call started whose result counts. One that hung must not overrule a later one. */
+  /** The start of the call whose result is current. An earlier call that returns late must not override it. */
   #askedNs = -1;
+  /** The last time at which a fault was active, or the leader was unknown or changed. */
   #unsettledNs = 0;
   /** The role that each instance shows, and in which of its boots. */
   readonly #shown = new Map<string, { readonly role: Role; readonly bootedNs: number }>();
@@ -41,6 +42,10 @@ export class LeaderWatch {
     return now - this.#unsettledNs < UNSETTLED_NS ? POLL_NS.unsettled : POLL_NS.settled;
   }
 
+  /**
+   * Takes the result of a call that started at `askedNs`, and sets the ROLE timer of each
+   * instance whose role changes.
+   */
   onResult(leader: string | undefined, askedNs: number): void {
     const { orchestrator, members } = this.#run;
     if (askedNs < this.#askedNs) return;

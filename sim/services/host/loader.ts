@@ -19,10 +19,12 @@ import { Workspace, type Cache } from "./workspace.ts";
 import { stockInstances } from "../cause/data/stock-servers.ts";
 
 export class Loader implements DeploymentLoader {
+  /** As YYYY-MM-DD, by the real clock. */
   readonly tomorrow = new Date(new Date().getTime() + 86_400_000).toISOString().slice(0, 10);
   /** The scenario's folder. */
   readonly base: string;
   readonly cache: Cache;
+  /** The results of jobs.ts, by its key. Undefined means that those jobs cannot be cached. */
   readonly jobResults = new Map<string, JobResult | undefined>();
   readonly #workspaces = new Map<string, Workspace>();
   readonly #composed = new Map<string, Composed>();
@@ -66,6 +68,7 @@ export class Loader implements DeploymentLoader {
   /** The values that may be secret: those in env files, and the Compose project's secrets. */
   secretsOf({ folder, services, test }: Deployment): readonly string[] {
     const workspace = this.workspace(folder);
+    // A test that is an object is made of commands, and has env files as a service does.
     const users = typeof test === "object" ? [...services, test, test.inherited] : services;
     // Each file is read separately, because a later one may override a value that another service uses.
     const files = users.flatMap((user) => user?.envFile ?? []).map((path) => workspace.readEnv([path]));
@@ -73,6 +76,7 @@ export class Loader implements DeploymentLoader {
     return [...files.flatMap((variables) => Object.values(variables)), ...composeSecrets];
   }
 
+  /** Prepares a service for starting, once for each configuration. Its position in the file is not part of the key. */
   open(service: ServiceConfig, workspace: Workspace): OpenService {
     const key = JSON.stringify([workspace.folder, { ...service, place: undefined }]);
     if (!this.#opened.has(key)) this.#opened.set(key, (kinds[service.kind] as ServiceKind).open(service, workspace));
@@ -92,7 +96,10 @@ export class Loader implements DeploymentLoader {
     return found?.text.replace(/^\uFEFF/, "").split(/\r\n?|\n/);
   }
 
-  /** Opens every service, and returns what their source code declares. */
+  /**
+   * Opens every service, and returns the fault points and `sometimes` assertions in their source code. Those of `run`
+   * services and releases come from their bundles. Those of real programs come from a search of the project's files.
+   */
   load(deployment: Deployment): CodeFacts {
     const { folder, services, test, releases } = deployment;
     const workspace = this.workspace(folder);
@@ -100,22 +107,25 @@ export class Loader implements DeploymentLoader {
     const commands = programsOfTest(deployment);
     if (commands !== undefined) this.open(serviceOfTest(commands), workspace);
 
-    const declared = runsCommands(deployment) ? declaredIn(workspace) : undefined;
+    const inProjectFiles = runsCommands(deployment) ? declaredIn(workspace) : undefined;
     const programs = services.filter(({ kind }) => kind === "run").map(({ spec }) => spec as string);
-    const facts = [...programs, ...releases].map((entry) => factsOf(workspace.program(entry)));
+    const inBundles = [...programs, ...releases].map((entry) => factsOf(workspace.program(entry)));
     const testMarks = typeof test === "string" ? factsOf(workspace.testProgram(test)).sometimes : [];
     const faultPointsOf = ({ kind, spec, instances }: ServiceConfig): readonly string[] => {
       if (kind === "run") return factsOf(workspace.program(spec as string)).faultPoints;
+      // A stock server has none of the project's code.
       const isUsersProgram = kind === "command" && !stockInstances(deployment).includes(instances[0]!);
-      return isUsersProgram ? (declared?.faultPoints ?? []) : [];
+      return isUsersProgram ? (inProjectFiles?.faultPoints ?? []) : [];
     };
 
     return {
       faultPointsOf: Object.fromEntries(services.map((service) => [service.name, faultPointsOf(service)])),
-      faultPoints: [...new Set([...facts, declared].flatMap((marks) => marks?.faultPoints ?? []))],
-      hasHiddenFaultPoints: declared?.usesChannel === true || services.some(({ container }) => container !== undefined),
-      sometimes: [...new Set([...facts.flatMap(({ sometimes }) => sometimes), ...testMarks])],
-      usesDisk: facts.some(({ usesDisk }) => usesDisk) || services.some(({ kind }) => kind === "command"),
+      faultPoints: [...new Set([...inBundles, inProjectFiles].flatMap((marks) => marks?.faultPoints ?? []))],
+      // A real program may have fault points that the search cannot find.
+      hasHiddenFaultPoints:
+        inProjectFiles?.usesChannel === true || services.some(({ container }) => container !== undefined),
+      sometimes: [...new Set([...inBundles.flatMap(({ sometimes }) => sometimes), ...testMarks])],
+      usesDisk: inBundles.some(({ usesDisk }) => usesDisk) || services.some(({ kind }) => kind === "command"),
     };
   }
 }

@@ -44,6 +44,7 @@ const members = new WeakMap<object, Member>();
 
 export const runningServicesOf = (orchestrator: Orchestrator): RunningServices | undefined => runs.get(orchestrator);
 
+/** `jobSetUp` is set for the separate simulation that runs early jobs or a first boot (see jobs.ts). */
 export function servicesProtocol(loader: Loader, jobSetUp?: JobSetUp): AnyProtocol {
   const protocol = {
     name: SERVICES,
@@ -157,6 +158,7 @@ function onAction(state: GuestState, ctx: GuestCtx, key: string): void {
   enter(state, ctx, (process) => process.onAction?.((ctx.machine.orchestrator as Orchestrator).actionOf(key)));
 }
 
+/** A node's state, with what its instance has reported and the role that polling has found. */
 type WithRole = GuestState & Reporting & { role?: Role | undefined };
 
 /** Shows the role that polling has found, unless the instance reports its role itself. */
@@ -235,6 +237,7 @@ function clientProgram(loader: Loader): ClientProgram {
     return driver;
   };
 
+  // The test handles its timers, except for the fault action `silentClient`, which is not the test's code.
   const onTimer = (name: string) => [
     name,
     (_: object, ctx: ClientCtx, key: string) => {

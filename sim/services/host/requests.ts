@@ -1,7 +1,11 @@
 /**
  * Decodes the segments between machines into requests. It starts the faults that wait for a request, and records which
- * requests were delayed or abandoned. A fault can wait for three steps: `sending` (before the request leaves), `sent`
- * and `received`. A recovery is a process's first few distinct writes after a restart or a reconnection.
+ * requests were delayed or abandoned. Machines call `onSend` and `onReceive` for every segment.
+ *
+ * - A statement is a request's short text, such as `POST /orders`. One request may carry several.
+ * - A transmission is the data of a segment, with the operations that it starts (`started`) or replies to (`answered`).
+ * - A fault can wait for one of three steps: `sending` (before the request leaves), `sent` and `received`.
+ * - A recovery is a process's first few distinct writes after a restart or a reconnection.
  */
 import { ms } from "../../kernel/time.ts";
 import type { AnyMessage } from "../../protocol.ts";
@@ -30,7 +34,8 @@ const LATE_NS = ms(200);
 /** A recovery ends after this many distinct writes. */
 const RECOVERY_WRITES = 4;
 
-type Request = { -readonly [Key in keyof RequestRecord]: RequestRecord[Key] } & {
+type TrackedRequest = { -readonly [Key in keyof RequestRecord]: RequestRecord[Key] } & {
+  /** When the request arrived, when its reply was sent, and when that arrived. */
   arrivedNs?: number;
   repliedNs?: number;
   completedNs?: number;
@@ -38,7 +43,7 @@ type Request = { -readonly [Key in keyof RequestRecord]: RequestRecord[Key] } & 
 
 /** A request with the segment that completed it. */
 interface Watched {
-  readonly request: Request;
+  readonly request: TrackedRequest;
   readonly segment: Segment & { readonly type: string };
   readonly operations: readonly Operation[];
 }
@@ -46,16 +51,17 @@ interface Watched {
 export class RequestWatch {
   readonly #orchestrator: Orchestrator;
   readonly #services = new Map<string, ServiceConfig>();
+  /** The triggers that name a request, from the faults' `when`. */
   readonly #named;
   readonly #steps: StepWatch;
-  readonly #requests: Request[] = [];
+  readonly #requests: TrackedRequest[] = [];
   readonly #conversations = new Conversations<string>(
     (server) => this.#services.get(server)?.name ?? server,
     // The connections that servers open are for replication and monitoring.
     (client) => !isServer(this.#services.get(client) ?? { kind: "" }),
   );
   readonly #inFlight = new WeakMap<Transmission<string>, Watched>();
-  readonly #byOperation = new WeakMap<Operation, Request>();
+  readonly #byOperation = new WeakMap<Operation, TrackedRequest>();
   /** The writes of each process that is recovering. */
   readonly #recoveries = new Map<string, string[]>();
   /** By process: the peers to which a connection has broken or stalled. */
@@ -92,6 +98,7 @@ export class RequestWatch {
     if (isReconnecting) this.#recoveries.set(from, []);
 
     const { now } = this.#orchestrator;
+    // The event's number is not needed here, so it is -1.
     const sent = this.#conversations.onSend({ type, from, to, segment: message }, { event: -1, timeNs: now });
     const hasStalled = sent?.isRepeated === true && sent.isRequest && type !== "FIN";
     if (hasStalled) this.#lostPeers.get(from)?.add(to);
@@ -158,7 +165,7 @@ export class RequestWatch {
   }
 
   /** The requests that a transmission replies to. */
-  #requestsOf({ answered }: Transmission<string>): Request[] {
+  #requestsOf({ answered }: Transmission<string>): TrackedRequest[] {
     return answered.flatMap((operation) => this.#byOperation.get(operation) ?? []);
   }
 
@@ -179,12 +186,13 @@ export class RequestWatch {
     if (statements.length === 0 && !isAwaited) return true;
 
     const type = protocols[conversation.protocol].requestType;
-    const request: Request = { type, statements, from, to, operation: serving.operation, sentNs: now };
+    const request: TrackedRequest = { type, statements, from, to, operation: serving.operation, sentNs: now };
     for (const operation of started) this.#byOperation.set(operation, request);
 
     const sender = this.#services.get(from);
     // What the instances of one service send each other is replication.
     if (isRequest && sender !== this.#services.get(to)) {
+      // The test has no service, so its requests are passed without a node.
       for (const operation of started) this.lateWrites.onRequest(operation, sender && from, now);
     }
 
@@ -215,8 +223,8 @@ export class RequestWatch {
   }
 
   /**
-   * Starts the faults that wait for this step of a request: by name, as any step, as a distinct one, or in a
-   * recovery.
+   * Starts the faults that wait for this step of a request at `node`. A fault may wait for a named request, for any
+   * step of a service (see steps.ts), for each distinct statement, or for a write in a recovery.
    */
   #trigger(step: RequestStep, watched: Watched, node: string): void {
     if (this.#named.length === 0 && !this.#steps.awaitsAny) return;
@@ -242,8 +250,10 @@ export class RequestWatch {
     // `received` counts for requests of services and of the workload. The other steps need a sender that faults target.
     const sender = this.#services.get(request.from);
     const isTarget = sender !== undefined && !sender.isReliable && !sender.isJob;
-    const counts = step === "received" ? sender !== undefined || request.operation >= 0 : isTarget;
+    const isFromWorkload = request.operation >= 0;
+    const counts = step === "received" ? sender !== undefined || isFromWorkload : isTarget;
     if (!counts) return;
+
     for (const statement of request.statements) {
       emit(triggerText({ step, type: DISTINCT }), statement, `${sender?.name} ${statement}`);
     }
@@ -277,7 +287,10 @@ export class RequestWatch {
 const namesPort = ({ type, statement }: RequestTrigger, segment: Watched["segment"]): boolean =>
   type === "TCP" && segment.type === "TCP" && statement === `port ${segment.port}`;
 
-/** The statement at which the trigger occurs. A request has its protocol's type, and that of its segment. */
+/**
+ * The statement that matches the trigger, or undefined. A trigger's type may be the decoded protocol's or the
+ * segment's, such as TCP. Its statement, if it has one, is a prefix.
+ */
 function matchOf(trigger: RequestTrigger, { request, segment, operations }: Watched): string | undefined {
   const { step, type, statement: start } = trigger;
   if (namesPort(trigger, segment)) return start;

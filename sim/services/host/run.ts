@@ -1,8 +1,13 @@
 /**
  * What the services of one run share: their instances, host names, readiness and restart delays.
  *
- * Restarts and name resolution follow Docker. Omitted: a limit on the number of restarts, and separate networks, so
- * every host name resolves on every machine. Without a health check, readiness is inferred from listening and traffic.
+ * A `Member` is one instance over all its boots. A job is a service that runs once, and a server is an installed
+ * PostgreSQL, Redis or MariaDB. A `run` service is a Node.js program in a simulated context, and a `command` is a real
+ * process. A note is a record for the run's report.
+ *
+ * Restart delays and name resolution resemble Docker's. Omitted: a limit on the number of restarts, and separate
+ * networks, so every host name resolves on every machine. Without a health check, readiness is inferred from listening
+ * and traffic.
  */
 import { ms, seconds } from "../../kernel/time.ts";
 import type { Orchestrator } from "../../runtime/process.ts";
@@ -33,7 +38,7 @@ import type { Workspace } from "./workspace.ts";
 const RESTART = { firstNs: ms(100), maxNs: seconds(5), resetAfterNs: seconds(10) };
 /** A process that does not listen is idle once it has received nothing for this long. */
 const QUIET_NS = ms(200);
-/** The longest that a test waits for a process that looks like a server, and for a busy one that does not. */
+/** The longest wait for readiness: for a process that may listen, one in an image that may, and one that cannot. */
 const MAX_WAIT_NS = { server: seconds(10), image: seconds(30), other: seconds(1) };
 
 /** One node, over all its boots. */
@@ -43,7 +48,9 @@ export class Member {
   bootedNs = 0;
   /** When it last booted or received a message. */
   activeNs = 0;
+  /** It has been sent SIGTERM in this boot. */
   isTerminating = false;
+  /** It has exited and will not be restarted. */
   hasExitedForGood = false;
   /** When the services in its `after` were first ready. */
   startedNs: number | undefined;
@@ -52,7 +59,7 @@ export class Member {
   #hasHealthCheck = false;
   #delayNs = RESTART.firstNs;
 
-  /** It starts with a `join`, so nothing waits for it. */
+  /** It is absent until a `join` fault adds it, so nothing waits for it. */
   readonly isLate: boolean;
 
   constructor(service: ServiceConfig, isLate = false) {
@@ -73,7 +80,10 @@ export class Member {
     return !ports.some(({ target }) => this.process?.ports?.includes(target));
   }
 
-  /** It looks like a server, or is down, and does not listen. */
+  /**
+   * Whether it is expected to listen and does not yet. One that is down counts, and one
+   * with a health check does not.
+   */
   get isAwaited(): boolean {
     if (this.isLate || this.process?.health !== undefined) return false;
     if (this.hasExitedForGood) return false;
@@ -115,7 +125,7 @@ export class Member {
   }
 }
 
-/** One attempt to connect can look a name up several times. */
+/** The failed lookups after which a host name is reported. One attempt to connect can make several. */
 const MANY_LOOKUPS = 6;
 
 export class RunningServices implements ServicesRun {
@@ -174,12 +184,15 @@ export class RunningServices implements ServicesRun {
     return this.options.deployment.commandReleases ?? [];
   }
 
-  /** Whether only Raft's properties can still fail the run once its checks have passed. */
+  /**
+   * Whether only Raft's properties can still fail the run after `check`, so that it may
+   * end once the leader is stable.
+   */
   get endsAtRest(): boolean {
     return String(this.options.deployment.invariants) === RAFT && !this.assertions.isInUse && !this.#hasAlways;
   }
 
-  /** Whether a service's own code can fail the run at any time. */
+  /** Whether a service can fail the run at any time, through an `always` assertion or the state that it reports. */
   get callsAlways(): boolean {
     if (this.states.isInUse || this.assertions.isInUse) return true;
     const mayAssert = runsCommands(this.options.deployment) && declaredIn(this.workspace).usesChannel;
@@ -229,6 +242,7 @@ export class RunningServices implements ServicesRun {
     );
   }
 
+  /** True until the workload has started, and every instance is past the wait for its `after`. */
   get isStarting(): boolean {
     const isWaiting = ({ startedNs, isLate }: Member): boolean => startedNs === undefined && !isLate;
     return !this.orchestrator.hasStarted || [...this.members.values()].some(isWaiting);
@@ -248,6 +262,7 @@ export class RunningServices implements ServicesRun {
     }
   }
 
+  /** At the end of the run, notes each instance that is not listening. */
   #noteClosedPorts(): void {
     for (const [node, { process, service }] of this.members) {
       const haveAllListened = service.instances.every((name) => this.#firstListeners.has(name));
@@ -294,7 +309,7 @@ export class RunningServices implements ServicesRun {
     this.#hosts.set(host.toLowerCase(), instances);
   }
 
-  /** Whether the instance belongs to the one replicated server whose primary is shown as `leader`. */
+  /** Whether the instance belongs to the one replicated server whose primary has the role `leader`. */
   showsLeader(instance: string): boolean {
     const { cluster, services } = this.options.deployment;
     const leading = cluster?.hasPrimary === true ? cluster : services.find(hasPrimary);

@@ -1,7 +1,13 @@
 /**
  * Follows the steps of services, and starts the faults that wait for one. A step is a log line, a sync or a rename.
- * A fault waits either for a step that matches a pattern, or for any step (`step(…)`) of a category: each distinct one,
- * one that is new since the first fault, or one of the first after a restart, which is a recovery.
+ *
+ * A fault waits either for a pattern, as in `logged(committed)`, or for any step (`step(…)`) of one category:
+ *
+ * - distinct: each different step of a service counts once;
+ * - new: the same, unless it also occurred between the start of the workload and the first fault;
+ * - recovery: it is among an instance's first steps after a restart.
+ *
+ * Steps that differ only in numbers, times and ids have the same template, and count as the same.
  */
 import type { Orchestrator, StepRecord } from "../../runtime/process.ts";
 import type { ServiceConfig } from "../../scenario/services/config.ts";
@@ -17,12 +23,13 @@ type Occurrence = readonly [event: string, key?: string];
 
 export class StepWatch {
   readonly #orchestrator: Orchestrator;
-  /** The instances whose steps `step(…)` counts. */
+  /** The service of each instance whose steps `step(…)` counts. */
   readonly #services = new Map<string, string>();
-  /** Jobs and the commands of the test start no fault. */
+  /** The instances whose steps can start a fault: all except jobs. The test's commands are not among them. */
   readonly #instances: ReadonlySet<string>;
   /** The awaited steps that have a pattern. */
   readonly #named;
+  /** Whether a fault waits for `step(…)`. */
   readonly #awaitsAny: boolean;
   /** The steps between the start of the workload and the first fault. */
   readonly #usual = new Set<string>();
@@ -34,9 +41,8 @@ export class StepWatch {
   constructor(orchestrator: Orchestrator, services: readonly ServiceConfig[]) {
     this.#orchestrator = orchestrator;
     this.#instances = new Set(services.flatMap(({ isJob, instances }) => (isJob ? [] : instances)));
-    for (const service of services.filter(
-      (candidate) => !candidate.isReliable && !candidate.isJob && !isServer(candidate),
-    )) {
+    const targets = services.filter((service) => !service.isReliable && !service.isJob && !isServer(service));
+    for (const service of targets) {
       for (const node of service.instances) this.#services.set(node, service.name);
     }
 
@@ -52,7 +58,10 @@ export class StepWatch {
     return this.#awaitsAny;
   }
 
-  /** False during the first boot, which therefore does not depend on the faults. */
+  /**
+   * Whether syncs and renames must be reported. False before the workload, so start-up
+   * does not depend on the faults.
+   */
   watchesFiles(node: string): boolean {
     if (!this.#orchestrator.hasStarted || !this.#instances.has(node)) return false;
     return (this.#awaitsAny && this.#services.has(node)) || this.#named.some(({ kind }) => kind !== "logged");

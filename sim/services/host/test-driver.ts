@@ -5,6 +5,8 @@
  *
  * In the workload, an error of the kind `other`, such as a refused connection, is expected under faults and affects
  * only its operation. Any other kind, such as a failed assertion, is noted as a failure of the test.
+ *
+ * A note is a record for the run's report. An action is a function in the test's `actions`, which a fault calls.
  */
 import { UnsupportedError } from "../../guests/common/guest.ts";
 import { ms, NS_PER_MS, seconds } from "../../kernel/time.ts";
@@ -44,15 +46,20 @@ interface Call {
   readonly startedNs: number;
   /** `node` is set if the test exports `operations`. */
   readonly operation?: Operation & { readonly node?: string };
-  /** How many messages with data the test had sent before it. */
+  /** How many messages with data the test had sent before this call. */
   readonly sentBefore?: number | undefined;
+  /** The call's inputs, which a scenario can fix in order to repeat it. */
   readonly iteration?: number;
   readonly random?: number[];
+  /** From a cluster's client: the refusals before the outcome, and a description of the last attempt. */
   readonly refusals?: readonly Refusal[];
   readonly lastRequest?: string;
 }
 
-/** An operation that throws may have taken effect. A call of `client` has no effect that a checker looks at. */
+/**
+ * How a call ends in the history. An operation that throws may have taken effect, so its outcome is unknown (`info`).
+ * A refusal had no effect, and a call of `client` has none that a checker looks at, so those are `fail`.
+ */
 function completionOf({ error, result, refusal }: TestOutcome, isOperation: boolean): Completion {
   if (refusal !== undefined) return { type: "fail", error: refusal };
   if (error === undefined) return { type: "ok", ...(result !== undefined && { value: result }) };
@@ -87,7 +94,7 @@ export class TestDriver {
   readonly #attempts = new Map<number, OnOutcome>();
   /** By client: how many calls it has made, and the next `iteration`. */
   readonly #progress = new Map<string, { readonly calls: number; readonly next: number }>();
-  /** By action: how its last call failed, or undefined once a call has succeeded. */
+  /** By action: how its last call failed. Once a call has succeeded, the value stays undefined. */
   readonly #actionFailures = new Map<string, string | undefined>();
   #process: TestProcess | undefined;
   #exports: Exports | undefined;
@@ -140,6 +147,7 @@ export class TestDriver {
 
   onOperation(ctx: ClientCtx, operation: NonNullable<Call["operation"]>): void {
     const { calls = 0, next = 0 } = this.#progress.get(ctx.self) ?? {};
+    // The scenario may fix ("pin") a call's iteration and random numbers.
     const { iteration = next, random = [] } = this.#orchestrator.pinsOf(ctx.self, calls) ?? {};
     this.#progress.set(ctx.self, { calls: calls + 1, next: iteration + 1 });
 
@@ -169,6 +177,7 @@ export class TestDriver {
     });
   }
 
+  /** Makes one attempt for the cluster's client, as a call in the test's process. */
   readonly #attempt: CallTest = (stage, argument, onEnd) => {
     this.#lastCall += 1;
     this.#attempts.set(this.#lastCall, onEnd);
@@ -208,6 +217,7 @@ export class TestDriver {
     throw new UnsupportedError(sources.diagnostic("", ...problem));
   }
 
+  /** Calls one of the test's functions. `#onSettled` gets its outcome. */
   #call(call: Pick<Call, "stage"> & Partial<Call>, argument = {}): void {
     this.#lastCall += 1;
     this.#calls.set(this.#lastCall, { machine: TEST_MACHINE, ...call, startedNs: this.#orchestrator.now });
@@ -231,6 +241,7 @@ export class TestDriver {
     this.#orchestrator.setTimer(node, READY, 0);
   }
 
+  /** Passes the outcome of a call to the handler for its stage. */
   #onSettled(callId: number, outcome: TestOutcome): void {
     const { error } = outcome;
     const onAttempt = this.#attempts.get(callId);
@@ -272,6 +283,7 @@ export class TestDriver {
     else this.#client.awaitFirstWrite(() => this.#awaitLeader());
   }
 
+  /** Whether the leader is found by polling the test's `leader`, and not by the probes of the cluster's client. */
   get #asksForLeader(): boolean {
     return this.leadership !== undefined && this.#run.options.deployment.cluster?.client?.leaderFrom === undefined;
   }
@@ -296,6 +308,7 @@ export class TestDriver {
     const leader = instances.find((name) => name === result);
     const isInvalidName = leader === undefined && Boolean(result);
     const isFailure = error !== undefined && error.kind !== "other";
+    // If only its name suggests that the export finds the leader, misbehaving shows that it is an unrelated helper.
     const mayBeHelper = isGuessed && !this.#hasFoundLeader;
     if (mayBeHelper && (isInvalidName || isFailure)) return this.#stopAskingLeader();
 
@@ -312,6 +325,7 @@ export class TestDriver {
     if (!this.#hasStarted && leader !== undefined) this.#start();
   }
 
+  /** Calls an action. It counts as "never returned" until its first call ends. */
   #act(action: TestAction): void {
     const { name, node, leader } = action;
     const nodes = this.#run.members.get(node)?.service.instances;
@@ -342,6 +356,7 @@ export class TestDriver {
     if (!this.#hasStarted) this.#start();
   }
 
+  /** Starts the workload and the faults. */
   #start(): void {
     const exports = this.#exports as Exports;
     this.#hasStarted = true;
@@ -376,6 +391,7 @@ export class TestDriver {
     this.#orchestrator.note({ type: "call", node: machine, startedNs, outcome, error, ignoredStatus, ...details });
   }
 
+  /** Records a call of the workload, and completes its operation in the history. */
   #onClientSettled(callId: number, call: Call, outcome: TestOutcome): void {
     const { machine, operation, iteration } = call;
     const { error } = outcome;

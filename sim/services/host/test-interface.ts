@@ -36,11 +36,17 @@ export function testInterfaceOf(program: Program, wantsCluster: boolean): TestIn
   return cache.get(program)?.[Number(wantsCluster)];
 }
 
-/** The exports that are meant as an interface. A test with `client` or `check` may use the names for other things. */
+/**
+ * The exports that are meant as an interface. `wantsCluster`: the scenario asks for a cluster.
+ *
+ * - `operations` counts unless the test has `client`. If it has `check`, the scenario must also ask for a cluster, or
+ *   the test must export a `model` or have an operation of a common one, such as `read`.
+ * - `leader` alone counts unless the test calls it itself and the scenario asks for no cluster.
+ */
 function intendedInterface(found: Exported, text: string, wantsCluster: boolean): TestInterface | undefined {
   const { operations, model, hasLeader, hasClient, hasCheck } = found;
-  const matchesModel =
-    model !== undefined || operations?.some((f) => ["kv", "list-append"].flatMap(operationsOfModel).includes(f));
+  const isCommonOperation = (f: string): boolean => ["kv", "list-append"].flatMap(operationsOfModel).includes(f);
+  const matchesModel = model !== undefined || operations?.some(isCommonOperation);
   const drivesOperations = !hasClient && (wantsCluster || !hasCheck || matchesModel);
   if (operations !== undefined && drivesOperations) return { operations, model, hasLeader };
 
@@ -52,6 +58,7 @@ function intendedInterface(found: Exported, text: string, wantsCluster: boolean)
 /** A call of `leader()` in the test itself, as opposed to its definition. */
 const CALL_OF_LEADER = /(?<!function\s+|[.\w$])leader\s*\((?![^)]*\)\s*\{)/;
 const COMMENT = /\/\*[^]*?\*\/|(?<=^|\s)\/\/.*/g;
+/** The test uses `actions` itself, as in `actions.stop`, `actions[name]` or `Object.keys(actions)`. */
 const USE_OF_ACTIONS = /\bactions(\??\.[\w[]|\[)|([(=]|\bin|\.\.\.)\s*actions\b|,\s*actions\s*\)/;
 
 /** Adds the exported actions to an interface. If there are none, it adds an export that may have been meant as them. */
@@ -81,6 +88,7 @@ function exportsByLoading(program: Program): Exported | undefined {
   if (exports === undefined) return undefined;
   const has = (name: string): boolean => exports[name] === "function";
   const stages = { hasLeader: has("leader"), hasClient: has("client"), hasCheck: has("check") };
+  // `exports` has the `typeof` of each export. The misspelling is reported only if no action was found.
   const resemblesActions = (name: string) =>
     exports[name] === "object" && /^a/i.test(name) && closest(name, ["actions"]);
   const misspeltActions = Object.keys(exports).find((name) => name === "actions" || resemblesActions(name));
@@ -92,10 +100,12 @@ function exportsByReading(text: string): Exported {
   // Matches an export, and captures all the text after its name.
   const exported = (name: string): RegExp =>
     new RegExp(`(?:\\bexport\\s+(?:async\\s+)?(?:const|let|function)\\s+|\\bexports\\.)${name}\\b([^]*)`);
+  // The name in `export const model = "kv"`.
   const model = /^[^=]*=\s*["'`]([\w-]+)/.exec(exported("model").exec(text)?.[1] ?? "")?.[1];
   const body = exported("operations").exec(text)?.[1] ?? "";
   const defined = operationsOfModel(model ?? "kv");
   const code = body.replace(/(?<=[\s{,])\/\/.*/g, "");
+  // A key of the object, as in `{ read(op) {…}, async write(op) {…} }` or `{ read, write: put }`.
   const operations = defined.filter((f) => new RegExp(`[{,]\\s*(async\\s+)?${f}\\s*[(:,}]`).test(code));
 
   return {

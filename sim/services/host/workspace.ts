@@ -34,6 +34,7 @@ export class Workspace {
     return builtin("path").resolve(this.folder, path.replaceAll("\\", "/"));
   }
 
+  /** Why `path` is not an existing file, with a hint, or undefined if it is one. */
   problemWith(path: string, mayBeFolder: boolean): string | undefined {
     const { statSync, readdirSync, existsSync } = builtin("fs");
     const { basename, dirname } = builtin("path");
@@ -72,6 +73,7 @@ export class Workspace {
     return this.#program(entry, files, (path) => bundleNode(path, undefined, { root: this.folder }));
   }
 
+  /** The test's bundle. A scenario with only request templates gets an empty module, and Vitest tests get glue code. */
   testProgram(entry: string): Program {
     const options = { root: this.folder, external: ["vitest"] };
     return this.#program(entry, [], (path) => {

@@ -80,10 +80,12 @@ export class Release {
     return !SHELLS.includes(program ?? "") && statusOf(resolveIn(this.root.folder, INIT_FOLDER)) !== undefined;
   }
 
+  /** The words that run a test's command in this image. The entry point is kept. */
   wordsOfTest(command: Command): readonly string[] {
     return [...(this.#container.entrypoint ?? this.settings.entrypoint), ...this.#wordsOf(command)];
   }
 
+  /** A line runs in the image's shell. If there is none, it is split into words here. */
   #wordsOf(command: Command): readonly string[] {
     if (typeof command !== "string") return command;
     return this.#has("/bin/sh") ? ["/bin/sh", "-c", command] : (splitWords(command) ?? [command]);

@@ -33,9 +33,11 @@ export function userOf(spec: string, passwd: string, group: string): User {
     throw new ProgramError(`the image's /etc/group has no group ${JSON.stringify(groupKey)}`);
   }
 
+  // A row of /etc/passwd is name:password:uid:gid:comment:home, and one of /etc/group is name:password:gid:members.
   const [name, , uid = userKey, ownGroup, , home] = user ?? [];
   const primaryGroup = isId(ownGroup) ? ownGroup : 0;
   const gid = Number(groupKey === "" ? primaryGroup : (named?.[2] ?? groupKey));
+  // An explicit group replaces the supplementary groups.
   const memberships = groups.filter(([, , , members = ""]) => name !== undefined && members.split(",").includes(name));
   const others = groupKey === "" ? memberships.map(([, , id]) => Number(id)) : [];
   return { uid: Number(uid), gid, groups: [...new Set([gid, ...others])], home: home || "/" };

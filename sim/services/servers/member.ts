@@ -2,8 +2,8 @@
  * One boot of an instance of a replicated server, together with its agent. The agent is our code beside the server: it
  * configures the server's role before the boot, and then polls the server on a timer over a loopback connection.
  *
- * The agent is not a separate process, so it cannot fail on its own. Agents share their `ReplicaSet` in memory; the
- * store that real agents would keep it in is not modelled.
+ * The agent is not a separate process, so it cannot fail on its own. The agents of a service share one `ReplicaSet` in
+ * memory, so they always agree on the primary.
  */
 import { ms } from "../../protocol.ts";
 import { ELECTED, type Replication } from "../../scenario/services/config.ts";

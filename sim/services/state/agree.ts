@@ -1,4 +1,7 @@
-/** The record `agree`: all instances must give one value for each name and key. */
+/**
+ * Checks the `agree` records: all instances must report the same value for each name and key, such as one command for
+ * each index of a log. The result is unknown if no two instances reported the same key.
+ */
 import { countOf, formatInstant, listOf } from "../../explain/index.ts";
 import { shorten } from "../../text/shorten.ts";
 import type { ExpectationResult } from "../../result/result.ts";
@@ -10,7 +13,7 @@ type Claim = NoteOf<"agree">;
 const MAX_QUOTED_LENGTH = 200;
 const MAX_NAMES = 5;
 
-/** The order of an object's fields means nothing. */
+/** JSON with sorted fields, so that their order does not affect a comparison. */
 export const canonical = (value: unknown): string =>
   JSON.stringify(value, (_, item: unknown) =>
     typeof item === "object" && item !== null && !Array.isArray(item)

@@ -9,6 +9,7 @@
 import { at, listing, lists, ofLeaders, read, violated, type Finding } from "./property.ts";
 import type { Entry, Group, Report } from "./reports.ts";
 
+/** A commit index that an instance reported. */
 interface Commit {
   readonly report: Report;
   readonly index: number;

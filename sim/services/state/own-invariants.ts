@@ -8,6 +8,7 @@ import { Invariants } from "../../runtime/invariants/invariants.ts";
 import type { ExpectationResult } from "../../result/result.ts";
 import type { NoteOf, ServicesFacts } from "../verdict/facts.ts";
 
+/** Why an invariant's pass shows nothing, if it does not. */
 function gapIn({ name, evaluations, missingFields }: InvariantEvidence): string[] {
   if (evaluations === 0) return [`“${name}” was never evaluated: with services, only \`onChange\` is called.`];
   const fields = listOf(missingFields.map((field) => `\`${field}\``));
@@ -18,6 +19,7 @@ export function judgeOwnInvariants(list: readonly Invariant[], run: ServicesFact
   const name = "state";
   const reports = run.notesOf("state");
   let current = reports[0] as NoteOf<"state">;
+  // Stand-ins for nodes. `show` returns the state in the report that the loop below is at.
   const nodes = run.scenario.world.nodes
     .filter((id) => reports.some(({ node }) => node === id))
     .map((id, index) => ({ index, id, isUp: false, incarnation: 0, reportedNs: 0, show: () => current.state }));
@@ -27,13 +29,12 @@ export function judgeOwnInvariants(list: readonly Invariant[], run: ServicesFact
   for (current of reports) {
     const { node: id, boot, event, atNs } = current;
     // An instance that has restarted counts as down until it reports again, because its last state is out of date.
-    for (const candidate of nodes) {
-      candidate.isUp &&= !run.lifetimes.hasEndedIn(
-        run.scenario.world.nodes.indexOf(candidate.id),
-        candidate.reportedNs,
-        atNs,
-      );
+    for (const other of nodes) {
+      if (!other.isUp) continue;
+      const index = run.scenario.world.nodes.indexOf(other.id);
+      other.isUp = !run.lifetimes.hasEndedIn(index, other.reportedNs, atNs);
     }
+
     const node = nodes.find((candidate) => candidate.id === id) as (typeof nodes)[number];
     Object.assign(node, { isUp: true, incarnation: boot, reportedNs: atNs });
     invariants.observe(node);

@@ -1,4 +1,7 @@
-/** What the checks of Raft's properties share. */
+/**
+ * What the checks of Raft's properties share. A report is one update of an instance's state, and `update` has only the
+ * fields that it gave. An entry is a log entry that an instance stored.
+ */
 import { formatInstant } from "../../explain/index.ts";
 import type { Entry, Report } from "./reports.ts";
 

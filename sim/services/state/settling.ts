@@ -1,7 +1,9 @@
 /**
- * Checks that a cluster settles after the faults. It does not if it keeps electing, has no leader, or an instance
- * keeps installing snapshots. A loop is a series of such repeats in the fault-free period. A loop that a correct
- * cluster could also show is not certain, and only warns.
+ * Checks that a Raft cluster settles after the faults, from the state that its instances report. It has not settled if
+ * it keeps electing, ends without a leader, or an instance keeps installing snapshots.
+ *
+ * A loop is a series of elections or installs in the fault-free period, such as five new leaders. It is certain if a
+ * correct cluster could not show it, and only then fails the run. Other loops are warnings.
  */
 import { countOf, formatDuration, formatInstant } from "../../explain/index.ts";
 import { seconds } from "../../kernel/time.ts";
@@ -15,10 +17,11 @@ import { electionsIn, installsIn, reportsOf, rises, type Report } from "./report
 const GRACE_NS = seconds(2);
 /** A cluster has settled if the run ends with this long under one leader. */
 const STABLE_NS = seconds(1);
+/** The fewest repeats that make a loop. */
 const REPEATS = 5;
-/** Five split votes in a row are rare, but a hunt has many runs. */
+/** The failed elections that make a loop certain. Five split votes in a row are rare, but a hunt has many runs. */
 const FAILED_ELECTIONS = 10;
-/** Ten of etcd's election timeouts. Half as long is a warning. */
+/** This long without a leader fails the run: ten of etcd's election timeouts. Half as long is a warning. */
 const LEADERLESS_NS = seconds(10);
 /** The last repeat must come after this share of the fault-free period. */
 const LATE_SHARE = 0.75;
@@ -27,6 +30,7 @@ const ELECTION_METRICS = ["leader.changes", "elections.started"];
 
 interface Loop {
   readonly name: "elections" | "snapshots";
+  /** For the message: "kv kept electing", and what is counted, such as "new leader". */
   readonly claim: string;
   readonly noun: string;
   readonly repeats: readonly Report[];
@@ -40,8 +44,13 @@ interface Loop {
  * When connections should have recovered from all faults. TCP and most clients double their retry delays, so a
  * connection can stay silent after a fault for as long as the fault lasted.
  */
-const reconnectedNs = ({ faults }: ServicesFacts): number =>
-  Math.max(0, ...faults.map(({ did, fromNs, untilNs }) => (did ? 2 * (untilNs ?? fromNs) - fromNs : 0)));
+function reconnectedNs({ faults }: ServicesFacts): number {
+  // The end of a fault, plus its duration.
+  const endsNs = faults.map(({ did: tookEffect, fromNs, untilNs }) =>
+    tookEffect ? 2 * (untilNs ?? fromNs) - fromNs : 0,
+  );
+  return Math.max(0, ...endsNs);
+}
 
 const upSinceNs = ({ lifetimes, scenario }: ServicesFacts, node: string): number =>
   lifetimes.upSinceNs(scenario.world.nodes.indexOf(node));
@@ -57,7 +66,10 @@ function lastRoles(run: ServicesFacts, instances: readonly string[]): unknown[] 
 const limitsElections = ({ scenario }: ServicesFacts): boolean =>
   scenario.expect.some((expectation) => expectation.type === "metric" && ELECTION_METRICS.includes(expectation.metric));
 
-/** A removed member may campaign forever. That counts only if it deposes leaders, or if there is no leader. */
+/**
+ * The series of won elections since `fromNs`, and that of failed ones if the cluster ends without a leader. A removed
+ * member may campaign forever, which counts only if it deposes leaders or there is no leader.
+ */
 function electionLoops(run: ServicesFacts, { name, instances }: ServiceConfig, fromNs: number): Loop[] {
   if (limitsElections(run)) return [];
   const reports = reportsOf(run, instances);
@@ -67,9 +79,11 @@ function electionLoops(run: ServicesFacts, { name, instances }: ServiceConfig, f
   };
 
   const won = electionsIn(reports).filter(({ atNs }) => atNs >= fromNs);
+  // Each new term after the last won election is a failed one.
   const failed = rises(reports, "term").filter(({ atNs }) => atNs > (won.at(-1)?.atNs ?? fromNs));
   // An instance without a role is down, which may leave no quorum, or does not report whether it leads.
   const isLeaderless = lastRoles(run, instances).every((role) => role !== undefined && role !== "leader");
+  // The last `REPEATS` leaders were all elected after the connections should have recovered.
   const isUnprovoked = (won.at(-REPEATS)?.atNs ?? 0) > reconnectedNs(run);
   const loops: Loop[] = [{ ...loop("new leader", won, true), isUnprovoked }];
   if (isLeaderless) loops.push(loop("failed election", failed, failed.length >= FAILED_ELECTIONS));
@@ -152,6 +166,7 @@ function judgeStableEnd(run: ServicesFacts): ExpectationResult[] {
   return [{ name: SETTLES, verdict: "pass", detail, examined: { count: reports.length, noun: "report" } }];
 }
 
+/** Fails for a certain loop or leaderless end, and passes for a stable end. Otherwise there is no result. */
 export function judgeSettling(run: ServicesFacts): ExpectationResult[] {
   if (!run.isComplete) return [];
   const loops = loopsIn(run);
@@ -168,7 +183,7 @@ export function judgeSettling(run: ServicesFacts): ExpectationResult[] {
   return [{ name: SETTLES, verdict: "fail", detail: `${textOf(loop)}.`, symptom: loop.name, event, atNs }];
 }
 
-/** Every loop and leaderless end, certain or not, as a warning. */
+/** The loops and leaderless ends as warnings, certain or not. A loop of elections replaces the leaderless ends. */
 export function unsettledClusters(run: ServicesFacts): UncheckedHarm[] {
   const loops = loopsIn(run).map((loop) => ({ name: loop.name, text: textOf(loop) }));
   if (loops.some(({ name }) => name === "elections")) return loops;

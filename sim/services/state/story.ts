@@ -6,7 +6,7 @@ import { electionsIn, groupsIn, installsIn, type Entry, type Group, type Report 
 /** One or two split votes are routine. */
 const MIN_LOST_ELECTIONS = 3;
 
-const placeOf = ({ event, atNs, node }: Report | Entry) => ({ event, timeNs: atNs, node });
+const occurrenceOf = ({ event, atNs, node }: Report | Entry) => ({ event, timeNs: atNs, node });
 
 const positionOf = ({ state }: Report): Position =>
   Object.fromEntries(
@@ -20,7 +20,9 @@ function divergences(entries: readonly Entry[]): StateStep[] {
     const { index, term, conflict } = entry;
     if (conflict === undefined) continue;
     const terms = [term, conflict.term].sort().join();
-    if (!firsts.has(terms)) firsts.set(terms, { type: "divergence", ...placeOf(entry), index, term, other: conflict });
+    if (!firsts.has(terms)) {
+      firsts.set(terms, { type: "divergence", ...occurrenceOf(entry), index, term, other: conflict });
+    }
   }
   return [...firsts.values()];
 }
@@ -31,12 +33,12 @@ function depositions(reports: readonly Report[]): StateStep[] {
   return reports.flatMap((report): StateStep[] => {
     if (report.changes.includes("leader")) newest = report.node;
     const isDeposed = report.changes.includes("steppedDown") && report.node !== newest;
-    return isDeposed ? [{ type: "deposition", ...placeOf(report), position: positionOf(report) }] : [];
+    return isDeposed ? [{ type: "deposition", ...occurrenceOf(report), position: positionOf(report) }] : [];
   });
 }
 
 const seriesOf = (repeats: readonly Report[]) => ({
-  ...placeOf(repeats[0] as Report),
+  ...occurrenceOf(repeats[0] as Report),
   count: repeats.length,
   untilNs: (repeats.at(-1) as Report).atNs,
 });
@@ -46,7 +48,7 @@ function snapshots(installs: readonly Report[]): StateStep[] {
   return nodes.map((node) => ({ type: "snapshot", ...seriesOf(installs.filter((install) => install.node === node)) }));
 }
 
-/** One step for all that an instance has lost between one leader and the next. */
+/** One step for the elections that an instance lost between one leader and the next. */
 function lostElections(reports: readonly Report[]): StateStep[] {
   const series = new Map<string, Report[]>();
   let leaders = 0;
@@ -54,6 +56,7 @@ function lostElections(reports: readonly Report[]): StateStep[] {
     const key = `${leaders} ${report.node}`;
     if (report.changes.includes("candidate")) series.set(key, [...(series.get(key) ?? []), report]);
     if (!report.changes.includes("leader")) continue;
+    // The winner's last candidacy was not lost.
     series.get(key)?.pop();
     leaders += 1;
   }
@@ -65,7 +68,12 @@ function lostElections(reports: readonly Report[]): StateStep[] {
 function stepsOf({ reports, entries }: Group): StateStep[] {
   const truncations = entries
     .filter(({ replaced }) => replaced > 0)
-    .map((entry): StateStep => ({ type: "truncation", ...placeOf(entry), index: entry.index, count: entry.replaced }));
+    .map((entry): StateStep => ({
+      type: "truncation",
+      ...occurrenceOf(entry),
+      index: entry.index,
+      count: entry.replaced,
+    }));
   return [
     depositions(reports),
     truncations,
@@ -79,7 +87,7 @@ export function reportedCourse(run: ServicesFacts, untilNs: number): ReportedCou
   const groups = groupsIn(run, untilNs);
   const elections = groups.flatMap(({ reports }) => electionsIn(reports));
   return {
-    leaders: elections.map((election) => ({ ...placeOf(election), position: positionOf(election) })),
+    leaders: elections.map((election) => ({ ...occurrenceOf(election), position: positionOf(election) })),
     steps: groups.flatMap(stepsOf),
   };
 }

@@ -30,6 +30,7 @@ export function judgeState(run: ServicesFacts): ExpectationResult[] {
   return results.sort((a, b) => timeOf(a) - timeOf(b));
 }
 
+/** Warnings for the services that have `state` patterns, and never reported any state. */
 export const unmatchedPatterns = (run: ServicesFacts): Worded[] =>
   run.services
     .filter(({ state, instances }) => state !== undefined && reportsOf(run, instances).length === 0)

@@ -1,4 +1,8 @@
-/** One Compose service together with its image: what Docker would start. */
+/**
+ * Combines a Compose service with its Dockerfile into what Docker would start: the command, the working directory and
+ * the project's files in the container. The importer reads these. No image is pulled or built, so for a public image
+ * only its name is known.
+ */
 import { join, posix, resolve } from "node:path";
 import { builderOf } from "../container.ts";
 import { isFile, isFolder, readSource } from "../files.ts";
@@ -18,9 +22,9 @@ export interface Container {
   /** The variables under `environment`. */
   readonly env: Variables;
   readonly envFiles: readonly string[];
-  /** Later ones hide earlier ones. */
+  /** The files that the Dockerfile copies, and then the bind mounts. Later ones hide earlier ones. */
   readonly mounts: readonly Mount[];
-  /** Where it has a volume, or a folder that Docker would create. */
+  /** The container paths of its writable volumes, including bind mounts whose source does not exist. */
   readonly volumes: readonly string[];
 }
 
@@ -28,8 +32,9 @@ export function containerOf(service: Service, project: Project): Container {
   const { fields } = service;
   const { context, image } = contextAndImage(service, project);
   const entrypoint = commandOf(fields["entrypoint"]);
+  const defaultCommand = entrypoint === undefined ? image.command : undefined;
   const declaredVolumes = volumesOf(service, project);
-  const bound = declaredVolumes.filter(
+  const bindMounts = declaredVolumes.filter(
     ({ type, source = "" }) => type === "bind" && (isFile(source) || isFolder(source)),
   );
   return {
@@ -39,16 +44,17 @@ export function containerOf(service: Service, project: Project): Container {
     workdir: textOf(fields["working_dir"]) ?? image.workdir,
     entrypoint: entrypoint ?? image.entrypoint ?? [],
     // An `entrypoint` in the Compose file also discards the image's CMD.
-    command: commandOf(fields["command"]) ?? (entrypoint === undefined ? image.command : undefined) ?? [],
+    command: commandOf(fields["command"]) ?? defaultCommand ?? [],
     env: resolved(fields["environment"], service),
     envFiles: envFilesOf(service).flatMap(({ path, required }) => (required || isFile(path) ? path : [])),
-    mounts: [...image.mounts, ...bound.map(({ source = "", target }) => ({ source, target }))],
+    mounts: [...image.mounts, ...bindMounts.map(({ source = "", target }) => ({ source, target }))],
     volumes: declaredVolumes
-      .filter((volume) => !bound.includes(volume) && !volume.read_only)
+      .filter((volume) => !bindMounts.includes(volume) && !volume.read_only)
       .map(({ target }) => target),
   };
 }
 
+/** The build context and what the Dockerfile says. A missing Dockerfile counts as an empty one. */
 function contextAndImage(service: Service, project: Project): Pick<Container, "context" | "image"> {
   const builder = builderOf(service, project);
   if (builder === undefined) return { context: undefined, image: publicImage(textOf(service.fields["image"]) ?? "") };

@@ -1,4 +1,7 @@
-/** Where a first test can call each service. */
+/**
+ * Guesses where the generated first test can call a service: a port, and a path if it speaks HTTP. The sources, in
+ * order, are the URL in its health check, the usual port of a database or broker, and its declared ports.
+ */
 import { fieldsOf, listOf, textOf } from "../values.ts";
 import { imageName, type Container } from "./container.node.ts";
 
@@ -26,23 +29,29 @@ const SERVER_PORTS: readonly (readonly [image: RegExp, port: string])[] = [
   [/^zookeeper$/, "2181"],
 ];
 
-/** A database or broker. With a command of its own it may be a client, such as psql. */
+/**
+ * Whether it runs the server of a database's or broker's image. With another command it
+ * may be a client, such as psql.
+ */
 export function isStockServer(container: Container): boolean {
   const [program] = [...container.entrypoint, ...container.command];
+  // The image starts its server if the command is absent, is only options, or names the server.
   const serves =
     program === undefined || /^-|(^|\/)(postgres|\w+-server|(mysql|mariadb|mongo|memcache)d)$/.test(program);
   return serves && SERVER_PORTS.some(([image]) => image.test(imageName(container)));
 }
 
-/** The URL of its health check, or else its first port. `containers` has all of the project's containers. */
+/** Undefined if it has no port to call. `containers` has all of the project's containers. */
 export function endpointOf(container: Container, containers: readonly Container[]): Endpoint | undefined {
   const { fields } = container.service;
-  const check = listOf(fieldsOf(fields["healthcheck"])["test"]).join(" ");
+  const healthCommand = listOf(fieldsOf(fields["healthcheck"])["test"]).join(" ");
+  // As in `curl -f http://localhost:8080/health`. An https URL does not match.
   const [localAddress, port = "80", path = "/"] =
-    /(?<!https:\/\/)\b(?:localhost|127\.0\.0\.1)(?::(\d+)|(?=\/))(\/[\w./-]*)?/.exec(check) ?? [];
-  if (localAddress !== undefined && /\b(curl|wget|http)\b/.test(check)) return { port, path, isChecked: true };
+    /(?<!https:\/\/)\b(?:localhost|127\.0\.0\.1)(?::(\d+)|(?=\/))(\/[\w./-]*)?/.exec(healthCommand) ?? [];
+  if (localAddress !== undefined && /\b(curl|wget|http)\b/.test(healthCommand)) return { port, path, isChecked: true };
 
   const serverPort = SERVER_PORTS.find(([image]) => image.test(imageName(container)))?.[1];
+  // The container's port of each entry: 80 in `8080:80`, `80/tcp` or `{ target: 80 }`.
   const declaredPorts = [
     ...listOf(fields["ports"]),
     ...listOf(fields["expose"]),
@@ -57,14 +66,17 @@ export function endpointOf(container: Container, containers: readonly Container[
     return isUsual ? { port: serverPort, path: undefined } : undefined;
   }
 
-  const found = declaredPorts.find((candidate) => HTTP_PORTS.has(candidate)) ?? declaredPorts[0];
-  if (found === undefined) return undefined;
+  const chosenPort = declaredPorts.find((candidate) => HTTP_PORTS.has(candidate)) ?? declaredPorts[0];
+  if (chosenPort === undefined) return undefined;
   const runsProjectCode = container.context !== undefined || container.mounts.length > 0;
-  const speaksHttp = HTTP_PORTS.has(found) || (runsProjectCode && !OTHER_PROTOCOLS.has(found));
-  return { port: found, path: speaksHttp ? "/" : undefined };
+  const speaksHttp = HTTP_PORTS.has(chosenPort) || (runsProjectCode && !OTHER_PROTOCOLS.has(chosenPort));
+  return { port: chosenPort, path: speaksHttp ? "/" : undefined };
 }
 
-/** A worker often shares the Dockerfile of a web server, and has another command that does not listen. */
+/**
+ * The ports of the Dockerfile's EXPOSE. A worker often shares a web server's Dockerfile and does not listen, so a
+ * service that shares one and has its own command keeps only the ports that its command mentions.
+ */
 function exposedPorts(container: Container, containers: readonly Container[]): readonly string[] {
   const { context, image, service, entrypoint, command } = container;
   const isShared = containers.some((other) => other !== container && other.context === context);

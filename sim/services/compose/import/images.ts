@@ -27,6 +27,7 @@ export function imagesPlan(project: Project, hasChosenProfiles: boolean, choice?
   const files = project.files.map(pathsFrom(root).written);
   const containers = (services: ReadonlyMap<string, Service>) =>
     [...services.values()].map((service) => containerOf(service, project));
+  // The project's own test suite, and the profiles that its service needs.
   const suites = suitesIn(root, choice);
   const candidate = ownSuite(suites, containers(project.services), containers(project.inactive), root, Boolean(choice));
   const testService = candidate?.service;
@@ -35,20 +36,22 @@ export function imagesPlan(project: Project, hasChosenProfiles: boolean, choice?
   const profileKeys = mustNameProfiles && { profiles: [...new Set([...project.profiles, ...needed])] };
 
   // The first translation finds what to exclude: services that cannot be simulated, and one that only runs tests.
-  const complete = translate({ files, ...profileKeys }, root);
-  const unsimulated = complete.findings.filter(({ severity }) => severity === "unsimulated");
+  const fullTranslation = translate({ files, ...profileKeys }, root);
+  const unsimulated = fullTranslation.findings.filter(({ severity }) => severity === "unsimulated");
   const runner = candidate?.isRunner ? testService?.name : undefined;
-  const runners = [...complete.project.services.keys()].filter((name) => name === runner);
+  const runners = [...fullTranslation.project.services.keys()].filter((name) => name === runner);
   const without = [...new Set([...unsimulated.map(({ service }) => service.name), ...runners])];
   const suite = unsimulated.some(({ service }) => service.name === testService?.name) ? undefined : candidate;
 
   // The second translation is of the services that remain.
   const { services, findings } = translate({ files, ...profileKeys, without, testService: suite?.service?.name }, root);
+  // A refusal about a volume means that several instances write to it. Listing it under `unshared` accepts that.
   const unshared = findings.flatMap(({ volume, severity }) => (severity === "warning" ? [] : (volume ?? [])));
   const settings = { ...profileKeys, ...(without.length > 0 && { without }), ...(unshared.length > 0 && { unshared }) };
   const written = files.length === 1 ? files[0] : files;
-  const inactive = [...complete.project.inactive.values()].filter(({ name }) => name !== suite?.service?.name);
+  const inactive = [...fullTranslation.project.inactive.values()].filter(({ name }) => name !== suite?.service?.name);
 
+  // A `testOnly` service lends its image to the test, and does not run.
   const started = [...services].filter(([, keys]) => !("testOnly" in keys));
   const running = new Map(started.map(([service, keys]) => [containerOf(service, project), keys]));
   const waits = waitsForServers(running);

@@ -25,6 +25,7 @@ const BUILT_IN = new Set(
 /** A command ends at one of these, unless it is quoted. */
 const COMMAND = /(?:"(?:\\[^]|[^"\\])*"|'[^']*'|\\[^]|[<>]&|[^;&|()\n"'\\])+/g;
 
+/** The program that `words` start. For `sh -c SCRIPT`, those of the script follow. Built-in commands are skipped. */
 export function programsIn(words: readonly string[]): string[] {
   const at = words.findIndex((word) => !BEFORE_COMMAND.has(word) && !/^\w+=/.test(word));
   const [program, flag = "", script] = at < 0 ? [] : words.slice(at);
@@ -34,7 +35,10 @@ export function programsIn(words: readonly string[]): string[] {
   return [program, ...(script.match(COMMAND) ?? []).flatMap((line) => programsIn(wordsOf(line)))];
 }
 
-/** A relative path, or one below /app, is the project's. */
+/**
+ * A note for each program that this machine lacks. A relative path, or one below /app, is
+ * the project's and is skipped.
+ */
 export function missingPrograms(words: readonly string[]): string[] {
   return [...new Set(programsIn(words))].flatMap((program) => {
     if (program.startsWith("/")) {

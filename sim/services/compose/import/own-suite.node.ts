@@ -25,6 +25,7 @@ export interface OwnSuite {
   readonly notes: readonly string[];
 }
 
+/** A command that runs tests, and the name of a service that may exist only for that. */
 const RUNNER = /\b(pytest|rspec|phpunit|jest|vitest|mocha|go test|node --test|(npm|pnpm|yarn)( run)? (test|e2e))\b/;
 const RUNNER_NAME = /^((e2e|integration|acceptance)[-_])?tests?$|^(e2e|sut)$/;
 const LANGUAGE_IMAGE = /^(python|node|ruby|php|nginx|golang)$/;
@@ -115,6 +116,7 @@ function scriptedSuite(suite: Suite, container: Container, root: string): Pick<O
   // An entry script runs its arguments. Any other entry point is the server itself.
   const isWrapper = command.length > 0 && /entry|\.sh\b|tini|dumb-init/.test(entrypoint.join(" "));
   const test = {
+    // An empty `entrypoint` removes the server's, so that `client` is the entire command.
     ...(entrypoint.length > 0 && !isWrapper && { entrypoint: [] }),
     ...(mounts.length > 0 && { mounts }),
     client: suite.command(pathWithin(workdir, mountPointOf(suite.folder)) ?? mountPointOf(suite.folder)),

@@ -42,6 +42,7 @@ export function programOf(container: Container, paths: Paths): Mapped | string {
 
   const envFiles = container.envFiles.filter(isFile);
   const fromFiles = envFileVariables(container.service);
+  // The image's variables have the lowest precedence, then those of env files, and `environment` the highest.
   const fromImage = Object.entries(image.env).filter(([name]) => !IMAGE_VARIABLE.test(name) && !(name in fromFiles));
   const env = Object.fromEntries([
     ...fromImage.map(([name, value]) => [name, withHostPaths(value)]),

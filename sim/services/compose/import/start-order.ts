@@ -1,4 +1,6 @@
 /**
+ * Makes an imported project's services wait for its databases and brokers.
+ *
  * On a real machine, Redis listens before Python has loaded its modules, so many Compose files do not wait for it.
  * Computing takes no virtual time, so here the application would connect first, and might exit permanently.
  */
@@ -17,7 +19,7 @@ export function waitsForServers(services: ReadonlyMap<Container, Fields>): Field
   }));
   const servers = entries.filter(({ isServer }) => isServer).map(({ name }) => name);
 
-  // What a server waits for cannot wait for the servers.
+  // The servers and their dependencies must not wait for the servers, which would be a cycle.
   const exempt = new Set(servers);
   for (const name of exempt) {
     for (const other of Object.keys(entries.find((entry) => entry.name === name)?.after ?? {})) exempt.add(other);

@@ -12,6 +12,7 @@ import { isValidShell } from "./shell-syntax.node.ts";
 import type { Suite } from "./suites.node.ts";
 
 export const END_TO_END = /(^|[:_-])(e2e|end[_-]?to[_-]?end|integration|acceptance|smoke|system|functional)($|[:_-])/i;
+/** A file that marks the folder of a package. */
 const MANIFEST = /^(manage\.py|pyproject\.toml|setup\.(py|cfg)|requirements.*|Pipfile|Gemfile|composer\.json)$/;
 /** Options whose value must not be taken for a path of tests. */
 const TAKES_VALUE = /^(-[cmkpt]|--(ignore|rootdir|configuration|junit-?xml|settings))$/;
@@ -36,9 +37,13 @@ function usesPytest(folder: string): boolean {
 
 const textOf = ({ runner, args }: DeclaredCommand): string => [runner, ...args].join(" ");
 
-/** Positive if the command probably uses the services, and negative if it avoids the tests that do. */
+/**
+ * Ranks a command: 2 if it selects end-to-end tests, -1 if it excludes them or selects unit tests, and otherwise 1
+ * if it runs through Compose, or else 0.
+ */
 function preferenceOf({ args, usesCompose }: DeclaredCommand): number {
   const words = args.flatMap((word) => unquoted(word).match(/~|[\w-]+/g) ?? []);
+  // Whether a word matches `isName`, and is excluded or selected as `isExcluded` says.
   const mentions = (isName: (word: string) => boolean, isExcluded: boolean): boolean =>
     words.some((word, at) => isName(word) && EXCLUDES.test(words.slice(0, at).join(" ")) === isExcluded);
   const isEndToEnd = (word: string): boolean => END_TO_END.test(word);
@@ -57,6 +62,7 @@ function withCommand(suite: Suite, declared: DeclaredCommand, packageFolder: str
   if (declared.language !== suite.language || !contains(declared.workdir, suite.folder)) return undefined;
   if (runner === DJANGO && !existsSync(join(packageFolder, "manage.py"))) return undefined;
 
+  // Find the paths that the command names, and the folder that they are relative to.
   const operands = args.filter((word, at) => !word.startsWith("-") && !TAKES_VALUE.test(args[at - 1] ?? ""));
   const operandsExistingIn = (folder: string): string[] =>
     operands.filter((word) => existsSync(join(folder, unquoted(word))));
@@ -73,6 +79,7 @@ function withCommand(suite: Suite, declared: DeclaredCommand, packageFolder: str
   const matches = (target: string) => contains(target, suite.folder) || (mayBePart && contains(suite.folder, target));
   if (targets.length > 0 && !targets.some(matches)) return undefined;
 
+  // An end-to-end suite replaces those paths with its own folder, unless the command already names that.
   const isNarrowed = suite.isEndToEnd && !targets.includes(resolve(suite.folder));
   const mayExcludeSuite = args.some((word) => /^["']not |^--(ignore|exclude)|^unit$/.test(word));
   if (isNarrowed && mayExcludeSuite) return undefined;
@@ -87,6 +94,7 @@ function withCommand(suite: Suite, declared: DeclaredCommand, packageFolder: str
   const line = [...variables, runner, ...(isNarrowed ? narrowed : args), ...quiet].join(" ");
   if (!isValidShell(line)) return undefined;
 
+  // `path` leads to the suite's folder, and the line must run in `workdir`.
   const command = (path: string): string => {
     const start = posix.join(path, pathTo(suite.folder, workdir));
     return start === "." ? line : `cd ${posixQuoted(start)} && ${line}`;

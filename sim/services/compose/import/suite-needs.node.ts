@@ -6,8 +6,10 @@ import { namesIn, textIn } from "./project-files.node.ts";
 const SOURCE = /\.(py|go|rb|php|[cm]?[jt]s)$/;
 const SKIPPED = /^(\.|node_modules$|vendor$|venv$|site-packages$)/;
 const MAX_FILES = 500;
+/** An import of a library that starts containers, or its path in a Go import list. */
 const STARTS_CONTAINERS =
   /^.*(\b(import|from|require|use)\b|^\s*(\w+ )?").*\b(testcontainers|dockertest|dockerode)\b/im;
+/** A read of an environment variable in Python, Go, PHP or Ruby (the first group), or in Node.js (the second). */
 const READS_VARIABLE =
   /(?:environ(?:\.get)?|[Gg]etenv|LookupEnv|ENV(?:\.fetch)?)[[(]["']([A-Z][A-Z\d_]+)|process\.env\.([A-Z][A-Z\d_]+)/g;
 
@@ -22,7 +24,10 @@ function sourcesOf(folder: string): string[] {
   return [...paths.filter((path) => SOURCE.test(path)), join(folder, "..", "conftest.py")];
 }
 
-/** `command` is what the scenario runs. A package's folder has the application too, so its variables say nothing. */
+/**
+ * Notes for a suite that starts containers, or reads variables that `command` does not set. Variables are not listed
+ * for a folder with package.json, because that has the application's code too.
+ */
 export function notesOnNeeds(root: string, folder: string, command: string): string[] {
   const files = sourcesOf(folder).map((path) => ({ path, text: textIn(path) }));
   const starter = files.find(({ text }) => STARTS_CONTAINERS.test(text));

@@ -19,6 +19,7 @@ export const TEST_FOLDER = /^(tests?|__tests?__|spec|e2e)$/;
 /** The test script that `npm init` writes contains this. */
 const PLACEHOLDER = "no test specified";
 export const SKIPPED = /^(\.|node_modules$|vendor$|venv$|site-packages$)/;
+/** How many folders deep it searches, and how many suites it returns. */
 const MAX_DEPTH = 3;
 const MAX_SUITES = 3;
 
@@ -33,8 +34,9 @@ export interface Suite {
   readonly needsBrowser?: boolean;
   /** The file that its command comes from. */
   readonly source?: string;
-  /** That command, and all that the project has for this language, as the project wrote them. */
+  /** That command as the project wrote it. */
   readonly declared?: string;
+  /** All test commands that the project has for this language. */
   readonly allDeclared?: readonly string[];
   /** The variables of the declared command that the scenario's command omits. */
   readonly dropped?: readonly string[];
@@ -44,6 +46,7 @@ export interface Suite {
   readonly command: (path: string) => string;
 }
 
+/** The names of each language's test files, and its usual runner. */
 const runners: readonly (readonly [file: RegExp, language: Suite["language"], command: Suite["command"]])[] = [
   [/^test_.*\.py$|_test\.py$/, "python", (path) => `pytest ${posixQuoted(path || ".")}`],
   [/_test\.go$/, "go", (path) => `${path && `cd ${posixQuoted(path)} && `}./${GO_PROGRAM}`],
@@ -62,6 +65,7 @@ const scriptSuite = (folder: string, script: string): Suite => ({
 /** The end-to-end scripts, `test`, and any script such as `test:ci` that the project's Makefile or CI calls. */
 function scriptSuites(root: string, folder: string, names: readonly string[]): Suite[] {
   const scripts = Object.entries(scriptsIn(folder))
+    // npm runs `pre…` and `post…` scripts itself, and watchers and debuggers do not exit.
     .filter(([name, command]) => !/^(pre|post)|watch|debug/.test(name) && !String(command).includes(PLACEHOLDER))
     .map(([name]) => name);
   if (scripts.length === 0) return [];
@@ -82,7 +86,11 @@ function scriptSuites(root: string, folder: string, names: readonly string[]): S
     }));
 }
 
-/** The suite that the files `names` form, if any. `path` has the segments of their folder, from the root. */
+/**
+ * The suite that the files `names` form, if any. `path` has the segments of their folder, from the root.
+ * `isChosen`: `--test` selected the folder. For example, test_api.py in tests/e2e is an end-to-end suite there, and in
+ * tests/api it belongs to the ordinary suite `tests`.
+ */
 function suiteOfFiles(
   root: string,
   path: readonly string[],
@@ -105,6 +113,7 @@ function suiteOfFiles(
     return { language, folder, command, tags, isEndToEnd: true };
   }
 
+  // Any other suite must be in a test folder. It is that entire folder, except in Go, where a suite is one package.
   const testFolderAt = path.findIndex((name) => TEST_FOLDER.test(name));
   if (testFolderAt < 0 || path.includes("unit")) return undefined;
   if (language === "node") return undefined;
@@ -131,6 +140,7 @@ function suitesBelow(root: string, path: readonly string[], hasScript: boolean):
   return [...scripts, ...(fileSuite === undefined ? [] : [withProjectCommand(fileSuite, root)]), ...others];
 }
 
+/** The suite's command, to be run in the project's root. */
 export const commandFrom = (root: string, { command, folder }: Suite): string =>
   command(relative(root, folder).replaceAll(sep, "/"));
 

@@ -1,6 +1,6 @@
 /**
- * One operation of a cluster's client. It moves on to another instance only after a refusal, which had no effect,
- * so no write is ever applied twice through the client's doing.
+ * Makes the attempts of one operation of a cluster's client. It moves on to another instance only after a refusal,
+ * which is a reply that says the request had no effect, such as "not the leader". So it never applies a write twice.
  */
 import type { Refusal } from "../../../runtime/process.ts";
 import { NOTHING_TO_COMPARE } from "../../../scenario/services/requests.ts";
@@ -12,6 +12,7 @@ const MAX_REDIRECTS = 3;
 
 export interface Route {
   readonly instances: readonly string[];
+  /** Whether it may try other instances. A redirect to the same one is followed either way. */
   readonly retries: boolean;
   leader(): string | undefined;
   send(request: NodeRequest, onEnd: (outcome: NodeOutcome) => void): void;
@@ -27,6 +28,7 @@ export interface Served {
   readonly lastRequest: string;
 }
 
+/** A failed compare-and-set is a result, and not a reason to try another instance. */
 export const isRefused = ({ refusal }: NodeOutcome): boolean =>
   refusal !== undefined && refusal !== MISMATCH && refusal !== NOTHING_TO_COMPARE;
 
@@ -36,6 +38,7 @@ export function attemptInTurn(first: NodeRequest, route: Route, onEnd: (served: 
   const start = instances.indexOf(first.node);
   const refusals: Refusal[] = [];
   let redirects = 0;
+  // Where the next attempt goes after `node` has refused, or undefined to give up.
   const nextAfter = (node: string, { redirect }: NodeOutcome): NodeOutcome["redirect"] => {
     if (redirect !== undefined && (route.retries || redirect.node === node)) {
       redirects += 1;

@@ -40,7 +40,7 @@ export class ClusterClient {
   readonly #writers = new Writers((node) => this.#bootedNsOf(node));
   /** The instances whose probe is in flight. */
   readonly #probed = new Set<string>();
-  /** The operation whose outcomes show the leader. Undefined if none does. */
+  /** The operation that only the leader accepts, such as `write`. Undefined if there is none. */
   #leaderSign: string | undefined;
   #onProbeTimer = (): void => undefined;
 
@@ -57,10 +57,12 @@ export class ClusterClient {
     else this.#sender.onTimer(ctx);
   }
 
+  /** Runs one operation of the workload. `machine` is its client, and `operation.node` the first instance to try. */
   invoke(machine: string, operation: Operation & { readonly node: string }, onEnd: (served: Served) => void): void {
     const { retries, comparesReplicas } = this.#policy;
     const route = {
       instances: this.#instances,
+      // A final read that compares replicas must not be served by another one.
       retries: retries && !(comparesReplicas && machine.startsWith(FINAL)),
       leader: () => this.#leadership?.leader,
       send: (request: NodeRequest, onOutcome: OnOutcome) => this.#send(request, onOutcome),
@@ -81,6 +83,7 @@ export class ClusterClient {
     return { id: this.#sender.nextId(), attempt: 1, deadlineNs: orchestrator.now + options.timeoutNs };
   }
 
+  /** Sends one attempt, and lets its outcome update the inferred leader. */
   #send(request: NodeRequest, onEnd: OnOutcome): void {
     const bootedNs = this.#bootedNsOf(request.node);
     this.#sender.send(request, (outcome) => {
@@ -104,6 +107,7 @@ export class ClusterClient {
     attemptInTurn(request, route, ({ outcome }) => onEnd(outcome));
   }
 
+  /** Sends a round of probes, except to instances that are absent. The run is extended while it waits for them. */
   #probeAll(f: string, onEnd: (round: Round) => void): void {
     const { orchestrator, options } = this.#run;
     const nodes = this.#instances.filter((node) => !orchestrator.isAway(node));
@@ -174,6 +178,7 @@ export class ClusterClient {
     if (isSecondWriter && this.#leaderSign !== LEADER && !orchestrator.hasHadFault) this.#leaderSign = undefined;
 
     this.#writers.onOutcome(node, outcome);
+    // The leader is unknown once the inference is switched off.
     this.#leadership?.onResult(this.#leaderSign && this.#writers.leader, orchestrator.now);
   }
 

@@ -7,6 +7,7 @@ import type { Value } from "../../../protocol.ts";
 import { LEADER, type RequestTemplate } from "../../../scenario/services/requests.ts";
 import { shorten } from "../../../text/shorten.ts";
 
+/** The refusal of a compare-and-set whose comparison failed. */
 export const MISMATCH = "mismatch";
 /** What the client writes and reads before the workload, to see whether the cluster serves. */
 export const PROBE_VALUE = 999_999;
@@ -44,6 +45,7 @@ const escaped = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, "\
 function isDeclared(items: readonly string[] | undefined, { status, text }: StoreReply): boolean {
   return (items ?? []).some((item) => {
     if (status !== undefined && /^\d+$/.test(item)) return Number(item) === status;
+    // Word boundaries are added only at the ends that are word characters.
     const words = escaped(compact(item)).replace(/^(?=\w)|(?<=\w)$/g, "\\b");
     return new RegExp(words).test(compact(text));
   });
@@ -101,6 +103,7 @@ function adviceOn(text: string, written: ReadonlyMap<string, Value>): string {
 
   // The pattern must not contain the key, which differs from one read to the next.
   const preceding = text.slice(Math.max(0, found.index - 20), found.index);
+  // Keep only what follows the last digit, line break or "probe", which is the key of the probes.
   const before = /[^\d\n]*$/.exec(preceding)?.[0].replace(/^.*probe/, "");
   const after = /^\S?/.exec(text.slice(found.index + found[0].length))?.[0];
   return `give \`read\` the key \`value: ${JSON.stringify(`${before}{value}${after}`)}\``;
@@ -124,6 +127,7 @@ function valueTextInStderr(stderr: string, template: RequestTemplate, written: R
   return mentionsProbe ? "?" : "";
 }
 
+/** Reads the value in a successful reply. Text that is neither a value nor empty gives an unknown outcome. */
 function outcomeOfRead(reply: StoreReply, template: RequestTemplate, written: ReadonlyMap<string, Value>): TestOutcome {
   const hasOnlyStderr = reply.stdout?.trim() === "";
   const output = hasOnlyStderr ? reply.text : (reply.stdout ?? reply.text);
@@ -145,7 +149,10 @@ function isAcknowledged(reply: StoreReply, { ok, request }: RequestTemplate): bo
   return request.type === "tcp" ? /^\+?OK\b/i.test(lastLineOf(reply.text)) : !FAILURE.test(compact(reply.text));
 }
 
-/** `written` has each value that the run has sent, by its text. */
+/**
+ * The outcome of the operation `f`: `{}` for an acknowledged write, a `result`, a `refusal`, or an `error` if it is
+ * unknown. `written` has each value that the run has sent, by its text.
+ */
 export function outcomeOfReply(
   f: string,
   reply: StoreReply,

@@ -1,4 +1,7 @@
-/** Infers the leader from which instances accept writes, or from which say that they lead. */
+/**
+ * Infers the leader from one kind of request: a write, or the `leader` request with which an instance says that it
+ * leads. The leader is the instance that most recently began to accept it.
+ */
 import type { NodeOutcome } from "./sender.ts";
 import { isRefused } from "./attempts.ts";
 
@@ -43,7 +46,7 @@ export class Writers {
     for (const node of restarted) this.forget(node);
   }
 
-  /** Without the leader, what is known of earlier ones is too old. */
+  /** Forgetting the leader forgets all instances, because what is known of earlier leaders is out of date. */
   forget(node: string): void {
     this.#accepting = node === this.leader ? [] : this.#accepting.filter((other) => other !== node);
   }

@@ -1,6 +1,7 @@
 /**
  * The workload of a test that is made of commands. A call is one operation of a client: it runs the `client` command,
- * or a driver of an Antithesis template. Calls wait in order until they may start, and are killed at their timeout.
+ * or a driver, which is a workload command of an Antithesis template. Calls wait in order until they may start, and are
+ * killed at their timeout. An exclusive call runs alone, and a singleton is the workload's only call.
  */
 import { ms } from "../../../kernel/time.ts";
 import type { Operation } from "../../../protocol.ts";
@@ -76,6 +77,7 @@ export class CommandCalls {
     if (isSingleton) {
       const hasCalled = this.#progress.size > 0;
       if (hasCalled) return ctx.complete(invoked, { type: "fail", error: "skipped" });
+      // This ends the workload: no further call is generated.
       orchestrator.start(false);
     }
 
@@ -165,7 +167,7 @@ export class CommandCalls {
     this.#onEnd();
   }
 
-  /** Stops the workload if a suite's only call failed without sending a packet, while no fault was active. */
+  /** Stops the workload if a suite's first call, with no other client, failed without a packet or an active fault. */
   #onSilentFailure({ isFirst }: Call): void {
     const isAlone = isFirst && this.#launcher.clients === 1 && !this.#test.overlap;
     if (!isAlone || !this.#plan.checksWithClient || this.#run.orchestrator.hasActiveFaults) return;

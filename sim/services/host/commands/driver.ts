@@ -33,6 +33,7 @@ const FIRST_CLIENT = "c1";
 
 export class CommandDriver {
   static readonly timers = [READY, CHECK, ENDING, ANYTIME, TIMEOUT, ...TestMachine.timers];
+  /** A test of commands does not poll for a leader. `TestDriver` has the same field. */
   readonly leadership = undefined;
   readonly #run: RunningServices;
   readonly #orchestrator: Orchestrator;
@@ -42,6 +43,7 @@ export class CommandDriver {
   readonly #plan: Plan;
   readonly #calls: CommandCalls;
   readonly #schedule: CheckSchedule;
+  /** It is waiting for the services. Then the workload has started, and finally `check` has. */
   #isWaiting = true;
   #hasStarted = false;
   #isEnding = false;
@@ -149,6 +151,7 @@ export class CommandDriver {
     this.#launcher.start(launch, () => ctx.setTimer(ANYTIME, ANYTIME_PAUSE_NS));
   }
 
+  /** Handles the CHECK timer. A control run may delay the first attempt by `endingDelayNs`. */
   #tryCheck(): void {
     if (this.#plan.stopsDrivers && !this.#orchestrator.hasActiveFaults) this.#calls.stopAll();
     if (!this.#schedule.begin()) return;
@@ -163,6 +166,7 @@ export class CommandDriver {
   /** One attempt of `check`. A template's commands run only in the first attempt, and their failure is final. */
   #check(): void {
     const { check, checksOnce, checksWithClient } = this.#plan;
+    // Without a `check` command, one more run of `client` replaces it, on the first client if that is up.
     const isOnClient = checksWithClient && this.#run.hasMachine(FIRST_CLIENT) && this.#orchestrator.isUp(FIRST_CLIENT);
     const machine = isOnClient ? FIRST_CLIENT : TEST_MACHINE;
     const iteration = checksWithClient ? this.#calls.takeIteration(FIRST_CLIENT) : undefined;

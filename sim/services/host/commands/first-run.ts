@@ -20,6 +20,7 @@ import { probe } from "../../../run/probe.ts";
 import { OBSERVERS } from "../../../observe/index.ts";
 import type { RunOptions } from "../../../run/options.ts";
 
+/** The duration of the measuring run, how many steps it advances at a time, and how much output an error quotes. */
 const LIMIT_NS = seconds(600);
 const STEPS = 20;
 const QUOTED = { lines: 2, length: 160 };
@@ -111,6 +112,7 @@ export function measuredSettings(scenario: Scenario, parse: (overrides: readonly
   const neededNs = workload.from + Math.max(WORKLOAD.leastNs, WORKLOAD.calls * callNs, faultsNs);
   const untilNs = workloadHas("until") ? workload.until : neededNs;
 
+  // Calls are paced as on a real machine, but at least `WORKLOAD.calls` must fit in the workload.
   // A pause also precedes the first call.
   const longestNs = (untilNs - workload.from) / (WORKLOAD.calls + 1);
   const periodNs = Math.max(PACE_NS.leastPeriod, Math.min(realNs, longestNs));

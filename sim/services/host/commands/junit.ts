@@ -20,7 +20,9 @@ export interface JunitReport {
 const MAX_MESSAGE_LENGTH = 2_000;
 /** What runners write when the real message is in the element's text. */
 const EMPTY_MESSAGE = /^\s*(failed|error|test failed|collection failure)?\s*$/i;
+/** `go test` prints these around a test's own output. */
 const PROGRESS_LINE = /^\s*(=== (RUN|PAUSE|CONT|NAME)|--- FAIL:).*$/gm;
+/** A source position, such as `tests/test_api.py:12`. */
 const PLACE =
   /([\w@./-]{1,300}\.(?:py|go|[cm]?[jt]sx?|rb|rs|php|java|kt|scala|cs|exs?|c|cc|cpp|sh|bats|feature)):(\d+)\b/g;
 const LIBRARY = /node_modules\/|(site|dist)-packages\/|\/usr\/lib\/|\/gems\/|^Assert\w*\.java$/;
@@ -31,6 +33,7 @@ const childrenOf = (element: XmlElement): XmlElement[] =>
 const problemOf = (test: XmlElement) => childrenOf(test).find(({ name }) => name === "failure" || name === "error");
 const identityOf = ({ attributes: { file, classname, name } }: XmlElement) => JSON.stringify([file, classname, name]);
 
+/** The `testcase` elements at any depth. The loop also visits the elements that it appends. */
 function casesIn(root: XmlElement): XmlElement[] {
   const found = [root];
   for (const element of found) {
@@ -45,17 +48,23 @@ export function placeInText(text: string): string | undefined {
   return file && `${file.replace(/^\/+app\//, "")}:${line}`;
 }
 
+/** Describes a `testcase`, whose `failure` or `error` element is `problem`. */
 function failedTest({ attributes }: XmlElement, problem: XmlElement): FailedTest {
   const { name = "a test without a name", classname = "", file, line } = attributes;
+  const isClassRedundant = classname === "" || classname === "test" || name.startsWith(classname);
+
   const { message = "" } = problem.attributes;
   const text = problem.text.replace(PROGRESS_LINE, "").trim();
-  const isTail = message.startsWith("collection");
-  const body = isTail ? text.slice(-MAX_MESSAGE_LENGTH) : text;
+  // pytest's "collection failure" is a traceback, which ends with the reason.
+  const isCollectionFailure = message.startsWith("collection");
+  const body = isCollectionFailure ? text.slice(-MAX_MESSAGE_LENGTH) : text;
+  const usesBody = EMPTY_MESSAGE.test(message) && body !== "";
+
+  const declaredPlace = file !== undefined && line !== undefined ? `${file}:${line}` : undefined;
   return {
-    name: classname === "" || classname === "test" || name.startsWith(classname) ? name : `${classname}.${name}`,
-    message: (EMPTY_MESSAGE.test(message) && body !== "" ? body : message).slice(0, MAX_MESSAGE_LENGTH).trim(),
-    place:
-      placeInText(text.slice(0, 50_000)) ?? (file !== undefined && line !== undefined ? `${file}:${line}` : undefined),
+    name: isClassRedundant ? name : `${classname}.${name}`,
+    message: (usesBody ? body : message).slice(0, MAX_MESSAGE_LENGTH).trim(),
+    place: placeInText(text.slice(0, 50_000)) ?? declaredPlace,
   };
 }
 
@@ -71,6 +80,7 @@ export function readJunit(text: string): JunitReport | undefined {
     return undefined;
   }
   if (root === null || !/^testsuites?$/.test(root.name)) return undefined;
+  // A runner that retries a test writes one entry for each attempt.
   const ran = casesIn(root).filter((test) => !childrenOf(test).some(({ name }) => name === "skipped"));
   const lastEntries = new Map(ran.map((test) => [identityOf(test), test]));
   const failures = ran.flatMap((test): FailedTest[] => {

@@ -45,18 +45,19 @@ export class Launcher {
     else known.onReboot(ctx);
   }
 
-  /** Must be called in an event of the launch's machine, as `onEnd` is. */
+  /** Must be called in an event of the command's machine. `onEnd` is called in one too. */
   start(launch: CommandStart, onEnd: (outcome: Outcome, ending: Ending) => void): void {
     const { stage, machine: node, command, iteration, operation } = launch;
     const { orchestrator } = this.#site.run;
     const startedNs = orchestrator.now;
-    const ofClient = iteration !== undefined && {
+    const clientVariables = iteration !== undefined && {
       SPLITBRAIN_CLIENT: /^c(\d+)$/.exec(node)?.[1] ?? "1",
       SPLITBRAIN_ITERATION: String(iteration),
     };
     const finish = (ending: Ending): void => {
       this.#running.delete(request);
       const { operations } = ending;
+      // The replies that its machine received may cast doubt on an exit with 0, such as if all were errors.
       const { answers } = this.#site.run.requests;
       const { doubt, wasServed } = answers.since(node, startedNs);
       const rejection = stage === "check" ? answers.rejectionSince(node, startedNs) : undefined;
@@ -68,12 +69,12 @@ export class Launcher {
       }
       onEnd(outcome, ending);
     };
-    const request = { command, env: { SPLITBRAIN_TEST_DIR: TEST_DIR, ...ofClient }, operation, onEnd: finish };
+    const request = { command, env: { SPLITBRAIN_TEST_DIR: TEST_DIR, ...clientVariables }, operation, onEnd: finish };
     this.#running.set(request, launch);
     this.machine(node).start(request);
   }
 
-  /** At the present instant, but in a later event. */
+  /** Kills the command in a new event of its machine, at the current time. */
   kill(launch: CommandStart): void {
     const machine = this.machine(launch.machine);
     machine.wake(() => machine.kill((request) => this.#running.get(request) === launch));

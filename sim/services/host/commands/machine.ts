@@ -1,4 +1,8 @@
-/** One of the test's machines. Each command that runs on it has a slot, and gets the segments of its own sockets. */
+/**
+ * One of the test's machines, on which several commands can run at once. Each has a slot, which is the lowest free
+ * index and the key of its timers. A segment goes to the command that has sent from its socket, or else to one that
+ * listens, or else to the first.
+ */
 import type { AnyMessage } from "../../../protocol.ts";
 import { refuseSegment } from "../../../guests/common/sockets.ts";
 import type { ClientCtx } from "../test-process.ts";
@@ -38,7 +42,7 @@ export class TestMachine {
     for (const command of this.#commands) command.onRunEnd();
   }
 
-  /** Acts in an event of this machine, at the present instant. */
+  /** Queues an action for a new event of this machine, at the current time. */
   wake(action: () => void): void {
     if (this.#queued.push(action) === 1) this.#site.run.orchestrator.setTimer(this.ctx.self, WAKE, 0);
   }

@@ -33,7 +33,7 @@ function onMachine(test: TestCommands, workspace: Workspace): Placement {
   return { service, templates: { found: templatesIn(real), folder } };
 }
 
-/** A stock image, such as `python`, gets the project. One that was built for the test has its own files. */
+/** Mounts the project at /app, unless the container has mounts or the image has files there. */
 function withProject(container: Container, root: string, workdir: string): Container {
   if (container.mounts.length > 0 || entriesOf(resolveIn(root, APP)).length > 0) return container;
   const hasOwnFiles = workdir.length > 1 && entriesOf(resolveIn(root, workdir)).some((entry) => entry.isFile());
@@ -41,11 +41,12 @@ function withProject(container: Container, root: string, workdir: string): Conta
   return { ...container, mounts, workdir: container.workdir ?? (hasOwnFiles ? undefined : APP) };
 }
 
+/** A template is either in the image already, or is a folder of the project that is mounted into it. */
 function inImage(test: TestCommands, given: Container, workspace: Workspace): Placement {
   const { template } = test;
   const image = imageFor(given, workspace);
-  const isOwn = test.service === undefined || (test.image ?? test.build) !== undefined;
-  const container = isOwn ? withProject(given, image.root, settingsOf(image).workdir) : given;
+  const hasOwnImage = test.service === undefined || (test.image ?? test.build) !== undefined;
+  const container = hasOwnImage ? withProject(given, image.root, settingsOf(image).workdir) : given;
   if (template === undefined) return { service: serviceOfTest({ ...test, container }), templates: undefined };
   if (!isInImage(template, given)) {
     const real = workspace.resolve(template);
@@ -67,6 +68,7 @@ function withInheritedVariables(test: TestCommands, workspace: Workspace): TestC
   return { ...test, env: Object.assign({}, ...layers), envFile: [] };
 }
 
+/** The test's commands as a service that can be started, and its templates if it has any. */
 export function placementOf(given: TestCommands, workspace: Workspace): Placement {
   const test = withInheritedVariables(given, workspace);
   const { container } = test;

@@ -34,7 +34,7 @@ export interface CommandRequest {
   onEnd(ending: Ending): void;
 }
 
-/** What all commands of one run use. */
+/** What all commands of one run share: the test as a service, and their common folder. */
 export interface TestSite {
   readonly run: RunningServices;
   readonly service: ServiceConfig;
@@ -47,7 +47,7 @@ export interface TestSite {
 const SYNCED = "fs";
 const KEPT_LINES = 2_000;
 
-/** A TCP connection, or a UDP port. */
+/** Identifies a TCP connection or a UDP port. The local port is `port` in an incoming message, and else `fromPort`. */
 const socketOf = (message: AnyMessage, port: "port" | "fromPort"): string => {
   const fields = message as AnyMessage & { readonly [name: string]: unknown };
   return `${fields[port]} ${fields["id"]}`;
@@ -138,6 +138,7 @@ export class RunningCommand {
     this.#process.close();
   }
 
+  /** Begins an event of this command: gives it the shared folder, and attributes its messages to its operation. */
   #enter(): ProgramProcess {
     const { folder, run } = this.#site;
     const { operation } = this.request;
@@ -157,7 +158,7 @@ export class RunningCommand {
     this.#ctx.log(level, text);
   }
 
-  /** As a test in JavaScript, it has an exact clock, and a disk that no fault affects. */
+  /** The context of its process. Timers are keyed by its slot. Its clock is exact, and no fault affects its disk. */
   #ownCtx(): GuestCtx {
     const ctx = this.#ctx;
     const slot = this.#slot;

@@ -7,7 +7,15 @@ import { plainText } from "../../../scenario/services/describe.ts";
 
 const MAX_LINE_LENGTH = 200;
 
-/** Lines with counts: of pytest, Jest and Vitest, Cargo, RSpec and Minitest, and Mocha. */
+/**
+ * Lines with counts, in the order of the alternatives:
+ *
+ * - pytest: `=== 3 passed, 1 failed in 0.2s ===`
+ * - Jest and Vitest: `Tests: 3 passed, 3 total`
+ * - Cargo: `test result: ok. 3 passed; 0 failed`
+ * - RSpec and Minitest: `3 examples, 0 failures`
+ * - Mocha: `  3 passing`
+ */
 const COUNTS =
   /^=* ?(\d+ (x?failed|x?passed|skipped|deselected|errors?|warnings?)(, \d+ \w+)*|no tests ran) in [\d.]+s\b|^\s*Tests:? +\d+ |^test result: |^\d+ (examples?|runs|tests?), \d|^\s+\d+ (passing|failing)\b/;
 
@@ -58,9 +66,13 @@ function resultAt(lines: readonly string[], at: number): SuiteResult | undefined
   return Number(ran[1]) > skipped ? "passed" : "skipped";
 }
 
-/** Undefined if the output has no summary. A script may retry its suite, so the last one with a result counts. */
+/**
+ * Returns "passed", or the line that shows a failure or skipped tests, or undefined. A script may retry its suite, so
+ * the last summary in which tests ran counts. Without a summary, a traceback or a failed step counts as a failure.
+ */
 export function summaryIn(output: readonly string[]): Doubt | "passed" | undefined {
   const lines = output.map((line) => plainText(line.slice(0, MAX_LINE_LENGTH)).trimEnd()).filter(Boolean);
+  // `type` is what the line shows. Lines that are no summary are dropped.
   const found = lines.map((line, at) => ({ line, type: resultAt(lines, at) })).filter(({ type }) => type);
   const last = found.findLast(({ type }) => type !== "skipped") ?? found.at(-1);
   if (last?.type === undefined) {

@@ -19,7 +19,7 @@ const roleOf = (name: string): Role | undefined => ROLES.find((role) => name.sta
 const hasWorkload = (template: Template): boolean =>
   [template.singleton_driver, template.serial_driver, template.parallel_driver, template.anytime].flat().length > 0;
 
-/** A link may lead nowhere outside the image that it belongs to. */
+/** The entries by name. Links are not followed, because their targets may exist only inside an image. */
 const entriesOf = (folder: string) =>
   builtin("fs")
     .readdirSync(folder, { withFileTypes: true })
@@ -45,7 +45,7 @@ export interface Templates {
   readonly folder: string;
 }
 
-/** `folder` is the real path of `shown`. */
+/** Why the folder is not a usable template, or undefined. `folder` is its real path, and `shown` is for messages. */
 export function problemWithTemplate(folder: string, shown: string): string | undefined {
   const { statSync } = builtin("fs");
   if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) return `there is no folder \`${shown}\``;
@@ -53,8 +53,9 @@ export function problemWithTemplate(folder: string, shown: string): string | und
   if (commands.length === 0) {
     return `\`${shown}\` has no file whose name starts with parallel_driver_, serial_driver_, singleton_driver_ or anytime_`;
   }
-  const plain = commands.find(
+  // A link whose target is missing here counts as executable.
+  const notExecutable = commands.find(
     (path) => ((statSync(`${folder}/${path}`, { throwIfNoEntry: false })?.mode ?? 0o111) & 0o111) === 0,
   );
-  return plain && `\`${plain}\` in \`${shown}\` is not executable; run \`chmod +x\` on it`;
+  return notExecutable && `\`${notExecutable}\` in \`${shown}\` is not executable; run \`chmod +x\` on it`;
 }

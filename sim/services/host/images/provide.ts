@@ -24,7 +24,7 @@ interface NeededImage {
   readonly users: readonly ImageUser[];
 }
 
-/** Builds come first, because another service may name the image that one of them builds. */
+/** The distinct images of the services, the test and the releases. Builds come first, because another may name one. */
 function imagesOf(deployment: Deployment): NeededImage[] {
   const { services, imageReleases = [] } = deployment;
   const owners = [...services, ...[programsOfTest(deployment) ?? []].flat()];
@@ -41,7 +41,10 @@ function imagesOf(deployment: Deployment): NeededImage[] {
     .map((source) => ({ source, users: users.filter(({ container }) => labelOf(container) === labelOf(source)) }));
 }
 
-/** Runs `attempt`, and converts its ProgramError to a diagnostic at the first service that uses the image. */
+/**
+ * Runs `attempt`, and converts its ProgramError to a diagnostic at the first service that uses the image.
+ * With `canLeaveOut`, the hint suggests excluding the services if they all come from a Compose project.
+ */
 function problemsOf(attempt: () => void, { users }: NeededImage, file: string, canLeaveOut = false): Diagnostic[] {
   try {
     attempt();
@@ -70,7 +73,11 @@ function noteNewerSource({ source, users }: NeededImage, folder: string, digest:
   }
 }
 
-/** Throws an InputError that lists each image that is missing, before any is built, pulled or exported. */
+/**
+ * Builds, pulls or exports each image as `options` allows. Returns their digests, and the scenario with a warning for
+ * each digest that differs from the recorded one. Throws an InputError that lists every missing image, before any is
+ * built or pulled.
+ */
 export function provideImages(scenario: Scenario, options: ImageOptions): { scenario: Scenario; digests?: Digests } {
   const { deployment, protocol, file, warnings = [] } = scenario;
   const needed = deployment === undefined ? [] : imagesOf(deployment);
@@ -83,7 +90,7 @@ export function provideImages(scenario: Scenario, options: ImageOptions): { scen
     .filter((image) => !willBeBuilt(image))
     .flatMap((image) => problemsOf(() => requireImage(image.source, workspace.folder, options), image, file, true));
 
-  // An archive shows its problems only when it is read.
+  // Even if an image is missing, archives are unpacked, because their problems show only when they are read.
   const wanted = missing.length === 0 ? needed : needed.filter(({ source }) => isImagePath(source.image ?? ""));
   const found: [label: string, digest: string][] = [];
   const provide = (image: NeededImage): void => {

@@ -21,6 +21,7 @@ function packets(payload: Buffer, sequence: number): Buffer {
   return Buffer.concat([header, payload.subarray(0, MAX_PACKET_BYTES), ...rest]);
 }
 
+/** The payloads of the complete packets. A header has 3 bytes of length and a sequence number. */
 function payloadsOf(bytes: Buffer): Buffer[] {
   const payloads: Buffer[] = [];
   let start = 0;
@@ -53,6 +54,7 @@ export class Session {
   readonly #server: SetUp;
 
   constructor(server: SetUp) {
+    // The handshake response: 32 fixed bytes, the user's name, and an empty password.
     const login = Buffer.concat([Buffer.alloc(32), Buffer.from("root\0\0")]);
     login.writeUInt32LE(CAPABILITIES);
     login[8] = UTF8MB4;
@@ -71,6 +73,7 @@ export class Session {
     const error = payloadsOf(reply).find((payload) => payload[0] === ERROR && payload.readUInt16LE(1) !== EMPTY_QUERY);
     if (error === undefined) return reply.toString("latin1");
     const where = file === undefined ? "" : ` for ${file}`;
+    // The message follows the marker, the code, `#` and the five characters of SQLSTATE.
     throw new ProgramError(`MariaDB reports${where}: ${error.toString("utf8", 9)}`);
   }
 }

@@ -1,8 +1,8 @@
 /**
  * Creates the scenario's role and database, and runs its `init` files over the wire protocol, in place of psql.
  *
- * Omitted: psql's variables and its commands other than `\connect`. Commands that only affect psql's output are
- * skipped, and the rest are errors. Loading stops at the first SQL error.
+ * Omitted: psql's variables and its commands other than `\connect`. The commands in `IGNORED` are skipped, and the rest
+ * are errors. Loading stops at the first SQL error.
  */
 import { fieldsOf, valuesOf, type Frame } from "../../../wire/postgres/messages.ts";
 import { ProgramError } from "../../../guests/programs/errors.ts";
@@ -45,6 +45,7 @@ function placeOf({ file, line, lines }: StatementStart, sql: string, position: n
     .slice(0, position - 1)
     .join("")
     .split("\n");
+  // Both `line` and the length count from 1, and `lines` from 0.
   const excerpt = lines[line + linesBefore.length - 2] ?? "";
   // On its first line, the statement may follow indentation or another statement.
   const indent = linesBefore.length === 1 ? Math.max(0, excerpt.indexOf(sql.split(/\r?\n/, 1)[0] ?? "")) : 0;

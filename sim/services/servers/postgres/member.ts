@@ -1,6 +1,7 @@
 /**
  * A PostgreSQL primary or streaming standby. Its agent sends or awaits heartbeats, promotes the server, and makes it
- * follow a new primary. The fork is the WAL position at which the current primary was promoted.
+ * follow a new primary. The fork is the WAL position at which the current primary was promoted. A term counts the
+ * primaries, and a node's term is that of the primary that it follows.
  *
  * Omitted: pg_rewind and pg_basebackup. A server that cannot follow the new primary is stopped and gets a copy of the
  * primary's data folder, which takes no time and does not use the network.
@@ -23,7 +24,7 @@ const HEARTBEAT = "Heartbeat";
 const REPLAYED = "pg_last_wal_replay_lsn() - '0/0'";
 const WAL_END = "SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0'";
 const IS_STREAMING = "SELECT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming')";
-/** Null until the promotion has finished. */
+/** Starts the promotion, and returns null until that has finished. It then returns the fork. */
 const PROMOTION = `SELECT CASE WHEN NOT pg_is_in_recovery() THEN coalesce(${REPLAYED}, 0) WHEN pg_promote(false) THEN NULL END`;
 
 const failoverOf = perService((run, service) => new Failover(run, service));

@@ -9,6 +9,7 @@ export interface Statement {
 }
 
 const WORD = /[\w\u0080-\uffff][\w$\u0080-\uffff]*/;
+/** In order: spaces, comments and psql commands; quoted strings and names; `$tag$…$tag$`; a word; any character. */
 const TOKEN = new RegExp(
   [
     /\s+|--.*|\/\*|\\.*/,
@@ -56,6 +57,7 @@ function statementEnd(script: string, start: number): number {
     const token = tokenAt(script, at);
     at += token.length;
     if (isBlank(token)) continue;
+    // No keyword below is longer than "atomic".
     const word = token.length > 6 ? "" : token.toLowerCase();
     parentheses += Number(word === "(") - Number(word === ")");
     if ((word === "atomic" && previous === "begin") || (word === "case" && blocks > 0)) blocks += 1;
@@ -73,6 +75,7 @@ export function splitScript(script: string): Statement[] {
     let end = isBlank(token) || token.startsWith("\\") ? at + token.length : statementEnd(script, at);
     const text = script.slice(at, end);
     if (/^copy\b[^]*\bfrom\s+stdin\b/i.test(text)) {
+      // The rows start on the next line, and end at a line with `\.`.
       const [copyData = "", rows = ""] = /^.*\r?\n([^]*?)(?:(?<=\n)\\\.(?=\r?\n|$)|$)/.exec(script.slice(end)) ?? [];
       statements.push({ line, text, rows });
       end += copyData.length;

@@ -1,4 +1,7 @@
-/** Redis's append-only file has the same commands as its replication stream, so a prefix of it is a lagging replica. */
+/**
+ * Records when Redis's append-only file grew, so that `replicaLag` can discard the latest writes after a crash. The
+ * file has the same commands as the replication stream, so a prefix of it is the data of a lagging replica.
+ */
 import { builtin } from "../../../platform/machine.ts";
 import { ProgramError } from "../../../guests/programs/errors.ts";
 import type { Sandbox } from "../../../guests/programs/sandbox.ts";
