@@ -16,6 +16,8 @@ function contactsSystem({ f }: { readonly f: string }, model: string): boolean {
 /** Whether at least one operation completed. */
 export function isAnswered(history: readonly (HistoryEvent | Operation)[], model: string): boolean {
   return history.some((entry) => {
+    // An `Operation` has an `outcome`, and an event has a `type`. `info` means no response, and `mismatch` means a
+    // failed comparison. A transaction that aborted does not count.
     const isAnswer =
       "outcome" in entry
         ? entry.outcome !== "info" && entry.f !== "aborted txn"

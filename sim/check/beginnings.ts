@@ -3,7 +3,14 @@
  * is unknown, each part is checked against its candidate initial states, and the first that explains it is used.
  *
  * A part is a subset of the operations that the model checks independently, such as those on one key. A "beginning"
+ * For example, if a register's first read returns 7 and no client wrote 7, its initial state is taken to be 7.
+ *
  * is an initial state, and a model is "begun" once it has one. A state explains a part if the part passes from it.
+ *
+ * - `Began` is one part's initial state as a verdict lists it. It has no `value` if no client saw that state
+ *   (`UNSEEN`).
+ * - `Judge` is the function that checks operations against one consistency level.
+ * - `budget` is the number of configurations that a search may explore before its verdict is unknown.
  */
 import { CheckError } from "./check-error.ts";
 import { isEventual, settledOf } from "./eventual.ts";
@@ -31,29 +38,30 @@ export function judgeBegun(
   operations: readonly Operation[],
   model: Model,
   initial: unknown,
-  judge: Judge,
+  checkLevel: Judge,
   consistency: string,
   budget: number,
 ): Judged {
-  if (initial === undefined) return { verdict: judge(operations, model, budget), model, unbegun: model };
-  if (initial === UNKNOWN) return judgeUnknown(operations, model, judge, consistency, budget);
+  if (initial === undefined) return { verdict: checkLevel(operations, model, budget), model, unbegun: model };
+  if (initial === UNKNOWN) return judgeUnknown(operations, model, checkLevel, consistency, budget);
   const begun = begunWith(model, () => initial);
   return {
-    verdict: { ...judge(operations, begun, budget), initial: [{ value: initial }] },
+    verdict: { ...checkLevel(operations, begun, budget), initial: [{ value: initial }] },
     model: begun,
     unbegun: model,
   };
 }
 
 /** The hint for a failure that depends on the initial state. */
-export function hintFor({ part = "", ...began }: Began): string {
+export function hintFor({ part = "", ...partState }: Began): string {
   const ofPart = part === "" ? "" : ` of ${part}`;
-  const argument = "value" in began ? shellArgument(began.value) : "VALUE";
+  const argument = "value" in partState ? shellArgument(partState.value) : "VALUE";
   return `This result depends on the initial state${ofPart}. Set it with \`--initial ${argument}\`, or use \`--initial unknown\` to allow any.`;
 }
 
 /** Formats a value as a shell argument. */
 function shellArgument(value: unknown): string {
+  // A word such as `abc` is passed as it is. One such as `null` or `unknown` would be read as something else.
   const isPlain =
     typeof value === "string" && /^[A-Za-z][\w.-]*$/.test(value) && !/^(nil|null|true|false|unknown)$/.test(value);
   if (isPlain) return value;
@@ -62,6 +70,7 @@ function shellArgument(value: unknown): string {
 
 /** The model with the initial state and the meaning of results that a verdict used. */
 export function asJudged(model: Model, { initial, answers }: Verdict, operations: readonly Operation[]): Model {
+  // `answers` says whether a counter's updates return the sum before or after their change.
   const meaning = model.meanings?.(operations).find(([name]) => name === answers);
   const interpreted = meaning?.[1] ?? model;
   return initial === undefined ? interpreted : begunWith(interpreted, beginningOf(initial));
@@ -74,12 +83,14 @@ function begunWith(model: Model, beginning: Beginning): Model {
 
 /** Looks up each part's initial state. An entry that names no part is the default. */
 function beginningOf(initial: readonly Began[]): Beginning {
-  const byPart = new Map(initial.flatMap((began) => (began.part === undefined ? [] : [[began.part, began]])));
+  const byPart = new Map(
+    initial.flatMap((partState) => (partState.part === undefined ? [] : [[partState.part, partState]])),
+  );
   const fallback = initial.find(({ part }) => part === undefined);
   return (part) => {
-    const began = byPart.get(part) ?? fallback;
-    if (began === undefined) return undefined;
-    return "value" in began ? began.value : UNSEEN;
+    const partState = byPart.get(part) ?? fallback;
+    if (partState === undefined) return undefined;
+    return "value" in partState ? partState.value : UNSEEN;
   };
 }
 
@@ -89,7 +100,7 @@ function beginningOf(initial: readonly Began[]): Beginning {
 function judgeUnknown(
   operations: readonly Operation[],
   model: Model,
-  judge: Judge,
+  checkLevel: Judge,
   consistency: string,
   budget: number,
 ): Judged {
@@ -102,23 +113,26 @@ function judgeUnknown(
   const isTimed = knownLevel(consistency)?.needsTime === true;
   const initial: Began[] = [];
   let isCertain = true;
+  // Eventual consistency constrains only the final reads, so the other reads say nothing about the initial state.
   const evidence = isEventual(consistency) ? settledOf(operations, model, consistency) : operations;
   for (const [part, partEvidence] of partsOf(evidence, model)) {
+    // `values` are the candidates, the likeliest first. With `isAll`, one of them explains the part if any state does.
     const { values, isAll } = model.beginnings(partEvidence, isTimed);
     const partOperations = operations.filter((operation) => model.part(operation) === part);
-    const found = values.length === 1 ? 0 : findExplainingState(values, partOperations, model, judge, budget);
+    const found = values.length === 1 ? 0 : findExplainingState(values, partOperations, model, checkLevel, budget);
+    // Without an explaining state, the likeliest one is used.
     const value = values[typeof found === "number" ? found : 0];
     initial.push(value === UNSEEN ? { part } : { part, value });
 
     const failsFromEveryState = isAll && found === "none";
     if (failsFromEveryState) {
-      return judgeWith(partOperations, model, judge, [{ ...initial.at(-1)!, part }], budget, operations.length);
+      return judgeWith(partOperations, model, checkLevel, [{ ...initial.at(-1)!, part }], budget, operations.length);
     }
     // If this initial state fails, another candidate might still pass.
     if (!isAll || values.length > 1) isCertain = false;
   }
 
-  const judged = judgeWith(operations, model, judge, initial, budget, operations.length);
+  const judged = judgeWith(operations, model, checkLevel, initial, budget, operations.length);
   if (judged.verdict.verdict !== "fail" || isCertain) return judged;
 
   const { failure: _, ...rest } = judged.verdict;
@@ -139,7 +153,7 @@ function findExplainingState(
   values: readonly unknown[],
   part: readonly Operation[],
   model: Model,
-  judge: Judge,
+  checkLevel: Judge,
   budget: number,
 ): number | "none" | "open" {
   const candidates = values.map((value) => begunWith(model, () => value));
@@ -153,7 +167,7 @@ function findExplainingState(
 
   let isUndecided = false;
   for (const [index, candidate] of candidates.entries()) {
-    const { verdict } = judge(part, candidate, budgetEach);
+    const { verdict } = checkLevel(part, candidate, budgetEach);
     if (verdict === "pass") return index;
     isUndecided ||= verdict === "unknown";
   }
@@ -169,14 +183,14 @@ function isLinearizable(part: readonly Operation[], model: Model, budget: number
 function judgeWith(
   operations: readonly Operation[],
   model: Model,
-  judge: Judge,
+  checkLevel: Judge,
   initial: readonly Began[],
   budget: number,
   operationCount: number,
 ): Judged {
   const begun = begunWith(model, beginningOf(initial));
   return {
-    verdict: { ...judge(operations, begun, budget), operations: operationCount, initial },
+    verdict: { ...checkLevel(operations, begun, budget), operations: operationCount, initial },
     model: begun,
     unbegun: model,
   };

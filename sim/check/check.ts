@@ -71,6 +71,7 @@ export function noteModel(history: readonly HistoryEvent[], model: string | Mode
  * for a history that is malformed or does not fit the model.
  */
 export function check(history: readonly HistoryEvent[] | readonly Operation[], options: CheckOptions = {}): Verdict {
+  // `sentence` is dropped from the result. The algorithm is "none" if there was nothing to check.
   const { sentence: _, ...verdict } = checkByModel(history, options);
   return verdict.algorithm === "none" ? withFailures(verdict, history, options.failed ?? 0) : verdict;
 }
@@ -86,6 +87,7 @@ function withFailures(
   const failed = hasEvents ? history.filter(({ type }) => type === "fail").length : omitted;
   if (failed === 0) return verdict;
 
+  // A count of transactions includes the failed ones. A count of other operations does not.
   const includesFailed = hasEvents && Object.hasOwn(transactionModels, verdict.model);
   const incomplete = Math.max(0, verdict.operations - (includesFailed ? failed : 0));
   return allFailed(verdict, noun, failed, incomplete);
@@ -123,6 +125,7 @@ function checkAndPlace(
   // The levels are compared on what clients saw, so a verdict that used versions is computed again without them.
   const blackBox =
     verdict.basis === undefined ? verdict : checkTransactions(history, { ...options, versions: "ignore" });
+  // `asIfNew` rewrites the history as if every key had started empty.
   const events = verdict.initial === undefined ? history : asIfNew(history, verdict.initial, model as TransactionModel);
   return { ...verdict, ...placeTransactions(blackBox, events, hasRealTime) };
 }

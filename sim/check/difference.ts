@@ -1,6 +1,8 @@
 /**
  * Finds and describes where replicas differ. Replicas that have the same value form a side. The search descends into
  * the first field that differs, and yields the path to it, each side's value there, and an update that a side lacks.
+ *
+ * For example, with `{cart: ["milk"]}` on n1 and n2 and `{}` on n3, the path is `["cart"]` and there are two sides.
  */
 import { equal } from "../data/equal.ts";
 import { Immutable } from "../data/immutable.ts";
@@ -47,7 +49,10 @@ function toPlainData(value: unknown): unknown {
   return Object.fromEntries(entries.map(([key, inner]) => [key, toPlainData(inner)]));
 }
 
-/** `states`: each node's replicated state. `key`: the top-level key to compare, if it is known. */
+/**
+ * Where the replicas differ, or undefined if they agree. `states`: each node's replicated state. `key`: the top-level
+ * key to compare, if it is known.
+ */
 export function differenceOf(
   states: ReadonlyMap<string, unknown>,
   operations: readonly Operation[],
@@ -64,6 +69,7 @@ export function differenceOf(
   if (sides.length < 2) return undefined;
 
   const keys = new Set(operations.map((operation) => operation.key));
+  // If the clients used only one key, the state need not name it.
   const clientKey = keys.size === 1 ? operations[0]!.key : path.find((field) => keys.has(field));
   const onKey = operations.filter((operation) => operation.key === clientKey);
   return { path, sides, key: clientKey, lacking: lacks && lackedUpdate(sides, onKey, lacks) };
@@ -85,7 +91,7 @@ function differingField(sides: readonly Side[]): string | undefined {
   const areLongLists = values.every(Array.isArray) && values.some((list) => jsonText(list).length > SHORT_LENGTH);
   if (!areLongLists && !values.every(isRecord)) return undefined;
 
-  // A value says more than the timestamp beside it.
+  // Try a field named `value` first: it says more than the timestamp beside it.
   const fields = ["value", ...values.flatMap((value) => Object.keys(value as object))];
   return fields.find((field) => values.some((value) => !equal(fieldOf(value, field), fieldOf(values[0], field))));
 }
@@ -118,6 +124,7 @@ export function differenceText({ path, sides, lacking }: Difference): string {
   const values = texts.map((text, at) => `${text} on ${namesOf(sides[at]!.nodes)}`);
   if (sides.length > MAX_SIDES) values.push(`has ${count(sides.length - MAX_SIDES, "other value")}`);
 
+  // A path that is empty or starts with an index needs a subject: `[2]` becomes `the state[2]`.
   const place = steps.join("").replace(/^(?=\[|$)/, "the state");
   const found = `${place} is ${values.slice(0, -1).join(", ")}, and ${values.at(-1)}`;
   if (lacking === undefined) return found;

@@ -3,6 +3,13 @@
  *
  * `checkObjects` validates the operations, checks them, minimizes the counterexample if asked to, and adds hints. A
  * model may allow several meanings of an operation's result, and the history passes if it does under any of them.
+ * For example, a counter's `add` may return the old sum, the new sum or nothing. A verdict names the meaning in
+ * `answers`.
+ *
+ * - A `Judge` checks operations against one consistency level.
+ * - A `Judged` is a verdict with the model that gave it. Its `unbegun` is that model without an initial state.
+ * - The *culprit* is the last operation of a counterexample: the one whose result cannot be explained.
+ * - *Versions* are what the protocol reports about the order of writes. A *black box* check ignores them.
  */
 import { asFound, isAnswered, unanswered } from "./answered.ts";
 import { hintFor, judgeBegun, type Judged, UNKNOWN } from "./beginnings.ts";
@@ -58,6 +65,7 @@ export function checkObjects(recorded: readonly Operation[], model: Model, optio
   if (!isAnswered(recorded, model.name)) return unanswered({ consistency, model: model.name }, recorded);
 
   const versioned = options.isBlackBox ? withoutVersions(recorded) : withUsableVersions(recorded, false);
+  // A null result becomes the model's empty value, such as the empty set.
   const operations = asFound(versioned, model);
   const anomaly = model === set ? setAnomaly(operations, model, consistency) : undefined;
   if (anomaly !== undefined) return anomaly;
@@ -74,6 +82,7 @@ export function checkObjects(recorded: readonly Operation[], model: Model, optio
     shouldMinimize,
   );
   const verdict = found.verdict === "fail" ? withTypeHint(found, operations, interpreted) : found;
+  // `lattice` asks for the strongest levels that hold and the weakest that do not.
   if (options.lattice !== true || !hasRealTime) return verdict;
 
   // The implications between levels hold only for what clients saw, so versions are ignored.
@@ -97,12 +106,12 @@ function withTypeHint(verdict: Verdict, operations: readonly Operation[], model:
 
   const observed = culprit.f === "cas" ? (culprit.input as readonly unknown[])[0] : culprit.output;
   for (const value of leavesOf(observed)) {
-    const twin = writtenTexts.has(valueText(value)) ? undefined : twinOf(value, written);
-    if (twin !== undefined) {
+    const lookalike = writtenTexts.has(valueText(value)) ? undefined : twinOf(value, written);
+    if (lookalike !== undefined) {
       return {
         ...verdict,
         ...worded(
-          say`${sentenceOf(verdict)}; the types differ: ${shown(value)} is ${kindOf(value)}, but the value written was ${shown(twin.value)}, ${kindOf(twin.value)}`,
+          say`${sentenceOf(verdict)}; the types differ: ${shown(value)} is ${kindOf(value)}, but the value written was ${shown(lookalike.value)}, ${kindOf(lookalike.value)}`,
         ),
       };
     }
@@ -128,6 +137,7 @@ function judgeEachMeaning(
       answers === undefined || answers === "nothing" ? judged : { ...judged, verdict: { ...judged.verdict, answers } };
     if (checked.verdict.verdict === "pass") return checked;
 
+    // Without a pass, an unknown verdict wins over a failure, because that meaning may yet be right.
     const isInconclusive = checked.verdict.verdict === "unknown";
     if (best === undefined || (isInconclusive && best.verdict.verdict === "fail")) best = checked;
   }
@@ -138,6 +148,7 @@ function judgeEachMeaning(
 function minimized(judged: Judged, operations: readonly Operation[], settings: CheckSettings): Judged {
   const { consistency, judge, budget, initial } = settings;
   const { verdict, model, unbegun } = judged;
+  // Such a verdict comes from the rules for replicated types, and keeps its own counterexample.
   if (verdict.algorithm === BY_VISIBILITY) return judged;
 
   // A verdict that rests on versions keeps them while it is minimized. Any other is minimized without them.
@@ -175,11 +186,13 @@ function reviewInitialState(
   shouldMinimize: boolean,
 ): Judged {
   const { verdict } = judged;
+  // Only a simulated operation has the id of a trace event. An imported one has -1.
   const isSimulated = operations.some(({ invokeEvent }) => invokeEvent >= 0);
   const isInitialStateAssumed = settings.initial === undefined && !isSimulated;
   if (verdict.verdict !== "fail" || !isInitialStateAssumed || model.beginnings === undefined) return judged;
 
   const unknown = { ...settings, initial: UNKNOWN };
+  // If the counterexample fails from every initial state, it stands.
   const counterexample = judgeEachMeaning(counterexampleHistory(verdict, operations), model, unknown);
   if (counterexample.verdict.verdict === "fail") return judged;
 
@@ -191,6 +204,7 @@ function reviewInitialState(
   }
   if (whole.verdict.verdict !== "pass") return judged;
 
+  // The history passes from another initial state, so the hint names that state.
   const culprit = operations.find(({ index }) => index === verdict.failure?.operations.at(-1));
   const began = whole.verdict.initial?.find(({ part }) => culprit !== undefined && part === model.part(culprit));
   return { ...judged, verdict: { ...verdict, hint: hintFor(began ?? {}) } };

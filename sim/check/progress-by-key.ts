@@ -4,6 +4,11 @@
  * A key is waiting from an invocation until the next response on that key. Any operation may time out, so a series of
  * timeouts is evidence only if it is improbable: `n` timeouts in a row have the probability `p ** n`, where `p` is the
  * share of operations that time out. Multiplied by the number of keys, that must be below `MAX_FALSE_ALARMS`.
+ *
+ * For example, if 10% of all operations time out and 5 keys are waiting, 3 timeouts in a row give 5 × 0.001, which is
+ * too likely. Four give 0.0005, which counts as blocked. `blocked` tests each key alone, and `blockedTogether` pools
+ * keys that had too few attempts each. `withinNs` is "the limit": the time within which an operation should succeed
+ * again.
  */
 import type { TraceEvent } from "../trace/event.ts";
 import { MAX_FALSE_ALARMS, MIN_ATTEMPTS } from "./progress-stalls.ts";
@@ -11,6 +16,7 @@ import { MAX_FALSE_ALARMS, MIN_ATTEMPTS } from "./progress-stalls.ts";
 /** The operations on a key since its last response. */
 export interface BlockedKey {
   readonly key: string;
+  /** The first of these operations: when it was invoked, the id of that event, and its number. */
   readonly fromNs: number;
   readonly event: number;
   readonly firstOperation: number;
@@ -52,6 +58,7 @@ export class ProgressByKey {
   #ended = 0;
   #timeouts = 0;
 
+  /** Forgets the operations so far, so that only later ones count. */
   restart(): void {
     this.#waiting.clear();
     this.#pending.clear();
@@ -76,6 +83,7 @@ export class ProgressByKey {
     });
   }
 
+  /** Records a completion. The kind `info` has no known outcome and counts as a timeout. Any other is a response. */
   end({ key, kind, operation }: TraceEvent): void {
     const { startNs = 0, attempt = 0 } = this.#pending.get(operation) ?? {};
     this.#pending.delete(operation);
@@ -116,7 +124,10 @@ export class ProgressByKey {
     });
   }
 
-  /** Pools the keys' attempts that started after the deadline and after the last timeout that was temporary. */
+  /**
+   * Pools the keys' attempts that started after the deadline and after the last timeout that was temporary. Returns
+   * undefined unless they prove or strongly suggest that keys are blocked.
+   */
   blockedTogether(sinceNs: number, withinNs: number): BlockedKeys | undefined {
     const deadlineNs = sinceNs + withinNs;
     const fromNs = Math.max(deadlineNs, this.#recoveredNs);

@@ -3,11 +3,15 @@
  *
  * A kind is an operation's name, such as `write`. Each kind's attempts are tracked from the last fault until one of
  * them completes. The recovery is the first completion, of any kind, of an operation that started after that fault.
+ *
+ * `progress.ts` calls `invoke` and `end` for each operation, and `restart` when a fault starts or ends. The other
+ * methods are queries, in which `withinNs` is the time allowed for a completion and `endNs` is the end of the run.
  */
 import type { TraceEvent } from "../trace/event.ts";
 
 /** The attempts of one kind of operation since the last fault. Times are -1 until they occur. */
 export interface Attempts {
+  /** The kind. */
   readonly f: string;
   readonly firstNs: number;
   readonly firstEvent: number;
@@ -64,6 +68,7 @@ export class ProgressByKind {
     }
   }
 
+  /** Records an outcome. An operation from before the last fault, or of a kind that has since completed, is ignored. */
   end({ name, time, operation }: TraceEvent, isCompleted: boolean): void {
     if (isCompleted) this.#everCompleted.add(name);
     const attempts = this.#attempts.get(name);
@@ -95,6 +100,7 @@ export class ProgressByKind {
   delayed(endNs: number): Attempts[] {
     return [...this.#attempts.values()].filter(({ firstNs, completedNs, failedNs, failedAfterRecovery, count }) => {
       const isIncomplete = completedNs < 0;
+      // A failure counts if it came after the recovery, or if several attempts all lack a completion.
       if (failedNs >= 0) return failedAfterRecovery || (isIncomplete && count >= MIN_ATTEMPTS);
       const waitedNs = (isIncomplete ? endNs : completedNs) - firstNs;
       return waitedNs >= LONG_WAIT_NS;
@@ -120,6 +126,7 @@ export class ProgressByKind {
   ): boolean {
     const dueNs = firstNs + withinNs;
     const hasFailed = failedNs >= 0;
+    // A late completion is excused only if an attempt failed before it was due, and none failed later.
     if (completedNs >= 0) return completedNs > dueNs && (!hasFailed || failedNs > dueNs);
     if (!hasFailed) return dueNs <= endNs;
 

@@ -28,6 +28,7 @@ function duplicateIn(reads: readonly Operation[], words: Words): Anomaly | undef
   for (const read of reads) {
     const seen = new Set<string>();
     const elements = elementsOf(read);
+    // Adding a duplicate leaves the set's size unchanged.
     const at = elements.findIndex((element) => seen.size === seen.add(valueText(element)).size);
     if (at < 0) continue;
     const detail = say`duplicate-elements: ${words.did(read)}, which contains ${shown(elements[at])} more than once`;
@@ -56,6 +57,7 @@ function lostAfterRead(operations: readonly Operation[], model: Model, words: Wo
     }
   }
 
+  // `settledOf` keeps the updates and each session's final reads.
   for (const last of settledOf(operations, model).filter(isRead)) {
     const found = new Set(elementsOf(last).map((element) => elementId(last.key, element)));
     for (const [id, { read, element }] of sightings) {

@@ -45,6 +45,7 @@ const MARKED = new RegExp(`"${MARK}(-?\\d+)"`, "g");
 export function jsonText(value: unknown, indent?: number): string {
   try {
     return JSON.stringify(value, null, indent) ?? "null";
+    // It throws on a bigint. Write each as a marked string, and then remove the quotes and the mark.
   } catch {
     return JSON.stringify(value, (_, inner: unknown) => marked(inner), indent).replace(MARKED, "$1");
   }
@@ -57,6 +58,7 @@ export function marked(value: unknown): unknown {
 
 /** An integer with fewer digits is always safe. */
 const LONG = /\d{16}/;
+/** Strings are matched too, so that the digits inside them are skipped. */
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 
 /** As `JSON.parse`, with whole numbers of any size. */

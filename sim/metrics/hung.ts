@@ -4,6 +4,9 @@
  *
  * If the interrupted operations form a backlog, all that are late count as hung. Otherwise an operation hangs if it has
  * waited longer than a limit, which comes from the latencies of the completed operations with its name.
+ *
+ * During the run, call `complete` for each completed operation and `fault` for each fault. At its end, call `interrupt`
+ * for each pending operation, and then `finish`. Percentiles are per mille, so 900 is the 90th.
  */
 import { Histogram } from "./histogram.ts";
 import { MIN_OUTAGE_NS, MIN_PARTIAL_NS } from "./outages/outage.ts";
@@ -22,6 +25,7 @@ export interface Interrupted {
 
 /** Fewer operations show neither a usual latency nor a backlog. */
 const MIN_OPERATIONS = 10;
+/** A backlog has at least this share of the number of completed operations. */
 const BACKLOG_SHARE = 0.01;
 
 export class HungOperations {

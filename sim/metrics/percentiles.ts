@@ -4,6 +4,7 @@ import type { MetricInfo, MetricValues } from "./metric.ts";
 
 /** Digits after the first two are decimals: `p5`, `p90`, and `p9999` for 99.99. */
 export const PERCENTILE = "p(?:[1-9][0-9]?|[0-9]{2,5}[1-9])";
+/** Matches a percentile that ends a metric's name, before any `@slice`. */
 const IN_NAME = new RegExp(`(?<=\\.)${PERCENTILE}(?=(?:@[^()]*)?$)`);
 
 /** `p90` of `latency.read.p90@europe`. */
@@ -11,7 +12,7 @@ export const percentileIn = (metric: string): string | undefined => IN_NAME.exec
 
 export const withStatistic = (metric: string, statistic: string): string => metric.replace(IN_NAME, statistic);
 
-/** A whole number, so that ranks are exact. */
+/** `p90` gives 900,000. It is a whole number, so that ranks are exact. */
 export const perMillion = (percentile: string): number => Number(percentile.slice(1).padStart(2, "0").padEnd(6, "0"));
 
 const quantileOf = (percentile: string): number => perMillion(percentile) / 1e6;

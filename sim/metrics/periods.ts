@@ -15,7 +15,10 @@ export function splitPeriod(slice: string): { readonly period: Period; readonly 
   return period && { period, ...(others.length > 0 && { region: others.join(".") }) };
 }
 
-/** The rows of the impact table, over all faults. `before` starts once the cluster has elected its first leaders. */
+/**
+ * The operations of each period over all faults, as positions in the log. `before` starts once the cluster has
+ * elected its first leaders. `blocked` has the operations that a fault held up until its end.
+ */
 export function rowsByPeriod(fates: Fates): PhaseRows {
   const { faults, readyNs } = fates.record;
   const rows = fates.log.rowsBetween(readyNs);
@@ -23,6 +26,7 @@ export function rowsByPeriod(fates: Fates): PhaseRows {
   const phases = rowsByPhase(fates, rows, groups);
   // Nothing comes after a fault that never ends.
   const lasting = groups.findIndex(({ untilNs }) => untilNs === Infinity);
+  // Whether a group's `after` counts as such. For groups that follow a permanent fault, it counts as `during`.
   const isOver = (index: number): boolean => lasting < 0 || index <= lasting;
   return {
     before: phases[0]?.before ?? rows,

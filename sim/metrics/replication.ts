@@ -10,6 +10,7 @@ import { staleSince, staleText, type Claim, type RunEnd } from "./kinds/gaps.ts"
 import type { MetricInfo } from "./metric.ts";
 import { percentileValues } from "./percentiles.ts";
 
+/** The fields of a node's state that its protocol exposes. A part's fields have the part's name as a prefix. */
 type Shown = { readonly [field: string]: unknown };
 
 const INTERVAL_NS = 100_000_000;
@@ -48,6 +49,7 @@ export class ReplicationSampler {
 
     const before = this.#lag.count;
     for (const [prefix, committed] of this.#committed) this.#measureLag(prefix, committed, nodes);
+    // Only the time of this sample matters, to detect that sampling stopped.
     if (this.#lag.count > before) this.#cadence.sample(nowNs, 0);
     return nowNs - (nowNs % INTERVAL_NS) + INTERVAL_NS;
   }

@@ -69,7 +69,10 @@ export class SliceFigures {
     return this.#clients?.has(endpoint) ?? true;
   }
 
-  /** `interrupted`: by id, the operations that the run's end cut off without following them. */
+  /**
+   * Counts the operation at position `row` of the log. `interrupted`: by id, the operations that were pending at the
+   * end of the run and whose later outcome is not known.
+   */
   add(log: FateLog, row: number, nowNs: number, interrupted: ReadonlyMap<number, "hung" | "inFlight">): void {
     this.invoked += 1;
     const name = log.names[row]!;
@@ -97,6 +100,10 @@ export class SliceFigures {
     return ratio(this.completed + this.completedLate - this.blocked, this.invoked - this.inFlight);
   }
 
+  /**
+   * Writes the slice's availability, throughput and latency into `values`, and any lower bounds into `bounds`.
+   * `keptUp` means that every operation completed and no queue grew, so the throughput is the offered rate.
+   */
   report(
     values: MetricValues,
     bounds: LowerBounds,

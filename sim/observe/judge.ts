@@ -1,4 +1,7 @@
-/** What the observers ask of the system under test: a protocol, or services. */
+/**
+ * The interface between the observers and the system under test, which is a protocol or services. `runningOf` returns
+ * the `Running` for that kind of system, and its `judge` creates a `Judge` for one run.
+ */
 import type { Operation } from "../check/history.ts";
 import type { Verdict } from "../check/verdict.ts";
 import type { Remark } from "../explain/remarks/remark.ts";
@@ -51,10 +54,12 @@ export interface Judge {
   /** Called before all that follows. Returns its own metrics. */
   finish?(isComplete: boolean): Measured;
   convergence?(): Verdict | undefined;
+  /** The results of all checks. */
   judge(facts: RunFacts): Judgement;
   /** Decides what needs a second run, such as whether a failure also occurs without faults. */
   control?(judgement: Judgement): Judgement;
   remarks(): Remark[];
+  /** The damage at the end of the run that no check covers. */
   harm(endState: EndState): UncheckedHarm[];
   report?(verdicts: Verdicts): Partial<RunResult>;
   explain?(result: RunResult): RunResult;
@@ -63,6 +68,7 @@ export interface Judge {
 /** What a report's facts can rest on: the replicas' states and the clients' history, only the history, or neither. */
 export type FactBasis = "states" | "history" | "none";
 
+/** What differs between running a protocol and running services. */
 export interface Running {
   /** A run without `workload.final` is repeated with final reads, to check `eventual`. */
   readonly addsFinalReads?: boolean;

@@ -7,6 +7,11 @@ import type { Scenario } from "../scenario/scenario.ts";
 import { outsiders } from "../world/endpoints.ts";
 import { floorsFor, MIN_PARTIAL_NS } from "../metrics/outages/outage.ts";
 
+/**
+ * Creates the collector of a run's metrics. `operationsOnly` limits it to the clients' operations, `skipsRoutine`
+ * says that the run omits routine events, and `measure` names metrics that are wanted beside those that the scenario
+ * names.
+ */
 export function metricsOf(
   { world: config, protocol, prices, monitoring, slices, warmupNs, model, namedMetrics = [] }: Scenario,
   operationsOnly: boolean,

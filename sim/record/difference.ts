@@ -14,9 +14,13 @@ export type Comparable =
   | { readonly type: "ratio" | "count" | "typical"; readonly value: number }
   | { readonly type: "range"; readonly least: number; readonly most: number; readonly resolution?: number };
 
+/** Two shares must differ by this many standard errors. */
 const SHARE_ERRORS = 3;
+/** Two ratios must differ by one percentage point. */
 const LEAST_POINTS = 0.01;
+/** Two counts must differ by this many standard deviations of a Poisson count, unless the smaller is 0. */
 const COUNT_DEVIATIONS = 2;
+/** A typical figure must be at most this share of the other. */
 const TYPICALLY_LESS = 0.8;
 /** A smaller range counts if it ends at this share of the other, and they do not overlap. */
 const CLEARLY_LESS = 0.7;

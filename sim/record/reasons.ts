@@ -1,4 +1,8 @@
-/** Why operations waited or failed, by the time that they spent on each reason. */
+/**
+ * Why operations waited or failed, by the time that they spent on each reason. There are two sources. `samples` are the
+ * reasons that the protocol declares from its nodes' state, such as the lack of a quorum. `attempts` say what became of
+ * each of the client's requests. A declared reason is preferred.
+ */
 import { groupBy } from "../data/group-by.ts";
 import type { ReasonType, TypedReason } from "../protocol/live.ts";
 
@@ -17,7 +21,7 @@ export type Reason =
   /** From the protocol's `live.obstacle`, `quorums` or roles. `isExample`: other operations had other sentences. */
   | { readonly type: "declared"; readonly text: string; readonly isExample?: true };
 
-/** `atNs`: when it was first seen. */
+/** One part of a wait: when it was first seen, and how long it lasted. */
 type Stage = { readonly atNs: number; readonly ns: number };
 
 /** One operation's wait. Each list covers all of it that was seen, also the parts without a reason. */

@@ -1,5 +1,6 @@
 /**
  * A lean run computes its verdict and little else. A hunt searches with lean runs, and repeats a failing one in full.
+ * (A hunt tries many seeds until one fails. A run's *digest* is the hash of its trace.)
  *
  * Unless an expectation reads a metric, it only counts operations, and computes a cheap checksum (`lean-…`) in place of
  * the digest. Except in `assertProperty`, a failing seed is rerun in full, and one seed in 32 always runs in full. A
@@ -24,6 +25,7 @@ export class Checksum implements TraceSink {
   #hash = 0;
 
   event({ time, node, cause }: TraceEvent): void {
+    // Any cheap mixing will do. 0x9e3779b1 is the usual multiplier of multiplicative hashing.
     const mixed = Math.imul(this.#hash ^ time, 0x9e3779b1) + Math.imul(cause, 31) + node;
     this.#hash = (mixed ^ (mixed >>> 15)) | 0;
   }

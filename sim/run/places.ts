@@ -7,6 +7,7 @@ import { tellPlacesBy } from "../runtime/thrown.ts";
  */
 const FRAME = /(?:\(|@|\bat )([^()\n@]*?):(\d+):\d+\)?$/gm;
 
+/** A frame's path without `file://`, a query or a fragment. */
 const plain = (file: string): string => file.replace(/^(?:file:\/\/)?/, "").replace(/[?#].*$/, "");
 
 /** This file's path. It is taken from a stack trace, because a plain script bundle has no `import.meta`. */
@@ -35,4 +36,5 @@ export function placeInStack(error: Error): string | undefined {
   return frame && `${frame.file.slice(frame.file.lastIndexOf("/") + 1)}:${frame.line}`;
 }
 
+// Importing this file makes the runtime use it to locate the errors that handlers throw.
 tellPlacesBy(placeInStack);

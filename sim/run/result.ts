@@ -10,6 +10,7 @@ import type { Judgement } from "./observer.ts";
 export function resultOf(run: Run, { expectations, notAsked }: Judgement): RunResult {
   const { scenario, world, options, observers, givenUp } = run;
   const verdict = verdictOf(expectations);
+  // The empty fields are placeholders that are filled in later. `notAsked` lists the checks that were skipped.
   const result: RunResult = {
     version: 1,
     revision: RESULT_REVISION,
@@ -34,6 +35,7 @@ export function resultOf(run: Run, { expectations, notAsked }: Judgement): RunRe
     files: {},
   };
   for (const observer of observers) Object.assign(result, observer.report?.({ verdict, expectations, notAsked }));
+  // Some remarks apply only to a scenario that a user wrote, and not to one that a hunt generated.
   const scope = options.isGenerated === true ? "generated" : "written";
   const remarks = observers.flatMap((observer) => observer.remarks?.(result) ?? []);
   return { ...result, ...remarkFields(remarks.filter((remark) => appliesTo(scope, remark))) };

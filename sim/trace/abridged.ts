@@ -1,4 +1,8 @@
 /**
+ * A trace is stored in *blocks* of events. A block's *annotations* record how nodes' state changed, and its *outline*
+ * is a smaller summary that can be read instead. A *turn* is a change of a role or a term, and a *print* is a
+ * fingerprint of a log entry.
+ *
  * Abridges a block's changes and violations for its outline. Roles, terms and fields with few changes are kept in full.
  * In a busier field, consecutive changes are merged into the first. A busy log keeps its changes, with fingerprints in
  * place of entries. Every field still ends the block with its true value.
@@ -28,7 +32,9 @@ const MORE = 4;
 const COMPACTED_PRINTS = 8;
 
 interface FieldItem {
+  /** How many of the block's events precede it. */
   readonly position: number;
+  /** The id of the event that made the change. */
   readonly event: number;
   readonly node: number;
   readonly field: string;

@@ -1,7 +1,11 @@
 /**
- * A gist summarizes a block's events for a survey of the run. It is built from the block, or read from its outline.
+ * A trace is stored in *blocks* of events, and a block's *outline* is a smaller summary that can be read instead.
+ * A gist summarizes a block's events for an overview of the run. It is built from the block (`take`), or read from its
+ * outline (`read`).
  * It has three levels of detail: the time, cause and node of every event; a few more columns for sent messages
  * (departures) and for other events that matter (notes); and the rare events, such as crashes, in full.
+ *
+ * Nodes and peers are stored plus one, so that -1, which means none, becomes 0.
  */
 import { type EventKind, eventKinds, TraceEvent } from "./event.ts";
 import { BLOCK_EVENTS } from "./layout.ts";
@@ -45,6 +49,7 @@ class Selection {
   readonly peer = new Int32Array(BLOCK_EVENTS);
   /** Each event's text, as an index into the gist's `texts`. */
   readonly text = new Int32Array(BLOCK_EVENTS);
+  /** Its meaning depends on the selection: see `departures` and `notes`. */
   readonly detail = new Int32Array(BLOCK_EVENTS);
 
   push(at: number, id: number, peer: number, text: number, detail: number): void {
@@ -92,6 +97,7 @@ class Selection {
 
 /** The summary of one block. The same object is reused for each block. */
 export class Gist {
+  /** The id of the block's first event. */
   first = 0;
   count = 0;
   /**
@@ -159,6 +165,7 @@ export class Gist {
   pairDeliveries(): void {
     const { departures, notes } = this;
     const { at, count, detail, id, peer, text } = notes;
+    // One number for a pair of receiver and sender.
     const linkOf = (row: number): number => ((this.node[at[row] as number] as number) << 15) ^ (peer[row] as number);
     const lastDeliveryByLink = new Map<number, number>();
     for (let row = 0; row < count; row += 1) if (detail[row] === DELIVER) lastDeliveryByLink.set(linkOf(row), row);

@@ -3,7 +3,11 @@
  * properties and the methods that `METHODS` does not list are not decoded, and bodies are truncated.
  *
  * A frame is a type (1 byte), a channel (2), a size (4), the payload and an end byte. A method's arguments are read
- * in order from its cursor, so the order of the reads matters. A tag numbers a delivery or a publish on its channel.
+ *
+ * A *method* is AMQP's word for a command, such as `basic.publish`. `message(protocol, text, statement, facts)`
+ * creates an `Operation`, whose statement is its text without the values that vary. `answer` records an operation's
+ * reply. in order from its cursor, so the order of the reads matters. A tag numbers a delivery or a publish on its
+ * channel.
  */
 import { printable, utf8, withoutDottedIds } from "./bytes.ts";
 import { Cursor, Framer } from "./cursor.ts";
@@ -15,7 +19,9 @@ export const isAmqp = (bytes: string): boolean => bytes.startsWith(HEADER);
 const FRAME = { method: 1, header: 2, body: 3 };
 const MAX_BODY = 4_000;
 
-/** By class and method. The reply to a method has the next number, except where it is listed. */
+/**
+ * By class and method. The reply to a method has the next number, except `basic.get-empty`, which has the one after.
+ */
 const METHODS: { readonly [id: string]: string } = {
   "10.40": "connection.open",
   "10.50": "connection.close",
@@ -51,6 +57,7 @@ const ACKNOWLEDGING = /^basic\.(ack|nack|reject)$/;
 const HAS_NAME = /^(queue\.|exchange\.|basic\.(consume|get)$)/;
 /** The bit of `no-ack` among their flags. */
 const NO_ACK: { readonly [name: string]: number } = { "basic.consume": 2, "basic.get": 1 };
+/** The methods that read or change messages, beside publishes and acknowledgements. The others are housekeeping. */
 const ACCESSES_DATA = /^(basic\.get|tx\.(commit|rollback)|queue\.(purge|delete))$/;
 
 interface Method {
@@ -65,6 +72,7 @@ interface Method {
 
 /** Reads the methods of one direction. A method with content is complete when its header and body have followed. */
 class MethodReader {
+  // The header is 7 bytes, and the end byte makes 8 beside the payload.
   readonly #frames = new Framer(7, (header) => 8 + new Cursor(header.take().slice(3)).unsigned(4));
   readonly #incomplete = new Map<number, Method>();
 
@@ -87,6 +95,7 @@ class MethodReader {
 
     const method = this.#incomplete.get(channel);
     if (method === undefined) return undefined;
+    // A content header has a class and a weight, 2 bytes each, and then the body's size.
     if (type === FRAME.header) method.bytesLeft = new Cursor(payload.take().slice(4)).unsigned(8);
     if (type === FRAME.body) {
       method.bytesLeft -= payload.left;
@@ -162,6 +171,7 @@ export class AmqpDecoder implements Decoder {
     if (ACKNOWLEDGING.test(name)) return acknowledgementOf(method, channel);
 
     if (name === "confirm.select") channel.publishes ??= 0;
+    // `take(2)` consumes the reserved argument before the name.
     const queue = HAS_NAME.test(name) && args.take(2) !== "" ? shortText(args) : "";
     // A consumer that has chosen its tag need not wait for the reply.
     if (name === "basic.consume") channel.consumers.set(shortText(args), queue);
@@ -185,6 +195,7 @@ export class AmqpDecoder implements Decoder {
     return operation;
   }
 
+  /** Handles a method from the server. Returns the operations that it answers, or the message that it pushes. */
   #onReply(method: Method, channel: Channel, at: Moment): Operation[] {
     const { name, args, classId, methodId } = method;
     if (name === "basic.deliver" || name === "basic.return") return [pushOf(method, channel)];
@@ -197,6 +208,7 @@ export class AmqpDecoder implements Decoder {
       return settle(channel.unconfirmed, tag, isMultiple).map((publish) => answer(publish, reply, at));
     }
 
+    // A close from the server fails everything that is waiting on the channel.
     if (name.endsWith(".close")) {
       const error = `${args.unsigned(2)} ${shortText(args)}`;
       const failed = [
@@ -224,6 +236,7 @@ export class AmqpDecoder implements Decoder {
 function acknowledgementOf({ name, args, channel: channelId }: Method, { deliveries }: Channel): Operation {
   const tag = args.unsigned(8);
   const flags = args.unsigned(1);
+  // `ack` has the bit `multiple`, `nack` has `multiple` and then `requeue`, and `reject` has only `requeue`.
   const isMultiple = name !== "basic.reject" && (flags & 1) !== 0;
   const requeueBit = name === "basic.nack" ? 2 : 1;
   const requeues = name !== "basic.ack" && (flags & requeueBit) !== 0;

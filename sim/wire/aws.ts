@@ -9,7 +9,11 @@ const MAX_TEXT = 200;
 const MAX_BODY = 4_000;
 const READ_ACTION = /^(Batch|Transact)?(Get|List|Describe|Query|Scan)/;
 
-/** The JSON protocol names the action in a header, and the Query protocol in a parameter beside the API's version. */
+/**
+ * The action of a request to AWS, such as `SendMessage`, or undefined for any other request. `head` is its request line
+ * and headers. The JSON protocol names the action in a header (`X-Amz-Target: AmazonSQS.SendMessage`), and the Query
+ * protocol in a parameter beside the API's version (`Action=SendMessage&Version=2012-11-05`).
+ */
 export function awsActionOf(head: string, body: string): string | undefined {
   const target = /^x-amz-target: *[\w.-]*\.(\w+)/im.exec(head)?.[1];
   if (target !== undefined) return target;
@@ -37,6 +41,7 @@ function parseFields(json: string): Fields | undefined {
 const listIn = (value: unknown): Fields[] => (Array.isArray(value) ? value.map((item) => Object(item)) : []);
 const textIn = (value: unknown): string => (typeof value === "string" ? value.slice(0, MAX_BODY) : "");
 const entriesIn = (input: Fields): Fields[] => ("Entries" in input ? listIn(input["Entries"]) : [input]);
+/** The queue's name, which is the last segment of its URL. */
 const queueIn = (input: Fields): string => textIn(input["QueueUrl"] ?? input["QueueName"]).replace(/.*\//, "");
 
 /** What a request to SQS adds to its operation. Nothing until all of its body has arrived. */

@@ -4,6 +4,9 @@
  *
  * A conversation is one connection, with a stream for each direction. A segment is decoded once, when it is first
  * sent, and becomes readable when it and all earlier ones have been delivered. Sequence numbers count segments.
+ *
+ * The caller passes each segment to `Conversations.onSend` when it is sent, and to `onDeliver` when it arrives. An
+ * `End` is a machine, an *incarnation* is one boot of it, and a `Moment` is the id and time of a trace event.
  */
 import { systemAt } from "./describe.ts";
 import { HttpDecoder } from "./http.ts";
@@ -42,6 +45,7 @@ class Stream<End> {
   incarnation: number | undefined;
   /** The receiver has closed the connection, so its code never sees what arrives later. */
   isAbandoned = false;
+  /** The sequence number of the next new segment. A lower one is a retransmission. */
   nextSent = 1;
   /** The data that is not readable yet, by sequence number. */
   readonly carried = new Map<number, Transmission<End>>();
@@ -84,7 +88,7 @@ export class Conversation<End> {
   protocol: ProtocolName = "plain";
   decoder: Decoder;
   readonly #context: DecoderContext;
-  /** What the client has sent while the protocol is undecided. */
+  /** What the client has sent while the protocol is undecided. Undefined once it is decided, or no longer can be. */
   #opening: string | undefined = "";
   #clientSegments = 0;
 
@@ -100,6 +104,7 @@ export class Conversation<End> {
     return this.#context.port;
   }
 
+  /** Decodes a segment's data, and switches decoders if it reveals the protocol, TLS or an upgrade to WebSocket. */
   decode(bytes: string, isRequest: boolean, at: Moment): Transmission<End> {
     if (isRequest) {
       this.#clientSegments += 1;
@@ -124,7 +129,8 @@ export class Conversation<End> {
   #recognize(bytes: string, isRequest: boolean): string {
     const opening = isRequest ? this.#opening + bytes : bytes;
     const isFirst = isRequest || this.#opening === "";
-    // Redis also takes commands as plain lines, and MySQL may greet with an error.
+    // If the bytes match no protocol, the server's port decides: Redis also takes commands as plain lines, and MySQL
+    // may greet with an error.
     const protocol = isFirst ? (recognize(opening, isRequest) ?? systemAt(this.#context.port)) : undefined;
     if (protocol !== undefined) {
       this.#decide(protocol);
@@ -202,7 +208,9 @@ export class Conversations<End extends string | number> {
     return [conversation, isRequest];
   }
 
-  /** Undefined for a datagram, a bare ACK, and a connection that is not decoded. */
+  /**
+   * Decodes a segment that is being sent. Undefined for a datagram, a bare ACK, and a connection that is not decoded.
+   */
   onSend(seen: Seen<End>, at: Moment): Sent<End> | undefined {
     const { type, segment, incarnation } = seen;
     if (type === "ACK" || type === "UDP") return undefined;

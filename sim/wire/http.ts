@@ -92,6 +92,7 @@ class MessageReader {
   /** A response lasts until the connection closes. What follows a request is its body, unless it can start another. */
   #unstatedLength(head: string): number {
     if (head.startsWith("HTTP/")) return Infinity;
+    // A request starts with a method in capitals, such as `GET `.
     return /^\s*[A-Z-]*( |$)/.test(this.#rest) ? 0 : this.#rest.length;
   }
 
@@ -121,7 +122,10 @@ const VERBS: { readonly [method: string]: Access["verb"] } = {
   DELETE: "delete",
 };
 
-/** RPC-style services send reads by POST, too: `/get`, `/v1/getUser`, `/orders/search`. */
+/**
+ * RPC-style services send reads by POST, too: `/get`, `/v1/getUser`, `/orders/search`. It matches neither `/reader` nor
+ * `/getOrCreate`.
+ */
 const READING_PATH =
   /\/_?([Gg]et|[Rr]ead|[Ff]ind|[Ll]ist|[Ss]earch|[Qq]uery|[Ll]ookup|[Ss]how)(?![a-z]|.*(Or|And)[A-Z])[^/]*$/;
 
@@ -139,6 +143,7 @@ export class HttpDecoder implements Decoder {
   readonly #requests = new MessageReader();
   readonly #responses = new MessageReader();
   readonly #pending: Operation[] = [];
+  /** The request whose body is arriving, and the one whose response is. */
   #sending: Operation | undefined;
   #answering: Operation | undefined;
   /** The bodies of the requests to SQS. */
@@ -170,10 +175,14 @@ export class HttpDecoder implements Decoder {
       });
   }
 
-  /** A fault may wait for the request's first segment, so its statement depends on nothing later. */
+  /**
+   * Creates the operation for a new request. An injected fault may be triggered by the request's first segment, so the
+   * `statement` that names it depends on nothing later.
+   */
   #operationOf({ head, body }: Message): Operation {
     const [method = "", target = ""] = head.split(" ", 2);
     const path = target.replace(/\?.*/, "");
+    // The first segment after any `api` or version: `/api/v1/orders` of `/api/v1/orders/7`.
     const route = /^\/(?:(?:api|v\d+)\/)*[a-z_-]*(?=\/|$)/i.exec(path)?.[0] ?? "";
     const statement = abridge(`${method} ${withoutIds(path)}`, MAX_STATEMENT);
     const key = /^(?:x-)?idempotency-key: *([^\r]*)/im.exec(head)?.[1];
@@ -231,9 +240,11 @@ export class HttpDecoder implements Decoder {
       if (isPartial) return undefined;
       Object.assign(request, sqsResponse(request, sqsInput, utf8(bytes)));
     }
+    // A response counts once: at its head, or for SQS when it is complete.
     const wasReported = !isNew && (sqsInput === undefined || request.replied !== undefined);
     if (wasReported) return undefined;
 
+    // `applied` is when a write became visible. A poll that received nothing wrote nothing.
     const mayHaveWritten = request.accesses[0]?.verb !== "read" && request.deliveries?.length !== 0;
     if (status < 400 && mayHaveWritten) request.applied = at;
     return Object.assign(request, { replied: at });

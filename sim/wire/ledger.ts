@@ -3,6 +3,9 @@
  *
  * A delivery is matched to its message by the broker's id for it or, if there is none, by its body. Each consumer
  * group has its own count of deliveries. A receipt links a delivery to the acknowledgement that later names it.
+ *
+ * For each operation, call `onSent`, then `onArrival` when it reaches the broker, and `onReply` when the broker
+ * responds. A `Moment` is the id and time of a trace event.
  */
 import type { Acknowledgement, Delivery, Moment, Operation, Publication } from "./operation.ts";
 
@@ -93,6 +96,7 @@ export class MessageLedger {
   /** A request has reached the broker, which may deliver its messages before it confirms them. */
   onArrival(operation: Operation, link: Link): void {
     const { protocol, publications = [], acks = [], isOneWay } = operation;
+    // Only these two are tracked from their arrival. With the others, tracking starts at the broker's reply.
     if (protocol !== "nats" && protocol !== "amqp") return;
     for (const publication of publications) {
       this.#publish(publication, operation, link, protocol === "amqp" ? "queued" : "unconfirmed");
@@ -112,7 +116,7 @@ export class MessageLedger {
 
     for (const publication of publications) this.#confirm(publication, operation, link);
     for (const ack of acks) this.#acknowledge(ack, operation, link);
-    // Kafka's brokers replicate by fetching.
+    // Kafka's brokers replicate by fetching from each other, which is no delivery to a consumer.
     if (link.client !== link.broker) for (const delivery of deliveries) this.#deliver(delivery, operation, link, at);
   }
 
@@ -146,6 +150,7 @@ export class MessageLedger {
     if (publication.id !== undefined) this.#identify(message, publication, link);
   }
 
+  /** Marks a message as kept by its broker, and records the id under which it was seen. */
   #identify(message: TrackedMessage, seen: Publication, link: Link): void {
     message.state = "queued";
     message.id = seen.id;
@@ -183,6 +188,7 @@ export class MessageLedger {
     // A broker that delivers it again has not kept an earlier acknowledgement.
     delete consumption.acknowledgedNs;
     const { receipt, offset = 0 } = delivery;
+    // Without a receipt, a delivery needs no acknowledgement.
     if (receipt === undefined) consumption.acknowledgedNs = timeNs;
     else entryOf(this.#unacknowledged, receiptKey(operation, receipt, link)).push({ offset, consumption });
   }

@@ -1,6 +1,7 @@
 /** What a decoder makes of the bytes of a connection: requests, their replies, and the data that they touch. */
 import { abridge, MAX_STATEMENT } from "./bytes.ts";
 
+/** A point in a run: the id of a trace event, and its time. */
 export interface Moment {
   readonly event: number;
   readonly timeNs: number;
@@ -60,6 +61,7 @@ export interface Delivery extends Publication {
 /** A message that its consumer discards permanently counts as acknowledged. */
 export interface Acknowledgement {
   readonly receipt: string;
+  /** For a log: it covers the records below this offset. */
   readonly below?: number;
 }
 
@@ -168,7 +170,10 @@ export function message(
   return { protocol, text, shape: statement ?? text, statement, accesses: [], values: [], ...facts };
 }
 
-/** `isVisible`: a write that has succeeded is visible to others from now on. */
+/**
+ * Records an operation's reply, and returns the operation. A write that succeeded and changed something is marked as
+ * applied, unless `isVisible` is false because others cannot see it yet.
+ */
 export function answer(operation: Operation, reply: Reply, at: Moment, isVisible = true): Operation {
   const hasFailed = reply.type === "error" || (reply.type === "status" && reply.status >= 400);
   const isEmpty = (reply.type === "value" && reply.value === null) || (reply.type === "done" && reply.count === 0);

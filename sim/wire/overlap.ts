@@ -3,7 +3,7 @@ import type { Access } from "./operation.ts";
 
 const lastSegment = (path: string): string => path.slice(path.lastIndexOf("/"));
 
-/** Whether a row is outside the range that a read selects. */
+/** Whether the row that the second access names is outside the range that the first selects: `id = 3` and `id > 7`. */
 const excludes = ({ bounds = [] }: Access, { where }: Access): boolean =>
   bounds.some(([column, sign, limit]) => {
     const excess = (Number(where[column]) - limit) * (sign.startsWith("<") ? 1 : -1);
@@ -17,6 +17,7 @@ export function overlaps(a: Access, b: Access): boolean {
   const pathA = a.where["path"];
   const pathB = b.where["path"];
   if (a.store === "service" && pathA !== undefined && pathB !== undefined) {
+    // `/orders` covers `/orders/7`, and `/orders/7` may be the same resource as `/cancel/7`.
     const isNested = `${pathA}/`.startsWith(`${pathB}/`) || pathB.startsWith(`${pathA}/`);
     return isNested || lastSegment(pathA) === lastSegment(pathB);
   }

@@ -2,6 +2,9 @@
  * A fast check of a multi-value register whose reads all follow the last change. They must return exactly the values
  * that were not replaced, in whatever order the changes applied. A change with an unknown outcome may have happened
  * only if the values that it replaces are gone, and its own value is present or was replaced in turn.
+ *
+ * A multi-value register keeps concurrent writes side by side. After `replace([], a)`, `replace([], b)` and
+ * `replace([a], c)`, a read must return b and c.
  */
 import type { Operation } from "../history.ts";
 import { valueText } from "../models/model.ts";
@@ -21,6 +24,7 @@ function changeOf(operation: Operation): Change {
   return { operation, value: valueText(value), seen: (seen ?? []).map(valueText) };
 }
 
+/** Checks the operations on one key. `UNDECIDED` means that this shortcut does not apply, so a search must decide. */
 function judge(part: readonly Operation[]): FastOutcome {
   const reads = part.filter(({ f, outcome }) => f === "read" && outcome === "ok");
   const updates = part.filter(({ f }) => f !== "read");

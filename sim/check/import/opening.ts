@@ -1,6 +1,9 @@
 /**
  * Skips the code around a history that was copied out of a program: `[…]`, `(def h (h/history […]))`, `{"history":
  * […]}` or `const h = […];`.
+ *
+ * The `head` is the start of the file's text. Its "opening" is everything before the first operation. In EDN, Clojure's
+ * data format, an operation is a map such as `{:type :invoke}`, and `#_` comments out the next form.
  */
 import { readNext } from "./edn.ts";
 import { Mistake } from "./mistake.ts";
@@ -16,7 +19,9 @@ export interface Opening {
 }
 
 const CLOSERS: { readonly [opener: string]: string } = { "(": ")", "[": "]", "{": "}" };
+/** EDN's white space, which includes commas and `;` comments. */
 const BLANK = /(?:[\s,]|;[^\n]*)*/y;
+/** The start of a tagged map, such as `#jepsen.history.Op{`. */
 const TAG = /#[\w./-]+\s*\{/y;
 const TOKEN = /[^\s,;"()[\]{}]+/y;
 const STRING = /"[^"\\]*(?:\\[^][^"\\]*)*"/y;
@@ -41,6 +46,7 @@ export function ednOpening(head: string): Opening | undefined {
 
     const isDiscarded = head.startsWith("#_", at);
     const isOperation = next === "{" || (!isDiscarded && matchAt(TAG, head, at) !== -1);
+    // The opening ends at the first operation, at the end of the text, or where an empty list closes.
     if (isOperation || next === "" || next === closers[0]) {
       return { at: inside, first: isOperation ? at : undefined, closers, isWrapped };
     }

@@ -17,6 +17,7 @@ const OPERATIONS = /\b(?:invoke|call|push|enq|insert)\b|^\s*\[?[rw][\s(]/m;
 /** A filter for the text that starts with `head`, or undefined if it needs no cleaning. */
 export function pasteIn(head: string, file: string): Paste | undefined {
   const lines = head.split("\n").filter((line) => line.trim() !== "");
+  // The last line need not have a quote mark, because `head` may end in the middle of it.
   const isQuoted = lines.length > 1 && lines.every((line, at) => QUOTE.test(line) || at === lines.length - 1);
   const unquoted = isQuoted ? lines.map((line) => line.replace(QUOTE, "")) : lines;
 
@@ -82,6 +83,7 @@ export class Paste {
     if (this.#block !== undefined) {
       const isFence = FENCE.test(line);
       if (isFence) this.#fencesSeen++;
+      // Each earlier block has two fences, and one more opens this block.
       const isInHistoryBlock = this.#fencesSeen === this.#block * 2 + 1;
       if (isFence || !isInHistoryBlock) return "";
     }

@@ -4,6 +4,9 @@
  *
  * A list shows the order of its appends. A register shows only that a transaction which read a value and then wrote the
  * key overwrote that value, which Maelstrom assumes too (Elle's `:wfr-keys?`).
+ *
+ * A step of a transaction is `[f, key, value]`, where `f` is "r" for a read and anything else is a write or an append.
+ * A value is "installed" once its writer has committed it as its last write of the key.
  */
 import { addTo } from "../lists.ts";
 import type { Transaction, TransactionModel } from "../transactions/transaction.ts";
@@ -33,6 +36,9 @@ interface KeyHistory {
 
 type CheckResult = Pick<Verdict, "verdict" | "detail" | "anomalies" | "failure" | "witness">;
 
+/**
+ * Fails on an impossible read, or else on a cycle of writes. A pass has an order of the transactions as its witness.
+ */
 export function judgeReadUncommitted(transactions: readonly Transaction[], model: TransactionModel): Verdict {
   const keys = keysOf(transactions, model);
   const size = transactions.length;
@@ -47,6 +53,7 @@ export function judgeReadUncommitted(transactions: readonly Transaction[], model
   };
 }
 
+/** Groups the steps by key. It keeps the writes of all transactions, but only the reads of committed ones. */
 function keysOf(transactions: readonly Transaction[], model: TransactionModel): KeyHistory[] {
   const keys = new Map<string, KeyHistory>();
   transactions.forEach(({ steps, outcome }, transaction) => {
@@ -118,7 +125,10 @@ function checkWriteOrder(
   return { verdict: "pass", detail, witness: [{ part: "", order: committed }] };
 }
 
-/** Pairs of an earlier and a later writer, from the longest read. Appends that it lacks came later, if reads agree. */
+/**
+ * Pairs of an earlier and a later writer of a list. If the longest read is [1, 2], the writer of 1 precedes the writer
+ * of 2. If all reads are prefixes of that list, the writer of 2 also precedes each committed append that it lacks.
+ */
 function appendOrder({ writers, reads }: KeyHistory, isCommitted: (t: number) => boolean): [number, number][] {
   const writerOf = (value: unknown): number => writers.get(value)?.[0] ?? -1;
   const lists = reads.map(({ reader, values }) =>
@@ -158,6 +168,7 @@ function isAmbiguous({ writers, reads }: KeyHistory): boolean {
   return reads.some(({ values: [value], isOverwritten }) => isOverwritten && new Set(writers.get(value)).size > 1);
 }
 
+/** A failing result, placed at the last of the `involved` transactions. */
 function failure(
   anomaly: string,
   what: string,

@@ -10,6 +10,8 @@
  * total-queue assumes that a message is redelivered if its dequeue did not complete. A dequeue that acknowledges the
  * message itself breaks that assumption, and the history marks it with `mayConsume`. Each of those can explain one
  * missing message of its queue.
+ *
+ * "Bag" is the name of this model. An operation's `key` names its queue, and the outcome `info` means no response.
  */
 import { groupBy } from "../../data/group-by.ts";
 import { UNKNOWN } from "../beginnings.ts";
@@ -46,6 +48,7 @@ export function judgeBag(operations: readonly Operation[], lines?: readonly numb
   };
 
   const words = new Words(operations);
+  // With an unknown initial state, any delivered message may have been in the queue from the start.
   const unexpectedDelivery = initial === UNKNOWN ? undefined : firstUnexpected(messages);
   if (unexpectedDelivery !== undefined) {
     return {
@@ -59,8 +62,8 @@ export function judgeBag(operations: readonly Operation[], lines?: readonly numb
 
   const missing = messages.flatMap(undelivered);
   if (missing.length === 0) return { ...base, ...summary(messages) };
-  const gaps = gapsOf(missing, operations);
-  if (gaps.length === 0) {
+  const shortfalls = shortfallsOf(missing, operations);
+  if (shortfalls.length === 0) {
     return {
       ...base,
       verdict: "unknown",
@@ -68,17 +71,17 @@ export function judgeBag(operations: readonly Operation[], lines?: readonly numb
     };
   }
 
-  const gap = gaps.find((candidate) => lostIn(candidate) > 0);
-  if (gap === undefined) return { ...base, verdict: "unknown", detail: ambiguityText(gaps) };
+  const shortfall = shortfalls.find((candidate) => lostIn(candidate) > 0);
+  if (shortfall === undefined) return { ...base, verdict: "unknown", detail: ambiguityText(shortfalls) };
 
-  const lost = gap.puts[0]!;
-  const { last } = gap.drain;
+  const lost = shortfall.puts[0]!;
+  const { last } = shortfall.drain;
   const evidence = last === undefined ? "" : say`, although ${words.did(last)}`;
   const detail = say`lost: ${words.hadDone(lost)}, but ${shown(lost.input)} was never delivered${evidence}`;
   return {
     ...base,
     verdict: "fail",
-    ...worded(say`${detail}${unexplainedText(gap)}`),
+    ...worded(say`${detail}${unexplainedText(shortfall)}`),
     anomalies: ["lost"],
     failure: failureAt(last === undefined ? [lost] : [lost, last]),
     ...(last === undefined && { hint: ASSUMED_DRAINED_HINT }),
@@ -87,40 +90,41 @@ export function judgeBag(operations: readonly Operation[], lines?: readonly numb
 
 /** How many acknowledged messages were certainly never delivered, and how many more may not have been. */
 export function lostFromBag(operations: readonly Operation[]): { readonly lost: number; readonly uncertain: number } {
-  const gaps = gapsOf(messagesOf(operations, []).flatMap(undelivered), operations);
-  const lost = gaps.reduce((sum, gap) => sum + lostIn(gap), 0);
-  return { lost, uncertain: gaps.flatMap(({ puts }) => puts).length - lost };
+  const shortfalls = shortfallsOf(messagesOf(operations, []).flatMap(undelivered), operations);
+  const lost = shortfalls.reduce((sum, shortfall) => sum + lostIn(shortfall), 0);
+  return { lost, uncertain: shortfalls.flatMap(({ puts }) => puts).length - lost };
 }
 
 /** The messages that are missing from one queue, although it was drained. */
-interface Gap {
+interface Shortfall {
   readonly puts: readonly Operation[];
   readonly drain: Drain;
 }
 
-/** The gaps of the drained queues, in the order of their first messages in `missing`. */
-function gapsOf(missing: readonly Operation[], operations: readonly Operation[]): Gap[] {
+/** The shortfalls of the drained queues, in the order of their first messages in `missing`. */
+function shortfallsOf(missing: readonly Operation[], operations: readonly Operation[]): Shortfall[] {
   const byKey = groupBy(operations, ({ key }) => key);
+  // In reverse, so that each client's first operation is the entry that stays.
   const sessionStarts = new Map(operations.toReversed().map(({ client, invoked }) => [client, invoked]));
   const keys = new Set(missing.map(({ key }) => key));
   const drains = new Map([...keys].map((key) => [key, drainOf(byKey.get(key)!, sessionStarts)]));
 
-  const gaps = new Map<string, Gap & { readonly puts: Operation[] }>();
+  const shortfalls = new Map<string, Shortfall & { readonly puts: Operation[] }>();
   for (const enqueue of missing) {
-    const gap = gaps.get(enqueue.key) ?? { puts: [], drain: drains.get(enqueue.key)! };
-    if (!isDrained(enqueue, gap.drain)) continue;
-    gap.puts.push(enqueue);
-    gaps.set(enqueue.key, gap);
+    const shortfall = shortfalls.get(enqueue.key) ?? { puts: [], drain: drains.get(enqueue.key)! };
+    if (!isDrained(enqueue, shortfall.drain)) continue;
+    shortfall.puts.push(enqueue);
+    shortfalls.set(enqueue.key, shortfall);
   }
-  return [...gaps.values()];
+  return [...shortfalls.values()];
 }
 
 /** How many of the missing messages cannot be explained by dequeues with an unknown outcome. */
-const lostIn = ({ puts, drain }: Gap): number => Math.max(0, puts.length - drain.unknown);
+const lostIn = ({ puts, drain }: Shortfall): number => Math.max(0, puts.length - drain.unknown);
 
-function ambiguityText(gaps: readonly Gap[]): string {
-  const puts = gaps.flatMap((gap) => gap.puts);
-  const unknown = gaps.reduce((sum, { drain }) => sum + drain.unknown, 0);
+function ambiguityText(shortfalls: readonly Shortfall[]): string {
+  const puts = shortfalls.flatMap((shortfall) => shortfall.puts);
+  const unknown = shortfalls.reduce((sum, { drain }) => sum + drain.unknown, 0);
   const isSingle = puts.length === 1;
   const messages = isSingle
     ? `the acknowledged message ${shown(puts[0]!.input)} was`
@@ -129,7 +133,7 @@ function ambiguityText(gaps: readonly Gap[]): string {
   return `${messages} never delivered, but ${count(unknown, "dequeue")} with an unknown outcome may have removed ${them}. To decide that, let \`dequeue\` return a message even if its acknowledgement fails, and \`fail()\` if it removed none`;
 }
 
-function unexplainedText({ puts, drain: { unknown } }: Gap): string {
+function unexplainedText({ puts, drain: { unknown } }: Shortfall): string {
   if (unknown === 0) return "";
   return `; ${count(puts.length, "message")} are missing, and ${count(unknown, "dequeue")} with an unknown outcome cannot have removed them all`;
 }
@@ -216,6 +220,7 @@ function drainOf(operations: readonly Operation[], sessionStarts: ReadonlyMap<st
   const last = dequeues.findLast((dequeue) => showsEmpty(dequeue) && isConclusive(dequeue));
 
   const final = dequeues.at(-1);
+  // Only a simulated operation has the id of a trace event. An imported one has -1.
   // Our own runs record empty results, and end on time whether or not the queue is drained.
   const isSimulated = final !== undefined && final.invokeEvent >= 0;
   const omitsEmptyResults = !isSimulated && !dequeues.some(findsNothing);
@@ -225,6 +230,7 @@ function drainOf(operations: readonly Operation[], sessionStarts: ReadonlyMap<st
   const hasAcks = operations.some((operation) => operation.f === "ack");
   return {
     last,
+    // `consumed: null` marks a `mayConsume` dequeue whose message, if any, is unknown.
     unknown: hasAcks ? 0 : dequeues.filter(({ notes }) => notes?.consumed === null).length,
     ended: dequeues.reduce(
       (latest, { outcome, returned }) => (outcome === "ok" ? Math.max(latest, returned) : latest),
@@ -255,6 +261,7 @@ function summary(messages: readonly Message[]): Pick<Verdict, "verdict" | "detai
   return { verdict: "pass", detail: `${count(acknowledged, "message")} acknowledged and delivered; ${repeated}` };
 }
 
+/** What is wrong with the shape of an operation, or undefined if the model accepts it. */
 function misfit({ f, input, outcome }: Operation): string | undefined {
   if (!BAG_FUNCTIONS.includes(f)) {
     return `the bag model does not support ${f}; its operations are ${BAG_FUNCTIONS.join(", ")}`;

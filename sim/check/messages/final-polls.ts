@@ -4,6 +4,12 @@
  *
  * There are two kinds of poll. A plain poll names one log in its key, and some protocols answer it with the whole log.
  * A Jepsen consumer's poll has the key "", and returns the next batch from the partitions that the consumer owns.
+ *
+ * A poll is a final read of a partition if both hold:
+ * 1. the harness marked it as final, or it started after the last acknowledged send was invoked;
+ * 2. it reached the end of that partition (see `#finalReads`).
+ *
+ * `invoked` and `returned` are positions in the history, and the outcome `info` means no response.
  */
 import { groupBy } from "../../data/group-by.ts";
 import type { Operation } from "../history.ts";
@@ -28,6 +34,7 @@ export class FinalPolls {
   constructor(operations: readonly Operation[], isPlain: (operation: Operation) => boolean) {
     const lastSend =
       operations.findLast((operation) => operation.outcome === "ok" && sentBy(operation).length > 0)?.invoked ?? -1;
+    // In reverse, so that each client's first operation is the entry that stays.
     const sessionStarts = new Map(operations.toReversed().map(({ client, invoked }) => [client, invoked]));
     // A session that is still running the workload may have asked a replica that lags.
     const isLate = (poll: Operation): boolean => {
@@ -53,6 +60,7 @@ export class FinalPolls {
     const hasVanished = canDetectVanished ? vanishedFrom(partition, new Set(finalReads)) : () => false;
     return committedIn(partition).flatMap((message) => {
       const wasPolled = polled.has(valueText(message.value));
+      // A send without a response is here only if a poll proved that its transaction committed.
       const wasDue = message.operation.outcome === "info" || message.operation.returned < finalRead.invoked;
       const isMissing = wasDue && (!wasPolled || hasVanished(message));
       return isMissing ? [{ message, finalRead, wasPolled }] : [];
@@ -66,6 +74,7 @@ export class FinalPolls {
    * new. If polls return the whole log, it is enough that polling again returned, or would have returned, nothing new.
    */
   #finalReads({ key, polled }: Partition, batches: Batches, isWholeLog: boolean): Operation[] {
+    // By offset: when a poll first returned it. `lastDiscovery` is the last time that any poll found something new.
     const firstSightings = new Map(polled.toReversed().map(({ offset, operation }) => [offset, operation.returned]));
     const lastDiscovery = [...firstSightings.values()].reduce((latest, returned) => Math.max(latest, returned), -1);
     const hasOneStart = new Set([...batches.values()].map(({ first }) => first)).size === 1;
@@ -100,6 +109,7 @@ function pollsOf(operations: readonly Operation[]): Poll[] {
   for (const operation of operations) {
     const { f, process, input, key, outcome } = operation;
     if (f === "assign" || f === "subscribe") {
+      // An assigned partition is covered by every later poll, hence the index 0. A subscription starts with none.
       owned.set(process, new Map(f === "assign" ? keysIn(input).map((partition) => [partition, 0]) : []));
     }
 
@@ -163,6 +173,7 @@ function vanishedFrom({ polled }: Partition, finalReads: ReadonlySet<Operation>)
   return ({ value, offset }) => offset !== null && offset >= first && !values.has(valueText(value));
 }
 
+/** The acknowledged messages, and those of a transaction that must have committed because a poll saw one of them. */
 function committedIn({ acknowledged, implied }: Partition): Message[] {
   return [...acknowledged, ...implied];
 }

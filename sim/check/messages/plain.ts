@@ -15,7 +15,8 @@ export function misfitOf(operation: Operation): string | undefined {
 
 /**
  * Rewrites a `send`, which may return its offset, or a `poll`, which returns `[offset, value]` pairs, as a list of
- * steps. Other operations are unchanged.
+ * steps. A send of "a" to the log k that returned offset 3 gets the input `[["send", "k", "a"]]` and the output
+ * `[["send", "k", [3, "a"]]]`. Any other operation is returned as the same object.
  */
 export function inSteps(operation: Operation): Operation {
   const { f, key, input, output, outcome } = operation;

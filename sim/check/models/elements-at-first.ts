@@ -1,4 +1,8 @@
-/** Infers a set's unknown initial elements. */
+/**
+ * Infers a set's unknown initial elements, for `--initial unknown`. `part` is the operations on one set, and `isTimed`
+ * says whether real-time order applies across sessions. The result has the candidate sets in `values`, and `isAll` says
+ * whether they are exhaustive.
+ */
 import type { Operation } from "../history.ts";
 import { type Beginnings, valueText } from "./model.ts";
 import { mayPrecede } from "./starts.ts";

@@ -2,6 +2,9 @@
  * Supports a log whose initial state is a number of unknown entries. Only those that were read matter, so the offsets
  * are renumbered without the others. With 1,000 initial entries of which only offset 7 was read, offset 7 becomes 0,
  * and the first append, at offset 1,000, gets offset 1.
+ *
+ * A `read` whose input is null returns the whole log, and any other returns the entry at that offset. `part` is the
+ * operations on one log. A `Whole` is an integer of any size.
  */
 import type { Operation } from "../history.ts";
 import { isWhole, negative, plus, type Whole } from "../whole.ts";
@@ -20,6 +23,7 @@ export function withSoMany(initialLength: Whole, part: readonly Operation[]): Re
   const reads = part.filter(({ f, outcome }) => f === "read" && outcome === "ok");
   const fullReads = reads.filter(({ input }) => input === null).map(({ output }) => output as readonly unknown[]);
 
+  // By initial offset: the entry that a read found there, or null if reads found nothing.
   const seen = new Map<Whole, unknown>();
   const recordEntry = (offset: Whole, value: unknown): void => {
     if (offset < initialLength && (seen.get(offset) ?? null) === null) seen.set(offset, value);
@@ -60,10 +64,11 @@ export function tellsOffset({ f, input, output }: Pick<Operation, "f" | "input" 
 
 /**
  * The possible initial lengths, inferred as for a counter that each append increments. It assumes that no initial entry
- * is appended again.
+ * is appended again. `isAll` in the result says whether the candidates are exhaustive.
  */
 export function entriesAtFirst(part: readonly Operation[], isTimed: boolean): Beginnings {
   const appends = byInput(part, "append");
+  // By value: the offset at which a read found it, if only one append can have put it there.
   const appendOffsets = new Map<string, Whole>();
   let minLength: Whole = 0;
   let isAll = true;

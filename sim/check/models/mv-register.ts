@@ -28,6 +28,7 @@ export const mvRegister = plainModel<Values>({
       return values.filter((text) => !removed.includes(text));
     },
   },
+  // `changes` give the state after an update. `looks` say whether a read's result is possible in a state.
   looks: {
     read: (values, { output }) =>
       valueText([...values]) === valueText([...new Set((output as readonly unknown[]).map(valueText))].sort()),
@@ -39,6 +40,7 @@ export const mvRegister = plainModel<Values>({
   misfit,
 });
 
+/** What is wrong with the shape of an operation, if anything. `known` means that it has a result. */
 function misfit({ f, input, output, known }: Call): string | undefined {
   if (f === "replace" && !(Array.isArray(input) && input.length === 2 && listFrom(input[0]) !== undefined)) {
     return "replace needs the value [seen, new], where seen is a list";

@@ -1,4 +1,8 @@
-/** Infers a register's unknown initial value. */
+/**
+ * Infers a register's unknown initial value, for `--initial unknown`. `part` is the operations on one register. The
+ * result has the candidates in `values`, and `isAll` says whether they are exhaustive. The candidate `UNSEEN` stands
+ * for an initial value that no client saw.
+ */
 import type { Operation } from "../history.ts";
 import { type Beginnings, UNSEEN, valueText } from "./model.ts";
 
@@ -50,6 +54,7 @@ export function registersAtFirst(part: readonly Operation[], isTimed: boolean): 
   return { values: candidates.slice(0, MAX_CANDIDATES), isAll: candidates.length <= MAX_CANDIDATES };
 }
 
+/** The input of a compare-and-set: `[expected, new]`. */
 function pairOf(input: unknown): readonly [unknown, unknown] {
   return input as readonly [unknown, unknown];
 }

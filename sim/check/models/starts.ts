@@ -1,4 +1,10 @@
-/** Infers unknown initial states: the helpers that all models share, and the inference for counters. */
+/**
+ * Infers unknown initial states: the helpers that all models share, and the inference for counters.
+ *
+ * A "start" is a candidate initial value. If a read returns 10 after one completed `add(3)` and concurrently with an
+ * `add(1)`, the starts are 7 and 6. `countOf` gives an operation's `change` to the counter, and the value that it
+ * `found` before that change, if it returned one. `isAll` in a result says whether the candidates are exhaustive.
+ */
 import type { Operation } from "../history.ts";
 import { negative, plus, type Whole } from "../whole.ts";
 import { type Beginnings, type Count, valueText } from "./model.ts";
@@ -37,6 +43,7 @@ export function startsOf(
 ): Beginnings {
   const results = part
     .filter((operation) => countOf(operation).found !== undefined)
+    // Two operations that never returned both have Infinity, whose difference is NaN.
     .sort((a, b) => (a.returned === b.returned ? 0 : a.returned - b.returned));
   let fewest: Beginnings | undefined;
   for (const operation of results.slice(0, MAX_RESULTS)) {
@@ -60,6 +67,7 @@ function startsBy(
     const isLater = isOrdered && other.invoked > operation.returned;
     if (other === operation || change === 0 || isLater) continue;
 
+    // A change that certainly came first is subtracted from every start. One that may have keeps both possibilities.
     const subtracted = [...starts].map((start) => plus(start, negative(change)));
     const isCertain = isOrdered && other.returned < operation.invoked;
     starts = new Set(isCertain ? subtracted : [...starts, ...subtracted]);

@@ -36,6 +36,8 @@ export function thereAtFirst(
   if (values.length < 2 || !isOrdered) return { values: [values], isAll: isCountExact };
 
   // Concurrent removals do not reveal the initial order, so any order that explains the history will do.
+  // `before` makes up inserts that ended before the history began. With `false` they are concurrent, so the fast
+  // checker chooses their order.
   const puts = before(
     values.map((input) => ({ f: put, input })),
     part[0]!.key,

@@ -9,6 +9,7 @@ import { set } from "./set.ts";
 type Elements = readonly string[];
 const REMOVED = "†";
 
+/** `changes` give the state after an update, and `looks` say whether a read's result is possible in a state. */
 const sequential = plainModel<Elements>({
   name: "2p-set",
   summary: "one two-phase set per key, in which a removed element never returns: add, remove, read",

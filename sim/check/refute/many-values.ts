@@ -11,6 +11,11 @@ const pairOf = ({ f, input }: Operation): readonly [seen: readonly unknown[], va
   return [seen ?? [], value];
 };
 
+/**
+ * `culprit` is the operation whose result is wrong, and `until` has the operations on its key that were invoked
+ * before it returned. Returns a sentence with the operations that it names, or undefined if neither simple
+ * explanation applies.
+ */
 export const refuteManyValues: NonNullable<Model["refute"]> = (until, culprit, words) => {
   if (culprit.f !== "read") return undefined;
   const changes = until.filter(({ f }) => f !== "read");

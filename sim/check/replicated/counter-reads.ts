@@ -4,6 +4,9 @@
  *
  * A read's sum is `up - down`. Its obligations give the least of each total, and the updates that it can have seen
  * give the most. So the sum must be at least `least up - most down`, and at most `most up - least down`.
+ *
+ * An obligation is something that a read must reflect (see `obligations.ts`). For example, under read-your-writes a
+ * session that completed `add(5)` must read at least 3 if the only other visible update is `add(-2)`.
  */
 import type { Operation } from "../history.ts";
 import { addTo } from "../lists.ts";
@@ -35,6 +38,7 @@ export class CounterReads implements ReadChecker {
     }
   }
 
+  /** Why the read's sum is impossible, or undefined. Call it for each read, in the order of their completions. */
   check(read: Operation): WrongRead | undefined {
     const sum = BigInt(this.#model.countOf!(read).found ?? 0);
     const sessions = [...this.#sessions.values()].map((updates) =>
@@ -88,7 +92,10 @@ export class CounterReads implements ReadChecker {
     return least;
   }
 
-  /** If a session's last updates add up to more than the read can have missed, it saw one of them. */
+  /**
+   * If a session's last updates add up to more than the read can have missed, it saw one of them, and inherits what
+   * that update depends on. Returns whether that added an obligation.
+   */
   #inherits(read: Operation, updates: readonly Operation[], missed: Totals): boolean {
     const left = { ...missed };
     const seenUpdate = updates.findLast((update) =>

@@ -4,6 +4,11 @@
  * A read certainly saw an update if no other update explains its result. A read that returns 3 saw the only add of 3,
  * and a read that must reflect that add but lacks 3 saw the only removal of 3. What a read saw becomes an obligation
  * for later reads, as the guarantee requires. A "put" is any update that inserts an element.
+ *
+ * - An *obligation* is a fact that a read must reflect: an update is `visible`, or a put was `removed`.
+ *   `Obligations.on(read)` lists them, and `onSeen` records what a read saw and returns those that it inherits.
+ * - *Siblings* are the concurrent values of a multi-value register.
+ * - An update with `timesReceived > 1` was retried or duplicated, so it may have been applied again at any time.
  */
 import type { Operation } from "../history.ts";
 import type { Elements } from "./elements.ts";
@@ -22,6 +27,7 @@ export class ElementReads implements ReadChecker {
     this.#canSee = canSee;
   }
 
+  /** The first problem with a read, or undefined. Call it for each read, in the order of their completions. */
   check(read: Operation): WrongRead | undefined {
     return this.#explainPresent(read) ?? this.#explainAbsent(read) ?? this.#resurrected(read) ?? this.#tooShort(read);
   }
@@ -39,6 +45,7 @@ export class ElementReads implements ReadChecker {
       const [put, alternative] = this.#sourcesOf(element, read);
       if (put === undefined) return { problem: `with ${elements.shown(element)}, which had not been added` };
 
+      // With two possible puts, it is unknown which one the read saw.
       const inherited = alternative === undefined ? this.#obligations.onSeen(read, { type: "visible", of: put }) : [];
       const obligation = inherited.find(({ of }) => this.#isListedAfter(of, put, read));
       if (obligation === undefined) continue;
@@ -144,6 +151,7 @@ export class ElementReads implements ReadChecker {
     else if (f === "length") length = Number(output);
     else if (output === null) length = Number(input);
 
+    // With more obligations than entries, this is the first that has no entry.
     const obligation = this.#obligations.on(read)[length];
     return obligation && { problem: "so an entry is missing", obligation };
   }

@@ -22,6 +22,7 @@ export function someInterleaving(
 ): VerdictKind {
   if (updates.length > MAX_UPDATES) return "unknown";
   const spec = model.specify([...updates, ...reads]);
+  // An `act` is an operation as the specification sees it. It is undefined if the operation constrains nothing.
   const maskOf = (test: (update: Operation) => boolean): bigint =>
     updates.reduce((mask, update, at) => (test(update) ? mask | (1n << BigInt(at)) : mask), 0n);
 
@@ -35,7 +36,8 @@ export function someInterleaving(
   const required = maskOf(({ outcome }) => outcome === "ok");
   const finalReads = reads.map((read) => spec.act(read));
 
-  // For pruning: what the first read needs of the state, and the updates that can provide it.
+  // For pruning: `need` is what the first read requires of the state, and `givers` are the updates that can provide it.
+  // Once all of those are applied, a state that cannot reach the need is a dead end.
   const need = spec.need?.(finalReads[0]);
   const needs = new Map(need === undefined ? [] : [[need, 1]]);
   const givers = moves.reduce((mask, { act, bit }) => (spec.gives?.(act, needs).length ? mask | bit : mask), 0n);

@@ -4,6 +4,14 @@
  * An obligation is a fact that a read must reflect, such as "this add is visible". The guarantee's `marks` says what
  * creates one: the session's completed updates (`writes`), or what its reads saw (`sights`). Without `isPassedOn`, it
  * binds the session's own later reads. With it, it binds any session that sees a later update of this session.
+ *
+ * |          | binds its own session | is passed on        |
+ * | -------- | --------------------- | ------------------- |
+ * | `writes` | read your writes      | monotonic writes    |
+ * | `sights` | monotonic reads       | writes follow reads |
+ *
+ * The caller replays the history in order: `onUpdateInvoked` and `onUpdateReturned` for each update, and `on` and
+ * `onSeen` while it checks a read.
  */
 import type { Operation } from "../history.ts";
 import type { Guarantee } from "../session/duties.ts";
@@ -59,7 +67,10 @@ export class Obligations {
     return fact.type === "visible" ? this.inherit(read, fact.of) : [];
   }
 
-  /** The read saw this update, or a later one of the same session. */
+  /**
+   * The read saw this update, or a later one of the same session. Its session inherits what the writer had to pass on
+   * when the update began. Returns the obligations that it had not yet inherited from that writer.
+   */
   inherit(read: Operation, update: Operation): readonly Obligation[] {
     const reader = this.#sessionOf(read);
     const writer = this.#sessionOf(update);

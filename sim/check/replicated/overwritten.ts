@@ -1,4 +1,7 @@
-/** `eventual(causal)` for a register: the final value comes from a write that no other write certainly saw. */
+/**
+ * `eventual(causal)` for a register: the final value comes from a write that no other write certainly saw. If a client
+ * reads 1 and then writes 2, a final read of 1 is a violation. A "source" is a write of the value that was read.
+ */
 import type { Operation } from "../history.ts";
 import { foundBy, type Model, writtenBy } from "../models/model.ts";
 import type { Words } from "../words.ts";

@@ -17,7 +17,10 @@ import { atReplica, BY_VISIBILITY, inSession } from "./visibility.ts";
 import { say } from "../sentence.ts";
 import { worded } from "../worded.ts";
 
-/** `isTimed`: a read cannot see an update that began after it had ended, even in another session. */
+/**
+ * Replays the history, and checks each read as it completes against what its session must reflect by then. With
+ * `isTimed`, a read cannot see an update that began after it had ended, even in another session.
+ */
 export function judgeReplicatedSessions(
   level: keyof typeof guarantees,
   isTimed: boolean,
@@ -62,6 +65,7 @@ export function judgeReplicatedSessions(
   return { ...base, verdict: "pass", detail, evidence: { count: reads, noun: "read" } };
 }
 
+/** A clause for a passing verdict, about what the check cannot detect in this model. */
 function limitOf({ collection }: Model): string {
   if (collection === undefined) return "; a sum does not identify its updates, so only its bounds are checked";
   if (collection !== "siblings") return "";
@@ -80,6 +84,7 @@ function eventsOf(operations: readonly Operation[]): { operation: Operation; isR
     .sort((a, b) => a.at - b.at);
 }
 
+/** The sentence and the counterexample. `of`, `source` and `via` are explained at `Obligation`. */
 function failureOf(read: Operation, wrong: WrongRead, words: Words): Pick<Verdict, "detail" | "sentence" | "failure"> {
   const found = say`${words.did(read)}, ${wrong.problem}`;
   if (wrong.obligation === undefined) return { ...worded(found), failure: failureAt([read]) };

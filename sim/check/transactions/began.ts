@@ -2,6 +2,10 @@
  * Supports transaction histories that start from a non-empty database. The checkers assume that every key starts empty,
  * so the initial values are removed from the reads first. A list keeps its initial value as a prefix, and a register
  * until the first write.
+ *
+ * For example, if the list k starts as [1, 2], a read of [1, 2, 7] becomes [7]. If the register k starts as 5, a read
+ * of 5 becomes null. A `Began` is the initial `value` of the key `part`, or of all other keys if it has no `part`.
+ * A `Step` is `[f, key, value]`, where `f` is "r" for a read.
  */
 import type { HistoryEvent } from "../history.ts";
 import { same } from "../models/plain.ts";

@@ -3,6 +3,10 @@
  *
  * An edge says that one transaction's write of a key came before another's. A pass needs a witness order that agrees
  * with every edge. A failure needs a cycle of edges or an impossible read. Transactions are identified by index.
+ *
+ * `Steps` indexes the transactions' reads and writes. Its `views` are each transaction's reads of what others wrote,
+ * with the writer as `source`, the values as `seen`, and a list exactly as it was read as `whole`. A writer is
+ * negative if there is no single one.
  */
 import type { Verdict } from "../verdict.ts";
 import type { Verification } from "../verify/verify.ts";

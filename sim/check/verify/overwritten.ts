@@ -1,4 +1,7 @@
-/** The extra condition of `eventual(causal)` for registers, by its definition. */
+/**
+ * The extra condition of `eventual(causal)` for registers, by its definition: a final read must not return a value that
+ * was certainly overwritten. If a client reads 1 and then writes 2, a final read of 1 violates it.
+ */
 import type { Operation } from "../history.ts";
 import { foundBy, type Model, writtenBy } from "../models/model.ts";
 
@@ -9,6 +12,7 @@ export function returnsOverwritten(read: Operation, operations: readonly Operati
   const writes = part.filter((operation) => writtenBy(model.access!(operation)) !== undefined);
   const sources = writes.filter((write) => writtenBy(model.access!(write)) === value);
 
+  // An operation knows of a write if it is that write, or found a value that only that write can have produced.
   const knows = (operation: Operation, source: Operation): boolean =>
     operation === source ||
     (sources.length === 1 && value !== model.initial && foundBy(model.access!(operation)) === value);

@@ -3,6 +3,9 @@
  *
  * A rule is *blind* if it reads series that the run lacks. It cannot fire, so an outage that it might have caught in
  * production is graded as unknown, and not as missed.
+ *
+ * A `Recording` has the series that were scraped during one run. An *episode* is one period in which an alert was
+ * active.
  */
 import { exporters } from "../series/exporters/index.ts";
 import type { SeriesSource } from "../series/scraper.ts";
@@ -33,6 +36,7 @@ export interface MonitoredRun {
 
 const MS = 1_000_000;
 
+/** Returns the grades of the alerts, and the errors of the rules that could not be evaluated. */
 export function assess(run: MonitoredRun): { grades: AlertGrades; errors: Evaluation["errors"] } {
   const { config, source, recording, control, faults, outages } = run;
   const { rules = [], skipped = [], scrapeIntervalNs, minOutageNs } = config;
@@ -83,6 +87,7 @@ const periodOf = ({ fromNs, untilNs }: Span): Period => ({ fromMs: fromNs / MS, 
  * False if there is no healthy period to measure.
  */
 function addSteadyPast(run: MonitoredRun, recordings: readonly Recording[], rules: readonly Rule[]): boolean {
+  // The healthy period comes from the control if there is one, and otherwise from before the run's first fault.
   const { recording, outages } = run.control ?? run;
   const { intervalMs } = recording.store;
   const firstFaultNs = run.faults.reduce((first, { fromNs }) => Math.min(first, fromNs), Infinity);
@@ -92,6 +97,7 @@ function addSteadyPast(run: MonitoredRun, recordings: readonly Recording[], rule
 
   const baselines = baselinesOf(recording.store, period, (labels) => recording.isCounter(labels));
   for (const { store } of recordings) {
+    // The past normally replaces the scrape at time 0. It ends one interval earlier if a fault starts at that time.
     extendBack(store, baselines, firstFaultNs === 0 ? -intervalMs : 0);
     recordPast(rules, store);
   }
@@ -111,6 +117,7 @@ function unusableRules(
   blind: ReadonlyMap<Rule, readonly string[]>,
   timingOf: (rule: Rule) => Timing,
 ): UnusableRule[] {
+  // A lack is a selector's text. The prefix is removed from one that selects by a pattern, as `{__name__=~"disk.*"}`.
   const isStorage = (lack: string): boolean =>
     exporters[exporter]?.storage.test(lack.replace(/^\{__name__=~"/, "")) === true;
   return [
@@ -129,7 +136,10 @@ function unusableRules(
   ];
 }
 
-/** A rule reacts to an outage's faults too, and they can last longer than the outage. */
+/**
+ * Whether an unusable rule might have fired for this outage in production. A rule reacts to an outage's faults too, and
+ * they can last longer than the outage.
+ */
 function mightCatch({ needsNs, isAboutStorage }: UnusableRule, outage: Span, run: MonitoredRun): boolean {
   const faults = run.faults.filter((fault) => overlaps(fault, outage));
   if (isAboutStorage && !faults.some(({ affectsDisk }) => affectsDisk)) return false;

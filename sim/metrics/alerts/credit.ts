@@ -10,6 +10,7 @@ import { seriesKey } from "../series/labels.ts";
 import type { Episode, Rule } from "./rules.ts";
 import type { Timing } from "./timing.ts";
 
+/** The period of a fault or an outage. */
 export interface Span {
   readonly fromNs: number;
   readonly untilNs: number;
@@ -103,7 +104,8 @@ export class Credit {
 
   /**
    * Whether the alert was active before the first fault, and never resolved. Without a control, a watchdog or a
-   * threshold that normal traffic exceeds would otherwise catch every outage.
+   * threshold that normal traffic exceeds would otherwise catch every outage. If an outage came before any fault,
+   * only an alert that was active from time 0 counts.
    */
   #isConstant({ pendingMs, resolvedMs }: Episode): boolean {
     if (resolvedMs !== null) return false;

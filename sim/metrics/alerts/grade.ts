@@ -1,6 +1,9 @@
 /**
  * Grades a run's alerts against its outages and faults. An outage is caught if an alert fired because of it. Otherwise it
  * is missed, unless a rule was still pending or could not fire here. An alert that belongs to no outage is a false alarm.
+ *
+ * An *episode* is one activation of an alert: it becomes pending, may fire, and may resolve. `Credit` decides whether
+ * an episode fired because of a fault or outage, by comparing it with the same run without faults.
  */
 import { Credit, overlaps, type Circumstances, type Span } from "./credit.ts";
 import type { Disruption, Symptom } from "./impact.ts";
@@ -143,6 +146,7 @@ export function grade(observed: Observed): Pick<AlertGrades, "fired" | "outages"
     const outlasting = outages.find((outage) => outage.fromNs <= untilNs && outage.untilNs > untilNs);
     const span = { fromNs, untilNs: outlasting?.untilNs ?? untilNs };
     const firings = firingsFor(span, false);
+    // An alert that fired before the fault counts only if it caught an outage.
     const first = firings.find(({ atNs }) => atNs >= fromNs) ?? firings.find(({ episode }) => catching.has(episode));
     return { fault, fromNs, detection: detectionOf(first, span) };
   };
@@ -163,7 +167,10 @@ function triggerNs({ fromNs }: Span, faults: readonly Span[]): number {
   return Math.min(lastNs, fromNs);
 }
 
-/** `onRecovery`: a rule that fired only because the system recovered. */
+/**
+ * Why no alert caught an outage, as fields of its grade. `onRecovery`: a rule that fired only because of the
+ * recovery.
+ */
 function whyUncaught(
   outage: Span,
   observed: Observed,

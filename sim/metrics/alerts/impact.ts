@@ -27,6 +27,7 @@ export class Impact implements TraceSink {
   /** Operations that ended, and those of them that failed, timed out or were slower than the SLO allows. */
   total = 0;
   bad = 0;
+  /** The outcomes of the operations that were pending when the run ended, if the simulation went on to find them. */
   lateEndings: LateEndings = new Map();
   /** The bad operations that succeeded, but too slowly. */
   #slow = 0;
@@ -55,6 +56,7 @@ export class Impact implements TraceSink {
 
   /** The run's outages and its periods of stale data that are long enough to need an alert, in order and without overlaps. */
   outages(ofClients: readonly Outage[]): Disruption[] {
+    // A partial outage is one of latency if most of the run's bad operations were merely slow.
     const partialSymptom = this.#slow > this.bad / 2 ? "latency" : "errors";
     const outages = ofClients.map(({ fromNs, untilNs, event, scope }): Disruption => {
       return { fromNs, untilNs, event, symptoms: [scope === "all" ? "unavailable" : partialSymptom] };
@@ -79,6 +81,7 @@ export class Impact implements TraceSink {
     if (event.name !== this.#freshness?.event) return;
     const ageNs = (event.data as { readonly [field: string]: unknown } | null)?.[this.#freshness.field ?? ""];
     const overNs = typeof ageNs === "number" ? ageNs - (this.#config.slo?.freshness?.withinNs ?? 0) : 0;
+    // Negated, so that NaN returns too.
     if (!(overNs > 0)) return;
 
     // The data became too old `overNs` before this event.

@@ -1,4 +1,7 @@
-/** Decides which selectors match nothing that a run exposes. */
+/**
+ * Decides which PromQL selectors match nothing that a run exposes, so that their rules cannot fire. The result names
+ * what is lacking: `disk_free` for a metric that does not exist, or `up{job="db"}` if no series has that label.
+ */
 import { exporters } from "../series/exporters/index.ts";
 import { declaredFamilies, sampleNames, snakeCase } from "../series/families.ts";
 import { NAME, type Labels } from "../series/labels.ts";
@@ -33,6 +36,7 @@ export function lackingIn(source: SeriesSource, recordings: readonly Recording[]
       .flatMap((byKey) => [...byKey.values()]);
 
   return ({ name, matchers: written }) => {
+    // Rule evaluation produces this series, so it is never scraped.
     if (name === "ALERTS") return undefined;
 
     const series = seriesOf(name);

@@ -41,6 +41,7 @@ export class Recording {
     }
   }
 
+  /** Notes an instrument's series on first sight, and returns the positions of those to store. */
   #register(instrument: Instrument): readonly number[] {
     const { series, family } = instrument;
     for (const labels of series) {

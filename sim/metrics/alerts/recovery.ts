@@ -27,6 +27,7 @@ export function recoveryTest(
   const replays = new Map<Span, readonly Episode[]>();
 
   return ({ rule, labels, pendingMs }, outage) => {
+    // Only the second half of an outage can show its recovery.
     if (pendingMs < middleMs(outage)) return false;
     if (!replays.has(outage)) {
       const recovery = recoveryOf(store, outage);

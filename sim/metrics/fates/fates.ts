@@ -1,4 +1,8 @@
-/** Decides each operation's fate from how it ended and how long it waited. */
+/**
+ * Decides each operation's *fate* from how it ended and how long it waited: served, delayed, failed, timed out, or
+ * still in flight. A *row* is an operation's position in the `FateLog`. `floors` are the shortest waits that can
+ * count as an outage.
+ */
 import { floorsFor, type OutageFloors } from "../outages/outage.ts";
 import { quantileOf, type FateLog } from "../../record/operations.ts";
 import type { Fate, FateRules } from "./record.ts";
@@ -33,6 +37,7 @@ export class Fates {
     return Math.max(floorNs, ABNORMAL * (this.#usualNs.get(this.log.names[row]!) ?? 0));
   }
 
+  /** The wait beyond which an operation is late: the limit in the rules if there is one, or else an abnormal wait. */
   deadlineNs(row: number): number {
     return this.rules.slowNs ?? this.slowNs(row, this.floors.partialNs);
   }
@@ -52,6 +57,7 @@ export class Fates {
  * before any fault. That keeps a fault's delays from counting as usual.
  */
 function usualLatencies({ operations: log, faults: { firstNs } }: RunRecord): Map<string, number> {
+  // `healthy` is how many of the `waits` ended before the first fault.
   const byName = new Map<string, { waits: number[]; healthy: number }>();
   let fastestNs = Infinity;
   for (let row = 0; row < log.length; row += 1) {

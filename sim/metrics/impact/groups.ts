@@ -10,7 +10,10 @@ export interface FaultGroup extends Span {
 
 export const haveSameSides = (a: FaultSpan, b: FaultSpan): boolean => a.sides.join("|") === b.sides.join("|");
 
-/** A permanent fault is the background of later ones, which would otherwise all form one group. */
+/**
+ * Until when a fault draws later ones into its group. A permanent fault is the background of later ones, which would
+ * otherwise all form one group.
+ */
 const reachOf = ({ fromNs, untilNs }: Span): number => (untilNs === Infinity ? fromNs : untilNs);
 
 /** `occurrences` are in order of their start. `sources`: by id, the position of each in the scenario. */
@@ -44,7 +47,7 @@ export function unionOf(sorted: readonly Span[]): Span[] {
   return spans;
 }
 
-/** The nodes that a partition separates from its largest side. */
+/** The nodes that a fault separates from the largest side. If two sides tie for the largest, that is all nodes. */
 export function cutOffBy({ kind, sides }: FaultSpan, nodes: readonly string[]): string[] {
   if (kind === "isolate" || kind === "pause") return sides.flat();
   if (kind !== "partition") return [];

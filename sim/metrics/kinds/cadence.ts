@@ -20,7 +20,10 @@ export class Cadence {
   lastNs = 0;
   /** The longest time between two samples. */
   longest: Gap | undefined;
-  /** For a gauge that emits every change: the node that reported it last, and whether that was healthy at the end. */
+  /**
+   * For a gauge that emits every change: the node that reported it last, and whether that node was healthy at the
+   * end.
+   */
   source: number | undefined;
   isCurrent = false;
   #value = 0;

@@ -2,6 +2,9 @@
  * Says how well a run supports a claim about one of a protocol's metrics, such as `lag.max < 1s`. The evidence is the
  * number of samples, and what may be missing from them: an interval that never ended, or a gauge that stopped reporting.
  * That is a `gap` if it could change the verdict on the claim, and otherwise a `note`.
+ *
+ * A `Figure` is what was measured of the metric. A claim `isUpperBound` if it limits the metric from above, as that
+ * example does. Missing samples can only hide a violation of such a claim, or of one about the `.last` value.
  */
 import type { Evidence } from "../../check/evidence.ts";
 import { countOf, formatCount } from "../../text/units.ts";
@@ -35,6 +38,7 @@ export function figureEvidence(
   if (kind === "gauge") return { count, noun: "sample", ...gaugeGaps([measured, ...sources], claim, end) };
 
   const noun = kind === "interval" ? "interval" : "sample";
+  // `open` describes the intervals that had not ended. Their true lengths are greater than the measured ones.
   if (figure.open !== undefined) {
     const text = gaps.openText(figure.open);
     const open = { count, noun, isLowerBound: true };

@@ -1,4 +1,8 @@
-/** What has been measured of one of a protocol's metrics, overall or for one label. */
+/**
+ * What has been measured of one of a protocol's metrics, overall or for one label. Figures form a tree: for a metric by
+ * topic and partition, the overall figure has one for each topic in `series`, and each of those one for each partition.
+ * Which fields are used depends on the kind of metric.
+ */
 import { Histogram } from "../histogram.ts";
 import type { MetricMoment } from "../metric.ts";
 import type { Presence } from "../presence.ts";
@@ -19,12 +23,16 @@ export class Figure {
   presentSum = 0;
   last: number | null = null;
   greatest: number | null = null;
+  /** The event that reported `greatest`. */
   at: MetricMoment | undefined;
   /** The first value that was no number. */
   strange: string | undefined;
   values = new Histogram();
+  /** The time series: for each bucket of time, the number of events or the greatest value. */
   course: (number | null)[] = [];
+  /** For a failure detector: the suspicions that no fault explains. */
   falseAlarms = 0;
+  /** The intervals between its samples. */
   cadence = new Cadence();
   open: OpenIntervals | undefined;
   /** The samples that the protocol marked as lower bounds. They can raise only figures from the least of them up. */
@@ -72,13 +80,14 @@ export class Figure {
     return this.presentSum === 0 ? 0 : this.count / (this.presentSum / this.count);
   }
 
+  /** Records that the item `what` has reached a node. */
   reach(what: string, node: number, timeNs: number): void {
     const known = this.reached.get(what);
     if (known === undefined) this.reached.set(what, { firstNs: timeNs, nodes: new Set([node]) });
     else known.nodes.add(node);
   }
 
-  /** The share of nodes at which it never happened, among those present ever since it first did. */
+  /** The mean share of nodes that an item never reached, among those present ever since it first appeared. */
   residue(presence: Presence): number | null {
     const shares = [...this.reached.values()].flatMap(({ firstNs, nodes }) => {
       const present = presence.since(firstNs);

@@ -31,6 +31,7 @@ export class StartedIntervals {
   start(event: Emitted): void {
     const key = this.#keyOf(event);
     const { name, data, node, time, id } = event;
+    // The field named by `elapsed` says how long the interval had already lasted at this event.
     const elapsed = this.#metric.elapsed === undefined ? 0 : Number(fieldOf(event, this.#metric.elapsed) ?? 0);
     if (!this.#starts.has(key)) this.#starts.set(key, { name, data, node, time: time - elapsed, id });
   }

@@ -1,4 +1,7 @@
-/** Holds back the events of `durable` metrics until their node's disk has the change that they report. */
+/**
+ * Holds back the events of `durable` metrics until their node's disk has the change that they report, so that a change
+ * which a crash undoes is not counted. Offer each emitted event to `holds`, and count it later if `release` returns it.
+ */
 import type { EventMetric } from "../../protocol/metric.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 

@@ -1,4 +1,7 @@
-/** Availability and outages as metrics. */
+/**
+ * Availability and outages as metrics. `LongestWaits` has a clock for each scope (all operations, reads, writes, or one
+ * client), which measures the longest time without a success. `Downtime` has the list of outages.
+ */
 import { MIN_AFFECTED } from "../../trace/outage.ts";
 import type { MetricInfo, MetricMoment, MetricValues } from "../metric.ts";
 import { outagesOrWaits, type Downtime } from "./downtime.ts";
@@ -67,7 +70,10 @@ export function valueWithWarmup(
   return scope && waits.longestWithWarmupNs(scope, nowNs);
 }
 
-/** Why a metric is a lower bound if its own wait never ended. That wait may be the end of a longer, partial outage. */
+/**
+ * The reason why a metric is only a lower bound, if its longest wait had not ended when the run did. Otherwise
+ * undefined. That wait may be the end of a longer, partial outage.
+ */
 export function openWait(metric: string, waits: LongestWaits, { fates }: Downtime, nowNs: number): string | undefined {
   const scope = SCOPES.get(metric);
   const clock = scope && waits.clockOf(scope, nowNs);

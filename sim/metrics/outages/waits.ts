@@ -13,7 +13,7 @@ export class LongestWaits {
   #clocks = new Map<"reads" | "writes" | number, OutageClock>();
   /** The operations that a timeout has aborted, until their clients learn of it. */
   #timedOut = new Set<number>();
-  /** The clocks that have had such a refusal and no success since. A conflict does not end their wait. */
+  /** The clocks that have had such an abort and no success since. A conflict does not end their wait. */
   #blocked = new Set<"all" | "reads" | "writes" | number>();
 
   get pending(): number {
@@ -41,6 +41,9 @@ export class LongestWaits {
     if (operation !== undefined) this.#timedOut.add(operation);
   }
 
+  /**
+   * `isAnswer`: the operation completed, which includes a failed comparison and a refusal that the protocol declares.
+   */
   end(event: TraceEvent, isAnswer: boolean): void {
     this.#endIn("all", event, isAnswer);
     this.#endIn(event.node, event, isAnswer);

@@ -16,6 +16,7 @@ export class ConsensusSeries {
   readonly #targets: readonly Target[];
   /** By part and node. The protocol itself is the part "". */
   readonly #parts = new Map<string, Map<number, Member>>();
+  /** A cache of `FIELD`'s match for each field name. */
   readonly #fields = new Map<string, RegExpExecArray | null>();
 
   constructor(targets: readonly Target[]) {
@@ -51,6 +52,7 @@ export class ConsensusSeries {
       for (const { commitIndex = 0 } of members.values()) highest = Math.max(highest, commitIndex);
       for (const [node, { isLeader, commitIndex }] of members) {
         const target = this.#targets[node] as Target;
+        // `of` creates the counter at 0, so that it exists before the first change.
         target.of(builtIn.leaderChanges, { part });
         if (isLeader !== undefined) target.of(builtIn.isLeader, { part }).set(Number(isLeader));
         if (commitIndex === undefined) continue;

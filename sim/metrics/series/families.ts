@@ -83,7 +83,10 @@ function suffixOf({ field, unit }: EventMetric): string {
   return unit === "bytes" ? "_bytes" : "";
 }
 
-/** A name that is already taken gets the prefix `protocol_`. */
+/**
+ * The family of each declared metric. A duration `consumer.lagTime` becomes `consumer_lag_time_seconds`. A name that is
+ * already taken gets the prefix `protocol_`.
+ */
 export function declaredFamilies(declared: DeclaredMetrics = {}): Map<EventMetric, Family> {
   const namesOf = (named: Family): string[] => [named.name, ...sampleNames(named)];
   const taken = new Set(Object.values(builtIn).flatMap(namesOf));

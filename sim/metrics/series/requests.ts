@@ -16,6 +16,7 @@ export interface Completion {
 /** Pairs the workload's invocations with their completions. Final reads and operator commands are left out. */
 export class Workload {
   readonly #source: SeriesSource;
+  /** By operation: when it was invoked. */
   readonly #pending = new Map<number, number>();
   readonly #answers: Answers;
 
@@ -31,6 +32,8 @@ export class Workload {
   /** False if the operation is not one of the workload. */
   invoke({ node, name, operation, time }: TraceEvent): boolean {
     const { nodes, workloadClients, ownOperations } = this.#source;
+    // Later endpoints are not the workload's clients, and `ownOperations` are those that client programs start
+    // themselves.
     if (node >= nodes.length + workloadClients || ownOperations?.includes(name) === true) return false;
     this.#pending.set(operation, time);
     return true;

@@ -34,6 +34,7 @@ export interface SeriesSource {
 /** The instruments keep changing, so a listener copies the values that it keeps. */
 export type ScrapeListener = (timeNs: number, instruments: readonly Instrument[]) => void;
 
+/** A node's series that exist, at 0, as soon as it boots. */
 const COUNTED_FROM_BOOT = ["served", "sent", "received", "inbox", "syncs", "diskErrors"] as const;
 
 /** Scrapes at every multiple of the interval, after all events of that instant. */

@@ -39,6 +39,7 @@ export function healthyPeriod(within: Period, outages: readonly Period[], interv
       within.untilMs,
       startMs + MOST_SCRAPES * Math.max(1000, intervalMs),
     );
+    // Scrapes are numbered by multiples of the interval. These two are strictly inside the settled part.
     const first = Math.floor((startMs + SETTLING_SHARE * (endMs - startMs)) / intervalMs) + 1;
     const last = Math.ceil(endMs / intervalMs) - 1;
     if (last - first + 1 >= LEAST_SCRAPES) return { fromMs: first * intervalMs, untilMs: last * intervalMs };
@@ -72,7 +73,10 @@ function baselineOf({ labels, times, values }: StoredSeries, period: Period, isC
   return { labels, isCumulative: true, value: Math.max(0, value), slope };
 }
 
-/** The past ends at `untilMs`. If that is 0, it replaces the scrape of processes that have only just booted. */
+/**
+ * Gives each series its baseline as its samples before the run. That past ends at `untilMs`. If that is 0, it
+ * replaces the scrape of processes that have only just booted.
+ */
 export function extendBack(store: SeriesStore, baselines: readonly Baseline[], untilMs: number): void {
   for (const { labels, isCumulative, value, slope } of baselines) {
     const { times = [], values = [] } = store.find(labels) ?? {};

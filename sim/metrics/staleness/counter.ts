@@ -2,6 +2,9 @@
  * A counter's read is stale if the updates acknowledged before it, plus any of those in progress, cannot give its sum.
  * A sum does not show which updates it lacks, so its age has two bounds. At best, the read missed the latest updates. At
  * worst, it missed the latest of one node, since each node's updates are taken to arrive in order.
+ *
+ * For example, after three acknowledged increments of 1, a read of 2 is stale. At best it missed only the third.
+ * The caller reports each update with `begin`, `repeat` (for a retry) and `end`, and asks `lagOf` for each read.
  */
 import type { TraceEvent } from "../../trace/event.ts";
 import type { Invocation } from "../metric.ts";
@@ -57,6 +60,10 @@ export class CounterHistory implements KeyHistory {
     }
   }
 
+  /**
+   * How stale a read is: `versions` is the number of updates that it missed, and `ns` and `mostNs` bound its age.
+   * `node` served it, or is negative if that is unknown. Undefined if the result is not a number.
+   */
   lagOf(result: unknown, read: Invocation, node: number): Lag | undefined {
     const sum = result ?? 0;
     if (typeof sum !== "number") return undefined;

@@ -1,4 +1,8 @@
-/** The upper bound of a counter's staleness, for a run without the record of copies. */
+/**
+ * The upper bound of a counter's staleness, for a run that does not record which replica has which write. Each stale
+ * read has a least age `ns` and a greatest age `mostNs`. This narrows the greatest by when faults were active.
+ * `reads` are positions in the log of operations.
+ */
 import type { RunRecord } from "../../record/record.ts";
 import { Staleness } from "../staleness.ts";
 import { FRESH } from "./history.ts";

@@ -1,4 +1,7 @@
-/** What became of one kind of work in a run, and the same as metrics. */
+/**
+ * The *balance* of one kind of work, such as jobs: how many items were accepted in a run, and what became of them. It
+ * also defines the metrics `work.NAME.accepted`, `work.NAME.lost` and so on.
+ */
 import type { Work } from "../../protocol/work.ts";
 import type { MetricInfo, MetricValues } from "../metric.ts";
 
@@ -33,6 +36,7 @@ export interface WorkBalance {
   readonly oldestNs: number;
 }
 
+/** The traits of each metric. `that` completes its summary: "The number of items … that were accepted". */
 const FIGURES = {
   accepted: { that: "were accepted" },
   completed: { isWelcome: true, that: "completed" },

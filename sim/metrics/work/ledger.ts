@@ -4,6 +4,9 @@
  * - open: it is in progress;
  * - ended: it failed, was canceled or was lost. It may still complete late, and a failed item may be retried;
  * - completed: it is counted, and its key is forgotten.
+ *
+ * An *ending* is one way to end without completing, such as "dead-lettered", with its count. Percentiles are per mille,
+ * so 100 is the 10th.
  */
 import { seconds } from "../../kernel/time.ts";
 import type { Work } from "../../protocol/work.ts";
@@ -65,6 +68,7 @@ export class Ledger {
   accept(key: string, item: Item): boolean {
     if (this.#open.has(key)) return false;
 
+    // An item that has not ended before falls back on `VANISHED`, which is no failure, so it counts as new.
     const previousEnding = this.#endings.get(this.#ended.get(key)?.event ?? VANISHED) as Ending;
     const isRetry = previousEnding.outcome === "failed";
     if (isRetry) this.#undoEnding(key);
@@ -87,7 +91,10 @@ export class Ledger {
     this.#open.delete(key);
   }
 
-  /** Returns false if the item is unknown, or has completed already. */
+  /**
+   * Completes or ends an item, by the name of `event`. Returns false if the item is unknown, or has completed
+   * already.
+   */
   end(key: string, event: string, nowNs: number): boolean {
     const item = this.#open.get(key) ?? this.#undoEnding(key);
     if (item === undefined) return false;

@@ -4,6 +4,9 @@
  * Work is declared in one of two ways. Either the protocol emits the events that accept and end items, or an observer
  * (`derivedBy`) derives them from other events and from client operations. A declaration that throws, or whose events
  * do not match, is reported as `problem`.
+ *
+ * *Work* is a set of items, such as jobs, that a protocol accepts and should complete. The `Ledger` tracks each item by
+ * its key, and its `balance` is the count of items by how they ended. "Observer" here always means `derivedBy`.
  */
 import type { Value } from "../../protocol.ts";
 import type { Work, WorkObservation } from "../../protocol/work.ts";
@@ -23,6 +26,7 @@ interface UnsyncedAcceptance {
 type EventPosition = Pick<TraceEvent, "id" | "time" | "node">;
 
 export class WorkWatch implements TraceSink {
+  /** Whether it needs routine events such as disk syncs, which only durable work does. */
   readonly takesRoutine: boolean;
   /** Called when an item is accepted, ends or is duplicated. */
   onItem?: (name: string, key: string, at: { event: number; timeNs: number; endpoint: number }, count: number) => void;
@@ -77,6 +81,7 @@ export class WorkWatch implements TraceSink {
         return;
       case "crash":
         for (const { key, node } of this.#unsynced) {
+          // A crash's name says what it lost, so one named "nothing" keeps the unsynced items.
           if (node === event.node && event.name !== "nothing") this.#ledger.retract(key);
         }
         this.#unsynced = this.#unsynced.filter(({ node }) => node !== event.node);
@@ -115,6 +120,7 @@ export class WorkWatch implements TraceSink {
 
   #onEmit(event: TraceEvent): void {
     const { derivedBy, held, accepted, key } = this.#work;
+    // The protocol may report how many items it has, which the ledger reconciles with its own count.
     const heldCount = event.name === held?.event ? fieldOf(event, held.field) : undefined;
     if (typeof heldCount === "number") this.#ledger.reconcile(heldCount, event.time);
 
@@ -185,6 +191,7 @@ export class WorkWatch implements TraceSink {
       const endsUnknownItem = isEnd && this.statusOf(key) === undefined;
       if (!endsUnknownItem) this.onItem(name, key, { event: id, timeNs: sinceNs, endpoint: node }, count);
     }
+    // A duplicate is only reported. It does not change the ledger.
     if (name === this.#work.duplicated && !isEnd) return;
 
     if (name === this.#work.accepted) {
@@ -205,6 +212,7 @@ export class WorkWatch implements TraceSink {
 
     const emit: WorkObservation["emit"] = (name, key, batch) => {
       const { accepted, lost = {}, derivedBy } = this.#work;
+      // Track the write behind each item for `endLost`, until an event other than a loss ends the item.
       const isAcceptedByWrite = name === accepted && invokeEvent !== undefined;
       if (isAcceptedByWrite && derivedBy!.lostWrite) this.#writes.set(String(key), invokeEvent);
       else if (!Object.hasOwn(lost, name)) this.#writes.delete(String(key));

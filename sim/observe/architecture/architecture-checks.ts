@@ -4,6 +4,10 @@
  * can still reach one of its stores, and so may yet fix the violation.
  *
  * A task is one execution of a handler, and a tick is one execution of a periodic job.
+ *
+ * An architecture is a design of services and stores (`defineArchitecture`). `follows` checks that a store keeps up
+ * with its `source`, and "guarantees" here are the checks of `follows` and `eventually`. A `cause` is the id that all
+ * work resulting from one request or tick shares.
  */
 import { architectureOf, type ArchitectureFacts, type EndCheck } from "../../runtime/architecture.ts";
 import type { InvariantEvidence } from "../../runtime/invariants/evidence.ts";
@@ -95,8 +99,12 @@ export class ArchitectureChecks implements TraceSink {
     }
   }
 
-  /** Evaluates the end-of-run checks. Returns those that do not hold yet, but that a handler may still fix. */
+  /**
+   * Evaluates the end-of-run checks. Returns those to skip: they do not hold yet, but a handler may still fix that.
+   * `settledNs` is when operations and faults ended, and `quietNs` is the time allowed for settling after that.
+   */
   examine(world: World, settledNs: number, quietNs: number): NotAsked[] {
+    // A job may always have a tick in progress, so one that started after the settling time excuses nothing.
     const inProgress = [...this.open.values()].filter(({ input }) => {
       const isFromLateTick = (this.#ticks.get(input.cause) ?? 0) >= settledNs + quietNs;
       const isPoison = (this.#failures.get(inputOf(input))?.at(-POISON_FAILURES) ?? -1) >= settledNs;
@@ -126,6 +134,7 @@ export class ArchitectureChecks implements TraceSink {
     });
   }
 
+  /** How often each check was exercised: the writes to its source, or else its evaluations. */
   evidence(): InvariantEvidence[] {
     const counts = this.#guarantees.map(([name, { source }]) => {
       const count = source ? this.#writes.get(`${source}/call.written`) : this.#checks.get(name);

@@ -1,7 +1,8 @@
 /**
  * The recorded steps of an architecture's request, and the choice of those that the report of a violation shows.
  * A task is one execution of a handler, and makes calls. An entry is one step: a call, or another fact such as a crash.
- * The followed keys are the keys that the violation is about.
+ * The followed keys (`keys`) are the keys that the violation is about. `kept` is a request's recorded entries, in
+ * order, and `lineOf` identifies the line of source code that made a call.
  */
 import type { ChangeFact } from "../../explain/changes.ts";
 import type { CallEnded, CallStarted, HandlerReceived } from "../../trace/architecture.ts";
@@ -61,6 +62,7 @@ function inputsOf({ call }: CallEntry, kept: readonly Entry[], lineOf: (call: Ca
   const lines = calls.map(lineOf);
   const isInLoop = (index: number): boolean => lines.indexOf(lines[index]!) !== lines.lastIndexOf(lines[index]!);
 
+  // The iteration starts at the latest call from the loop's first line, but after the previous call from this line.
   let iterationStart = position;
   if (isInLoop(position)) {
     const firstLineOfLoop = lines.find((_, index) => isInLoop(index))!;
@@ -78,6 +80,7 @@ export function shownOf(kept: readonly Entry[], keys: readonly string[], lineOf:
   if (kept.length <= SHOWN_STEPS) return new Set(kept);
 
   const relevant = kept.filter((entry, index) => index === 0 || concerns(entry, keys));
+  // If only the first step is relevant, fall back on all steps. The first and the last of them are shown.
   const candidates = relevant.length > 1 ? relevant : kept;
   const shown = [...candidates.slice(0, SHOWN_STEPS / 2), ...candidates.slice(-SHOWN_STEPS / 2)];
 

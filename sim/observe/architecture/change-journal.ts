@@ -4,6 +4,13 @@
  *
  * Steps are grouped by `cause`, the id that all handlers and calls resulting from one client request or one tick share.
  * This file calls such a group a request.
+ *
+ * - A *tick* is one execution of a periodic job, and a *task* is one execution of a handler.
+ * - An `Entry` is a recorded step: a call to a store or service, or another fact such as a crash.
+ * - `keys` are the keys that the violation is about, and `until` is the id of a trace event.
+ *
+ * `event` records during the run. Afterwards `writersOf`, `skippersOf` and `causeOf` find the requests involved, and
+ * `storyOf` turns them into the steps of the report.
  */
 import type { ChangeFact, ChangeStep, ChangeStory, SeenWrite } from "../../explain/changes.ts";
 import type { ArchitectureFacts } from "../../runtime/architecture.ts";
@@ -92,6 +99,8 @@ export class ChangeJournal {
     this.#tasks.set(task, { input, node: event.node, calls: [] });
     if (input.isTick) return this.#add(cause, event, { fact: { type: "tick", handler } });
 
+    // A consumer's handler is named after what it consumes. `caller` is null if no other handler's call caused the
+    // input.
     const isConsumer = this.#facts.layout.arrows.some((arrow) => arrow.from === handler && arrow.to === service);
     const caller = parent === null ? null : (this.#calls.get(parent)?.task.input.service ?? "a service");
     this.#add(cause, event, { fact: { type: "input", from: isConsumer ? handler : caller, handler, key, value } });
@@ -112,6 +121,7 @@ export class ChangeJournal {
     const call = { task, started, startNs: event.time };
     task.calls.push(call);
     this.#calls.set(started.call, call);
+    // An assertion is a step only if it carries a value.
     if (started.target !== "assert" || started.value !== undefined) this.#add(task.input.cause, event, { call });
   }
 
@@ -124,6 +134,7 @@ export class ChangeJournal {
     this.#calls.delete(ended.call);
   }
 
+  /** Records a fault at its start, and its length at its end. One with `did: false` had no effect, and is left out. */
   #onFault({ kind, id, time, fault, name, data }: TraceEvent): void {
     const begun = this.#faults.get(fault);
     if (begun !== undefined) begun.forNs = time - begun.atNs;
@@ -175,12 +186,15 @@ export class ChangeJournal {
     return scansPast(key, entries).map(({ call }) => call.task.input.cause);
   }
 
-  /** Undefined if the request never reached a service. */
+  /** The request that a client's `invoke` event started. Undefined if it never reached a service. */
   causeOf(invocation: number): number | undefined {
     return this.#causes.get(this.#operations.get(invocation) ?? -1);
   }
 
-  /** In order of time, with the faults up to the event `until`. Undefined if a request is too old to be known. */
+  /**
+   * The steps to show for the requests `causes`, and for the requests whose writes they read. They are in order of
+   * time, with the faults up to the event `until`. Undefined if a request is too old to be known.
+   */
   storyOf(
     causes: readonly number[],
     keys: readonly string[],
@@ -206,6 +220,7 @@ export class ChangeJournal {
       const requestSteps: ChangeStep[] = [];
       let hidden = 0;
 
+      // Each series of hidden steps becomes one "omitted" marker, before the next shown step or at the request's end.
       for (const [index, entry] of kept.entries()) {
         const isShown = shownEntries.has(entry);
         if (index === FIRST_STEPS) hidden += omitted;
@@ -272,6 +287,7 @@ export class ChangeJournal {
   #placeOf(call: Call): string | undefined {
     const { task } = call;
     if (!this.#places.has(task)) {
+      // `placesOf` derives the locations from the handler's input and the replies to its earlier calls.
       const replies = task.calls.slice(0, -1).map((earlier) => earlier.ended!.reply);
       this.#places.set(task, this.#facts.placesOf(task.input, replies));
     }

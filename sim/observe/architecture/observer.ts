@@ -1,5 +1,11 @@
 /**
- * Observes an architecture: the changes that `follows` examined, its handlers' errors, and the story of a violation.
+ * Observes an architecture, which is a design of services and stores. It adds three things to a run's result:
+ *
+ * - the errors that handlers threw, with their counts;
+ * - remarks on *doubts*: code that is probably a mistake, such as a very short sleep;
+ * - the *story* of a violation: the steps of the requests that led to it.
+ *
+ * It also exposes `follows`, which supports the architecture's checks: `follows`, `eventually` and `assert`.
  */
 import type { ChangeStory } from "../../explain/changes.ts";
 import { remark } from "../../explain/remarks/remark.ts";
@@ -27,6 +33,7 @@ export function observeArchitecture(run: Run): (Observer & { readonly follows: A
   const follows = new ArchitectureChecks(run.scenario);
   const hasChecks = follows.evidence().length > 0 || run.scenario.expect.some(({ type }) => type === "consistency");
   const { purpose, keepsAccount } = run.options;
+  // A search does not record stories, unless its caller asks for that with `keepsAccount`.
   const needsStory = hasChecks && (purpose !== "search" || keepsAccount === true);
   const journal = needsStory ? new ChangeJournal(facts) : undefined;
 
@@ -98,11 +105,13 @@ function storyOf(run: Run, journal: ChangeJournal, results: readonly Expectation
   const violation = run.world.watch.violations.find(({ followed }) => followed !== undefined);
   const { invariant = "", followed, event } = violation ?? {};
   if (followed !== undefined) {
+    // `followed` names the keys and the requests that the violation is about.
     const { key, keys = [key], causes, isAssertion } = followed;
     const listsKeys = followed.keys !== undefined;
     const writers = listsKeys || isAssertion ? journal.writersOf(keys, event!) : [];
     // An assertion often fails because an earlier request left its work half done.
     const related = isAssertion ? writers.filter(({ isBroken }) => isBroken).slice(-MAX_RELATED) : writers;
+    // The requests whose scans went past the key's row.
     const skippers = listsKeys && !isAssertion ? journal.skippersOf(key) : [];
     const involved = new Set([...causes, ...related.map(({ cause }) => cause), ...skippers]);
     return story(invariant, keys, [...involved], event);

@@ -12,6 +12,7 @@ export interface RowWrite {
   readonly value: unknown;
   /** When the store acknowledged it. Infinity if it never did, although the write may have taken effect. */
   readonly doneNs: number;
+  /** Other writes had the same value, but were overwritten before the read. */
   readonly isLastOfSeveral?: true;
 }
 
@@ -54,6 +55,7 @@ export class SeenWrites {
     return started.method.startsWith("read") ? [{ ...started, value }].flatMap(writeOfRow) : [];
   }
 
+  /** The only write that explains why `read` returned `value` for `key`, or undefined. */
   #writeOf(read: Call, key: string, value: unknown): RowWrite | undefined {
     const rowWrites = this.#byRow.get(`${read.started.target} ${key}`) ?? [];
     const begun = rowWrites.filter(({ entry }) => entry.atNs < endOf(read));
@@ -70,6 +72,7 @@ export class SeenWrites {
     const source = candidates[0]!;
     if (source.value === undefined) return undefined;
 
+    // A null may be the key's initial state, if no write had finished and the delete was not acknowledged in time.
     const mayBeInitialValue = value === null && finished.length === 0 && source.doneNs > endOf(read);
     if (mayBeInitialValue) return undefined;
     return matching.length > 1 ? { ...source, isLastOfSeveral: true } : source;

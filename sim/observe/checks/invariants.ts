@@ -2,6 +2,10 @@
  * Runs the invariants that check the end of a run (`onEnd`), and reports all violations and what the user's invariants
  * examined. `onEnd` needs a quiet period without operations or faults. If the run ends too soon for that, the check is
  * made in a copy of its world that continues past the end, or is skipped if that is not possible.
+ *
+ * That copy is the *continuation* (`LateEnd`). The run calls `followUp` to advance it, then `beforeEnd` to make the
+ * check or take the continuation's result, and then `report`. A `NotAsked` is a skipped check with its reason.
+ * `withoutMachine` hides Node's modules from the protocol's code while it runs.
  */
 import { formatTime } from "../../explain/index.ts";
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
@@ -34,8 +38,10 @@ const skippedAtEnd = (run: Run): NotAsked[] =>
 function needsContinuation(run: Run): boolean {
   const { protocol, invariants } = run.scenario;
   if (invariants !== "on" || !looksAtEnd(protocol) || run.world.watch.violations.length > 0) return false;
+  // `host` is set for a run outside the simulator.
   if (!canCheckEndLate(protocol) || run.options.host !== undefined) return false;
 
+  // `lasting` lists the faults that are still active at the end.
   const { isCutShort, lasting } = run.ending;
   return !isCutShort && lasting.length === 0 && skippedAtEnd(run).length > 0;
 }
@@ -111,6 +117,7 @@ export function observeInvariants(run: Run): Observer & { facts(): InvariantFact
   };
 }
 
+/** Remarks on the user's invariants: what they never examined (gaps), and reads that look like mistakes (doubts). */
 function invariantRemarks({ expectations, violations, ownInvariants = [] }: RunResult): Remark[] {
   const doubts = ownInvariants.flatMap(doubtRemarks);
   // An unknown verdict on the invariants already states their gaps.

@@ -1,6 +1,9 @@
 /**
  * Points to a missing `persist()` when a run of a user's module fails. Most lost changes are harmless, so a report
  * names one only if the failure's story traces the violated check back to it.
+ *
+ * A *lost change* is state that a node changed without persisting it, and lost in a restart. The *story* is the later
+ * analysis of what caused the failure. `report` lists the suspects, and `afterStory` keeps those that it confirms.
  */
 import type { LostChange } from "../../explain/lost-changes.ts";
 import { withRemarks } from "../../explain/remarks/fields.ts";
@@ -15,6 +18,7 @@ const MOST_NAMED = 2;
 
 /** Bundled protocols leave some changes unpersisted on purpose, so the hint would mislead there. */
 export function observeLostChanges(run: Run): Observer | undefined {
+  // A user's module is named by a path, which has a dot or a slash.
   if (!/[./]/.test(run.scenario.protocolName)) return undefined;
 
   return {

@@ -1,4 +1,7 @@
-/** Whether clients are served again after the faults. */
+/**
+ * Connects the `progress` check to a run: are clients served again after the faults? It also sets `recovery.time`, and
+ * warns about a relapse, in which that metric met its limit but clients went unserved again later.
+ */
 import { Progress } from "../../check/progress.ts";
 import type { Verdict } from "../../check/verdict.ts";
 import { formatInstant } from "../../explain/index.ts";
@@ -23,6 +26,7 @@ export function observeProgress(run: Run): ProgressObserver {
     refusals: protocol.refusals,
     isTimedOutRefusal: (end) => run.observer(observeMetrics).fold.answers.isTimedOutRefusal(end),
     ownOperations: ownOperationsOf(protocol),
+    // The first endpoint number that is neither a node nor a client of the workload.
     outside: config.nodes.length + config.workload.clients,
     servesEveryKey: () => hadToleratedFaults(run),
     isRead: isReadOnly,
@@ -49,11 +53,13 @@ function relapseRemarks({ expectations, metrics, outages = [] }: RunResult, run:
   const hasUpperLimit = limit !== undefined && limit.comparison.startsWith("<");
   if (!hasUpperLimit || typeof recoveryNs !== "number" || outages.length === 0) return [];
 
+  // `fates` has the outcome of each operation, and a row is an operation's position in its log.
   const { fates } = run.observer(observeMetrics).fold.downtime;
   const sinceNs = fates.record.faults.lastChangeNs;
   const fromNs = sinceNs + recoveryNs;
   const endNs = outages.reduce((ns, { untilNs }) => Math.max(ns, untilNs), 0);
   const unserved = fates.log.rowsBetween(fromNs, endNs + 1).filter((row) => isUnserved(fates.of(row)));
+  // When the last unserved operation started, or 0 if there is none.
   const untilNs = fates.log.startsNs[unserved.at(-1) ?? -1] ?? 0;
   if (untilNs <= sinceNs + limit.value) return [];
 

@@ -1,6 +1,9 @@
 /**
  * Reports whether a run followed its explicit schedule, and whether the schedule's assertions held. It also reports
  * the pins (the items of `timing`) that the run never used.
+ *
+ * An explicit schedule lists a run's steps, such as "deliver this message" or "fire that timer". The world's `Stepper`
+ * executes them, and skips a step that is not possible. The reason is that step's *obstacle*.
  */
 import { remark } from "../../explain/remarks/remark.ts";
 import type { ExpectationResult } from "../../result/result.ts";
@@ -23,6 +26,7 @@ const isFollowed = ({ obstacles, failedAssertions }: Stepper): boolean =>
  */
 function missingAdvance({ scenario }: Run, steps: readonly ScheduleStep[], repeat: Repeat): string | undefined {
   const { protocol, world } = scenario;
+  // Advance by the protocol's failover time if it has one, and otherwise by its longest delay.
   const byNs = protocol.preset?.failover(world.options) ?? longestTime(protocol, world.options);
   if (byNs === 0) return undefined;
 
@@ -38,6 +42,7 @@ function missingAdvance({ scenario }: Run, steps: readonly ScheduleStep[], repea
       {},
       (rerun) => {
         while (rerun.advance(Infinity));
+        // The callback's value comes back as `seen`.
         return isFollowed(rerun.world.stepper!);
       },
     );
@@ -55,6 +60,7 @@ export function observeSchedule(run: Run): Observer | undefined {
 
   let advance: string | undefined;
   return {
+    // This hook may rerun the scenario, through `repeat`.
     baseline(repeat) {
       if (run.options.purpose === "report" && run.isOver && !isFollowed(run.world.stepper!)) {
         advance = missingAdvance(run, steps, repeat);

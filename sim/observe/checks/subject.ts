@@ -1,4 +1,7 @@
-/** Connects the judge of a protocol, or of services, to its run. */
+/**
+ * Adapts the `Judge` of the system under test (the subject: a protocol, or services) to the `Observer` interface. Most
+ * hooks only forward to the judge. `fold` is the collector of the run's metrics.
+ */
 import { watchLeaders } from "../cluster/cluster-view.ts";
 import type { Run } from "../../run/run.ts";
 import { runningOf, type Judge } from "../judge.ts";
@@ -19,6 +22,7 @@ export function observeSubject(run: Run): Observer & { readonly judge: Judge } {
     },
     end() {
       const { values = {}, lowerBounds = {} } = judge.finish?.(run.isOver && !run.isStopped) ?? {};
+      // The two metrics of processes are null unless the judge measures them.
       for (const [name, value] of Object.entries({ "process.crashes": null, "process.defects": null, ...values })) {
         run.observer(observeMetrics).fold.set(name, value, lowerBounds[name]);
       }

@@ -3,6 +3,9 @@
  *
  * - it extends a bundled protocol (its base), and dropped some of the base's invariants;
  * - its `replicated` always returns the same value, so `converged` cannot fail.
+ *
+ * `replicated` is the protocol's function that returns the state on which replicas should agree. A *part* is a protocol
+ * that another one is composed of.
  */
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import { withoutMachine } from "../../platform/guard.ts";
@@ -60,6 +63,7 @@ export function observeUntestedChecks(run: Run): Observer | undefined {
 
   /** Removes from `constant` each part for which this node returns a different value. */
   const sample = (node: number): void => {
+    // `acting` is the node's protocol with its state, and is undefined while the node is down.
     const acting: (Keeper & { part?(part: string): Keeper | undefined }) | undefined =
       run.world.processOf(node)?.acting;
     for (const [part, first] of constant) {

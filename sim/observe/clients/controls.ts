@@ -2,10 +2,17 @@
  * Decides which of several faults a disruption needs, by running the scenario again without each. No verdict or metric
  * depends on this.
  *
+ * - A *disruption* is a period in which operations failed, were slow, were refused or read stale data. Any of those is
+ *   *harm*. A `Disrupted` is a disruption with its operations. Its `needs` lists the faults without which it does not
+ *   occur.
+ * - A scenario's fault may repeat. Each *occurrence* is a `FaultSpan`.
  * - A *control* is a rerun without one fault. The *healthy* run is a rerun without any.
  * - In an open loop, operations arrive at the same times in every rerun, so each has a *twin* there.
  * - An operation is *relieved* if its twin completed with clearly less harm.
  * - A *row* is the position of an operation in a run's `FateLog`.
+ *
+ * For example, n2 crashes at 5 s, n1 is partitioned at 10 s, and writes then time out. If the same writes succeed in
+ * the control without the crash, and also in the one without the partition, the disruption needs both.
  */
 import { sum } from "../../data/sum.ts";
 import { hasEffect } from "../../faults/kinds.ts";
@@ -18,6 +25,7 @@ import { withoutFaults } from "../../scenario/cluster/fault-list.ts";
 import { observeWork } from "../checks/work.ts";
 import { compareFigures, type Comparable } from "../../record/difference.ts";
 
+/** With more faults than this, no controls are run. */
 const MOST_FAULTS = 4;
 /** The budget of events for all control runs together, assuming that each is as long as the run itself. */
 const MOST_EVENTS = 600_000;
@@ -30,6 +38,7 @@ const MIN_RELIEVED_SHARE = 2 / 3;
 const STALER_RATIO = 1.5;
 const MIN_EXTRA_STALE_READS = 3;
 
+/** Turns off the checks of a rerun. */
 const UNCHECKED = { expect: [], promised: [], sometimes: undefined, monitoring: undefined, invariants: "off" } as const;
 
 /** Runs the scenario without these faults. Undefined if that run does not finish. */
@@ -37,7 +46,10 @@ type Control = (spans: readonly FaultSpan[], measure?: readonly string[]) => Run
 
 const logOf = (run: Run): FateLog => run.observer(observeMetrics).fold.clients.log;
 
-/** `healthy` is the rerun without any fault. It is made only if some harm may also occur without faults. */
+/**
+ * Returns the disruptions with what reruns show about their causes. `healthy` is the rerun without any fault. It is
+ * made only if there is late work or a stale read, which may also occur without faults.
+ */
 export function withControls(
   run: Run,
   found: readonly Disrupted[],
@@ -48,28 +60,30 @@ export function withControls(
   if (options.control === undefined || hasRandomFaultsOrSchedule || !run.isOver) return { disruptions: unattributed };
 
   // In a rerun, the remaining faults target the same nodes as they did in this run.
-  const pinned = run.listedFaults.map((fault) => {
+  const pinnedFaults = run.listedFaults.map((fault) => {
     const targets = fault.spans.map(({ id }) => world.schedules.chosen[id]!);
     return { ...fault, config: { ...fault.config, targets } };
   });
   const runWithout: Control = (spans, measure) => {
-    const faults = withoutFaults(pinned, spans);
+    const faults = withoutFaults(pinnedFaults, spans);
     const changed = { ...scenario, ...UNCHECKED, world: { ...scenario.world, faults } };
     return options.control!(changed, Math.max(LEAST_STEPS, STEP_FACTOR * world.steps()), measure);
   };
 
-  const listed = pinned.map(({ spans }) => spans).filter((spans) => spans.some(isEffective));
-  listed.sort((a, b) => a[0]!.index - b[0]!.index);
+  // The occurrences of each fault that took effect, in the order in which the faults first began.
+  const occurrencesByFault = pinnedFaults.map(({ spans }) => spans).filter((spans) => spans.some(isEffective));
+  occurrencesByFault.sort((a, b) => a[0]!.index - b[0]!.index);
 
-  const comparesReads = listed.length > 0 && scenario.world.workload.script === undefined;
+  const comparesReads = occurrencesByFault.length > 0 && scenario.world.workload.script === undefined;
   const hasLateWork = unattributed.some(({ type }) => type === "work");
   const mayBeUsual = hasLateWork || (comparesReads && logOf(run).lags.size > 0);
   const needsHealthyRun = mayBeUsual && run.events <= MOST_EVENTS;
   // Measuring conflicts makes it follow the copies of writes, as the run itself did.
   const healthy = needsHealthyRun ? runWithout(run.faults.all, ["writes.discarded"]) : undefined;
 
-  // The library makes no control runs, so these only add facts to a disruption, and never add or remove one.
-  const attributed = withBlame(run, found, listed, runWithout) ?? unattributed;
+  // A caller without `options.control` gets no reruns, but must see the same disruptions. So reruns only add facts to a
+  // disruption, and never add or remove one.
+  const attributed = withBlame(run, found, occurrencesByFault, runWithout) ?? unattributed;
   const disruptions = attributed.map((disruption, index) => {
     if (healthy && disruption.type === "work") return withUsualLateness(disruption, run, healthy);
     if (!healthy || disruption.type !== "stale") return disruption;
@@ -106,33 +120,44 @@ function isStalerThan(healthy: FateLog, log: FateLog, { disruption, rows }: Disr
 }
 
 /**
- * Sets `needs` on the disruptions that more than one fault may have caused. `listed` has the occurrences of each fault
- * that took effect. Undefined if the run gets no controls.
+ * Sets `needs` on the disruptions that more than one fault may have caused. `occurrencesByFault` has the occurrences of
+ * each fault that took effect. Returns undefined if controls are unnecessary, too costly or not comparable with the
+ * run.
+ *
+ * It runs one control for each fault. A disruption needs a fault if that fault passes three tests:
+ * 1. Without it, at least two thirds of the disruption's operations are relieved.
+ * 2. Without it, the whole period has at most half the harm.
+ * 3. It did not merely change which node a later fault targets.
+ *
+ * A disruption is left without `needs` if the controls are inconclusive. An empty `needs` means that removing any one
+ * fault does not relieve it.
  */
 function withBlame(
   run: Run,
   found: readonly Disrupted[],
-  listed: readonly (readonly FaultSpan[])[],
+  occurrencesByFault: readonly (readonly FaultSpan[])[],
   runWithout: Control,
 ): Disruption[] | undefined {
-  // Until the second fault begins, there is only one candidate.
-  const secondFaultNs = listed[1]?.[0]!.fromNs ?? Infinity;
+  // Until the second fault begins, there is only one candidate. The type `served` means that a fault did no harm.
+  const secondFaultNs = occurrencesByFault[1]?.[0]!.fromNs ?? Infinity;
   const isAmbiguous = ({ disruption: { type, fromNs }, rows }: Disrupted): boolean =>
     type !== "served" && rows.length > 0 && fromNs >= secondFaultNs;
+  // In a closed loop, a client waits for each response before its next operation, so operations have no twins.
   const isClosedLoop = run.scenario.world.workload.think !== undefined;
   if (isClosedLoop || !found.some(isAmbiguous)) return undefined;
-  if (listed.length > MOST_FAULTS || listed.length * run.events > MOST_EVENTS) return undefined;
+  if (occurrencesByFault.length > MOST_FAULTS || occurrencesByFault.length * run.events > MOST_EVENTS) return undefined;
   // Later faults may name a node that only exists because of this one.
-  if (listed.some(([first]) => hasEffect(first!.kind, "membership", "byzantine"))) return undefined;
+  if (occurrencesByFault.some(([first]) => hasEffect(first!.kind, "membership", "byzantine"))) return undefined;
 
   const log = logOf(run);
   const controls: FateLog[] = [];
-  const targetMovers: (readonly FaultSpan[])[] = [];
-  for (const spans of listed) {
+  // The faults without which a selector such as `leader`, in another fault, would have chosen other nodes.
+  const faultsThatMoveTargets: (readonly FaultSpan[])[] = [];
+  for (const spans of occurrencesByFault) {
     const control = runWithout(spans);
     if (control === undefined) return undefined;
     controls.push(logOf(control));
-    if (control.world.schedules.hasMovedTarget) targetMovers.push(spans);
+    if (control.world.schedules.hasMovedTarget) faultsThatMoveTargets.push(spans);
   }
 
   return found.map((disrupted) => {
@@ -141,26 +166,31 @@ function withBlame(
     const twinsByControl = controls.map((control) => rows.map((row) => twinOf(log, row, control)));
     if (twinsByControl.some((twins) => twins.includes(undefined))) return disruption;
 
-    const relieving = [...controls.keys()].filter((index) => {
+    // Test 1. An index identifies both a fault and its control.
+    const relievingIndexes = [...controls.keys()].filter((index) => {
       const twins = twinsByControl[index]!;
       const relieved = rows.filter((row, nth) => isRelieved(disruption, log, row, controls[index]!, twins[nth]!));
       return relieved.length >= MIN_RELIEVED_SHARE * rows.length;
     });
-    // Random loss hits other operations in a rerun, so the twins may be relieved while the period is as bad.
-    const needed = relieving
+    // Test 2. Random loss hits other operations in a rerun, so the twins may be relieved while the period is as bad.
+    const neededFaults = relievingIndexes
       .filter((index) => hasLessHarm(disrupted, log, controls[index]!))
-      .map((index) => listed[index]!);
+      .map((index) => occurrencesByFault[index]!);
 
-    // Without a fault that moved the leader, a later fault on `leader` hits a follower, which shows nothing.
-    const begun = listed.flat().filter(({ fromNs }) => fromNs <= disruption.fromNs);
+    // Test 3. Suppose that a crash moves the leadership to n2, and a later fault on `leader` hits n2. The control
+    // without the crash still hits n2, which is then a follower, so its relief says nothing about the crash. Such a
+    // fault is kept only if it is the last needed one, and was still active when the latest fault before the
+    // disruption began.
+    const begunOccurrences = occurrencesByFault.flat().filter(({ fromNs }) => fromNs <= disruption.fromNs);
     const isCurrent = (span: FaultSpan): boolean =>
-      begun.includes(span) && begun.every(({ fromNs }) => fromNs <= span.untilNs);
-    const direct = needed.filter((spans) => {
-      if (!targetMovers.includes(spans)) return true;
-      return spans === needed.at(-1) && spans.some(isCurrent);
+      begunOccurrences.includes(span) && begunOccurrences.every(({ fromNs }) => fromNs <= span.untilNs);
+    const directCauses = neededFaults.filter((spans) => {
+      if (!faultsThatMoveTargets.includes(spans)) return true;
+      return spans === neededFaults.at(-1) && spans.some(isCurrent);
     });
-    if (direct.length === 0 && relieving.length > 0) return disruption;
-    return { ...disruption, needs: blamedOccurrences(direct, disruption.fromNs) };
+    // Some control relieved the operations, but tests 2 and 3 rejected every such fault, so nothing is known.
+    if (directCauses.length === 0 && relievingIndexes.length > 0) return disruption;
+    return { ...disruption, needs: blamedOccurrences(directCauses, disruption.fromNs) };
   });
 }
 
@@ -182,7 +212,7 @@ function hasLessHarm({ disruption: { type }, rows }: Disrupted, log: FateLog, co
   const failureNs = rows.reduce((most, row) => Math.max(most, log.waitOf(row)), 1);
 
   // A failure costs as much as the disruption's longest wait. A wait below its shortest completed one costs nothing.
-  const harmOf = (fates: FateLog, row: number): number => {
+  const costOf = (fates: FateLog, row: number): number => {
     if (type === "stale") return fates.lags.get(row)?.ns ?? 0;
     if (type === "refused") return Number(fates.endings[row] === "refused");
     if (!fates.isCompleted(row)) return failureNs;
@@ -190,7 +220,7 @@ function hasLessHarm({ disruption: { type }, rows }: Disrupted, log: FateLog, co
   };
 
   const totalOf = (fates: FateLog): number =>
-    fates.rowsBetween(startsNs[0]!, startsNs.at(-1)! + 1).reduce((sum, row) => sum + harmOf(fates, row), 0);
+    fates.rowsBetween(startsNs[0]!, startsNs.at(-1)! + 1).reduce((sum, row) => sum + costOf(fates, row), 0);
   return 2 * totalOf(control) <= totalOf(log);
 }
 
@@ -210,12 +240,15 @@ function withUsualLateness(work: Extract<Disruption, { type: "work" }>, run: Run
   return compareFigures(latenessOf(healthy), latenessOf(run)) < 0 ? work : { ...work, needs: [] };
 }
 
+// `rowsBetween` excludes its end, so one more nanosecond selects exactly that instant.
+
 /** The control's operation that started at the same time, preferably from the same client. */
 function twinOf(log: FateLog, row: number, control: FateLog): number | undefined {
   const simultaneous = control.rowsBetween(log.startsNs[row]!, log.startsNs[row]! + 1);
   return simultaneous.find((twin) => control.clients[twin] === log.clients[row]) ?? simultaneous[0];
 }
 
+/** Whether the twin completed, and fared clearly better: less than half as stale or slow, or not refused or failed. */
 function isRelieved({ type }: Disruption, log: FateLog, row: number, control: FateLog, twin: number): boolean {
   if (!control.isCompleted(twin)) return false;
   if (type === "stale") return 2 * (control.lags.get(twin)?.ns ?? 0) < log.lags.get(row)!.ns;

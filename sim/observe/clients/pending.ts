@@ -1,6 +1,9 @@
 /**
  * Finds the outcomes of the operations that are pending when the run is over. A copy of the world continues without
  * new operations or faults, so the trace, the history and every check of state still end at `duration`.
+ *
+ * The outcomes are *late endings*, which only metrics and monitoring use. The run calls `followUp` until it returns
+ * false.
  */
 import { Answers } from "../../metrics/answers.ts";
 import type { LateEnding, LateEndings } from "../../metrics/pending.ts";
@@ -65,6 +68,7 @@ class Continuation implements TraceSink {
       this.#hasDiverged = this.#world.events !== this.#original.events;
     }
 
+    // Suppress new operations, new faults and final reads (`lastLook`).
     this.#world.supervisor.holdsBack = ({ type }) => type === "arrival" || type === "fault" || type === "lastLook";
     for (let steps = 0; this.#pending.size > 0 && this.#stepsLeft > 0; steps += 1) {
       if (steps >= maxSteps) return true;
@@ -88,6 +92,7 @@ class Continuation implements TraceSink {
 /** A world that can be copied continues for any pending operation. One that must be rerun does so only for a backlog. */
 function shouldContinue({ scenario: { protocol, luck = [] }, operations }: Run, pending: number): boolean {
   if (!isAsyncNode(protocol)) return pending > 0;
+  // Only a protocol can be rerun here: not services, a real program (`commandOf`), or a run that was reseeded (`luck`).
   const isRepeatable =
     runningOf(protocol) === protocolRunning && commandOf(protocol) === undefined && luck.length === 0;
   return isRepeatable && pending >= Math.max(BACKLOG.count, BACKLOG.share * operations);

@@ -1,4 +1,8 @@
-/** Records the states of the cluster that no operation's outcome shows. */
+/**
+ * Records the states of the cluster that no operation's outcome shows: unfinished joins, live nodes that are considered
+ * dead, too few in-sync replicas, split votes, and sides of a partition that no client used. `record/conditions.ts`
+ * describes each. The *founders* are the nodes that were replicas at the start.
+ */
 import { heldDeadClause, unfinishedChangeClause } from "../../explain/facts/cluster.ts";
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import { withoutMachine } from "../../platform/guard.ts";
@@ -57,7 +61,10 @@ export function observeConditions(run: Run): Observer | undefined {
   };
 }
 
-/** A protocol that guarantees convergence has its own remark on members that disagree. */
+/**
+ * Remarks on problems of membership that a passing run would otherwise hide. A protocol that guarantees convergence has
+ * its own remark on members that disagree.
+ */
 function harmIn(conditions: Conditions, { verdict, expectations }: RunResult, { scenario }: Run): Remark[] {
   if (verdict !== "pass" || expectations.some(({ name, harm }) => harm || name.startsWith("members."))) return [];
   const changes = unfinishedChanges(conditions).map((unfinished) =>

@@ -32,6 +32,7 @@ export class TimerPhases implements TraceSink {
     }
     if (kind !== "fault" || time === 0) return;
 
+    // A timer whose period has already passed is no longer running. Sorting makes the choice among nodes stable.
     const phases = [...this.#running]
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([, { sinceNs, ...timer }]) => ({ ...timer, elapsedNs: time - sinceNs }))
@@ -41,7 +42,7 @@ export class TimerPhases implements TraceSink {
     this.atFault = [...lastByName.values()];
   }
 
-  /** A timer that a message sets is a timeout, and has no period. */
+  /** Called when a handler sets a timer. A timer that a message sets is a timeout, and has no period. */
   timerSet(name: string, periodNs: number): void {
     if (this.atFault !== undefined || periodNs < this.#slowNs) return;
     const { node, timeNs, isBoot, timer } = this.#input;

@@ -1,4 +1,7 @@
-/** Attaches meters to the resources that the scenario limits. Other runs have none, and pay nothing. */
+/**
+ * Measures the share of time for which each CPU, disk and link was busy, and reports the busiest of each resource as
+ * `utilization.*`. Only the resources that the scenario limits get meters, so other runs pay nothing.
+ */
 import {
   RESOURCES,
   SATURATED_SHARE,

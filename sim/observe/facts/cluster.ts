@@ -1,4 +1,7 @@
-/** Finds the facts about the cluster's members and replicas, in the result's `conditions`. */
+/**
+ * Finds the facts about the cluster's members and replicas, in the result's `conditions`. A fact is one finding of a
+ * run's report. Each export finds one kind, and returns an empty list if the run has none.
+ */
 import { hasEffect } from "../../faults/kinds.ts";
 import { lengthOf } from "../../metrics/outages/outage.ts";
 import { unfinishedChanges } from "../../record/conditions.ts";
@@ -35,7 +38,7 @@ export const tooFewInSync: Finder<"tooFewInSync"> = ({ result }) => {
   return [{ count, partition: longest.partition, needed: longest.needed, lengthNs: lengthOf(longest) }];
 };
 
-/** A script chooses its own targets, and lists each. */
+/** A side of a partition that no client used. It is not reported for a script, which chooses its own targets. */
 export const unusedSide: Finder<"unusedSide"> = ({ result: { conditions, faults, fates } }) => {
   const [first, ...others] = conditions?.unusedSides ?? [];
   if (first === undefined || fates?.rules.isScript) return [];

@@ -1,6 +1,10 @@
 /**
  * Follows which nodes were down or paused and which faults were active. Absences come from the events, because a node
  * may also crash without a fault. Other conditions come from the record of faults. `cluster-state.ts` chooses among them.
+ *
+ * A *condition* is one such circumstance, for a phrase of the report such as "while n1 (the leader) was down". An
+ * *absence* is a period in which a node was down or paused. A node's *title* is its role at that time, such as
+ * "leader".
  */
 import { MOST_NAMED, type ClusterState, type Condition } from "../../explain/facts/state.ts";
 import { isLeading } from "../../record/leaders.ts";
@@ -55,7 +59,7 @@ export class Conditions implements TraceSink {
     });
   }
 
-  /** The result of `commonState`, as a field to spread into a fact. */
+  /** The conditions that these periods have in common (see `commonState`), as a field to spread into a fact. */
   stateOf(periods: readonly Span[], needed?: readonly number[], start?: Span): { state?: ClusterState } {
     const spans = [...this.#absences];
     for (const fault of this.#run.faults.effective) {
@@ -117,6 +121,7 @@ export class Conditions implements TraceSink {
     return { type, nodes, titles };
   }
 
+  /** Describes a fault by the nodes that it affects and, for a partition or a cut link, the `others` that they lost. */
   #conditionOfFault({ id, kind, sides, data }: FaultSpan): Condition {
     if (isCutLink(kind, data)) {
       const [near = [], far = []] = data.groups!;

@@ -2,6 +2,9 @@
  * Finds the facts about harm to data, and those that a protocol declares. Each export is the finder for one kind of
  * fact, and returns an empty list if the run has no such fact. A fact's `state` names the conditions under which it
  * happened, as in "while n1 was down". A row is the position of an operation in the run's `FateLog`.
+ *
+ * `log.lags` has the stale reads by row, each with its age. `healthy` is a rerun without faults, if one was made, and
+ * "usual" means that it happens there too.
  */
 import type { UndoFigures } from "../../explain/copies.ts";
 import type { Share } from "../../explain/facts/data.ts";
@@ -24,6 +27,7 @@ const lostRows = ({ run, log }: FactSources): number[] =>
 const figuresIn = ({ result }: FactSources, ...kinds: string[]): object | undefined =>
   result.remarks?.find(({ kind }) => kinds.includes(kind))?.figures;
 
+/** The acknowledged writes that were lost: with their most common cause if it is known, or else with the conditions. */
 export const lost: Finder<"lost"> = (sources) => {
   const { result, log, conditions } = sources;
   const count = result.metrics["writes.lost"] ?? 0;
@@ -60,6 +64,7 @@ export const declaredDead: Finder<"declaredDead"> = ({ watch: { falseDeaths }, c
  */
 export const differing: Finder<"differing"> = ({ result, run: { world, scenario } }) => {
   const { impact, metrics, atLeast, expectations, conditions, fates } = result;
+  // Null means that the replicas never converged. A check of `converged` reports that itself.
   if (metrics["convergence.timeNs"] !== null || expectations.some(({ name }) => name === "converged")) return [];
 
   const catchUps = impact?.groups.at(-1)?.catchUp ?? [];
@@ -116,6 +121,7 @@ function staleBeforeFaults({ log, run }: FactSources, reads: readonly number[]):
   return { count: earlier.filter((row) => log.lags.has(row)).length, of: earlier.length };
 }
 
+/** How many reads were stale and by how much, compared with a run or a period without faults where there is one. */
 export const stale: Finder<"stale"> = (sources) => {
   const { run, result, log, disrupted, healthy } = sources;
   if (!result.metrics["staleness.share"] || log.lags.size === 0) return [];
@@ -125,6 +131,7 @@ export const stale: Finder<"stale"> = (sources) => {
   const usualLog = healthy?.observer(observeMetrics).fold.clients.log;
   const isBound = result.understatesStaleness || result.lowerBounds?.["staleness.share"] !== undefined;
 
+  // The periods in which reads were stale.
   const rises = disrupted.flatMap(({ disruption }) => (disruption.type === "stale" ? disruption : []));
   const isUsual = rises.length > 0 && rises.every((rise) => rise.isUsual);
   const qualifier = staleQualifier(sources, rows, reads);
@@ -172,5 +179,6 @@ export const overwritten: Finder<"overwritten"> = ({ result: { fates, metrics, f
   return [{ count: fates.overwritten, ...(withoutFaults > 0 && { withoutFaults }) }];
 };
 
+/** The most concurrent values that one read of a multi-value register returned. */
 export const siblings: Finder<"siblings"> = ({ run, watch: { longestRead: count } }) =>
   run.scenario.protocol.model === "mv-register" && count > 1 ? [{ count }] : [];

@@ -22,7 +22,7 @@ const KINDS_OF_HISTORY: readonly FactKind[] = [
   "completed",
 ];
 
-/** The most important first. */
+/** The facts of a run's report, the most important first. `completed` is included only if nothing went wrong. */
 export function findFacts(sources: FactSources): Fact[] {
   const { verdict, remarks = [] } = sources.result;
   const kinds = hasOnlyHistory(sources.run.scenario) ? KINDS_OF_HISTORY : (Object.keys(FINDERS) as FactKind[]);

@@ -1,4 +1,7 @@
-/** What the finders of facts read. */
+/**
+ * What the finders of facts read. A fact is one finding of a run's report, such as lost writes. A *row* is an
+ * operation's position in the `FateLog`, and a *disruption* is a period in which clients were harmed.
+ */
 import type { FactKind, FiguresOf } from "../../explain/facts/kinds.ts";
 import type { Disrupted } from "../../metrics/disruptions/disruption.ts";
 import type { Span } from "../../metrics/window.ts";
@@ -28,7 +31,10 @@ export const periodOf = (log: FateLog, row: number): Span => ({
   untilNs: log.endsNs[row]!,
 });
 
-/** The state that these operations met, without the faults that reruns rule out for all of them. */
+/**
+ * The conditions during these operations, such as "n1 was down". If reruns showed which faults each of their
+ * disruptions `needs`, only those faults are considered.
+ */
 export function stateOfRows({ run, log, disrupted, conditions }: FactSources, rows: readonly number[], start?: Span) {
   const wanted = new Set(rows);
   const needs = disrupted.flatMap((found) =>

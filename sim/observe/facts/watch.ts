@@ -9,13 +9,15 @@ import { declarationsOf } from "../../run/declarations.ts";
 export class FactWatch implements TraceSink {
   readonly takesAnnotations: boolean;
   readonly takesRoutine: boolean;
+  /** Finds the updates that were applied more than once, for a protocol in which that can happen. */
   readonly overcounts: Overcounts | undefined;
   /** A failure detector's decisions about a member whose process was alive. */
   readonly falseDeaths: { readonly member: string; readonly timeNs: number }[] = [];
-  /** By the event that ended an operation. */
+  /** The reason of each failed operation, by the id of its `fail` event. */
   readonly errors = new Map<number, string>();
   /** The length of the longest list that a read returned to its client. */
   longestRead = 0;
+  /** By the name of an event that declares a member dead: the field that names the member. */
   readonly #detections: ReadonlyMap<string, string>;
   readonly #endpoints: readonly string[];
   readonly #alive = new Set<string | undefined>();

@@ -1,4 +1,7 @@
-/** What the grades of the alerts rest on. */
+/**
+ * The evidence behind a metric of alerts, so that a check of it does not pass vacuously. `count` is the number of
+ * rules or outages that were examined, and `gap` says what could not be.
+ */
 import type { Evidence } from "../../check/evidence.ts";
 import { describeUnknown } from "../../explain/alerts.ts";
 import { formatDuration, formatInstant } from "../../explain/index.ts";

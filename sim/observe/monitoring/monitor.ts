@@ -1,6 +1,9 @@
 /**
  * Simulates a run's monitoring. It scrapes metrics during the run. At the end it evaluates the alerting rules, grades
  * the alerts against the outages that clients saw, and measures the SLO.
+ *
+ * Give `sinks` to the run. After it, call `baseline`, which repeats the run without faults, and pass that to `finish`.
+ * A rule is *blind* if the run lacks series that it reads.
  */
 import { describeOutage } from "../../explain/alerts.ts";
 import { formatInstant } from "../../explain/index.ts";
@@ -75,6 +78,7 @@ export class Monitor {
     this.sinks = (config.rules ?? []).length === 0 ? [this.#impact] : [this.#impact, this.#recording.sink];
   }
 
+  /** Takes the outcomes of the operations that were still pending when the run ended. */
   useLateEndings(endings: LateEndings): void {
     this.#impact.lateEndings = endings;
   }
@@ -139,6 +143,7 @@ export class Monitor {
   #unmatched({ blind = [] }: AlertGrades): Remark[] {
     const warnings = blind.flatMap(({ name, lacks }) =>
       lacks.flatMap((lack) => {
+        // `up{job="x"}` becomes `up`.
         const metric = lack.replace(/\{.*/s, "");
         const [example] = this.#recording.scraped.get(metric)?.values() ?? [];
         if (example === undefined) return [];

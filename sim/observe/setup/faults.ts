@@ -1,4 +1,7 @@
-/** The faults that a seed generated, and the listed ones that had no effect. */
+/**
+ * Reports on a run's faults. It adds the schedule of random faults to the result, and warns about faults that the
+ * scenario lists but that never started or had no effect. For a sweep, it also records the first few listed faults.
+ */
 import { remark } from "../../explain/remarks/remark.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 import { ignoredFaults } from "../warnings/ignored.ts";
@@ -13,6 +16,7 @@ import type { BegunFault } from "../../result/sweep-facts.ts";
 /** The most faults of a run that a sweep's report lists. */
 const MOST_LISTED = 3;
 
+/** Records the first faults that the scenario lists, and how far slow timers had run when the first fault began. */
 function listFaults(run: Run): Pick<Observer, "sinks" | "close"> {
   const begun: (Pick<BegunFault, "kind" | "data" | "nodes"> & { index: number })[] = [];
   const phases = new TimerPhases(run);

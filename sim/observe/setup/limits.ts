@@ -1,4 +1,7 @@
-/** The limits of a protocol's model that affect a run. */
+/**
+ * A protocol's `limits` are functions that get a summary of the finished run, and return a sentence if something that
+ * the model omits matters in that run. This calls them, and turns each sentence into a remark.
+ */
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import { hasEffect } from "../../faults/kinds.ts";
 import type { FinishedRun } from "../../protocol.ts";
@@ -23,6 +26,7 @@ function limitsOf(result: RunResult, { protocol, world, expect }: Scenario): Rem
     target: world.workload.target,
     hasClientConnections: world.workload.network.fifo || world.workload.network.transport === "tcp",
     lackedInSyncReplicas: result.conditions?.syncShortfalls !== undefined,
+    // A partition that names a client, such as "c1", or all "clients".
     partitionsClients: world.faults.some(
       ({ kind, params }) => hasEffect(kind, "partition") && /"c\d+"|"clients"/.test(JSON.stringify(params)),
     ),

@@ -20,6 +20,7 @@ function remarkOn(finding: SettingsFinding): Remark | [] {
   if (finding.type === "member") return remark("settings.member", `${finding.node}.${finding.name}`, finding);
   if (finding.type === "unread" || finding.type === "fixed") return [];
 
+  // What remains is a finding about the size of the cluster.
   const isSurprise = finding.isComplete && !finding.isStated;
   return remark(isSurprise ? "settings.otherSize" : "settings.size", finding.name, finding);
 }
@@ -49,6 +50,7 @@ function raisedRemarks({ protocol, world }: Scenario): Remark[] {
   });
 }
 
+/** One remark for all `fixed` settings, one for each file with `unread` settings, and one for each other finding. */
 export function findingRemarks(given: readonly SettingsFinding[]): Remark[] {
   const findings = distinct(given);
   const unread = findings.filter((finding) => finding.type === "unread");

@@ -26,6 +26,7 @@ export function observeTransport(run: Run): Observer | undefined {
   if (name === "datagram") {
     // Datagrams need a remark only if they replace a protocol's default of TCP (`tcp`).
     if (scenario.protocol.tcp === undefined || network.transport === undefined) return undefined;
+    // `scenario.datagrams` is the reason why datagrams were chosen. Without one, the scenario asked for them itself.
     if (scenario.datagrams !== undefined) return { remarks: () => datagramRemarks(scenario) };
     const stated = remark("network.transport", "network.transport", { name });
     return {
@@ -40,6 +41,7 @@ export function observeTransport(run: Run): Observer | undefined {
     remarks({ verdict }) {
       const { transport } = run.world.post;
       const remarks = network.transport === "datagram" ? datagramRemarks(scenario) : [];
+      // `writtenBy` is the release that generated the scenario file.
       if (verdict !== "fail" && isBefore(scenario.writtenBy, TCP_CORRECTED_IN)) {
         remarks.push(remark("network.corrected", ""));
       }
@@ -58,7 +60,10 @@ export function observeTransport(run: Run): Observer | undefined {
 export const datagramRemarks = ({ datagrams: reason, protocol }: Scenario): Remark[] =>
   reason === undefined ? [] : [remark("network.datagrams", protocol.tcp?.transport ?? "tcp", reason)];
 
-/** A repaired link carries nothing until TCP retransmits. No protocol can recover sooner, so its deadline starts then. */
+/**
+ * Runs `check` with the limit `withinNs` and, if it fails, again with a limit extended by TCP's backoff. A repaired
+ * link carries nothing until TCP retransmits. No protocol can recover sooner, so its deadline starts then.
+ */
 export function afterBackoff({ world, faults }: Run, withinNs: number, check: (withinNs: number) => Verdict): Verdict {
   const verdict = check(withinNs);
   const resumesNs = world.post.transport?.resumesNs ?? 0;

@@ -18,6 +18,7 @@ export function warmupRemarks(scenario: Scenario, result: RunResult, log: FateLo
   // A warm-up must not hide a fault.
   if (result.faults.some(({ did, fromNs }) => did && fromNs < from + warmupNs)) return [];
 
+  // A row is an operation's position in the log.
   const rows = log.rowsBetween(from + warmupNs).filter((row) => log.endings[row] !== "pending");
   const outages = (result.outages ?? []).filter(({ untilNs }) => untilNs > from + warmupNs);
   return scenario.expect.flatMap((check) => {

@@ -1,4 +1,7 @@
-/** Two opposite `block` faults look like one cut link, but each resolves its own selectors. */
+/**
+ * Warns about two opposite `block` faults that look like one cut link, but are not. Each resolves its own selectors, so
+ * "leader to follower" and "follower to leader" may choose different followers.
+ */
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import type { Run } from "../../run/run.ts";
 
@@ -10,6 +13,7 @@ export function oppositeBlocks({ faults, world, scenario }: Run): Remark[] {
     const position = world.schedules.positions[id]!;
     const config = world.config.faults[position];
     if (config === undefined || scenario.random?.isGenerated[position] === true) return [];
+    // `from` and `to` are the selectors as written. `senders` and `receivers` are the nodes that they chose.
     const { from, to } = Object(config.params.value);
     const [senders, receivers] = data.groups.map((group) => group.toSorted().join(", "));
     return { from: textOf(from), to: textOf(to), senders, receivers, fromNs, untilNs };

@@ -2,6 +2,10 @@
  * Folds the periods in which a node lacked an acknowledged write into its lag and its catch-up times. A period is added
  * when it ends, so a write that turns out to be lost never counts for the nodes that did not get it.
  * A node has a write if it holds that write, or one that beats it. catch-up.ts has the rule that times a catch-up.
+ *
+ * A node's *lag* is the number of acknowledged writes that it lacks, sampled every `stepNs`. A write's `versions` are
+ * the stored versions that count as having it. During the run the caller reports `gain`, `drop` and `endFault`.
+ * Afterwards it calls `settle`, and reads `series` and `catchUp`.
  */
 import { CatchUpTimer, type CatchUp } from "./catch-up.ts";
 import type { CopyChange, Version, Write } from "./writes.ts";
@@ -36,13 +40,17 @@ export class Backlog {
     if (this.#timers.at(-1)?.sinceNs !== atNs) this.#timers.push(new CatchUpTimer(atNs));
   }
 
+  /** The node no longer has the write, so a new period of lacking it starts. */
   drop({ position }: Write, { node, timeNs }: Pick<CopyChange, "node" | "timeNs">): void {
     const times = (this.#dropped[node] ??= []);
     while (times.length <= position) times.push(0);
     times[position] = timeNs;
   }
 
-  /** `untilNs` is Infinity if the node lacks it at the end. `mayBeLost` leaves the decision to `settle`. */
+  /**
+   * The node got the write at `untilNs`, which ends a period of lacking it. That is Infinity if it still lacks it at
+   * the end. `mayBeLost` leaves the decision whether the period counts to `settle`.
+   */
   gain(write: Write, node: number, untilNs: number, mayBeLost = false): void {
     if (write.ackNs > untilNs) return;
     const droppedNs = this.#dropped[node]?.[write.position] ?? 0;
@@ -54,6 +62,7 @@ export class Backlog {
   /** A node has gained or lost a version. It covers a write as long as it holds any of that write's versions. */
   change(version: Version, before: Holds, after: Holds, at: CopyChange): void {
     for (const write of version.writes) {
+      // The write has not been acknowledged.
       if (write.ack === Infinity) continue;
       const held = write.versions.find(after);
       if (held === undefined) this.drop(write, at);
@@ -66,6 +75,7 @@ export class Backlog {
     for (const timer of this.#timers) timer.add(node, { fromNs, untilNs, writes: 0 });
   }
 
+  /** Adds the deferred periods of the writes that were not lost after all. */
   settle(isKept: (write: Write) => boolean): void {
     for (const period of this.#deferred.splice(0)) if (isKept(period[1])) this.#add(...period);
   }
@@ -75,6 +85,7 @@ export class Backlog {
     this.#step(node, fromNs, 1);
     if (untilNs < Infinity) this.#step(node, untilNs, -1);
 
+    // The period delays the catch-up after each fault that ended once the write had been acknowledged.
     for (let at = this.#timers.length - 1; at >= 0; at -= 1) {
       const timer = this.#timers[at]!;
       if (timer.sinceNs < ackNs) break;

@@ -1,4 +1,7 @@
-/** The clients' writes, and the versions that replicas make of them. A retry can give one write several versions. */
+/**
+ * The clients' writes, and the versions that replicas make of them. A *version* is one stored item, such as a log
+ * entry, and a *copy* is a version on one node. A retry can give one write several versions.
+ */
 import type { TraceEvent } from "../../trace/event.ts";
 import type { Erasure } from "./notes.ts";
 
@@ -15,11 +18,13 @@ export interface CopyChange {
 export class Version {
   /** Usually one. A log entry can have none or a batch. */
   writes: readonly Write[] = [];
+  /** The number of its copies. */
   holders = 0;
   /** The last time that a node stopped holding it, and why. */
   releasedAt: CopyChange | undefined = undefined;
   releasedBy: Erasure = "dropped";
 
+  /** Links this version and a write that it stores, in both directions. */
   attribute(write: Write): void {
     if (write.versions.includes(this)) return;
     // `push` would reserve room for 16 more in each of these lists.
@@ -27,6 +32,7 @@ export class Version {
     write.versions = write.versions.concat(this);
   }
 
+  /** A node has lost its copy. A change may be dated back, so only the latest one is kept. */
   release(at: CopyChange, how: Erasure): void {
     this.holders -= 1;
     if (at.event < (this.releasedAt?.event ?? -1)) return;

@@ -1,10 +1,13 @@
-/** What a run that does not end keeps doing. */
+/**
+ * Samples a run's recent messages and timers, so that the error for a run that never ends can say what it kept doing.
+ */
 import { listOf } from "../../explain/index.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 
 /** Only the first `SAMPLED` of every `PERIOD` events are sampled. They are consecutive, so they show a whole cycle. */
 const PERIOD = 256;
 const SAMPLED = 16;
+/** The size of the ring buffer of samples. */
 const KEPT = 64;
 const MAX_NAMED = 3;
 /** A rarer input, such as a heartbeat, is taken not to be part of the cycle. */
@@ -37,6 +40,7 @@ export class BusiestInputs {
       counts.set(text, (counts.get(text) ?? 0) + 1);
     }
     const busiest = [...counts].sort(([, a], [, b]) => b - a).slice(0, MAX_NAMED);
+    // They stand out only if they are more than half of the samples.
     if (2 * busiest.reduce((sum, [, count]) => sum + count, 0) <= this.#recent.length) return "";
     return `; its last inputs were mostly ${listOf(busiest.map(([text]) => text).sort())}`;
   }

@@ -11,7 +11,9 @@ const CODE_LENGTHS = [
   "qqkjmnmpqqqrrqopjlqrrqrollqqsrrrkoklmllnmmppooqnqrqqrrrrrsrrrrrq",
 ].join("");
 
-/** Each byte by its code, with a 1 before the code's first bit. */
+/**
+ * Each byte by its code, with a 1 before the code's first bit, so that codes of different lengths differ as numbers.
+ */
 const BYTES = new Map<number, string>();
 let nextCode = 2;
 for (let length = 1; length <= 30; length += 1) {
@@ -53,6 +55,7 @@ const MAX_ENTRIES = 2_048;
 const integer = (first: number, mask: number, cursor: Cursor): number =>
   (first & mask) < mask ? first & mask : mask + cursor.varint();
 
+/** Reads a string (§5.2). Its top bit says that it is Huffman-coded. */
 function literal(cursor: Cursor): string {
   const first = cursor.unsigned(1);
   const bytes = cursor.take(integer(first, 0x7f, cursor));
@@ -73,6 +76,11 @@ export class HeaderReader {
     return (index > STATIC_ENTRIES ? this.#table[index - STATIC_ENTRIES - 1] : STATIC[index]) ?? ["", ""];
   }
 
+  /**
+   * Reads one header (§6). The first bits give its form: 1 is a table entry, 01 a literal that is added to the table,
+   * 001 a change of the table's size, and 000 a literal that is not added. A literal with the index 0 spells out its
+   * name.
+   */
   #header(cursor: Cursor): Header {
     const first = cursor.unsigned(1);
     if (first >= 0x80) return this.#at(integer(first, 0x7f, cursor));

@@ -3,6 +3,9 @@
  *
  * A request's "key" is the number of its API. Each function reads one message's fields in wire order, and skips those
  * that we do not need: `fields.skip(4, 7)` skips 4 bytes in version 7 and later.
+ *
+ * `requests` and `responses` hold those functions by key. `KafkaDecoder` pairs a response with its request by their
+ * correlation id.
  */
 import { hexOf, withoutDottedIds } from "../bytes.ts";
 import { Cursor, Framer } from "../cursor.ts";
@@ -109,8 +112,10 @@ function partitionText({ topic, index, offset, records = [] }: Partition): strin
 /** The partitions of each request, until its response says what became of their records. */
 const requested = new WeakMap<Operation, readonly Partition[]>();
 
+/** Whether it stands for records that were not decoded, such as a compressed batch. */
 const isPlaceholder = ({ bytes, count }: KafkaRecord): boolean => bytes === undefined || count !== undefined;
 
+/** Creates the operation for a request. `verb` is `insert` for Produce, `read` for Fetch and `set` for OffsetCommit. */
 function operationOf(
   name: string,
   partitions: readonly Partition[],
@@ -140,6 +145,7 @@ function produceRequest(fields: Fields, names: TopicNames): Operation {
   const acks = fields.signed(2);
   fields.skip(4); // The timeout.
   const partitions = partitionsOf(PRODUCE, fields, names, () => ({ records: recordsIn(fields.bytes()) }));
+  // With `acks=0` the broker sends no response.
   return operationOf("Produce", partitions, "insert", acks === 0);
 }
 
@@ -164,6 +170,7 @@ function fetchRequest(fields: Fields, names: TopicNames, session: Session): Oper
   fields.skip(4, 3); // The maximum size.
   fields.skip(1, 4); // The isolation level.
   fields.skip(4, 7); // The session's id.
+  // The session's epoch is positive in an incremental fetch.
   const isIncremental = fields.version >= 7 && fields.signed(4) > 0;
   const partitions = partitionsOf(FETCH, fields, names, () => {
     fields.skip(4, 9); // The current leader epoch.
@@ -238,7 +245,7 @@ function learnNames(fields: Fields, names: TopicNames): Partition[] {
     if (error === 0) names.set(id, name);
     fields.skip(1); // Whether the topic is internal.
     fields.list(() => [fields.take(14), fields.numbers(), fields.numbers(), fields.numbers()]); // The partitions.
-    fields.skip(4);
+    fields.skip(4); // The authorized operations.
   });
   return [];
 }
@@ -263,12 +270,14 @@ const messages = new Map([
   [OFFSET_COMMIT, committed],
 ]);
 
+/** The rest of a message, after the tagged fields that end a flexible header. */
 function bodyOf(cursor: Cursor, key: number, version: number): Fields {
   const fields = new Fields(cursor.take(), version, version >= (VERSIONS[key]?.flexible ?? Infinity));
   fields.skipTags();
   return fields;
 }
 
+/** `partitions` is undefined for a response that is not decoded. */
 function replyOf(key: number, partitions: readonly Partition[] | undefined): Reply {
   const code = partitions?.find(({ error = 0 }) => error !== 0)?.error;
   if (code !== undefined) return { type: "error", message: ERRORS[code] ?? `error ${code}` };

@@ -1,4 +1,7 @@
-/** The fields of Kafka's messages. From some version on, each API has compact lengths and tagged fields. */
+/**
+ * Reads the fields of Kafka's messages. From some version on, an API is *flexible*: its lengths are varints that hold
+ * the length plus one, and its structures end with optional tagged fields.
+ */
 import { printable, utf8 } from "../bytes.ts";
 import { Cursor } from "../cursor.ts";
 
@@ -97,6 +100,7 @@ export function recordsIn(bytes: string): KafkaRecord[] {
       const value = printable(bytes);
       return { offset: base + delta, text: key === "" ? value : `${key}=${value}`, bytes };
     });
+    // If the limit cut the batch short, the last record that was read stands for the rest.
     const last = records[MAX_RECORDS - 1];
     return last === undefined ? records : records.with(-1, { ...last, count: count - MAX_RECORDS + 1 });
   };

@@ -24,13 +24,14 @@ const identify = (partition: Records, offset: number) => ({
   id: `${nameOf(partition)}@${offset}`,
 });
 
-/** Each partition of the response that has no error, with that of the request. */
+/** Pairs each partition of the response with that of the request. It omits errors and internal topics (`__…`). */
 const paired = (requested: readonly Records[], responded: readonly Records[]): (readonly [Records, Records])[] =>
   responded.flatMap((answer) => {
     const request = requested.find((partition) => nameOf(partition) === nameOf(answer));
     return request === undefined || answer.error || answer.topic.startsWith("__") ? [] : [[request, answer] as const];
   });
 
+/** The response has the offset of a partition's first record, and the others follow it. */
 export const produced = (requested: readonly Records[], responded: readonly Records[]): Partial<Operation> => ({
   publications: paired(requested, responded).flatMap(([request, { offset = 0 }]) =>
     offsetsIn(request).map((_, at) => identify(request, offset + at)),
@@ -52,6 +53,7 @@ export const fetched = (requested: readonly Records[], responded: readonly Recor
   }),
 });
 
+/** A committed offset acknowledges every record below it. */
 export const committed = (requested: readonly Records[]): Partial<Operation> => ({
   acks: requested.map((partition) => ({ receipt: nameOf(partition), below: partition.offset ?? 0 })),
 });

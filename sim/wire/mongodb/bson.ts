@@ -29,14 +29,18 @@ const readers: { readonly [type: number]: (cursor: Cursor, depth: number) => Val
   0x01: (cursor) => cursor.view(8).getFloat64(0, true),
   0x02: text,
   0x03: (cursor, depth) => readDocument(cursor, depth + 1),
+  // An array is a document whose keys are its indexes.
   0x04: (cursor, depth) => [...readDocument(cursor, depth + 1).values()],
+  // Binary data, after its length and a byte for its subtype.
   0x05: (cursor) => {
     const bytes = cursor.take(cursor.int32() + 1).slice(1);
     return bytes.length <= 16 ? hexOf(bytes) : skipped("binary", bytes);
   },
+  // An ObjectId.
   0x07: (cursor) => hexOf(cursor.take(12)),
   0x08: (cursor) => cursor.unsigned(1) !== 0,
   0x09: date,
+  // A regular expression, a DBPointer, JavaScript code and a symbol.
   0x0b: (cursor) => `/${utf8(cursor.terminated())}/${cursor.terminated()}`,
   0x0c: (cursor) => `${text(cursor)} ${hexOf(cursor.take(12))}`,
   0x0d: text,

@@ -14,9 +14,13 @@ const OP = { query: 2004, compressed: 2012, message: 2013 };
 const FLAG = { checksum: 1, moreToCome: 2 };
 const MAX_DOCUMENTS = 50;
 
-/** A connection starts with `hello` or `isMaster`, as OP_QUERY or OP_MSG. */
+/**
+ * A connection starts with `hello` or `isMaster`, as OP_QUERY or OP_MSG. The pattern is a header: a length, an id, a
+ * `responseTo` of 0, and one of those opcodes in little-endian order.
+ */
 export const isMongo = (bytes: string): boolean => /^[^]{3}\0[^]{4}\0{4}[\xd4\xdd]\x07\0\0/.test(bytes);
 
+/** The empty name is that of an OP_QUERY, whose body is not decoded. */
 const HOUSEKEEPING = /^(hello|ismaster|ping|buildinfo|sasl\w+|authenticate|getnonce|endsessions|killcursors|)$/i;
 const VERBS: { readonly [command: string]: Access["verb"] } = {
   find: "read",
@@ -74,6 +78,7 @@ function partsOf(body: Document): (readonly [filter: Value | undefined, change?:
   const listed = [
     ...documentsIn(body.get("documents")).map((document) => [document] as const),
     ...documentsIn(body.get("updates") ?? body.get("deletes")).map(
+      // In a statement of `update` or `delete`, `q` is the filter and `u` the update.
       (statement) => [statement.get("q"), statement.get("u")] as const,
     ),
   ];
@@ -94,6 +99,7 @@ function accessOf(name: string, verb: Access["verb"], [filter, change]: ReturnTy
 
 function operationOf({ opcode, flags, body }: Message): Operation {
   if (opcode === OP.compressed) return message("mongodb", "a compressed command", "compressed", { isUndecoded: true });
+  // The first key is the command, and its value is usually the collection: `{find: "users"}`.
   const [name = "", first] = [...body][0] ?? [];
   if (HOUSEKEEPING.test(name)) return message("mongodb", name || "hello", undefined, { isSetup: true, isOneWay: true });
 
@@ -140,6 +146,7 @@ export class MongoDecoder implements Decoder {
       const request = messageOf(frame);
       const operation = operationOf(request);
       if (operation.isOneWay !== true) {
+        // Only a command in a transaction has the field `autocommit`.
         this.#pending.set(request.id, { operation, isInTransaction: request.body.has("autocommit") });
       }
       return operation;
@@ -148,6 +155,7 @@ export class MongoDecoder implements Decoder {
 
   onReply(bytes: string, at: Moment): Operation[] {
     return this.#replies.read(bytes).flatMap((frame) => {
+      // The header's `responseTo`.
       const id = new Cursor(frame.slice(8, 12)).int32();
       const request = this.#pending.get(id);
       if (request === undefined) return [];

@@ -63,6 +63,7 @@ export class MysqlDecoder implements Decoder {
     this.#transaction.add(statement);
 
     const isAborted = result.type === "error" && ABORTING_ERRORS.includes(result.code);
+    // `ROLLBACK TO` a savepoint leaves the transaction open.
     const isFullRollback = /^rollback\b(?!.* to )/.test(statement.shape);
     this.#transaction.hasFailed = isAborted || isFullRollback;
 

@@ -7,6 +7,7 @@ import { describeStatement, describeValues } from "../postgres/messages.ts";
 
 const MAX_TEXT = 200;
 const MAX_ROWS = 3;
+/** A greeting starts with the protocol's version, 10. */
 const GREETING = "\n";
 /** Every column definition starts with its catalog. */
 const COLUMN = "\x03def";
@@ -24,9 +25,10 @@ const errorText = ({ code, message }: ReturnType<typeof errorOf>): string => `ER
 const doneText = (count: number): string => (count === 0 ? "OK" : `OK, ${countOf(count, "row")} affected`);
 
 function describeCommand({ sequence, payload }: Packet): string {
+  // A command has the sequence number 0. The client's reply to the greeting has 1.
   if (sequence !== 0) return sequence === 1 ? "log in" : countOf(payload.length, "byte");
   const code = payload.charCodeAt(0);
-  // Without attributes, a query to MySQL 8 starts with two counts.
+  // A query to MySQL 8 starts with two counts of its attributes, which are 0 and 1 if it has none. Remove them.
   const text = utf8(payload.slice(1, 8 * MAX_TEXT).replace("\0\x01", ""));
   if (code !== COM.query && code !== COM.prepare) return COMMANDS[code] ?? `command ${code}`;
   return `${code === COM.prepare ? "prepare " : ""}${isBinary(text) ? "a query" : describeStatement(text)}`;
@@ -44,6 +46,7 @@ export function describeMysqlReply(bytes: string): string | undefined {
   if (payload[0] === MARKERS.ERR) return abridge(errorText(errorOf(payload)), MAX_TEXT);
   const hasColumns = second?.payload.startsWith(COLUMN) === true;
   if (payload[0] === MARKERS.OK) {
+    // The reply to a prepare also starts like OK. It is 12 bytes long, and column definitions may follow it.
     return hasColumns || payload.length === 12 ? "prepared" : doneText(okOf(payload).count);
   }
   if (sequence !== 1) return countOf(bytes.length, "byte");

@@ -21,10 +21,12 @@ export function readArray(bytes: string): BinaryArray | undefined {
   if (rank > MAX_DIMENSIONS || flags > 1 || elementType === 0 || bytes.length < HEADER_BYTES + 8 * rank) {
     return undefined;
   }
+  // Each dimension has its length and its first index.
   const dimensions = cursor.repeat(rank, () => ({ length: cursor.unsigned(4), first: cursor.signed(4) }));
   const count = rank === 0 ? 0 : dimensions.reduce((product, { length }) => product * length, 1);
   const elements: (string | null)[] = [];
   while (elements.length < count) {
+    // A length of -1 means NULL.
     const length = cursor.left < 4 ? Infinity : cursor.signed(4);
     if (length < -1 || length > cursor.left) return undefined;
     elements.push(length < 0 ? null : cursor.take(length));
@@ -37,7 +39,10 @@ function quoted(element: string | null): string {
   return /^$|^null$|[{}",\\ \t-\r]/i.test(element) ? `"${element.replace(/["\\]/g, "\\$&")}"` : element;
 }
 
-/** As the server writes it. `texts` are the decoded elements. */
+/**
+ * As the server writes it: `{{1,2},{3,4}}`, or `[0:1]={1,2}` if an index does not start at 1. `texts` are the
+ * elements.
+ */
 export function arrayText({ dimensions }: BinaryArray, texts: readonly (string | null)[]): string {
   if (texts.length === 0) return "{}";
   let items = texts.map(quoted);

@@ -69,6 +69,7 @@ function numeric(bytes: string): string {
   const weight = cursor.signed(2);
   const sign = cursor.unsigned(2);
   const scale = cursor.unsigned(2);
+  // The sign is 0 for positive and 0x4000 for negative. Higher codes mark the special values.
   if (sign === 0xc000) return "NaN";
   if (sign > 0xc000) return sign === 0xd000 ? "Infinity" : "-Infinity";
   if (Math.max(weight, scale / 4) > MAX_DIGIT_GROUPS) return hex(bytes);

@@ -5,6 +5,8 @@
  * A message's type is one letter. From the client: Q Query, P Parse, B Bind, D Describe and S Sync. From the server:
  * K BackendKeyData, t ParameterDescription, T RowDescription, D DataRow, C CommandComplete, E ErrorResponse,
  * I EmptyQueryResponse, s PortalSuspended and Z ReadyForQuery. A Bind counts as the execution of its statement.
+ *
+ * A statement's `shape` is its SQL with `?` for each value. A `Moment` is the id and time of a trace event.
  */
 import {
   columnsOf,
@@ -51,6 +53,7 @@ export class PostgresDecoder implements Decoder {
   database = "";
   /** The server's process for this connection. */
   process = 0;
+  /** The bytes of an incomplete message from the client, and from the server. */
   #input = "";
   #output = "";
   readonly #prepared = new Map<string, Prepared>();
@@ -95,11 +98,13 @@ export class PostgresDecoder implements Decoder {
 
   /** Records what a client's message changes in the session, and returns the statements that it executes. */
   #statementsIn({ type, body }: Frame): Operation[] {
+    // A startup message has no type. The upper half of its first number is the protocol's major version.
     const isStartup = type === "" && int32(body, 0) >> 16 === PROTOCOL_3 >> 16;
     if (isStartup) {
       const parameters = startupParameters(body);
       this.database = parameters.get("database") || (parameters.get("user") ?? "");
     }
+    // A Describe of a statement (`S`), as opposed to a portal.
     if (type === "D" && body.startsWith("S")) {
       const [name = ""] = stringsOf(body.slice(1), 1);
       this.#undescribed.push(this.#prepared.get(name));
@@ -130,7 +135,10 @@ export class PostgresDecoder implements Decoder {
     return operation;
   }
 
-  /** Records the types of parameters and columns. `statement` is the oldest one without a result. */
+  /**
+   * Records the types of parameters and columns. The server describes a statement with a `t`, and then a `T` if it
+   * returns rows, so `#described` lasts for one message. `statement` is the oldest one without a result.
+   */
   #onDescription({ type, body }: Frame, statement: Operation | undefined): void {
     const described = this.#described;
     this.#described = undefined;
@@ -158,6 +166,7 @@ export class PostgresDecoder implements Decoder {
   }
 
   onReply(bytes: string, at: Moment): Operation[] {
+    // `process` is 0 until the connection is established.
     if (this.process === 0 && bytes === "N") return []; // The reply to an SSL request has no frame.
     const { frames, rest } = readFrames(this.#output + bytes);
     this.#output = rest;
@@ -190,11 +199,13 @@ export class PostgresDecoder implements Decoder {
     if (type === "E" || (type === "C" && body.startsWith("ROLLBACK"))) this.#transaction.hasFailed = true;
     if (type === "Z") {
       this.#pending.splice(0, this.#pending.indexOf(SYNC) + 1);
+      // The status `I` means that no transaction is open.
       if (body === "I") this.#transaction.end(at);
     }
 
     const endsStatement = type !== "" && "CEIs".includes(type);
     if (statement === undefined || !endsStatement) return undefined;
+    // `ROLLBACK TO` a savepoint also has the tag ROLLBACK, but the transaction goes on.
     if (statement.shape.startsWith("rollback to")) this.#transaction.hasFailed = false;
     this.#pending.shift();
     this.#transaction.add(statement);
@@ -207,6 +218,7 @@ export class PostgresDecoder implements Decoder {
   }
 
   #resultOf({ shape }: Operation, tag: string): Reply {
+    // The count that ends a tag such as `UPDATE 3`.
     const counted = / (\d+)\0$/.exec(tag)?.[1];
     const rows = this.#rows.slice(0, MAX_ROWS);
     const columns = this.#columns.get(shape)?.names;

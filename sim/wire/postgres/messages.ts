@@ -3,6 +3,9 @@
  *
  * A frame is a type letter, a length of 4 bytes that includes itself, and a body. The descriptions look at one segment
  * without its session, so they cannot show the SQL of a statement that was prepared in an earlier segment.
+ *
+ * The client's types are Q Query, P Parse, B Bind, d CopyData and X Terminate. The server's are T RowDescription,
+ * D DataRow, C CommandComplete, K BackendKeyData, A NotificationResponse, E ErrorResponse and N NoticeResponse.
  */
 import { countOf } from "../../text/units.ts";
 import { abridge, isBinary, utf8 } from "../bytes.ts";
@@ -81,6 +84,7 @@ export function readBind(body: string, types: readonly number[], mayGuess = true
 export const valuesOf = (body: string, layout: Layout = { types: [], formats: [] }): (string | null)[] =>
   readValues(body, 0, layout).values;
 
+/** Reads a count and that many values, each with its length. A negative length means NULL, and the format 1 binary. */
 function readValues(body: string, at: number, { types, formats }: Layout, mayGuess = true) {
   const values: (string | null)[] = [];
   const count = int16(body, at);
@@ -109,7 +113,9 @@ export interface Columns extends Layout {
   readonly names: readonly string[];
 }
 
-/** Each name in a RowDescription is followed by 18 bytes about its type. */
+/**
+ * Each name in a RowDescription ends in a zero and is followed by 18 bytes, with the type at 6 and the format at 16.
+ */
 export function columnsOf(body: string): Columns {
   const names: string[] = [];
   const types: number[] = [];

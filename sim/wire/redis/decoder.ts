@@ -4,6 +4,9 @@
  * Replies come in the order of the commands. Between MULTI and EXEC each reply is `QUEUED`, and EXEC returns the real
  * ones. Scripts are not interpreted: one counts as changing every key that it declares, unless it is read-only.
  * Below, `name` is a command's name in upper case, and `words` are its arguments.
+ *
+ * An operation's `statement` and `shape` are its name and key without the parts that vary: `GET user:7` has the shape
+ * `GET user:?`. `applied` is when its write took effect.
  */
 import { abridge, isBinary, MAX_STATEMENT, utf8, withoutIds } from "../bytes.ts";
 import { streamFacts } from "./streams.ts";
@@ -38,9 +41,12 @@ const SCRIPT = /^(EVAL|FCALL)/;
 function keysOf(name: string, words: readonly string[]): readonly string[] {
   const streams = words.findIndex((word) => word.toUpperCase() === "STREAMS") + 1;
   if (WITHOUT_KEY.test(name)) return [];
+  // EVAL script numkeys key… arg…
   if (SCRIPT.test(name)) return words.slice(2, 2 + Number(words[1]));
+  // XREAD … STREAMS key… id…, with one id for each key.
   if (name.startsWith("XREAD")) return words.slice(streams, (streams + words.length) / 2);
   if (/^(MGET|DEL|UNLINK|EXISTS)$/.test(name)) return words;
+  // A blocking pop ends with its timeout.
   if (/^B([LR]POP|ZPOP...)$/.test(name)) return words.slice(0, -1);
   if (name === "MSET") return words.filter((_, at) => at % 2 === 0);
   return words.slice(0, /MOVE$|POPLPUSH$|^RENAME/.test(name) ? 2 : 1);
@@ -105,6 +111,7 @@ function operationOf(command: RedisValue): Operation {
   // HSET, SADD, SREM and HDEL can name several members, and select a part only if they name one.
   const hasMember = WITH_MEMBER.test(name) || /^(HSET 3|(SADD|SREM|HDEL) 2)$/.test(`${name} ${words.length}`);
   const where: Access["where"] = hasMember ? { member: words[1] ?? "" } : {};
+  // The value follows the key, or else a lifetime, field or index after the key.
   const value = words[/^(P?SETEX|HM?SET|LSET)$/.test(name) ? 2 : 1] ?? "";
 
   const keys = keysOf(name, words);
@@ -116,6 +123,7 @@ function operationOf(command: RedisValue): Operation {
   return {
     protocol: "redis",
     text: [name, ...shown.slice(0, 20).map((word) => abridge(word, 200) || '""')].join(" "),
+    // Each word of the key that has a digit becomes `?`, and so does whatever follows its last colon.
     shape: `${name.replace("EVALSHA", "EVAL")} ${keys[0]?.replace(/[\w-]*\d[\w-]*|(?<=:)[^:]+$/g, "?") ?? ""}`,
     statement: maskedOf(name, words),
     summary: describeCommand(command),
@@ -138,11 +146,13 @@ const nameOf = ({ shape }: Operation): string => shape.slice(0, shape.indexOf(" 
 /** Records a command's reply, and whether it changed anything. */
 function complete(command: Operation, value: RedisValue, at: Moment): Operation {
   const isNil = value.content === null || (typeof value.content !== "string" && value.content.length === 0);
+  // `-` is a simple error, and `!` a bulk error.
   const reply: Reply = "-!".includes(value.type)
     ? { type: "error", message: textOf(value) }
     : { type: "value", value: value.content === null ? null : textOf(value) };
 
   const name = nameOf(command);
+  // A script may return nil after writing, and GETSET does so for a new key.
   const foundNothing = isNil && !SCRIPT.test(name) && name !== "GETSET";
   const changedNothing = foundNothing || (value.content === "0" && COUNTING.test(name));
   const isWrite = command.accesses.some(({ verb }) => verb !== "read");
@@ -185,6 +195,7 @@ export class RedisDecoder implements Decoder {
         return [];
       }
 
+      // EXEC returns the results of the queued commands. After DISCARD or an aborted EXEC there are none.
       const queued = /^(EXEC|DISCARD)$/.test(nameOf(command)) ? this.#queued.splice(0) : [];
       const results = Array.isArray(value.content) ? (value.content as readonly RedisValue[]) : [];
       for (const [index, queuedCommand] of queued.entries()) {

@@ -21,8 +21,9 @@ function deliveriesIn(entries: RedisValue | undefined, queue: string, group: str
   });
 }
 
-/** `words` are the command's arguments. */
+/** The messages that a stream command published, delivered or acknowledged. `words` are the command's arguments. */
 export function streamFacts(name: string, words: readonly string[], reply: RedisValue): Partial<Operation> {
+  // XREADGROUP starts with `GROUP name`, so `group` is right for it too, although `key` is not.
   const [key = "", group = "", ...rest] = words;
   if (name === "XADD" && textOf(reply) !== "") {
     return { publications: [{ queue: key, body: "", id: `${key} ${textOf(reply)}` }] };
@@ -31,7 +32,7 @@ export function streamFacts(name: string, words: readonly string[], reply: Redis
   if (name === "XCLAIM") return { deliveries: deliveriesIn(reply, key, group) };
   if (name === "XAUTOCLAIM") return { deliveries: deliveriesIn(partsOf(reply)[1], key, group) };
   if (name !== "XREADGROUP") return {};
-  // RESP2 has a pair for each stream, and RESP3 a map.
+  // RESP2 has a pair for each stream, and RESP3 a map (`%`). Flatten either to stream, entries, stream, entries…
   const flat = reply.type === "%" ? partsOf(reply) : partsOf(reply).flatMap(partsOf);
   const needsAck = !rest.some((word) => word.toUpperCase() === "NOACK");
   const read = (stream: RedisValue, at: number): Delivery[] =>

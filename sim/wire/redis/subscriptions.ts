@@ -4,8 +4,12 @@ import type { RedisValue } from "./values.ts";
 export class Subscriptions {
   /** By the prefix of their commands: none, `p` for patterns, or `s` for shards. */
   readonly #channels = new Map<string, Set<unknown>>();
+  /** How many confirmations the oldest pending command has had. */
   #confirmed = 0;
-  /** In RESP2 a message is a plain array, and a subscribed connection has no other array that starts like one. */
+  /**
+   * Whether the server has sent a RESP3 push (the type `>`). In RESP2 a message is a plain array instead, and a
+   * subscribed connection has no other array that starts like one.
+   */
   #hasPushes = false;
 
   /** Whether this value completes the oldest pending command, which has this name and this many arguments. */

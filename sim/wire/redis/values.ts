@@ -3,6 +3,10 @@
  *
  * A value starts with a line whose first byte is its type. The rest of the line is the value (`+OK`), the length of a
  * string that follows (`$5`), or the number of elements that follow (`*2`, or `%2` for two pairs of a map).
+ *
+ * - One line: `+` string, `-` error, `:` integer, `,` double, `#` boolean, `(` big number, `_` null.
+ * - A length and a string: `$` bulk string, `=` verbatim string, `!` bulk error.
+ * - A count and elements: `*` array, `~` set, `>` push, `%` map.
  */
 import { abridge, isBinary, utf8 } from "../bytes.ts";
 
@@ -73,6 +77,7 @@ function describeValue({ type, content }: RedisValue): string {
 export function describeCommand(command: RedisValue): string {
   if (typeof command.content === "string" || command.content === null) return describeValue(command);
   const [name = "", ...parameters] = command.content.slice(0, 40).map(describeValue);
+  // A script's digest is shortened to seven characters.
   if (/^evalsha/i.test(name)) parameters[0] = parameters[0]?.slice(0, 7) ?? "";
   return abridge([name.toUpperCase(), ...parameters].join(" "), MAX_TEXT);
 }

@@ -33,6 +33,7 @@ export function splitStatements(sql: string): string[] {
   return marked.split("\0").filter((statement) => statement.trim() !== "");
 }
 
+/** The tokens of a statement, without casts and qualifiers, and with a minus sign joined to its number. */
 function tokensOf(sql: string): Token[] {
   const tokens: Token[] = [];
   for (const [text] of sql.matchAll(TOKEN)) {
@@ -136,6 +137,7 @@ function boundsOf(tokens: readonly Token[], start: number): Pick<Access, "bounds
 /** The constants that a SET clause assigns. With none, an assignment such as `n = n + 1` makes it a `change`. */
 function assignmentsOf(tokens: readonly Token[], start: number): Pick<Access, "verb" | "values"> {
   const parts = split(clauseAfter(tokens, start, "set", "where", "from", "returning"), ",");
+  // `n = n + 1` depends on the stored value. `n = excluded.n` does not, as it names the row that was to be inserted.
   const isRelative = ([column, ...rest]: Token[]): boolean =>
     rest.some((token, at) => is(token, column?.text ?? "") && !is(rest[at - 1], "excluded"));
   const constants = parts.filter((part) => part.length === 3 && part[2]?.type === "value");
@@ -161,6 +163,7 @@ function insertOf(tokens: readonly Token[], start: number, name: string): Access
   const keys = clause(conflict, 1).map(({ text }) => text);
   const columnsOfRow = (isKey: boolean): Access["where"] =>
     Object.fromEntries(Object.entries(row).filter(([column]) => keys.includes(column) === isKey));
+  // An addition, a subtraction or `||` is taken to depend on the stored value.
   const isRelative = conflict.some((token) => is(token, "+", "-", "|"));
   return {
     store: "table",
@@ -181,6 +184,7 @@ function accessesOf(tokens: readonly Token[]): Access[] {
     if (is(token, "into") && is(before, "insert", "ignore", "replace", "merge")) {
       return [insertOf(tokens, at + 2, next.text)];
     }
+    // Not the UPDATE of `FOR UPDATE`, `DO UPDATE`, `KEY UPDATE` or `ON UPDATE`.
     if (is(token, "update") && !is(before, "for", "do", "key", "on")) {
       return [{ ...table, ...assignmentsOf(tokens, at), where: whereOf(tokens, at) }];
     }
@@ -227,7 +231,10 @@ export function abbreviateWith(sql: string): string {
 
 const HOUSEKEEPING = /^(SET|SHOW|RESET|DISCARD|DEALLOCATE)\b|^;?$/i;
 
-/** The statement with `?` for the values that differ between executions. Undefined for housekeeping. */
+/**
+ * The statement with `?` for the values that differ between executions. A list of them, or of rows, becomes one:
+ * `IN (1, 2, 3)` gives `IN (?)`. Undefined for housekeeping.
+ */
 function maskedOf(sql: string): string | undefined {
   const plain = sql
     .slice(0, 20 * MAX_STATEMENT)

@@ -13,6 +13,7 @@ export function hasChanged(statement: Operation): boolean {
 
 export class Transaction {
   #statements: Operation[] = [];
+  /** The decoder sets it before `end` if the transaction rolled back. */
   hasFailed = false;
 
   add(statement: Operation): void {
@@ -28,6 +29,9 @@ export class Transaction {
     for (const statement of this.#statements.slice(at)) if (hasChanged(statement)) statement.isRolledBack = true;
   }
 
+  /**
+   * Marks each write as applied at this moment or, if `hasFailed`, as rolled back. Then it starts a new transaction.
+   */
   end(at: Moment): void {
     const last = this.#statements.at(-1);
     for (const statement of this.#statements) {

@@ -8,6 +8,7 @@ const OPCODES = { continuation: 0, text: 1, close: 8, ping: 9 };
 /** Only this many bytes at the start of a message are kept. */
 const MAX_KEPT = 65_536;
 
+/** A message, which may span several frames. `length` counts all its bytes, although `payload` may be truncated. */
 interface Content {
   readonly opcode: number;
   readonly isCompressed: boolean;
@@ -27,7 +28,7 @@ interface Frame {
 class WebSocketReader {
   #rest = "";
   #frame: Frame | undefined;
-  /** Control frames may come between its fragments. */
+  /** The message whose last frame has not arrived. Control frames may come between its fragments. */
   #fragmented: Content | undefined;
 
   read(bytes: string): Content[] {
@@ -54,6 +55,10 @@ class WebSocketReader {
     return complete;
   }
 
+  /**
+   * Consumes a frame's header, or returns undefined if it is incomplete. The first byte has the final bit (0x80), the
+   * compression bit (0x40) and the opcode. The second has the mask bit (0x80) and the length.
+   */
   #readHeader(): Frame | undefined {
     const first = this.#rest.charCodeAt(0);
     const second = this.#rest.charCodeAt(1);
@@ -82,6 +87,7 @@ class WebSocketReader {
 function textOf({ opcode, isCompressed, payload, length }: Content): string {
   if (isCompressed) return `(${countOf(length, "byte")}, compressed)`;
   if (opcode === OPCODES.text) return printable(payload);
+  // A binary message is shown as CBOR if it is that, and otherwise by its size and its readable words.
   const words = payload.slice(0, 1_000).match(/[ -~]{4,}/g) ?? [];
   return cborText(payload) ?? [`(${countOf(length, "byte")})`, ...words].join(" ");
 }
@@ -100,6 +106,7 @@ function operationOf(content: Content, isPushed: boolean): Operation {
     return message("websocket", `WS close ${code} ${printable(payload.slice(2))}`, undefined, facts);
   }
   const text = textOf(content);
+  // A message such as `{"type": "join"}` is named by that field.
   const type = /"(?:type|event|action|method|op)": ?"([\w.:/-]{1,40})"/.exec(text)?.[1] ?? "message";
   return message("websocket", `WS ${text}`, withoutIds(type), {
     ...facts,

@@ -49,6 +49,7 @@ function evaluate(expr: Expr, store: SeriesStore, timeMs: number): Vector | numb
     case "binary":
       return distinct(binary(expr, inner(expr.left), inner(expr.right)));
     case "aggregate": {
+      // Only `quantile`, `topk`, `bottomk` and `count_values` have a parameter. The others ignore the NaN.
       const { operand, parameter = { kind: "number", value: NaN } } = expr;
       return aggregate(
         expr,
@@ -73,6 +74,7 @@ function call({ name, args }: Call, store: SeriesStore, timeMs: number): Vector 
   });
 }
 
+/** PromQL's `timestamp()`: when a selector's samples were scraped, or the evaluation time for any other expression. */
 function timestamps(expr: Expr, store: SeriesStore, timeMs: number): Vector {
   if (expr.kind !== "selector") return mapValues(query(expr, store, timeMs), () => timeMs / 1000);
   const samples = latest(select(expr, store), timeMs - expr.offsetMs);
@@ -95,6 +97,7 @@ function resultsOf(subquery: Subquery, store: SeriesStore, toMs: number): Series
   let progress = subqueries.get(store)!.get(subquery);
   if (progress === undefined) {
     subqueries.get(store)!.set(subquery, (progress = { results: new SeriesStore(stepMs), nextMs: 0 }));
+    // A range may reach back before the run, so the results need values there too.
     derivePast(progress.results, (atMs) => query(operand, store, atMs), -stepMs, stepMs);
   }
   while (progress.nextMs <= toMs) {

@@ -15,6 +15,7 @@ export const arithmetic: { readonly [operator: string]: (a: number, b: number) =
   "*": (a, b) => a * b,
   "/": (a, b) => a / b,
   "%": (a, b) => a % b,
+  // In JavaScript `1 ** NaN` is NaN, but in Go it is 1.
   "^": (a, b) => (a === 1 ? 1 : a ** b),
 };
 
@@ -42,7 +43,10 @@ function isKept(name: string, labels: Labels, { keeps, labels: listed }: Groupin
   return !listed.includes(name) && !isAliasOfListed;
 }
 
-/** The labels that identify a series' group. Every evaluation sees the same series, so they are cached. */
+/**
+ * The labels that identify a series' group. `isMatching` is true for a binary operator, and false for an aggregation.
+ * Every evaluation sees the same series, so they are cached.
+ */
 function groupOf(labels: Labels, grouping: Grouping, isMatching = false): Labels {
   const cache = groupCache.get(grouping) ?? new WeakMap<Labels, Labels>();
   // `without` and `ignoring` always drop the metric's name. `ignoring` also drops the alias.
@@ -68,6 +72,7 @@ function groupsOf(vector: Vector, grouping: Grouping): { labels: Labels; samples
   return [...byKey.values()];
 }
 
+/** `parameter` is the label's name for `count_values`, and a number for `quantile`, `topk` and `bottomk`. */
 export function aggregate({ operator, grouping }: Aggregate, vector: Vector, parameter: number | string): Vector {
   if (typeof parameter === "string") return countValues(vector, grouping, parameter);
   if (operator === "topk" || operator === "bottomk") {

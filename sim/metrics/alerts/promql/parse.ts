@@ -199,6 +199,7 @@ function aggregateAt(node: Syntax): Expr {
 
   const [keyword, labels] = childOf(node, "AggregateModifier")?.children ?? [];
   const takes: ValueType[] = [...(PARAMETERS[operator] ?? []), "instant vector"];
+  // The vector comes last, as in `topk(3, x)`, so reversing puts it before the optional parameter.
   const [operand, parameter] = argumentsAt(name, childOf(node, "FunctionCallBody") as Syntax, takes).reverse();
   const grouping = { keeps: keyword?.type !== "Without", labels: labelsAt(labels) };
   return { kind: "aggregate", operator, grouping, operand: operand as Expr, ...(parameter && { parameter }) };
@@ -211,11 +212,13 @@ function callAt(name: Syntax, body: Syntax): Expr {
     throw new UnsupportedError(name, `the function \`${name.text}\` is not supported`, hint);
   }
 
+  // `repeats` is the type of any further arguments, for a function that takes a variable number.
   const repeated =
     definition.repeats === undefined ? [] : body.children.slice(definition.takes.length).map(() => definition.repeats!);
   const args = argumentsAt(name, body, [...definition.takes, ...repeated], definition.optional);
 
   if (name.text === "label_replace") {
+    // label_replace(vector, label, replacement, source, pattern): check the label and the pattern before the run.
     const [, label = "", , , pattern = ""] = args.map((arg) => (arg.kind === "string" ? arg.value : ""));
     if (!/^[A-Za-z_]\w*$/.test(label)) {
       throw new PromQLError(body.children[1] as Syntax, "this is not a valid label name");

@@ -101,6 +101,7 @@ export const rangeFunctions: { readonly [name: string]: RangeFunction } = {
   irate,
   idelta: ({ values, first, last }) => (first === last ? undefined : values[last]! - values[last - 1]!),
   deriv: (window) => regression(window, window.toMs)?.slope,
+  // Neither 0 to -0 nor NaN to NaN is a change.
   changes: (window) => countPairs(window, (before, now) => now !== before && !Object.is(now, before)),
   resets: (window) => countPairs(window, (before, now) => now < before),
   ...Object.fromEntries(overTime),

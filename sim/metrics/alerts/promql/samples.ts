@@ -1,4 +1,8 @@
-/** Reads the samples of stored series at an instant or in a range, including those before the run. */
+/**
+ * Reads the samples of stored series at an instant or in a range. A series may have a `past`: a straight line that
+ * stands for its samples before the run, so that a range such as `[1h]` is not empty. Times before the run are
+ * negative.
+ */
 import { seriesKey } from "../../series/labels.ts";
 import { pointsOf, sampledAt, valueAt } from "../../series/past.ts";
 import { countUpTo, type Sample, type SeriesStore, type StoredSeries } from "../../series/store.ts";
@@ -14,6 +18,7 @@ const TOLERANCE = 1e-9;
 export const select = (selector: Selector, store: SeriesStore): StoredSeries[] =>
   [...store.series(selector.name)].filter(({ labels }) => selects(selector, labels));
 
+/** The newest sample of each series at `timeMs`. A series without a current one is left out. */
 export function latest(series: readonly StoredSeries[], timeMs: number): (Sample & { readonly sampledMs: number })[] {
   return series.flatMap(({ labels, times, values, staleTimes, past }) => {
     if (past !== undefined && timeMs < past.untilMs + past.stepMs) {
@@ -34,6 +39,7 @@ export function windowsOf(series: readonly StoredSeries[], fromMs: number, toMs:
     if (past === undefined || fromMs > past.untilMs) {
       return last < first ? [] : [{ labels, times, values, first, last, fromMs, toMs }];
     }
+    // One point of the past may stand for many samples, as its weight says. A real sample has the weight 1.
     const points = pointsOf(past, fromMs, toMs);
     for (let at = first; at <= last; at += 1) {
       points.times.push(times[at]!);

@@ -5,6 +5,7 @@ type Values = readonly number[];
 
 /** A running mean stays exact for equal values, so `avg(x) > 0.1` is false if every x is 0.1. */
 function avg(values: Values): number {
+  // With an infinity or a NaN, the mean is that same value, and so is the sum.
   if (!values.every(Number.isFinite)) return sum(values);
   return values.reduce((mean, value, index) => mean + (value / (index + 1) - mean / (index + 1)), 0);
 }
@@ -70,7 +71,7 @@ export function weightedQuantile(q: number, values: Values, weights: Values): nu
   return outOfRange(q) ?? valueAtRank(below) + (valueAtRank(below + 1) - valueAtRank(below)) * (rank - below);
 }
 
-/** The result for a quantile outside 0 to 1, or undefined for a valid one. */
+/** The result for a quantile outside 0 to 1: -Infinity below, Infinity above, and NaN for NaN. Otherwise undefined. */
 const outOfRange = (q: number): number | undefined => (q >= 0 && q <= 1 ? undefined : q * Infinity);
 
 /** Interpolates linearly between the two nearest ranks. NaN sorts first. */

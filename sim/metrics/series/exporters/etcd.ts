@@ -1,6 +1,9 @@
 /**
  * The metrics of an etcd member, for Raft. Gauges come from the state that each node shows, and the rest from the
  * trace's requests, syncs and messages. Of the storage metrics, only the WAL's fsync time is modelled.
+ *
+ * The scraper calls `event` and `change` during the run, and `collect` before each scrape. Endpoints are numbered
+ * with the members first, so a higher number is a client.
  */
 import type { Change, TraceEvent } from "../../../trace/event.ts";
 import { gauge, counter, histogram, replyType, type Collector, type Exporter, type Member } from "./exporter.ts";
@@ -191,6 +194,7 @@ const WITHOUT_CHECK_QUORUM =
 
 export const etcd: Exporter = {
   protocol: "raft",
+  // The protocol and its variants are recognized by this event.
   event: "entry.committed",
   names: /^etcd_/,
   storage: /^etcd_(mvcc_|debugging_|disk_|server_quota_)/,

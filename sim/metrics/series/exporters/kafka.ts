@@ -2,6 +2,9 @@
  * The JMX metrics of Kafka's brokers and controllers, under the names and labels that Strimzi gives them. Log, volume
  * and JVM metrics are not modelled. A server that shows `partitions` is a broker, and one that shows an `image` of the
  * cluster's metadata is a controller.
+ *
+ * The ISR is a partition's set of in-sync replicas. The scraper calls `event` during the run, and `collect` before each
+ * scrape.
  */
 import type { TraceEvent } from "../../../trace/event.ts";
 import type { OwnLabels, Target } from "../target.ts";

@@ -43,7 +43,10 @@ export class Links {
     for (const heard of this.#heardNs.values()) heard.delete(member);
   }
 
-  /** Undefined if the connection is closed: at once after a crash, and after the timeout otherwise. */
+  /**
+   * The time since the receiver's last message from the sender. Undefined if the connection is closed: at once after a
+   * crash, and after the timeout otherwise.
+   */
   silenceNs(receiver: Database, sender: Database | undefined, timeNs: number): number | undefined {
     const silenceNs = timeNs - ((sender && this.#heardNs.get(receiver)?.get(sender)) ?? -Infinity);
     return silenceNs <= TIMEOUT_NS ? silenceNs : undefined;

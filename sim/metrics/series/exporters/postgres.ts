@@ -1,4 +1,7 @@
-/** postgres_exporter next to each database of primary-backup. */
+/**
+ * Models the metrics of postgres_exporter for the protocol primary-backup. It runs beside each database (a sidecar),
+ * so it still responds while the database is down, with the values in `whenDown`.
+ */
 import type { TraceEvent } from "../../../trace/event.ts";
 import { gauge, replyType, type Collector, type Exporter } from "./exporter.ts";
 import { isPrimary, Links, type Database } from "./links.ts";
@@ -42,6 +45,7 @@ class PostgresCollector implements Collector {
       target.of(families.up).set(1);
       target.of(families.error).set(0);
       target.of(families.started).set(bootNs / 1e9);
+      // `of` creates the series at 0, so that it exists before the first commit.
       target.of(families.commits, DATABASE);
       target.of(families.isReplica).set(Number(!isPrimary(database)));
       for (const family of [families.lag, families.olderLag, families.lastReplay]) {

@@ -1,4 +1,7 @@
-/** redis_exporter next to each database of primary-backup. */
+/**
+ * Models the metrics of redis_exporter for the protocol primary-backup. It runs beside each database (a sidecar), so it
+ * still responds while the database is down, with the values in `whenDown`.
+ */
 import type { TraceEvent } from "../../../trace/event.ts";
 import { counter, gauge, replyType, type Collector, type Exporter } from "./exporter.ts";
 import { isPrimary, Links, type Database } from "./links.ts";
@@ -40,6 +43,7 @@ class RedisCollector implements Collector {
       target.of(families.up).set(1);
       target.of(families.started).set(bootNs / 1e9);
       target.of(families.uptime).set(wholeSeconds(timeNs - bootNs));
+      // `of` creates the counter at 0, so that it exists before the first command.
       target.of(families.commands);
       target.replace(families.info, [[{ role: isPrimary(database) ? "master" : "slave" }, 1]]);
       this.#collectReplicas(database, timeNs);

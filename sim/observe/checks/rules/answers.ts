@@ -27,14 +27,17 @@ export function judgeAnswers(
   hasDefaultExpectations: boolean,
 ): ExpectationResult | undefined {
   const count = (name: string): number => values[`operations.${name}`] ?? 0;
+  // A failed compare-and-set (`mismatch`) and a refusal are responses too.
   const completed = count("ok") + count("mismatch") + count("refused");
 
   // A scenario that asks only for invariants makes no claim about what clients got.
   const isAboutClients = hasDefaultExpectations || judged.some(([{ type }]) => type !== "invariants");
   const [unserved] = neverCompleted(tallies).filter(([, { invoked }]) => isAboutClients && invoked >= MIN_ATTEMPTS);
+  // `weigh` passes only if something completed and no kind is missing (`gap`).
   const { verdict } = weigh(false, { count: completed, noun: "operation", gap: unserved && neverText(unserved) });
   if (verdict === "pass" || judged.some((entry) => expectsNoService(entry, completed))) return undefined;
 
+  // `N${….slice(1)}` capitalizes "no …".
   const what =
     unserved === undefined || completed === 0
       ? whatClientsGot(count("invoked"), count("fail"), [...tallies.values()])
@@ -51,6 +54,7 @@ const neverText = ([f, { invoked }]: [string, Tally]): string =>
 /** Whether a passing expectation asks for just this lack of service, or expects a failure. */
 function expectsNoService([expectation, { verdict, harm }]: Judged, completed: number): boolean {
   if (verdict !== "pass") return false;
+  // `holds: false` means that the scenario expects the check to fail.
   if (expectation.type !== "metric") return (expectation.type === "progress" && completed === 0) || !expectation.holds;
 
   const { metric, comparison } = expectation;

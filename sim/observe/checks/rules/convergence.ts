@@ -1,6 +1,8 @@
 /**
  * Connects the world to the convergence checker. A protocol with parts gets one checker for each compared part. One in
  * which a node has only some keys (`holds`) is compared key by key, and any other by each node's whole replicated state.
+ *
+ * A *part* is a protocol that another one is composed of. `settledNs` is the time from which convergence is measured.
  */
 import { KeyAgreement, type Copies } from "../../../check/agreement.ts";
 import { Convergence } from "../../../check/convergence.ts";
@@ -20,7 +22,10 @@ interface Wiring {
   readonly told: WorldOptions;
 }
 
-/** Replicas are compared until `untilNs`. */
+/**
+ * Creates the checker, and the callbacks (`told`) to put in the world's options. Replicas are compared until
+ * `untilNs`.
+ */
 export function convergenceOf(protocol: AnyProtocol, nodes: number, untilNs: number): Wiring {
   const parts = comparedParts(protocol).map(([part, partProtocol]) => ({
     part,
@@ -46,7 +51,10 @@ export function convergenceOf(protocol: AnyProtocol, nodes: number, untilNs: num
   return { convergence, told: { onReplicated } };
 }
 
-/** With a reason, the time is a lower bound. `endNs`: when the replicas were last compared. */
+/**
+ * The value of `convergence.time`, followed by a reason if it is only a lower bound. `endNs`: when the replicas were
+ * last compared.
+ */
 export function convergenceTime(check: ConvergenceCheck, settledNs: number, endNs: number): [number | null, string?] {
   if (!check.isDiverged || endNs <= settledNs) return [check.timeToConverge(settledNs)];
   return [endNs - settledNs, "the replicas had not converged when the run ended"];

@@ -4,6 +4,13 @@
  *
  * They replace a normal run's observers, and share their checks of invariants and histories. They have separate rules
  * for how long to wait before a missing write or a difference between replicas is a failure.
+ *
+ * The caller gives `sinks` and `worldOptions` to the world, calls `sample` at each `nextSampleNs`, and calls
+ * `beforeAction` before each action of the user. It reads verdicts from `invariants`, `level`, `loss`,
+ * `convergenceVerdict` and `work`.
+ *
+ * An acknowledged write is *missing* if the replicas do not show it now, and *lost* if it is still missing after the
+ * cluster has recovered. Convergence is *overdue* if the replicas differ for longer than the protocol guarantees.
  */
 import type { HistoryEvent } from "../../../check/history.ts";
 import type { Verdict, VerdictKind } from "../../../check/verdict.ts";
@@ -60,6 +67,7 @@ export class InterimChecks implements TraceSink {
   /** Undefined unless the protocol guarantees convergence. */
   readonly convergence: ConvergenceCheck | undefined;
   readonly convergesWithinNs: number;
+  /** The checks that an architecture declares. */
   readonly follows: ArchitectureChecks;
   /** The caller runs the world to this time, and then calls `sample`. */
   nextSampleNs = SAMPLING.ns;
@@ -123,7 +131,10 @@ export class InterimChecks implements TraceSink {
     return this.#history;
   }
 
-  /** `follows` has the verdict of a run that ended now, so it is unknown during operations and faults. */
+  /**
+   * The verdict on the invariants. An architecture's end-of-run checks (`follows`) are evaluated as if the run ended
+   * now, so they are unknown during operations and faults.
+   */
   invariants(): ExpectationResult {
     const world = this.#world();
     const { protocol, world: config } = this.#scenario;
@@ -143,6 +154,7 @@ export class InterimChecks implements TraceSink {
     return judgeInvariants(true, { ...facts, violations: [...facts.violations, ...atEnd] });
   }
 
+  /** The verdict on one consistency level. */
   level(consistency: string, history = this.history): Verdict {
     return checkHistory(this.#world(), this.#scenario, history, { consistency, budget: BUDGET });
   }
@@ -197,7 +209,10 @@ export class InterimChecks implements TraceSink {
     return this.convergence?.isDiverged === true && !this.#isDisturbed && quietNs > this.convergesWithinNs;
   }
 
-  /** Its times depend only on the run, so a repeated run has the same milestones. */
+  /**
+   * Updates `milestones` and sets `nextSampleNs`. Its times depend only on the run, so a repeated run has the same
+   * ones.
+   */
   sample(): void {
     const atNs = this.#world().now;
     // A workflow may sleep for a month, so the interval also grows with every minute.

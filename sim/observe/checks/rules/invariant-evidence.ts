@@ -1,4 +1,7 @@
-/** What a user's invariant examined, as remarks and over several runs. */
+/**
+ * What a user's invariant examined, as remarks and over several runs. A read of a path in a node's state is
+ * *doubtful* if it suggests a mistake in the invariant, and otherwise *sound*.
+ */
 import { remark, type Remark } from "../../../explain/remarks/remark.ts";
 import type { InvariantEvidence } from "../../../runtime/invariants/evidence.ts";
 

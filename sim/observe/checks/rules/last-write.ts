@@ -1,4 +1,7 @@
-/** When the last write ended, which is where `converged` starts counting, and from when replicas must be compared for that. */
+/**
+ * The check `converged` measures from the end of the last write. `LastWrite` finds that time during a run, and
+ * `comparedFromNs` estimates beforehand how early the replicas must be compared so as not to miss it.
+ */
 import { seconds } from "../../../kernel/time.ts";
 import { isReadOnly } from "../../../metrics/operations.ts";
 import type { TraceEvent, TraceSink } from "../../../trace/event.ts";
@@ -58,9 +61,9 @@ const EMPTY_INTERVALS = 20;
 const SMALL_CLUSTER = 20;
 
 /**
- * From when the replicas are compared. That costs time after every event, so only a light run does it from the start. If
- * convergence is expected, it starts before the last write and before any permanent fault, which may be why they differ.
- * Otherwise it starts at most one second before the workload ends.
+ * From when the replicas are compared. That costs time after every event, so only a small cluster with a script or
+ * without clients does it from the start. If convergence is expected, it starts before the last write and before any
+ * permanent fault, which may be why they differ. Otherwise it starts at most one second before the workload ends.
  */
 export function comparedFromNs(world: WorldConfig, isExpected: boolean): number {
   const { nodes, workload } = world;
@@ -81,5 +84,6 @@ function beforeLastWriteNs({ clients, script, rate, bursts, operations, until }:
   const weightOf = (mix: typeof operations): number => mix.reduce((sum, { weight }) => sum + weight, 0);
   const writeShare = weightOf(operations.filter(({ f }) => !isReadOnly(f))) / weightOf(operations);
   const writesPerSecond = Math.min(rate, bursts?.rate ?? rate) * writeShare;
+  // Random arrivals almost certainly include a write in the last `EMPTY_INTERVALS` mean intervals.
   return writesPerSecond > 0 ? until - (EMPTY_INTERVALS * seconds(1)) / writesPerSecond : 0;
 }

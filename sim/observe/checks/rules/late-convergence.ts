@@ -1,4 +1,15 @@
-/** Gives the guarantee `converged`, and a measured `convergence.time`, the quiet time that a run lacks. */
+/**
+ * Finds out whether replicas converge after a run has ended. If a run ends 5 ms after its last write, its replicas may
+ * differ only because replication is still in progress. So a copy of the world (a `Continuation`) runs on without new
+ * operations or faults. That extra time is the *overtime*. It serves the check `converged` and the metric
+ * `convergence.time`, and does not appear in the trace.
+ *
+ * `replicas/replicas.ts` uses it in this order:
+ * 1. `advance` until it returns false: the replicas agree, or the overtime or the budget of steps has run out.
+ * 2. `timeSince`, for the metric.
+ * 3. If the replicas still differ and must converge: `extend`, and `advance` again.
+ * 4. `check`, for the verdict.
+ */
 import { seconds } from "../../../kernel/time.ts";
 import type { LastWrite } from "./last-write.ts";
 import type { World } from "../../../world/world.ts";
@@ -7,39 +18,45 @@ import { convergenceOf, type ConvergenceCheck } from "./convergence.ts";
 import { baseChecksOf } from "../../../protocol/invariants/bundled.ts";
 import { guaranteedChecks, longestTime } from "../../../scenario/protocol/promises.ts";
 
+/** The overtime is at least this long. */
 export const LEAST_OVERTIME_NS = seconds(10);
 
-/** Without a deadline, a repair gets this many times the protocol's longest delay. */
-const ROUNDS = 4;
+/** A protocol that guarantees no deadline gets this many times its longest delay. */
+const DELAYS_TO_CONVERGE = 4;
 
-/** How long the replicas get to converge. A bundled protocol declares that, if it needs more than the minimum. */
-function timeToConverge({ protocol, config, nodes }: World): number {
-  const declared = protocol.convergesWithin?.(config.options, nodes.length) ?? 0;
+/** How long the replicas get to converge, before `LEAST_OVERTIME_NS` is applied. */
+function allowedTimeNs({ protocol, config, nodes }: World): number {
+  const declaredNs = protocol.convergesWithin?.(config.options, nodes.length) ?? 0;
+  // A bundled protocol declares `convergesWithin` if it needs more than the minimum. That also holds for a protocol
+  // derived from one (its `origin`), as long as it has the same options and guarantees (`promises`).
   const origin = baseChecksOf(protocol)?.origin;
   const isAsBundled = origin && origin.options === protocol.options && origin.promises === protocol.promises;
-  if (isAsBundled) return declared;
+  if (isAsBundled) return declaredNs;
 
-  const [promised] = guaranteedChecks({ protocol, world: config }).flatMap((check) =>
+  // Any other protocol also gets the deadline of its `converged` guarantee, or else a multiple of its longest delay.
+  const [guaranteedNs] = guaranteedChecks({ protocol, world: config }).flatMap((check) =>
     check.type === "converged" ? check.within : [],
   );
-  return Math.max(declared, promised ?? ROUNDS * longestTime(protocol, config.options));
+  return Math.max(declaredNs, guaranteedNs ?? DELAYS_TO_CONVERGE * longestTime(protocol, config.options));
 }
 
 export class LateConvergence {
+  /** Compares the replicas of the copy. */
   readonly check: ConvergenceCheck;
   readonly #endOfRunNs: number;
   readonly #continuation: Continuation;
   readonly #writes: LastWrite;
   #overtimeNs = 0;
 
-  /** `writes` follows the writes in flight, which may change replicas that agree now. */
+  /** `writes` tracks the writes in flight, which may still change replicas that agree now. */
   constructor(original: World, writes: LastWrite) {
-    const { convergence, told } = convergenceOf(original.protocol, original.nodes.length, Infinity);
+    const { convergence, told: replicaCallbacks } = convergenceOf(original.protocol, original.nodes.length, Infinity);
     this.check = convergence;
     this.#endOfRunNs = original.now;
     this.#writes = writes;
-    this.#waitFor(Math.max(LEAST_OVERTIME_NS, timeToConverge(original)));
-    this.#continuation = new Continuation(original, { ...told, sinks: [writes], watches: false });
+    this.#waitFor(Math.max(LEAST_OVERTIME_NS, allowedTimeNs(original)));
+    this.#continuation = new Continuation(original, { ...replicaCallbacks, sinks: [writes], watches: false });
+    // This event makes the world start reporting its replicas' contents to `check`.
     this.#continuation.world.schedule(0, { type: "settle" });
   }
 
@@ -56,18 +73,27 @@ export class LateConvergence {
     return this.#continuation.isOutOfSteps;
   }
 
-  /** If a handler threw, its node is down, and the agreement of the others means nothing. */
+  /**
+   * Whether a handler threw, or called something that a run may not use. Agreement then means nothing: after
+   * an exception, that node is down.
+   */
   get hasThrown(): boolean {
     return this.#continuation.isForbidden || this.#continuation.violations.length > 0;
   }
 
-  /** From when the replicas had every chance to agree: no write was in flight, and no connection was backing off. */
+  /**
+   * The time from which nothing kept the replicas from agreeing: the last write had ended, and TCP had stopped backing
+   * off. Infinity while a write is in flight.
+   */
   get quietFromNs(): number {
     if (this.#writes.pending > 0) return Infinity;
     return Math.max(this.#writes.endedNs(this.now), this.#continuation.world.post.transport?.resumesNs ?? 0);
   }
 
-  /** `convergence.time`, and why it is a lower bound if it is one. A write in flight may end after `settledNs`. */
+  /**
+   * The value of `convergence.time`, followed by a reason if it is only a lower bound. It counts from `settledNs`, or
+   * from the end of the last write if that is later. Undefined if a handler threw.
+   */
   timeSince(settledNs: number): [number | null, string?] | undefined {
     if (this.hasThrown) return undefined;
     const fromNs = Math.max(settledNs, this.#writes.endedNs(this.now));
@@ -75,21 +101,26 @@ export class LateConvergence {
     return [this.#endOfRunNs + this.waitedNs - fromNs, "the replicas did not converge, even after the end of the run"];
   }
 
-  /** Lets replicas that still differ continue, for long enough that it is a failure if they never agree. */
+  /**
+   * Adds `deadlineNs` to the overtime, and raises it to at least `PATIENCE_NS`, with more steps. Replicas that still
+   * differ after that have had long enough for it to be a failure.
+   */
   extend(deadlineNs: number): void {
     this.#waitFor(Math.max(PATIENCE_NS, this.#overtimeNs + deadlineNs));
     this.#continuation.addStepsBeforeFailure();
   }
 
-  /** True while there is more. */
+  /** Runs the copy for at most `maxSteps` steps. Returns true if it must be called again. */
   advance(maxSteps: number): boolean {
     return this.#continuation.advance(maxSteps, this.#overtimeNs, () => this.#hasConverged);
   }
 
+  /** Sets the overtime, capped so that it ends before virtual time does. */
   #waitFor(overtimeNs: number): void {
     this.#overtimeNs = Math.min(overtimeNs, Number.MAX_SAFE_INTEGER - this.#endOfRunNs - 1);
   }
 
+  /** The replicas agree, no write is in flight, and every event of the current instant has been handled. */
   get #hasConverged(): boolean {
     const { now, nextEventAt } = this.#continuation.world;
     return nextEventAt > now && this.#writes.pending === 0 && this.check.convergedAt !== null;

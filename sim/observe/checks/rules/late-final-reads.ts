@@ -3,6 +3,9 @@
  *
  * Reads inside the run would change its metrics and its other checks. So the run is repeated without its checks, and
  * continues past its end to make the reads. Only the history of that longer run is used.
+ *
+ * `verdict` is the entry point. The scenario's "own" final reads are those of `workload.final`, and a final reader is a
+ * client whose name starts with `FINAL`. `f` is the name of the operation that reads a key.
  */
 import type { Operation } from "../../../check/history.ts";
 import type { Verdict } from "../../../check/verdict.ts";
@@ -38,7 +41,7 @@ interface AddedReads {
 export class LateFinalReads {
   readonly #run: Run;
   readonly #runOperations: () => readonly Operation[];
-  /** Set during a review. A run that is itself a rerun adds no reads. */
+  /** Runs a changed scenario. It is set only while a finished run is reviewed, so a rerun adds no reads itself. */
   repeat: Repeat | undefined;
   #added: AddedReads | undefined;
 
@@ -53,6 +56,7 @@ export class LateFinalReads {
     const f = this.#readOperation;
     if (this.#added !== undefined) return this.#added;
     if (f === undefined || this.repeat === undefined) return undefined;
+    // `host` is set for a run outside the simulator.
     const canRepeat = options.host === undefined && isOver && !isStopped;
     if (!canRepeat) return undefined;
     if (scenario.world.workload.final !== undefined && !this.#lacksKeys) return undefined;
@@ -79,7 +83,10 @@ export class LateFinalReads {
     return unreadKeys(this.#runOperations()).length > 0;
   }
 
-  /** `check` without an argument checks the run's own history. */
+  /**
+   * Checks the run's own history if its final reads suffice, and otherwise that of the longer run. `check` without an
+   * argument checks the run's own history.
+   */
   verdict(check: (operations?: readonly Operation[]) => Verdict): Verdict {
     const { scenario, options, isOver, isStopped, world, faults } = this.#run;
     const { workload } = scenario.world;
@@ -95,6 +102,7 @@ export class LateFinalReads {
     if (operations === undefined) return original ?? withoutFinalReads(check());
 
     const verdict = withUnreadKeys(check(operations), operations);
+    // A witness order would refer to the longer run, so it is dropped.
     if (verdict.failure === undefined) return { ...verdict, witness: undefined };
 
     // The counterexample refers to the longer run, so the failure is placed at the last event of this one.
@@ -119,6 +127,7 @@ function unreadKeys(operations: readonly Operation[]): string[] {
   return [...writtenKeys(operations)].filter((key) => !read.has(key));
 }
 
+/** Adds to a passing verdict how many written keys had no final read. */
 function withUnreadKeys(verdict: Verdict, operations: readonly Operation[]): Verdict {
   const { length } = verdict.verdict === "pass" ? unreadKeys(operations) : [];
   const unread = `no final read succeeded for ${countOf(length, "written key")}`;
@@ -144,6 +153,7 @@ function keysToRead({ world }: Run, operations: readonly Operation[]): Pick<Fina
       keysByNode: heldByNode.map((nodeKeys) => (nodeKeys === undefined ? keys : [...nodeKeys, ...unheld])),
     };
   } catch {
+    // The protocol's `holds` threw, so every key is read at every node.
     return { keys };
   }
 }
@@ -188,6 +198,7 @@ function untilEnd(fault: FaultConfig, endNs: number): FaultConfig {
   return start.type === "when" ? { ...fault, start: { ...start, between: start.between ?? [0, endNs] } } : fault;
 }
 
+/** The latest time at which a fault can end. `at`, `after`, `between` and `lasts` are ranges of `[min, max]`. */
 function latestEndOf({ start, lasts }: FaultConfig): number {
   const longestNs = lasts?.[1] ?? 0;
   if (start.type === "at") return start.at[1] + longestNs;

@@ -1,4 +1,8 @@
-/** The verdict on a run of a protocol. */
+/**
+ * The verdict on a run of a protocol, as opposed to a test of services. It combines the results of the scenario's
+ * `expect`, of the protocol's guarantees (`promised`), and of two checks that the run was not vacuous: accepted work
+ * was done, and clients got responses. `notAsked` lists the guarantees that were skipped.
+ */
 import { byCount, listOf } from "../../../explain/index.ts";
 import { remark, type Remark } from "../../../explain/remarks/remark.ts";
 import type { ExpectationResult } from "../../../result/result.ts";
@@ -15,6 +19,7 @@ import { judgeWork } from "./work.ts";
 import { checksReturns } from "../script.ts";
 import { hasOnlyDefaultChecks } from "../../../scenario/protocol/added-guarantees.ts";
 
+/** A remark for each operation that was sent to nodes without a handler for it. */
 function missingHandlers(notes: readonly TimedNote[]): Remark[] {
   const unserved = notes.filter((note) => note.type === "unserved");
   return [...new Set(unserved.map(({ operation }) => operation))].map((operation) => {

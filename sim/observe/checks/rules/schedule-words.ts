@@ -1,4 +1,4 @@
-/** The steps of an explicit schedule that were not possible, and its failed assertions. */
+/** Words for the report on an explicit schedule: why a step was not possible, and why an assertion failed. */
 import { shorten } from "../../../text/shorten.ts";
 import { formatCount } from "../../../text/units.ts";
 import type { FailedAssertion, MessageInFlight, StepObstacle } from "../../../world/schedule/obstacle.ts";
@@ -32,6 +32,7 @@ export function obstacleText(obstacle: StepObstacle, step: ScheduleStep): string
       return `${problem}. Timers set on ${obstacle.node}: ${firstOf(timers) || "none"}`;
     }
     default: {
+      // No message matched the step, or the step ran out of deliveries.
       const { type, inFlight, syncing } = obstacle;
       const what =
         type === "noMessage"

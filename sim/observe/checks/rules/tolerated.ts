@@ -1,4 +1,7 @@
-/** Whether the faults that a run really had are within its protocol's `swarm.tolerates`. */
+/**
+ * Whether the faults that a run really had are within its protocol's `swarm.tolerates`. That declares how many nodes
+ * may stay `down` or `unreachable` for clients, and the kinds of fault that it does not tolerate at all (`without`).
+ */
 import { hasEffect } from "../../../faults/kinds.ts";
 import { stays } from "../../../world/faults/index.ts";
 import type { Run } from "../../../run/run.ts";
@@ -16,6 +19,7 @@ export function hadToleratedFaults({ scenario: { protocol, world }, faults }: Ru
   const unreachable = new Set<string>();
 
   for (const { fault, did, command, untilNs, nodes: targets, to = [] } of faults.results()) {
+    // The fault had no effect.
     if (!did) continue;
     if (command !== undefined || excluded.includes(fault)) return false;
     if (hasEffect(fault, "diskDamage") || hasEffect(fault, "membership")) return false;

@@ -1,6 +1,9 @@
 /**
  * Reports on a run's work, that is, the items such as jobs that a protocol accepts and should complete. A run that
  * leaves its work undone does not show that the protocol works, so without `expect` its verdict is unknown.
+ *
+ * A *balance* counts the items of one kind of work: accepted, completed, still open, and overdue. A *clause* is a
+ * sentence without its capital and period.
  */
 import { completedText, openText } from "../../../explain/work.ts";
 import { labelledInfo, metricsJson, type MetricValues } from "../../../metrics/index.ts";
@@ -72,6 +75,7 @@ function unfinishedByProtocol({ protocol, protocolName }: Scenario, values: Metr
   const checked = new Proxy({ ...values, ...metricsJson(values) } as MetricValues, {
     get(known, name) {
       if (typeof name === "symbol" || name in known || name === "toJSON") return Reflect.get(known, name);
+      // A valid metric that this run has no value for reads as undefined.
       const plain = name.replace(/Ns$/, "");
       if ((labelledInfo(plain, protocol.metrics) ?? latencyInfo(plain)) !== undefined) return undefined;
       throw inputError(
@@ -85,6 +89,7 @@ function unfinishedByProtocol({ protocol, protocolName }: Scenario, values: Metr
   const sentence = protocol.unfinished(checked);
   if (!sentence) return undefined;
   const withoutPeriod = String(sentence).replace(/\.$/, "");
+  // Lowercase an ordinary first word, as in "Two jobs", but not one such as "TCP".
   return withoutPeriod.replace(/^\p{Lu}(?=\p{Ll}+ )/u, (first) => first.toLowerCase());
 }
 

@@ -9,7 +9,10 @@ export class InSyncWatch {
   readonly #ended: SyncShortfall[] = [];
   /** By partition. */
   readonly #open = new Map<string, SyncShortfall>();
-  /** A handler may emit several events for one change, so the state is read at the next instant. */
+  /**
+   * The time of the last change that has not been read yet, or Infinity. A handler may emit several events for one
+   * change, so the state is read at the next instant.
+   */
   #changedNs = Infinity;
 
   constructor(world: World) {
@@ -20,6 +23,7 @@ export class InSyncWatch {
     if (time > this.#changedNs) this.#read(this.#changedNs);
     if (kind !== "emit") return;
     const { live, timeline } = this.#world.protocol;
+    // Any event that the protocol shows on its timeline, other than as a detail, may have changed the in-sync replicas.
     if (live?.inSync !== undefined && timeline?.[name] !== undefined && !timeline[name].detail) this.#changedNs = time;
   }
 
@@ -27,6 +31,7 @@ export class InSyncWatch {
     this.#changedNs = Infinity;
     for (const { partition, inSync, needed } of declaredBy(this.#world, (live, facts) => live.inSync?.(facts))) {
       const open = this.#open.get(partition);
+      // A shortfall starts or deepens. It keeps its start and its fewest replicas.
       if (inSync < Math.min(needed, open?.inSync ?? Infinity)) {
         this.#open.set(partition, { partition, inSync, needed, fromNs: open?.fromNs ?? nowNs, untilNs: nowNs });
       } else if (inSync >= needed && open !== undefined) {

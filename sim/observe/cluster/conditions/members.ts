@@ -6,7 +6,10 @@ import type { World } from "../../../world/world.ts";
 import { replicaNames } from "../../replicas/node-views.ts";
 import { factsOf } from "../../clients/obstacles.ts";
 
-/** Empty if the hook throws: a variant may inherit it, and have another state. */
+/**
+ * Calls one of the protocol's `live` hooks, which describe its current state. Empty if the hook throws: a variant may
+ * inherit it, and have another state.
+ */
 export function declaredBy<Item>(
   world: World,
   hook: (live: Live, facts: LiveFacts) => readonly Item[] | undefined,
@@ -20,6 +23,7 @@ export function declaredBy<Item>(
 
 export const membersOf = (world: World): MemberCondition[] => declaredBy(world, (live, facts) => live.members?.(facts));
 
+/** The running nodes that a running node considers dead. `views` counts those pairs. */
 export function heldDeadIn(members: readonly MemberCondition[], world: World): Conditions["heldDead"] {
   const running = new Set(world.nodes.flatMap(({ id, isRunning }) => (isRunning ? id : [])));
   const views = members.flatMap((member) =>
@@ -32,7 +36,10 @@ export function heldDeadIn(members: readonly MemberCondition[], world: World): C
   return views.length === 0 ? undefined : { nodes: named("node"), by: named("by"), views: views.length };
 }
 
-/** A current replica runs, has replicated state, and has neither left nor been replaced. Lists the other `founders`. */
+/**
+ * The `founders` (the initial replicas) that are no longer replicas, each with the reason. A current replica runs, has
+ * replicated state, and has neither left nor been replaced. One that runs without that state is `dropped`.
+ */
 export function formerReplicas(
   world: World,
   founders: readonly string[],

@@ -40,7 +40,7 @@ export class SplitVoteWatch {
     }
   }
 
-  /** The newest term may still be won. */
+  /** The id of the first event of each term with a split vote. The newest term is left out, as it may still be won. */
   finish(): number[] {
     return [...this.#terms.values()]
       .flatMap((terms) => [...terms.values()].slice(0, -1))

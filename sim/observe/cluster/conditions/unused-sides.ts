@@ -1,4 +1,7 @@
-/** Finds the sides of a partition that no client used. Without a leader, such a partition cannot cause a conflict. */
+/**
+ * Finds the sides of a network partition that no client used. In a leaderless protocol, conflicts need writes on both
+ * sides, so such a partition cannot cause one.
+ */
 import type { UnusedSide } from "../../../record/conditions.ts";
 import { sidesCutBy, type FaultSpan, type FaultSpans } from "../../../record/faults.ts";
 import type { TraceEvent } from "../../../trace/event.ts";
@@ -20,7 +23,7 @@ export class UnusedSideWatch {
     this.#faults = faults;
   }
 
-  /** The record of faults has taken the event already. */
+  /** `faults` gets each event before this does, so its last entry is the fault that has just begun. */
   event({ kind, name, fault, node, peer, operation }: TraceEvent): void {
     if (kind === "fault" && (name === "partition" || name === "isolate")) {
       this.#reached.set(fault, new Set());
@@ -45,6 +48,7 @@ export class UnusedSideWatch {
     return this.#faults.effective.flatMap((span) => this.#unusedIn(span, replicas));
   }
 
+  /** Whether the protocol has leaders, or may have. */
   get #hasLeader(): boolean {
     const { quorums, live, parts } = this.#world.protocol;
     if (quorums !== undefined || live?.noLeader !== undefined || parts !== undefined) return true;

@@ -1,4 +1,8 @@
-/** Finds a group's current leaders, and the nodes that could win an election. */
+/**
+ * A snapshot of one group that elects a leader: its current leaders, and the nodes that could win an election. `part`
+ * names the group in a composed protocol, and is "" otherwise. In a shortfall, `largest` is the number of voters that a
+ * node can reach, and `needed` is the size of the quorum.
+ */
 import type { GapCause, LeaderGap } from "../../../metrics/leader-gap.ts";
 import type { World } from "../../../world/world.ts";
 import { declaredQuorums } from "../cluster-view.ts";
@@ -47,6 +51,7 @@ export class Electorate {
     return best;
   }
 
+  /** How a former leader was lost. One that still runs and considers itself the leader is taken to be partitioned. */
   fateOf(node: string): NonNullable<LeaderGap["lost"]> {
     const { isUp, isRunning } = this.#world.node(this.#world.endpoint(node));
     if (!isRunning) return { node, how: isUp ? "paused" : "down" };

@@ -1,6 +1,9 @@
 /**
  * Reads the lag of an architecture's copies. A copy is a store that follows another, its source. Its lag is the number
  * of the source's changes that it has not applied. A change is identified by its key and its `cause`.
+ *
+ * A `cause` is the id of the client's request or the job's tick that led to a write, so the source's write and the
+ * copy's share it. The event `STORE/call.written` reports a write, and `STORE/call.rejected` one that was refused.
  */
 import { equal } from "../../../data/equal.ts";
 import { partOf, withinPart } from "../../../record/leaders.ts";
@@ -86,10 +89,12 @@ export class CopyReader implements ReplicaReader {
     });
   }
 
+  /** `event` keeps everything up to date, so there is nothing to read again. */
   refresh(): boolean {
     return true;
   }
 
+  /** A function that counts, whenever it is called, how many of the changes made until now a copy still lacks. */
   mark(): Mark | undefined {
     const last = this.#lastChange;
     const mark: Mark = (index) =>

@@ -2,6 +2,10 @@
  * For each data type: which of a key's acknowledged writes a replica's value reflects. A value reflects a write if it
  * includes the write's effect, or comes from a write that may have replaced it. The *source* of a value is the write
  * that produced it. Times are event ids.
+ *
+ * For example, after `write(1)` and then `write(2)`, a replica with 2 reflects both, and one with 1 only the first.
+ * There is one `KeyWrites` for each key. The caller reports writes with `invoke` and `acknowledge`, and `read` turns a
+ * replica's value into a test of whether it reflects a given write.
  */
 import { identityOf } from "../../../metrics/staleness/history.ts";
 
@@ -54,10 +58,12 @@ class Register implements KeyWrites {
 
   read(value: unknown, now: number, _oldest: number, version = Infinity): Reflects | undefined {
     const source = this.#sources.get(identityOf(value));
+    // A null that no delete explains is the initial value, which reflects no write.
     if (source === undefined) return value === null ? replacedBy(undefined, now) : undefined;
 
     const mayReplace = replacedBy(source, now);
     return (write) => {
+      // A concurrent write with a higher version wins over the source, so the replica still lacks it.
       const isConcurrent = write !== source && source.invoked < write.acknowledged;
       const beatsSource = isConcurrent && (write.version ?? -Infinity) > version;
       return mayReplace(write) && !beatsSource;

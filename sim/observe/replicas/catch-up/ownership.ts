@@ -17,6 +17,7 @@ export class Ownership {
     const { world } = this.#run;
     if (world.protocol.holds === undefined) return;
     const holds = world.nodes.map(({ acting }, node): Holds | undefined => {
+      // `acting` is the node's protocol with its state, and is undefined while the node is down.
       if (acting === undefined) return this.#snapshots.at(-1)?.holds[node];
       const state = { ...acting.state };
       return (key) => acting.protocol.holds?.(state, key) !== false;
@@ -24,6 +25,7 @@ export class Ownership {
     this.#snapshots.push({ atNs: world.now, holds });
   }
 
+  /** Whether the node is a replica of the key now. Without the protocol's `holds`, every node is. */
   holds(node: number, key: string): boolean {
     const { acting } = this.#run.world.nodes[node]!;
     return (acting ? acting.protocol.holds?.(acting.state, key) : this.#snapshots.at(-1)?.holds[node]?.(key)) !== false;

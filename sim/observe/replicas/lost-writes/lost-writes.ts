@@ -10,8 +10,9 @@ import type { CopyFindings } from "../../../record/copies/record.ts";
 import type { Write } from "../../../record/copies/writes.ts";
 
 /**
- * A faulty protocol can misreport its copies, so each key gets the higher of the two counts. `count` is from the check of
- * final values, and `found` has those of its writes that can be identified. `gone` is from the record of copies.
+ * Merges the two sources into the number of lost writes and the ids of their `invoke` events. A faulty protocol can
+ * misreport its copies, so each key gets the higher of the two counts. `count` is from the check of final values, and
+ * `found` has those of its writes that can be identified. `gone` is from the record of copies.
  */
 export function withGoneWrites(count: number | null, found: readonly Operation[], gone: readonly Write[]) {
   const foundByKey = groupBy(found, ({ key }) => key);
@@ -52,10 +53,14 @@ function grouped<Fact>(facts: readonly (readonly [Write, Fact])[], keyOf: (fact:
     .sort((a, b) => b.count - a.count);
 }
 
+/** The writes that conflict resolution undid, by cause. `aheadNs` is zeroed so that it does not split a group. */
 export const undoneGroups = ({ conflicts }: CopyFindings, log: FateLog): CopyNotes["undone"] =>
   grouped([...(conflicts?.undone ?? [])], (cause) => ({ ...cause, aheadNs: 0 }), log);
 
-/** `lost`: the writes that `writes.lost` counts. */
+/**
+ * The result's notes on copies: how the `lost` writes (those that `writes.lost` counts) were lost, the undone writes,
+ * the replicas that still have writes that a failover abandoned, and what each stale read missed.
+ */
 export function copyNotesOf(
   findings: CopyFindings,
   lost: readonly Write[],
