@@ -5,6 +5,10 @@
  * - *stated* in the scenario or by a flag: one search, in which they override the protocol's first set;
  * - *declared* by the protocol: one search for each of its sets;
  * - *automatic*, if there are neither: one bound at a time is raised, for as long as the search stays small.
+ *
+ * The caller searches `first`, and then each result of `next` until that is undefined. If an automatic search grows
+ * too large, it calls `giveUp`. For example, automatic bounds start with 1 operation, then add a timeout, then an
+ * operation.
  */
 import type { Bounds } from "../protocol.ts";
 import { boundSummaries, MAX_BOUND } from "../scenario/format/explore.ts";

@@ -2,6 +2,10 @@
  * Turns a path of the search into a scenario that `run` can follow. Each move becomes one item of its `schedule`, such
  * as `{ deliver: "Vote", from: "n1", to: "n2" }`. Among messages with the same name on the same link, `nth` selects one
  * by the order of sending, so that order is reconstructed along the path.
+ *
+ * A move's `picks` are the results of its handler's calls of `ctx.pick`, and `syncs` counts the disk syncs that
+ * completed within it. A path to a stuck state ends with `finish`, which lets the simulator continue without
+ * faults.
  */
 import { readData, timeText, writeData, type Fields } from "../campaign/shrink/data.ts";
 import { STEP_NS } from "../world/schedule/step.ts";

@@ -9,6 +9,7 @@ export interface Variety {
 
 const REPORTED = 6;
 
+/** The few parts with the most distinct values so far, the most varied first. */
 export function varietyOf({ processes, messages, monitor, histories, interner, setup }: Cluster): Variety[] {
   const seen = new Map<string, Set<number>>();
   const note = (what: string, value: number): void => {
@@ -16,6 +17,7 @@ export function varietyOf({ processes, messages, monitor, histories, interner, s
     seen.set(what, values.add(value));
   };
 
+  // Skip the states before the first boot, and those of nodes that stay down.
   for (const { endpoint, state } of processes.byId.slice(setup.processes)) {
     if (state.incarnation <= 0) continue;
     const owner = setup.topology.isClient(endpoint) ? "client field" : "field";

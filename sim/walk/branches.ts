@@ -5,6 +5,11 @@
  *
  * A branch is far shorter than a walk from the start, so it cannot waste rounds. This class learns which triggers
  * change nothing, such as a request to a follower, and mostly avoids them.
+ *
+ * `tree.ts` restores a state and calls `extend`. A node's *mode* is a hash of the words in its state, such as its
+ * role, so the class can learn that a timer matters on a leader and not on a follower. `walk.sent` holds the
+ * messages of the last step, a move's `like` is the pending input that it selects, and `heardAt` is the step in
+ * which a node last received a message.
  */
 import type { Dice } from "../scenario/random/dice.ts";
 import type { Pending } from "./agenda.ts";
@@ -52,6 +57,7 @@ interface DeliveryStyle {
   readonly stopShare: number;
 }
 
+/** Delivers everything within the group, without stopping early. */
 const PROMPT: DeliveryStyle = { isOpen: false, isDepthFirst: true, holdShare: 0, stopShare: 0 };
 
 /** Returns the endpoint at which the round begins, unless it is not possible. */
@@ -94,6 +100,7 @@ export class Branches {
     const walk = this.#walk;
     const dice = this.#dice;
     const rounds = dice.pick([2, 4]);
+    // A twin is a second instance of a node, which makes it Byzantine.
     const hasTwins = walk.setup.topology.siblings.size > 0;
     walk.sent = sent.slice();
 
@@ -162,6 +169,7 @@ export class Branches {
   }
 
   #groupAround(starter: number, { isOpen }: DeliveryStyle): readonly number[] {
+    // An empty group has no boundary, so it holds no message.
     return isOpen ? [] : groupOf(this.#walk, starter, (node) => this.#walk.hosts[node]!.heardAt, this.#dice);
   }
 
@@ -195,6 +203,7 @@ export class Branches {
     const group = this.#group!;
     // Once a node broadcasts again or replies to its client, the rest of its last broadcast stays in flight.
     const sender = sent[0]!.from;
+    // Endpoints after the hosts are clients without a program.
     const hasMovedOn = sent.length > 1 || sent[0]!.to >= hosts.length;
     if (hasMovedOn && isDepthFirst) while (queue.at(-1)?.from === sender) queue.pop();
 

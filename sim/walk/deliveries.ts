@@ -1,4 +1,8 @@
-/** The order in which a round delivers the messages that its policy does not hold. */
+/**
+ * Two orders in which a round of a walk delivers its messages. A round is one trigger, such as a timer, and the
+ * deliveries that it causes. `Rounds` passes each step's messages to `add`, except those that its policy holds
+ * back, and delivers whatever `next` returns. A message that `next` never returns simply stays in flight.
+ */
 import type { Dice } from "../scenario/random/dice.ts";
 import type { Pending } from "./agenda.ts";
 import type { Walk } from "./walk.ts";
@@ -45,6 +49,7 @@ export class Interleaved implements Deliveries {
   }
 }
 
+/** How many preempted rounds can be resumed. An older one is forgotten. */
 const MAX_SUSPENDED = 2;
 /** How often the rest of a broadcast stays in flight once its sender has moved on. */
 const ABANDON_SHARE = 0.9;
@@ -74,11 +79,12 @@ export class Threads implements Deliveries {
     const dice = this.#dice;
     const { hosts } = this.#walk;
     const from = messages[0]?.from;
-    const isStale = ({ message }: Delivery): boolean => message.from === from;
-    if (this.#stack.some(isStale) && dice.chance(ABANDON_SHARE)) {
-      this.#stack = this.#stack.filter((delivery) => !isStale(delivery));
+    const isFromSameSender = ({ message }: Delivery): boolean => message.from === from;
+    if (this.#stack.some(isFromSameSender) && dice.chance(ABANDON_SHARE)) {
+      this.#stack = this.#stack.filter((delivery) => !isFromSameSender(delivery));
     }
     const order = dice.shuffle(messages);
+    // The step in which the receiver last got a message. The stack delivers its last item first.
     const heardAt = ({ to }: Pending): number => hosts[to]?.heardAt ?? 0;
     if (order.length > 1 && dice.chance(LEAST_INFORMED_SHARE)) order.sort((a, b) => heardAt(b) - heardAt(a));
     for (const message of order) this.#stack.push({ message, depth });
@@ -87,6 +93,7 @@ export class Threads implements Deliveries {
   next(): Delivery | undefined {
     const next = this.#stack.at(-1)?.message;
     const { hosts } = this.#walk;
+    // Endpoints after the hosts are clients without a program, whose messages are never preempted.
     const mayPreempt = next !== undefined && next.from < hosts.length && next.to < hosts.length;
     // Most bugs need one preempted round, and others that finish.
     this.isPreempted = mayPreempt && this.#dice.chance(this.#preemptionShare / (1 + 2 * this.#suspended.length));
@@ -97,7 +104,7 @@ export class Threads implements Deliveries {
     return undefined;
   }
 
-  /** Continues a preempted round, and returns its next message. */
+  /** Continues a preempted round other than the one just preempted, and returns its next message. */
   resume(): Pending | undefined {
     const count = this.#suspended.length - Number(this.isPreempted);
     if (count <= 0) return undefined;

@@ -4,6 +4,10 @@
  * After each handler, it takes a snapshot of the node's fields. If something relevant has changed, it compares that
  * with each other node's snapshot, and reports the differences as atoms (see `relations.ts`), such as "its term is
  * ahead". A field that is a record by key or instance is compared only at the keys that changed last, its *subjects*.
+ *
+ * `tree.ts` uses the atoms to recognize new situations. An atom is a hash of where and how two values differ. A
+ * text with a digit, such as "k1" or "n2", counts as an *identifier*, and any other, such as "leader", as a word. A
+ * host is a node or a client program.
  */
 import { copyOfRecord } from "../data/copy.ts";
 import { atomOf, hashOf, isIdentifier, mix, relate, RELATION, relationOf, type Fields } from "./relations.ts";

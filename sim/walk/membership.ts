@@ -1,4 +1,9 @@
-/** Observes whether every node is still a member, after commands that may have removed one. */
+/**
+ * Observes whether every node is still a member, after commands that may have removed one. A removed node rightly
+ * falls behind, so replicas that differ are a failure only if all are members. The protocol does not say which are,
+ * so this infers it from the messages late in a run: the caller `add`s each of them, and then calls
+ * `areAllMembers`.
+ */
 import type { AnyProtocol } from "../protocol.ts";
 import { comparedParts } from "../protocol/parts.ts";
 import type { Observable } from "../runtime/snapshot.ts";
@@ -16,6 +21,7 @@ export class Contacts {
   readonly #senders = new Set<number>();
   readonly #contacted = new Set<number>();
 
+  /** `isFromTimer`: a timer caused the message, as with a heartbeat, so it is not merely a reply. */
   add(from: number, to: number, isFromTimer: boolean): void {
     this.#senders.add(from);
     if (isFromTimer) this.#contacted.add(to);

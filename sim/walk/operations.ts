@@ -72,9 +72,11 @@ export function argumentsOf(
   earlier: readonly Earlier[],
   fresh: number,
 ): Value[] {
+  // `takes` maps an operation to the one whose results are its arguments.
   const providerName = workload.takes?.[f];
   if (providerName !== undefined) return unusedResults(workload, f, providerName, earlier);
 
+  // An operation such as a read has a fixed argument.
   const usual = usualValue(f);
   if (usual !== undefined) return [usual];
   const expectsOldValue = f === "cas" || (f === "replace" && topology.protocol.model === "mv-register");

@@ -5,6 +5,11 @@
  * A trigger is a timer, an operation, a crash, a release, an operator's command, or a *probe*: an operation that
  * reaches only the least up-to-date majority. The weights of the triggers differ from walk to walk. A constant named
  * `…_SHARE` is a probability.
+ *
+ * A walk is one random schedule (see `walk.ts`). `walk.sent` holds the messages of its last step, a move's `like`
+ * is the pending input that it selects, and `heardAt` is the step in which a node last received a message. If the
+ * policy `preempts`, rounds are delivered as *threads*, which may be suspended halfway and resumed later (see
+ * `deliveries.ts`).
  */
 import type { Dice } from "../scenario/random/dice.ts";
 import type { Pending } from "./agenda.ts";
@@ -30,6 +35,7 @@ const FOCUS_SHARE = 0.7;
 /** With threads: how often a request goes to another node than the last, and a release is of a stale message. */
 const RIVAL_SHARE = 0.7;
 const STRAY_SHARE = 0.1;
+/** The most messages in one release, and in one round. */
 const MAX_RELEASED = 6;
 const MAX_DELIVERIES = 80;
 /** Most releases are of one of the newest messages. */
@@ -120,6 +126,7 @@ export class Rounds {
     else this.#release();
     if (walk.moves.length === before) return false;
 
+    // A policy that heals now delivers everything in flight.
     if (this.#policy.heals?.() === true) {
       this.#deliveries.clear();
       walk.sent = [...walk.agenda.inFlight];

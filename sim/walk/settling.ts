@@ -4,6 +4,9 @@
  *
  * A divergence here is only a suspicion. It selects the walks that the simulator repeats, where the protocol gets its
  * full deadline.
+ *
+ * A walk is one random schedule (see `walk.ts`), and its agenda holds the inputs that wait. The protocol's
+ * `replicated` gives the data that must agree, and its optional `holds` says whether a node stores a key.
  */
 import { equal } from "../data/equal.ts";
 import { SortedMap } from "../data/sorted-map.ts";

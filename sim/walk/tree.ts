@@ -4,6 +4,10 @@
  *
  * Each feature keeps a *checkpoint*: the shortest walk that has reached it. A new branch continues a checkpoint,
  * preferring features that are rare and have conflicts, and checkpoints that are short and have seldom been tried.
+ *
+ * For example, the first walk in which one node has a higher term but a shorter log than another reaches a new
+ * feature. Later branches can start right there, without having to find that situation again. All branches reuse
+ * one `Walk`, which `branch` restores and then extends by a few rounds (`branches.ts`).
  */
 import type { Dice } from "../scenario/random/dice.ts";
 import type { Pending } from "./agenda.ts";
@@ -44,7 +48,10 @@ interface Feature {
 const WIDTH = 3;
 /** With more atoms, only pairs of them count, and only of the first few. */
 const MAX_ATOMS = { triples: 10, pairs: 30 };
-/** A feature's weight, by its number of half conflicts. Being ahead in one respect and behind in another is one. */
+/**
+ * A feature's weight. The index counts 2 for each conflict, and 1 for being ahead in one respect and behind in
+ * another.
+ */
 const WEIGHTS = [1, 3.5, 12, 42, 144];
 /** A branch starts at the best of this many random features. */
 const TOURNAMENT = 16;
@@ -54,6 +61,7 @@ const ROOT_SHARE = 0.2;
 const PASSING_COST = 0.3;
 /** A delivery adds 1 to the length of a walk, and any other move this much. */
 const TRIGGER_LENGTH = 3;
+/** The length that the walk has right after its boot. */
 const ROOT_LENGTH = 5;
 /** A longer walk adds no features. */
 const MAX_LENGTH = 155;
@@ -127,6 +135,7 @@ export class Tree {
     this.walk = walk;
     this.#dice = dice;
     this.#differences = new Differences(walk, (scope, atoms) => {
+      // A new feature gets the root as its checkpoint for now. `#onMove` then gives it the real one.
       if (this.#length <= MAX_LENGTH) this.#reached.push(this.#features[scope].of(atoms, this.#root));
     });
     this.#branches = new Branches(walk, this.#differences, dice);

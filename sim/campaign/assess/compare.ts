@@ -40,7 +40,10 @@ function compareStaleness({ stale: a }: AssessedRow, { stale: b }: AssessedRow, 
   return Number(isBetter(b, a)) - Number(isBetter(a, b));
 }
 
-/** An outage that does not end by itself is worse than any that does, and a total one is worse than a partial one. */
+/**
+ * Higher is worse. 0: the outage ends by itself. 1 and 2: a partial or a total outage lasts until the repair.
+ * 3 and 4: a partial or a total outage never ends.
+ */
 const rankOf = ({ recovery, partial }: AssessedOutage): number =>
   Math.max(2 * RECOVERIES.indexOf(recovery), 2 * RECOVERIES.indexOf(partial?.recovery ?? "itself") - 1);
 
@@ -72,7 +75,10 @@ function compareLosses({ lost: a, runs }: AssessedRow, { lost: b }: AssessedRow)
   return extentDifference || compareCounts(a.count, b.count);
 }
 
-/** `gapNs`: the time between two operations, which limits how exactly an outage is known. */
+/**
+ * The figures of a row that the remedy clearly improves or worsens.
+ * `gapNs`: the time between two operations, which limits how exactly an outage is known.
+ */
 export function changesOf(before: AssessedRow, after: AssessedRow, gapNs: number): RowChange[] {
   if (before.runs === 0 || after.runs === 0) return [];
   if (before.notModelled || after.notModelled) return [];

@@ -2,6 +2,9 @@
  * Summarizes the runs of one failure mode as a row of the assessment. Each run has an `Effect`: its outages, lost
  * writes and stale reads. The row has the range of each figure over the seeds, and the seed of the worst run.
  * `healthy` always means the effects of the runs without a fault. Times are nanoseconds.
+ *
+ * An outage is total ("whole") if no operation succeeds, and partial if only a share of them fail. Its `recovery`
+ * says how it ends: "itself" while the fault is still active, "repair" only when the fault ends, or "never".
  */
 import { worst, type VerdictKind } from "../../check/verdict.ts";
 import { MIN_OUTAGE_NS, MIN_PARTIAL_NS } from "../../metrics/outages/outage.ts";
@@ -151,6 +154,7 @@ function consumersOf(
 /** The limits on outages that a run exceeds. Here they also cover partial outages, and those that need the repair. */
 function brokenLimits(effect: Effect): { name: string; message: string }[] {
   return effect.limits.flatMap(({ name, scope, limitNs, text }) => {
+    // A limit's `scope` restricts it to writes or to reads. Any other limit applies to both.
     const kinds = (["writes", "reads"] as const).filter((kind) => scope !== (kind === "reads" ? "writes" : "reads"));
     const [reason] = kinds.flatMap((kind) => {
       const { recovery = "itself", partial } = effect[kind] ?? {};
@@ -167,7 +171,7 @@ function brokenLimits(effect: Effect): { name: string; message: string }[] {
 }
 
 /** A sort key, compared element by element: whether the run failed, its lost writes, and its outages. */
-function harmOf(failures: number, effect: Effect | undefined): number[] {
+function severityOf(failures: number, effect: Effect | undefined): number[] {
   const outages = [effect?.writes, effect?.reads].flatMap((outage) => outage ?? []);
   const recoveries = outages.flatMap(({ recovery, partial }) => [recovery, partial?.recovery]);
   const lengthNs = outages.reduce((sum, { wholeNs, partial }) => sum + wholeNs + (partial?.lengthNs ?? 0), 0);
@@ -190,7 +194,9 @@ export interface RowContext {
   scenarioOf(nth: number): string;
 }
 
-/** `outcomes` has one item for each of the row's cells. */
+/**
+ * Summarizes a mode's runs as its row. `outcomes` has one item for each cell, which is undefined if it was not run.
+ */
 export function rowOf(
   planned: PlannedRow,
   outcomes: readonly (Outcome | undefined)[],
@@ -199,10 +205,11 @@ export function rowOf(
   const { mode, cells, guarantees } = planned;
   const { healthy, isGuarded, hasOwnExpect } = context;
   const runs = outcomes.map((outcome, nth) => {
+    // A run whose fault affected no node has no figures.
     const effect = outcome?.effect?.hasFired ? underMode(outcome.effect, mode) : undefined;
     const violations = [...(outcome?.failures ?? []), ...(effect ? brokenLimits(effect) : [])];
     const failures = violations.map(({ name, message }) => ({ name, message, seed: cells[nth]!.seed! }));
-    return { nth, effect, failures, harm: harmOf(failures.length, effect) };
+    return { nth, effect, failures, harm: severityOf(failures.length, effect) };
   });
 
   const effects = runs.flatMap(({ effect }) => effect ?? []);

@@ -1,9 +1,11 @@
-/** What a capacity search requires of a cell. */
+/**
+ * What a capacity search, which finds the highest sustained rate, requires of a cell (one combination of settings).
+ */
 import { limitedResources } from "../../observe/cluster/utilization.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { WorkloadConfig } from "../../world/config.ts";
 
-/** Each seed takes about ten runs. */
+/** The default number of seeds. It is small, because each seed takes about ten runs. */
 export const CAPACITY_REPEAT = 3;
 
 /** With `capacity.target`, a cell is one shard of a larger system. */
@@ -13,6 +15,7 @@ export interface ShardPlan {
   readonly keys: WorkloadConfig["keys"];
 }
 
+/** Why this scenario's capacity cannot be searched for, or undefined if it can. */
 export function capacityProblem({
   world,
   protocol,

@@ -61,6 +61,10 @@ const rounded = (rate: number): number => Number(rate.toPrecision(3));
 const dependsOnLoad = (name: string): boolean =>
   name === "progress" || name === "converged" || (metricInfo(name) !== undefined && name !== "writes.lost");
 
+/**
+ * Returns the outcome of the fastest run that passed, with its rate as the metric `capacity` (null if there is
+ * none).
+ */
 export function searchCapacity(
   [minRate, maxRate]: readonly [number, number],
   runAt: (rate: number) => ProbeOutcome,

@@ -4,6 +4,9 @@
  * A run whose commands name many nodes skips the liveness checks, and records "removal" gaps. If it passes, it is
  * repeated with those checks: first with short deadlines, then in full. Divergence counts as a failure only if every
  * node is seen to remain a member. The seed's original scenario is not changed, because journals rely on it.
+ *
+ * A command is an operation of the protocol that a fault invokes, such as removing a member. A gap records a
+ * skipped check and the reason. The "quick" form of a generated run is the one with short deadlines.
  */
 import type { CheckGap } from "../../explain/remarks/checks.ts";
 import { ms } from "../../kernel/time.ts";
@@ -34,7 +37,10 @@ interface CommandedRun extends Pick<PlannedScenario, "change"> {
   run(scenario: Scenario, isFull: boolean): RunOutcome;
 }
 
-/** `original` is the run's outcome without the liveness checks. */
+/**
+ * Repeats a run with the liveness checks, and returns the outcome to report. `original` is the outcome without
+ * those checks. It is returned unchanged if it skipped none, or if the repetition cannot be made.
+ */
 export function withChecksAfterCommands(
   { plan, job, means, change, run }: CommandedRun,
   original: RunOutcome,
@@ -59,6 +65,8 @@ export function withChecksAfterCommands(
     const names = outcome.failures.map(({ name }) => name);
     const hasDiverged = names.includes("converged") && keepsAllMembers(scenario, means);
     const failures = outcome.failures.filter(({ name }) => (name === "converged" ? hasDiverged : !isLiveness(name)));
+    // A failure carries the text of the repeated scenario in `walked`, because the seed alone generates the
+    // original.
     const walked = writeData(readData(scenario.source));
     if (failures.length > 0) return { ...outcome, failures: failures.map((failure) => ({ ...failure, walked })) };
 
@@ -87,6 +95,7 @@ function withChecksFrom({ checked = [], checkGaps = [] }: RunOutcome, original: 
 function keepsAllMembers(scenario: PlannedScenario, { guard }: Means): boolean {
   const { protocol, world, generated } = scenario;
   const fromNs = world.duration - ms(withinMs(generated!.data.expect ?? {}, "converged")) / 2;
+  // Record which nodes send to which, and whether a timer caused the message.
   const contacts = new Contacts();
   const causedByTimers = new Set<number>();
   const event = ({ id, kind, time, cause, node, peer }: TraceEvent): void => {

@@ -1,4 +1,7 @@
-/** Whether the user declared a check. Bundled protocols have checks for features that most scenarios do not use. */
+/**
+ * Whether the user declared a check. Bundled protocols have checks for features that most scenarios do not use.
+ * "Own" means the user's: the value is not the same object as that of any bundled protocol.
+ */
 import type { AnyProtocol } from "../../protocol.ts";
 import { bundledProtocols } from "../../protocol/invariants/bundled.ts";
 import type { Scenario } from "../../scenario/scenario.ts";

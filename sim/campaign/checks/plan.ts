@@ -1,5 +1,9 @@
 /**
  * Decides which checks a run has, and their deadlines. A check is dropped or relaxed only with a reason.
+ * A check is an entry of `expect`, or an invariant. A gap records that a run skipped a check or extended its
+ * deadline, and why. For example, a run whose faults come after the workload drops `progress`, with the reason
+ * `clientsStop`. This file is step 1 of the following:
+ *
  *
  * 1. `planChecks` decides the checks and deadlines of every run that a search generates or derives from a scenario. Its
  *    rules are in `generated.ts` and `written.ts`. Dropping or extending a check takes a reason from the table in
@@ -50,6 +54,7 @@ export type CheckRequest =
   | { purpose: "lengthened"; scenario: Scenario; recoveryMs: number; deadlines: Deadlines }
   | { purpose: "faultsAfterWorkload"; expect: Fields };
 
+/** The `expect` section for a run of this purpose, and a gap for each check that it drops or extends. */
 export function planChecks(request: CheckRequest): CheckPlan {
   switch (request.purpose) {
     case "generated":
@@ -81,7 +86,7 @@ export function removeDropped(document: ScenarioDocument, gaps: CheckPlan["gaps"
 export const withDropped = (plan: CampaignPlan, gaps: CheckPlan["gaps"]): CampaignPlan =>
   gaps.length === 0 ? plan : { ...plan, dropped: [...(plan.dropped ?? []), ...gaps] };
 
-/** A generated run has its own plan of checks. */
+/** Notes the limits that a run with a long outage drops. A generated run (`swarm`) has its own plan of checks. */
 export const forLongOutage = (plan: CampaignPlan, scenario: Scenario): CampaignPlan =>
   plan.swarm === undefined ? withDropped(plan, planChecks({ purpose: "longOutage", scenario }).gaps) : plan;
 

@@ -1,4 +1,9 @@
-/** The checks of a sweep whose scenario has a `question`. Its `expect` is about the run that answers it, not every cell. */
+/**
+ * The checks of a sweep whose scenario has a `question`. Its `expect` is about the one run that answers the
+ * question, and not about every cell (combination of settings). So `planQuestionChecks` reduces `expect` to the
+ * invariants before the sweep, and `judgeQuestionRun` decides after each run whether a violation fails the sweep or
+ * is only a remark.
+ */
 import { withRemarks } from "../../explain/remarks/fields.ts";
 import { remark } from "../../explain/remarks/remark.ts";
 import { verdictOf } from "../../scenario/outcome/expectations.ts";
@@ -10,7 +15,10 @@ import { planChecks } from "./plan.ts";
 
 export interface QuestionChecks {
   readonly cells: number;
-  /** Where a violated invariant fails the sweep. `run` uses the first cell. `expected`: the scenario asks for one. */
+  /**
+   * What a violated invariant does. `failsFirstCell`: it fails only the first cell, which is the one that `run`
+   * uses. `fails`: it fails any cell. `expected`: the scenario expects a violation, so it fails none.
+   */
   readonly violation: "failsFirstCell" | "fails" | "expected";
 }
 
@@ -41,6 +49,7 @@ export function judgeQuestionRun({ cells, violation }: QuestionChecks, job: Job,
   const unexpected = result.violations.filter(
     ({ invariant }) => violation !== "expected" || invariant === "handlers return",
   );
+  // Jobs go through the cells in turn, so `job.index % cells` is the job's cell.
   if (violation === "failsFirstCell" && unexpected.length > 0 && job.index % cells === 0) return outcome;
   const expectations = result.expectations.map((expectation) =>
     expectation.name === "invariants" ? { ...expectation, verdict: "pass" as const } : expectation,

@@ -2,6 +2,12 @@
  * The "Not tested" part of the report of a search that found nothing: the checks, timers and cluster sizes that it
  * left out. A gap is a check that was skipped, or whose deadline was extended. It is total if no run made the check as
  * declared. Additional runs are those that a hunt makes besides each seed's usual one, such as walks.
+ *
+ * - A gap is idle if nothing triggered the invariant's hook, and lesser if the verdict line does not mention it.
+ * - `isOwn` marks a check that the user declared, as opposed to one of a bundled protocol.
+ * - An `Untested` row has a `detail` for the full report, and `items` for the short one.
+ *
+ * A hunt prints `gapRows`, and a property in a test prints `propertyGaps`.
  */
 import { checkLabel, timerText, whyText, type GapReason } from "../../explain/remarks/checks.ts";
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
@@ -28,6 +34,7 @@ function skippedSize(plan: CampaignPlan) {
   return belowLeast === undefined || "nodes" in statedIn(plan) ? undefined : { nodes: leastNodes - 1, why: belowLeast };
 }
 
+/** A remark if the hunt skipped a usual cluster size because a handler throws with it. */
 export function sizeRemarks(plan: CampaignPlan): Remark[] {
   const { nodes = 0, why } = skippedSize(plan) ?? {};
   return why === "throws" && nodes >= USUAL_NODES ? [remark("hunt.smallClusters", "", { nodes })] : [];
@@ -46,6 +53,7 @@ function sizeRows(plan: CampaignPlan): Untested[] {
   return [{ dimension: "sizes", detail, items: skipped.why === "rejected" ? [] : [detail] }];
 }
 
+/** A row for the timers that are longer than every fault of the hunt, if there are any. */
 function timerRows(plan: CampaignPlan, { swarm }: AnyProtocol, report: HuntReport): Untested[] {
   const { longerTimers = [], longestFaultNs = 0 } = report;
   if (longerTimers.length === 0) return [];
@@ -142,6 +150,7 @@ const extensionText = (gap: CountedGap): string =>
 const untestedText = (gap: CountedGap): string =>
   effectOf(gap) === "extended" ? `the declared deadline of ${gap.name} (extended ${extensionText(gap)})` : gapText(gap);
 
+/** One gap as a clause, such as "skipped progress in 3 runs, because …". */
 export function gapText(gap: CountedGap): string {
   const { name, reason } = gap;
   const runs = runsText(gap);
@@ -197,7 +206,7 @@ function isNotable(gap: CountedGap, { covered }: HuntReport): boolean {
   return isSelective(gap);
 }
 
-/** A row's `items` are what the short report shows of it. */
+/** All the "Not tested" rows of a hunt: checks, then timers, then cluster sizes. */
 export function gapRows(plan: CampaignPlan, protocol: AnyProtocol, report: HuntReport): Untested[] {
   const gaps = (report.checkGaps ?? []).filter((gap) => {
     if (gap.additional !== undefined) return true;

@@ -10,12 +10,14 @@ import { promisesUnder } from "../../scenario/protocol/promises.ts";
 import type { Fields } from "../swarm/data.ts";
 import { hasOwnPromises, hasOwnSwarmGuarantees, isOwnField } from "./ownership.ts";
 
+/** Whether the run evaluated the check with this name. */
 export type IsEvaluated = (name: string) => boolean;
 
 /** The names of the checks that are turned on, except `invariants`. */
 export const namesIn = (checks: Fields): string[] =>
   Object.keys(checks).filter((name) => checks[name] && name !== "invariants");
 
+/** The names of the checks that the protocol guarantees ("promises") with these options. */
 export function promisedNames(protocol: AnyProtocol, options: Fields): string[] {
   try {
     return namesIn(promisesUnder(protocol, options));
@@ -33,6 +35,7 @@ function uncheckedInPart(part: AnyProtocol, options: Fields): string[] {
   ];
 }
 
+/** The checks that the parts of a composed protocol declare and the run omits, each named after its part. */
 export function partGaps(protocol: AnyProtocol, options: Fields, isEvaluated: IsEvaluated): CheckGap[] {
   if (architectureOf(protocol) !== undefined) return [];
   return Object.entries(declaredParts(protocol)).flatMap(([partName, definition]) => {
@@ -49,6 +52,7 @@ export function partGaps(protocol: AnyProtocol, options: Fields, isEvaluated: Is
 /** Likely mistakes: reports and scenarios use these words, and a module's types are not checked. */
 const MISNAMED_FIELDS = ["guarantees", "expect", "promise", "invariant"];
 
+/** The checks that are declared where no run reads them: under a misnamed field, or in a later version. */
 export const misplacedGaps = (protocol: AnyProtocol): CheckGap[] => [
   ...MISNAMED_FIELDS.filter((name) => name in protocol).map((name): CheckGap => ({ name, reason: "unknownField" })),
   ...versionGaps(protocol),

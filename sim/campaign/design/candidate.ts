@@ -11,6 +11,11 @@ import type { Criterion, DesignPlan, Loss } from "./design.ts";
 export const SURVIVING_SHARE = 0.9;
 
 export interface Exclusion {
+  /**
+   * `invariant`, `constraint`: that check failed. `unavailable`: a loss cost too much availability. `unknown`: the
+   * run had no verdict. `unfaulted`: its faults hit nothing. `unmeasured`: the objective has no value.
+   * `lowerBound`: the objective is to be minimized, and only a lower bound is known.
+   */
   readonly kind: "invariant" | "constraint" | "unavailable" | "unknown" | "unfaulted" | "unmeasured" | "lowerBound";
   readonly outcome: Outcome;
 }
@@ -31,6 +36,7 @@ export interface Estimate {
 /** The criterion's value in each run that has one: the cell's setting, or a measured metric. */
 export const valuesOf = ({ key, setting }: Criterion, runs: readonly Outcome[]): number[] =>
   runs.flatMap(({ index, metrics }) => {
+    // `numbers` has one value for each cell, and a run's index modulo the number of cells is its cell.
     const value = setting ? setting.numbers[index % setting.numbers.length] : metrics[key];
     return value ?? [];
   });
@@ -71,6 +77,7 @@ export function backlogIn(runs: readonly Outcome[]): string | undefined {
  * earlier release began, which must keep its winner.
  */
 export function overloadRank({ revision, objective }: DesignPlan, backlog: string | undefined): number {
+  // `sign` is -1 if higher is better. Only a search of an earlier release has no `revision`.
   const maximizesAmount = objective.sign < 0 && !objective.setting && !objective.isShare;
   return Number(backlog !== undefined && revision !== undefined && !maximizesAmount);
 }

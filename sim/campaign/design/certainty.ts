@@ -2,6 +2,10 @@
  * The caveats in the answer of a design search: why the winner may be less safe than its runs suggest, and which
  * designs are safer. A "zero" is a constraint such as `writes.lost: 0`, which may hold in the runs without being
  * guaranteed. A "model limit" is a remark that the protocol's model differs from the real system.
+ *
+ * A row is one design. A loss is a run of it without some node or region. After the ranking, the winner is hunted
+ * with random faults, and a limit that fails there is "broken". If one is, the next designs (its rivals) are hunted
+ * too.
  */
 import { figure } from "../../explain/estimates.ts";
 import { countOf, formatCount, listOf } from "../../explain/index.ts";
@@ -19,7 +23,7 @@ const MOST_LIMITS = 2;
 export const recommendedIn = ({ best, tied, rows }: Ranking): readonly RankedCell[] =>
   best ? [best, ...tied] : rows.filter(({ standing }) => standing === "qualified");
 
-/** A clause for the answer's first sentence; empty if these designs have nothing to qualify. */
+/** A clause for the answer's first sentence, such as ", but it is overloaded: …". Empty if there is no caveat. */
 export function reservationOf(plan: DesignSweep, ranking: Ranking, rows: readonly RankedCell[]): string {
   const broken = brokenLimits(plan, ranking);
   const unguaranteed = new Set(rows.flatMap(({ cell }) => plan.cells[cell]!.unguaranteedZeros ?? []));

@@ -1,4 +1,11 @@
-/** The statistical tests of a search, and its Pareto frontier. */
+/**
+ * The statistical tests of a search for the best design, and its Pareto frontier.
+ *
+ * Each test compares two designs (cells) by one metric or setting, the objective. `rival` holds the runs of one,
+ * and `best` or `leader` those of the design that is ahead, in the order of their seeds. `isClearlyBehind` drops a
+ * design during the search. `isTied` and `isAlwaysBehind` decide afterwards which designs tie with the winner.
+ * `objective.sign` is 1 if lower is better, and -1 if higher is.
+ */
 import type { Outcome } from "../jobs/job.ts";
 import { studentQuantile } from "../statistics/bootstrap.ts";
 import { deviationOf } from "../statistics/sample.ts";
@@ -14,7 +21,12 @@ type Runs = readonly Outcome[];
 
 const deviation = (values: readonly number[]): number => deviationOf(Float64Array.from(values)) ?? 0;
 
-function gapOf({ objective, tolerance }: DesignPlan, rival: Runs, best: Runs): { gap: number; tolerated: number } {
+/** By how much the rival is worse (`gap`), and the largest difference that does not matter (`tolerated`). */
+function differenceOf(
+  { objective, tolerance }: DesignPlan,
+  rival: Runs,
+  best: Runs,
+): { gap: number; tolerated: number } {
   const { value } = estimateOf(objective, best)!;
   // An availability of 99.1% is not close to 99.9%: it has nine times the errors.
   const scale = objective.isShare ? Math.min(value, 1 - value) : value;
@@ -26,7 +38,7 @@ function gapOf({ objective, tolerance }: DesignPlan, rival: Runs, best: Runs): {
 
 /** The leader has run on all seeds, so its variance is known even if the other cell has a single run. */
 export function isClearlyBehind(design: DesignPlan, rival: Runs, leader: Runs): boolean {
-  const { gap, tolerated } = gapOf(design, rival, leader);
+  const { gap, tolerated } = differenceOf(design, rival, leader);
   const noise = Math.max(deviation(valuesOf(design.objective, rival)), deviation(valuesOf(design.objective, leader)));
   const error = noise * Math.sqrt(1 / rival.length + 1 / leader.length);
   return gap > tolerated + studentQuantile(leader.length - 1, DROP_RISK) * error;
@@ -34,7 +46,7 @@ export function isClearlyBehind(design: DesignPlan, rival: Runs, leader: Runs): 
 
 /** A paired t-test, with Bonferroni's correction for the number of rivals. Both cells ran on the same seeds. */
 export function isTied(design: DesignPlan, rival: Runs, best: Runs, rivals: number): boolean {
-  const { gap, tolerated } = gapOf(design, rival, best);
+  const { gap, tolerated } = differenceOf(design, rival, best);
   const ofBest = valuesOf(design.objective, best);
   const differences = valuesOf(design.objective, rival).map((value, run) => value - ofBest[run]!);
   const error = deviation(differences) / Math.sqrt(rival.length);
@@ -46,7 +58,7 @@ export function isTied(design: DesignPlan, rival: Runs, best: Runs, rivals: numb
  * that differ on every seed.
  */
 export function isAlwaysBehind(design: DesignPlan, rival: Runs, best: Runs): boolean {
-  if (design.revision === undefined) return false;
+  if (design.revision === undefined) return false; // An earlier release began this search, and it keeps its result.
   // If the best design never had this harm, any of it in the rival is more than noise.
   const isNonzeroIn = (runs: Runs): boolean => valuesOf(design.objective, runs).some((value) => value !== 0);
   const minimizesMetric = design.objective.sign > 0 && !design.objective.setting;
@@ -54,7 +66,7 @@ export function isAlwaysBehind(design: DesignPlan, rival: Runs, best: Runs): boo
 
   // With too few seeds, losing on every one is not significant.
   if (2 / 2 ** rival.length > TIE_RISK) return false;
-  const { gap, tolerated } = gapOf(design, rival, best);
+  const { gap, tolerated } = differenceOf(design, rival, best);
   const ofBest = valuesOf(design.objective, best);
   const isWorse = (value: number, run: number): boolean => design.objective.sign * (value - ofBest[run]!) > 0;
   return gap > tolerated && valuesOf(design.objective, rival).slice(0, ofBest.length).every(isWorse);
@@ -67,6 +79,7 @@ export interface TradeOff {
 
 /** The points for which no other is better in one criterion and at least as good in the other. */
 export function frontierOf<Point extends TradeOff>(design: DesignPlan, points: readonly Point[]): Point[] {
+  // A lower bound says nothing about a value that should be small.
   const isKnown = (point: Point, key: keyof TradeOff): boolean =>
     point[key] !== undefined && !(point[key].isLowerBound && design[key].sign > 0);
   const scored = points
@@ -77,6 +90,7 @@ export function frontierOf<Point extends TradeOff>(design: DesignPlan, points: r
       x: scoreOf(design.against, point.against),
     }))
     .sort((a, b) => a.y - b.y || a.x - b.x);
+  // Best `y` first, so a point is on the frontier if it improves on the last one's `x`, or equals that point.
   const frontier: typeof scored = [];
   for (const entry of scored) {
     const last = frontier.at(-1);

@@ -1,4 +1,8 @@
-/** What a search for a design adds to the page of its sweep. */
+/**
+ * What a search for a design adds to the HTML page of its sweep: the answer, and a row for each design (cell).
+ * `objective` is the criterion that ranks the designs, and `against` is the other axis of the plot. A loss is a run
+ * without some node or region. A row's `losses` are sorted with the worst first.
+ */
 import type { Override } from "../../scenario/reading/overrides.ts";
 import type { Outcome } from "../jobs/job.ts";
 import type { SweepPage, Unit } from "../sweep/page-data.ts";
@@ -11,6 +15,7 @@ import { medianRun, runOverrides, winnerText } from "./winner.ts";
 import { answerOf, designNotes, factsOf, methodOf, reasonOf, worstText } from "./words.ts";
 
 export interface DesignData {
+  /** The question that the scenario states, if any. */
   readonly asks: string | undefined;
   readonly answer: readonly string[];
   readonly method: readonly string[];
@@ -19,7 +24,7 @@ export interface DesignData {
   readonly settingUnit?: Unit | undefined;
   readonly against: string;
   readonly rows: readonly DesignRow[];
-  /** As a scenario. */
+  /** The winning design, as the text of a scenario. */
   readonly winner: string | undefined;
 }
 
@@ -44,7 +49,7 @@ export interface DesignRow extends Pick<
   readonly excludingRun: RunLink | undefined;
 }
 
-/** By cell. A setting has no worst case. */
+/** Each cell's objective in its worst loss. Empty if the objective is a setting, which has no worst case. */
 function afterLosses(design: DesignPlan, rows: readonly RankedCell[]): Map<number, DesignRow["afterLoss"]> {
   const points = rows
     .filter(({ hasAllLosses, losses }) => !design.objective.setting && hasAllLosses && losses[0]?.objective)

@@ -1,6 +1,9 @@
 /**
  * Decides which runs a search needs. It is a race: every candidate starts with a few seeds, and only those that could
  * still win get more, and run their losses (see `candidate.ts`). The winner is then hunted with random faults.
+ * A variant is the healthy run (0) or one of the losses, and a round is the position of a seed. `plan.repeat` seeds
+ * select the best candidates, and further "fresh" seeds confirm them. `stages` lists the order of the runs.
+ *
  *
  * Each batch depends only on the outcomes of earlier batches, so the result is the same with any number of workers,
  * and after any interruption.
@@ -37,6 +40,9 @@ export interface Race {
   readonly hunts?: readonly DesignHunt[];
 }
 
+/**
+ * Runs the batches until the race is decided or interrupted. `options.done` has the outcomes of a resumed search.
+ */
 export async function race(executor: Workers, plan: DesignSweep, options: SweepOptions): Promise<Race> {
   const outcomes = new Map(options.done);
   const steps = batches(plan, outcomes);
@@ -136,6 +142,7 @@ function* huntOf(
   const runs: Outcome[] = [];
   for (const size of HUNT_BATCHES) {
     if (huntedIn(plan.cells[cell]!).every((name) => breakingRun(name, runs))) break;
+    // A cell's last `huntRuns` variants are the runs of its hunt.
     const first = variants - huntRuns + runs.length;
     const indexes = Array.from({ length: size }, (_, position) => indexOf(plan, cell, first + position, 0));
     yield indexes;
@@ -173,6 +180,7 @@ function* stages(plan: DesignSweep, eligible: readonly Candidate[]): Generator<P
       candidate,
       candidate.healthy.length < repeat ? Math.min(repeat, 2 * candidate.healthy.length) : allSeeds,
     );
+  // Every candidate runs its first seeds.
   yield eligible.flatMap((candidate) => healthyRuns(candidate, isSmall ? Math.min(repeat, FIRST_SEEDS) : 1));
 
   const score = (candidate: Candidate): number => scoreOf(design.objective, candidate.estimate(design.objective));
@@ -180,9 +188,11 @@ function* stages(plan: DesignSweep, eligible: readonly Candidate[]): Generator<P
     eligible.map((candidate) => [candidate, overloadRank(design, backlogIn(candidate.healthy))]),
   );
   const ranked = eligible.toSorted((a, b) => overloads.get(a)! - overloads.get(b)! || score(a) - score(b));
+  // The leading candidates run their losses once, and the best two get all their seeds.
   yield ranked.slice(0, isSmall ? undefined : LEADING_CELLS).flatMap((candidate) => lossRuns(candidate, 1));
   yield ranked.slice(0, LEAST_FINALISTS).flatMap(moreSeeds);
 
+  // So does every candidate that may still equal the leader. Those with all seeds then repeat their losses.
   const contenders = ranked.filter((candidate) => !isClearlyBehind(design, candidate.healthy, ranked[0]!.healthy));
   yield contenders.filter((candidate) => candidate.healthy.length < repeat).flatMap(moreSeeds);
   yield contenders.flatMap((candidate) => lossRuns(candidate, 1));
@@ -203,7 +213,9 @@ function* stages(plan: DesignSweep, eligible: readonly Candidate[]): Generator<P
   yield frontier.flatMap((candidate) => healthyRuns(candidate, Math.min(repeat, FIRST_SEEDS)));
 }
 
-/** The lowest setting that passes is near one that fails, so it may fail only now and then. */
+/**
+ * More seeds for the leader if the objective is a setting. The lowest one that passes may still fail now and then.
+ */
 function marginRuns({ design, measure }: DesignSweep, [leader, next]: readonly Candidate[]): PlannedRun[] {
   // With `capacity`, each run is a search. Without a next design, more seeds could only fail a sweep that passed.
   const isTested = design.objective.setting && design.revision && next && !measure.includes("capacity");

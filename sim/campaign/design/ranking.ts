@@ -3,6 +3,10 @@
  *
  * Finalists are the qualified cells that were confirmed on fresh seeds. Among those that tie with the best score, the
  * winner is the one with the fewest risks, and then the one with the best worst case after a loss.
+ *
+ * A cell is one design. A healthy run has all nodes, and a loss is a run without some node or region. Fresh seeds
+ * are those that played no part in selecting the cell. `objective` ranks the cells, and `against` is the second
+ * criterion. `design.chooses` is false if the search only checks constraints, and names no winner.
  */
 import type { VerdictKind } from "../../check/verdict.ts";
 import type { Outcome } from "../jobs/job.ts";
@@ -57,6 +61,7 @@ export interface Ranking {
   readonly rivalHunts: readonly DesignHunt[];
 }
 
+/** Ranks the candidates of a race. It names a winner only if the race is complete. */
 export function rankingOf(plan: DesignSweep, { candidates, isComplete, hunts = [] }: Race): Ranking {
   const { design } = plan;
   const score = (row: RankedCell): number => scoreOf(design.objective, row.objective);

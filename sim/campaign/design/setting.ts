@@ -19,6 +19,9 @@ export function settingValues(path: string, cells: readonly SweepCell[]): Settin
   return quantitiesOf(texts) ?? rangesOf(texts);
 }
 
+/**
+ * Reads ranges such as "100ms..200ms", and represents each by its midpoint. A single value is a range of its own.
+ */
 function rangesOf(texts: readonly string[]): Setting | undefined {
   const ends = texts.map((text) => text.split("..").map((end) => end.trim()));
   const found = quantitiesOf(ends.flatMap((both) => [both[0]!, both.at(-1)!]));

@@ -1,6 +1,13 @@
 /**
  * The text of a design search, for both the terminal and the page: the answer, the reason for each cell's rank, the
  * method and the notes. Many functions list their possible sentences as `condition && text`, and keep the strings.
+ *
+ * - A design is one cell of the sweep, and one row of the ranking. The `objective` is what ranks the rows: a
+ *   metric, or a varied `setting` such as the number of workers. Its `sign` is 1 if lower is better, and -1 if
+ *   higher is.
+ * - A loss is a run without some node or region. `survive` says which kind the design must survive.
+ * - An `exclusion` is the run that ruled a design out. A design is "held back" if it is only overloaded.
+ * - After the ranking, the winner is hunted with random faults. A "resistant" rival is one that passed such a hunt.
  */
 import { figure } from "../../explain/estimates.ts";
 import { countOf, formatCount, formatDuration, NOTHING } from "../../explain/index.ts";
@@ -31,6 +38,7 @@ import { huntSentences, huntWarnings, resistantRival } from "./hunt-findings.ts"
 import type { RankedCell, RankedLoss, Ranking } from "./ranking.ts";
 import { remarkKey, type Remark } from "../../explain/remarks/remark.ts";
 
+/** A criterion's value as text. A setting that is a range keeps the form in which the user wrote it. */
 export function estimateText({ metric, setting }: Criterion, estimate: Estimate | undefined): string {
   if (metric === CAPACITY && estimate) return `${estimate.isLowerBound ? "≥" : ""}${rateText(estimate.value)}`;
 
@@ -141,10 +149,12 @@ const unknownContenders = ({ design: { objective } }: DesignSweep, { best, rows 
   });
 
 function unknownText(plan: DesignSweep, ranking: Ranking): string | undefined {
-  const open = unknownContenders(plan, ranking);
-  const [first] = open;
-  const which = open.length > 1 ? ", such as" : ":";
-  return first && `${countOf(open.length, "design")} with an unknown result might be better${which} ${first.label}.`;
+  const contenders = unknownContenders(plan, ranking);
+  const [first] = contenders;
+  const which = contenders.length > 1 ? ", such as" : ":";
+  return (
+    first && `${countOf(contenders.length, "design")} with an unknown result might be better${which} ${first.label}.`
+  );
 }
 
 /** A design's figure after its worst loss, such as "12 ms without eu". */

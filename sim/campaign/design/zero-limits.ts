@@ -1,4 +1,7 @@
-/** A limit of zero that held in a few runs is no guarantee, so the winner gets a short hunt under random faults. */
+/**
+ * Plans the hunt of one design (cell) in a design search. A limit of zero, such as `writes.lost: 0`, that held in a
+ * few runs is no guarantee, so the winner gets a short hunt under random faults. So does a consistency level.
+ */
 import { isSeq } from "yaml";
 import { isEventual } from "../../check/eventual.ts";
 import { isRegister } from "../../check/lost.ts";
@@ -10,6 +13,7 @@ import { isZeroLimit } from "../hunt/as-written.ts";
 import { guaranteesZero } from "../sweep/held.ts";
 import type { SweepCell } from "../sweep/matrix.ts";
 
+/** The hunt's number of keys: few to provoke stale reads, and many to expose lost writes. */
 const HUNT_KEYS = 2;
 const SPARSE_KEYS = 100;
 
@@ -18,18 +22,22 @@ export function faultCount(written: ScenarioDocument): number {
   return isSeq(faults) ? faults.items.length : 0;
 }
 
+/**
+ * The limits and levels that the cell's hunt tests, and in `hunt` the overrides of its runs. Empty if there is
+ * nothing to test. `written` is the cell's scenario file.
+ */
 export function zeroLimitsOf(
   scenario: Scenario,
   written: ScenarioDocument,
-  uncertain: readonly string[],
+  levelsToHunt: readonly string[],
 ): Pick<SweepCell, "huntedLevels" | "zeroLimits" | "hunt" | "unguaranteedZeros"> {
   const zeroLimits = scenario.expect.flatMap((expectation) =>
     expectation.type === "metric" && isZeroLimit(expectation) ? expectation.metric : [],
   );
   // What is eventual needs a quiet end, which the scenario may not leave after random faults.
-  const huntedLevels = uncertain.filter((level) => level !== "converged" && !isEventual(level));
+  const huntedLevels = levelsToHunt.filter((level) => level !== "converged" && !isEventual(level));
   if (zeroLimits.length + huntedLevels.length === 0) return {};
-  const random: Override = { path: `faults.${faultCount(written)}`, value: '{"random":{}}' };
+  const randomFaults: Override = { path: `faults.${faultCount(written)}`, value: '{"random":{}}' };
   const unguaranteedZeros = zeroLimits.filter((metric) => !guaranteesZero(scenario, metric));
   const { keys, script, transactions } = scenario.world.workload;
   // A read is stale only soon after a write to its key, which is rare among many keys.
@@ -37,12 +45,12 @@ export function zeroLimitsOf(
     huntedLevels.length > 0 || zeroLimits.some((metric) => Object.hasOwn(stalenessMetrics, metric));
   // A later write to its key hides a lost one.
   const hidesLosses = zeroLimits.includes("writes.lost") && isRegister(scenario.model) && keys.count < SPARSE_KEYS;
-  let count: number | undefined;
-  if (needsContention && keys.count > HUNT_KEYS) count = HUNT_KEYS;
-  else if (!needsContention && hidesLosses) count = SPARSE_KEYS;
+  let keyCount: number | undefined;
+  if (needsContention && keys.count > HUNT_KEYS) keyCount = HUNT_KEYS;
+  else if (!needsContention && hidesLosses) keyCount = SPARSE_KEYS;
 
   const isGenerated = script === undefined && transactions === undefined;
-  const otherKeys: Override[] = count && isGenerated ? [{ path: "workload.keys", value: `${count}` }] : [];
-  const hunt = [...(scenario.random === undefined ? [random] : []), ...otherKeys];
+  const otherKeys: Override[] = keyCount && isGenerated ? [{ path: "workload.keys", value: `${keyCount}` }] : [];
+  const hunt = [...(scenario.random === undefined ? [randomFaults] : []), ...otherKeys];
   return { zeroLimits, unguaranteedZeros, huntedLevels, hunt };
 }

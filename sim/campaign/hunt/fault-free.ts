@@ -1,4 +1,10 @@
-/** Whether a failure needs its faults, or they only make it more likely. */
+/**
+ * Tests whether a failure needs its faults, or they only make it more likely.
+ *
+ * `reseededRuns` and `simultaneousRuns` list variants of the failing scenario that have no faults. The caller
+ * passes them to `firstFailing`, which tries them in turn within a budget of events. `written` is the scenario's
+ * data, if the caller has parsed it already.
+ */
 import type { RunResult } from "../../result/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Failure } from "../jobs/job.ts";
@@ -8,7 +14,7 @@ import { isSameFailure } from "../shrink/search.ts";
 import { huntingOf } from "../subject.ts";
 import { failuresOf } from "./failures.ts";
 
-/** The events of all these runs together. */
+/** The budget for all the runs that `firstFailing` tries. */
 export const MAX_FAULT_FREE_EVENTS = 60_000;
 
 /** How a failure occurred without any fault. */
@@ -43,7 +49,10 @@ export function reseededRuns(scenario: Scenario, written?: ScenarioData): FaultF
   }));
 }
 
-/** A pause or a slow link often does no more than make a script's operations overlap. This does so without a fault. */
+/**
+ * The scenario without faults, and with all scripted operations at the same time; empty if that changes no time. A
+ * pause or a slow link often does no more than make those operations overlap.
+ */
 export function simultaneousRuns(scenario: Scenario, written?: ScenarioData): FaultFreeRun[] {
   const { world } = scenario;
   const { script = [] } = world.workload;
@@ -66,6 +75,7 @@ export async function firstFailing(
     const { isFailed, events } = await attempt(run);
     if (isFailed) return run.how;
     spent += events;
+    // Assume that the next run costs as much as this one.
     if (spent + events > MAX_FAULT_FREE_EVENTS) break;
   }
   return undefined;

@@ -16,12 +16,16 @@ export function putUnderRandomFaults(document: ScenarioDocument, scenario: Scena
   removeDropped(document, gaps);
   const faults = document.resolve(valueOf(document, "faults"));
   const count = isSeq(faults) ? faults.items.length : 0;
-  const limited = expect.flatMap((expectation) =>
+  // A scenario that limits how its alerts detect outages gets faults that are long enough to raise an alert.
+  const monitoredMetrics = expect.flatMap((expectation) =>
     expectation.type === "metric" && limitsMonitoring(expectation) ? [expectation.metric] : [],
   );
-  const long = monitoring !== undefined && limited.some(gradesOutages) ? [longFaults(monitoring)] : [];
+  const longOutages = monitoring !== undefined && monitoredMetrics.some(gradesOutages) ? [longFaults(monitoring)] : [];
   // False alarms come from short faults.
-  const items = long.length === 0 || limited.includes("alerts.falseAlarms") ? [...long, "{ random: {} }"] : long;
+  const items =
+    longOutages.length === 0 || monitoredMetrics.includes("alerts.falseAlarms")
+      ? [...longOutages, "{ random: {} }"]
+      : longOutages;
   applyOverrides(
     document,
     items.map((value, at) => ({ path: `faults.${count + at}`, value })),

@@ -3,6 +3,10 @@
  *
  * In order of preference: the first violated invariant, a failed expectation, an expected violation of a consistency
  * level, lost writes, and the clients' outages.
+ *
+ * A caller takes `troubleOf` the original run, changes the scenario (for example by removing a fault), runs that
+ * with the options from `askingFor`, and passes the outcome to `remainsIn`. A trouble of the kind `wait` is an
+ * outage.
  */
 import { countOf, formatDuration, formatInstant } from "../../explain/index.ts";
 import { outageText, withStatedLength } from "../../explain/outages.ts";
@@ -43,6 +47,7 @@ export function troubleOf(result: RunResult, waits: Pick<Waits, "first" | "outag
   }
 
   const failed = result.expectations.filter(({ verdict }) => verdict === "fail");
+  // A level that passes and still has an event was expected to be violated, as in `linearizable: false`.
   const expectedViolations = result.expectations.filter(
     ({ name, verdict, event }) => verdict === "pass" && event !== undefined && isLevel(name),
   );

@@ -1,6 +1,9 @@
 /**
  * Varies a hunt's runs beyond their random faults. Some bugs show only if clients keep contacting a deposed leader, and
  * some only if no later write overwrites the damage.
+ *
+ * `withVariations` adds the variations to the plan once, and `variedBy` chooses among them for each seed. For
+ * example, half of the runs get `workload.target: any`. That applies only if the user wrote no `target`.
  */
 import { Stream } from "../../kernel/stream.ts";
 import { NS_PER_MS } from "../../kernel/time.ts";
@@ -26,21 +29,21 @@ export function variedBy({ varied = [] }: Pick<CampaignPlan, "varied">, seed: nu
 
 /** Adds the variations that the plan's scenario leaves open. */
 export function withVariations(plan: CampaignPlan, scenario: Scenario): CampaignPlan {
-  const contents = new ScenarioDocument(plan.text, plan.file).yaml.toJS() as Contents;
+  const contents = new ScenarioDocument(plan.text, plan.file).yaml.toJS() as WrittenScenario;
   const checks = planChecks({ purpose: "faultsAfterWorkload", expect: contents.expect ?? {} });
-  const late = faultsOutlastWorkload(contents, scenario, checks.expect);
-  const varied = [...clientsUseAnyNode(contents, scenario), ...late];
-  return withDropped({ ...plan, varied }, late.length > 0 ? checks.gaps : []);
+  const lateFaults = faultsOutlastWorkload(contents, scenario, checks.expect);
+  const varied = [...clientsUseAnyNode(contents, scenario), ...lateFaults];
+  return withDropped({ ...plan, varied }, lateFaults.length > 0 ? checks.gaps : []);
 }
 
-interface Contents {
+interface WrittenScenario {
   readonly workload?: { readonly target?: unknown; readonly script?: unknown; readonly until?: unknown } | null;
   readonly faults?: readonly unknown[] | null;
   readonly expect?: { readonly [name: string]: unknown } | null;
 }
 
 /** Lets clients pick any node, because those that stay with the current leader never contact a deposed one. */
-function clientsUseAnyNode({ workload }: Contents, { world }: Scenario): Variation[] {
+function clientsUseAnyNode({ workload }: WrittenScenario, { world }: Scenario): Variation[] {
   const isOpen = workload?.target === undefined && workload?.script === undefined && world.workload.clients > 0;
   return isOpen && world.workload.target !== "any"
     ? [{ share: 0.5, overrides: [{ path: "workload.target", value: "any" }] }]
@@ -52,7 +55,7 @@ function clientsUseAnyNode({ workload }: Contents, { world }: Scenario): Variati
  * overwrite the damage. In these runs some nodes receive the last writes only after healing, or never.
  */
 function faultsOutlastWorkload(
-  { faults, expect, workload }: Contents,
+  { faults, expect, workload }: WrittenScenario,
   { expect: expectations, world }: Scenario,
   checks: object,
 ): Variation[] {
@@ -61,13 +64,14 @@ function faultsOutlastWorkload(
   if (converged === undefined || !("within" in converged)) return [];
   // Final reads come after healing, and would have no time left.
   if (world.workload.final !== undefined) return [];
-  const free = [...faults.keys()].filter((at) => isFreeStorm(faults[at]));
+  const openEndedFaults = [...faults.keys()].filter((at) => isFreeStorm(faults[at]));
   const { from, until } = world.workload;
+  // The faults may last until only the deadline of `converged` is left.
   const end = world.duration - converged.within;
-  if (free.length === 0 || end <= from) return [];
-  const shorter =
+  if (openEndedFaults.length === 0 || end <= from) return [];
+  const shorterWorkload =
     workload?.until === undefined && workload?.script === undefined
-      ? [{ path: "workload.until", value: formatDuration(wholeMs(end - (end - from) * LONGER)) }]
+      ? [{ path: "workload.until", value: formatDuration(wholeMs(end - (end - from) * OUTLASTING_SHARE)) }]
       : [];
   const faultWindow = `[${formatDuration(from)}, ${formatDuration(Math.max(end, until))}]`;
   return [
@@ -75,15 +79,15 @@ function faultsOutlastWorkload(
       share: 0.4,
       overrides: [
         { path: "expect", value: JSON.stringify(checks) },
-        ...shorter,
-        ...free.map((at) => ({ path: `faults.${at}.between`, value: faultWindow })),
+        ...shorterWorkload,
+        ...openEndedFaults.map((at) => ({ path: `faults.${at}.between`, value: faultWindow })),
       ],
     },
   ];
 }
 
 /** The share of the run by which the faults outlast the workload. */
-const LONGER = 0.2;
+const OUTLASTING_SHARE = 0.2;
 const wholeMs = (ns: number): number => Math.round(ns / NS_PER_MS) * NS_PER_MS;
 
 /** Whether a fault is a random schedule without its own time window. */

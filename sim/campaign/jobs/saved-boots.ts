@@ -1,4 +1,11 @@
-/** A hunt searches with saved boots in place of restarts, and reports only what also happens with real ones. */
+/**
+ * Speeds up restarts in a hunt of real programs. A "saved boot" is a snapshot of a program that has finished
+ * starting, which a run restores in place of a real restart. A hunt reports only what also happens with real
+ * restarts.
+ *
+ * `restartsOf` decides which seeds may use saved boots, `withSavedBoots` wraps a run in a worker, and
+ * `WarningFilter` removes the unconfirmed warnings when the outcomes are collected.
+ */
 import { remarkKey } from "../../explain/remarks/remark.ts";
 import { Stream } from "../../kernel/stream.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
@@ -10,7 +17,10 @@ const SEEDS_PER_RESTART_SEED = 256;
 /** One run in this many has real restarts, with randomness of their own. */
 const REAL_EVERY = 8;
 
-/** That run's place in its group is random, because patterns of faults also take turns. */
+/**
+ * The override that lets a seed use saved boots. It is empty for one seed in each group of `REAL_EVERY`. That
+ * seed's place in its group is random, because patterns of faults also take turns.
+ */
 export function restartsOf(plan: CampaignPlan, seed: number): Override[] {
   if (plan.savesBoots !== true) return [];
   const real = new Stream(`${Math.floor(seed / REAL_EVERY)}/campaign/restarts`).below(REAL_EVERY);
@@ -31,6 +41,7 @@ const confirmed = new WeakMap<CampaignPlan, Map<string, Job>>();
 export function withSavedBoots(attempt: Attempt, plan: CampaignPlan, job: Job): Attempt {
   const known = confirmed.get(plan) ?? new Map<string, Job>();
   confirmed.set(plan, known);
+  // Whether an earlier job has confirmed this warning.
   const isKnown = (key: string, first = known.get(key) ?? job): boolean =>
     first.index < job.index && first.seed < job.seed;
   return (programs) => {

@@ -5,6 +5,14 @@
  * These runs are expensive, so they have a budget of events. The first seeds of a round get an advance on it, which
  * the next seeds repay by having no such run. The choice follows from counts of events, so it is the same on every
  * machine, in every shard, and with any number of workers.
+ *
+ * - A timescale is the unit of a generated run's times: about how long the protocol takes to react to a fault.
+ * - A seed's position is its place in the hunt, from 1. A round is 1,000 positions, and its first 8 seeds are
+ *   "early".
+ * - A timer with `isOption` is a duration among the protocol's options, and not one that the run was seen to set.
+ *
+ * For each seed, the caller runs `first()`. It then passes the result to `startedBy` and `after`, which may return
+ * a further run for a timer that only the first outage started.
  */
 import { expiryNs, type ProtocolTimer } from "../../explain/remarks/checks.ts";
 import { Stream } from "../../kernel/stream.ts";
@@ -45,7 +53,9 @@ const SCALED_SHARE = 0.6;
  * before a long timer has fired.
  */
 const BROKEN_LINKS_SHARE = 0.5;
-/** With their usual lengths in timescales. */
+/**
+ * The kinds of scaled run, with their usual lengths in timescales. A kind that is listed twice is twice as likely.
+ */
 const SCALED_KINDS: readonly (readonly [RunKind, number])[] = [
   ["usual", 15],
   ["usual", 15],
@@ -57,6 +67,7 @@ export interface LongRun {
   readonly timer: ProtocolTimer;
   /** Its estimated cost. */
   readonly events: number;
+  /** Undefined if it is invalid, or has no such form. The quick form has shorter deadlines. */
   scenario(isQuick: boolean): Scenario | undefined;
 }
 
@@ -67,6 +78,7 @@ export class LongRuns {
   readonly #slowStart: Partial<Generation>;
   readonly #dice: Dice;
   readonly #timescaleMs: number;
+  /** The longest fault that the protocol's assumptions allow. */
   readonly #limitMs: number;
   readonly #position: number;
   readonly #isEarly: boolean;
@@ -163,6 +175,7 @@ export class LongRuns {
     return (isQuick) => ifAllowed(regenerated(this.#seedJob, { ...this.#slowStart, ...change }, isQuick));
   }
 
+  /** A run whose timescale is the timer's delay. Undefined if it would be too long or too expensive. */
   #scaled(timer: ProtocolTimer): LongRun | undefined {
     const scaledToMs = Math.ceil(timer.delayNs / NS_PER_MS);
     const [kind, length] = this.#dice.pick(SCALED_KINDS);
@@ -173,7 +186,7 @@ export class LongRuns {
     return { timer, events, scenario: this.#generated({ ...change, scaledToMs }) };
   }
 
-  /** `length` is in multiples of the timer. */
+  /** A run with one outage. `length` is in multiples of the timer. */
   #outage(timer: ProtocolTimer, length: number): LongRun {
     const seedJob = this.#seedJob;
     const outageMs = Math.ceil(Math.min((length * expiryNs(timer)) / NS_PER_MS, SHORTER * this.#limitMs));

@@ -1,6 +1,9 @@
 /**
  * Builds the scenario of a run with long faults: the seed's cluster and options, with faults that are sized to a long
  * timer. A hunt of a protocol (`plan.swarm`) generates the scenario again, and a hunt of a written scenario edits it.
+ *
+ * "Stated" settings are those that the user wrote. The quick form of a generated scenario (`isQuick`) has shorter
+ * deadlines. `search/long-faults.ts` runs these scenarios, after the seed's own run has shown which timers it sets.
  */
 import { load, type Registry } from "../../scenario/load.ts";
 import type { Dice } from "../../scenario/random/dice.ts";
@@ -80,12 +83,14 @@ export function regenerated(
   );
 }
 
+/** The scenario, unless its generator reports that it allows no long faults. */
 export const ifAllowed = (scenario: PlannedScenario | undefined): PlannedScenario | undefined =>
   scenario?.generated?.allowsLongFaults ? scenario : undefined;
 
 /**
- * In a hunt of a scenario: one outage replaces the random faults, and the run is so much longer.
- * `leaderFault`: the outage is of this kind, and affects the leader.
+ * For a hunt of a written scenario: one outage replaces the random faults, and the run is longer by as much.
+ * Undefined if no outage is allowed, or it would cost a guarantee. `leaderFault`: the outage is of this kind, and
+ * affects the leader.
  */
 export function withOutage(
   { plan, job, protocols, watched }: WatchedJob,

@@ -1,4 +1,10 @@
-/** A protocol that serves only after a long timer, such as an election timeout of 30 s, needs runs on that timescale. */
+/**
+ * Detects a protocol that serves its first request only after a long timer, such as an election timeout of 30 s.
+ * The faults of a usual run would be over by then, so it needs runs on that timescale.
+ *
+ * If the seed's run served nothing, or served late, a "probe" runs the same cluster without faults until its first
+ * success. The time of that success becomes the timescale (`scaledToMs`): the unit of a generated run's times.
+ */
 import { NS_PER_MS } from "../../kernel/time.ts";
 import { driveNow, type Guard } from "../../run/drive.ts";
 import { loadFor } from "../../scenario/load.ts";
@@ -17,9 +23,12 @@ import type { RunOptions } from "../../run/options.ts";
 const PROBE_LENGTH = 10;
 const PROBE_OPERATIONS = 100;
 const MAX_STEPS = 200_000;
-const STEPS_PER_LOOK = 200;
+const STEPS_PER_CHECK = 200;
 
-/** Undefined unless the seed's run served nothing in time, and one without faults first waits for a long timer. */
+/**
+ * The change to the generator's input that puts a run on the slow timescale. Undefined unless the seed's run served
+ * nothing in time, and one without faults first waits for a long timer.
+ */
 export function slowStartOf(seedJob: WatchedJob, guard: Guard | undefined): Partial<Generation> | undefined {
   const {
     scenario: { generated, world },
@@ -39,13 +48,14 @@ export function slowStartOf(seedJob: WatchedJob, guard: Guard | undefined): Part
   const workloadFor = (lengthMs: number): Fields =>
     hasClients ? { think: time(lengthMs / PROBE_OPERATIONS) } : { clients: 0 };
   // The long probe's clients pause for so long that an unrelated timer may fire before their first success.
-  const ownMs = Math.ceil(world.duration / NS_PER_MS);
-  const short = hasClients && ownMs < durationMs ? probe(seedJob, ownMs, workloadFor(ownMs), guard) : undefined;
-  const start = short ?? probe(seedJob, durationMs, workloadFor(durationMs), guard);
+  const seedRunMs = Math.ceil(world.duration / NS_PER_MS);
+  const shortProbe =
+    hasClients && seedRunMs < durationMs ? probe(seedJob, seedRunMs, workloadFor(seedRunMs), guard) : undefined;
+  const start = shortProbe ?? probe(seedJob, durationMs, workloadFor(durationMs), guard);
   return (start?.scaledToMs ?? 0) > warmUpMs ? start : undefined;
 }
 
-/** A run without faults, up to its first success. Undefined if it has none. */
+/** Runs without faults up to the first success. Returns its time and the roles and messages seen, or undefined. */
 function probe(
   seedJob: WatchedJob,
   durationMs: number,
@@ -64,7 +74,7 @@ function probe(
   if (scenario === undefined) return undefined;
   const watch = new TimerWatch(seedJob.plan, scenario);
   const traffic = new Traffic();
-  const cutoff = { everySteps: STEPS_PER_LOOK, isReached: () => watch.hasServed };
+  const cutoff = { everySteps: STEPS_PER_CHECK, isReached: () => watch.hasServed };
   const options: RunOptions = { purpose: "search", sinks: [watch, traffic] };
   const { run } = driveNow(scenario, OBSERVERS, options, { mostSteps: MAX_STEPS, guard, cutoff });
   const seen = { ...targetsAmong(protocol, rolesIn(run)), routes: traffic.routes(run.world) };

@@ -1,6 +1,9 @@
 /**
  * Makes room for one long outage in a written scenario, by inserting time. Every later fault, scripted operation and
  * end time is delayed by the same amount. With 30 s inserted at 2 s, a crash at 1 s stays, and one at 3 s is at 33 s.
+ *
+ * `data` is the scenario as plain data, which is what gets edited, and `scenario` is its loaded form. A `random`
+ * item of `faults` asks for random faults, and its `kinds` and `nodes` also limit the added outage.
  */
 import { NS_PER_MS } from "../../kernel/time.ts";
 import type { Dice } from "../../scenario/random/dice.ts";
@@ -101,6 +104,7 @@ function insertionFor(data: SwarmData, { world }: Scenario, outageMs: number, di
     return { atMs: Math.ceil(startNs / NS_PER_MS), lengthMs: outageMs };
   }
 
+  // With a script, the outage starts no later than a random step, and the later steps resume near its end.
   const lastMs = Math.max(...stepsMs);
   const atMs = Math.floor(dice.between(0.5, 1) * dice.pick(stepsMs));
   const overlapMs = Math.min(SCRIPT_OVERLAP * outageMs, dice.between(0, 1) * (lastMs - atMs));

@@ -77,6 +77,7 @@ const LOST_VERDICTS = 3;
 /** Only a run that the original does not fail can catch a mutant. */
 export const isUsable = ({ kind }: Outcome): boolean => kind === "pass" || kind === "unknown";
 
+/** Runs the baseline, and then each mutant. No mutant runs unless the baseline is complete and has a usable run. */
 export async function analyse(executor: Executor, options: AnalysisOptions): Promise<Analysis> {
   const { mutations, firstSeed, runs, isOver, onProgress } = options;
   let jobs = 0;
@@ -147,6 +148,7 @@ async function huntMutant(
   mostRuns: number,
   run: RunJob,
 ): Promise<MutantVerdict | undefined> {
+  // `reached` has one digit for each mutation: whether the run executed it, or was also infected by it.
   const reaching = (level: number): MutationOutcome[] =>
     baseline.filter((original) => isUsable(original) && Number(original.reached?.[id]) >= level);
   const infected = reaching(reach.infected);

@@ -2,6 +2,9 @@
  * Lists the mutations of a protocol's source. Most come from Stryker, such as `<` to `<=`. We add three operators:
  * dropping a statement, changing an integer by one, and removing a field from `durable`. `scope.ts` decides which
  * code is mutated.
+ *
+ * All mutations are compiled into one copy of the protocol. A mutation's `switch` says how the instrumented code
+ * turns it on at run time.
  */
 import { parse } from "@babel/parser";
 import * as t from "@babel/types";
@@ -35,9 +38,11 @@ const placeOf = (file: string, start: Position, end: Position, firstLine: number
 
 /** Stryker's replacements, by place. Its own mutant switching is turned off; see `instrument.ts`. */
 async function strykerChanges(files: readonly SourceFile[]): Promise<Map<string, Omit<Change, "switch">[]>> {
+  // A logger whose every method does nothing and returns false.
   const silent = new Proxy({}, { get: () => () => false }) as ConstructorParameters<typeof Instrumenter>[0];
   // JavaScript is parsed as TypeScript too, because Stryker's JavaScript parser would load the user's Babel configuration.
   const inputs = files.map(({ text }, index) => ({ name: `${index}.ts`, content: text, mutate: true }));
+  // Excluded mutations are still listed. Stryker only does not insert them into the code.
   const excludedMutations = [...USED_OPERATORS, ...UNUSED_OPERATORS];
   const { mutants } = await new Instrumenter(silent).instrument(inputs, {
     plugins: null,

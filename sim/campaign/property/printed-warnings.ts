@@ -1,4 +1,10 @@
-/** A test rarely reads a result's warnings, so the library prints those that mean that it may test nothing. */
+/**
+ * Prints the warnings that mean that a test may check nothing, because a test rarely reads a result's warnings.
+ *
+ * One example is an invariant whose event never occurred. For a single run, `printWarnings` prints that at once.
+ * For scenarios from a fast-check arbitrary (a generator of test inputs), it matters only if no run had the event.
+ * So those results go into the arbitrary's `PropertyPool`, which prints when the property seems to have ended.
+ */
 import { appliesTo, rowOf } from "../../explain/remarks/remark.ts";
 import type { RunResult } from "../../result/result.ts";
 import { EvidenceTally } from "../tally/evidence.ts";
@@ -24,7 +30,7 @@ export class PropertyTally {
     return this;
   }
 
-  /** Each makes the verdict unknown. */
+  /** The reasons why an invariant was not really checked. Each makes the verdict unknown. */
   get gaps(): string[] {
     return [...(this.#evidence.report().invariantGaps ?? [])];
   }
@@ -57,7 +63,12 @@ export class PropertyPool {
     if (hasWarnings && !this.#isWaiting) void this.#warnAtEnd();
   }
 
-  /** A property that ran several scenarios without a certain kind of pause has ended at the first such pause. */
+  /**
+   * Waits until the property seems to have ended, and prints the warnings. A changed `#lastSeed` shows that another
+   * run took place. If one came before the next turn of the event loop, the property runs without pauses, so it is
+   * over once this function continues. Otherwise it may be waiting between runs, and is over after `QUIET_MS`
+   * without one.
+   */
   async #warnAtEnd(): Promise<void> {
     const timer = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
     let seed = this.#lastSeed;

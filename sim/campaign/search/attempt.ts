@@ -1,4 +1,9 @@
-/** How a search runs a scenario. */
+/**
+ * Runs one additional scenario for a seed of a hunt. Every search in `table.ts` that derives a scenario can use it.
+ *
+ * A scenario has up to two forms. The quick one has shorter deadlines, so it is cheaper, but missing them proves
+ * nothing. The whole one has the real deadlines.
+ */
 import { SlowRunError } from "../../run/driving/patience.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { withChecksAfterCommands } from "../checks/after-commands.ts";
@@ -11,17 +16,17 @@ import type { RunForm, Searched, SeedRuns } from "./search.ts";
 export type Forms = (isQuick: boolean) => PlannedScenario | undefined;
 
 /**
- * Tries the quick form first, and only the whole one can fail. A failure carries its scenario's text, because the seed
- * does not give it. `form.isFull` applies to the whole form.
+ * Runs the quick form, and then the whole one unless that passed or was endless. So only the whole form can fail,
+ * and `form.isFull` applies only to it. Undefined if the needed form does not exist.
  */
 export function attempt(runs: SeedRuns, forms: Forms, form: RunForm = {}): Searched | undefined {
   const mostEvents = Math.min(runs.plan.mostEvents, Math.ceil(form.mostEvents ?? Infinity));
   const quick = forms(true);
-  const early = quick && runOrAbort(runs, quick, { mostEvents });
-  const isSettled = early?.kind === "pass" || early?.kind === "endless";
+  const quickOutcome = quick && runOrAbort(runs, quick, { mostEvents });
+  const isSettled = quickOutcome?.kind === "pass" || quickOutcome?.kind === "endless";
   const scenario = isSettled ? quick : forms(false);
   if (scenario === undefined) return undefined;
-  const outcome = isSettled ? early : withText(runOrAbort(runs, scenario, { ...form, mostEvents }), scenario);
+  const outcome = isSettled ? quickOutcome : withText(runOrAbort(runs, scenario, { ...form, mostEvents }), scenario);
   return scenario.change ? withAllChecks(runs, outcome, scenario.change, mostEvents) : outcome;
 }
 
@@ -35,6 +40,7 @@ function runOrAbort(runs: SeedRuns, scenario: Scenario, form: RunForm): Searched
   }
 }
 
+/** Stores the scenario's text in each failure's `walked`, because the seed alone does not reproduce this run. */
 export function withText(outcome: Searched, { source }: Scenario): Searched {
   return {
     ...outcome,
@@ -42,7 +48,9 @@ export function withText(outcome: Searched, { source }: Scenario): Searched {
   };
 }
 
-/** Adds the checks that a generated run left out because of its commands. */
+/**
+ * Repeats a generated run with the liveness checks that it left out because its commands may have removed nodes.
+ */
 export function withAllChecks(
   runs: SeedRuns,
   outcome: Searched,

@@ -1,4 +1,10 @@
-/** How the runs of a seed become one outcome. */
+/**
+ * Combines the runs of one seed into one outcome. A hunt makes the seed's own run, and then additional runs, such
+ * as one with long faults. `soFar` is always the outcome up to now.
+ *
+ * `covered` lists what the runs exercised, as string keys. `acted` counts how often a mutant's code took effect. An
+ * advisory failure is reported as a warning, and the seed still passes.
+ */
 import type { ProtocolTimer } from "../../explain/remarks/checks.ts";
 import { withChecksOf, withGaps } from "../checks/account.ts";
 import { coveredKey, isCodePath } from "../guidance/covered.ts";
@@ -54,7 +60,11 @@ export function fold(soFar: Searched, run: Searched | undefined, how: Folding): 
 export const actedIn = ({ acted = 0 }: Searched, run: Pick<Searched, "acted">): Pick<Searched, "acted"> =>
   run.acted === undefined ? {} : { acted: acted + run.acted };
 
-/** One timer may start only when another has expired. Those with a `source` share names such as `setTimeout`. */
+/**
+ * The timers that either run set, and the longest fault of either. A run may add timers, because one timer may
+ * start only when another has expired. Those with a `source` are always added, because they share names such as
+ * `setTimeout`.
+ */
 function reachOf({ timers = [], longestFaultNs = 0 }: Searched, run: Searched): Partial<Searched> {
   const isNew = ({ name, source }: ProtocolTimer) =>
     source !== undefined || !timers.some((timer) => timer.name === name);
@@ -64,7 +74,7 @@ function reachOf({ timers = [], longestFaultNs = 0 }: Searched, run: Searched): 
   };
 }
 
-/** Makes `run` the seed's run. The work that needed no run still counts. */
+/** Makes `run` the seed's outcome, but keeps the counts of a CRDT's bare search (`bare.ts`), which needs no run. */
 export function replacedBy({ operations }: Searched, run: Searched): Searched {
   const { bareUpdates, bareMerges } = operations ?? {};
   return bareUpdates === undefined ? run : withCounts(run, { bareUpdates, bareMerges });

@@ -5,6 +5,11 @@
  * - `failover` takes away a preset's primary for longer than a failover;
  * - `longFaults` outlasts a long timer, and then the timers that its expiry starts;
  * - `ownScale` repeats the seed at the scale of a protocol whose periods are all long.
+ *
+ * Each is a row of `table.ts`. It gets the seed's outcome so far, and returns that with its own runs folded in.
+ * `watched` is what the seed's own run showed: its scenario, and the timers that it set and fired. A timescale is
+ * the unit of a generated run's times, and `scaledToMs` replaces the usual one. A preset is a model of a real
+ * system.
  */
 import type { ProtocolTimer } from "../../explain/remarks/checks.ts";
 import { NS_PER_MS } from "../../kernel/time.ts";
@@ -49,6 +54,7 @@ const longSearch = (
   },
 });
 
+/** Runs a scenario with long faults. `events` is its estimated cost. */
 const attemptLong = (runs: WatchedRuns, forms: Forms, events = Infinity): Searched | undefined =>
   attempt(runs.under(forLongOutage(runs.plan, runs.watched.scenario)), forms, { mostEvents: MAX_OVERRUN * events });
 
@@ -72,6 +78,7 @@ function withSlowStart(runs: WatchedRuns, soFar: Searched): Searched {
     return attemptLong(runs, soFar.kind === "pass" ? (isQuick) => ifAllowed(forms(isQuick)) : forms);
   };
 
+  // The report attributes these runs to the timer that is closest to the new timescale.
   const distance = ({ delayNs }: ProtocolTimer): number => Math.abs(delayNs / NS_PER_MS - start.scaledToMs!);
   const timer = runs.watched.timers.toSorted((a, b) => distance(a) - distance(b))[0]!;
   // Without `watched`, the seed has no further long faults.
@@ -82,6 +89,7 @@ function withSlowStart(runs: WatchedRuns, soFar: Searched): Searched {
   if (run.kind === "fail" && soFar.kind !== "pass") return run;
   if (run.kind !== "pass") return foldAsLast(soFar, run);
 
+  // The scaled run passed, so it becomes the seed's own run.
   const base = { ...replacedBy(soFar, run), scaledToMs: start.scaledToMs, slowStart: start };
   const broken = !runs.job.recorded && breaksLinks(runs) ? runScaled({ additional: "brokenLinks" }) : undefined;
   return broken === undefined ? base : foldAsLast(base, broken);
@@ -138,6 +146,7 @@ export const ownScale = longSearch((runs, soFar) => {
 /** The longest timer near the shortest period. Undefined if that period is a heartbeat, or the timescale covers all. */
 function slowPeriodOf({ scenario, timers, fired }: Watched, timescaleMs: number): ProtocolTimer | undefined {
   const isLong = ({ delayNs }: ProtocolTimer): boolean => delayNs > 2 * timescaleMs * NS_PER_MS;
+  // A timer is periodic if its firings cover at least half of the run.
   const repeats = ({ name, delayNs }: ProtocolTimer): boolean =>
     2 * (fired.get(name) ?? 0) * delayNs >= scenario.world.duration;
 

@@ -7,6 +7,13 @@
  *
  * If a slower world costs too much, only a mutant is tried, at the largest affordable ratio. That is another design,
  * because counts and constants in the code are not scaled, so the mutant fails only where its protocol passes.
+ *
+ * For example, a hunt shortens a lease of 30 s to 300 ms, and an invariant fails. The job is repeated with the 30
+ * s. If that passes, a slower world keeps the 30 s, and stretches the faults a hundredfold or has one outage of
+ * 37.5 s.
+ *
+ * Durations are "tied" if the protocol depends on their ratios. `factor` is a duration's length in the lead divided
+ * by its usual length. An advisory failure is one that only warns.
  */
 import { remark } from "../../explain/remarks/remark.ts";
 import { Stream } from "../../kernel/stream.ts";
@@ -37,10 +44,12 @@ const NAME = "realTiming";
 const BUDGET = 150_000;
 /** The estimated events of a world whose long durations are scaled. Shrinking repeats it a hundred times. */
 const AFFORDABLE = BUDGET / 10;
+/** A run is aborted at so many times the budget. */
 const MAX_OVERRUN = 4;
-/** In multiples of the duration. */
+/** The length of an outage, in multiples of the duration that it outlasts. */
 const OUTAGE = 1.25;
 
+/** An unconfirmed failure, with its scenario (`data`) and the generator's input. */
 interface Lead extends Generation {
   readonly failure: Failure;
   readonly data: SwarmData;
@@ -99,8 +108,9 @@ const shortenedIn = ({ protocol, data, stated }: Lead) =>
   factorsOf(protocol, tiedIn(protocol), data.options ?? {}, stated.options).filter(({ factor }) => factor < 0.5);
 
 /**
- * The lead's cluster and other options, with faults that are sized to a shortened duration. First with its own seed.
- * Undefined if there was no such run.
+ * Tries a few slower worlds within the budget: the lead's cluster and other options, with faults that are sized to
+ * a shortened duration. The first has the lead's seed. Returns `soFar` with those runs, or undefined if there was
+ * none.
  */
 function inSlowerWorlds(runs: SeedRuns, lead: Lead, soFar: Searched): Searched | undefined {
   const { protocol, stated, data, failure } = lead;

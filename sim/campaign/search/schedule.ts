@@ -1,11 +1,19 @@
 /**
  * When a search is due, and its budget. Both follow from a job's position in the whole hunt, so they are the same from
  * any first seed, in any shard and with any number of workers. The seed decides only what is random.
+ *
+ * - A job is all the work for one seed, and its position is its place in the hunt, from 1.
+ * - A "turn" is a test of a position, which says whether a search is due there.
+ * - A walk is a short random schedule of messages and faults. A slice is a batch of walks with a budget of steps.
+ * - A property is a hunt inside a test. It is "basic" if it makes only the seed's own runs, and walks at its end.
  */
 import { Stream } from "../../kernel/stream.ts";
 import type { Job, Outcome } from "../jobs/job.ts";
 
-/** From 1. */
+/**
+ * From 1. A hunt of a single run (`isAlone`) uses its seed as the position, and seed 0 counts as the end of a
+ * round.
+ */
 export const positionOf = ({ index, indexInHunt = index, seed, isAlone }: Job): number =>
   isAlone ? seed || ROUND : indexInHunt + 1;
 
@@ -22,11 +30,13 @@ const ROUND = 1_000;
 
 export const inRound = (position: number): number => position % ROUND;
 
+/** The turn of positions `first`, `first + period` and so on. */
 export const every =
   (period: number, first = period) =>
   (position: number): boolean =>
     position % period === first % period;
 
+/** The turn of the first `count` positions of each round. */
 export const opening =
   (count: number) =>
   (position: number): boolean =>
@@ -53,6 +63,7 @@ export const sliceAt = (position: number): number => Math.ceil(position / 2);
 const isTaken = (slice: number): boolean =>
   inRound(2 * slice) < LATE.fromPosition || new Stream(`${2 * slice}/walks/taken`).next() < LATE.share;
 
+/** When a focused run is due: at the even position of each slice that is taken. */
 export const focusTurn = (position: number): boolean => position % 2 === 0 && isTaken(sliceAt(position));
 
 /**
@@ -76,7 +87,10 @@ export function stepsOfSlice(slice: number, { scaledToMs, events }: Pick<Outcome
   return scaledToMs === undefined ? usual : Math.max(usual, scaled);
 }
 
-/** The runs in slower worlds that follow a lead. A correct protocol has leads throughout a hunt. */
+/**
+ * How many slower runs try to confirm a failure that needed shortened timing (see `real-timing.ts`). Later
+ * positions get one, because a correct protocol has such failures throughout a hunt.
+ */
 export const followUpsAt = (position: number): number => (inRound(position) < LATE.fromPosition ? 4 : 1);
 
 /** Even a property with one run takes so many slices. */
@@ -96,6 +110,7 @@ const BUDGETED = { steps: 12_000, inDepthPerRound: 3 };
 export function* budgetedSlices(runs: number): Generator<{ slice: number; steps: number }> {
   const { steps, inDepthPerRound } = BUDGETED;
   for (let turn = Math.max(CLOSING.leastSlices, sliceAt(runs)); ; turn += 1) {
+    // A multiple of `DEPTH.every` is a slice in depth, and the next number is an ordinary one.
     yield { slice: DEPTH.every * turn, steps };
     if (turn % inDepthPerRound === 0) yield { slice: DEPTH.every * turn + 1, steps };
   }

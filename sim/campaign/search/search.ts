@@ -1,4 +1,8 @@
-/** What a row of the table of searches declares, and what it is given. */
+/**
+ * The types of a hunt's searches. For each seed, a hunt goes through the rows of `table.ts`. Each row's `Search`
+ * may make runs through `SeedRuns`, such as the seed's own scenario or one with long faults, and adds them to the
+ * seed's outcome.
+ */
 import type { AnyProtocol } from "../../protocol.ts";
 import type { Registry } from "../../scenario/load.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
@@ -11,8 +15,9 @@ import type { PlannedScenario } from "../swarm/plan.ts";
 
 /** A run's outcome, or a seed's so far. The further fields are for later searches, and are not stored. */
 export interface Searched extends Omit<Outcome, "index" | "seed"> {
+  /** The timers and other facts that were observed in the run. */
   readonly watched?: Watched | undefined;
-  /** Set if the failure is not that of the seed's own run. */
+  /** The seed's outcome before an additional run failed. Absent if the failure is that of the seed's own run. */
   readonly beforeFailure?: Searched | undefined;
   /** What puts a run on the timescale at which a slow protocol serves. */
   readonly slowStart?: Partial<Generation> | undefined;
@@ -24,12 +29,12 @@ export interface HuntSetup {
 }
 
 export interface RunForm {
-  /** Any other run is lean, and may use snapshots and saved boots. */
+  /** A full run is one to report. Any other is lean (it observes less), and may use snapshots of real programs. */
   readonly isFull?: boolean;
   readonly mostEvents?: number;
 }
 
-/** The means for the runs of one job. */
+/** What a search can call to build and run scenarios for one job, which is all the work for one seed. */
 export interface SeedRuns extends HuntSetup {
   readonly job: Job;
   readonly means: Means;
@@ -37,8 +42,9 @@ export interface SeedRuns extends HuntSetup {
   scenarioWith(faults?: Override[]): PlannedScenario;
   /** The seed's generated scenario, with a change. */
   generate(change: Partial<Generation>): PlannedScenario;
+  /** Runs the seed's own scenario. */
   runOwn(): Searched;
-  /** Every search that is due. */
+  /** Runs every search that is due. */
   runAll(): Searched;
   run(scenario: Scenario, form: RunForm): Searched;
   /** The same means for another plan or seed. */

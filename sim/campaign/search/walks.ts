@@ -1,6 +1,10 @@
 /**
  * Walks as a part of a hunt. They are taken in slices: batches of walks with a budget of steps. The job's position
  * in the hunt decides the kind of a slice, and the seed decides what is random in it.
+ *
+ * A walk is a short random schedule of deliveries, timeouts and faults, run outside the simulator (see `sim/walk`).
+ * The simulator then repeats a walk's failure. The scenario for that is "timed" if it has real times, and "untimed"
+ * if it is an explicit schedule of steps. "Stated" settings are those that the user wrote.
  */
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import type { WalkObstacle } from "../../explain/remarks/walks.ts";

@@ -1,4 +1,7 @@
-/** A percentile of the operations of all runs together. */
+/**
+ * A percentile of the operations of all runs together, with a 95% confidence interval. For example, the pooled p99
+ * of 20 runs with 500 operations each is the 9,900th smallest of their 10,000 latencies.
+ */
 import { LEAST_NUMBERS, studentQuantile } from "./bootstrap.ts";
 import type { OpenInterval } from "./rank.ts";
 
@@ -40,10 +43,14 @@ function atRank(inOrder: Frequencies, rank: number): number | null {
   return null;
 }
 
-/** Undefined without operations. As in a single run, unfinished operations rank after all others. */
+/**
+ * `perMille` is 990 for p99. Undefined without operations. As in a single run, unfinished operations rank after all
+ * others. If the percentile falls among those, only a lower bound is known.
+ */
 export function pooledPercentile(runs: readonly RunSample[], perMille: number): Pooled | undefined {
   const operations = runs.reduce((sum, run) => sum + sizeOf(run), 0);
   if (operations === 0) return undefined;
+  // Whole numbers keep a rounding error from raising the rank.
   const rank = Math.ceil((Math.round(perMille * 1000) * operations) / 1e6);
   const finished = combined(runs.flatMap((run) => run.finished));
   const value = atRank(finished, rank);
@@ -57,6 +64,7 @@ export function pooledPercentile(runs: readonly RunSample[], perMille: number): 
 }
 
 /**
+ * Half the width of the interval, in ranks.
  * Woodruff's method (JASA 47(260), 1952), with runs as clusters: one outage delays many operations, so only the runs
  * are independent. The margin is never less than for independent operations.
  */

@@ -1,4 +1,7 @@
-/** Whether a hunt may choose a store's operations and consistency levels, and the options that go with them. */
+/**
+ * Whether a hunt may choose a store's operations and consistency levels, and the options that go with them. Those
+ * choices are its "additions" to the settings that the user stated.
+ */
 import type { AnyProtocol, Shape } from "../../protocol.ts";
 import { synonymsOf } from "../../scenario/protocol/synonyms.ts";
 import { levelsOf } from "../../scenario/workload/levels.ts";

@@ -1,6 +1,10 @@
 /**
  * A covering array, built greedily one row at a time (Bryce and Colbourn's density algorithm). The first rows hold every
  * pair of levels, and later rows the triples. Beyond that, each level occurs in proportion to its weight.
+ *
+ * A hunt uses it to choose the settings of its runs. A row is one run, a column is one setting, and a level is the
+ * index of one of that setting's values. So a few runs already have every combination of two settings, such as five
+ * nodes with a slow disk.
  */
 import type { Dice } from "../../scenario/random/dice.ts";
 import { pairAt, Triples, UNSEEN } from "./triples.ts";
@@ -14,6 +18,7 @@ export interface Column {
   readonly isGate?: boolean | undefined;
 }
 
+/** The weight of rare pairs in a level's score, relative to rare triples. */
 const PAIR_PRIORITY = 3;
 /** The table of triples grows with the cube of the number of levels. */
 const MAX_LEVELS_FOR_TRIPLES = 240;
@@ -23,6 +28,7 @@ export class CoveringArray {
   readonly #dice: Dice;
   /** The levels of all columns are numbered in one sequence. This is where each column starts. */
   readonly #offsets: number[] = [];
+  /** How often each level, each pair and each triple has occurred so far. */
   readonly #singles: Uint16Array;
   readonly #pairs: Uint16Array;
   readonly #triples: Triples | undefined;
@@ -47,10 +53,12 @@ export class CoveringArray {
     return this.#rows[index]!;
   }
 
+  /** Fills the columns in a random order, but gates first. Each gets the level with the rarest combinations. */
   #nextRow(): number[] {
     const shuffled = this.#dice.shuffle([...this.#columns.keys()]);
     const isGate = (column: number): boolean => this.#columns[column]!.isGate === true;
     const row = this.#columns.map(() => 0);
+    // The row's levels so far, by their numbers in the one sequence, in ascending order.
     const chosen: number[] = [];
     this.#triples?.startRow();
     for (const column of [...shuffled.filter(isGate), ...shuffled.filter((candidate) => !isGate(candidate))]) {

@@ -4,6 +4,11 @@
  * coincide far more often than they would at independent times. The cluster recovers between episodes.
  *
  * A `phased` run has several episodes. A `tiny` run has one, in which a few operations race for each key of a new cluster.
+ *
+ * Times are milliseconds. A hop is the mean latency of a message, and a timescale is about how long the protocol
+ * takes to react to a fault. A `factor` is a setting that varies between runs, with repeated values being more
+ * likely, and `choose(factor)` is this run's value. A burst is a group of client operations that start close
+ * together.
  */
 import type { AnyProtocol } from "../../protocol.ts";
 import { isProgram } from "../../runtime/program.ts";
@@ -52,6 +57,10 @@ export const hopMs = ({ choose, timescaleMs }: RunContext): number =>
 /** The time within which the operations of a tiny run start, and by which its messages may be late. */
 const raceMs = (context: RunContext): number => context.choose(RACE) * hopMs(context);
 
+/**
+ * The boundaries of one episode. In a handover, one set of nodes is unreachable in the first phase, and another
+ * next.
+ */
 function episodeAt(context: RunContext, startMs: number, dice: Dice): Episode {
   const { kind, choose, timescaleMs } = context;
   const short = (): number => hopMs(context) * dice.between(3, 25);

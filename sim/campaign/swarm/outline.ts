@@ -1,6 +1,10 @@
 /**
  * The outline of a generated run: a warm-up, a window with faults, and an ending. In the ending the clients either
  * stop or keep going to show that the cluster recovers, and they may make final reads.
+ *
+ * A timescale is about how long the protocol takes to react to a fault. A `factor` is a setting that varies between
+ * runs, with repeated values being more likely, and `choose(factor)` is this run's value. `stated` holds the user's
+ * settings, and `plan` those that the protocol asks for. `run-kinds.ts` describes the kinds of run.
  */
 import type { FaultWindow, RunContext } from "./context.ts";
 import { clientCount, type Fields } from "./data.ts";
@@ -20,6 +24,7 @@ export interface Outline {
 export const WARM_UP = 2;
 /** In timescales. On a slow link, the log then takes about as long to send as a timeout lasts. */
 const LOG_GROWTH = 20;
+/** If the faults must end early, the warm-up takes at most this share of the time until then. */
 export const MAX_WARM_UP_SHARE = 0.7;
 
 /** How long faults last, in timescales. Short runs find most bugs sooner; a few bugs need several changes of leader. */
@@ -41,6 +46,7 @@ export const outlineFactors = (kind: RunKind): Factor[] => [
   ...(kind === "outlasting" ? outlastingFactors : [faultPhaseOf(kind)]),
 ];
 
+/** The length of the window with faults. */
 function faultPhaseMs(context: RunContext): number {
   const { kind, choose, timescaleMs } = context;
   if (context.faultLengthMs !== undefined) return 2 * context.faultLengthMs[1] + WARM_UP * timescaleMs;
@@ -50,7 +56,7 @@ function faultPhaseMs(context: RunContext): number {
   return timescaleMs * choose(faultPhaseOf(kind)) * (kind === "phased" ? 1.5 : 1);
 }
 
-/** `length` multiplies the length of the period with faults. */
+/** Chooses the run's ending and its window for faults. `length` multiplies the length of that window. */
 export function outlineOf(context: RunContext, workload: Fields | undefined, length = 1): Outline {
   const { choose, stated, plan, faults, timescaleMs } = context;
   const canRecover = workload?.["retry"] !== false;
@@ -58,6 +64,7 @@ export function outlineOf(context: RunContext, workload: Fields | undefined, len
   const recovers = choosesRecovery || context.liveness !== undefined || "progress" in (stated.expect ?? {});
   const ending = { recovers, readsAtEnd: !recovers || choose(ENDING) !== "recover" };
 
+  // A run with stages of load has its window over all of them.
   if (context.load !== undefined) {
     const loadEndMs = context.load.reduce((sumMs, [lengthMs]) => sumMs + lengthMs, 0);
     return { ending, window: { fromMs: 0, untilMs: Math.ceil(loadEndMs) } };

@@ -1,6 +1,14 @@
 /**
- * How often each triple of levels has occurred in a covering array. A property's random seeds need hundreds of rows at
- * once, so the levels of a column share one list of positions, which flat loops then read.
+ * Counts how often each triple of levels has occurred in a covering array (`covering.ts`). A column is a setting,
+ * and a level is one of its values. The levels of all columns are numbered in one sequence, column by column.
+ *
+ * For each column of a row, the caller calls `select` with the levels chosen so far, `rarity` for each candidate
+ * level, and `count` for the level that it takes. `startRow` comes first in each row.
+ *
+ * The triple high > middle > low has the position C(high, 3) + C(middle, 2) + low, which leaves no holes. The
+ * candidate is the high, the middle or the low level, as the other two are below, around or above its column. Their
+ * part of the position is the same for every candidate, so `select` computes it once. Speed matters here, because a
+ * property's random seeds need hundreds of rows at once.
  */
 
 /** A combination that has not occurred counts as this many occurrences, so it gains far more than one that has. */
@@ -39,15 +47,16 @@ export class Triples {
   select(chosen: readonly number[], below: number): void {
     const positions = this.#positions;
     let next = 0;
-    let above = pairAt(below, 0) + below * (chosen.length - below);
+    let nextAbove = pairAt(below, 0) + below * (chosen.length - below);
     this.#around = pairAt(below, 0);
-    this.#above = above;
+    this.#above = nextAbove;
     this.#end = pairAt(chosen.length, 0);
     for (let high = 1; high < chosen.length; high += 1) {
       const base = high < below ? pairAt(chosen[high]!, 0) : triplesBelow(chosen[high]!);
       const split = Math.min(high, below);
       for (let low = 0; low < split; low += 1) positions[next++] = base + chosen[low]!;
-      for (let low = split; low < high; low += 1) positions[above++] = pairAt(chosen[low]!, base);
+      // Both are above the column: `pairAt(middle, base)` is C(middle, 2) plus the high level's part.
+      for (let low = split; low < high; low += 1) positions[nextAbove++] = pairAt(chosen[low]!, base);
     }
   }
 
@@ -67,6 +76,10 @@ export class Triples {
     this.#increment(this.#above, this.#end, level);
   }
 
+  /**
+   * Adds up the rarities of a range of `#positions`, four at a time. `offset` is the candidate's part of each
+   * position.
+   */
   #sum(from: number, to: number, offset: number): number {
     const positions = this.#positions;
     const counts = this.#counts;

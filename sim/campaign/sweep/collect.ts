@@ -10,6 +10,11 @@ import { combined, type Frequencies, type RunSample } from "../statistics/pooled
 import { metricOf, percentileOf, THROUGHPUT } from "./names.ts";
 import { withBounds } from "../../metrics/bounds.ts";
 
+/**
+ * The part of a run's outcome that a sweep stores. A plan without `measure` keeps no metrics. `pools`: percentiles
+ * are computed over the operations of all runs. `ranks`: the sweep is a design search. `isScript`: the workload is
+ * a script.
+ */
 export function collect(
   { measure: requested, alsoMeasure = [], pools, ranks }: CampaignPlan,
   { keepsBins }: Job,

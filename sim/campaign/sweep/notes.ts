@@ -2,6 +2,9 @@
  * The notes under a sweep's table: the warnings, lower bounds and caveats of its runs. Notes with the same key (their
  * kind and topic) are merged and counted, first within a cell and then across cells. Each becomes one sentence, such
  * as "Only a lower bound is known for latency.p99 in 3 of 20 runs".
+ *
+ * A cell is one combination of the sweep's settings. A slice is a metric for a part of the run or of its
+ * operations, written with `@`. "Harm" is a remark about damage, such as lost writes, that no expectation covers.
  */
 import { countOf, formatCount, listOf } from "../../explain/index.ts";
 import { bySeriousness, remarkKey } from "../../explain/remarks/remark.ts";
@@ -18,6 +21,10 @@ import { phaseWarnings } from "./phases.ts";
 import { groupBy } from "../../data/group-by.ts";
 
 export interface Note {
+  /**
+   * `outdated`: an earlier release stored the run without qualifiers. `redefined`: it defined the metrics
+   * otherwise.
+   */
   readonly kind: "warning" | "lowerBound" | "caveat" | "skipped" | "aborted" | "outdated" | "redefined";
   /** The metrics or skipped checks that it is about, if any. */
   readonly metrics: readonly string[];

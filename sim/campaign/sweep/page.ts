@@ -1,6 +1,10 @@
 /**
  * Builds the data from which the HTML page of a sweep is rendered. For each cell and metric it has the summary, the
  * distribution over the runs, and the command that repeats the worst run.
+ *
+ * An axis is a setting that the sweep varies, and a cell is one value for each axis. `reference` is a measured
+ * distribution to compare with, and `published` a table of figures from a source. `page-data.ts` has the page's
+ * types.
  */
 import { comparedWith, comparisonsOf } from "./difference.ts";
 import { besidePublished, type Beside, type PublishedTable } from "./published.ts";
@@ -103,6 +107,7 @@ export function pageData(planned: PlannedSweep, report: SweepReport, call: Sweep
   return untested === undefined ? fullPage : { ...fullPage, notes: [...(fullPage.notes ?? []), untested] };
 }
 
+/** What the page needs to run any cell again: the scenario's text, and each cell's overrides. */
 export function replayData({ plan, sweep }: PlannedSweep): ReplayData {
   return { text: plan.text, overrides: sweep.cells.map(({ overrides }) => [...plan.overrides, ...overrides]) };
 }
@@ -147,6 +152,7 @@ export function runCommand(
   return `${call.program} run ${shellQuoted(call.scenario)} --seed ${seed}${settings}${callFlags(call)}${flags(more)}`;
 }
 
+/** One metric in one cell: its summary, its distribution and its worst run. Null if no run has a value. */
 function figuresOf(
   cell: SweptCell,
   metric: string,
@@ -156,6 +162,7 @@ function figuresOf(
   const summary = cell.metrics[metric];
   if (summary == null) return null;
 
+  // One value for each run, or NaN. `bounded` has the indexes of the runs whose value is only a lower bound.
   const { values, bounded } = cell.samples.column(resultName(metric));
   const value = extremeOf(metric) === "least" ? summary.min : summary.max;
   const seed = cell.samples.outcomes[values.indexOf(value)]?.seed ?? sweep.firstSeed;
@@ -167,12 +174,12 @@ function figuresOf(
   }));
   const differences = comparisonsOf(sweep.cells, summary).map((difference) => difference ?? null);
 
-  const ranked = cell.samples.outcomes
+  const sortedRuns = cell.samples.outcomes
     .map(({ seed }, run) => ({ seed, value: values[run]!, isExact: !bounded.has(run) }))
     .filter((run) => !Number.isNaN(run.value))
     .sort((a, b) => a.value - b.value);
-  const inOrder = ranked.filter(({ isExact }) => isExact);
-  const medianSeed = ranked[(ranked.length - 1) >> 1]?.seed;
+  const exactRuns = sortedRuns.filter(({ isExact }) => isExact);
+  const medianSeed = sortedRuns[(sortedRuns.length - 1) >> 1]?.seed;
   const command = runCommand(call, experiment.axes, cell, seed);
   return {
     measured,
@@ -184,7 +191,7 @@ function figuresOf(
     percentiles,
     differences,
     medianSeed,
-    curve: stepsOf(inOrder, cell.runs),
+    curve: stepsOf(exactRuns, cell.runs),
     extreme: { value, seed, command, isLowerBound: isLowerBound(summary, isWelcome(metric) ? "min" : "max") },
   };
 }
@@ -204,6 +211,7 @@ function settingsOf(axes: readonly Axis[], { settings }: SweptCell): Override[] 
   );
 }
 
+/** Which end is the worst: the least for a metric of which more is better. */
 const extremeOf = (metric: string): Extreme => (isWelcome(metric) ? "least" : "greatest");
 
 /** More steps than a screen has columns cannot be seen. */

@@ -4,6 +4,9 @@
  * If a heartbeat starts at boot and fires every 5 s, a crash at 12 s comes 2 s after a heartbeat with every seed. Such
  * a timer is "locked" to the fault, and more seeds do not average its effect out. Control runs shift the faults
  * through one period, and show whether a figure depends on that.
+ *
+ * `withPhaseControls` runs them after the sweep, and `phaseWarnings` reports the result. A cell is one combination
+ * of the sweep's settings, and its `differences` compare it with other cells.
  */
 import { formatMeasured } from "../../metrics/index.ts";
 import type { TimerPhase } from "../../result/sweep-facts.ts";
@@ -51,6 +54,7 @@ export function isSamePhase({ name, periodNs, elapsedNs }: TimerPhase, other: Ti
  * later if there is room after the faults, and otherwise earlier.
  */
 function shiftOf({ samples }: SweptCell, { faultTimesNs = [], measuredNs: [from, until] }: CellSetup) {
+  // A fault without a fixed time, or at time 0, is not shifted.
   const times = faultTimesNs.flatMap((time) => time || []);
   if (times.length === 0 || samples.runs < LEAST_RUNS) return undefined;
 

@@ -1,4 +1,10 @@
-/** Chooses a sweep's plots: those that the experiment asks for, or else those that suit its settings. */
+/**
+ * Chooses a sweep's plots: those that the experiment asks for, or else those that suit its axes (the settings it
+ * varies).
+ *
+ * One numeric axis gives a line, and one with names gives a cumulative distribution (`cdf`) for each value. Two
+ * axes with many values each give a heat map. A plot's `by` lists its axes, and `against` is a metric to use for x.
+ */
 import { metricInfo } from "../../metrics/index.ts";
 import { splitSlice } from "../../metrics/slices.ts";
 import { isLevel } from "../../scenario/format/index.ts";
@@ -33,6 +39,7 @@ export function plotsFor({ plots, axes }: Experiment, measured: readonly string[
 const LEAST_RUNS_OF_CDF = 20;
 /** A heat map has no intervals, so it is only for settings that would need more curves. */
 const MOST_CURVES = 5;
+/** The figure over time already shows these. */
 const METRICS_OF_FIGURE = ["availability", "latency.p50", "latency.p99", "staleness.share"];
 
 /** The default plots of one metric. If the load varies, a latency is also plotted against throughput. */

@@ -1,4 +1,10 @@
-/** What limits the meaning of a sweep's pass. Each cell is its own system, so another cell cannot fill its gaps. */
+/**
+ * The caveats of a sweep that passed. A reservation goes into the verdict line, as in "PASS, but …". A gap is a
+ * check that some runs skipped, and the lesser ones are listed under "Not tested".
+ *
+ * A cell is one combination of the sweep's settings. Each is its own system, so a check that ran in one cell does
+ * not make up for another cell that skipped it.
+ */
 import { checkLabel } from "../../explain/remarks/checks.ts";
 import { countOf } from "../../text/units.ts";
 import { gapTexts, lesserGaps } from "../checks/report.ts";
@@ -16,6 +22,9 @@ function passedCells(report: SweepReport): readonly SweptCell[] {
 const counted = (texts: readonly string[]): [text: string, count: number][] =>
   [...new Set(texts)].map((text) => [text, texts.filter((other) => other === text).length]);
 
+/**
+ * A clause for each reservation in the runs and for each check that never ran, with the number of cells affected.
+ */
 export function sweepReservations(report: SweepReport): string[] {
   const cells = passedCells(report);
   const share = (count: number): string =>
@@ -42,6 +51,7 @@ export function sweepReservation(report: SweepReport): string {
 export function sweepGaps(report: SweepReport, protocol: string): string[] {
   const gaps = new Map<string, CountedGap>();
   for (const { samples } of passedCells(report)) {
+    // A name without a dot or a slash is that of a bundled protocol.
     for (const gap of lesserGaps(samples.gaps.report(), !/[./]/.test(protocol))) {
       const key = `${checkLabel(gap)} ${gap.reason}`;
       const { runs = 0, withinMs = 0 } = gaps.get(key) ?? {};

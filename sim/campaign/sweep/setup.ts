@@ -81,6 +81,7 @@ export function setupOf(scenario: Scenario): CellSetup {
     zones: distinctZones.length,
     lacksDistances: distinctZones.length > 1 && network.zones.length + network.links.length === 0 && !network.regions,
     clients: workload.clients,
+    // `zones` lists the nodes first, and then the clients.
     clientZones: [...new Set(zones.slice(nodes.length, nodes.length + workload.clients))].filter(Boolean),
     pace: paceOf(workload),
     keys: keyCountOf(workload),

@@ -1,4 +1,8 @@
-/** What the runs of a hunt examined together. One run can fill a gap that all others leave. */
+/**
+ * Adds up what the runs of a hunt examined: how often each expectation was checked, what each user's invariant
+ * read, and which actions were called and succeeded. A problem is reported only for the total. For example, an
+ * invariant that one run never evaluated is fine if another run did.
+ */
 import type { Remark } from "../../explain/remarks/remark.ts";
 import { doubtRemarks, pooledEvidence } from "../../observe/checks/rules/invariant-evidence.ts";
 import type { InvariantEvidence } from "../../runtime/invariants/evidence.ts";
@@ -15,7 +19,9 @@ export interface ActionCoverage {
 export interface PooledEvidence {
   /** In how many runs each expectation was checked. Journals of earlier releases may lack it. */
   readonly checked?: { readonly [expectation: string]: number } | undefined;
+  /** The reasons why an invariant checked nothing in any run. Each makes the verdict unknown. */
   readonly invariantGaps?: readonly string[] | undefined;
+  /** Lesser problems of that kind, which are only remarks. */
   readonly invariantDoubts?: readonly Remark[] | undefined;
   readonly actions?: readonly ActionCoverage[] | undefined;
 }

@@ -2,6 +2,11 @@
  * Counts the gaps of a campaign's runs: the checks that they dropped or relaxed, and the timers that no fault
  * outlasted. A gap is "total" if no run made the check as declared. Additional runs have a separate tally for each
  * kind. A "lesser" gap is left out of the verdict line.
+ *
+ * A gap's reason has one of three effects: the check was "dropped", its deadline was "extended", or it is only a
+ * "note". For example, if 5 of 100 runs drop `progress` because a fault never ends, the report has one gap with
+ * `runs: 5` that is not total. Additional runs are those that a hunt makes besides each seed's own, such as walks.
+ * A gap with a `hook` concerns only that part of its check.
  */
 import { knownLevel } from "../../check/known-levels.ts";
 import { implies } from "../../check/lattice.ts";
@@ -38,7 +43,10 @@ export interface PooledGaps {
 
 export const effectOf = ({ reason }: CheckGap) => gapReasons[reason].effect;
 
-/** A service's timers share names such as `setTimeout`, so only those of a similar length count as one. */
+/**
+ * A service's timers share names such as `setTimeout`, so they count as one only within the same power of two of
+ * seconds.
+ */
 const timerKey = ({ name, source, service = "", delayNs }: ProtocolTimer): string =>
   source === undefined ? name : `${name} ${service} ${Math.clz32(delayNs / seconds(1))}`;
 
@@ -123,6 +131,7 @@ export class GapTally {
     );
   }
 
+  /** Whether no run made the check as it was declared. */
   #isTotal(gap: CheckGap): boolean {
     if (effectOf(gap) === "note") return false;
     if (effectOf(gap) === "extended") return !this.#onTime.has(gap.name);
@@ -173,13 +182,16 @@ export function neverChecked({ checkGaps = [] }: PooledGaps): CountedGap[] {
     if (CHOSEN.includes(gap.reason)) return 2;
     return BY_CHANCE.includes(gap.reason) ? 1 : 0;
   };
-  return checkGaps
-    .filter((gap) => gap.isTotal && effectOf(gap) === "dropped")
-    .sort((a, b) => rank(a) - rank(b))
-    .filter(
-      (gap, index, sorted) =>
-        sorted.findIndex(({ name, hook }) => name === gap.name && (!hook || hook === gap.hook)) === index,
-    );
+  return (
+    checkGaps
+      .filter((gap) => gap.isTotal && effectOf(gap) === "dropped")
+      .sort((a, b) => rank(a) - rank(b))
+      // Keep the first gap of each check. A gap of the whole check also replaces later ones of its hooks.
+      .filter(
+        (gap, index, sorted) =>
+          sorted.findIndex(({ name, hook }) => name === gap.name && (!hook || hook === gap.hook)) === index,
+      )
+  );
 }
 
 /** One remark for the checks that share a reason. */

@@ -19,6 +19,7 @@ export type HuntEvidence = Pick<
 /** What the runs lack. Each is a reason why the absence of failures means nothing. */
 export type HuntGap = "responses" | "work" | "outages" | "invariants" | "checks" | "faults";
 
+/** Empty if the hunt tested something. For example, it has "faults" if no run had any fault other than `heal`. */
 export function huntGaps(evidence: HuntEvidence): HuntGap[] {
   const { checked, invariantGaps, operations, outages, unfinished, faults, outcomes } = evidence;
   const lacks: Record<HuntGap, boolean> = {
@@ -41,7 +42,10 @@ export function huntVerdict(
   return verdictOfRuns(report, how.toleratesUnknown ? MAX_UNKNOWN_SHARE : 0);
 }
 
-/** `given` were known before any run. A remark of the scenario as written is left out if the hunt has it anyway. */
+/**
+ * All remarks of a hunt's report. `given` were known before any run. The run of the scenario as written, without
+ * added faults, contributes only those that the other runs lack.
+ */
 export function huntRemarks(report: HuntReport, given: readonly CountedRemark[]): CountedRemark[] {
   const isPassing = report.failures.length === 0 && report.outcomes.pass > 0;
   const unchecked = isPassing ? [...advisoryRemarks(report), ...neverCheckedRemarks(report)] : [];
@@ -65,6 +69,7 @@ const advisoryRemarks = ({ advisories = [] }: HuntReport): CountedRemark[] =>
   advisories.flatMap((advisory) => {
     const { name, message, longFault: timer, resetService, scenario: file } = advisory;
     const facts = { message, ...(timer ? { longFault: timer } : { resetService }), ...(file && { file }) };
+    // A timer with a `source` is a service's. Any other is a protocol's.
     if (timer && timer.source === undefined) return remark("hunt.longFault", name, { timer, ...(file && { file }) });
     return (timer ?? resetService) ? remark("hunt.additionalRun", advisoryGroupOf(advisory), facts) : [];
   });

@@ -1,4 +1,7 @@
-/** Folds runs into one verdict, with counted remarks. Hunts, sweeps, kept failures and the browser all use it. */
+/**
+ * Counts runs by their outcome, and gives them one verdict. It also counts their remarks (warnings and notes), so
+ * that a report can say "in 3 of 20 runs". Hunts, sweeps, kept failures and the browser all use it.
+ */
 import { withoutFigures } from "../../explain/free-text.ts";
 import type { VerdictKind } from "../../check/verdict.ts";
 import { bySeverity, remarkKey, rowOf, type CountedRemark } from "../../explain/remarks/remark.ts";
@@ -38,6 +41,7 @@ export class RunTally {
 
   /** The most serious first, and then the most frequent. Each is worded as in the first run that had it. */
   get remarks(): RemarkOfRuns[] {
+    // Some remarks, such as that an event never occurred, mean something only if every run has them.
     const judged = this.runs - this.outcomes.died - this.outcomes.error;
     return [...this.#remarks.values()]
       .filter((remark) => rowOf(remark).needsEveryRun !== true || remark.runs >= judged)

@@ -1,4 +1,8 @@
-/** The operator's commands that the walks of one cluster choose from. */
+/**
+ * The operator's commands that the walks (short random schedules) of one cluster choose from. `commandItems`
+ * generates them as items of a scenario's `faults`. Once that scenario is loaded, `walkCommands` converts them for
+ * the walks.
+ */
 import type { Value } from "../../protocol.ts";
 import type { Dice } from "../../scenario/random/dice.ts";
 import { commandsOf, nodesByPart } from "../../scenario/random/item.ts";
@@ -13,12 +17,14 @@ import { focusedCommands, sampleCommands } from "../swarm/faults/actions.ts";
 
 /** The share of the clusters that have commands. A command may withdraw a guarantee, which the others then check. */
 const COMMAND_SHARE = 0.8;
+/** The commands, each with its random arguments, that one cluster gets. */
 const SAMPLES = 24;
 
-/** Items of `faults`, with arguments as a focused run has them. */
+/** Random commands as items of `faults`. Their time is a placeholder, because a walk decides when to send one. */
 export function commandItems(context: RunContext, dice: Dice): Fields[] {
   const { protocol, nodes } = context;
   const reach = { among: nodes, atMost: Math.max(1, (nodes.length - 1) >> 1) };
+  // A `Scene` describes the cluster for any random fault. Commands need none of these fields.
   const unused = {
     zones: [],
     events: [],
@@ -37,7 +43,7 @@ function namesIn(selector: Selector): string[] {
   return selector.type === "node" ? [selector.node] : [];
 }
 
-/** `items` are the scenario's commands, as it was written. */
+/** The loaded scenario's commands. `items` are the same commands as they were written, in the same order. */
 export function walkCommands({ world, protocol }: Scenario, items: readonly Fields[]): WalkCommand[] {
   const faults = world.faults.filter(({ isCommand }) => isCommand === true);
   return faults.flatMap(({ kind: name, params }, at) => {

@@ -22,6 +22,7 @@ export async function checkRedis(url: string, say: (text: string) => void = () =
     retryStrategy: () => null,
     maxRetriesPerRequest: null,
   });
+  // The first connection error, which may say more than the error that a command then throws.
   let reason: Error | undefined;
   redis.on("error", (error: Error) => (reason ??= error));
   try {
@@ -45,6 +46,7 @@ export async function checkRedis(url: string, say: (text: string) => void = () =
   }
 }
 
+/** Parses the `name:value` lines of the reply to INFO. */
 function factsOf(info: string): { readonly [name: string]: string | undefined } {
   return Object.fromEntries(
     info
@@ -74,7 +76,7 @@ function checkKind(facts: ReturnType<typeof factsOf>, url: string): void {
   }
 }
 
-/** A queue with one job, which is taken and done here: with all the commands of a campaign. */
+/** Runs one job through a temporary queue, to test that the server allows the commands that a campaign needs. */
 async function tryJob(redis: Redis): Promise<void> {
   const name = `trial-${randomBytes(6).toString("hex")}`;
   const queue = openQueue<number>(redis, name);
@@ -88,7 +90,7 @@ async function tryJob(redis: Redis): Promise<void> {
   try {
     await new Promise<void>((resolve, reject) => {
       worker.on("error", reject).on("completed", () => resolve());
-      // It has found nothing then, and waits for the job.
+      // Add the job only once the worker has found the queue empty, so that it has to wait for one.
       worker.once("drained", () => void queue.add("run", 1, { removeOnComplete: true }).catch(reject));
       worker.run().catch(reject);
     });

@@ -41,7 +41,7 @@ const refusals: readonly Refusal[] = [
 
 /** The user's error for a reply that a retry would not change. Undefined for any other error. */
 export function refusalOf(error: unknown, url: string): ExecutorError | undefined {
-  if (!isAnswer(error)) return undefined;
+  if (!isServerReply(error)) return undefined;
   // An aborted transaction has the errors of its commands in `previousErrors`.
   const { previousErrors = [] } = error as { readonly previousErrors?: readonly Error[] };
   const message = [error, ...previousErrors].map((cause) => cause.message).join("; ");
@@ -55,13 +55,13 @@ export function refusalOf(error: unknown, url: string): ExecutorError | undefine
 export function anyRefusalOf(error: unknown, url: string): ExecutorError | undefined {
   return (
     refusalOf(error, url) ??
-    (isAnswer(error)
+    (isServerReply(error)
       ? new ExecutorError(`the Redis server at ${addressOf(url)} returned an error: ${error.message}`)
       : undefined)
   );
 }
 
-function isAnswer(error: unknown): error is Error {
+function isServerReply(error: unknown): error is Error {
   return error instanceof Error && error.name === "ReplyError";
 }
 

@@ -10,7 +10,10 @@ import type { Terminal } from "../output/terminal.ts";
 import { writePage } from "./page.ts";
 import { formatCluster, formatRest, formatTable, verdictLine } from "./report.ts";
 
-/** `writes.lost == 0`, or a check's name. */
+/**
+ * Converts an `--expect` flag, such as `writes.lost == 0` or `linearizable`, to an override of the scenario's
+ * `expect`.
+ */
 function expectationOf(text: string): Override {
   const [, name, limit] = /^\s*([\w.@-]+)\s*((?:[<>]|[=!]=).*)?$/.exec(text) ?? [];
   if (name !== undefined) return { path: `expect.${name}`, value: limit ?? "true" };
@@ -20,11 +23,13 @@ function expectationOf(text: string): Override {
   );
 }
 
+/** Assesses a cluster's failure modes. The text report is printed in parts, as they become known. */
 export async function assessSubject(args: Args, terminal: Terminal): Promise<number> {
   const options = loadOptionsOf(args);
   const style = { paint: terminal.paint, columns: terminal.columns };
   const isJson = args.flag("json");
   const isQuiet = args.flag("quiet");
+  // The rows of the table that decide the exit code.
   const guard = args.texts("guard").flatMap((list) => list.split(",").map((word) => word.trim()));
 
   const target = {

@@ -1,6 +1,10 @@
 /**
  * The HTML page of an assessment: a table with a row for each fault, and a column for each kind of harm and for each
  * remedy that helped. A row links to its replay, in a viewer that is written beside the page.
+ *
+ * A remedy is a change of settings that is tried on the same faults. A guarded row decides the exit code. A row's
+ * figures are ranges `[least, most]` over its runs. `markup` is a template tag that escapes its values, and leaves
+ * out `false`.
  */
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
@@ -40,6 +44,7 @@ button.onclick = async () => {
 /** Makes a link to a row's replay, or to two side by side. */
 type Linker = (label: string, row: AssessedRow, beside?: AssessedRow) => Content;
 
+/** The replay's address, which contains the row's compressed scenario and the seed of its worst run. */
 function addressOfRow({ scenario, seed }: AssessedRow): string {
   return addressOf({ type: "scenario", packed: deflateRawSync(scenario, { level: 9 }).toString("base64url"), seed });
 }

@@ -1,6 +1,10 @@
 /**
  * An assessment in the terminal, printed in three parts as they become known: the cluster (`formatCluster`), the table
  * of faults (`formatTable`), and then the remedies and the verdict (`formatRest`).
+ *
+ * A guarded row is a fault whose verdict decides the exit code. A row is "grave" if it loses writes, or the system
+ * does not recover by itself. A remedy is a change of settings that is tried on the same faults. `words.ts` has the
+ * wording.
  */
 import type { AssessedCluster, AssessedRemedy, Assessment } from "../../app/assess/result.ts";
 import type { AssessedRow } from "../../campaign/assess/rows.ts";
@@ -51,7 +55,7 @@ export function formatCluster(cluster: AssessedCluster, { paint, columns }: Styl
   ].join("\n");
 }
 
-/** Each check once for the guarded rows, and once for the others. The page has every row's. */
+/** One line for each failed check in the guarded rows, and one for the other rows. The page lists every row. */
 function findingLines(assessment: Assessment, columns: number): string[] {
   const findings = words.findingsOf(assessment);
   return findings.flatMap((finding) => {
@@ -111,6 +115,7 @@ export function formatRest(assessment: Assessment, style: Style): string {
   const helpful = remedies.filter(words.hasGain).map((remedy) => remedyLines(remedy, assessment, style));
   const without = words.withoutGainText(assessment);
 
+  // The row to suggest for a replay. Row 0 has no fault, so the last resort is row 1.
   const example = rows.find((row) => row.isGuarded && row.verdict === "fail") ?? rows.find(words.isGrave) ?? rows[1]!;
   const limit = words.suggestedLimit(assessment);
   const paths = [

@@ -2,6 +2,9 @@
  * esbuild makes a chunk for each set of entries that shares a module, and every `import()` is an entry. That would
  * split the simulator into over a hundred chunks, whose imports take long to resolve. So an entry that needs most of a
  * group imports all of it.
+ *
+ * This plugin redirects each dynamic import to a generated module, which imports the group's files and re-exports
+ * the real one. The group's modules are then shared by the same entries, and end up in one chunk.
  */
 import { join, relative, sep } from "node:path";
 
@@ -13,12 +16,18 @@ const GROUPS = {
   describe: ["sim/cli/describe/print.ts", "sim/cli/describe/fault-pages.ts"],
   check: ["sim/cli/check/judge.ts", "sim/cli/check/report.ts", "sim/cli/check/page.ts"],
 };
+/**
+ * The importers that must start without loading the simulator: the command line's start, and its quick commands.
+ */
 const WITHOUT_SIMULATOR =
   /^sim\/cli\/(main\.node|parse|worker-entry\.node|commands\/(list|describe|new|check))\.ts$|^sim\/cli\/check\//;
 /** The entries of those commands that import much of the simulator anyway. */
 const LARGE_ENTRY = /\/(protocol-entry|metric-list|devcontainer|(ci\/workflow|import\/import|load\/module)\.node)\.ts$/;
 
-/** @type {(entry: string, importer: string) => string | undefined} */
+/**
+ * The group that a dynamic import of `entry` also loads, or undefined for none.
+ * @type {(entry: string, importer: string) => string | undefined}
+ */
 function groupOf(entry, importer) {
   if (WITHOUT_SIMULATOR.test(importer) && !LARGE_ENTRY.test(entry)) {
     return Object.entries(GROUPS).find(([, files]) => files.includes(entry))?.[0];

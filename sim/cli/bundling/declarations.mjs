@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join, relative, sep } from "node:path";
 
+/** The module's name in `from "x"`, `import "x"` or `import("x")`. */
 const SPECIFIER = /(?<=\b(?:from |import |import\()["'])[^"'\n]+/g;
 const YAML = join(dirname(createRequire(import.meta.url).resolve("yaml/package.json")), "dist");
 
@@ -10,6 +11,8 @@ const YAML = join(dirname(createRequire(import.meta.url).resolve("yaml/package.j
 const declarationOf = (path) => `${path.replace(/\.[jt]s$/, "")}.d.ts`;
 
 /**
+ * Copies each entry's declarations, and every file that they import. An import of `yaml` is redirected to a copy of
+ * that package's declarations in `to`.
  * @param {readonly string[]} entries relative to `from`
  * @param {string} from the folder that tsc wrote
  * @param {string} to

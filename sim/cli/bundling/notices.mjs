@@ -2,8 +2,10 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 
+/** The start of a path up to its package, such as `/app/node_modules/@scope/name`. */
 const PACKAGE_FOLDER = /^.*[/\\]node_modules[/\\](@[^/\\]+[/\\])?[^/\\]+/;
 const NOTICE_FILE = /^(licen[cs]e|copying|notice|third.?party)/i;
+/** Our only file with third-party data: the round trips between cloud regions. */
 const REGION_DATA = /[/\\]scenario[/\\]regions[/\\]clouds\.ts$/;
 const RULE = "-".repeat(80);
 
@@ -34,6 +36,7 @@ function packageNotices(folder) {
   const files = names.filter((name) => NOTICE_FILE.test(name)).toSorted();
   if (files.length > 0) return files.map((name) => textOf(join(folder, name)));
   const readme = names.find((name) => /^readme/i.test(name));
+  // From a heading such as "## License", or an underlined "License", to the end of the README.
   const section = readme && /^(#+ *licen[cs]e\b.*|licen[cs]e\b.*\n[-=]+)$[^]*/im.exec(textOf(join(folder, readme)));
   return section ? [section[0]] : [];
 }
@@ -43,6 +46,7 @@ function packageNotices(folder) {
  * @param {string} path
  */
 function fileNotices(path) {
+  // The comments at the start of the file, and then their text without the comment marks.
   const [header = ""] = /^(\s*(\/\/.*|\/\*[^]*?\*\/|["']use strict["'];?))*/.exec(textOf(path)) ?? [];
   const notice = header.replace(/^\s*(\/\/|\/\*[*!]?|\*\/|\*|["']use strict["'];?) ?/gm, "").trim();
   return /Permission is hereby granted|Redistribution and use/.test(notice) ? [notice] : [];
@@ -84,6 +88,7 @@ export function noticesOf(files) {
  * @param {Iterable<string>} files
  */
 export function withNotices(page, files) {
+  // A space after `<` keeps the text from ending the element, or from being taken for the end of the page.
   const notices = noticesOf(files).replace(/<(?=\/?script|!--|\/body)/gi, "< ");
   if (notices === "") return page;
   const end = page.lastIndexOf("</body>");

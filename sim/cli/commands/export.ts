@@ -1,4 +1,6 @@
-/** `splitbrain export`: a run to give away. */
+/**
+ * `splitbrain export`: writes a run for others to open, as a page, a site or a link, or as data for other tools.
+ */
 import type { Args, Command } from "../command.ts";
 import { budgetOptions, imageOptions, options } from "../command.ts";
 import { ranWithLargerHeap } from "./heap.ts";
@@ -83,10 +85,11 @@ export const exportCommand: Command = {
   ],
 
   async run(args, terminal) {
-    const elsewhere = await ranWithLargerHeap(args);
-    if (elsewhere !== undefined) return elsewhere;
+    // The command may have run itself again, in a process with a larger heap.
+    const childExitCode = await ranWithLargerHeap(args);
+    if (childExitCode !== undefined) return childExitCode;
     const to = args.text("to") ?? "html";
-    refuseForeignOptions(to, args);
+    refuseInapplicableOptions(to, args);
 
     const format = formats[to];
     if (format !== undefined) return (await import("../export/data.ts")).exportData(to, format, args, terminal);
@@ -98,14 +101,14 @@ export const exportCommand: Command = {
     const { wrap } = await import("../output/terminal.ts");
     const { file, folder, link, bytes = 0, events, hasTrace = false, excerpts = [] } = written;
     const where = (file ?? folder ?? link) as string;
-    const kind = {
+    const description = {
       html: `This file (${formatBytes(bytes)}) works offline in any browser. It ${hasTrace ? "contains" : "simulates"} the run's ${countOf(events, "event")}${hasTrace ? "" : " when opened"}.`,
       site: "Serve this folder from any web server. It opens on this run and includes the bundled scenarios.",
       link: args.isGiven("base") ? "" : "Append this to the URL of a hosted viewer, or pass that URL with --base.",
     }[written.to];
     const places = new Set(excerpts.map(({ file, firstLine, lastLine }) => `${file}:${firstLine}-${lastLine}`));
     const code = places.size === 0 ? "" : ` Of your code, it includes only these excerpts: ${[...places].join(", ")}.`;
-    const what = kind + code.replace(/\p{Cc}/gu, " ");
+    const what = description + code.replace(/\p{Cc}/gu, " ");
 
     if (args.flag("json")) terminal.print(JSON.stringify({ version: 1, ...written }, null, 2));
     else {
@@ -117,7 +120,11 @@ export const exportCommand: Command = {
   },
 };
 
-function refuseForeignOptions(to: string, args: Args): void {
+/**
+ * Throws a UsageError for a flag that does not apply to this `--to`. Each rule is a flag, whether it applies, and a
+ * hint.
+ */
+function refuseInapplicableOptions(to: string, args: Args): void {
   const isData = Object.hasOwn(formats, to);
   const rules = [
     ["at", !isData, "It sets where a replay opens."],

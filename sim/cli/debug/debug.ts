@@ -1,4 +1,7 @@
-/** `splitbrain debug`: finds the moment, runs to it, and hands the instance to a command or a debugger. */
+/**
+ * `splitbrain debug`: runs a scenario of real programs up to some moment, and hands the stopped instance (one
+ * running copy of a service) to a shell command, a debugger or the printer of stacks. `stop.ts` chooses the moment.
+ */
 import type { Args } from "../command.ts";
 import { exitCodes } from "../exit.ts";
 import { repeatIfDivergedAsync } from "../../app/load/snapshots.ts";
@@ -20,7 +23,10 @@ import { located } from "../../app/load/loaded.ts";
 import { budgetOf } from "../load/options.ts";
 import { subjectOf } from "../load/subject.ts";
 
-/** It is opened before the run, so that a missing program or a port in use is reported at once. */
+/**
+ * The tool that gets the instances. It is opened before the run, so that a missing program or a busy port shows at
+ * once.
+ */
 interface Session {
   run(...targets: Target[]): Promise<number | void>;
   close?(): void;
@@ -44,6 +50,7 @@ export async function debug(args: Args, terminal: Terminal): Promise<number> {
   const session = await openSession(options, terminal);
 
   let rerun: Rerun | undefined;
+  // Runs to the stop, or returns undefined if interrupted. It is called again if a run from a snapshot diverged.
   const reach = async (): Promise<[Stop, Target[]] | undefined> => {
     rerun?.close();
     const stop = await findStop(loaded, options, args, terminal);

@@ -26,6 +26,7 @@ function frameLine({ file, line, name, isOwn, source }: StackFrame, paint: Paint
   return `  > ${paint.bold(text)}${code ? `\n        ${code}` : ""}`;
 }
 
+/** `noLine` is set if the stack has no line of the user's code. */
 const isInUserCode = ({ noLine }: ThreadStack): boolean => noLine === undefined;
 
 /** A program without symbols, or a recursion, repeats one line many times. */

@@ -31,6 +31,9 @@ export interface Stop {
 /** A shell exits with these if it cannot execute a program, or does not find it. */
 const NOT_STARTED_CODES = [126, 127];
 
+/**
+ * What `debug` keeps of the complete run: a checksum at each event, to compare with the second run, and the boots.
+ */
 class RunLog extends Checksums implements TraceSink {
   /** The event at which `setup` passed. */
   workloadEvent: number | undefined;
@@ -94,6 +97,7 @@ function requireStartedPrograms({ verdict, expectations, services, virtualTimeNs
 const needsCompleteRun = ({ moment }: DebugOptions, args: Args): boolean =>
   moment === undefined || isTraceFile(args.text("what") as string);
 
+/** Where to stop. It makes the complete run first if that is needed. */
 export async function findStop(
   loaded: LoadedScenario,
   options: DebugOptions,
@@ -157,7 +161,9 @@ function outlook(rerun: Rerun, { why, first }: Stop, name: string): string[] {
   return lines;
 }
 
-/** `name` is the instance that a debugger attaches to. */
+/**
+ * Says where the run stopped, and warns if it differs from the first run. `name` is the instance for a debugger.
+ */
 export function announce(rerun: Rerun, stop: Stop, name: string, isQuiet: boolean, terminal: Terminal): void {
   const last = rerun.world.events - 1;
   const checksums = stop.first?.log.sums;

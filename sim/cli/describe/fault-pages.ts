@@ -5,7 +5,7 @@ import { alignRows, wrap, type Terminal } from "../output/terminal.ts";
 
 const OTHERS = "Schedules and single events";
 
-/** The most used first. */
+/** The kinds of fault under each heading, the most used first. A kind that is not listed goes under `OTHERS`. */
 const GROUPS: { readonly [heading: string]: string } = {
   Network: "partition isolate block bridge ring slow flaky duplicate corrupt burst clog swizzle throttle",
   "Nodes and clocks": "crash restart pause slowCpu skew kill stop",

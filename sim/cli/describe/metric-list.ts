@@ -23,6 +23,7 @@ function listOf(metrics: readonly Listed[], declared: readonly string[]): Metric
 }
 /* oxlint-enable id-denylist */
 
+/** The metrics of the bundled protocol `given`, or without one, those of the catalogue. */
 export function metricList(catalogue: readonly Listed[], given: string | undefined): MetricList {
   if (given === undefined) return listOf(catalogue, []);
 

@@ -1,4 +1,4 @@
-/** The command reference, from the same definitions as `--help`. */
+/** Generates the manual's Markdown for the commands and exit codes, from the same definitions as `--help`. */
 import type { Options } from "yargs";
 import { options as shared, type Command } from "../command.ts";
 import { commands } from "../commands/index.ts";
@@ -17,8 +17,10 @@ const meanings: { readonly [Name in keyof typeof exitCodes]: string } = {
     "Interrupted by Ctrl-C. After its report, the process ends by the signal, so a shell shows 143 for SIGTERM.",
 };
 
+/** By name, the functions that generate a block of the manual. */
 export const commandBlocks = { commands: commandsBlock, "exit-codes": exitCodesBlock };
 
+/** The pages whose generated blocks are out of date. */
 export const staleManualPages = () => stalePages(commandBlocks);
 
 function exitCodesBlock(): string {

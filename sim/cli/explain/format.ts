@@ -1,6 +1,15 @@
 /**
  * Renders a post-mortem. It is first turned into a `Page` of sections, each a table with an optional note. That is then
  * rendered as text for the terminal, as Markdown or as HTML.
+ *
+ * A post-mortem is the result of `splitbrain explain` for one run. Its main fields are:
+ *
+ * - `trouble`: the problem that is explained, or null if the run had none;
+ * - `rows`: the short answer; `steps`: the numbered account of the failure;
+ * - `path`: the chain of events that caused it; `timeline`: the incident's phases, such as the first symptom;
+ * - `story`: for services, the account in terms of requests and data, which replaces `steps`;
+ * - `chances`: how many runs still failed when they were reseeded from a given time;
+ * - `remedies`: the changes that were tried, and whether each helped.
  */
 import { experimentOf, fixOf, headlineOf } from "../../explain/data/headline.ts";
 import { withSeen } from "../../explain/data/words.ts";
@@ -42,7 +51,7 @@ interface Section {
   readonly note?: string | undefined;
 }
 
-/** `debug` are the commands that enter its real programs, and `set` the values of `--set`. */
+/** `debug` lists the `splitbrain debug` commands for the run's real programs, and `set` the values of `--set`. */
 export function formatPostMortem(
   postMortem: PostMortem,
   format: Format,

@@ -1,4 +1,4 @@
-/** An exploration from the command line's words to its report and exit code. */
+/** `splitbrain explore`: reads the flags, searches every schedule within the bounds, and prints the report. */
 import { explore, loadExplored } from "../../app/explore/explore.node.ts";
 import { duration, memory } from "../load/quantities.ts";
 import { boundNames } from "../../explore/bounds.ts";
@@ -41,6 +41,7 @@ export async function exploreByFlags(args: Args, terminal: Terminal): Promise<nu
   return report.interrupted === true ? exitCodes.interrupted : exitCodeOf(report.verdict);
 }
 
+/** Loads the scenario, with each flag such as `--operations 2` as an override of its `explore` section. */
 async function load(args: Args): Promise<LoadedScenario> {
   const name = args.text("scenario") as string;
   const options = loadOptionsOf(args);

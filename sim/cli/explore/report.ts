@@ -1,6 +1,10 @@
 /**
  * The report of an exploration, which searches every schedule within some bounds: the verdict, the counterexample, and
  * exactly what was searched. Each section is a function, which returns "" if it does not apply.
+ *
+ * Bounds limit what one schedule may contain, such as 2 operations and 1 crash. `searches` has one entry for each
+ * set of bounds that was searched. With `--stuck`, the search looks for a state from which no progress is possible,
+ * and `stuck.state` is set if it found one.
  */
 import type { ExploreReport } from "../../app/explore/explore.node.ts";
 import { countOf, formatDuration, formatValue, listOf } from "../../explain/index.ts";

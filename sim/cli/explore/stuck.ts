@@ -1,10 +1,14 @@
-/** The parts of an exploration's report that concern stuck states. */
+/**
+ * The parts of the report of `explore --stuck`. A state is stuck if no fault-free continuation reaches the target:
+ * the protocol's goal, or the completion of the open operations. Each function returns nothing if it does not
+ * apply.
+ */
 import { countOf, listOf } from "../../explain/index.ts";
 import type { ExploreResult } from "../../explore/result.ts";
 import { fitRows } from "../output/terminal.ts";
 import type { ReportStyle } from "../run/report.ts";
 
-/** `length`: of the schedule, in words. */
+/** The verdict's sentence, if a stuck state was found. `length` is that of the schedule, such as "7 steps". */
 export function stuckSentence({ stuck }: ExploreResult, length: string): string | undefined {
   if (stuck?.state === undefined) return undefined;
   const down = stuck.state.nodes.filter(({ fields }) => fields === undefined).map(({ node }) => node);
@@ -15,6 +19,7 @@ export function stuckSentence({ stuck }: ExploreResult, length: string): string 
   return `FAIL: stuck after ${length}: no fault-free continuation ${target}${condition}${unless}`;
 }
 
+/** The section that shows each node's state and each waiting client. A node without `fields` is down. */
 export function stuckState({ stuck }: ExploreResult, style: Pick<ReportStyle, "paint" | "columns">): string {
   if (stuck?.state === undefined) return "";
   const described = (fields: { readonly [field: string]: string }): string =>
@@ -28,6 +33,7 @@ export function stuckState({ stuck }: ExploreResult, style: Pick<ReportStyle, "p
   return [style.paint.bold("The state after these steps"), ...fitRows(rows, style.columns)].join("\n");
 }
 
+/** The rows of the "Scope" section, each a label and its text. */
 export function stuckScope({ stuck, searches, nodes }: ExploreResult): [string, string][] | undefined {
   if (stuck === undefined) return undefined;
   const continued = searches.reduce((sum, search) => sum + (search.continued?.states ?? 0), 0);

@@ -1,4 +1,7 @@
-/** Writes a run in one of the data formats. The output replaces an earlier one only when it is complete. */
+/**
+ * Writes a run in one of the data formats of `export --to`, such as spans or tables. A format with `text` is one
+ * file, and any other is a folder. The output replaces an earlier one only when it is complete.
+ */
 import { closeSync, mkdirSync, openSync, readdirSync, renameSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { countOf, formatBytes, listOf } from "../../explain/index.ts";
@@ -51,6 +54,9 @@ export async function exportData(to: string, format: Format, args: Args, termina
   return exitCodes.pass;
 }
 
+/**
+ * Loads the scenario that a trace was recorded from. If that fails, it warns, and the export continues without it.
+ */
 async function scenarioOfTrace(args: Args, terminal: Terminal): Promise<Scenario | undefined> {
   const { subjectOf } = await import("../load/subject.ts");
   try {
@@ -62,28 +68,29 @@ async function scenarioOfTrace(args: Args, terminal: Terminal): Promise<Scenario
   }
 }
 
+/** Writes to a temporary path, and then renames. Returns the counts of what was written, or "interrupted". */
 async function write(format: Format, { trace }: Recording, options: FormatOptions, path: string) {
-  const part = `${path}.${process.pid}.part`;
+  const temporaryPath = `${path}.${process.pid}.part`;
   try {
-    if ("text" in format) return await writeText(await format.text(trace, options), part, path);
-    mkdirSync(part);
-    const counts = await drain(await format.files(trace, options, part), () => undefined);
+    if ("text" in format) return await writeText(await format.text(trace, options), temporaryPath, path);
+    mkdirSync(temporaryPath);
+    const counts = await drain(await format.files(trace, options, temporaryPath), () => undefined);
     if (counts === "interrupted") return counts;
     mkdirSync(path, { recursive: true });
-    for (const name of readdirSync(part)) renameSync(join(part, name), join(path, name));
+    for (const name of readdirSync(temporaryPath)) renameSync(join(temporaryPath, name), join(path, name));
     return counts;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).errno === undefined) throw error;
     throw new UsageError(`cannot write the export ${path}: ${systemReason(error)}`, OTHER_FOLDER);
   } finally {
-    discard(part, { recursive: true });
+    discard(temporaryPath, { recursive: true });
   }
 }
 
-async function writeText(chunks: Chunks, part: string, path: string): Promise<Counts | "interrupted"> {
+async function writeText(chunks: Chunks, temporaryPath: string, path: string): Promise<Counts | "interrupted"> {
   requireWritable(path, "the export", OTHER_FOLDER);
-  const file = openSync(part, "w");
+  const file = openSync(temporaryPath, "w");
   const counts = await drain(chunks, (chunk) => writeFileSync(file, chunk)).finally(() => closeSync(file));
-  if (counts !== "interrupted") renameSync(part, path);
+  if (counts !== "interrupted") renameSync(temporaryPath, path);
   return counts;
 }

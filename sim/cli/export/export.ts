@@ -52,6 +52,7 @@ export interface Exported {
 }
 
 interface ExportedRun {
+  /** What the viewer is given: the scenario, its seed and modules, and the moment at which it opens. */
   readonly run: CarriedRun;
   /** Set if the page runs a bundled protocol. */
   readonly protocol?: string | undefined;
@@ -59,7 +60,7 @@ interface ExportedRun {
   readonly events: number;
 }
 
-/** Throws an error for the user before anything is written. */
+/** Exports the run that the command line names (`what`). An input error is thrown before anything is written. */
 export async function exportRun(args: Args, terminal: Terminal): Promise<Exported | "interrupted"> {
   const to = (args.text("to") ?? "html") as Target;
   const base = baseOf(args.text("base"));
@@ -144,6 +145,7 @@ async function verifyByRunning(
   requireWithinBudget(result);
   if (!isRunOf(what, result)) return undefined;
 
+  // The moment as a URL fragment, without its first character.
   const address =
     moment === undefined ? "" : addressIn(moment, { name: what, events, durationNs: virtualTimeNs }).slice(1);
   const protocol = loaded.module === undefined ? loaded.scenario.protocolName : undefined;
@@ -158,7 +160,7 @@ function excerptsIn({ trace }: Recording): Pick<Exported, "excerpts"> {
   return excerpts.length === 0 ? {} : { excerpts };
 }
 
-/** The same for a run that is exported as its trace. */
+/** Describes a run that is exported as its trace, so the viewer needs no source or modules. */
 function recorded({ trace }: Recording, moment: Moment | undefined, args: Args): ExportedRun {
   const { scenario, seed, durationNs } = trace.header;
   const { digest, events } = trace.footer;

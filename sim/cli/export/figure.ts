@@ -47,6 +47,7 @@ export function* figureChunks(trace: Trace, scenario: Scenario | undefined, opti
   const result = (upgradedResult(trace.footer.result) ?? undefined) as RunResult | undefined;
   const counterexample = (level: string): number[] => counterexampleIn(trace, level);
 
+  // A story is the list of steps that explain a failure.
   // A sequence diagram needs the failure's story. If the trace lacks it, a rerun finds it.
   const stored = trace.footer.story as FailureStory | undefined;
   const showsFailureStory = options.isSequence && result?.services === undefined;

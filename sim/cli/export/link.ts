@@ -30,6 +30,7 @@ export function linkTo({ scenario }: LoadedScenario, { scenario: name, modules, 
       "Use --to html or --to site, which include the module.",
     );
   }
+  // The scenario as the user wrote it: `undrawn` is its text before the random faults were generated.
   const text = withSettings(
     scenario.random?.undrawn ?? scenario.written ?? scenario.source,
     explicitTransport(scenario),

@@ -1,4 +1,7 @@
-/** Adds the handlers' calls and a schedule's steps to a debug log. */
+/**
+ * Adds the calls of a protocol's handlers, and the steps of an explicit schedule, to a debug log. A trace does not
+ * record them, so `loggedCalls` runs the scenario again. `withCalls` then merges them into the log's lines.
+ */
 import { callLogOf, hasHandlers, type CallLog, type LoggedCall } from "../../diagnose/failure/call-log.ts";
 import { guard } from "../../diagnose/failure/find.node.ts";
 import { cannotRerun } from "../../app/load/subject.node.ts";
@@ -23,6 +26,9 @@ export async function loggedCalls(
   return callLogOf(scenario, trace, sinceNs, untilNs, guard) ?? "a rerun differs from the recorded run";
 }
 
+/**
+ * A sink that passes events to `reader`. It prints the due steps before each event, and the event's calls after it.
+ */
 export function withCalls(reader: LogReader, { calls, steps }: CallLog, output: (line: LogLine) => void): TraceSink {
   let next = 0;
   return {

@@ -16,9 +16,13 @@ const MOST_BYTES = 2_500_000;
 /** A trace of this size compresses to about what a mail still accepts. */
 const MOST_TRACE_BYTES = 50_000_000;
 
+/** The tags with which the built page loads its code and style. An export replaces them with inline content. */
 const SCRIPT = /<script type="module"[^>]* src="\.\/([^"]+)"><\/script>/;
 const STYLE = /<link rel="stylesheet"[^>]* href="\.\/([^"]+)">/;
 
+/**
+ * What a page needs to simulate the run: its scenario, seed and user's modules, and the moment at which it opens.
+ */
 export function carriedRun({ scenario, module, model, invariants }: LoadedScenario, moment: string): CarriedRun {
   const byKind = { protocol: module, model, invariants };
   const modules = (["protocol", "model", "invariants"] as const).flatMap((kind) =>
@@ -27,14 +31,17 @@ export function carriedRun({ scenario, module, model, invariants }: LoadedScenar
   return { scenario: scenario.name, source: scenario.source, seed: scenario.world.seed, moment, modules };
 }
 
-/** By the protocol whose source it has. */
-const packed = new Map<string | undefined, PageViewer>();
+/** The viewer's inline code and style, by the name of the bundled protocol whose source it includes. */
+const viewerCache = new Map<string | undefined, PageViewer>();
 
-/** With the source of `protocol`, if it is bundled and fits. Throws a UsageError if the page would be too large. */
+/**
+ * The page's HTML. It includes the source of the bundled `protocol`, unless that makes it too large. Throws a
+ * UsageError if it is too large even without that.
+ */
 export function pageOf(run: CarriedRun, protocol?: string): string {
   const folder = viewerFolder();
-  if (!packed.has(protocol)) packed.set(protocol, pageViewer(folder, protocol));
-  const { elements, codeHash, styleHash } = packed.get(protocol)!;
+  if (!viewerCache.has(protocol)) viewerCache.set(protocol, pageViewer(folder, protocol));
+  const { elements, codeHash, styleHash } = viewerCache.get(protocol)!;
   const html = withRun(readFileSync(join(folder, "index.html"), "utf8"), run)
     .replace(STYLE, "")
     .replace(SCRIPT, "")

@@ -79,7 +79,7 @@ function filterOf(args: Args, { header }: Trace, ids: Ids): (line: LogLine) => b
   };
 }
 
-/** The lines listed here have their fields in the message already. */
+/** Whether to print a line's fields after its message. The kinds listed here have them in the message already. */
 const showsFields = ({ name }: LogLine): boolean =>
   !["invoke", "ok", "fail", "info", "fault", "faultEnd", "crash", "drop", "end"].includes(name);
 

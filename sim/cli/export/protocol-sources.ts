@@ -1,4 +1,10 @@
-/** The source of one bundled protocol, with which an exported page shows the handlers of a step. */
+/**
+ * Selects the source of one bundled protocol, with which an exported page shows the handlers of a step.
+ *
+ * The viewer's build has a `SourceIndex` for all protocols: their files, and a map from the bundled worker's code
+ * back to those files. A page needs only the folder of its protocol and the folders that it imports. A preset is a
+ * model of a real system in a subfolder, such as etcd in Raft's.
+ */
 import { readFileSync } from "node:fs";
 import { posix } from "node:path";
 import { workerCode } from "../../../viz/packedWorker.node.ts";
@@ -37,7 +43,11 @@ function withImports(folder: string, { files }: SourceIndex): ReadonlySet<string
   return folders;
 }
 
-/** Its lines hold differences, as `CarriedSources` describes. */
+/**
+ * The index with only these folders' files. Each line of the worker has flat triples, whose middle value is the
+ * index of a file, or -1 for none. The result stores each value as its difference from the previous triple's (see
+ * `CarriedSources`).
+ */
 function restrictedTo(folders: ReadonlySet<string | undefined>, index: SourceIndex): SourceIndex {
   const files = index.files.filter(({ name }) => folders.has(folderOf(name)));
   const positions = index.files.map((file) => files.indexOf(file));

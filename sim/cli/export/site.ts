@@ -16,19 +16,19 @@ export function writeSite(folder: string, run: CarriedRun, trace?: string): stri
   if (existsSync(folder) && !existsSync(join(folder, "index.html"))) {
     throw new UsageError(`${folder} already exists and is not an exported site`, "Choose another folder with --out.");
   }
-  const part = `${folder}.part`;
+  const temporaryFolder = `${folder}.part`;
   try {
-    rmSync(part, { recursive: true, force: true });
-    cpSync(viewerFolder(), part, { recursive: true });
-    unpackWorker(part);
-    if (trace !== undefined) cpSync(trace, join(part, "trace"), { dereference: true });
-    const index = join(part, "index.html");
+    rmSync(temporaryFolder, { recursive: true, force: true });
+    cpSync(viewerFolder(), temporaryFolder, { recursive: true });
+    unpackWorker(temporaryFolder);
+    if (trace !== undefined) cpSync(trace, join(temporaryFolder, "trace"), { dereference: true });
+    const index = join(temporaryFolder, "index.html");
     writeFileSync(index, withRun(readFileSync(index, "utf8"), run));
     rmSync(folder, { recursive: true, force: true });
-    renameSync(part, folder);
+    renameSync(temporaryFolder, folder);
     return folder;
   } catch (error) {
-    discard(part, { recursive: true });
+    discard(temporaryFolder, { recursive: true });
     throw new UsageError(
       `cannot write the site ${folder}: ${systemReason(error)}`,
       "Choose another folder with --out.",

@@ -5,13 +5,14 @@ import { plainText } from "../../scenario/services/describe.ts";
 import { paragraph } from "../output/terminal.ts";
 import type { ReportStyle } from "../run/report.ts";
 
-/** Without --verbose, of each status. */
+/** Without --verbose, at most this many assertions of each status are listed. */
 const MAX_LISTED = 20;
 const ORDER: readonly AssertionTotal["status"][] = ["violated", "unreached", "neverTrue", "held"];
 
 const timesIn = (times: number, runs: number): string =>
   `${times === 1 ? "once" : `${formatCount(times)} times`} in ${countOf(runs, "run")}`;
 
+/** An assertion's result over all runs, such as "failed once in 1 run; held 40 times in 9 runs". */
 export function countsText({ kind, status, held, failed, runsHeld, runsFailed }: AssertionTotal): string {
   if (held + failed === 0) return status === "unreached" ? "never reached" : "never reached, which is allowed";
   if (kind === "unreachable") return `reached ${timesIn(failed, runsFailed)}`;

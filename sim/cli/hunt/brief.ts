@@ -1,6 +1,11 @@
 /**
  * The report of a hunt without a failure, in about ten lines: what was checked, and what was not tested.
  * Text that is too long is shortened by naming fewer items, as in "faults (crash, pause and 3 more)".
+ *
+ * `briefReport` puts together the verdict, what was simulated, "Checked", "Partly checked", "Not tested" and the
+ * summary. Walks are short random schedules, and additional runs are those besides each seed's own. `acted` counts
+ * how often a mutant's code took effect. For services, a statement is a database statement, which a fault may
+ * interrupt.
  */
 import { neverChecked } from "../../campaign/tally/gaps.ts";
 import type { Operations } from "../../campaign/jobs/job.ts";
@@ -19,7 +24,7 @@ const MIN_UNTESTED_LINES = 3;
 const MAX_PARTLY_LINES = 3;
 
 /** One part of "Not tested", with at most this many of its items named. */
-type Gap = (maxNamed: number) => string;
+type UntestedText = (maxNamed: number) => string;
 
 /** `conclusion` and `summary` are the first and last lines, as the full report has them. */
 export function briefReport(result: HuntResult, conclusion: string, summary: string, style: ReportStyle): string {
@@ -126,8 +131,8 @@ function notTested(result: HuntResult, room: number, { paint, columns }: ReportS
 }
 
 /** A gap that names its first items. Empty if there are none. */
-function listedGap(noun: string, items: readonly string[]): Gap[] {
-  const gap: Gap = (maxNamed) => {
+function listedGap(noun: string, items: readonly string[]): UntestedText[] {
+  const gap: UntestedText = (maxNamed) => {
     if (maxNamed === 0) return countOf(items.length, noun);
     const more = items.length > maxNamed ? ` and ${formatCount(items.length - maxNamed)} more` : "";
     return `${noun}${items.length === 1 ? "" : "s"} (${items.slice(0, maxNamed).join(", ")}${more})`;
@@ -136,7 +141,7 @@ function listedGap(noun: string, items: readonly string[]): Gap[] {
 }
 
 /** A gap that only counts its items, for names that only the protocol's author knows. */
-const countedGap = (noun: string, count: number, qualifier: string): Gap[] =>
+const countedGap = (noun: string, count: number, qualifier: string): UntestedText[] =>
   count === 0 ? [] : [() => `${countOf(count, noun)} ${qualifier}`];
 
 /** Generated runs check only what the protocol declares. */
@@ -150,7 +155,7 @@ function undeclaredGuarantees({ protocol, checked, operations }: HuntResult, ski
 }
 
 /** The names of a module's own conditions mean something to its author. Those of a bundled protocol do not. */
-function unreachedGaps({ protocol, neverReached, sometimesNeverReached = [] }: HuntResult): Gap[] {
+function unreachedGaps({ protocol, neverReached, sometimesNeverReached = [] }: HuntResult): UntestedText[] {
   const isUserModule = /[./]/.test(protocol);
   const named = isUserModule ? neverReached : sometimesNeverReached;
   const others = neverReached.filter((name) => !named.includes(name)).length;
@@ -168,7 +173,8 @@ function uninterruptedStatements({ statements = [] }: HuntResult): string[] {
   });
 }
 
-function gapsOf(result: HuntResult): Gap[] {
+/** The parts of "Not tested", in the order in which they are printed. */
+function gapsOf(result: HuntResult): UntestedText[] {
   const { untested = [], notAsked = [], leftOut, rulesNeverReached } = result;
   const itemsOf = (wanted: Untested["dimension"]): readonly string[] =>
     untested.find(({ dimension }) => dimension === wanted)?.items ?? [];
@@ -177,13 +183,13 @@ function gapsOf(result: HuntResult): Gap[] {
   // Checks and timers are named even if there is no room.
   const leastNamed = Math.min(skipped.length, 3);
   const skippedGaps = listedGap("skipped check", skipped).map(
-    (gap): Gap =>
+    (gap): UntestedText =>
       (maxNamed) =>
         gap(Math.max(maxNamed, leastNamed)),
   );
   const namedTimers = result.protocol === SERVICES ? 2 : Infinity;
   const timerGaps = listedGap("timer", itemsOf("timers")).map(
-    (gap): Gap =>
+    (gap): UntestedText =>
       () =>
         `faults that outlast the ${gap(namedTimers)}`,
   );

@@ -1,4 +1,4 @@
-/** HTML in which every value is escaped, unless it was made by `markup`. */
+/** Builds HTML with the template tag `markup`, which escapes every value unless it is `Html` already. */
 import { escapeHtml } from "../../explain/html.ts";
 import { plainText } from "../../scenario/services/describe.ts";
 
@@ -10,6 +10,7 @@ export class Html {
   }
 }
 
+/** `false` and `undefined` render as nothing, so that `condition && markup` works. */
 export type Content = Html | string | number | false | undefined | readonly Content[];
 
 export const escaped = (text: string): string => escapeHtml(plainText(text));

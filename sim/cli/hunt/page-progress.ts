@@ -1,4 +1,7 @@
-/** Whether the last runs of a hunt still did something new. */
+/**
+ * Shows on a hunt's page whether its last runs still did something new. `discoveries` lists the runs that showed
+ * behaviour that no earlier run had, each with the number of such behaviours.
+ */
 import { countOf, formatCount } from "../../explain/index.ts";
 import type { HuntResult } from "../../app/hunt/result.ts";
 import { markup, type Content } from "./page-html.ts";
@@ -20,6 +23,7 @@ export function progressSentence({ runs, discoveries = [] }: HuntResult): string
     : `${text}. More runs try other timings, but a change to the test is more likely to reach new behaviour.`;
 }
 
+/** A step chart of the behaviours seen so far, by run. Nothing if there is too little to plot. */
 export function progressChart({ runs, discoveries = [] }: HuntResult): Content {
   const total = discoveries.reduce((sum, { count }) => sum + count, 0);
   if (total === 0 || runs < 2) return undefined;
@@ -27,6 +31,8 @@ export function progressChart({ runs, discoveries = [] }: HuntResult): Content {
   const steps = discoveries.map(({ run, count }, at) => {
     const x = left + ((right - left) * (run - 1)) / (runs - 1);
     const rise = (((top - bottom) * count) / total).toFixed(2);
+    // SVG path commands: across to the run, and then up. The first run only moves the start, so it has no line on
+    // the axis.
     return at === 0 && run === 1 ? `m0 ${rise}` : `H${x.toFixed(1)}v${rise}`;
   });
   return markup`<svg viewBox="0 0 640 155" role="img" aria-label="${`${total} behaviours in ${runs} runs`}">

@@ -1,6 +1,10 @@
 /**
  * The HTML page of a hunt of services: the verdict, each failure with its commands, and then the coverage, which shows
  * the assertions, faults and statements that the runs reached. A section without content is left out.
+ *
+ * A statement is a database statement that a service sent. `before` and `after` count the runs in which a fault
+ * interrupted it before or after its effect. An advisory is a failure that only qualifies a pass. `markup` is a
+ * template tag that escapes its values, and leaves out `false`.
  */
 import { countOf, formatCount, formatDuration, formatRatio } from "../../explain/index.ts";
 import { reservationOf } from "../../explain/remarks/words.ts";
@@ -128,10 +132,14 @@ function neverReachedOf({
   return items.length > 0 && markup`<ul>${items.map((item) => markup`<li>${item}</li>`)}</ul>`;
 }
 
-/** Shrinking replaces faults with simpler ones, so a cause may show a fault that no table has. */
+/**
+ * The failures that the page lists, in order: each failure or advisory, followed by its variants with other
+ * messages.
+ */
 export const shownFailures = ({ failures, advisories = [] }: HuntResult): HuntFailure[] =>
   [...failures, ...advisories].flatMap((failure) => [failure, ...(failure.variants ?? [])]);
 
+/** Which runs the coverage counts. Shrinking simplifies faults, so a failure may show a fault that no table has. */
 function scopeOf({ runs, failures, ended }: HuntResult): string {
   const scope = `This part counts the hunt's ${countOf(runs, "run")}`;
   if (failures.length === 0) return `${scope}.`;

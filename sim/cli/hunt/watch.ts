@@ -12,6 +12,7 @@ const CONFLICTS = {
   shard: "Shards can be merged only if they ran the same files.",
 };
 
+/** Calls `once`, which runs one hunt or sweep, again whenever the scenario's or the protocol's files change. */
 export function watchCampaign(args: Args, terminal: Terminal, once: () => Promise<number>): Promise<number> {
   // No edit can fix a wrong command line, so its errors end the command.
   const settings = huntSettings(args);
@@ -20,6 +21,6 @@ export function watchCampaign(args: Args, terminal: Terminal, once: () => Promis
   }
   const name = args.text("scenario");
   if (name === undefined || !namesProtocol(name)) return sharingWorkers(() => watch(name, args, terminal, once));
-  protocolSource(name);
+  protocolSource(name); // Called only for its errors.
   return sharingWorkers(() => repeatOnChange(name, args, terminal, once));
 }

@@ -17,6 +17,7 @@ export function duration(args: Args, name: string): number | undefined {
 /** Node itself does not start with less. */
 const LEAST_MIB = 32;
 
+/** A size of memory, in MiB. */
 export function memory(args: Args, name = "run-memory"): number | undefined {
   const bytes = quantity(args, name, parseSize);
   if (bytes === undefined) return undefined;

@@ -11,7 +11,10 @@ import type { RunOptions } from "../../run/options.ts";
 import type { RunOutcome } from "../../run/run.ts";
 import { isModuleName } from "../../input/module-name.ts";
 
-/** Throws an error for the user if there is none, or if it is wrong. */
+/**
+ * Loads the scenario that the argument `what` names, or the one that a trace was recorded from. Throws an error for
+ * the user if it is missing or invalid. `mayHaveCommands`: a trace's scenario may run programs.
+ */
 export async function subjectOf(args: Args, mayHaveCommands = args.flag("allow-commands")): Promise<LoadedScenario> {
   const what = args.text("what") as string;
   if (isTraceFile(what)) refuseChanges(args);
@@ -31,7 +34,7 @@ export function refuseChanges(args: Args): void {
   }
 }
 
-/** Writes no files. */
+/** Runs the scenario within the command line's budget. Writes no files. */
 export const runOnce = (
   loaded: LoadedScenario,
   args: Args,

@@ -12,10 +12,10 @@ import { loadSource } from "../../app/load/load-scenario.node.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { loadOptionsOf } from "../load/options.ts";
 
-const fits = (protocol: Scenario["protocol"]): boolean => Object.keys(handlersFor(protocol)).length > 0;
+const servesAnyWorkload = (protocol: Scenario["protocol"]): boolean => Object.keys(handlersFor(protocol)).length > 0;
 
 async function load(args: Args): Promise<Scenario> {
-  const usable = Object.keys(protocols).filter((name) => fits(protocols[name]!));
+  const usable = Object.keys(protocols).filter((name) => servesAnyWorkload(protocols[name]!));
   const hint = "Use raft, crdt-pn-counter, crdt-g-counter, crdt-g-set, or another key-value store, counter or set.";
   const [name, surplus] = args.texts("arguments");
   if (name === undefined || surplus !== undefined) throw new UsageError("maelstrom node needs one protocol", hint);
@@ -29,7 +29,7 @@ async function load(args: Args): Promise<Scenario> {
   }
   const text = `version: 1\nprotocol: ${JSON.stringify(name)}\n`;
   const { scenario } = await loadSource({ text, file: "maelstrom node", folder: ".", slug: undefined }, options);
-  if (!fits(scenario.protocol)) throw new UsageError(`${name} fits none of Maelstrom's workloads`, hint);
+  if (!servesAnyWorkload(scenario.protocol)) throw new UsageError(`${name} fits none of Maelstrom's workloads`, hint);
   return scenario;
 }
 
@@ -48,6 +48,7 @@ export async function serveProtocol(args: Args, terminal: Terminal): Promise<num
       },
     });
     createInterface({ input: process.stdin })
+      // A line may start with a byte order mark.
       .on("line", (line) => server.receive(line.replace(/^\uFEFF/, "")))
       .on("close", () => void server.drain().then(() => resolve(exitCodes.pass)));
   });

@@ -41,11 +41,16 @@ function requireInterpreter(bin: string): void {
   };
   if (/^(\xef\xbb\xbf|\xff\xfe|\xfe\xff)/.test(head.toString("latin1"))) refuse("it starts with a byte order mark");
   const [line, interpreter] = /^#![ \t]*(\S*)[^\n]*/.exec(head.toString()) ?? [];
+  // A file with a zero byte is a binary, which needs no #! line.
   if (line === undefined) return head.includes(0) ? undefined : refuse("it is a script without a #! line");
   if (line.endsWith("\r")) refuse("its #! line ends in CRLF, as files saved on Windows do");
   if (!existsSync(interpreter ?? "")) refuse(`its interpreter ${interpreter} does not exist`);
 }
 
+/**
+ * The file to execute and its arguments. `--bin` is a path or a command on the PATH. Throws a UsageError if it
+ * cannot run.
+ */
 export function programOf(args: Args): Program {
   if (process.platform === "win32") {
     throw new UsageError("executables need POSIX signals, which Windows lacks", "Use WSL.");

@@ -92,6 +92,10 @@ export interface ScenarioParts {
   readonly minDurationMs?: number;
 }
 
+/**
+ * The scenario for Maelstrom's flags. It lasts for the time limit, and then long enough for the last replies and
+ * reads.
+ */
 export function scenarioText(settings: Settings, parts: ScenarioParts): string {
   const { subject, protocol, seed, faults, minDurationMs = 0 } = parts;
   const { name, workload, nodes, clients, topology, maxWritesPerKey, latencyMs = 0, availability } = settings;

@@ -28,6 +28,7 @@ interface Read {
   readonly elements: readonly Value[];
 }
 
+/** Collects the figures from a run's events. Call `addTo` once the run is over. */
 export class Statistics implements TraceSink {
   /** When an operation last started or ended. */
   lastActivityNs = 0;
@@ -66,6 +67,7 @@ export class Statistics implements TraceSink {
       return;
     }
 
+    // A compare-and-set that found another value ("mismatch") has completed too.
     if (kind === "ok" || reason === "mismatch") this.#completed.add(name);
     if (kind === "ok" && this.#isSet) {
       if (name === "add") this.#acknowledged.set(canonicalJson(data as Value), time);

@@ -1,4 +1,8 @@
-/** A node on virtual time. The test becomes an ordinary scenario and module, which every command accepts. */
+/**
+ * Runs a Maelstrom node on virtual time, for `maelstrom test --virtual` and `maelstrom hunt`. It writes two files:
+ * a module that wraps the user's program as a protocol, and a scenario with the workload and faults. Every command
+ * accepts those.
+ */
 import { existsSync } from "node:fs";
 import { basename, join, parse, relative, resolve } from "node:path";
 import type { NodeFailure } from "../../real/maelstrom/driver.ts";
@@ -33,7 +37,10 @@ function checkFlags(args: Args): void {
 /** A path as a module in `folder` names it. */
 const pathFrom = (folder: string, path: string): string => `./${relative(folder, resolve(path))}`.replaceAll("\\", "/");
 
-/** The simulated Node.js is faster than the real one, and works on every platform. */
+/**
+ * The module's lines for a JavaScript node. The simulated Node.js is faster than the real one, and works
+ * everywhere.
+ */
 function scriptModule(workload: string, args: Args, folder: string): string[] {
   const script = binOf(args);
   const words = args.texts("arguments");
@@ -46,6 +53,7 @@ function scriptModule(workload: string, args: Args, folder: string): string[] {
   ];
 }
 
+/** The module's lines for any other executable. A path inside the project is written as a relative one. */
 function programModule(workload: string, args: Args, folder: string): string[] {
   const { file, args: words } = programOf(args);
   const isInProject = !relative(".", file).startsWith("..");
@@ -61,7 +69,7 @@ function programModule(workload: string, args: Args, folder: string): string[] {
 const moduleLines = (workload: string, args: Args, folder: string): string[] =>
   (/\.[cm]?[jt]s$/i.test(binOf(args)) ? scriptModule : programModule)(workload, args, folder);
 
-/** Returns the scenario's path. */
+/** Writes the module and the scenario, and returns the scenario's path. */
 function writeScenario(given: Settings, args: Args, seed: number, faults: readonly object[]): string {
   const script = binOf(args);
   const folder = args.text("out") ?? DEFAULT_FOLDER;
@@ -85,7 +93,7 @@ function writeScenario(given: Settings, args: Args, seed: number, faults: readon
   return join(folder, `${name}.yaml`);
 }
 
-/** The environment records a Maelstrom node's stderr as debug lines. */
+/** Keeps the last lines of each node's stderr, which a run records as debug lines. */
 class StderrTails implements TraceSink {
   readonly #tails = new Map<number, string[]>();
 

@@ -1,4 +1,8 @@
-/** The text report of `splitbrain mutate`. */
+/**
+ * The text report of `splitbrain mutate`, which makes small changes to a protocol's code (mutants) and hunts each.
+ * A mutant is caught if a check fails, and otherwise it survives. A run is "infected" if the changed code computed
+ * another value, and "diverged" if its events then differed from the original's.
+ */
 import { countOf, formatCount } from "../../explain/index.ts";
 import { fitRows, paragraph, type Terminal } from "../output/terminal.ts";
 import type { HuntedMutant, ListedMutant, MutateResult } from "../../app/mutate/result.ts";
@@ -7,6 +11,7 @@ type Style = Pick<Terminal, "paint" | "columns">;
 
 const LONGEST_CODE = 100;
 
+/** Rounds down, so that 99.6% is not shown as 100%. The small term keeps 0.29 from becoming 28%. */
 const percent = (share: number): string => `${Math.floor(share * 100 + 1e-9)}%`;
 
 /** Source on one line, without control characters. */

@@ -1,10 +1,10 @@
-/** Lets a kept scenario go on reading its configuration files. */
+/** Adjusts the paths in `options.properties` (a real system's configuration files) when `keep` moves a scenario. */
 import { existsSync } from "node:fs";
 import { relative, resolve, sep } from "node:path";
 import { isPair, visit } from "yaml";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
 
-/** Also in a part's options and in an experiment's cells. */
+/** Matches `options.properties`, also in a part's options and in an experiment's cells. */
 const FILES_KEY = /(^|\.)options\.(.+\.)?properties$/;
 
 /**

@@ -1,4 +1,7 @@
-/** Copies a failure file into the project, with its paths adjusted to the new folder. */
+/**
+ * `splitbrain keep`: copies a failure file, which is the scenario that a hunt wrote for a failure, into the
+ * project's folder of regression tests. Its paths are adjusted to the new folder, and its secrets are masked.
+ */
 import { existsSync, readFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { maskedFailureFile } from "../../app/secrets/scenario.ts";
@@ -29,7 +32,7 @@ const COPIED_SETTINGS =
   "with `options: { properties: [FILE] }`, with paths that start at its folder.";
 
 /** Where the file's paths start. One that was downloaded from CI is no longer in the folder in which a hunt wrote it. */
-function homeOf({ text, file, folder }: ScenarioSource): string {
+function originalFolderOf({ text, file, folder }: ScenarioSource): string {
   const hunted = huntedFileOf(text);
   const home = [folder, DEFAULT_FOLDER, join(projectRoot(), DEFAULT_FOLDER)].find(
     (candidate) => hunted === undefined || existsSync(join(candidate, hunted)),
@@ -40,6 +43,7 @@ function homeOf({ text, file, folder }: ScenarioSource): string {
   throw new UsageError(`${file} has been moved: its scenario ${hunted} is not found from there`, hint);
 }
 
+/** The text with the overrides of `--set`. */
 function withSettings(text: string, file: string, args: Args): string {
   if (!args.isGiven("set")) return text;
   const document = new ScenarioDocument(text, file);
@@ -68,15 +72,16 @@ export async function keep(args: Args, terminal: Terminal): Promise<number> {
 
   const folder = args.text("out") ?? KEPT_FOLDER;
   const path = join(folder, `${name}.yaml`);
-  // That comment lets a later hunt overwrite the file, and its path starts at the old folder.
+  // Remove the `# source:` comment. It lets a later hunt overwrite the file, and its path starts at the old folder.
   const moved = explicitText(
     { source: withSettings(source.text.replace(/^# source: .*\r?\n/m, ""), failure, args), file: failure },
-    homeOf(source),
+    originalFolderOf(source),
     folder,
   );
-  const withFiles = withConfigurationPaths(moved, homeOf(source), folder);
+  const withFiles = withConfigurationPaths(moved, originalFolderOf(source), folder);
   const text = withFiles ?? moved;
 
+  // Check that the file loads from its new folder before it is written.
   const removeFolder = prepareFolder(folder, { isShared: true });
   const options = { seed: undefined, mutant: undefined, overrides: [] };
   const { scenario } = await loadSource({ ...source, text, folder }, options).catch((error: unknown) => {
@@ -86,6 +91,7 @@ export async function keep(args: Args, terminal: Terminal): Promise<number> {
 
   const kept = maskedFailureFile(withOverrides(text, explicitTransport(scenario)), scenario);
   try {
+    // Keeping the same failure again is no error. `createFiles` refuses to overwrite a different file.
     if (!existsSync(path) || ![text, kept].includes(readFileSync(path, "utf8"))) createFiles([{ path, text: kept }]);
   } catch (error) {
     removeFolder();

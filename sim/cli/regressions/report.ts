@@ -1,4 +1,8 @@
-/** What was tried for each kept failure, in words. */
+/**
+ * The report of `splitbrain regressions`. A kept failure is a scenario that once failed, and that `keep` saved as a
+ * test. Its first attempt is the file as it is. The others are variations, with another seed and with shifted
+ * faults, which test whether the bug is fixed or has only moved.
+ */
 import type { Finding } from "../../campaign/jobs/job.ts";
 import { RunTally, type RemarkOfRuns } from "../../campaign/tally/tally.ts";
 import type { VerdictKind } from "../../check/verdict.ts";
@@ -33,6 +37,7 @@ export interface Kept {
   readonly rerun: string;
 }
 
+/** The fields of an attempt that come from its run's remarks. */
 export function attemptRemarks(remarks: readonly Remark[] = []): Partial<Attempt> {
   const { unchecked } = remarkFields(remarks);
   const warnings = remarks
@@ -45,6 +50,7 @@ export function attemptRemarks(remarks: readonly Remark[] = []): Partial<Attempt
   };
 }
 
+/** The remarks of all attempts, counted. */
 function remarksIn({ attempts }: Kept): RemarkOfRuns[] {
   const runs = attempts.map((attempt) => ({ ...attempt, kind: attempt.verdict }));
   const counted = new RunTally(runs).remarks;
@@ -55,7 +61,7 @@ function remarksIn({ attempts }: Kept): RemarkOfRuns[] {
   return [...counted, ...doubts];
 }
 
-const MARKS = { pass: "✓", fail: "✗", unknown: "?" };
+const VERDICT_MARKS = { pass: "✓", fail: "✗", unknown: "?" };
 
 function triedText(others: readonly Attempt[]): string {
   const passed = others.filter(({ verdict }) => verdict === "pass");
@@ -73,6 +79,7 @@ function sentencesOf(kept: Kept): string[] {
   const reservation = reservationOf(remarksIn(kept));
   if (verdict === "pass") return [triedText(others), ...(reservation ? [`But ${reservation}`] : [])];
   if (verdict === "unknown" || others.length === 0) return [first.detail ?? ""];
+  // The attempts end at the first variation that fails.
   const { seed, shiftNs, detail = "" } = others.at(-1) as Attempt;
   const moved = ` and its faults ${formatDuration(Math.abs(shiftNs))} ${shiftNs < 0 ? "earlier" : "later"}`;
   return [`It does not fail as it was kept, but fails with seed ${seed}${shiftNs === 0 ? "" : moved}.`, detail];
@@ -84,7 +91,7 @@ const warningsOf = (kept: Kept): string[] =>
 export function keptLines(kept: Kept, { paint, columns }: Terminal): string[] {
   const colour = { pass: paint.green, fail: paint.red, unknown: paint.yellow }[kept.verdict];
   return [
-    `${colour(MARKS[kept.verdict])} ${kept.file}`,
+    `${colour(VERDICT_MARKS[kept.verdict])} ${kept.file}`,
     ...[...sentencesOf(kept), ...warningsOf(kept)].map((text) => paragraph(plainText(text), columns, "    ")),
     ...(kept.verdict === "pass" ? [] : [`    rerun  ${programName()} run ${shellQuoted(kept.rerun)}`]),
   ];

@@ -1,6 +1,9 @@
 /**
  * `splitbrain regressions`: runs each kept failure as it is, and then its variations until one fails. A variation has
  * another seed, and its faults may be moved in time. `nearby` is the number of variations.
+ *
+ * A kept failure is a scenario that once failed, and that `splitbrain keep` saved as a test. After a change to the
+ * code, its one seed may pass although the bug remains, which is what the variations test.
  */
 import { readdirSync, statSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -50,7 +53,9 @@ function attemptOf(result: RunResult, { scenario }: LoadedScenario): Attempt {
   return { seed, shiftNs: 0, verdict, ...(detail !== undefined && { detail }), ...remarks };
 }
 
-/** Undefined if it was interrupted. */
+/**
+ * Runs one file and its variations. A variation that fails is saved as a scenario. Undefined if it was interrupted.
+ */
 async function runKept(file: string, nearby: number, args: Args, terminal: Terminal): Promise<Kept | undefined> {
   const source = await findScenario(file);
   const options = loadOptionsOf(args);
@@ -62,12 +67,14 @@ async function runKept(file: string, nearby: number, args: Args, terminal: Termi
   if (result.interrupted === true) return undefined;
 
   const isDone = result.verdict === "fail" || nearby === 0;
-  const others = isDone ? [] : await runVariations(loaded, nearby, settings, (text) => terminal.progress(text));
-  if (others === undefined) return undefined;
+  const variationAttempts = isDone
+    ? []
+    : await runVariations(loaded, nearby, settings, (text) => terminal.progress(text));
+  if (variationAttempts === undefined) return undefined;
 
   const asKept = attemptOf(await probeInvariants(result, loaded), loaded);
-  const attempts = [asKept, ...others.map(({ number: _, ...attempt }) => attempt)];
-  const failed = others.find(({ verdict }) => verdict === "fail");
+  const attempts = [asKept, ...variationAttempts.map(({ number: _, ...attempt }) => attempt)];
+  const failed = variationAttempts.find(({ verdict }) => verdict === "fail");
   // A variation may have too little time for a verdict, which says nothing about the bug.
   if (failed === undefined) return { file, verdict: result.verdict, attempts, rerun: file };
 

@@ -1,4 +1,7 @@
-/** Runs the variations of a kept failure in workers. Their number changes only how long that takes. */
+/**
+ * Runs the variations of a kept failure (a saved failing scenario): other seeds, with the faults moved in time.
+ * They run in parallel but are read in order, so the number of workers changes only how long that takes.
+ */
 import type { Outcome } from "../../campaign/jobs/job.ts";
 import type { HuntSettings } from "../hunt/options.ts";
 import { onInterrupt } from "../interrupt.ts";
@@ -19,7 +22,7 @@ function attemptOf({ seed, kind, failures: [failure], message, remarks }: Outcom
   return { seed, shiftNs, verdict, ...(detail !== undefined && { detail }), ...attemptRemarks(remarks) };
 }
 
-/** In their order, up to the first that fails. Undefined if it was interrupted. */
+/** Returns the attempts in order, up to the first that fails. Undefined if it was interrupted. */
 export async function runVariations(
   { scenario, ...userModules }: LoadedScenario,
   count: number,
@@ -34,6 +37,7 @@ export async function runVariations(
   const release = onInterrupt(() => void executor.close());
   const variations = Array.from({ length: count }, (_, at) => variationOf(scenario, at + 1));
   const outcomes = variations.map(({ seed, overrides }, index) => executor.run({ index, seed, overrides, lean: true }));
+  // Those after the first failure are never awaited, and must not cause an unhandled rejection.
   for (const outcome of outcomes) outcome.catch(() => undefined);
   const attempts: NumberedAttempt[] = [];
   let number = 1;

@@ -1,4 +1,7 @@
-/** The sections of a run's report that grade its alerts and give the error budget. */
+/**
+ * The sections of a run's report that grade its alerts against its outages, and give the error budget of its SLO.
+ * A "blind" rule is an alerting rule that cannot fire in this simulation.
+ */
 import { describeBlind } from "../../explain/alerts.ts";
 import { countOf, formatCount, formatDuration, formatTimeColumn } from "../../explain/index.ts";
 import type { AlertGrades } from "../../metrics/alerts/grade.ts";
@@ -38,6 +41,7 @@ export function alertLines(result: RunResult, { paint, columns }: ReportStyle): 
   ];
 }
 
+/** By `alerts.before`: what a query finds for the time before the run began. */
 const BEFORE = {
   steady: "Ranges and offsets treat the time before the run as healthy and steady.",
   empty: "Ranges and offsets find no samples before the run, so a long range holds only the run so far.",

@@ -9,6 +9,7 @@ import type { Terminal } from "../output/terminal.ts";
 const lineOf = (call: TracedCall): string =>
   `${(call.timeNs / 1e9).toFixed(6)} ${call.process}/${call.thread} ${formatCall(call)}`;
 
+/** Calls `run` with settings that print each system call of `instance`, or with none if no instance was named. */
 export async function withCallTrace<Result>(
   instance: string | undefined,
   { world: { nodes } }: Scenario,

@@ -1,4 +1,8 @@
-/** The report's section on a real outage: the reported figures, this run, and the run with the fix. */
+/**
+ * The report's section for a scenario that reproduces a real outage: the reported figures, this run, and the run
+ * with the fix. `cure` lists the fix's settings, and `cured` is the result with them. `fitted` maps a metric to the
+ * setting that was chosen to match its reported value, so that metric is no prediction.
+ */
 import { NOTHING } from "../../explain/index.ts";
 import { formatMeasured, metricInfo } from "../../metrics/index.ts";
 import type { RunResult } from "../../result/result.ts";

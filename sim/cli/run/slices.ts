@@ -1,4 +1,8 @@
-/** The table of a run's regions and slices. */
+/**
+ * The table of client figures for each slice of a run. A slice is a named part of the operations, such as a period
+ * or a region, and its metrics are written as `latency.p99@NAME`. A table that is too wide becomes one sentence for
+ * each row.
+ */
 import { formatDuration, NOTHING } from "../../explain/index.ts";
 import type { SliceResult } from "../../metrics/slices.ts";
 import type { RunResult } from "../../result/result.ts";
@@ -24,6 +28,7 @@ export const slicesTitle = ({ slices = [] }: RunResult): string =>
 export function sliceLines(result: RunResult, { paint, columns }: ReportStyle): string[] {
   const { number, text } = figuresOf(result);
   const { slices: allSlices = [] } = result;
+  // Regions get rows only if no single one has all the operations.
   const hasRegions = allSlices.some(
     ({ name, region }) => name === region && number(`operations.invoked@${name}`) < number("operations.invoked"),
   );
@@ -34,6 +39,7 @@ export function sliceLines(result: RunResult, { paint, columns }: ReportStyle): 
   const shown = COLUMNS.filter(([, metric]) => isStale || !metric.startsWith("staleness."));
   const rows = slices.slice(0, MOST_ROWS).map((slice) => {
     const cells = shown.map(([, metric]) => text(`${metric}@${slice.name}`));
+    // A slice without a count of invocations had none.
     return [`  ${labelOf(slice, result)}`, ...cells.with(0, cells[0] === NOTHING ? "0" : cells[0]!)];
   });
   const more = slices.length > MOST_ROWS ? [paint.dim(`  … and ${slices.length - MOST_ROWS} more (see --json)`)] : [];

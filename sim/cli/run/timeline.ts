@@ -1,4 +1,8 @@
-/** The report's timeline: the run's list of steps. */
+/**
+ * The report's timeline: the run's notable events ("moments"), such as faults, scripted operations and violations.
+ * Two limits shorten it. A long script hides its later operations, except those with a `severity`, and
+ * `withinLimit` caps the whole list. The last lines say what was left out.
+ */
 import type { ScenarioRun } from "../../app/run/run.node.ts";
 import { countOf, formatTimeColumn } from "../../explain/index.ts";
 import { describeLeftOut, MOST_MOMENTS, withinLimit } from "../../explain/list/moment.ts";
@@ -31,7 +35,7 @@ export function timelineLines(
   ];
   rows.push(...rest.filter((text) => text !== "").map((text) => ["", paint.dim(text)]));
 
-  // The lines of services quote their own output.
+  // Wrap without separating a figure from its unit, except for services, whose lines quote their own output.
   if (result.facts === undefined) return fitRows(rows, columns);
   return keepingFigures(columns, (keep) =>
     fitRows(

@@ -19,7 +19,10 @@ const POLL_MS = 100;
 /** An editor truncates a file before it writes it. */
 const SETTLE_MS = 30;
 
-/** `once` returns an exit code. Returns that of the last run after Ctrl-C, and ends at once after an internal error. */
+/**
+ * Calls `once`, which returns an exit code, at the start and after each change. Returns the last code after Ctrl-C,
+ * or at once after an internal error.
+ */
 export async function watch(
   name: string | undefined,
   args: Args,
@@ -42,7 +45,7 @@ export async function repeatOnChange(
   const release = onInterrupt(() => stop.abort());
   try {
     for (;;) {
-      const { code, inputs } = await attempt(name, args, terminal, once);
+      const { code, inputs } = await runAndCollectInputs(name, args, terminal, once);
       if (code === exitCodes.interrupted || code === exitCodes.internal) return code;
       say("\nWaiting for changes. Press Ctrl-C to stop.");
       const changed = await nextChange(inputs, stop.signal);
@@ -63,7 +66,8 @@ function requireWatchable(name: string | undefined): asserts name is string {
   }
 }
 
-async function attempt(name: string, args: Args, terminal: Terminal, once: () => Promise<number>) {
+/** Makes one run, and returns its exit code and the files that it read. An error is printed, and not thrown. */
+async function runAndCollectInputs(name: string, args: Args, terminal: Terminal, once: () => Promise<number>) {
   const inputs = new Inputs();
   inputs.add(name);
   try {
@@ -75,6 +79,7 @@ async function attempt(name: string, args: Args, terminal: Terminal, once: () =>
   }
 }
 
+/** Waits for a change, and returns the file's path. Undefined once `signal` is aborted. */
 export async function nextChange(inputs: Inputs, signal: AbortSignal): Promise<string | undefined> {
   while (!signal.aborted) {
     const changed = inputs.changed();

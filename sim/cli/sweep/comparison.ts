@@ -21,7 +21,10 @@ const WIDEST_SETTING = 28;
 const letterOf = (index: number): string =>
   (index < 26 ? "" : letterOf(Math.floor(index / 26) - 1)) + String.fromCharCode(65 + (index % 26));
 
-/** The heading and each cell's label, in at most `room` columns. Labels are never truncated, so they always differ. */
+/**
+ * The heading and each cell's label, in at most `room` columns, and the `key` that explains any letters. Labels are
+ * never truncated, so they always differ.
+ */
 function labelsOf(cells: readonly SweptCell[], room: number): { readonly labels: Rows; readonly key: string[] } {
   const paths = Object.keys(cells[0]?.settings ?? {});
   const valuesOf = (path: string): string[] => cells.map(({ settings }) => settings[path]!);
@@ -62,7 +65,10 @@ function transposed([heading, ...body]: Rows): Rows {
   return heading!.map((name, column) => [name === CELL ? "" : name, ...body.map((row) => row[column]!)]);
 }
 
-/** With `listsEqual`, the metrics that are the same in every cell are listed below the table. */
+/**
+ * The table's text, or "" without figures. With `listsEqual`, metrics that are equal in every cell are listed below
+ * it.
+ */
 export function comparison(
   measure: readonly string[],
   cells: readonly SweptCell[],

@@ -1,4 +1,8 @@
-/** The terminal report of a search for a design: the answer, and one ranked table. */
+/**
+ * The terminal report of a search for a design: the answer, and one ranked table. A row is one design. `objective`
+ * is what ranks them, and `against` is a second figure. A row's `standing` is its group, such as best, behind or
+ * missed.
+ */
 import type { DesignSweep } from "../../campaign/design/design.ts";
 import { LEADING_CELLS } from "../../campaign/design/race.ts";
 import type { RankedCell, Ranking } from "../../campaign/design/ranking.ts";
@@ -23,6 +27,7 @@ export function answerSection(plan: DesignSweep, ranking: Ranking, { paint, colu
   return lines.with(1, paint.bold(lines[1]!)).filter(Boolean).join("\n");
 }
 
+/** A long table keeps its leading rows, and the first few of each standing. The rows are sorted by standing. */
 function shownRows({ rows }: Ranking): readonly RankedCell[] {
   if (rows.length <= MOST_ROWS) return rows;
   return rows.filter(({ standing }, at) => at < LEADING_CELLS || rows[at - ROWS_PER_GROUP]!.standing !== standing);
@@ -31,7 +36,7 @@ function shownRows({ rows }: Ranking): readonly RankedCell[] {
 export function rankingSection(plan: DesignSweep, ranking: Ranking, { paint, columns }: Style): string {
   const { objective, against, survive } = plan.design;
   const shown = shownRows(ranking);
-  const isNarrow = shown.every(({ label }) => label.length <= WIDEST_LABEL);
+  const hasShortLabels = shown.every(({ label }) => label.length <= WIDEST_LABEL);
   const rankOf = (row: RankedCell): string => {
     if (row.standing === "missed" || row.standing === "unknown") return row.standing === "missed" ? "✗" : "?";
     return row.standing === "tied" ? "1" : formatCount(ranking.rows.indexOf(row) + 1);
@@ -39,7 +44,7 @@ export function rankingSection(plan: DesignSweep, ranking: Ranking, { paint, col
 
   const tableColumns: [isShown: boolean, title: string, text: (row: RankedCell) => string][] = [
     [true, "  #", (row) => `  ${rankOf(row)}`],
-    [isNarrow, "design", ({ label }) => label],
+    [hasShortLabels, "design", ({ label }) => label],
     [true, objective.metric, (row) => estimateText(objective, row.objective)],
     [survive !== undefined, "worst case", (row) => worstText(plan, row)],
     [shown.some((row) => row.against), against.metric, (row) => estimateText(against, row.against)],
@@ -47,10 +52,10 @@ export function rankingSection(plan: DesignSweep, ranking: Ranking, { paint, col
   ];
 
   const used = tableColumns.filter(([isShown]) => isShown);
-  const titles = [...used.map(([, title]) => title), isNarrow ? "result" : "design and result"];
+  const titles = [...used.map(([, title]) => title), hasShortLabels ? "result" : "design and result"];
   const rows = shown.map((row) => [
     ...used.map(([, , text]) => text(row)),
-    `${isNarrow ? "" : `${row.label}: `}${reasonOf(plan, ranking, row)}`,
+    `${hasShortLabels ? "" : `${row.label}: `}${reasonOf(plan, ranking, row)}`,
   ]);
 
   const [heading = "", ...lines] = fitRows([titles, ...rows], columns);

@@ -58,6 +58,7 @@ export function reportStoredSweep({ name, journal }: FoundShard, settings: Setti
 
 /** Reconstructs the plan of the sweep from the journal's header, and from the number of runs in it. */
 function sweepSubject({ header, outcomes }: Journal): SweepSubject {
+  // A sweep stores its cells as JSON in `steering`, after the prefix `MATRIX`. A design search adds its plan.
   const stored = JSON.parse(header.steering?.slice(MATRIX.length) ?? "") as
     | SweepCell[]
     | Pick<SweepPlan, "cells" | "design">;
@@ -67,6 +68,7 @@ function sweepSubject({ header, outcomes }: Journal): SweepSubject {
   for (const index of outcomes.keys()) runs = Math.max(runs, index + 1);
 
   const measure = (header.plan.measure ?? []).map(metricOf);
+  // An optional metric gets no warning if it has no value.
   const isEveryMetricOptional = design || USUAL_METRICS.every((metric) => measure.includes(metric));
   const optional = isEveryMetricOptional ? measure : [];
 

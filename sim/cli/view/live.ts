@@ -25,11 +25,13 @@ import { loadOptionsOf } from "../load/options.ts";
 
 export interface Live {
   readonly fragment: string;
+  /** What the page fetches: the user's modules, and any error in them. A new `revision` marks a change. */
   served: Served;
   /** The files that the last attempt to load has read. */
   inputs: Inputs;
 }
 
+/** Loads what the command line names, and records the files that were read in `inputs`. */
 export async function liveOf(args: Args, inputs = new Inputs()): Promise<Live> {
   const { fragment, modules } = await collectInputs(inputs, () => loadAll(args));
   return { fragment, inputs, served: { revision: Date.now(), modules } };
@@ -38,6 +40,7 @@ export async function liveOf(args: Args, inputs = new Inputs()): Promise<Live> {
 /** Updates `live.served` after each save. A save with an error keeps the earlier modules. */
 export async function reloadOnSave(live: Live, args: Args, terminal: Terminal, stop: AbortSignal): Promise<void> {
   while ((await nextChange(live.inputs, stop)) !== undefined) {
+    // Watch the same files again, from their present state.
     const inputs = new Inputs();
     for (const path of live.inputs.paths) {
       if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) inputs.add(path);

@@ -1,4 +1,10 @@
-/** What a handler can notice about the fields of its state besides their values. */
+/**
+ * Saves and restores what a handler can notice about the fields of its state besides their values.
+ *
+ * The explorer stores a state by value. That loses two facts: which fields are frozen, and which hold the same
+ * object. After `state.b = state.a`, a push to `a` also changes `b`. `sharingOf` records that as `[["b", "a"]]`,
+ * and a frozen field as `[["c"]]`. `restoredFields` recreates both.
+ */
 import { Immutable } from "../../data/immutable.ts";
 import { copyState } from "../../protocol.ts";
 import type { State } from "../../runtime/snapshot.ts";
@@ -12,7 +18,7 @@ export function sharingOf(fields: State, owner: string): Sharing {
   const first = new Map<unknown, string>();
   const sharing: Sharing[number][] = [];
   for (const [field, value] of Object.entries(fields)) {
-    const kind = notPlainIn(value, 0);
+    const kind = nonPlainKindIn(value, 0);
     if (kind !== undefined) {
       throw new ExploreError(
         `the state of ${owner} must be plain data, but \`${field}\` holds ${kind}`,
@@ -35,9 +41,11 @@ export function restoredFields(fields: State, sharing: Sharing): State {
   return copy;
 }
 
+/** Data that is nested deeper than this is taken to be cyclic. */
 const MAX_DEPTH = 200;
 
-function notPlainIn(value: unknown, depth: number): string | undefined {
+/** Describes the first item that is not plain data, such as "a function" or "a Map". Undefined if there is none. */
+function nonPlainKindIn(value: unknown, depth: number): string | undefined {
   if (typeof value === "function" || typeof value === "symbol") return `a ${typeof value}`;
   if (typeof value !== "object" || value === null || value instanceof Immutable) return undefined;
   if (depth === MAX_DEPTH) return "a cycle";
@@ -46,7 +54,7 @@ function notPlainIn(value: unknown, depth: number): string | undefined {
     return `a ${value.constructor?.name ?? "class instance"}`;
   }
   for (const item of Object.values(value)) {
-    const kind = notPlainIn(item, depth + 1);
+    const kind = nonPlainKindIn(item, depth + 1);
     if (kind !== undefined) return kind;
   }
   return undefined;

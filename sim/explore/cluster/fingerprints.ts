@@ -2,6 +2,11 @@
  * The hashes of a state's components, one for each permutation of the interchangeable nodes. A state's hash under a
  * permutation is the sum over its components, and its fingerprint is the smallest of those sums. Two states that differ
  * only in the names of nodes thus have the same fingerprint.
+ *
+ * A component is one node's state, one message, the history or one invariant's memory, which is what it keeps
+ * between steps. A `value` here is a component's number in the `Interner`. Its 64-bit hashes are computed once and
+ * stored as a row of `table`, and other files keep that row's position as `hashes`. `state-hash.ts` adds the rows
+ * up.
  */
 import { mixHigh, mixLow } from "../search/fingerprint.ts";
 import type { Setup } from "../setup.ts";

@@ -4,6 +4,11 @@
  * Histories are interned: equal ones are one `History`, which is checked against the consistency levels once, and
  * memoises its successors. An operation with a `sequence` above 0 is the workload's; any other was started by a client
  * program itself.
+ *
+ * A history has no times. A completion records only how many operations had been invoked by then (see `levels.ts`),
+ * so schedules that differ in nothing else share one history. A client is either plain, and sends a request to a
+ * node, or a program with handlers of its own. `client` counts from 0 in a `Recorded`, and is an endpoint (after
+ * the nodes) elsewhere.
  */
 import { isIndefinite } from "../../runtime/architecture.ts";
 import type { ClientSide, Completion, Operation, Reply, Request, Value } from "../../protocol.ts";
@@ -208,6 +213,7 @@ export class Histories {
     const operations = withCompletion(history.operations, operation, completion);
 
     const token = this.#tokenAfter(history, pending, reply);
+    // A client that throws is a violation.
     if (token === undefined) return { ...history, isViolation: true };
     return this.#historyOf({ operations, tokens: history.tokens.with(pending.client, token) });
   }

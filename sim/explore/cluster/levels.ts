@@ -1,4 +1,10 @@
-/** Checks the operations of an explored state against the scenario's consistency levels. */
+/**
+ * Checks the operations of an explored state against the scenario's consistency levels.
+ *
+ * The state lists its operations in the order of their invocations, without times. `end.invocations` places each
+ * completion among those. If A has `invocations: 2`, the order is: A starts, B starts, A completes, and only then
+ * may C start.
+ */
 import type { HistoryEvent } from "../../check/history.ts";
 import { check } from "../../check/index.ts";
 import type { Verdict } from "../../check/verdict.ts";
@@ -12,6 +18,7 @@ export interface Recorded extends Operation {
   readonly client: number;
   readonly attempt: number;
   readonly end?: Pick<HistoryEvent, "error" | "version"> & {
+    /** "info" means that the outcome is unknown. */
     readonly type: "ok" | "fail" | "info";
     readonly value: Value;
     /** How many operations had been invoked when this one completed. */
@@ -31,9 +38,11 @@ export function verdictsOf(setup: Setup, operations: readonly Recorded[]): Verdi
   }
 }
 
+/** The operations as a checker's history. An event's time is its position. */
 function eventsOf({ topology }: Setup, operations: readonly Recorded[]): HistoryEvent[] {
   const events: HistoryEvent[] = [];
-  // A client keeps its process, except for operations that overlap or follow one with an unknown outcome.
+  // A checker's process has one operation at a time. A client keeps its process, except for operations that overlap
+  // or follow one with an unknown outcome. `busyUntil` is indexed by process.
   const busyUntil: [client: number, invocations: number][] = [];
   const processes = operations.map(({ client, end }, position) => {
     const idle = busyUntil.findIndex(([owner, until]) => owner === client && until <= position);
@@ -46,6 +55,7 @@ function eventsOf({ topology }: Setup, operations: readonly Recorded[]): History
     const name = topology.nameOf(topology.nodeCount + client);
     events.push({ process: processes[position] as number, client: name, f, key, time: events.length, ...what });
   };
+  // Each invocation is followed by the completions that came before the next one.
   for (const [position, { value }] of operations.entries()) {
     add(position, { type: "invoke", value });
     for (const [earlier, { end }] of operations.entries()) if (end?.invocations === position + 1) add(earlier, end);

@@ -30,6 +30,7 @@ export class Messages {
     this.#fingerprints = fingerprints;
   }
 
+  /** The one `Message` with these contents, which is created on first use. `from` and `to` are endpoint numbers. */
   of(from: number, to: number, name: string, sent: Body, operation: number, attempt: number): Message {
     const { topology, isOrdered, processes } = this.#setup;
     // Only requests and replies need their operation. On other messages it is a note for the trace.
@@ -54,6 +55,7 @@ export class Messages {
       ...this.#interner.intern(contents),
       link: to * topology.names.length + from,
       isOrdered: from === to || (isOfClient ? isOrdered.clients : isOrdered.nodes),
+      // Endpoints from `processes` on are clients without a program.
       isIgnored: to >= processes && sent.type === "reply" && sent.reply.type === "redirect",
       hashes: this.#fingerprints.ofState(value),
     };

@@ -5,6 +5,11 @@
  *
  * A new evaluation is repeated under other conditions, to detect an invariant that depends on something that the
  * search does not model: the identity of objects, data outside its memory, or whether a node is down.
+ *
+ * The search calls `observedOf` once for each distinct step of a process (a node or a client program), and `after`
+ * each time it takes that step. What a process "shows" is the view of its state that invariants get. A dependence
+ * that is detected goes into `doubts`, which can make the verdict unknown. The audit later repeats evaluations with
+ * another copy of the protocol.
  */
 import type { Invariant } from "../../protocol.ts";
 import { copyMemory } from "../../runtime/invariants/memory.ts";
@@ -171,6 +176,7 @@ export class Monitor {
     if (askedIsUp.some((node) => resultUnder({ down: [node] }) !== result)) this.#tables.doubts.downtime ??= subject;
     if (askedIsUp.length > 1 && resultUnder({ down: askedIsUp }) !== result) this.#tables.doubts.downtime ??= subject;
 
+    // A search that speculates follows the result that the simulator might have, and not only this one.
     return this.#tables.speculates ? alternative : result;
   }
 

@@ -1,4 +1,15 @@
-/** Repeats a step under other conditions, to find out whether it depends on something that the search does not model. */
+/**
+ * Repeats a step under other conditions, to find out whether it depends on something that the search does not
+ * model. `Processes` calls `check` once for each new step. There are three such things:
+ *
+ * - The identity of objects. The search merges equal objects, so `a === b` may be true here and false in the
+ *   simulator. The step is repeated with equal objects kept apart, and with the module's constants in place of
+ *   equal values.
+ * - Data outside the state, such as a variable of the module. It shows if a plain repetition has another result.
+ * - The clock, which is always 0 in the search. A step that reads it is repeated at later times.
+ *
+ * A dependence on identity is recorded in `doubts`. The other two end the exploration with an error.
+ */
 import type { State } from "../../runtime/snapshot.ts";
 import { ExploreError } from "../refusal.ts";
 import type { Setup } from "../setup.ts";
@@ -14,7 +25,7 @@ import { separatedStart, startWithConstants, type Start } from "./variants.ts";
 const LATER_NS = [
   1_037_493_817_265_413, 2_345_671, 37_654_323, 317_283_949, 1_728_394_507, 13_579_246_801, 197_530_864_219,
 ];
-/** So many readings of the clock are repeated at all the times rather than the first. */
+/** The first 300 steps that read the clock are repeated at all of those times, and later ones only at the first. */
 const THOROUGH = 300;
 
 /** One run of a step. `state` is undefined if it threw. */
@@ -45,6 +56,7 @@ export class Probe {
   clockReadings = 0;
   readonly #setup: Setup;
   readonly #tables: Tables;
+  /** The fields of the state that have been seen to hold a constant of the protocol's module. */
   readonly #holders = new Set<string>();
 
   constructor(setup: Setup, tables: Tables) {
@@ -68,11 +80,13 @@ export class Probe {
       if (repeated !== undefined) throw outsideState(this.#setup, repeated);
       this.#tables.doubts.identity ??= `${when}, ${variant.what}`;
     }
+    // The audit repeats the step later, with another copy of the protocol.
     this.#tables.audit.add(when, (setup) => differenceWith(step, 0, setup));
     if (first.effects.readsClock) this.#checkClock((now) => differenceWith(step, now));
     return variant?.start;
   }
 
+  /** A start that differs only in the identity of objects and gives another result, with what differs. */
   #otherResult(step: Step, first: Trial, when: string): { start: Start; what: string } | undefined {
     const { constants, interner } = this.#tables;
     const apart = separatedStart(step);
@@ -84,6 +98,7 @@ export class Probe {
     if (start === undefined) return undefined;
     const what = step.differenceOf(step.run(start));
     const { fields } = start.state;
+    // A handler that modifies a module's constant in place keeps data outside its state.
     const modified = [...this.#holders].find(
       (field) => interner.idOf(fields[field]) !== interner.idOf(step.state.fields[field]),
     );
@@ -91,6 +106,10 @@ export class Probe {
     return what === undefined ? undefined : { start, what };
   }
 
+  /**
+   * An object that two separate runs of a step both contain was created by neither, so it is a constant of the
+   * module.
+   */
   #learnConstants(first: Trial, second: Trial, when: string): void {
     const { constants } = this.#tables;
     const firstState = first.state as ProcessState;

@@ -4,6 +4,10 @@
  * A `Local` is one state of one process. An input, such as a message or a timer, gives it one `Outcome` for each
  * distinct result of its *picks*, the calls of `ctx.pick`. A handler thus runs only for a new pair of state and input,
  * however many states of the cluster contain that pair.
+ *
+ * An endpoint is a process's number. Its incarnation counts its boots: it is 0 before the first, and -1 if it stays
+ * down. `stateKey` is the protocol's optional function that reduces a state to what matters. Each new step also
+ * goes to the `Probe`, which repeats it to detect a dependence on something that the search does not model.
  */
 import type { AnyProtocol } from "../../protocol.ts";
 import { optionsOfPart } from "../../protocol/parts/instances.ts";
@@ -328,6 +332,7 @@ function inputsOf(setup: Setup, endpoint: number, state: ProcessState): LocalInp
   if (incarnation === DOWN.incarnation) return [];
   if (incarnation === 0) return [{ type: "boot" }];
 
+  // `syncing` is negative if no sync is in progress.
   const inputs: LocalInput[] = disk.syncing < 0 ? [] : [{ type: "sync" }];
   for (const [name, key] of timers) inputs.push({ type: "timer", name, key });
   if (setup.topology.isClient(endpoint)) return inputs;

@@ -1,5 +1,9 @@
 /**
- * The steps of a cluster within bounds.
+ * The state space that the explorer searches: `expand` lists every step that a cluster can take from one state.
+ *
+ * The bounds, such as two timeouts and one crash, are a budget in the state, from which such a step subtracts its
+ * cost. A process is a node or a client program. A step is silent if no other process, invariant or client can
+ * notice it. `layout.ts` has the positions of a state's words.
  *
  * Partial-order reduction leaves out three kinds of path. Each has an equivalent path that is no longer, so the verdict
  * and the length of the shortest counterexample stay the same:
@@ -95,6 +99,7 @@ export class ClusterSpace implements StateSpace<Move> {
 
   constructor(cluster: Cluster, bounds: Bounds, reducesOrders: boolean) {
     const unbooted = Array.from({ length: cluster.setup.processes }, (_, endpoint) => endpoint);
+    // In the order of `layout.ts`. History 0 is the empty one, and the first operation has the number 0.
     this.initial = Int32Array.of(budgetOf(bounds), cluster.monitor.initial, 0, 0, NO_FOCUS, ...unbooted);
     this.#cluster = cluster;
     this.#operations = bounds.operations;

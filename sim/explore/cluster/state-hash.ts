@@ -1,3 +1,14 @@
+/**
+ * Computes the 64-bit fingerprint by which the search recognizes a state that it has already visited.
+ *
+ * Each component of a state (the history, the invariants' memories, each process and each message) has a row in
+ * `Fingerprints.table`, whose position is its `hashes`. The row has a high and a low word for each permutation of
+ * the nodes. We add the rows up and take the smallest sum, so that states that differ only in the names of nodes
+ * are equal.
+ *
+ * A sum ignores order. Where position matters, the component's hash is first mixed with a salt: a message's place
+ * on an ordered link, or 1 for the process in focus, which is the only one that may take the next step.
+ */
 import { mixHigh, mixLow } from "../search/fingerprint.ts";
 import { withRoom } from "../values/tuples.ts";
 import type { Cluster } from "./cluster.ts";
@@ -6,7 +17,6 @@ import { BUDGET, FIRST_PROCESS, FOCUS, HISTORY, MEMORIES, NEXT_OPERATION } from 
 import type { Message } from "./messages.ts";
 import type { Local } from "./processes.ts";
 
-/** Computes a state's fingerprint from the hashes of its components, as `fingerprints.ts` describes. */
 export class StateHash {
   readonly #cluster: Cluster;
   /** The `hashes` of the components. */
@@ -20,6 +30,7 @@ export class StateHash {
     this.#cluster = cluster;
   }
 
+  /** Writes the fingerprint of the state's first `length` words to `into`, as a high and a low word. */
   write(state: Int32Array, length: number, into: Int32Array): void {
     this.#collect(state, length);
     // The low half is needed only for the permutations with the smallest high half.
@@ -31,12 +42,14 @@ export class StateHash {
       high = sum;
       least = word;
     }
+    // No renaming affects these two, so they are mixed in afterwards.
     const budget = state[BUDGET] as number;
     const operation = state[NEXT_OPERATION] as number;
     into[0] = high + mixHigh(mixHigh(budget) + operation);
     into[1] = this.#sum(least + 1) + mixLow(mixLow(budget) + operation);
   }
 
+  /** Lists the state's components in `#plain` and `#salted`. */
   #collect(state: Int32Array, length: number): void {
     const { monitor, histories, processes, messages, setup } = this.#cluster;
     this.#plain = withRoom(this.#plain, length);
@@ -66,6 +79,9 @@ export class StateHash {
     }
   }
 
+  /**
+   * The sum of one word of the components' rows. Permutation n has its high word at 2n, and its low word at 2n + 1.
+   */
   #sum(word: number): number {
     const { table } = this.#cluster.fingerprints;
     const plain = this.#plain;

@@ -3,6 +3,9 @@
  *
  * It replaces the simulator's network, clock and disk. Nothing is scheduled: sends are collected in `Effects`, a timer
  * is only a name that the search may fire at any point, and the clock stands still during a step.
+ *
+ * For each step, the caller uses `run`, then optionally `completeSyncs`, and then `save`. The other public methods
+ * are the runtime's callbacks. What a process "shows" is the view of its state that invariants get.
  */
 import type { Completion, Operation, Reply, Request } from "../../protocol.ts";
 import type { Body } from "../../runtime/body.ts";
@@ -24,13 +27,16 @@ import type { Message, Messages } from "./messages.ts";
 
 /** Everything about a node or client program that affects its future. It holds names, not endpoint numbers. */
 export interface ProcessState {
+  /** How often it has booted. */
   readonly incarnation: number;
   readonly fields: State;
+  /** Which fields are frozen or hold the same object; see `fields.ts`. */
   readonly sharing: Sharing;
   readonly timers: ReadonlySet<readonly [name: string, key: string]>;
   readonly disk: DiskState;
   /** The sends that wait for a sync, by receiver. */
   readonly held: ReadonlyMap<string, readonly Pick<Held, "outgoing" | "until">[]>;
+  /** The syncs that a handler waits for. */
   readonly tokens: readonly SyncToken[];
   readonly routing: Routing | undefined;
   /** The pending operations, if the process is a client program. */

@@ -1,4 +1,10 @@
-/** The start of a step as the simulator could also have it: with equal objects kept apart, or with the module's constants. */
+/**
+ * Builds variants of a step's start (a state and an input) that differ only in the identity of objects.
+ *
+ * The explorer keeps one object for each value, so `a === b` is true for any equal objects. The simulator may have
+ * separate copies there, or a constant of the protocol's module. `probe.ts` runs a step from both variants, to see
+ * whether its result depends on that. A capture is the copy of the durable fields that a `persist()` saves.
+ */
 import type { Capture } from "../../runtime/durability/capture.ts";
 import type { State } from "../../runtime/snapshot.ts";
 import { separated, type Constants } from "../values/identity.ts";
@@ -25,6 +31,7 @@ function withInput(input: LocalInput, change: <Value>(value: Value) => Value): L
   return input.type === "message" ? { ...input, body: change(input.body) } : input;
 }
 
+/** The start with separate copies of equal objects. A capture still shares with its field what it shared before. */
 export function separatedStart({ state, input }: Start): Start {
   const fields = separated(state.fields, false);
   return {
@@ -36,7 +43,8 @@ export function separatedStart({ state, input }: Start): Start {
 }
 
 /**
- * Undefined if nothing equals a constant. Handlers modify a field's own object in place, so a field that is not frozen
+ * The start with the module's constants in place of the values that equal them, or undefined if none does.
+ * Handlers modify a field's own object in place, so a field that is not frozen
  * gets a mutable constant only if it is among `holders`, the fields that have held one.
  */
 export function startWithConstants(
@@ -55,6 +63,7 @@ export function startWithConstants(
   );
   const changed = Object.keys(fields).filter((field) => !Object.is(fields[field], state.fields[field]));
   if (changed.length === 0 && insert(payload) === payload) return undefined;
+  // A field that is listed alone in `sharing` is restored without being copied, so it keeps the constant itself.
   const uncopied = changed.filter((field) => holders.has(field) && !Object.isFrozen(fields[field]));
   const sharing = [...uncopied.map((field) => [field] as const), ...state.sharing];
   return {

@@ -1,4 +1,11 @@
-/** Breadth-first search over states that are lists of integers. It knows nothing about protocols. */
+/**
+ * Breadth-first search over states that are lists of integers. It knows nothing about protocols.
+ *
+ * The caller calls `advance` until it returns false, and then `counterexample`. States are numbered in the order in
+ * which they are found. Once a state is expanded, only its fingerprint, its parent and its ordinal are kept. The
+ * ordinal is the position, among the parent's steps, of the step that led to it. A path is rebuilt by taking those
+ * steps again.
+ */
 import { hashWords } from "./fingerprint.ts";
 import { VisitedSet } from "./visited.ts";
 import { WordList } from "./word-list.ts";
@@ -36,8 +43,10 @@ export class Search<Step> {
   /** Two words per state: its parent, and which of the parent's steps led to it. Paths are rebuilt from these. */
   readonly #parents = new WordList();
   readonly #fingerprint = new Int32Array(2);
+  /** The state that is being expanded, whose number is `expanded`, and the ordinal of its next step. */
   #current = new Int32Array(64);
   #ordinal = 0;
+  /** The number of the first state at the next depth. */
   #levelEnd = 1;
   #failure: { readonly state: number; readonly ordinal: number } | undefined;
 
@@ -92,6 +101,7 @@ export class Search<Step> {
     for (let state = this.#failure.state; state > 0; state = this.#parents.at(2 * state)) {
       ordinals.unshift(this.#parents.at(2 * state + 1));
     }
+    // Expand each state of the path again, and follow the step with the recorded ordinal.
     let state = this.#space.initial;
     return ordinals.map((ordinal) => {
       const found: [Step, Int32Array][] = [];

@@ -17,6 +17,7 @@ export class VisitedSet {
   }
 
   has(high: number, low: number): boolean {
+    // Two zeros mark an empty slot, so that fingerprint is stored as (0, 1), here and in `add`.
     const at = slotOf(this.#slots, high, high === 0 && low === 0 ? 1 : low);
     return this.#slots[at] !== 0 || this.#slots[at + 1] !== 0;
   }

@@ -2,6 +2,10 @@
  * The steps that remain when faults have ended: syncs, deliveries, timers, and the clients' retries and invocations.
  * The search for stuck states uses them to look for a *continuation*, a path on which a state still makes progress.
  * The bounds on timeouts and retries do not apply to them, and nodes that are down stay down.
+ *
+ * A `Local` is one state of one node or client program, and picks are the results of a handler's calls of
+ * `ctx.pick`. `enabled`, `immediate` and `delayed` return steps as functions, so that a step is computed only if it
+ * is taken.
  */
 import type { Cluster } from "../cluster/cluster.ts";
 import type { History, Invocation } from "../cluster/histories.ts";
@@ -68,6 +72,7 @@ export class FaultFreeSteps {
   }
 
   fingerprint({ locals, messages, history, nextOperation }: ClusterState, into: Int32Array): void {
+    // Laid out as a state of the main search, with no budget and with the invariants' initial memories.
     const words = [0, this.#cluster.monitor.initial, history.id, nextOperation, NO_FOCUS];
     for (const { id } of locals) words.push(id);
     for (const { id } of messages) words.push(id);
@@ -79,6 +84,7 @@ export class FaultFreeSteps {
    * goes first. Otherwise a timer could queue messages behind it for ever.
    */
   enabled(state: ClusterState): Step[] {
+    // `syncing` is negative without a sync in progress, and `tokens` are the syncs that a handler waits for.
     const syncing = state.locals.find(({ state: { disk, tokens } }) => disk.syncing >= 0 && tokens.length === 0);
     if (syncing === undefined) return [...this.immediate(state), ...this.delayed(state)];
     return this.#localSteps(state, "sync", [syncing]);

@@ -1,4 +1,11 @@
-/** A cluster's states, of which a stuck one is a failure. */
+/**
+ * The state space of `explore --stuck`. It has the same states as `ClusterSpace`, but before it expands one, it
+ * looks for a continuation: a fault-free path from there that reaches the goal, or completes the open operations.
+ *
+ * A state's prospect is "done" if it needs none, "live" if it has one, and "stuck" if it provably has none. Any
+ * other prospect means that the search for one was inconclusive. The first state that is neither done nor live ends
+ * the search.
+ */
 import type { Cluster } from "../cluster/cluster.ts";
 import { FIRST_PROCESS } from "../cluster/layout.ts";
 import type { ClusterSpace, Move } from "../cluster/space.ts";
@@ -9,10 +16,13 @@ import { Continuations } from "./continuations.ts";
 const FINISH: Move = { cost: 0, message: undefined, invocation: undefined, outcome: undefined, isFinish: true };
 
 export interface StuckFailure {
+  /** The state. */
   readonly words: Int32Array;
+  /** False if no continuation was found, but one may exist. */
   readonly isProven: boolean;
   /** Whether it is the state right after the boots. */
   readonly isInitial: boolean;
+  /** Whether a continuation was cut short by a handler that threw, or by the bound on operations. */
   readonly hasThrown: boolean;
   readonly isOutOfOperations: boolean;
 }
@@ -45,6 +55,7 @@ export class StuckSpace implements StateSpace<Move> {
   }
 
   #fails(state: Int32Array, length: number): boolean {
+    // Processes boot in order, and until then the number of a process's state is its own index.
     const hasBooted = state[FIRST_PROCESS + this.#lastProcess] !== this.#lastProcess;
     if (!hasBooted) return false;
     // The search rebuilds its counterexample by expanding the states on the path again.

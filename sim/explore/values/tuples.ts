@@ -9,6 +9,7 @@ export class Tuples {
   /** An open-addressing table of tuple numbers plus one. */
   #slots = new Int32Array(1024);
 
+  /** The tuple's number. A new tuple gets the next one. */
   idOf(tuple: readonly number[]): number {
     const mask = this.#slots.length - 1;
     let slot = hashOf(tuple) & mask;

@@ -2,6 +2,11 @@
  * The operator's activity in a generated run. "Actions" covers three things: the protocol's commands, with random
  * arguments; membership changes, such as `join` and `leave`; and the generators that it declares in `swarm.actions`.
  * A declared generator replaces ours for the same name.
+ *
+ * A `factor` is a setting that varies between runs, and a value that is listed twice is twice as likely. Its `gate`
+ * is another factor that can rule a value out. The kinds of run that matter here: "outlasting" has one outage that
+ * is longer than a long timer, "churn" repeats commands more often, and a focused run has many commands. A twin is
+ * a second instance of a node with the same identity, which models a Byzantine node.
  */
 import { hasEffect } from "../../../faults/kinds.ts";
 import type { AnyProtocol, Shape, SwarmRandom } from "../../../protocol.ts";
@@ -47,6 +52,7 @@ export function actionFactors(protocol: AnyProtocol, kind: RunKind): Factor<bool
 const LATE = 0.75;
 /** How often a run repeats one command. */
 const MAX_COMMANDS = { usual: 3, churn: 7 };
+/** In milliseconds. */
 export const SHORTEST_WINDOW = 50;
 
 /** Random numbers that favour late times. A range that reaches half of `untilMs` is taken to be one of times. */
@@ -96,6 +102,7 @@ export function actionItems(
       ) ?? [],
   );
 
+  // Makes the generated joins and leaves consistent with each other, and with the names that other joins use.
   const reservedNodes = [...declared, ...(stated.faults ?? [])].flatMap(
     (item) => [item["join"] ?? []].flat() as string[],
   );

@@ -5,6 +5,11 @@
  * A pattern takes a `Stage` (the cluster, the window for faults and the random stream) and returns items of `faults`.
  * Every use of `dice` advances that stream, even for a value that is then not used, so reordering them changes the
  * scenario of every seed.
+ *
+ * An item is written as in a scenario file: `{ at: "1s", for: "200ms", crash: "leader" }`. `clog` holds messages
+ * back until it ends, `block` drops them, and `amid` delays a crash until the node is in a sync or among a
+ * handler's effects. `dice.whole(a, b)` is a random integer, and `dice.pick` favours a value that is listed more
+ * than once.
  */
 import { hasEffect } from "../../../faults/kinds.ts";
 import type { Dice } from "../../../scenario/random/dice.ts";
@@ -28,6 +33,7 @@ export interface Stage {
 
 export type Pattern = (stage: Stage) => Fields[];
 
+/** A shorter fault is left out. */
 export const SHORTEST = 10;
 
 /** Timing keys for a fault, truncated to the window. Undefined if it does not fit. */
@@ -81,6 +87,7 @@ export function independentFaults(stage: Stage, range: readonly [number, number]
   const kinds = dice.some(usable, dice.whole(1, 3));
   return Array.from({ length: dice.whole(...range) }, () => {
     const kind = dice.pick(kinds);
+    // `beside` holds the item's other keys, if the kind has any.
     const { value, beside } = drawableIn(scene, kind).draw(dice, scene);
     const length = dice.whole(20, dice.pick([150, 700, 1_500]));
     return fault(stage, dice.whole(from, until - 2 * SHORTEST), length, { [kind]: value, ...beside });

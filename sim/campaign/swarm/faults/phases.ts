@@ -2,6 +2,10 @@
  * The faults of episodes (see `episodes.ts`), phase by phase. A phase is the time between two boundaries. An
  * "ingredient" generates one kind of fault for a phase, and each run chooses how often it uses each ingredient.
  * Times are in milliseconds. The order in which `dice` is used determines a seed's scenario.
+ *
+ * Each fault is an item as in a scenario file. `clog` holds messages back until it ends, `when` starts a fault on
+ * an event, and "emitter" is the node of that event. A route is a message type with its kinds of sender and
+ * receiver.
  */
 import type { Episode, FaultWindow, RunContext } from "../context.ts";
 import { time, type Fields } from "../data.ts";
@@ -66,6 +70,7 @@ function restart(phase: Phase): Fields[] {
   const several = scene.hasLeader ? "followers" : "majority";
   const target = dice.pick(["random", "random", anyTarget(phase.stage), several]);
   const at = dice.chance(0.5) ? phase.start : soonAfter(phase, phase.start);
+  // The node is down for 1 ms, just before `at`.
   return faultBetween(phase, at - 2, at - 1, crashOf(target, dice));
 }
 
@@ -158,6 +163,7 @@ function handover(first: Phase): Fields[] {
   const leader = leaders.length > 0 && dice.chance(0.8) ? dice.pick(leaders) : "";
   // What follows `leader` in its selector, which `follower` and `followers` then need too.
   const part = /^leader(.*)$/.exec(leader)?.[1];
+  // The nodes that are disconnected first, those that stay connected, and those that are disconnected second.
   const [before, between, after] =
     part === undefined
       ? [nodes.slice(0, size), nodes.slice(size, -size), nodes.slice(-size)]
@@ -191,7 +197,7 @@ const INGREDIENTS: { readonly [Kind in RunKind]?: readonly (readonly [Ingredient
 
 export const phaseFactors = (kind: RunKind): Factor[] => (INGREDIENTS[kind] ?? []).map(([, share]) => share);
 
-/** Groups of faults, each of which is valid only as a whole. */
+/** The faults of all episodes, in groups. A group, such as a fault and its `heal`, is valid only as a whole. */
 export function episodeFaults(context: RunContext, scaled: Stage, window: FaultWindow): Fields[][] {
   const { protocol, profile, kind, choose, timescaleMs: timescale } = context;
   const stage = { ...scaled, from: window.fromMs, until: window.untilMs - 1 };

@@ -1,4 +1,8 @@
-/** The message types of a protocol, and who sends them to whom. */
+/**
+ * The routes of a protocol, at which generated faults can aim. A route is a message type with the kinds of its
+ * sender and receiver, such as `{ message: "RequestVote", from: "node", to: "node" }`. `Traffic` records them in a
+ * run without faults, `routesOf` adds the types that this run never sent, and `anyRoute` picks one at random.
+ */
 import type { AnyProtocol } from "../../../protocol.ts";
 import { acceptsAnyMessage } from "../../../runtime/any-message.ts";
 import { isProgram } from "../../../runtime/program.ts";
@@ -30,6 +34,7 @@ export class Traffic implements TraceSink {
 
   /** Without the messages of external services and of the operator. */
   routes({ nodes, config, topology }: Pick<World, "nodes" | "config" | "topology">): Route[] {
+    // Endpoints are numbered with the nodes first, then the clients, and then all others.
     const partyOf = (endpoint: number): Party => {
       const role = topology.roleOf(endpoint);
       if (endpoint >= nodes.length) return "client";
@@ -52,6 +57,7 @@ export function routesOf(protocol: AnyProtocol, observed: readonly Route[] = [])
   const ofParts = Object.entries(protocol.parts ?? {}).flatMap(([part, { onMessage }]) =>
     Object.keys(onMessage).map((name) => `${part}/${name}`),
   );
+  // If clients run a program, they may send any type too, so the sender is unknown.
   const from = isProgram(protocol.client) ? undefined : "node";
   const rare = [...Object.keys(protocol.onMessage), ...ofParts]
     .filter((name) => !observed.some(({ message }) => message === name))

@@ -1,4 +1,8 @@
-/** Links between nodes that stay broken, while the other nodes remain a fully connected quorum. */
+/**
+ * Generates links between nodes that stay broken, while the other nodes remain a fully connected quorum. A hunt
+ * then checks that the protocol still makes progress. `down` is the number of faulty nodes that the protocol
+ * tolerates. A broken link is a `block` fault without an end.
+ */
 import type { AnyProtocol, SwarmSetup } from "../../../protocol.ts";
 import { brokenLinksClaim } from "../../../protocol/variants/claims.ts";
 import type { Dice } from "../../../scenario/random/dice.ts";
@@ -42,7 +46,10 @@ export function brokenLinks(context: RunContext, down: number, fromMs: number, d
   });
 }
 
-/** Whether at most `down` nodes, including the `stopped` ones, are at one end of every one of these blocks. */
+/**
+ * Whether the `block` faults still leave a fully connected quorum: whether some set of at most `down` nodes,
+ * including the `stopped` ones, contains one side of every block.
+ */
 export function leavesQuorum(
   blocks: readonly Fields[],
   stopped: readonly unknown[],
@@ -55,11 +62,12 @@ export function leavesQuorum(
       if (selector === "leader") return `leader at ${String(at)}`;
       return nodes.includes(selector as string) ? (selector as string) : nodes;
     });
-  const covers = ([first, ...rest]: readonly Fields[], faulty: ReadonlySet<unknown>): boolean => {
+  // Tries each side of the first block as the faulty one, and continues with the rest.
+  const canBlame = ([first, ...rest]: readonly Fields[], faulty: ReadonlySet<unknown>): boolean => {
     if (faulty.size > down) return false;
     if (first === undefined) return true;
     const { from, to } = first["block"] as Fields;
-    return [from, to].some((side) => covers(rest, new Set([...faulty, ...members(side, first["at"])])));
+    return [from, to].some((side) => canBlame(rest, new Set([...faulty, ...members(side, first["at"])])));
   };
-  return covers(blocks, new Set(stopped.flatMap((target, index) => members(target, `outage ${index}`))));
+  return canBlame(blocks, new Set(stopped.flatMap((target, index) => members(target, `outage ${index}`))));
 }

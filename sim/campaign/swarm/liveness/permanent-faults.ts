@@ -2,6 +2,10 @@
  * The faults of a degraded liveness run, which last until its end. As many nodes go down as `swarm.tolerates` allows,
  * one after another, and the clients may be unable to reach some more. A temporary fault or a command around each
  * failure disturbs the failover.
+ *
+ * The run checks that the remaining nodes still make progress. A timescale is about how long the protocol takes to
+ * react to a fault. `allows` says whether this run may use a kind of fault, and `stated` holds the user's own
+ * settings.
  */
 import type { Dice } from "../../../scenario/random/dice.ts";
 import type { FaultWindow, RunContext } from "../context.ts";
@@ -12,10 +16,13 @@ import { featuresOfFault, OUTAGES } from "../features.ts";
 import { brokenLinks } from "./broken-links.ts";
 import { harmlessCommands, toleranceOf } from "./tolerance.ts";
 
+/** The share of the failures that hit the leader, and not a random node. */
 const LEADER_SHARE = 0.6;
-/** The other runs lose their nodes after the temporary faults. */
+/** The share of runs that lose their nodes from the start. The others lose them after the temporary faults. */
 const EARLY_SHARE = 0.2;
+/** The share of runs in which the clients cannot reach some further nodes. */
 const UNREACHABLE_SHARE = 0.7;
+/** The probability that a failure comes with a temporary fault, and that it comes with a command instead. */
 const DISTURBED_SHARE = 0.8;
 const COMMANDED_SHARE = 0.5;
 /** In timescales: the time before each failure. */
@@ -29,7 +36,7 @@ export function withRotatingClients({ liveness, stated, exact = [] }: RunContext
   return { ...data, workload: { ...data.workload, retry: { ...retry, rotate: true } } };
 }
 
-/** `data` has the run's temporary faults. */
+/** The items to add to `faults`, or none if the run is not degraded. `data` has the run's temporary faults. */
 export function permanentFaults(context: RunContext, data: SwarmData, window: FaultWindow, dice: Dice): Fields[] {
   const { protocol, profile, swarm, stated, timescaleMs, allows } = context;
   if (context.liveness?.isDegraded !== true) return [];

@@ -11,7 +11,7 @@ export type Condition = "plain" | "regions" | "bandwidth" | "overload";
 export type AdditionalRun = "brokenLinks" | "sustainedLoad" | "focused";
 
 export interface LivenessRun {
-  /** Among such runs. */
+  /** Its number among the liveness runs. */
   readonly index: number;
   readonly condition: Condition;
   /** Whether nodes stay down until the end. */
@@ -62,10 +62,12 @@ export function livenessRunOf(
   if (tolerates === undefined || tolerated === false) return undefined;
   if (kind !== undefined || faultLengthMs !== undefined || additional === "focused") return undefined;
 
+  // `tolerated` is true for every seed, false for none, and undefined for two seeds in seven.
   const position = POSITIONS.indexOf(seed % PERIOD);
   const isDue = position >= 0 || additional !== undefined;
   if (tolerated === undefined && (!isDue || "expect" in stated)) return undefined;
 
+  // The run has to choose its own faults and length, and its clients must retry.
   const { workload = {} } = stated;
   const hasFixedTiming =
     ["duration", "faults", "luck", "stop"].some((key) => key in stated) ||
