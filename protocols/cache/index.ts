@@ -1,6 +1,9 @@
 /**
  * A cache like Memcached: each key lives in the memory of one node, until it expires or is evicted. Only architectures
  * use it. Leases follow Nishtala et al., “Scaling Memcache at Facebook”, NSDI 2013, §3.2.1.
+ *
+ * A lease is a token that a client gets with `lease` and passes with its next write of the key. Any write, delete or
+ * new lease in between invalidates it, so a slow client cannot fill the cache with a stale value.
  */
 import { defineProtocol, ms, SortedMap } from "../../sim/protocol.ts";
 import type { Ctx, NodeId, Request, Value } from "../../sim/protocol.ts";
@@ -30,7 +33,7 @@ interface State {
   entries: SortedMap<string, Entry>;
   /** A logical clock that counts uses. */
   clock: number;
-  /** The order of use, in both directions. */
+  /** The LRU order: `usedAt` maps a key to the `clock` of its last use, and `byUse` is the inverse map. */
   usedAt: SortedMap<string, number>;
   byUse: SortedMap<number, string>;
   /** By key: the lease that is valid. */
@@ -95,7 +98,7 @@ function onRead(state: State, request: Request, ctx: Context): void {
   ctx.reply(request, { type: "ok", value });
 }
 
-/** The operation's number is unique in the run, so a lease from before a restart stays invalid. */
+/** Grants a lease. Its token is the operation's number, unique in the run, so one from before a restart is invalid. */
 function onLease(state: State, request: Request, ctx: Context): void {
   const { key, operation } = request;
   const isHeld = state.held.has(key) && state.held.get(key) === state.leases.get(key);

@@ -1,4 +1,8 @@
-/** The client library. A session stays with the site that responds first, and tracks its causal past. */
+/**
+ * The client library. A session pings every node, and stays with the site (data center) that responds first. It sends
+ * each operation to that site's owner of the key, with its causal past: a summary of the writes that it has read or
+ * made. The summary is a list of writes (`after`) with `dependencies: explicit`, and otherwise timestamps (`vector`).
+ */
 import { defineClient, SortedMap, type ClientCtx, type NodeId, type Operation } from "../../sim/protocol.ts";
 import type { Options } from "./options.ts";
 import type { Rules } from "./rules.ts";
@@ -66,7 +70,10 @@ function onOk(session: Session, ok: Of<"Ok">, _: NodeId, ctx: Context): void {
   ctx.complete(operation, { type: "ok", ...("value" in ok && { value: ok.value }), ...(version && { version }) });
 }
 
-/** A write stands for the dependencies that it carried, so the session keeps only the nearest ones. */
+/**
+ * Returns the session's past after a completed operation. With explicit dependencies, a write replaces those that it
+ * carried: after reading A and B and then writing C, the list is only [C], because C already depends on both.
+ */
 function extended(past: Past, pending: Pending, { write, vector }: Of<"Ok">, ctx: Context): Past {
   const time = Math.max(past.time, write?.time ?? 0);
   if (ctx.options.dependencies !== "explicit") return { time, vector: latest(past.vector ?? {}, vector ?? {}) };

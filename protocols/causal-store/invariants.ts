@@ -1,4 +1,10 @@
-/** The safety properties of causal-store. Causal consistency itself is checked on the history. */
+/**
+ * The safety properties of causal-store. Causal consistency itself is checked on the history.
+ *
+ * A site is a data center, with one node for each partition. A site "shows" a write once reads there can return it.
+ * A node's stable time says that its whole site has received every remote write up to that timestamp.
+ * `view.shown(node)` is the node's inspected state after a change, and `view.before(node)` the state before it.
+ */
 import { SortedMap, type Breach, type Invariant, type NodeId, type View } from "../../sim/protocol.ts";
 import { ALL_SITES, idOf, type Shown, type Update } from "./state.ts";
 import { nodesIn, ownerOf, replicasOf, siteOf } from "./topology.ts";
@@ -79,7 +85,7 @@ const dependenciesFirst: Invariant<Shown, null> = {
   },
 };
 
-/** By node: the incarnation of its last change. */
+/** The memory has each node's incarnation at its last change, so that the change at a restart is not checked. */
 const valuesOnlyAdvance: Invariant<Shown, { [node: NodeId]: number }> = {
   name: "values never go back",
   summary: "While a node is up, it replaces a key's value only by a write with a later timestamp.",

@@ -2,6 +2,9 @@
  * Each node streams the writes that it accepts to its replicas in the other sites, in order and without waiting.
  * A batch carries its position in the sender's outbox. The receiver buffers a batch that arrives early, and
  * acknowledges how many writes it has without a gap. A batch without writes is a heartbeat.
+ *
+ * The outbox holds the node's own writes, numbered from 1. A received write waits in `hidden` until `reveal` makes it
+ * visible. The `ceiling` is a durable upper bound on the times in heartbeats, from which the clock restarts.
  */
 import { ms, type NodeId } from "../../sim/protocol.ts";
 import { usesStableTime } from "./options.ts";

@@ -6,6 +6,11 @@
  *
  * The paper assumes that a server that is thought dead is dead. Here it may only be partitioned, and not know that it
  * was removed. So before each read, the tail asks the controllers whether it is still the tail (`confirm`).
+ *
+ * - An epoch is the number of a configuration. The first is 1.
+ * - A server's history is its log of updates. The first `stable` of them are known to have reached the tail.
+ * - A server is "whole" once it has caught up after joining.
+ * - `ctx.ask("config", …)` sends a request to the controllers' Raft group, whose reply arrives in `onAnswer`.
  */
 import {
   defineClient,
@@ -65,17 +70,20 @@ export interface State {
   values: SortedMap<string, Value>;
   /** Each update's position in the history, by id, so that a retried update is applied only once. */
   places: SortedMap<number, number>;
+  /** The epoch in which this server joined the chain. It is 0 until a new server joins, and -1 on a controller. */
   since: number;
   /** Whether the server has caught up: it has every update that the chain had when it joined. */
   isWhole: boolean;
   stable: number;
   /** The length of this server's history at its successor's last report, or -1 before the first report. */
   sent: number;
+  /** The state of retransmission to the successor (see resend.ts). */
   sb_resending?: Resending;
   /** Updates of this configuration that overtook an earlier one, by position. */
   sb_early?: SortedMap<number, Of<"Forward">>;
   /** A controller's latest report from each node, and when it arrived. */
   heard: Record<NodeId, Report & { readonly at: number }>;
+  /** When this node started. A node that has not reported yet counts as last heard at this time. */
   started: number;
   /** Whether this controller has a request to Raft in flight. */
   isAsking: boolean;
@@ -223,6 +231,7 @@ function onReport(state: State, { epoch, isWhole, length, stable }: Report, from
   if (resend === "one update") sendUpdates(state, length, length + 1, ctx);
 }
 
+/** Switches to a configuration, if it is newer than the node's. */
 function adopt(state: State, config: Config, ctx: Context): void {
   if (config.epoch <= state.config.epoch) return;
   state.config = config;
@@ -459,6 +468,7 @@ export const chain = defineSystem<State, Message, "tick", Options, typeof rules>
   rules,
   boot(ctx) {
     const servers = ctx.nodesOf("server");
+    // The initial servers joined in epoch 1, and a later one has 0 until it is added to the chain.
     const since = ctx.role === "controller" ? -1 : Number(servers.includes(ctx.self));
     ctx.setTimer("tick", [0, ctx.options.heartbeat]);
     const config = { epoch: 1, chain: servers.map((node) => ({ node, since: 1 })) };

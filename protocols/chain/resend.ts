@@ -1,7 +1,10 @@
 /**
- * What a server sends again. The paper's links are reliable. Here a successor that stops advancing has either lost an
- * update or is still receiving it, and its reports do not say which. So at most one copy is sent from each position,
- * and after that only single updates. They queue behind a copy that is in flight, and overtake one that was lost.
+ * Decides what a server retransmits to its successor, each time that the successor reports the length of its history.
+ *
+ * The paper's links are reliable. Here a successor that stops advancing has either lost an update or is still receiving
+ * it, and its reports do not say which. So at most one "copy", a bulk retransmission of all that it lacks, is sent from
+ * each position. After that only single updates are sent, which queue behind a copy that is in flight, and overtake
+ * one that was lost.
  */
 
 /** The longest wait before a copy, and between two single updates, counted in reports. */
@@ -28,6 +31,10 @@ export const firstCopy = (length: number, senderLength: number): Resending =>
 
 const isPowerOfTwo = (count: number): boolean => (count & (count - 1)) === 0;
 
+/**
+ * Returns the new state and what to retransmit, after a report of `length` updates. If the successor stays behind at
+ * one length with `wait: 1`, it gets a copy at once, and then single updates 2, 4, 8, 16, 32, 48… reports later.
+ */
 export function afterReport(
   before: Resending,
   length: number,

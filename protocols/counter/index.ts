@@ -20,6 +20,7 @@ interface State {
   open: Record<ClientId, number>;
   joined: NodeId[];
 }
+/** The state of version 2, whose counts are by key and then by client. */
 interface Detailed extends Omit<State, "counts"> {
   counts: Record<string, Sums>;
 }
@@ -33,6 +34,7 @@ export const rules = {
     counts[key] = (counts[key] ?? 0) + 1;
   },
   sums: ({ counts }: State): Sums => counts,
+  /** The message with which the primary replicates its counts. */
   news: ({ counts }: State): Counts => ({ type: "Counts", counts: { ...counts } }),
   /** Whether a retried request has already been counted. */
   isCounted: (seen: readonly number[], { sequence }: Request): boolean => seen.includes(sequence),

@@ -1,4 +1,10 @@
-/** Client requests. A node serves each at once from its local state, without coordination. */
+/**
+ * Client requests. A node serves each at once from its local state, without coordination. It redirects only if it
+ * lacks updates that the client's session guarantees require; a token in the reply records what the session has seen.
+ *
+ * A payload is the CRDT state of one key, and a dot is an update's unique ID. `rules.aim` turns a request into the
+ * update's argument. Only the bounded counter refuses updates: it then asks its peers for rights, with `Wanted`.
+ */
 import { SortedMap } from "../../sim/protocol.ts";
 import type { NodeId, Request } from "../../sim/protocol.ts";
 import { contextOf, dotOf } from "./context.ts";
@@ -69,6 +75,7 @@ function applyLocally(state: State, update: Update, ctx: CrdtCtx): void {
 
 function applyAsDelta(state: State, update: Update, ctx: CrdtCtx): void {
   const { key, dot, time } = update;
+  // `over` lists the dots that the update overwrites or removes.
   const { payload, over = [] } = ctx.rules.mutate(payloadOf(state, key, ctx), update);
   const delta: Store = { objects: SortedMap.of([[key, payload]]), context: contextOf([dot, ...over]), time };
   mergeIntoState(state, delta, ctx);

@@ -1,4 +1,8 @@
-/** Describes each step of a CRDT in a sentence, for the viewer. */
+/**
+ * Describes each step of a CRDT in a sentence, for the viewer. A step is one handled message, timer or request, with
+ * the node's state `before` and `after` it. `to(type)` lists the recipients of that message type, and is empty if none
+ * was sent. A falsy result means that there is no sentence. A dot, such as `n1.417:7`, identifies an update.
+ */
 import { equal, type Handled, type NodeId, type Request, type Sentence, type Sentences } from "../../sim/protocol.ts";
 import { covers, hasDot } from "./context.ts";
 import { NONE, type Message, type Operation, type State } from "./state.ts";

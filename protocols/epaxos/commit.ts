@@ -2,6 +2,10 @@
  * The commit protocol (Figure 3): one round trip if a fast quorum knows of no further conflict, and otherwise two.
  * The coordinator proposes a command with its dependencies in a PreAccept, and each node votes by adding the conflicts
  * that it knows. On the slow path, an Accept round fixes the union of the votes.
+ *
+ * An instance is one slot of consensus, such as `n2.7`. Ballot 0 is its coordinator's, and higher ones are recoveries.
+ * A submission is a command that this node proposes, and `first` the instance of its first attempt. A null command is
+ * a no-op. Figures and line numbers are those of EPaxos*, which index.ts cites.
  */
 import { equal } from "../../sim/protocol.ts";
 import type { NodeId, Request } from "../../sim/protocol.ts";
@@ -34,7 +38,7 @@ function submitCollected(state: State, ctx: EPaxosCtx): void {
   submit(state, { command, first }, ctx);
 }
 
-/** Lines 8–10. */
+/** Lines 8–10. Proposes the command in this node's next instance, and counts the node's own vote. */
 function submit(state: State, submission: Submission, ctx: EPaxosCtx): void {
   const id = nextId(state, ctx);
   const { command } = submission;
@@ -121,6 +125,7 @@ export function onAcceptOK(state: State, m: AcceptOK, from: NodeId, ctx: EPaxosC
   if (Object.keys(replies).length >= quorums(ctx).slow) decide(state, m.id, m.ballot === 0 ? "slow" : "recovered", ctx);
 }
 
+/** Commits the instance, and announces the outcome to the peers. */
 function decide(state: State, id: Id, path: Path, ctx: EPaxosCtx): void {
   const { command, deps, ballot } = instanceOf(state, id);
   update(state, id, { phase: "committed" }, ctx);

@@ -1,4 +1,7 @@
-/** The options, and the rules that mutants replace. */
+/**
+ * The options, the quorum sizes, and the rules that mutants replace. Of n nodes, the protocol tolerates f failures,
+ * and keeps its fast path with up to e. So a slow quorum has n − f nodes, and a fast quorum n − e.
+ */
 import { ms } from "../../sim/protocol.ts";
 import type { Cluster, Ctx, OptionProblem, OptionShapes } from "../../sim/protocol.ts";
 import { batchOptions, syncOptions } from "../consensus/index.ts";
@@ -105,7 +108,9 @@ export interface Rules extends SessionRules {
   mayAccept(instance: Instance, ballot: number): boolean;
   /** The ballot that a RecoverOK reports with the node's vote. */
   ballotOfVote(instance: Instance): number;
+  /** Whether so many unchanged votes in a recovery's quorum leave open that the command committed on the fast path. */
   mayHaveBeenFast(support: number, ctx: EPaxosCtx): boolean;
+  /** The instances that conflict with the proposal, such that neither depends on the other. */
   rivalsOf(state: State, id: Id, proposal: Proposal): readonly Rival[];
   /** The order of execution among instances that depend on each other. */
   orderCycle(ids: readonly Id[], state: State): readonly Id[];

@@ -2,6 +2,9 @@
  * Executes a command once all that it reaches in the dependency graph is committed: dependencies first, cycles by id.
  * `state.pending` maps each committed instance that is not executed yet to its blocker: the uncommitted instance that
  * it waits for, or null if it can be tried.
+ *
+ * An instance `n2.7` is the seventh that n2 coordinates. Dependencies of `{ n2: 7 }` stand for all conflicting
+ * commands among n2.1 to n2.7. `state.executed` has, for each coordinator, the number up to which all are executed.
  */
 import type { NodeId } from "../../sim/protocol.ts";
 import { applyInstance } from "./clients.ts";
@@ -74,7 +77,7 @@ function* edgesOf(state: State, id: Id): Generator<Id, undefined> {
   }
 }
 
-/** An instance whose command has not arrived may conflict. */
+/** Yields a node's unexecuted instances up to `latest` that may conflict. One whose command has not arrived may. */
 function* conflictsUpTo(state: State, command: Command, node: NodeId, latest: number): Generator<Id> {
   for (let number = latest; number > (state.executed[node] ?? 0); number -= 1) {
     const id = idOf(node, number);

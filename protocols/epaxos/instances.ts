@@ -1,4 +1,10 @@
-/** What the paper leaves to reliable links and a failure detector: retransmission, and timers that start recovery. */
+/**
+ * What the paper leaves to reliable links and a failure detector: retransmission, and timers that start recovery.
+ *
+ * An instance is one slot of consensus. A round is one request about it that this node drives, with the replies so
+ * far. An instance is `open` while it is known to exist and is not committed here, `stalled` while it waits for its
+ * turn to be recovered, and `overdue` if this node submitted it and it has timed out or is being recovered.
+ */
 import type { NodeId } from "../../sim/protocol.ts";
 import { noteCarrier, redirect, releaseCarrier } from "./clients.ts";
 import type { EPaxosCtx } from "./context.ts";
@@ -77,7 +83,7 @@ export function unlessCommitted<M extends { readonly id: Id }>(
   };
 }
 
-/** The node's own vote may count at once, because it is on disk before the round's outcome leaves. */
+/** Starts a round. The node's own vote may count at once, because it is on disk before the round's outcome leaves. */
 export function startRound(state: State, id: Id, round: Round, ctx: EPaxosCtx, background = false): void {
   state.rounds = state.rounds.set(id, round);
   ctx.persist({ background });

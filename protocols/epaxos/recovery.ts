@@ -4,6 +4,10 @@
  * If no node of its quorum has accepted a value, the command may still have committed on the fast path. Its support
  * is the number of nodes that voted for the proposal unchanged. With enough support, the quorum validates it by
  * reporting rivals: conflicting commands such that neither depends on the other. Recovery may have to wait for those.
+ *
+ * A recovery's round goes through the steps `recover`, then possibly `validate` and `wait`, and ends with `accept`.
+ * `overlap` is the least number of nodes that a fast and a slow quorum share. A round's `late` is a value that follows
+ * from a RecoverOK which arrived after the quorum was complete. Line numbers are those of EPaxos* (see index.ts).
  */
 import { equal } from "../../sim/protocol.ts";
 import type { NodeId } from "../../sim/protocol.ts";
@@ -27,7 +31,7 @@ export function onRecoveryTimeout(state: State, ctx: EPaxosCtx, id: Id): void {
   recoverStalled(state, ctx);
 }
 
-/** A recovery that waits for its rivals does not count, because they may need one too. */
+/** Starts queued recoveries up to the limit. One that waits for its rivals does not count: they may need one too. */
 function recoverStalled(state: State, ctx: EPaxosCtx): void {
   while (state.stalled.length > 0) {
     state.recovering = state.recovering.filter((id) => state.open.has(id) && !state.waiting.includes(id));
@@ -78,7 +82,10 @@ export function onRecoverOK(state: State, m: RecoverOK, from: NodeId, ctx: EPaxo
   }
 }
 
-/** The latest accepted value, as in Paxos. Otherwise a coordinator that replies has not taken the fast path. */
+/**
+ * The value that the replies settle without validation, or null. It is the latest accepted value, as in Paxos, or else
+ * a no-op if the coordinator replied, because then it has not taken the fast path.
+ */
 function evidentValue(id: Id, replies: Replies<Instance>): Decision | null {
   const accepted = Object.values(replies).filter(({ phase }) => phase === "accepted");
   if (accepted.length > 0) return accepted.reduce((a, b) => (b.acceptedBallot > a.acceptedBallot ? b : a));
@@ -124,6 +131,7 @@ export function rivalsOf(state: State, id: Id, { command, deps }: Proposal): Riv
   });
 }
 
+/** Whether the value is a command that does not depend on the instance `id`. */
 const omits = (value: Decision, id: Id): value is Proposal => value.command !== null && !includes(value.deps, id);
 
 /** Lines 61–68. */

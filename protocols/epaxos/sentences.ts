@@ -1,4 +1,8 @@
-/** The steps of EPaxos in words, for the viewer. */
+/**
+ * The steps of EPaxos in words, for the viewer. A step is one handled input, with the node's state `before` and `after`
+ * it. A handler's sentence says what the node did with the input, and `consequences` adds what followed. A falsy
+ * sentence is left out. `sent(type)` is a message that the step sent, and `to(type)` lists the recipients.
+ */
 import { equal, type Handled, type NodeId, type Sentence, type Sentences } from "../../sim/protocol.ts";
 import { describeDeps, type Deps, type Id } from "./dependencies.ts";
 import type { Message } from "./messages.ts";
@@ -7,6 +11,7 @@ import { instanceOf, type State } from "./state.ts";
 type EPaxosStep = Handled<State, Message>;
 type About = { readonly type: string; readonly id: Id; readonly ballot?: number };
 
+/** The reply that each step of a round collects. A waiting recovery collects none. */
 const REPLIES = {
   preaccept: "PreAcceptOK",
   accept: "AcceptOK",

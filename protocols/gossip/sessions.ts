@@ -61,7 +61,10 @@ export function pastOf({ token }: Request): Pick<Item, "past"> {
  */
 export const mayWrite = ({ attempt }: Request, ctx: ItemCtx): boolean => attempt === 1 || !givesGuarantees(ctx.options);
 
-/** The token for a reply, which the client merges into its session. */
+/**
+ * The token for a reply, which the client merges into its session. With read-your-writes, for example, a write to k1
+ * puts its timestamp into `must.k1`, so that later reads must reflect it.
+ */
 export function replyToken({ f, key }: Request, item: Item | undefined, ctx: ItemCtx): { readonly token?: Value } {
   if (item === undefined || !givesGuarantees(ctx.options)) return {};
   const { readYourWrites, monotonicReads, monotonicWrites, writesFollowReads } = ctx.options as SessionGuarantees;

@@ -1,4 +1,8 @@
-/** The safety theorem, and the two lemmas from which it follows. */
+/**
+ * HotStuff's safety theorem, and the two lemmas from which it follows. A block is certified once a quorum has voted
+ * for it, and committed when it heads a three-chain: three certified blocks in a row. A block's view is its term and
+ * round; the parameter `view` is something else, the invariant's access to the nodes' states.
+ */
 import { SortedMap } from "../../sim/protocol.ts";
 import type { Invariant, NodeId, View } from "../../sim/protocol.ts";
 import { GENESIS, isAfter, viewText } from "./blocks.ts";
@@ -54,7 +58,7 @@ const oneCertificatePerView: Invariant<Shown, Map<string, Seen>> = {
   },
 };
 
-/** By id. */
+/** The memory of the invariant below. Both maps are keyed by block id. */
 interface Commits {
   /** The blocks that headed a three-chain, as opposed to their ancestors. */
   readonly decided: Map<string, Seen & TreeNode>;

@@ -1,4 +1,10 @@
-/** Proposals and certificates as they arrive, and the fetching of the blocks that they refer to. */
+/**
+ * Proposals and certificates as they arrive, and the fetching of the blocks that they refer to.
+ *
+ * A quorum certificate (`qc`) proves that a quorum voted for a block, and `block.justify` is that of a block's parent.
+ * A timeout certificate (`tc`) starts a term. An orphan is a proposal whose parent is not stored yet. A fetch asks for
+ * a certified block and its ancestors `above` a height, which arrive in pages of `maxBlocks`, lowest first.
+ */
 import type { NodeId } from "../../sim/protocol.ts";
 import { isAfter, type Block, type QuorumCertificate } from "./blocks.ts";
 import { leaderOf, type HotStuffCtx } from "./context.ts";
@@ -35,7 +41,7 @@ function processProposals(state: State, ctx: HotStuffCtx): void {
   finishFetch(state, ctx);
 }
 
-/** False if the parent is missing. */
+/** Stores a block, and applies its parent's certificate. Returns false, and does nothing, if the parent is missing. */
 function attach(state: State, block: Block, ctx: HotStuffCtx): boolean {
   if (!state.blocks.has(block.justify.block)) return false;
   store(state, block);
@@ -72,6 +78,7 @@ function fetchFrom(peer: NodeId, state: State, fetching: NonNullable<State["fetc
   ctx.setTimer("fetch", ctx.options.heartbeat);
 }
 
+/** Ends the fetch if its block has arrived, or if a commit has made it obsolete. */
 function finishFetch(state: State, ctx: HotStuffCtx): void {
   if (state.fetching === null) return;
   const { qc } = state.fetching;
@@ -81,7 +88,7 @@ function finishFetch(state: State, ctx: HotStuffCtx): void {
   ctx.cancelTimer("fetch");
 }
 
-/** Every correct signer has the block on its disk. */
+/** Repeats the fetch at a random signer of the certificate, because every correct signer has the block on its disk. */
 export function onFetchTimeout(state: State, ctx: HotStuffCtx): void {
   finishFetch(state, ctx);
   if (state.fetching !== null) fetchFrom(ctx.pick(state.fetching.qc.signers), state, state.fetching, ctx);

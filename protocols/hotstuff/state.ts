@@ -1,3 +1,8 @@
+/**
+ * A HotStuff replica's state. Blocks form a tree, in which `block.justify` certifies a block's parent. A QC (quorum
+ * certificate) is a quorum of votes for one block, and a TC (timeout certificate) a quorum of timeouts in one term.
+ * A view is a term and a round.
+ */
 import { Log, SortedMap, type NodeId } from "../../sim/protocol.ts";
 import { noSessions, type Sessions, type Takeover } from "../consensus/index.ts";
 import { GENESIS, viewText } from "./blocks.ts";
@@ -23,7 +28,7 @@ export interface State extends Sessions, Takeover {
   lastVote: Vote;
   /** Certifies the locked block. It is never after `highQC`. */
   lockedQC: QuorumCertificate;
-  /** Its block is stored. */
+  /** The highest quorum certificate whose block is stored. */
   highQC: QuorumCertificate;
   /** The current term is the one after this certificate's. */
   highTC: TimeoutCertificate;

@@ -2,7 +2,10 @@ import type { Table } from "./topics.ts";
 
 type Handlers = Table<(state: any, ...rest: any[]) => void>;
 
-/** The same handlers, each followed by a step. A handler's context is its argument at the position `at`. */
+/**
+ * Wraps each handler so that `step(state, ctx)` runs after it. `at` is the position of `ctx` among the handler's
+ * arguments, from 0: it is 1 for a timer, 2 for an operation, and 3 for a message.
+ */
 export function followedBy<All extends Handlers>(handlers: All, at: number, step: (state: any, ctx: any) => void): All {
   const entries = Object.entries(handlers).map(([name, handler]) => [
     name,

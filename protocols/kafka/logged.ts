@@ -1,10 +1,13 @@
-/** The records in which `writes.lost` looks for acknowledged sends. */
+/**
+ * Shows the checker what a broker stores of the input topic, so that `writes.lost` can look for acknowledged sends:
+ * its records (`logged`), its leader epochs (`epochs`), and its replica of each partition (`copies`).
+ */
 import type { Copies, CopyFiles, Epochs, LoggedWrite } from "../../sim/protocol.ts";
 import { positionOf, type Batch } from "./batch.ts";
 import type { State } from "./state.ts";
 import { isInput } from "./topics.ts";
 
-/** Undefined once retention has deleted some. */
+/** The broker's records. Undefined if it cannot list them all, as when retention has deleted some. */
 export function logged({ role, logs, starts, image }: State): LoggedWrite[] | undefined {
   // A restarted broker opens its log files only when it has registered again. One may also have no replica.
   if (role === "broker" && Object.keys(logs).length + Object.keys(image.partitions).length === 0) return undefined;

@@ -2,6 +2,9 @@
  * Figures that need a view of several nodes or clients at once: duplicates, skipped records, lag, and the time that a
  * partition has no consumer. The observer derives them from events, and emits new events for the metrics. Work in a
  * transaction is tentative, and counts only when that commits.
+ *
+ * `at` describes the observed event: `source` is the number of the node or client that emitted it, and `sourceName`
+ * its name. In `Processed`, `late` counts the dropped records, and `behind` those older than the watermark.
  */
 import { seconds, type Observation, type Observer } from "../../sim/protocol.ts";
 import * as transactions from "./tentative-work.ts";
@@ -102,6 +105,7 @@ function release(progress: Progress, at: Observation): void {
   at.emit("partition.released", { group: progress.group, partition: progress.partition });
 }
 
+/** Moves the group's frontier forward to `until`, and reports the offsets in between as skipped. */
 function skip(progress: Progress, until: number, at: Observation): void {
   const { group, partition, frontier } = progress;
   if (until > frontier) at.emit("records.skipped", { group, partition, offsets: until - frontier });

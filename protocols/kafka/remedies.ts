@@ -1,4 +1,7 @@
-/** The settings that operators change after lost records or a stalled partition. */
+/**
+ * The settings that operators change after lost records or a stalled partition. A remedy has the `options` that
+ * simulate it, the `lines` to write into the real configuration, the `place` where they go, and its `cost`.
+ */
 import type { Remedy, RemedyCluster } from "../../sim/protocol.ts";
 import type { Options } from "./options.ts";
 import { upperCase } from "../presets/index.ts";
@@ -6,7 +9,10 @@ import { brokerNameOf } from "./properties.ts";
 
 const CONFIGS = "kafka-configs.sh --bootstrap-server HOST:PORT --alter --entity-type brokers --entity-default";
 
-/** A cluster-wide value overrides server.properties, and Kafka 4.1 stores one for min.insync.replicas by itself. */
+/**
+ * Builds a remedy that changes broker settings. Its procedure also sets the value for the whole cluster, because such a
+ * value overrides server.properties, and Kafka 4.1 stores one for min.insync.replicas by itself.
+ */
 function ofBrokers(
   name: string,
   options: Partial<Options>,
@@ -16,6 +22,7 @@ function ofBrokers(
   const edits = Object.entries(options).map(
     ([option, value]) => [brokerNameOf(option as keyof Options)!, JSON.stringify(value)] as const,
   );
+  // If the brokers are configured by variables, use their prefix: `KAFKA_CFG_` for `KAFKA_CFG_LISTENERS`.
   const [prefix] = servers.flatMap(({ environment }) =>
     Object.keys(environment).flatMap(
       (variableName) => /^KAFKA_(CFG_)?(?=(ADVERTISED_)?LISTENERS$)/.exec(variableName)?.[0] ?? [],

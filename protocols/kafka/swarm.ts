@@ -1,4 +1,8 @@
-/** How `splitbrain hunt kafka` varies the model. Timeouts are a twentieth or less of Kafka's, so that runs are short. */
+/**
+ * How `splitbrain hunt kafka` varies the model. Timeouts are a twentieth or less of Kafka's, so that runs are short.
+ * Each run picks one value from each list, so a repeated value is more likely. null leaves the option at its default,
+ * and an empty list means that it is not varied. `without` names the faults and commands that are never generated.
+ */
 import { seconds, type Settings, type Swarm, type SwarmAction, type SwarmRandom } from "../../sim/protocol.ts";
 import { usesTransactions, options as shapes, type Options } from "./options.ts";
 
@@ -33,7 +37,7 @@ const timing = {
 /** Lets the cluster form and acknowledge some sends. Otherwise a producer that gives up may leave nothing to check. */
 const WARM_UP_MS = 800;
 
-/** One broker loses its unflushed writes, which min.insync.replicas=2 with ELR tolerates. */
+/** Crashes one broker repeatedly, losing unflushed writes, which min.insync.replicas=2 with ELR tolerates. */
 const lossyRestarts: SwarmAction<Options> = ({ nodes, options, faultsEndMs }, random) => {
   if (options.replicationFactor < 2) return [];
   const broker = random.pick(nodes.filter((node) => node.startsWith("broker-")));
@@ -146,7 +150,7 @@ export const swarm: Swarm<Options> = {
       settleMs: 4 * timescaleMs,
     };
   },
-  // Also for settings that give it up, so that a hunt with one of them shows what is lost. Retention deletes by design.
+  // Delivery is checked even with settings that do not guarantee it, so that a hunt with one shows what is lost.
   guarantees: () => ({ delivered: true }),
   exemptions: [
     {

@@ -1,4 +1,4 @@
-/** The names of partitions and groups, and the cluster's metadata. */
+/** The names of partitions and groups, and the cluster's metadata. The workload sends to the input topic, `orders`. */
 import type { NodeId } from "../../sim/protocol.ts";
 import { usesTransactions, type Options } from "./options.ts";
 
@@ -71,7 +71,9 @@ export type PartitionInfo = {
   readonly leaderEpoch: number;
   /** Rises with every change. */
   readonly partitionEpoch: number;
+  /** The in-sync replicas. */
   readonly isr: readonly NodeId[];
+  /** The eligible leader replicas: those outside the ISR that may still be elected (KIP-966). */
   readonly elr: readonly NodeId[];
   readonly lastKnownLeader: NodeId;
 };

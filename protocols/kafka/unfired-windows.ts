@@ -1,4 +1,8 @@
-/** The windows that have not fired when the run ends. */
+/**
+ * Reports the event-time windows that have ended but not fired when the run ends. A window fires when the watermark,
+ * the lowest among a consumer's active partitions, reaches its end. A long-delayed window is "overdue" if one partition
+ * holds it back, and otherwise "waiting" for later records. `quietFor` is how long a partition has had no records.
+ */
 import { seconds, type Observation, type Observer } from "../../sim/protocol.ts";
 
 interface Input {

@@ -2,6 +2,9 @@
  * Kafka's work: each consumer group has to process every acknowledged record. A record is identified by its key and
  * value. It is pending for a group from its acknowledgement until the group processes it. A pending record counts as
  * lost once the group has passed its place in the log, or the log has been truncated there.
+ *
+ * This observer turns the run's events into one outcome per group and record, for the metrics `work.records.*`. Work in
+ * a transaction is tentative until that commits. `at.source` is the number of the client that emitted an event.
  */
 import type { SucceededOperation, Work, WorkObservation, WorkObserver } from "../../sim/protocol.ts";
 import { placeInLog } from "./batch.ts";
@@ -57,6 +60,7 @@ interface Memory {
 
 const recordOf = (key: string, value: unknown): string => `${key} ${JSON.stringify(value)}`;
 
+/** Decodes an offset from the history. If the topic had grown, it also encodes the number of partitions (`among`). */
 function placeOf(memory: Memory, key: string, inHistory: number): Place {
   const { among, offset } = placeInLog(inHistory);
   memory.hasGrown ||= among !== undefined && among !== memory.partitions;
@@ -99,6 +103,7 @@ function completeEach(memory: Memory, committed: readonly ConsumersWork[], at: W
   for (const work of committed) complete(memory, work, at);
 }
 
+/** Counts a consumer's polled records as processed, or as undecodable, and reports duplicates. */
 function complete(memory: Memory, work: ConsumersWork, at: WorkObservation): void {
   const { consumer, group: name, partition, offsets, skipped = [], next } = work;
   advance(memory, name, partition, next);
@@ -147,8 +152,8 @@ function dropOvertaken({ groups, sent, hasGrown }: Memory, at: WorkObservation):
 }
 
 /**
- * For a run that does not track which replicas have each write. A later leader may have stored another record at the
- * same offset, so the epoch must match.
+ * Reports the pending records in a truncated range as lost, for a run that does not track which replicas have each
+ * write. A later leader may have stored another record at the same offset, so the epoch must match.
  */
 function dropTruncated({ groups }: Memory, first: Place & { readonly records: number }, at: WorkObservation): void {
   for (const [name, { pending }] of groups) {

@@ -1,4 +1,10 @@
-/** The service and its database. A transaction changes a row and adds an event to the outbox. */
+/**
+ * The service and its database. A transaction changes a row and adds an event to the outbox, a table from which relays
+ * publish events to the consumer. A dual write skips the outbox, and publishes directly after the commit.
+ *
+ * An event's `number` is its transaction's id, and `cursor` the highest id published so far. A claim is a relay's
+ * expiring lock on an event or a key.
+ */
 import { ms, type Request } from "../../sim/protocol.ts";
 import { consumerOf, databaseOf, type Event, type Node, type State } from "./state.ts";
 

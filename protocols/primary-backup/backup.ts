@@ -1,6 +1,9 @@
 /**
  * A backup applies the primary's log in order. Real systems replicate over TCP, so a backup here does what TCP would: it
  * buffers entries that arrive early and asks for missing ones without waiting for a heartbeat.
+ *
+ * `matched` is the length up to which its log is known to equal the primary's, and `Held` acknowledges that length.
+ * `primaryLength` is the longest log of the primary that it has heard of. An Append without entries is a heartbeat.
  */
 import { equal, type NodeId } from "../../sim/protocol.ts";
 import { append, epochBefore, lastEpoch, rollBack } from "./log.ts";

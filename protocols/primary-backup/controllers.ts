@@ -1,4 +1,7 @@
-/** What the controllers know together, for the reasons that reports give. */
+/**
+ * The state of the controllers, which decide failovers, as seen from outside. Reports use it to explain why there is no
+ * primary. `state(node)` is undefined for a node that is down, and a node that cannot reach itself is down or paused.
+ */
 import type { LiveFacts } from "../../sim/protocol.ts";
 import { isPrimary, type Config, type State } from "./state.ts";
 
@@ -15,7 +18,7 @@ export interface Controllers {
   readonly deciding: readonly string[];
   /** Such as `at most 1 of 3 reach each other, and a failover needs 2`. */
   readonly shortfall: string;
-  /** The newest that a deciding one has. */
+  /** The newest configuration that a deciding controller has. Undefined if none is deciding. */
   readonly config: Config | undefined;
   isReachedBy(node: string): boolean;
 }
@@ -34,7 +37,7 @@ export function controllersIn({ nodesOf, reachable, state }: Cluster, atLeast = 
   };
 }
 
-/** Why the node is no working primary, as a predicate. */
+/** Why the node is not a working primary, as the rest of a sentence, such as "is down". */
 export function absenceOf(node: string, controllers: Controllers, { state, reachable }: Cluster): string | undefined {
   if (state(node) === undefined) return "is down";
   if (reachable(node, [node]).length === 0) return "is paused";

@@ -1,4 +1,8 @@
-/** A database's life cycle: heartbeats, the lease, promotion and demotion. */
+/**
+ * A database's life cycle: heartbeats, the lease, promotion and demotion. An epoch is one configuration, which names
+ * the primary. With `fencing`, the primary renews its lease by reading that configuration from the controllers' Raft
+ * group. `inherited` is the length of the log at the last start or promotion.
+ */
 import { SortedMap } from "../../sim/protocol.ts";
 import { measureLag } from "./lag.ts";
 import { append, lastEpoch } from "./log.ts";

@@ -1,6 +1,10 @@
 /**
  * The safety properties of primary-backup. An epoch is one configuration, with at most one primary. The properties of
  * failovers remember the replies to clients, and look for them in the log of each newly promoted database.
+ *
+ * In a node's shown state, `safe` is the primary's number of committed entries. `lossless` is true on a primary whose
+ * replication mode guarantees that a failover loses nothing. `applied` is present only on a backup that serves reads.
+ * The comment on an invariant with a table as its memory describes that table.
  */
 import { equal, type Invariant, type NodeId, type Value, type View } from "../../sim/protocol.ts";
 import { epochBefore } from "./log.ts";

@@ -1,4 +1,4 @@
-/** Where a run depends on something that the model leaves out. */
+/** Notes for a report, where a run depends on something that the model leaves out. Each is undefined if it does not. */
 import type { InjectedFault, ModelLimit } from "../../sim/protocol.ts";
 import { hasFailedOver, noteOn, SLOW_DISK } from "../presets/index.ts";
 import type { Options } from "./options.ts";

@@ -1,4 +1,8 @@
-/** Why a primary cannot acknowledge a write, and why none is promoted. */
+/**
+ * Explanations for reports and the live viewer: why reads may be stale (`staleReads`), why no primary is promoted
+ * (`noLeader`), and why an operation waits (`obstacle`). Each returns the first cause that applies. `because` attaches
+ * a category to the text, and `unreachable` describes a broken link or returns undefined.
+ */
 import { because, type Live } from "../../sim/protocol.ts";
 import { absenceOf, controllersIn, primariesIn } from "./controllers.ts";
 import { hasReplicas, usesStandby, type Options } from "./options.ts";

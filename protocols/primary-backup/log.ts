@@ -1,4 +1,7 @@
-/** The replication log, and the rows that are kept in step with it. */
+/**
+ * The replication log, and two indexes that are kept in step with it: `rows` lists each key's written values in order,
+ * and `positions` maps a write's id to its place in the log.
+ */
 import { Log, type Value } from "../../sim/protocol.ts";
 import { projected } from "../presets/index.ts";
 import { isWrite, type Context, type Entry, type State } from "./state.ts";

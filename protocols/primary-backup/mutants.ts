@@ -1,4 +1,7 @@
-/** Primary-backup with one rule broken. */
+/**
+ * Injected bugs: primary-backup with one rule broken. `needs` has the options under which a bug shows, and `asks` the
+ * operations that reveal it.
+ */
 import type { Mutant } from "../../sim/protocol.ts";
 import { rowCount } from "./log.ts";
 import { isAtLeast, positionAt } from "./replica.ts";

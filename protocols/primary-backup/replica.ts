@@ -1,6 +1,10 @@
 /**
  * Read replicas. A backup stores an entry, applies it after `applyLag`, and serves reads from what it has applied. As in
  * PostgreSQL and MySQL it does not wait for the entry to commit, so it can return a row that a failover rolls back.
+ *
+ * A position is an epoch and a log length. A client's token has the latest position that its session has seen, and the
+ * time of its last write. A read is `parked` while it waits for that position. `unapplied` maps a log length to whether
+ * its lag is over. A restarted backup `isRecovering`, and redirects reads, until it has applied entries again.
  */
 import { sample, SortedMap, type Reply, type Request, type Value } from "../../sim/protocol.ts";
 import { scan, type ScanRange } from "../../sim/protocol/parts/scan.ts";
@@ -93,7 +97,7 @@ export function appliedReport({ applied, inherited, isRecovering }: State, { opt
   return { applied: isRecovering ? inherited : applied };
 }
 
-/** The log matches the primary's further than before. */
+/** Schedules the newly stored entries to be applied. Call it when `matched` has advanced. */
 export function scheduleApply(state: State, ctx: Context): void {
   const { applyLag } = ctx.options;
   if (!hasReplicas(ctx.options) || (state.matched <= state.applied && !state.isRecovering)) return;

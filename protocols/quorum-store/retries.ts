@@ -1,6 +1,8 @@
 /**
  * A write that reaches two coordinators gets two dots. In Riak it becomes two siblings, one of which can survive the
  * write that replaces the other. Here each sibling names its write, so that its copies are read and replaced together.
+ *
+ * A dot identifies one version by its coordinator and a counter. Siblings are the concurrent versions of a key.
  */
 import type { ClientId } from "../../sim/protocol.ts";
 

@@ -1,6 +1,9 @@
 /**
  * Client sessions (dissertation §6.3): the cached replies that make retries safe. A client can have many operations
  * open at once, and they can be applied in any order.
+ *
+ * By client, `state.sessions` has the lowest sequence number that it still waits for (`firstOpen`), `state.replies` its
+ * cached replies, and `state.activeAt` the time of its last command.
  */
 import type { ClientId, Reply } from "../../sim/protocol.ts";
 import type { RaftCtx } from "./context.ts";
@@ -30,6 +33,7 @@ export function replyAmong(replies: Remembered | null, sequence: number): Reply 
 export function withReply(replies: Remembered | null, sequence: number, reply: Reply, firstOpen: number): Remembered {
   if (replies === null || replies.highest < firstOpen) return link(null, sequence, reply, MIN_ROOM);
   if (replies.room > 0) return link(replies, sequence, reply, replies.room - 1);
+  // The list is full, so rebuild it from the replies that the client still waits for.
   const open = openAmong(replies, firstOpen);
   const kept = open.reduceRight<Remembered | null>(
     (earlier, cached) => link(earlier, cached.sequence, cached.reply, 0),

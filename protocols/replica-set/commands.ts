@@ -1,4 +1,8 @@
-/** What a member does with a driver's commands. */
+/**
+ * What a member does with a driver's commands, under MongoDB's names: Hello is a health check, Update a write, and Find
+ * a read. The oplog is the replicated log, and a position in it is a length. The cluster time is a logical clock that
+ * messages carry. The write concern `w` is how many members must have a write, and `j` that the primary syncs it.
+ */
 import type { ClientId } from "../../sim/protocol.ts";
 import { isOpen } from "./open-writes.ts";
 import { opTimeAt, timeAt } from "./oplog.ts";
@@ -17,6 +21,7 @@ export function onUpdate(state: State, { write, clusterTime }: Of<"Update">, cli
   state.clusterTime = Math.max(state.clusterTime, clusterTime);
   if (!isWritable(state)) return ctx.send(client, { type: "NotWritablePrimary", operation });
 
+  // For a retry, this is the position of the write in the oplog.
   const known = ctx.rules.earlierAttempt(state, operation);
   if (known === undefined && isTooOld(state, write)) return;
   if (known === undefined) appendEntry(state, write, ctx);
@@ -75,6 +80,7 @@ function readLinearizably(state: State, read: Read, client: ClientId, ctx: Conte
   replicate(state, ctx);
 }
 
+/** On the primary: appends a no-op, so that the oplog reaches a cluster time for which a read waits. */
 export function appendNote(state: State, clusterTime: number, ctx: Context): void {
   if (state.role !== "primary" || timeAt(state.oplog, state.oplog.length) >= clusterTime) return;
   state.clusterTime = Math.max(state.clusterTime, clusterTime);

@@ -2,6 +2,9 @@
  * A client's driver: it monitors the members, selects one for each operation, retries, and keeps the session's times.
  * `servers` has what each member's last `hello` said. An operation without a suitable member stays pending, and is
  * tried again at the next `hello` response or retry.
+ *
+ * `clusterTime` is the highest logical time that it has seen. `operationTime` is that of the session's latest
+ * operation, which a causally consistent read waits for. `open` has the sequence numbers of its writes in progress.
  */
 import { defineClient, SortedMap, type ClientCtx, type NodeId, type Operation } from "../../sim/protocol.ts";
 import { dataBearing } from "./members.ts";
@@ -54,6 +57,7 @@ function onHelloOk(driver: Driver, { term, isPrimary, sentAt }: Of<"HelloOk">, n
   }
 
   const before = driver.servers[node]?.roundTrip;
+  // `sentAt` is null if the member announced a new role unasked, which measures no round trip.
   const measured = sentAt === null ? (before ?? 0) : Math.max(0, ctx.now - sentAt);
   // The weight of a new sample is 0.2 in the drivers' specification.
   const roundTrip = Math.round(0.2 * measured + 0.8 * (before || measured));

@@ -1,6 +1,9 @@
 /**
  * Elections as in MongoDB's protocol version 1: a dry run, then a vote in the next term. The dry run is like Raft's
  * pre-vote. It asks for votes in the next term without entering it, so a member that cannot win deposes no primary.
+ *
+ * An arbiter votes, but stores no data. In a takeover, a member of higher priority challenges a working primary.
+ * StepUp comes from a primary that hands off, and starts an election without a dry run.
  */
 import type { NodeId } from "../../sim/protocol.ts";
 import { outranks } from "./handoff.ts";
@@ -53,7 +56,10 @@ function requestVotes(state: State, isDryRun: boolean, ctx: Context): void {
   countVotes(state, ctx);
 }
 
-/** Otherwise two members that reach only the arbiter would depose each other in turn (SERVER-27125). */
+/**
+ * An arbiter refuses its vote while it knows a primary of at least the candidate's priority. Otherwise two members that
+ * reach only the arbiter would depose each other in turn (SERVER-27125).
+ */
 const protectsPrimary = ({ isArbiter, primary }: State, candidate: NodeId, ctx: Context): boolean =>
   isArbiter && primary !== null && primary !== candidate && priorityOf(primary, ctx) >= priorityOf(candidate, ctx);
 

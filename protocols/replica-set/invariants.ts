@@ -1,4 +1,7 @@
-/** The safety properties of replica-set. */
+/**
+ * The safety properties of replica-set. The oplog is the replicated log, and `committed` counts its majority-committed
+ * entries. The primary shows the role "leader". Messages number the entries from 1.
+ */
 import type { Invariant, NodeId, View } from "../../sim/protocol.ts";
 import { termAt } from "./oplog.ts";
 import type { Shown } from "./state.ts";

@@ -1,4 +1,8 @@
-/** Why an operation waits for a primary, or for its write concern. */
+/**
+ * Explanations for reports and the live viewer: why reads may be stale (`staleReads`), why no primary is elected
+ * (`noLeader`), and why an operation waits for a primary or for its write concern `w` (`obstacle`). Each returns the
+ * first cause that applies. A node that cannot reach itself is down or paused.
+ */
 import { because, type Live } from "../../sim/protocol.ts";
 import { dataBearing, electable, hasVote, voteMajority, writeMajority } from "./members.ts";
 import { opTimeAt, timeAt } from "./oplog.ts";

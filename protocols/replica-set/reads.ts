@@ -6,7 +6,10 @@ export function resultAt(state: State, { operation, key }: Read, length: number)
   return { operation, operationTime: timeAt(state.oplog, length), ...documentAt(state, key, length) };
 }
 
-/** A member that has just started has no majority-committed snapshot until it learns a commit point. */
+/**
+ * Answers the waiting reads whose `afterClusterTime` the snapshot has reached. A member that has just started has no
+ * majority-committed snapshot until it learns a commit point.
+ */
 export function serveReads(state: State, ctx: Context): void {
   if (state.reads.size === 0) return;
   const length = ctx.rules.snapshotLength(state, ctx.options);
@@ -22,7 +25,10 @@ export function serveReads(state: State, ctx: Context): void {
   }
 }
 
-/** The time that a waiting read needs may be that of a write which was rolled back, and which no entry will reach. */
+/**
+ * Asks the primary for a no-op entry (a note) at the latest time that a read waits for. That may be the time of a write
+ * which was rolled back, and which no entry would otherwise reach.
+ */
 export function requestNote({ reads, oplog, primary }: State, ctx: Context): void {
   let clusterTime = 0;
   for (const { read } of reads.values()) clusterTime = Math.max(clusterTime, read.afterClusterTime);

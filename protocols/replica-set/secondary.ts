@@ -1,4 +1,10 @@
-/** A secondary copies the primary's oplog, and rolls back the entries of its own that the primary lacks. */
+/**
+ * A secondary copies the primary's oplog, and rolls back the entries of its own that the primary lacks.
+ *
+ * A batch attaches if the local entry before it has the batch's `previousTerm`. A streamed batch that does not waits in
+ * `early`. A catch-up (a heartbeat or a resend) that does not is answered with `resumeFrom`, the position from which to
+ * send. `matched` is the length up to which the oplog is known to equal the primary's.
+ */
 import type { NodeId } from "../../sim/protocol.ts";
 import { outranks, scheduleTakeover } from "./handoff.ts";
 import { append, rollBack, termAt } from "./oplog.ts";

@@ -5,6 +5,12 @@
  *     serializable, several        prepare → commit → finish
  *     read-only, with `clocks`     snapshot
  *     snapshot isolation           now → read → prepare → tick → commit → finish
+ *
+ * - A step is one read or write, whose second element is its key.
+ * - `now` and `tick` get the start and the commit timestamp from the oracle, and `finish` releases the locks.
+ * - A shard refuses with "conflict" (restart), "locked" (waiting may help) or "uncertain" (read at a later timestamp).
+ * - `restarts` counts an operation's aborted attempts, and `waits` the times that this attempt has waited for a lock.
+ * - With `holdLocks`, shards keep their locks after the commit, until the commit wait is over (`sb_heldOn`, `sb_held`).
  */
 import type { Request, Step } from "../../sim/protocol.ts";
 import { holdsLocks, timestampNow, uncertaintyLimit, usesClocks } from "./clocks.ts";
@@ -134,7 +140,7 @@ export function onResponse(state: State, operation: string, shard: string, respo
   else advance(state, txn, response, ctx);
 }
 
-/** `last` is the phase's last response, which is its only one wherever it is used. */
+/** Moves on from a completed phase. `last` is its last response, which is its only one wherever it is used. */
 function advance(state: State, txn: Transaction, last: Response, ctx: Ctx): void {
   if (holdsLocks(ctx.options) && last.decision?.isCommitted === true) {
     const shards = txn.phase === "execute" ? [txn.primary] : txn.prepared;

@@ -1,6 +1,9 @@
 /**
  * The state machine of one shard. Raft replicates its data, its locks and its decisions, so a participant keeps its vote
  * through a failover. Every operation is idempotent, because a caller repeats it if its Raft session has expired.
+ *
+ * A transaction's primary shard stores its decision. `startTs` is the snapshot's timestamp under snapshot isolation,
+ * and null under two-phase locking. `clocks` is the option that takes commit timestamps from the coordinators' clocks.
  */
 import { SortedMap } from "../../sim/protocol.ts";
 import type { Reply, Step, Value } from "../../sim/protocol.ts";
@@ -131,6 +134,7 @@ function read(shard: Shard, { keys, startTs }: Requests["read"], rules: ShardRul
   for (const key of keys) {
     const versions = shard.data.get(key) ?? [];
     const visible = versions.find(({ commitTs }) => (commitTs ?? 0) <= startTs);
+    // The version that the snapshot needs may have been discarded.
     if (visible === undefined && versions.length === VERSIONS_KEPT) return { refused: "conflict" };
     snapshot[key] = withoutTimestamp(visible);
   }
@@ -258,6 +262,7 @@ export function operations(rules: ShardRules): Pick<StateMachine<Shard, {}>, "ap
     <Input>(handler: (shard: Shard, request: Input, rules: ShardRules) => Response | void) =>
     (shard: Shard, { value }: { readonly value: Value }): Reply =>
       respond(handler(shard, value as Input, rules) ?? {});
+  // A timestamp is the index in the Raft log: `now` reads it, and `tick` appends an entry to get a new one.
   // The first shard is the timestamp oracle. A commit timestamp exceeds every timestamp that was issued before it.
   const timestamp = (_shard: Shard, _request: unknown, { index }: { readonly index: number }): Reply =>
     respond({ timestamp: index });

@@ -1,3 +1,7 @@
+/**
+ * The safety properties of Viewstamped Replication. An op-number is a position in the log. A node shows its view number
+ * as `term`; the parameter `view` is something else, the invariant's access to the nodes' states.
+ */
 import { equal } from "../../sim/protocol.ts";
 import type { Invariant, NodeId } from "../../sim/protocol.ts";
 import { describeCommand, type Command } from "../consensus/index.ts";

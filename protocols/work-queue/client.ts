@@ -2,6 +2,10 @@
  * A client produces jobs and runs workers. By default it has one worker, which receives a job whenever the workload
  * issues a dequeue. With the option `workers` it has that many, and they poll on their own, or
  * share a poller (`poller.ts`).
+ *
+ * A dequeue is the workload's operation. A receive, or poll, is one request for jobs, which the queue answers with
+ * Leased or Empty. Its `operation` is null if the worker polls on its own. `attempts` has the jobs that the client
+ * holds. Over says that a lease has ended. A hidden job is in the queue, but cannot be received now.
  */
 import { defineClient, ms, seconds, type Operation } from "../../sim/protocol.ts";
 import { onRetry, request, RETRY_INTERVAL, stopRetrying, type ClientState, type Poll } from "./client-state.ts";

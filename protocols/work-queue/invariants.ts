@@ -2,6 +2,9 @@
  * The safety properties of the queue, the dead-letter queue and the store. The first node is the queue. The last is
  * the store, which also has the dead-letter queue. A lease's `ended` is 0 while it is active, and its token is both
  * its receipt handle and its fencing token.
+ *
+ * To settle a job is to remove it from the queue, as completed or as dead (`isDead`). A redrive moves a dead job back.
+ * The store's `effects` are the jobs' results, and its `fences` the highest tokens that it has seen.
  */
 import type { Breach, Invariant, NodeId, View } from "../../sim/protocol.ts";
 import { fenceOf, firstOf, inFlight, keyOf } from "./rules.ts";

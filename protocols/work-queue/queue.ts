@@ -2,6 +2,9 @@
  * The queue: it stores jobs, tracks their leases, and retries or dead-letters the jobs that workers do not complete.
  * A lease is SQS's visibility timeout, and its token the receipt handle. A job without attempts left stays in
  * `deadLettering`, and is sent to the dead-letter queue (Bury) at every sweep until that acknowledges it.
+ *
+ * A lease's `ended` is 0 while it is active. A worker extends it with Renew, and reports the job's outcome with Settle.
+ * Over tells the worker that its lease has ended. A redrive returns a job from the dead-letter queue.
  */
 import { ms, seconds } from "../../sim/protocol.ts";
 import { headsOf } from "./heads.ts";

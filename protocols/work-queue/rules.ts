@@ -16,6 +16,7 @@ export const jobsOf = ({ jobs }: State, key: string): ReturnType<State["jobs"]["
 
 export const firstOf = (state: State, key: string): string | undefined => jobsOf(state, key).next().value?.[0];
 
+/** The jobs with an active lease. A lease's `ended` is 0 until it ends. */
 export const inFlight = ({ leases }: State): string[] =>
   Object.keys(leases).filter((name) => leases[name]!.ended === 0);
 

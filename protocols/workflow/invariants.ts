@@ -1,6 +1,9 @@
 /**
  * The safety properties of the engine. Most read the durable part of the server's journal, one entry at a time.
  * The journal has the events of all runs, and its first `reported` entries are durable. Run 0 is the schedule.
+ *
+ * A run is one history of a workflow. A workflow task is a worker's replay of that history, which returns new commands.
+ * An activity is a step's work, retried in attempts. A tick is the number of a scheduled time.
  */
 import { SortedMap, type Invariant, type NodeId, type View } from "../../sim/protocol.ts";
 import { isResult, type Entry } from "./history.ts";

@@ -72,6 +72,7 @@ function countKept(memory: Memory, number: number, at: Observation, isRunOver = 
   }
 }
 
+/** Counts one effect, and whether it is repeated or late. It also updates the effects that are still to be undone. */
 function onEffect(memory: Memory, work: Work, at: Observation): void {
   onWorkEnded(memory, work, at);
   const { step, iteration, idempotent } = work;
@@ -277,7 +278,10 @@ export const metrics: { readonly [name: string]: EventMetric } = {
   }),
 };
 
-/** A workflow that fails to replay is stuck long before it is overdue. */
+/**
+ * Returns a sentence for the report, if workflows were stuck at the end. A workflow that fails to replay is stuck long
+ * before it is overdue.
+ */
 export function unfinished(values: { readonly [name: string]: number | null | undefined }): string | undefined {
   const started = values["workflows.started.count"] ?? 0;
   const stuck = values["workflows.stuck.last"] ?? 0;

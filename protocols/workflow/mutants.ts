@@ -1,4 +1,4 @@
-/** The engine with one rule broken. The page names the report that each is modelled on. */
+/** Injected bugs: the engine with one rule broken. README.md names the bug reports that most are modelled on. */
 import type { Mutant } from "../../sim/protocol.ts";
 import { isResult } from "./history.ts";
 import { rules, type Rules } from "./rules.ts";

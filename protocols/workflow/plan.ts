@@ -1,4 +1,7 @@
-/** The user's workflow with its defaults filled in, and the part that each node plays. */
+/**
+ * The user's workflow with its defaults filled in, and the part that each node plays. A step is an activity (work that
+ * a worker runs and retries), a sleep, or a wait for a signal. A compensation is an activity that undoes a step.
+ */
 import { isBelow, ms, seconds, type NodeId } from "../../sim/protocol.ts";
 import type { ActivityOptions, FailurePolicy, Options, RetryPolicy, StepOptions } from "./options.ts";
 
@@ -88,7 +91,10 @@ interface Picker {
 
 const THOUSAND = Array.from({ length: 1000 }, (_, index) => index);
 
-/** The position of the event that happens, of several that exclude each other; -1 for none. */
+/**
+ * Picks one of several mutually exclusive events, and returns its index, or -1 for none. With 0.1 and 0.2, it returns
+ * 0 in 10% of the calls, 1 in 20%, and -1 in the rest.
+ */
 export function whichHappens(ctx: Picker, ...probabilities: number[]): number {
   const millionths = ctx.pick(THOUSAND) * 1000 + ctx.pick(THOUSAND);
   let from = 0;

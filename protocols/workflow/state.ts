@@ -1,4 +1,11 @@
-/** The state of the server, the workers and the services, and the messages between them. */
+/**
+ * The state of the server, the workers and the services, and the messages between them. The terms are Temporal's.
+ *
+ * - A run is one history of a workflow. Continue-as-new or a redrive starts another run of the same execution.
+ * - A workflow task asks a worker to replay a run's history, and to return the next commands.
+ * - An activity is a step's work, which a worker performs in attempts, often by calling a service.
+ * - The journal is the server's log of the events of all runs.
+ */
 import { Log, SortedMap, type Ctx, type NodeId, type ToClient } from "../../sim/protocol.ts";
 import type { Carry, Command, Entry, Event, Outcome } from "./history.ts";
 import type { Options } from "./options.ts";
@@ -128,8 +135,11 @@ export interface State {
   readyWorkflows: SortedMap<string, number>;
   readyActivities: SortedMap<string, Pick<Token, "run" | "id">>;
   hasNewTasks: boolean;
+  /** How many open runs are stuck. */
   stuck: number;
+  /** The length of the journal when the last sync began. */
   synced: number;
+  /** The gauges as last reported. */
   levels: Levels | null;
   /** Each worker's last poll, so that a repeated one gets the same tasks. */
   polls: Record<NodeId, Of<"Tasks">>;

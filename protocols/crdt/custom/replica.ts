@@ -1,4 +1,8 @@
-/** One interface over both forms of a user's type. Only this file calls the user's `updates`, `merge` and `value`. */
+/**
+ * One interface over both forms of a user's CRDT: a plain type, whose state is immutable data, and an encoded type,
+ * whose state is a library's document that changes in place. Only this file calls the user's `updates`, `merge` and
+ * `value`. An encoded type's functions run in `withAmbient`, which makes the global clock and randomness repeatable.
+ */
 import type { Value } from "../../../sim/protocol.ts";
 import { withAmbient, type Ambient } from "../../../sim/protocol/ambient.ts";
 import { elementsOf, textOf } from "../elements.ts";
@@ -40,6 +44,7 @@ export const valueAfter = (type: Definition, first: Saved | undefined, ...others
 export const stateAfter = (type: Definition, first: Saved | undefined, ...others: Saved[]): Saved =>
   withScratch(type, first, others, (replica) => replica.save());
 
+/** Loads `first` into a temporary replica, merges `others` into it, and returns what `read` finds there. */
 function withScratch<Result>(
   type: Definition,
   first: Saved | undefined,
@@ -64,6 +69,7 @@ function idOf(name: string): number {
 export function withoutBytes(saved: Saved): Saved {
   if (!("bytes" in saved)) return saved;
   let text = "";
+  // In chunks, because a call takes a limited number of arguments.
   for (let at = 0; at < saved.bytes.length; at += 8192) {
     text += Reflect.apply(String.fromCharCode, null, saved.bytes.subarray(at, at + 8192));
   }
@@ -76,6 +82,7 @@ function contentOf(saved: Saved): unknown {
   return new Uint8Array(text.length).map((_, at) => text.charCodeAt(at));
 }
 
+/** Copies a result of `value`. A set's elements are put in a canonical order, so that equal sets compare as equal. */
 function comparable({ spec }: Definition, returned: unknown): Value {
   const value = plainCopy(returned, "value");
   return spec === "add-wins-set" && Array.isArray(value) ? elementsOf(value.map(textOf)) : value;

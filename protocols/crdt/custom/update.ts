@@ -1,4 +1,8 @@
-/** Makes one update, and records the arguments that it used. */
+/**
+ * Applies one update to a replica of a user's CRDT. An `Intent` says which update to make. The user's function may
+ * also read a clock, a list position or random numbers from its context. Each is chosen on first use and recorded in
+ * the resulting `Applied`, so that the update can be replayed and reported.
+ */
 import { ms, seconds, type Value } from "../../../sim/protocol.ts";
 import { dotOf, type Vector } from "../context.ts";
 import type { Seen } from "../type.ts";
@@ -18,6 +22,7 @@ export interface Applied extends Seen {
 export type Choose = (limit: number, purpose: "clock" | "index" | "random") => number;
 
 export interface Intent extends Pick<Seen, "f" | "key" | "value" | "client" | "replica" | "nth"> {
+  /** The version vector of the updates that the replica has applied before this one. */
   readonly saw: Vector;
   readonly index: number | undefined;
   /** The possible readings of the node's clock. */

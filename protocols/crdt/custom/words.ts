@@ -14,6 +14,7 @@ export const clockText = (ns: number): string => `${ns / ms(1)}ms`;
 
 export const updateName = ({ f, value, replica }: Applied): string => `${replica}'s ${f}(${show(value)})`;
 
+/** For example `insert(5) at index 0`. The value is omitted if there is no named spec and the update takes none. */
 export function updateText(
   { updates, spec }: Definition,
   { f, value, index, choices, readsClock, time }: Applied,

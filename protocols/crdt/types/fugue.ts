@@ -17,6 +17,7 @@ interface Place {
 }
 type Element = Written<Place>;
 
+/** Orders the elements by an in-order traversal, with earlier siblings first. `define` computes the same order. */
 function arrange(elements: readonly Element[]): Element[] {
   const children = new Map<string, Element[]>();
   const nameOf = ({ parent, side }: Place): string => `${side} of ${parent}`;
@@ -80,7 +81,7 @@ function define(elements: readonly Element[]): Element[] {
   return itemsFrom(root.left);
 }
 
-/** A new element without siblings is next to its parent. */
+/** Where a new element goes: next to its parent. Undefined if it has siblings, or its parent is not in `arranged`. */
 function indexFor({ place: { parent, side } }: Element, arranged: readonly Element[]): number | undefined {
   const parentIndex = arranged.findIndex(({ dot }) => dot === parent);
   const hasSibling = arranged.some(({ place }) => place.parent === parent && place.side === side);
@@ -95,6 +96,7 @@ export const fugue = textOf<Place>({
   arrange,
   define,
   indexFor,
+  // An insert becomes the right child of its left neighbour if that has none, or else the left child of its right one.
   between(left, right, elements) {
     const parent = left?.dot ?? null;
     const isFree =

@@ -13,6 +13,7 @@ import { isLater } from "../type.ts";
 type After = Dot | null;
 type Element = Written<After>;
 
+/** Orders the elements by a depth-first traversal, with the latest sibling first. */
 function arrange(elements: readonly Element[]): Element[] {
   const children = new Map<After, Element[]>();
   for (const element of elements) children.set(element.place, [...(children.get(element.place) ?? []), element]);

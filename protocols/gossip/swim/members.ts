@@ -1,4 +1,8 @@
-/** The member list and the precedence of updates (§4.2): memberlist's aliveNode, suspectNode, deadNode and refute. */
+/**
+ * The member list and the precedence of updates (§4.2), after aliveNode, suspectNode, deadNode and refute in
+ * HashiCorp's memberlist. An update says that a node is alive, suspect or dead, in one of its incarnations. Only the
+ * node itself raises its incarnation number, which it does to refute an accusation that it is suspect or dead.
+ */
 import type { NodeId } from "../../../sim/protocol.ts";
 import { applyAwarenessDelta } from "./awareness.ts";
 import { ownAliveUpdate, queueBroadcast } from "./broadcasts.ts";

@@ -1,6 +1,10 @@
 /**
  * How a leader serves fetches. Each covers all of the sender's partitions on this broker. A fetch that finds no records
  * is parked until some arrive or its wait ends (a long poll). Each sender has at most one parked fetch.
+ *
+ * `ReplicaFetch` comes from a follower, which reads to the end of the log. `Fetch` comes from a consumer, which reads
+ * only below the high watermark, the end of the committed records. A consumer's offset that is outside the log is reset
+ * to its start or its end. `moved` in a response means that this broker could not serve one of the partitions.
  */
 import type { NodeId } from "../../../sim/protocol.ts";
 import { endOf, epochEnd, readBatches, type EpochEnd } from "../batch.ts";

@@ -4,6 +4,9 @@
  *
  * A rebalance collects a JoinGroup from every member in `joined`. It completes with a new generation when all have
  * joined, or when its timer fires. A member's `answered` is the id of the JoinGroup that got its assignment.
+ *
+ * A generation is one assignment of partitions to members. In a new group's first rebalance, `initial` is the number of
+ * members when its delay last started, and otherwise it is null. An error code of "" means success.
  */
 import type { Member } from "../batch.ts";
 import type { ErrorCode, Membership, Of } from "../messages.ts";
@@ -66,6 +69,7 @@ export function onHeartbeat(state: State, request: Of<"Heartbeat">, client: stri
 export function onJoinGroup(state: State, request: Of<"JoinGroup">, client: string, ctx: Node): void {
   const { id, group: name, member, generation, owned } = request;
   const error = checkMembership(state, request);
+  // A consumer that is not a member yet sends the generation -1.
   const isRemovedMember = error === "UNKNOWN_MEMBER_ID" && generation >= 0;
   if (error === "NOT_LEADER_OR_FOLLOWER" || isRemovedMember) {
     return ctx.send(client, { type: "JoinGroupResponse", id, error, generation, assignment: [], members: [] });

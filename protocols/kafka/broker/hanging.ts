@@ -12,6 +12,7 @@ export function watchTransactions(state: State, ctx: Node): void {
     const time = ctx.now - startedAt;
     if (status !== "Ongoing" || time < transactionTimeout) delete state.overdue[id];
     else state.overdue[id] = (state.overdue[id] ?? 0) + 1;
+    // `overdue` counts the heartbeats since the timeout. Testing for equality reports each transaction only once.
     if (state.overdue[id] === Math.ceil(transactionCleanupInterval / brokerHeartbeatInterval) + 3) {
       ctx.emit("transaction.hanging", { id, time });
     }

@@ -2,6 +2,9 @@
  * A partition's leader: appends, the in-sync replicas (ISR) and the high watermark. After Kafka's Partition.scala and
  * Replica.scala. The high watermark is the lowest log end in the ISR, and the records below it are committed. A fetch
  * shows a follower's log end. The leader only proposes changes of the ISR, one at a time, and the controller decides.
+ *
+ * `ends` has the end of each local log. `settledEnds` is how much of it the leader counts for the high watermark, which
+ * lags while an append waits for its flush. `deferred` holds the messages that wait for an offset to be committed.
  */
 import type { NodeId, Value } from "../../../sim/protocol.ts";
 import type { Batch, Contents, Proposal } from "../batch.ts";
@@ -46,14 +49,14 @@ export function whenCommitted(
   else state.deferred[partition] = [...(state.deferred[partition] ?? []), { offset, to, message }];
 }
 
-/** The controller may already have applied a proposed expansion, and could then elect the new member. */
+/** The ISR with its proposed members. The controller may already have added one, and could then elect it. */
 export function maximalIsr(state: State, partition: string): readonly NodeId[] {
   const { isr } = state.partitions[partition]!;
   const { proposal } = state.leading[partition]!;
   return proposal === null ? isr : [...isr, ...Object.keys(proposal.isr)];
 }
 
-/** While the high watermark stands still, replicas that leave the ISR keep every committed record (KIP-966). */
+/** Nothing commits below the minimum ISR, so replicas that leave it then keep every committed record (KIP-966). */
 export const mayCommit = (state: State, partition: string, ctx: Node): boolean =>
   state.partitions[partition]!.isr.length >= minIsr(partition, ctx.options);
 
@@ -94,6 +97,7 @@ function caughtUpAt(
   return offset >= before.leaderEnd ? Math.max(before.caughtUpAt, before.fetchedAt) : before.caughtUpAt;
 }
 
+/** Records a follower's log end from its fetch, which may add it to the ISR and advance the high watermark. */
 export function recordFetch(
   state: State,
   partition: string,

@@ -1,6 +1,9 @@
 /**
  * The group coordinator's committed offsets, and the lag that follows from them. A commit is a record in the offsets
  * topic, and `state.offsets` is derived from that log. A commit in a transaction waits in `pendingOffsets`.
+ *
+ * A marker is the batch that commits or aborts a transaction. An offset of -1 means that the group has committed none,
+ * and an error code of "" means success.
  */
 import { positionOf, type Batch } from "../batch.ts";
 import type { ErrorCode, Of } from "../messages.ts";

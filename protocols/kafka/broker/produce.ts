@@ -1,4 +1,8 @@
-/** Produce requests. */
+/**
+ * Handles Produce requests on a partition's leader. A producer numbers its requests to each broker. Per producer, the
+ * broker keeps the `next` number to handle, and the requests that arrived `early`. A request's `oldest` is the lowest
+ * number that the producer still waits for, so the broker need not wait for those before it.
+ */
 import type { ErrorCode, Of, ProducedBatch } from "../messages.ts";
 import type { Node, State } from "../state.ts";
 import { minIsr } from "../topics.ts";
@@ -58,6 +62,7 @@ function append(
   if (state.leading[partition]?.epoch !== leaderEpoch) return "NOT_LEADER_OR_FOLLOWER";
   const isUnderMinIsr = state.partitions[partition]!.isr.length < minIsr(partition, ctx.options);
   if (isUnderMinIsr && ctx.options.acks === "all") return "NOT_ENOUGH_REPLICAS";
+  // A producer that is not idempotent sends the sequence number -1.
   if (producer.sequence >= 0) {
     const known = state.producers[partition]![producer.id];
     if (ctx.rules.isFencedProducer(known, producer)) return "INVALID_PRODUCER_EPOCH";

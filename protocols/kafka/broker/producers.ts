@@ -2,6 +2,7 @@
  * What a leader derives from its log about producers: epochs, sequence numbers and open transactions (KIP-98).
  * For each partition, `producers` has each producer's epoch and latest batches, by which it recognizes a retry.
  * `unstable` lists the transactions whose marker is not committed, and `aborted` the offsets of aborted batches.
+ * A marker is the batch that ends a transaction in a partition. `markerAt` is its offset, or null while that is open.
  */
 import { SortedMap } from "../../../sim/protocol.ts";
 import type { Batch, Marker, Producer } from "../batch.ts";

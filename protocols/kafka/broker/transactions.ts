@@ -4,6 +4,10 @@
  *
  * A transaction is Empty, then Ongoing once it has partitions, Prepare once it is decided, and Complete when every
  * partition has committed its marker.
+ *
+ * A marker is the batch that commits or aborts the transaction in one partition. A producer with an older epoch than
+ * the coordinator's is fenced: its requests are rejected. `owner` is the client that last initialized the transactional
+ * id. In a response, the error "" means success, and an epoch of -1 that the producer gets none.
  */
 import type { Outcome, Transaction } from "../batch.ts";
 import type { ErrorCode, Of } from "../messages.ts";

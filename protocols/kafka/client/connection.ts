@@ -1,4 +1,10 @@
-/** What every client does: it tracks the partitions' leaders, and repeats requests to coordinators. */
+/**
+ * What every client does: it tracks the partitions' leaders, and repeats requests to coordinators.
+ *
+ * A call is a request to a coordinator, which is repeated until it gets a final response. A slot names its purpose,
+ * such as "join" or "commit", and holds at most one call. The transaction coordinator is the leader of the partition
+ * TRANSACTIONS, and the group coordinator that of OFFSETS. `refreshDelay` is 0 unless a metadata refresh is running.
+ */
 import { ms, type NodeId } from "../../../sim/protocol.ts";
 import type { ErrorCode, Of } from "../messages.ts";
 import { settingOf } from "../options.ts";

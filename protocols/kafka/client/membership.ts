@@ -2,6 +2,9 @@
  * A consumer's membership in its group, and its offset commits. A `generation` of -1 means that it is not a member.
  * A request in `calls` is in flight. Handlers only set `needsJoin`, `isLost` or `assignment`, and the poll loop acts
  * on them between two polls.
+ *
+ * A generation is one assignment of partitions to the group's members. `owned` lists this consumer's partitions, and
+ * `shared` is how many the topic had for that assignment. An error code of "" means success.
  */
 import { us, type NodeId } from "../../../sim/protocol.ts";
 import type { Membership, Of } from "../messages.ts";
@@ -138,6 +141,7 @@ export function onCommitResponse(state: Consumer, response: Of<"OffsetCommitResp
   if (error === "") return;
   abortTransaction(state, ctx);
   if (error !== "INVALID_PRODUCER_EPOCH") loseMembership(state, ctx);
+  // The commit before processing has failed, so drop the polled records whose processing has not begun.
   if (ctx.options.commit === "before") state.polled.length = state.processing;
 }
 

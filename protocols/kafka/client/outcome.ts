@@ -5,11 +5,15 @@ import { clientOf, type MutableTable } from "../topics.ts";
 import { call, cancelCall } from "./connection.ts";
 import type { Client, Sender } from "./state.ts";
 
+/** Completes the workload's operation `id`. A consumer's output records have the id -1, and no operation. */
 export function completeSend(id: number, completion: Completion, ctx: Client): void {
   if (id >= 0) ctx.complete({ operation: id } as Operation, completion);
 }
 
-/** Adds a poll to the history. A key that has moved has no order across its partitions, so each part is its own poll. */
+/**
+ * Adds a poll to the history. A record's `among` is the number of partitions when it was sent, if the topic had grown.
+ * Growth moves keys, and a key has no order across its partitions, so each value of `among` gets its own poll.
+ */
 export function recordPoll(
   by: string,
   records: readonly (readonly [KafkaRecord, offset: number])[],

@@ -1,6 +1,8 @@
 /**
  * The final reads: a client without a group replays every partition from its start until it has drained the log.
  * It reads in rounds, and is done after two rounds have found every partition at its end with no new records between.
+ * An offset of -1 makes the broker start at the earliest record. A response's `readable` is the end that a consumer may
+ * read, which is before `logEnd` while records are uncommitted or, with read_committed, a transaction is open.
  */
 import { ms, type ClientProgram, type NodeId, type Operation } from "../../../sim/protocol.ts";
 import type { FetchedData, Of } from "../messages.ts";

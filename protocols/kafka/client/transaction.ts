@@ -1,4 +1,11 @@
-/** The producer's side of transactions. */
+/**
+ * The producer's side of transactions. `phase` goes from "initializing" (getting an epoch) to "open" (taking records),
+ * "flushing" (waiting for acknowledgements), "ending" (EndTxn is in flight), and back to "open". It becomes "fenced" if
+ * another producer takes over a shared transactional id.
+ *
+ * A partition must be `added` at the coordinator before it gets records. `transactionOffsets` are a consumer's input
+ * offsets, to be committed with its output. `call` repeats a request until `answered` sees a final response.
+ */
 import { chance } from "../../../sim/protocol.ts";
 import type { Of } from "../messages.ts";
 import { OFFSETS } from "../topics.ts";

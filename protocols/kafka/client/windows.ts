@@ -1,4 +1,8 @@
-/** Counts records in tumbling event-time windows, with Flink's rules for watermarks and lateness. */
+/**
+ * Counts records in tumbling event-time windows, with Flink's rules for watermarks and lateness. The watermark is the
+ * event time up to which the consumer assumes that it has seen all records. A window fires when the watermark reaches
+ * its end, and closes `allowedLateness` later. `windows` has the count of each window that is not closed, by its start.
+ */
 import type { KafkaRecord } from "../batch.ts";
 import { NO_WATERMARK, type Client, type Consumer, type Windows } from "./state.ts";
 

@@ -1,4 +1,7 @@
-/** Follows what leaders commit, so that an invariant looks at each batch once. */
+/**
+ * Follows what leaders commit, so that an invariant looks at each batch once. A batch is committed when the high
+ * watermark passes it. If it is in a transaction, its outcome stays undecided until a marker commits or aborts that.
+ */
 import type { Breach, Invariant } from "../../../sim/protocol.ts";
 import { endOf, positionOf, type Batch, type Outcome } from "../batch.ts";
 import { logIn, type Shown } from "../state.ts";

@@ -1,6 +1,7 @@
 /**
  * What idempotence and transactions guarantee about the committed log. Each invariant visits every batch once, when a
  * high watermark passes it. A record's id numbers its send, so ids rise in the order of a producer's sends.
+ * A negative id is a consumer's output. A session is one process of a producer, and a marker ends a transaction.
  */
 import type { Invariant } from "../../../sim/protocol.ts";
 import type { Outcome } from "../batch.ts";
@@ -113,6 +114,7 @@ interface Outputs extends Committed {
   readonly resets: Map<string, number>;
 }
 
+/** Checks that an output, whose value names its input record, is neither a second one nor leaves an input out. */
 function checkOutput(
   { inputs, expected, resets }: Outputs,
   [group, partition, offset]: [string, string, number],

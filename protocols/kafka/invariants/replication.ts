@@ -21,7 +21,10 @@ interface Holders {
 /** The broker's role in words, or undefined if the invariant does not apply to it. */
 type Describe = (info: PartitionInfo, broker: NodeId) => string | undefined;
 
-/** A broker that is down, or has restarted and not registered again, cannot act in its old role. */
+/**
+ * Returns a breach if a broker with the described role lacks the partition's last committed batch. A broker that is
+ * down, or has restarted and not registered again, cannot act in its old role.
+ */
 function findIncomplete(memory: Holders, partition: string, describe: Describe, view: View<Shown>): Breach | undefined {
   const last = memory.last[partition];
   const info = memory.image.partitions[partition];
@@ -46,6 +49,7 @@ function findIncomplete(memory: Holders, partition: string, describe: Describe, 
   return undefined;
 }
 
+/** Builds the invariant that every broker for which `describe` returns a role has all committed records. */
 function completeness(name: string, summary: string, describe: Describe): Invariant<Shown, Holders> {
   const checkAll = (memory: Holders, view: View<Shown>): Breach | undefined =>
     Object.keys(memory.last)
@@ -67,6 +71,7 @@ function completeness(name: string, summary: string, describe: Describe): Invari
       }
 
       let breach = shown.partitions === view.before(node)?.partitions ? undefined : checkAll(memory, view);
+      // Only a partition's leader shows its last stable offset.
       for (const partition in shown.lastStableOffsets) {
         const highWatermark = shown.highWatermarks[partition]!;
         if (highWatermark <= endOf(memory.last[partition]?.batch)) continue;

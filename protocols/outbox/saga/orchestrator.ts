@@ -1,4 +1,8 @@
-/** The orchestrator. Like an outbox, it saves each decision before it acts and retries until the service responds. */
+/**
+ * The saga's orchestrator, on the first node. Like an outbox, it saves each decision before it acts, and retries until
+ * the service responds. A saga is one order, with a step on each other node. While it is "doing", `at` counts up
+ * through the steps. After a refusal or a timeout it is "undoing", and `at` counts down as the steps are compensated.
+ */
 import type { Request } from "../../../sim/protocol.ts";
 import type { Node, Of, Saga, State } from "./state.ts";
 

@@ -2,6 +2,9 @@
  * etcd as Patroni's distributed configuration store (DCS). The leader lock is a key in Raft, and changes by
  * compare-and-set (a swap). Leases are timed by etcd's leader, and start again when that changes. When the owner of
  * the lock has no lease, etcd's leader frees the lock. The optime is the primary's last reported WAL position.
+ *
+ * A database sends its request to one member of etcd (`via`), which forwards it to etcd's leader and relays the reply.
+ * `ctx.ask("config", …)` submits an operation to Raft, and its reply arrives in `onAnswer`.
  */
 import { seconds, type Answer, type NodeId } from "../../../sim/protocol.ts";
 import type { RaftShown } from "../../raft/index.ts";
@@ -37,6 +40,7 @@ function checkLeadership(state: State, ctx: Context): boolean {
   return true;
 }
 
+/** The compare-and-set that replaces a lock. The first lock, of version 0, is not stored, so null is expected. */
 const swapOf = ([before, after]: readonly [Lock, Lock]) => ({
   f: "cas",
   key: KEY,
@@ -101,6 +105,7 @@ export function onAnswer(state: State, { question, about, reply }: Answer, ctx: 
   }
 }
 
+/** On a database: sends a request to its current etcd endpoint. `next` is a lock to replace the known one. */
 export function askDcs(state: State, action: DcsRequest["action"], ctx: Context, next?: Lock): void {
   const endpoints = ctx.nodesOf("controller");
   const via = endpoints[state.endpoint % endpoints.length]!;

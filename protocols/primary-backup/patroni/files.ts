@@ -2,6 +2,10 @@
  * Where Patroni reads each setting, as its config.py and global_config.py do. The dynamic configuration is shared
  * through the DCS, and a member's own (local) file has it only under `bootstrap.dcs`. A known setting in the wrong
  * section is reported as ignored, with the place where it belongs.
+ *
+ * `interpret` gets each entry of a user's file, and returns its meanings, or none if it is irrelevant. An entry's
+ * `syntax` is "key" in YAML, and `beside(name)` looks up another setting of the same document. The DCS is Patroni's
+ * configuration store, such as etcd.
  */
 import type { FileEntry, FileMeaning, PresetFiles, RealSetting } from "../../../sim/protocol.ts";
 import { asListed, asSettings, firstWord, lowerCase, sizeOf } from "../../presets/index.ts";

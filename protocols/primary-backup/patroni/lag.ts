@@ -15,7 +15,10 @@ export function walBytes(log: Log<Entry>, length = log.length): number {
   return bytes;
 }
 
-/** No standby can be too far behind a position that is itself within the limit, so that is not reported. */
+/**
+ * The WAL position in bytes (optime) to report. It is left out while it is within the limit and none was reported,
+ * because no standby can then be too far behind.
+ */
 export function optimeOf(state: State, ctx: Context): { optime?: number } {
   const optime = walBytes(state.log, state.flushed);
   return optime > ctx.options.maximum_lag_on_failover || state.optime > 0 ? { optime } : {};

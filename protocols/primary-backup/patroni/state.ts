@@ -1,4 +1,7 @@
-/** The state of Patroni's members, and of the etcd cluster that is their DCS. */
+/**
+ * The state of Patroni's members, and of the etcd cluster that is their distributed configuration store (DCS). Paths
+ * such as `/leader` are Patroni's keys in etcd, which the model combines into one `Lock`.
+ */
 import type { NodeId } from "../../../sim/protocol.ts";
 import { journalOf, type Journal } from "../../presets/index.ts";
 import type { Server, ServerCtx } from "../presets/server.ts";
@@ -42,6 +45,7 @@ export type DcsReply = {
   readonly optime?: number;
 };
 
+/** A member's answer to a poll. `id` is its lock's version, and `epoch` and `length` are the end of its log. */
 export type Status = {
   readonly type: "Status";
   readonly id: number;
@@ -65,6 +69,7 @@ export interface State extends Server, Journal {
   members: readonly NodeId[];
   /** Identifies the current request to the DCS. */
   round: number;
+  /** Selects the member of etcd to contact. It rises after each timeout. */
   endpoint: number;
   isWriterDue: boolean;
   isRenewing: boolean;
@@ -74,6 +79,7 @@ export interface State extends Server, Journal {
     readonly awaited: readonly NodeId[];
     readonly statuses: { readonly [node: NodeId]: Status };
   } | null;
+  /** Until then it keeps following a primary that has lost the DCS, in failsafe mode. */
   failsafeUntil: number;
   /** The members that it has asked the DCS to list in `/failsafe`, since the lock last changed. */
   admitted: readonly NodeId[];

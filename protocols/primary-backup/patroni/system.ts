@@ -1,4 +1,7 @@
-/** What `assess` knows of real Patroni. */
+/**
+ * What `assess` knows of real Patroni: how to find its databases (`servers`) and its etcd members (`voters`) in Compose
+ * files and manifests, and how to describe a configuration. The DCS is Patroni's configuration store, such as etcd.
+ */
 import type { ClusterLayout, DeployedFiles, RealSystem } from "../../../sim/protocol.ts";
 import { entryNamed, etcdMembersIn, serversBy, severalClusters } from "../../presets/index.ts";
 import { noFailover } from "./remedies.ts";
@@ -32,6 +35,7 @@ const OTHER_DCS = /^(PATRONI_)?(consul|zookeeper|kubernetes|raft)[._]|^spec\.(nu
 /** Zalando's image, which its operator runs too, sets these itself. */
 const SPILO = { use_pg_rewind: true, maximum_lag_on_failover: 32 * 1024 * 1024 };
 
+/** Counts the databases and the etcd members. Those come from etcd's `initial-cluster`, or else from the containers. */
 function layout({ containers, entries }: DeployedFiles): ClusterLayout {
   const databases = servers(containers);
   const lists = entries.filter(({ name }) => /^(ETCD_INITIAL_CLUSTER|initial-cluster)$/.test(name));

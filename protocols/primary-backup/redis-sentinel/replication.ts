@@ -1,4 +1,10 @@
-/** A replica's link to its master: when it counts as down, and how it is resynchronized. */
+/**
+ * A replica's link to its master: when it counts as down, and how it is resynchronized.
+ *
+ * A replication id names one history of writes. A replica that gets a heartbeat with another id sends Psync, with its
+ * offset if it knows that (`hasOffset`). The master answers with its whole log in FullResync: at once if the offset
+ * matches, and otherwise after a delay. `streamedAt` is when the replica last received its master's stream.
+ */
 import { equal, seconds, SortedMap, type NodeId, type Refused } from "../../../sim/protocol.ts";
 import { onAppend } from "../backup.ts";
 import { rollBack } from "../log.ts";
@@ -62,7 +68,7 @@ export function onFullResync(
   onAppend(state, { type: "Append", epoch, from: 0, previousEpoch: 0, entries }, master, ctx);
 }
 
-/** Runs once a second. A refusal tells a master that has ended from one that is silent. */
+/** Runs once a second, and probes a silent master. If the probe is refused, the master's process has ended. */
 export function checkLink({ streamedAt, isLinkClosed, config }: State, ctx: Context): void {
   if (streamedAt !== null && !isLinkClosed && ctx.now - streamedAt > 2 * PROBE) {
     ctx.send(config.primary!, { type: "KeepAlive" });

@@ -3,6 +3,9 @@
  * A Sentinel considers a server down (`silent`) once a ping is unanswered for `down-after-milliseconds`. It starts an
  * election when `quorum` Sentinels agree, and wins with the votes of that many and of a majority. Each votes once per
  * epoch, and then waits twice `failover-timeout` before it starts an attempt itself.
+ *
+ * `silent[server]` is absent while no ping is unanswered, false while one is, and true once that has timed out. Hello
+ * spreads a new configuration to the other Sentinels, Switch to clients, and Primary to a server.
  */
 import { ms, seconds, type NodeId, type Request } from "../../../sim/protocol.ts";
 import type { Config } from "../state.ts";
@@ -99,6 +102,7 @@ export function onMasterState(
   ctx.setTimer("cron", [CRON_PERIOD / 2, CRON_PERIOD]);
 }
 
+/** Promotes a replica if this Sentinel has won its election, or starts an election if enough agree. */
 export function onCron(state: State, ctx: Context): void {
   const { quorum } = ctx.options;
   const { failover } = state;

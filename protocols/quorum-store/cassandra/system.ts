@@ -1,4 +1,7 @@
-/** What `assess` knows of real Cassandra. */
+/**
+ * What `assess` knows of real Cassandra: how to find its nodes and data centres in Compose files and manifests, and
+ * how to describe a configuration.
+ */
 import type { ClusterLayout, DeployedFiles, RealSystem } from "../../../sim/protocol.ts";
 import { countIn, serversBy, versionOf } from "../../presets/index.ts";
 import { silenceLimit } from "./constants.ts";
@@ -14,6 +17,7 @@ const servers = serversBy({
 /** Makes a zone name from a data centre's name. It has no dash, because a dash separates a data centre from a rack. */
 const zoneName = (name: string): string => name.replace(/\W/g, "_").replace(/^(?![a-z])/i, "dc");
 
+/** Counts the nodes of each data centre, from the containers and from an operator's manifest. */
 function layout({ containers, entries, nodes: listed }: DeployedFiles): ClusterLayout {
   const members = servers(containers);
   const sizes = entries.filter(({ name }) => /^spec\.cassandra\.datacenters\.\d+\.size$/.test(name));

@@ -1,6 +1,9 @@
 /**
  * Streaming moves data to its new replicas after a ring change (Dynamo, §4.9). The data is queued on the sender's disk
  * with the hints, but it ignores the options of hinted handoff, and never expires.
+ *
+ * A hint is a write that is queued for another node, and `isStreamed` marks streamed data in that queue. `members` is
+ * the current ring, and `next` the ring after the changes in progress. A pending replica is one of a future ring.
  */
 import type { NodeId } from "../../../sim/protocol.ts";
 import { deliver, enqueue, forgetDelivered, isExpired, sendable } from "../repair/hints.ts";

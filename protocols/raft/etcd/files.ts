@@ -2,6 +2,7 @@
 import type { FileEntry, FileMeaning, PresetFiles, RealSetting } from "../../../sim/protocol.ts";
 import { asSettings, etcdMembersIn, firstWord, lowerCase, sizeOf } from "../../presets/index.ts";
 
+/** Strips the prefixes from a name, and spells out etcdctl's `l` and `s` for `consistency`. */
 export function expand(written: string, value: string): RealSetting[] {
   const name = written.replace(/^(ETCD_|etcd\.)?(experimental[-_])?/i, "");
   return [[name, name === "consistency" ? value.replace(/^l$/, "linearizable").replace(/^s$/, "serializable") : value]];
@@ -15,6 +16,7 @@ function membersIn(list: string): FileMeaning[] {
 
 const TUNING = /^(heartbeat-interval|election-timeout|pre-vote|snapshot-count)$/;
 
+/** What an entry of a file means: the cluster's size, an include, or a setting. `beside` looks up another entry. */
 function interpret({ syntax, name: written, text: words, beside }: FileEntry): FileMeaning[] {
   if (syntax === "key" && /^(etcd\.)?replicaCount$|^spec\.size$/.test(written)) return [sizeOf(words)];
   const [name, text] = expand(written, syntax === "flag" ? firstWord(words) : words)[0]!;

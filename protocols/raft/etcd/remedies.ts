@@ -1,4 +1,7 @@
-/** The settings that operators change after an outage. */
+/**
+ * The settings that operators change after an outage. A remedy has the `options` that simulate it, the `lines` for the
+ * real configuration, and its `cost`. `rows` names the faults in the table of `assess` that it can affect.
+ */
 import type { Remedy, RemedyCluster } from "../../../sim/protocol.ts";
 import { upperCase } from "../../presets/index.ts";
 import { thirdMember } from "../remedies.ts";
@@ -9,7 +12,10 @@ const GROW =
   "Take a snapshot. Add one member at a time: run `etcdctl member add --learner`, start it with " +
   "`--initial-cluster-state existing`, and run `etcdctl member promote` once it has caught up.";
 
-/** etcd refuses a flag and a variable of one name, and ignores both with `--config-file`. */
+/**
+ * Writes options in the form that the first server uses: a file, flags or variables. The form matters, because etcd
+ * refuses a flag and a variable of one name, and ignores both with `--config-file`.
+ */
 function edit(options: { readonly [name: string]: number | boolean }, { servers = [] }: RemedyCluster): Remedy {
   const { command = "", environment = {} } = servers[0] ?? {};
   const variableOf = (name: string): string => `ETCD_${upperCase(name.replaceAll("-", "_"))}`;

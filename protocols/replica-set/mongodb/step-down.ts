@@ -1,4 +1,7 @@
-/** `rs.stepDown()`: the primary blocks writes until a secondary has caught up, hands off, and then does not stand. */
+/**
+ * `rs.stepDown()`: the primary blocks writes until a secondary has caught up, hands off, and then does not stand for
+ * election for a minute. The timer `thaw` ends either wait, and `isStopping` is true during both.
+ */
 import { seconds, type NodeId, type Request, type Shutdown } from "../../../sim/protocol.ts";
 import { handOff, shutdown as shutdownOfModel } from "../handoff.ts";
 import { notifyDrivers, resetElectionTimer } from "../roles.ts";
@@ -23,7 +26,7 @@ export function onStepDown(state: State, request: Request, ctx: Context): void {
   handOff(state, ctx);
 }
 
-/** Runs after every handler. */
+/** Runs after every handler, and replies to the command once this member is no longer the primary. */
 export function confirmStepDown(state: State, ctx: Context): void {
   if (state.role === "primary" || !state.steppingDown?.isWaiting) return;
   state.steppingDown = { ...state.steppingDown, isWaiting: false };

@@ -1,4 +1,7 @@
-/** What `assess` knows of real MongoDB. */
+/**
+ * What `assess` knows of real MongoDB: how to find the members of a replica set, and its arbiters, in Compose files
+ * and operators' manifests, and how to describe a configuration.
+ */
 import { ms, type ClusterLayout, type DeployedFiles, type RealSystem } from "../../../sim/protocol.ts";
 import { countIn, entryNamed, isBefore, serversBy, versionOf } from "../../presets/index.ts";
 import { options, translate, type Settings } from "./settings.ts";

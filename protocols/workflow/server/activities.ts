@@ -1,4 +1,8 @@
-/** The server's side of an activity: attempts, retries and its one outcome. A timeout does not stop the worker. */
+/**
+ * The server's side of an activity: attempts, retries and its one outcome. A timeout does not stop the worker.
+ * An activity is "ready" until a worker takes it, then "started", and in "backoff" between attempts. `record` adds an
+ * event only to the server's journal, and `deliver` also to the history that the workflow's code sees.
+ */
 import type { NodeId } from "../../../sim/protocol.ts";
 import type { Event, ResultType } from "../history.ts";
 import type { RetryPolicy } from "../options.ts";
@@ -70,6 +74,7 @@ interface Failure {
   readonly isRetryable: boolean;
 }
 
+/** Schedules a retry, or ends the activity if none is allowed. A `maximumAttempts` of 0 means no limit. */
 function failAttempt(
   state: State,
   run: Run,

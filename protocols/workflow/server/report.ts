@@ -41,6 +41,7 @@ export function reportBacklogAge({ runs, readyWorkflows, readyActivities }: Stat
   ctx.emit("backlog.measured", { age: Math.max(0, ...oldest.map((task) => ctx.now - (task?.at ?? ctx.now))) });
 }
 
+/** Runs when the first `length` entries of the journal are on disk. It also reports the gauges that have changed. */
 export function onSynced(state: State, length: Value, ctx: Context): void {
   const from = state.reported;
   for (; state.reported < (length as number); state.reported += 1) {

@@ -2,6 +2,9 @@
  * Starting, changing and closing a run. A change, its tasks and its next wake-up are stored together. The journal has
  * the events of all runs, and a run's history lists the positions of those that its code replays. Events that arrive
  * during a workflow task wait in the run's buffer.
+ *
+ * An execution is a workflow across its runs. A `carry` is the progress that continue-as-new or a redrive from the
+ * dead-letter queue passes to the next run. A workflow task is a worker's replay of the history.
  */
 import { isResult, type Carry, type Event } from "../history.ts";
 import type { Context, Run, State } from "../state.ts";
@@ -111,7 +114,7 @@ export function closeRun(state: State, run: Run, event: Event, ctx: Context): vo
   else state.deadLetters = state.deadLetters.set(run.run, { execution, workflow, carry });
 }
 
-/** Does nothing if the run has closed. */
+/** Applies `change` to a copy of the run, and stores that. Does nothing if the run has closed. */
 export function changeRun(state: State, number: number | undefined, ctx: Context, change: (run: Run) => void): void {
   const before = number === undefined ? undefined : state.runs.get(number);
   if (before === undefined) return;
@@ -123,7 +126,7 @@ export function changeRun(state: State, number: number | undefined, ctx: Context
 export const openRunOf = ({ latest }: State, workflow: string): number | undefined =>
   latest.get(workflow)?.outcome === null ? latest.get(workflow)?.run : undefined;
 
-/** Sorts by time, then by run. Clocks may be negative. */
+/** A key that sorts by time, then by run. The time is in microseconds, plus 1e14 because clocks may be negative. */
 const queueKey = (at: number, run: number, id: number): string =>
   `${String(Math.floor(at / 1000) + 1e14).padStart(15, "0")}/${String(run).padStart(8, "0")}/${String(id).padStart(4, "0")}`;
 

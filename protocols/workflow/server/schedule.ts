@@ -1,4 +1,8 @@
-/** Schedules: the catch-up window after downtime, and the overlap policies. */
+/**
+ * Schedules start a workflow periodically. Tick n is the scheduled time n × `every`. A due tick joins `buffer`, unless
+ * it is older than the catch-up window, as after downtime. `startBuffered` then applies the overlap policy, which says
+ * what happens if an earlier workflow is still running: the tick starts, waits, is skipped, or replaces that workflow.
+ */
 import type { ScheduleOptions } from "../options.ts";
 import { MAX_BUFFERED } from "../rules.ts";
 import type { Context, State } from "../state.ts";
@@ -35,7 +39,10 @@ export function onScheduleTimer(state: State, ctx: Context): void {
 const replacesRun = (overlap: ScheduleOptions["overlap"]): boolean =>
   overlap === "cancel-other" || overlap === "terminate-other";
 
-/** One time starts and a full buffer waits. The others are skipped as one range, because there may be millions. */
+/**
+ * Returns as many of the `due` ticks from `oldest` as can matter: one to start, and a full buffer. The others are
+ * skipped as one range, because there may be millions.
+ */
 function fitting(state: State, oldest: number, due: number, ctx: Context): number[] {
   const length = Math.min(due, MAX_BUFFERED + 1);
   const count = due - length;

@@ -1,6 +1,9 @@
 /**
  * The server's handlers. Each changes runs, commits, and only then responds. A long poll is modelled in two steps: the
  * server offers tasks to the workers (TasksAvailable), and a worker takes some with a Poll.
+ *
+ * A run is one history of a workflow. A workflow task asks a worker to replay that history and return new commands,
+ * and has the id 0. An activity task is one attempt at a step's work. A worker's `slots` are how many more it can take.
  */
 import { SortedMap, type ClientId, type NodeId, type Request } from "../../../sim/protocol.ts";
 import { slower } from "../plan.ts";
@@ -19,6 +22,7 @@ const MAX_WORKFLOW_TASKS = 100;
 const hasTasks = ({ readyWorkflows, readyActivities }: State): boolean =>
   readyWorkflows.size + readyActivities.size > 0;
 
+/** Ends a handler: saves the state, and offers any new tasks. New events are reported when the sync ends. */
 function commit(state: State, ctx: Context): void {
   startBuffered(state, ctx);
   ctx.persist();
@@ -73,6 +77,7 @@ export function startServer(state: State, ctx: Context): void {
     setWakeUp(run, ctx);
   }
   setScheduleTimer(state, ctx);
+  // This forces a sync, which reports the entries that were durable but not yet reported.
   state.synced = -1;
   state.hasNewTasks = true;
   commit(state, ctx);
@@ -156,6 +161,7 @@ export function onRunTimer(state: State, ctx: Context, key: string): void {
   commit(state, ctx);
 }
 
+/** Acts on one of a run's timers or timeouts that is due. */
 function expire(state: State, run: Run, { kind, id }: Deadline, ctx: Context): void {
   switch (kind) {
     case "execution":

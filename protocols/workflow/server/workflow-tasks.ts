@@ -1,6 +1,7 @@
 /**
  * Workflow tasks: a worker replays the history and returns commands, which the server commits in one step. Only a
  * task's first attempt is written to the history as it happens. A later attempt is added when it succeeds.
+ * Events that arrive during a task wait in `run.buffer`, and `flush` moves them into the history when it ends.
  */
 import { seconds } from "../../../sim/protocol.ts";
 import type { Command, Event } from "../history.ts";

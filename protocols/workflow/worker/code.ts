@@ -3,6 +3,9 @@
  * A step begins once those that it comes `after` are done. After a failure or a cancellation the code unwinds: it waits
  * for or cancels what is pending, then runs the compensations in `#toUndo`, last first, unless it goes to the
  * dead-letter queue. A `Carry` is the progress that continue-as-new or a redrive passes to the next run.
+ *
+ * A step's `change` says that version 2 of the code added or removed it. `#patches` records, for each such step,
+ * whether this run takes the new branch, as Temporal's `patched` does with a marker in the history.
  */
 import type { Carry, Command, Event, Outcome } from "../history.ts";
 import type { Options } from "../options.ts";

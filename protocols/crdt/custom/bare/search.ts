@@ -1,4 +1,8 @@
-/** Searches for a failing sequence of updates and merges. Without a network, it tries far more orders per second. */
+/**
+ * The "bare" search for a bug in a user's CRDT: it applies random sequences of moves (updates and merges) directly to
+ * replicas, and shrinks the first that fails. Without a network, it tries far more orders per second.
+ * A "thorough" execution also checks the laws of merging. An "encoded" type is one with `create` and `encode`.
+ */
 import type { BareSearch } from "../../../../sim/protocol/search/bare-search.ts";
 import type { SwarmRandom } from "../../../../sim/protocol.ts";
 import { isEncoded, type Definition } from "../definition.ts";
@@ -11,6 +15,10 @@ const MOVES_PER_SEED = 4_000;
 /** The first sequences, up to this share of the moves, also check the laws, which takes several times as long. */
 const THOROUGH_SHARE = { plain: 0.15, encoded: 0.01 };
 
+/**
+ * Returns the counts, and a counterexample if one was found. Before each move it yields a function that describes the
+ * sequence so far.
+ */
 export function* bareSearch(type: Definition, random: SwarmRandom, nodes: number | undefined): BareSearch {
   const counts = { updates: 0, merges: 0 };
   const executions = search(type, random, nodes, counts);
