@@ -44,6 +44,7 @@ function write(record: object): void {
 function callerOf(callee: (...parts: never[]) => void): string | undefined {
   const holder = { stack: "" };
   Error.captureStackTrace?.(holder, callee);
+  // The first frame, without its prefix: `at f (file:///app/main.js:3:7)` gives `main.js:3:7`.
   return /(?:file:\/\/)?(?:\/app\/)?([^\s(]+:\d+:\d+)\)?$/m.exec(String(holder.stack))?.[1];
 }
 
@@ -77,6 +78,7 @@ function asJson(details: unknown): unknown {
 /** Fails the run if the condition is false. The process continues. `details` are shown with the failure. */
 export function always(condition: unknown, name?: string, details?: unknown): void {
   if (!path) return;
+  // A lone argument is the condition, even if it is a string.
   const { holds, name: given } = parseArguments(condition, arguments.length === 1 ? "" : name, 2);
 
   // A failure always reports its own place, even if another call has the same name.

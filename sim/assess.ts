@@ -1,6 +1,7 @@
 /**
- * The library's `assess`. It turns its subject into a scenario, as the command does, and then runs the sweeps one cell
- * at a time in the caller's thread. It writes no files.
+ * The library's `assess`, which injects each kind of fault into a system and reports the effect in one row each. It
+ * turns its subject into a scenario, as the command does, plans the sweeps, and runs them in the caller's thread. It
+ * writes no files.
  */
 import { protocols } from "../protocols/index.ts";
 import { assessOn, type Assessor } from "./app/assess/assess.ts";
@@ -64,7 +65,10 @@ const ASSESS_OPTIONS: OptionNames<AssessOptions> = {
 
 const MOST_EVENTS = 20_000_000;
 
-/** The subject as a scenario's text. A string is tried as a protocol's name, a bundled scenario's name, and YAML. */
+/**
+ * The subject as a scenario's text. A string is tried as a protocol's name, a bundled scenario's name, and YAML.
+ * `named` holds the user's protocols that the text refers to. Only a generated scenario has a `derivation`.
+ */
 function textOf(
   subject: AssessSubject,
   overrides: readonly Override[],
@@ -87,6 +91,7 @@ function textOf(
   const { found, suggestion } = lookUpProtocol(subject, protocols);
   if (found !== undefined) return generated(found, {});
   if (Object.hasOwn(bundledScenarios, subject)) return { text: bundledScenarios[subject]!, named: {} };
+  // YAML has a colon. Anything else is taken for a misspelt name.
   if (subject.includes(":")) return { text: subject, named: {} };
 
   const nearest = didYouMean(subject, Object.keys(bundledScenarios)) || (suggestion ?? "");

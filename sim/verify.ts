@@ -92,6 +92,7 @@ export async function verify(scenario: string | URL, options: VerifyOptions = {}
  */
 async function verifyRun(target: readonly string[], others: readonly string[], origin?: string): Promise<Verified> {
   const result = await runCli<RunResult>(["run", ...target, ...others]);
+  // `notAsked` lists the checks that the run skipped.
   const skipped = result.notAsked?.map(({ name, reason }) => `${name} (${reason.replace(/\.$/, "")})`);
   if (result.verdict === "pass") return passed(1, result.remarks, skipped);
 

@@ -1,6 +1,10 @@
 /**
- * `defineArchitecture`: a system whose parts are the `models/`, and whose own protocol runs the services. `service/`
- * replays handlers and makes their calls, and `follows/` checks the copies. Its events are in `trace/architecture.ts`.
+ * `defineArchitecture` turns a design, such as a service with a database and a queue, into one protocol. Each store
+ * or broker in `uses` becomes a part (`hosting.ts`, `models/`). The top-level protocol runs the services' handlers
+ * (`service/`). The events that it emits are in `trace/architecture.ts`.
+ *
+ * `follows: { db: ["index"] }` declares the store `index` a *copy* of its *source* `db`. Each copy gets an
+ * `ArrivalTracker`, which decides when a write of the source has reached it (`follows/`).
  */
 import { withBundledChecks } from "../protocol/invariants/bundled.ts";
 import { placeOfThrow } from "../runtime/thrown.ts";
@@ -48,6 +52,7 @@ function settlingTime(wiring: Wiring, options: any): number {
   return Math.ceil(total / seconds(1)) * seconds(1);
 }
 
+/** The period of each job, which is a handler that `every` runs periodically. */
 const periodsOf = ({ services }: Wiring): number[] =>
   Object.values(services).flatMap(({ periods }) => Object.values(periods));
 
@@ -102,6 +107,7 @@ export function defineArchitecture<
   return withBundledChecks(withChecks(system, replayer, trackers));
 }
 
+/** For the report: a `follows` invariant reads two stores, and makes no calls of a rule's `check`. */
 const followsCheck = ({ source, copy }: ArrivalTracker): EndCheck => ({
   source: source.name,
   examine: () => ({ checks: 0, stores: [source.name, copy.name] }),

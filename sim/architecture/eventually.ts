@@ -32,6 +32,7 @@ interface Scan {
   readonly keys: readonly string[];
 }
 
+/** The most keys that a failure reports from scans. */
 const MAX_SCANNED = 4;
 
 /**
@@ -64,6 +65,7 @@ class Evaluation {
     return [...this.#opened.keys()];
   }
 
+  /** Calls the rule. A store is opened when the rule first names it. */
   run(rule: FinalRule<any>, stores: Table<Use>, writes: Table<Writes>, view: View<any>): this {
     const get = (_: object, name: string | symbol): FinalStore | undefined => {
       if (typeof name === "symbol") return undefined;
@@ -111,6 +113,7 @@ class Evaluation {
     });
   }
 
+  /** The `check` that the rule calls. It consumes the reads and scans made since the previous check. */
   #check(holds: unknown, message: unknown, namedKeys: readonly string[]): void {
     const isWellFormed =
       typeof holds === "boolean" && typeof message === "string" && namedKeys.every((key) => typeof key === "string");

@@ -39,7 +39,7 @@ const CALL_EVENTS = {
   "call.rejected": "A condition of a write fails. The fields are those of call.written.",
 };
 
-/** `isFollowed`: whether an end-of-run check may read this store's contents. */
+/** The parts for one use, by name. `isFollowed`: whether an end-of-run check may read this store's contents. */
 export function partsOf(use: Use, isFollowed: boolean): Table<AnyProtocol> {
   const nested = Object.entries(use.model.protocol.parts ?? {}).map(([part, protocol]) => [
     nestedName(use.name, part),
@@ -56,6 +56,7 @@ export function partsOf(use: Use, isFollowed: boolean): Table<AnyProtocol> {
 export function rolesOf({ name, model, roles }: Use): Table<Role> {
   const { roles: modelRoles, parts = {} } = model.protocol;
   return mapTable(roles, (role) => {
+    // A model that declares no roles gets one, which runs all its parts.
     const declared: Role =
       role === undefined ? { count: model.count ?? 1, parts: Object.keys(parts) } : modelRoles![role]!;
     return {
@@ -85,6 +86,7 @@ function contextCacheFor(use: Use): (ctx: HostCtx) => HostedContext {
 function handlersOf(use: Use, isFollowed: boolean): Pick<AnyProtocol, "boot" | "onMessage" | "onRequest"> {
   const { protocol, store } = use.model;
   const hostedCtx = contextCacheFor(use);
+  // The model knows its parts without the use's prefix.
   const withInnerPartName = <About extends { readonly part: string }>(about: About): About => ({
     ...about,
     part: about.part.slice(nestedName(use.name, "").length),
@@ -107,6 +109,7 @@ function handlersOf(use: Use, isFollowed: boolean): Pick<AnyProtocol, "boot" | "
   const onMessage = mapTable<any, any>(
     protocol.onMessage,
     (handler) => (state: any, message: any, from: NodeId, ctx: HostCtx) =>
+      // A client program inside a service is addressed by its session, and not by the service's node.
       handler(state, message, message[SESSION] ?? from, hostedCtx(ctx)),
   );
   const handlers: Partial<AnyProtocol> = {
@@ -132,6 +135,7 @@ function handlersOf(use: Use, isFollowed: boolean): Pick<AnyProtocol, "boot" | "
     ...handlers,
     boot: (ctx) => Object.assign(protocol.boot(hostedCtx(ctx)), store && { [RECEIVED]: SortedMap.of() }),
     onMessage: { ...onMessage, "(call)": onCall },
+    // Requests reach a hosted model only as `(call)` messages.
     onRequest: {},
   };
 }

@@ -1,4 +1,4 @@
-/** The boxes and arrows of an architecture. */
+/** The diagram of an architecture: a box for each service, store and broker, and arrows for calls and consumers. */
 import { factsOf } from "../protocol/variants/function-source.ts";
 import type { ArchitectureArrow, ArchitectureBox, ArchitectureLayout } from "../trace/architecture.ts";
 import type { Service, Use, Wiring } from "./wiring.ts";
@@ -8,7 +8,11 @@ function boxOf({ name, model, roles }: Use): ArchitectureBox {
   return { name, kind, model: model.name, roles: Object.keys(roles) };
 }
 
-/** The ports that a handler destructures or selects. Those that only a helper names show once they are called. */
+/**
+ * Those of `names` that a handler destructures or selects from its second parameter, its ports: `db` for
+ * `*put(input, { db })`. Calling a generator evaluates only its parameters, so the body is analysed as source text, in
+ * which `root` 1 is that parameter. A port that only a helper names is not found.
+ */
 function portsOf(handler: Service["handlers"][string], names: readonly string[]): string[] {
   const read = new Set<string | symbol>();
   const get = (_: object, name: string | symbol): object => {

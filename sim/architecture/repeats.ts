@@ -5,7 +5,11 @@
  * the path of the first attempt, while two calls in a loop have different ones. So a path done twice is a repeat.
  *
  * A client's retry is a new *attempt*, identified by its `cause`. It has the same paths too, but counts only by its
+ * For example, a client retries `order` after a timeout. If both attempts add 5 to a balance, the second is counted.
+ * If both write `status = "paid"`, it is not.
  * net effect: clients may repeat a read or an idempotent write, or take and release a lock again.
+ *
+ * A *task* is one execution of a handler. A *copy* is a store that `follows` another, which is its source.
  */
 import { equal, type EventMetric, type Observation, type Observer, type Value } from "../protocol.ts";
 import { outside } from "../protocol/parts.ts";
@@ -109,6 +113,7 @@ function onEnded(memory: Memory, task: number, at: Observation): void {
   if (attempt.runningHandlers === 0) countNetEffect(memory, cause, at);
 }
 
+/** A handler has started. `parent` is the call that led to it. Without one, its path starts at the input's `id`. */
 function onReceived(memory: Memory, received: HandlerReceived, at: Observation): void {
   const { task, parent, service, handler, cause, id } = received;
   const origin = parent === null ? id : (memory.calls.get(parent) ?? `task ${task}`);
@@ -120,6 +125,7 @@ function onReceived(memory: Memory, received: HandlerReceived, at: Observation):
   attemptOf(memory, cause).runningHandlers += 1;
 }
 
+/** Counts a handler that has now run to its end twice. After a client's retry, only a sink counts at once. */
 function onReturned(memory: Memory, { task }: HandlerEnded, at: Observation): void {
   const { service, path, cause, isSink } = memory.tasks.get(task)!;
   const earlier = recordDone(memory, String(path), cause);
@@ -129,7 +135,7 @@ function onReturned(memory: Memory, { task }: HandlerEnded, at: Observation): vo
   onEnded(memory, task, at);
 }
 
-/** `isCounted` is false for a read, and for a sequence, whose gaps do no harm. */
+/** Gives a call its path. `isCounted` is false for a read, and for `next`, since a gap in a sequence does no harm. */
 function onCall(memory: Memory, { task, call, target, method, key, items }: CallStarted, isCounted: boolean): void {
   const running = memory.tasks.get(task)!;
   if (!isCounted) {
@@ -175,6 +181,7 @@ function onWrite(memory: Memory, store: string, write: Written, isCopy: boolean,
   if (runningHandlers === 0) countNetEffect(memory, cause, at);
 }
 
+/** Only a bundled store has `contents`. In a user's store, `scan` and `next` may mean anything. */
 function uncountedMethods(store: Use["model"]["store"]): string[] {
   if (!store) return [];
   return store.contents ? ["read", "scan", "next"] : ["read"];

@@ -1,4 +1,7 @@
-/** What a user must know about how the configuration was read. */
+/**
+ * Notes that are collected while a real system's configuration files, such as redis.conf, are read into a scenario.
+ * The report shows them, so that a user knows which settings the simulation does not reflect.
+ */
 
 export interface FilePlace {
   readonly file: string;

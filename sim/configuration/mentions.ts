@@ -1,4 +1,7 @@
-/** Finds modelled names in a file's text, whatever its format, so that no reader can drop a setting silently. */
+/**
+ * Finds the names of modelled settings in a configuration file's text, whatever its format. The caller compares them
+ * with what the format's reader found, so that no setting is dropped silently.
+ */
 import { normalized } from "../text/normalized.ts";
 import { withoutComments } from "./formats/text.ts";
 
@@ -24,6 +27,7 @@ function endingsOf(word: string, { prefixes }: Vocabulary): string[] {
   return hasPrefix ? parts.map((_, at) => parts.slice(at).join("_")) : [word];
 }
 
+/** Each occurrence of a name of the vocabulary outside comments, with its line. */
 export function mentionsIn(text: string, vocabulary: Vocabulary): Mention[] {
   const names = new Map(vocabulary.names.map((name) => [normalized(name), name]));
   const { renamed = (word) => word, hasDots } = vocabulary;
@@ -42,6 +46,7 @@ export function mentionsIn(text: string, vocabulary: Vocabulary): Mention[] {
           word.includes("_") ||
           line.startsWith("--", at - 2) ||
           /^["']? ?([:=]|\d|yes\b|no\b)/.test(line.slice(at + whole.length, at + whole.length + 6));
+        // A one-letter name after a dash, as in `-w`, is taken for some command's flag.
         const isFlagOfOther = name?.length === 1 && line[at - 1] === "-";
         if (name === undefined || isFlagOfOther) return [];
         return /^[a-z]+$/.test(name) && !isKey ? [] : { name, line: index + 1 };

@@ -70,6 +70,7 @@ export class PassingMap<Value extends object | string> implements Iterable<[numb
     if (low > high) return -1;
     if (keys[low] === key) return low;
 
+    // Where the key would be if the keys were consecutive. Only if that guess fails is there a binary search.
     const ifConsecutive = high - ((keys[high] as number) - key);
     if (ifConsecutive > low && ifConsecutive <= high && keys[ifConsecutive] === key) return ifConsecutive;
 
@@ -81,6 +82,7 @@ export class PassingMap<Value extends object | string> implements Iterable<[numb
     return keys[low] === key ? low : -1;
   }
 
+  /** The slow path of `set`, for a key that is not above all others. */
   #insert(key: number, value: Value): void {
     this.delete(key);
     this.#closeGaps();

@@ -15,12 +15,15 @@ const WITH_STEPS = new Set(["txn", "send", "poll", "exchange"]);
 
 export function* jepsen(trace: Trace): Chunks {
   const lines = new Lines();
-  yield* streamLines(trace, new HistoryWriter(trace.header, lines, hasLogs(trace)), lines);
+  yield* streamLines(trace, new HistoryWriter(trace.header, lines, usesKafkaModel(trace)), lines);
   return { line: lines.count };
 }
 
-/** Whether `send` is that of the kafka model, and not a custom model's. */
-function hasLogs({ header, footer }: Trace): boolean {
+/**
+ * Whether `send` is that of the kafka model, and not a custom model's. The sign is the check `delivered`, among those
+ * that the run expected or skipped (`notAsked`).
+ */
+function usesKafkaModel({ header, footer }: Trace): boolean {
   type Named = readonly { readonly name: string }[];
   const { expectations = [], notAsked = [] } = (footer.result ?? {}) as { expectations?: Named; notAsked?: Named };
   return header.protocol === "kafka" || [...expectations, ...notAsked].some(({ name }) => name === "delivered");

@@ -100,6 +100,7 @@ function groundTruthOf({ faults = [], alerts }: Partial<RunResult>): (timeNs: nu
     spans,
   });
 
+  // `did` is false for a fault that had no effect.
   const active = faults.filter(({ did, fault }) => did && fault !== "heal");
   const firing = (alerts?.fired ?? []).map(({ name, firedNs, resolvedNs }) => ({
     name,

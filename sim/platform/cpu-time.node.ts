@@ -16,6 +16,7 @@ function read(path: string): string {
 /** Fields 14 to 17 in proc(5): the user and system time of the process, and of the children that it has reaped. */
 function ticksOf(id: string): number[] {
   const status = read(`/proc/${id}/stat`);
+  // Field 2, the command in parentheses, may contain spaces. So the split starts at field 3, the state.
   const fromState = status.slice(status.lastIndexOf(")") + 2).split(" ");
   return fromState.slice(11, 15).map(Number);
 }
@@ -28,6 +29,7 @@ function descendantsOf(id: string): string[] {
 export function cpuMs(): readonly [self: number, descendants: number] {
   const { user, system } = process.cpuUsage();
   const self = String(process.pid);
+  // `cpuUsage` covers this process's own time, so only that of its reaped children is taken from /proc.
   const ticks = [...ticksOf(self).slice(2), ...descendantsOf(self).flatMap(ticksOf)];
   return [(user + system) / 1000, TICK_MS * ticks.reduce((sum, count) => sum + count, 0)];
 }

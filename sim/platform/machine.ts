@@ -3,6 +3,7 @@ import type * as Esbuild from "esbuild";
 import { withMachine } from "./guard.ts";
 import { restarting } from "./restart-esbuild.ts";
 
+/** A built-in module of Node.js, such as `builtin("path")`. Throws outside Node.js. */
 export const builtin: NodeJS.Process["getBuiltinModule"] = (name: string): any => {
   if (globalThis.process?.getBuiltinModule === undefined) {
     throw new Error("an async node runs only in Node.js, because it needs node:vm");
@@ -17,6 +18,7 @@ let fileSystem: object | undefined;
 /** graceful-fs, which many packages load, makes `closeSync` read the clock, and a run forbids that. */
 const CLOSING = ["closeSync", "readFileSync", "writeFileSync", "appendFileSync", "truncateSync", "cpSync"] as const;
 
+/** `fs`, in which the functions that close a file run inside `withMachine`, which lifts the ban on the real clock. */
 function openFileSystem(): object {
   const fs = process.getBuiltinModule("fs");
   const closing = CLOSING.map((name) => [
@@ -26,6 +28,7 @@ function openFileSystem(): object {
   return Object.create(fs, Object.fromEntries(closing));
 }
 
+/** esbuild, with synchronous calls that can restart it after a failure. */
 export function esbuild(): typeof Esbuild {
   const library: typeof Esbuild = builtin("module").createRequire(import.meta.url)("esbuild");
   return {

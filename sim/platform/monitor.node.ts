@@ -14,6 +14,7 @@ const CURRENT = "splitbrain monitored call";
 const CALL = 0;
 const MUST_END = 1;
 
+/** The source of the watching thread. It calls `check` on the main thread, and terminates the call if that asks. */
 const THREAD = `
 const cells = process.getBuiltinModule("worker_threads").workerData;
 const session = new (process.getBuiltinModule("inspector").Session)();

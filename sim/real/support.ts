@@ -1,4 +1,4 @@
-/** Checks that the real host supports everything that a scenario uses. */
+/** Checks that the real host, which runs nodes as real processes (`--host real`), supports all that a scenario uses. */
 import { countOf, listOf } from "../explain/index.ts";
 import { kindsWhere } from "../faults/kinds.ts";
 import { seconds } from "../kernel/time.ts";
@@ -15,6 +15,7 @@ const supportedFaults = kindsWhere(({ onRealHost }) => onRealHost);
 
 /** Throws a RealHostError that names what is not supported. */
 export function requireSupport({ nodes, duration, faults, schedule, options }: WorldConfig): void {
+  // A scenario with `services` is recognized by these two options.
   if ("deployment" in options && "checkFromNs" in options) {
     throw new RealHostError("--host real cannot run `services`", "Run the scenario without --host real.");
   }
@@ -54,6 +55,7 @@ export function requireTriggers({ faults }: WorldConfig, protocol: AnyProtocol):
   }
 }
 
+/** Names what the real host cannot do of this fault, such as `crash with lose: …`. Empty if it can do all. */
 function unsupportedIn({ kind, isCommand, params }: FaultConfig): string[] {
   if (isCommand === true) return [];
   if (!supportedFaults.includes(kind)) return [kind];

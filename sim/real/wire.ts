@@ -1,4 +1,4 @@
-/** The messages between the driver and a node's process. */
+/** The messages of the real host between a node's process and the driver, which runs the clients and the checks. */
 import type { Delta } from "../data/delta.ts";
 import type { Reply, Request, Value } from "../protocol.ts";
 import type { Body, Envelope } from "../runtime/body.ts";
@@ -80,6 +80,7 @@ export type Report =
 type Fields = { readonly [field: string]: unknown };
 const isObject = (value: unknown): value is Fields => typeof value === "object" && value !== null;
 
+/** Validates a decoded frame. `endpoints` is the number of nodes and clients. */
 export function isCommand(value: unknown, endpoints: number): value is Command {
   if (!isObject(value)) return false;
   const { type, incarnation, epoch, firstOperation, id, envelope, peer, lost } = value;

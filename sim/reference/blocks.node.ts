@@ -276,6 +276,7 @@ function keysBlock({ entries, names }: BlockContext): string {
     return settingTable("Key", rows);
   }
 
+  // Such as `workload.network.latency`, which repeats `network.latency`, or the keys of `write` that repeat `read`'s.
   const isRepeated = (path: string): boolean =>
     /^(experiment\.stop|workload\.network|alerts\.groups|test\.(build|mounts))\./.test(path) ||
     /^test\.(operations\.(write\.(?!ok)|cas\.(?!mismatch)|read\.refused)|leader\.)/.test(path) ||

@@ -32,6 +32,7 @@ export class Interfaces {
     return this.#byBody.get(body)!.name;
   }
 
+  /** The source text of all interfaces. Members that a whole family shares move to a base, such as `CommonFault`. */
   texts(): string[] {
     return [...groupBy([...this.#byBody.values()], ({ family }) => family)].flatMap(([family, declared]) => {
       const common = declared[0]!.members.filter(

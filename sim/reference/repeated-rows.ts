@@ -14,6 +14,7 @@ const parentOf = (path: string): string => path.slice(0, Math.max(0, path.lastIn
 export function withoutRepeatedKeys(settings: readonly Setting[]): Setting[] {
   let rows = [...settings];
   for (const map of settings) {
+    // -1 if this map's own row has been dropped, which leaves nothing to compare with.
     const at = rows.indexOf(map);
     const earlier = rows.slice(0, Math.max(0, at));
     for (const original of new Set(earlier.map(({ name }) => parentOf(name)))) {
@@ -33,6 +34,7 @@ export function withoutRepeatedKeys(settings: readonly Setting[]): Setting[] {
   return rows;
 }
 
+/** Whether `row` below `map` equals `other` below `otherMap`, apart from that prefix of its name. */
 function isSameKey(row: Setting, map: string, other: Setting, otherMap: string): boolean {
   if (!row.name.startsWith(`${map}.`)) return false;
   return JSON.stringify({ ...row, name: otherMap + row.name.slice(map.length) }) === JSON.stringify(other);

@@ -1,3 +1,9 @@
+/**
+ * Builds the `ctx` that a protocol's handlers get. `NodeContext` implements that public interface, and asks a
+ * `ContextHost` for what it cannot know itself, such as the clock, names and files. `Lookups` answers from the host and
+ * the topology. A `Place` says where the protocol or one of its parts runs: its nodes, its options and its files'
+ * prefix.
+ */
 import type { AnyProtocol, Log, PartView, Value } from "../protocol.ts";
 import { instancesOf } from "../protocol/parts/instances.ts";
 import { atVersion } from "../protocol/lifecycle/version.ts";
@@ -21,7 +27,7 @@ export function contextFor(
   return new Context(lookups, place.nodes, place.options, rules, place.choices);
 }
 
-/** Includes the operations of every version, because the receiver may run a later one than the sender. */
+/** By part: the operations that it serves, in its last version, because the receiver may be newer than the sender. */
 function servedBy(parts: NonNullable<AnyProtocol["parts"]>): ContextHost["parts"] {
   const operationsOf = (protocol: AnyProtocol): string[] =>
     Object.keys((protocol.versions ? atVersion(protocol, Infinity) : protocol).onRequest);
@@ -78,6 +84,7 @@ class Lookups implements ContextHost {
     return this.#topology.clientNamed(name);
   }
 
+  /** The endpoint and client session of a message to `to`. Undefined unless a client program sends or receives it. */
   sessionFor(to: string): { readonly endpoint: number; readonly session: number } | undefined {
     if (!this.#topology.hasPrograms) return undefined;
     if (this.#isClient) return { endpoint: this.nodeNamed(to), session: this.#host.incarnation };
@@ -103,6 +110,7 @@ class Lookups implements ContextHost {
     return instancesOf(this.#topology.protocol, part);
   }
 
+  /** A number for an operation that a client program invokes by itself, and not for the workload. */
   ownOperation(f: string): number {
     if (ownOperationsOf(this.#topology.protocol)?.includes(f) === true) return this.#host.nextOperation();
     throw new RangeError(`ctx.invoke: declare the operation in the client program, as invokes: ["${String(f)}"]`);

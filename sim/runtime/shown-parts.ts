@@ -1,6 +1,7 @@
 import { outside } from "../protocol/parts.ts";
 import type { Observable, State } from "./snapshot.ts";
 
+/** What the protocol or one of its parts (a nested protocol) exposes. A part's field is named `part/field`. */
 interface Section {
   readonly actor: Pick<Observable, "show">;
   /** Undefined for the protocol itself. */
@@ -36,13 +37,14 @@ export class ShownParts {
     for (const section of this.#sections.values()) {
       if (!section.isStale) continue;
       section.shown = section.actor.show();
+      // `invalidate` is called only for parts, so the protocol's own section always stays stale.
       section.isStale = section.part === undefined;
       if (!this.#update(section)) this.#rebuild(section);
     }
     return { ...this.#combined };
   }
 
-  /** False if the section's fields have changed. */
+  /** Copies the section's values into the combined record. False if the names or the order of its fields changed. */
   #update({ shown, fields, names }: Section): boolean {
     let at = 0;
     for (const field in shown) {

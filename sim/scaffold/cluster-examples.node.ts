@@ -3,6 +3,7 @@ import { basename, join, resolve } from "node:path";
 import { findIn, pathFolders } from "../guests/programs/search-path.ts";
 import { programName, shellQuoted } from "../platform/program.ts";
 
+/** A run to suggest: its caption, its scenario, its `--set` overrides, and whether it is expected to pass. */
 export interface ExampleStep {
   readonly text: string;
   readonly file: string;
@@ -160,7 +161,7 @@ export function serverInstallation(server: NonNullable<ClusterExample["server"]>
   ];
 }
 
-/** Undefined for any other example. */
+/** The instructions to print for the example in this folder. Undefined if it is not one of `clusterExamples`. */
 export function clusterSteps(folder: string): string | undefined {
   const example = clusterExamples[basename(folder)];
   if (example === undefined) return undefined;

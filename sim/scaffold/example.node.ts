@@ -18,6 +18,7 @@ export function exampleFiles(name: string): { readonly name: string; readonly te
     .map((path) => ({ name: join(name, path), text: readFileSync(join(folder, name, path), "utf8") }));
 }
 
+/** The text to print after the example's files were written to `paths`: their list, and the commands to try next. */
 export function exampleSteps(paths: readonly string[]): string {
   const folder = dirname(paths[0] as string);
   const written = ["Wrote:", "", ...paths.map((path) => `  ${path}`), ""];
@@ -26,6 +27,7 @@ export function exampleSteps(paths: readonly string[]): string {
     return [...written, "It is a Compose project. Import it:", "", ...steps].join("\n");
   }
   const scenario = join(folder, "scenario.yaml");
+  // The first indented key of the scenario is the name of its service.
   const service = /^ +(\w+):/m.exec(readFileSync(scenario, "utf8"))?.[1];
   const hunt = `  ${programName()} hunt ${shellQuoted(scenario)}`;
   const ofCluster = clusterSteps(folder);

@@ -9,6 +9,7 @@ export interface Design {
   readonly module: { readonly name: string; readonly source: string; readonly script: string };
 }
 
+/** The module's file in a scenario's line `protocol: ./retry-queue.ts`. */
 const PROTOCOL = /(?<=^protocol: )\.\/(\S+)/m;
 
 /** A bundled architecture's scenario, with a name for its module that works from any folder. */

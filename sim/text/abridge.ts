@@ -33,6 +33,7 @@ export function abridge(value: object, atMost: number, write: Writer): string {
       continue;
     }
 
+    // This item is `excess` characters too long. If it is a list or a record, it is abridged in turn.
     const nested = structureOf(item);
     const { length } = write(item);
     if (nested !== undefined && length - excess >= MIN_NESTED_LENGTH) {
@@ -45,7 +46,10 @@ export function abridge(value: object, atMost: number, write: Writer): string {
   return isList ? `[${countOf(entries.length, "item")}]` : `{${countOf(entries.length, "field")}}`;
 }
 
-/** `[1,2,… 14 more …,17,18]`, whose first items take at most `head`. Undefined if the last does not fit. */
+/**
+ * `[1,2,… 14 more …,17,18]`, with at most `head` and `tail` characters at the ends. Undefined if the last item does
+ * not fit.
+ */
 export function abridgeMiddle(list: readonly unknown[], head: number, tail: number, write: Writer): string | undefined {
   const fitting = (items: readonly unknown[], room: number): string[] => {
     const texts: string[] = [];

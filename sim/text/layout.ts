@@ -26,6 +26,7 @@ const NARROWEST = 24;
 
 /** Aligned rows that fit `columns`: each row's last cell wraps within its column. Rows have equally many cells. */
 export function fitRows(rows: readonly (readonly string[])[], columns: number, gap = 2): string[] {
+  // The padded text before each last cell. A placeholder keeps `alignRows` from trimming the padding.
   const starts = alignRows(
     rows.map((row) => [...row.slice(0, -1), "|"]),
     gap,

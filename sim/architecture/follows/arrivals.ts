@@ -1,6 +1,9 @@
 /**
- * Decides when each write of a source store has reached a copy, for the invariant, the metrics and the count of open
- * work. A *change* is such a write, and its *cause* is the client request that led to it. It has *arrived* when:
+ * Decides when each write of a source store has reached a copy, which is a store that `follows` it, such as a search
+ * index fed from a database. The invariant, the metrics and the count of open work each keep their own `Arrivals`, and
+ * pass the run's events to `onEvent`. A *task* is one execution of a service's handler.
+ *
+ * A *change* is a write of the source, and its *cause* is the client request that led to it. It has *arrived* when:
  *
  * - its own request writes the key to the copy, or rightly skips that because the copy has this value or a newer one;
  * - another request, such as a poller's, copies its value or finds the copy up to date. That also covers all earlier
@@ -16,8 +19,9 @@ import { mayCall, reachOf } from "../reach.ts";
 import type { Use, Wiring } from "../wiring.ts";
 
 export interface Change extends Written {
-  /** Counts the acknowledged changes. */
+  /** Numbers the changes from 0, in the order in which the source reported them. */
   readonly id: number;
+  /** Which of two changes is newer: the write's own `order` if it has one, or else `id`. */
   readonly order: number;
   readonly timeNs: number;
   /** The key's value after it. */
@@ -38,7 +42,7 @@ interface Row {
   newest: Change | undefined;
 }
 
-/** `before`: the number of changes when it started. */
+/** A read or scan of either store. `before` is the number of changes when it started. */
 type Read = { readonly call: CallStarted; readonly before: number; result?: Value };
 
 export interface Arrivals {
@@ -60,6 +64,7 @@ export interface Arrivals {
 
 export interface ArrivalListener {
   readonly timeNs: number;
+  /** `repeated`: the copy applied the change again. `late`: it applied it over a newer value. */
   notify(what: "made" | "arrived" | "repeated" | "late", change: Change): void;
 }
 
@@ -163,6 +168,7 @@ export class ArrivalTracker {
         const use = call.target === this.copy.name ? this.copy : this.source;
         if (call.target !== use.name || !tasks.has(call.task)) return;
 
+        // Only a bundled store has `contents`. In a user's store, any method other than `read` may write.
         const isBundled = use.model.store!.contents !== undefined;
         const isRead = isBundled ? READS.includes(call.method) : call.method === "read";
         if (isRead) reads.set(call.call, { call, before: count });
@@ -209,7 +215,10 @@ export class ArrivalTracker {
     if (wasCopiedEarly) markArrived(arrivals, write.key, listener, ({ cause }) => cause === write.cause);
   }
 
-  /** Marks the changes that a write to the copy delivers. Returns the one whose value or amount it carries. */
+  /**
+   * Marks the changes that a write to the copy delivers. Returns the one whose value or amount it carries, preferring
+   * a change of the same request, and a pending change to one that has already arrived.
+   */
   #match(arrivals: Arrivals, write: Written, listener: ArrivalListener): Change | undefined {
     const { key, cause } = write;
     const pending = arrivals.pending.get(key) ?? [];
@@ -261,6 +270,7 @@ export class ArrivalTracker {
     if (overwritesNewer) listener.notify("late", change);
   }
 
+  /** A call has ended. If it was a successful read, keeps its result for `#onReturned`. */
   #onRead({ reads, tasks, readers }: Arrivals, { call, reply }: CallEnded): void {
     const read = reads.get(call);
     if (read === undefined) return;
@@ -274,6 +284,7 @@ export class ArrivalTracker {
 
   /** A handler has returned. Marks the changes that it did not need to copy, because the copy was up to date. */
   #onReturned(arrivals: Arrivals, { task }: HandlerEnded, listener: ArrivalListener): void {
+    // The defaults are for a handler that cannot reach the copy, and make the rest do nothing.
     const { cause = -1, callsCopy = false, reads = [] } = arrivals.tasks.get(task) ?? {};
     arrivals.tasks.delete(task);
 
@@ -307,7 +318,10 @@ export class ArrivalTracker {
     }
   }
 
-  /** The source returned the copy's value. A lagging replica's old value covers only the changes up to that one. */
+  /**
+   * A handler read `value` from the source, and the copy already has it. Marks the changes made before that read as
+   * arrived. If the value is that of an earlier change, as from a lagging replica, only those up to that change count.
+   */
   #reconcile(
     arrivals: Arrivals,
     key: string,

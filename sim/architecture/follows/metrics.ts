@@ -1,8 +1,12 @@
-/** What `follows` measures for each copy: the lag of changes, repeated and late effects, and the changes still open. */
+/**
+ * The metrics of a copy, which is a store that `follows` a source store. They are derived from an `ArrivalTracker`,
+ * which reports each change (a write of the source) as made, arrived, repeated or late. See `arrivals.ts`.
+ */
 import type { EventMetric, Observation, Observer, Work, WorkObservation } from "../../protocol.ts";
 import { mapTable, type Table } from "../messages.ts";
 import { isSuperseded, openChanges, type Arrivals, type ArrivalTracker } from "./arrivals.ts";
 
+/** Emits the tracker's notifications as events, such as `index.arrived` for a copy named `index`. */
 function observerOf(tracker: ArrivalTracker): Observer<Arrivals> {
   const copy = tracker.copy.name;
   return {
@@ -18,6 +22,7 @@ function observerOf(tracker: ArrivalTracker): Observer<Arrivals> {
         }),
     ),
     onEnd(arrivals, at) {
+      // A change that never arrived still gives a lower bound on the lag. A cache need not receive every change.
       for (const change of tracker.isCache ? [] : openChanges(arrivals)) {
         at.emit(`${copy}.arrived`, { lag: at.timeNs - change.timeNs, isOpen: true });
         if (!isSuperseded(arrivals, change)) at.emit(`${copy}.missing`);
@@ -64,6 +69,7 @@ export function copyMetrics(tracker: ArrivalTracker): Table<EventMetric> {
   };
 }
 
+/** Declares each change as work that must reach the copy. `within` gives the time that this may take. */
 export const copyWork = (tracker: ArrivalTracker, within: (options: any) => number): Work => ({
   noun: "change",
   key: "change",
@@ -84,6 +90,7 @@ export const copyWork = (tracker: ArrivalTracker, within: (options: any) => numb
         }),
     ),
     onEnd(arrivals: Arrivals, at) {
+      // A pending change that is not open left the source's value as it was, so nothing remains to be copied.
       const open = new Set(openChanges(arrivals));
       for (const change of [...arrivals.pending.values()].flat()) {
         if (!open.has(change)) at.emit("change.arrived", change.id);

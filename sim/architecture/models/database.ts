@@ -24,6 +24,7 @@ import type { InitialRows, Model, StoredValue } from "./model.ts";
 /** The conditions are part of the log entry, so they are replicated and rolled back with the value. */
 type MarkedWrite = Write & Origin & Pick<Update, "ifNewer" | "once">;
 
+/** The newest log entry for the key that matches, whether committed or not. */
 function lastWrite({ log }: State, key: string, matches: (write: MarkedWrite) => boolean): MarkedWrite | undefined {
   for (let at = log.length - 1; at >= 0; at -= 1) {
     const entry = log.at(at) as MarkedWrite;
@@ -37,6 +38,7 @@ function onUpdate(state: State, request: CallRequest, ctx: Context): void {
   const { operation: id, key, cause, call: parent } = request;
   const serves = isPrimary(state) && ctx.rules.mayServe(ctx.now, state.leaseUntil, ctx.options);
   const update = request.value as Update;
+  // The index of the request's log entry: where it already is, or where it will be appended.
   const position = state.positions.get(id) ?? state.log.length;
   const requestWithPosition = () => ({
     ...request,
@@ -96,6 +98,7 @@ function changesIn(state: State, position: FeedPosition, limit: number, initial:
 /** The writes in the log of the newest epoch's primary, or else of a backup. An earlier primary may be deposed. */
 function* contents(nodes: readonly Shown[]): Iterable<readonly [string, StoredValue]> {
   const databases = nodes.filter(({ role }) => role !== "controller");
+  // A later epoch wins, then the primary, then the longer log.
   const rank = ({ config, role }: Shown): number => 2 * config.epoch + Number(role === "primary");
   const [current] = databases.sort((a, b) => rank(b) - rank(a) || b.log.length - a.log.length);
   if (current === undefined) return;
@@ -118,6 +121,7 @@ const startingWith = (rows: InitialRows): AnyProtocol =>
         const state: State = primaryBackup.boot(ctx);
         if (state.isController) return state;
         for (const [at, [key, value]] of rows.entries()) {
+          // Negative ids cannot collide with those of requests.
           append(state, { id: -1 - at, key, value, epoch: state.config.epoch, at: 0 });
         }
         return state;

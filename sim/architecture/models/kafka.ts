@@ -1,4 +1,10 @@
-/** A Kafka topic. Each service that consumes it is a consumer group. */
+/**
+ * Adapts the `kafka` protocol for use as a topic in an architecture. Each service that consumes the topic is a consumer
+ * group, and runs Kafka's client programs itself (`service/clients.ts`). `model.ts` describes the fields.
+ *
+ * The standalone protocol also simulates an application. Here the user's handlers take its place, so its options are
+ * fixed at their defaults and its metrics are removed.
+ */
 import { onMetadataAge } from "../../../protocols/kafka/client/connection.ts";
 import { consumer } from "../../../protocols/kafka/client/consumer.ts";
 import { producer } from "../../../protocols/kafka/client/producer.ts";
@@ -17,6 +23,7 @@ const OF_SCHEMAS = ["compatibility", "onUndecodable"];
 const isReplaced = (option: string): boolean =>
   REPLACED.test(option) || OF_WINDOWS.includes(option) || OF_SCHEMAS.includes(option);
 
+/** These are checked on the services' consumers, through `consumerInvariants`, and not on the brokers. */
 const OF_CONSUMERS: readonly Invariant[] = [exclusiveAssignment, pollLiveness];
 
 const shapes = kafka.options as { readonly [option: string]: Shape & { readonly default?: unknown } };
@@ -45,12 +52,14 @@ export const kafkaModel: Model = {
         summary: "When offsets are committed: periodically, or after or before handling each poll's records.",
       },
     },
+    // Kafka's validation looks at the kinds of clients, so it is told of one consumer.
     validate: (options, cluster, setup) => kafka.validate!(options, cluster, { ...setup, clients: ["consumer-1"] }),
     invariants: kafka.invariants!.filter(
       (invariant) => !invariant.onClientChange && !OF_CONSUMERS.some(({ name }) => name === invariant.name),
     ),
     metrics: filterTable(
       kafka.metrics,
+      // Drops the events of windows, transactions, and late or undecodable records.
       (_, { event }) => !/^(window|transaction|lateness|record\.(late|und))/.test(event),
     ),
   },
@@ -74,6 +83,7 @@ export const kafkaModel: Model = {
     showConsumer: (state) => consumer.inspect!(state, "consumer") as object,
     consumerInvariants: OF_CONSUMERS,
     workTimer: "processed",
+    // The record being handled is the first of those polled.
     working: ({ polled: [item] }: Consumer) =>
       item?.record ? { delivery: deliveryIn(item.record.value), receipt: item.next } : undefined,
     // The consumer sets one timer for several quick records, and one for each slow record.

@@ -1,4 +1,8 @@
-/** Raft's key-value store with a conditional write and a change feed. */
+/**
+ * Raft's key-value store as a database of an architecture, with conditional writes, atomic batches, scans and a change
+ * feed. A write with `ifNewer: n` needs a higher `n` than the key has seen, and one with `once: id` is applied once
+ * for each key and id. Both are decided when the entry is applied, so every replica reaches the same result.
+ */
 import { scan, type ScanRange } from "../../protocol/parts/scan.ts";
 import { valueOf, write, type Store } from "../../../protocols/consensus/store.ts";
 import { keyValueStore, raftWith } from "../../../protocols/raft/index.ts";
@@ -9,17 +13,19 @@ import { withFeed, type FeedChange } from "./feed.ts";
 import type { InitialRows, Model } from "./model.ts";
 
 interface MarkedStore extends Store {
+  /** By key: the last `ifNewer` that was applied. */
   newest: SortedMap<string, number>;
   /** By key and idempotency key. */
   applied: SortedMap<string, true>;
   /** How often each key has been written. */
   writes: SortedMap<string, number>;
+  /** Every applied write, in order. A reader's cursor is an index into it. */
   feed: Log<FeedChange>;
 }
 
 const markOf = (key: string, once: string): string => JSON.stringify([key, once]);
 
-/** Applies all updates or none. Their keys differ. */
+/** Applies all updates, or none if a condition fails. Their keys differ. `index` is that of the Raft log entry. */
 function commit(store: MarkedStore, updates: readonly KeyedUpdate[], origin: Origin, index: number): Reply {
   const decisions = updates.map((update) =>
     decideUpdate(update, {
@@ -30,6 +36,7 @@ function commit(store: MarkedStore, updates: readonly KeyedUpdate[], origin: Ori
   );
   const rejections = decisions.filter((decision) => decision.type === "fail");
   if (rejections.length > 0) return rejections.find(({ error }) => error === "duplicate") ?? rejections[0]!;
+
   const values = decisions.flatMap((decision) => (decision.type === "write" ? [decision.value] : []));
   for (const [at, { key, ifNewer, once }] of updates.entries()) {
     const value = values[at] as Value;
@@ -80,9 +87,10 @@ const machineOf = (rows: InitialRows): AnyProtocol =>
     replicated: ({ kv }) => kv,
   });
 
+/** The protocol, with `rows` already in the store of every node. */
 function startingWith(rows: InitialRows): AnyProtocol {
   const machine = machineOf(rows);
-  /** Only the value of a request reaches the log. */
+  // Only a request's value reaches the log, so its origin (the client request and the call) is put into the value.
   const onWrite: AnyProtocol["onRequest"][string] = (state, request, ctx) => {
     const { f, value, cause, call: parent } = request as CallRequest;
     machine.onRequest[f]!(state, { ...request, value: { ...(value as Update), cause, parent } }, ctx);

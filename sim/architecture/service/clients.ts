@@ -1,4 +1,11 @@
-/** Runs the client programs of Kafka and the work queue inside a service. */
+/**
+ * Runs a broker's client programs (the producer and consumer of Kafka or the work queue) inside a service's instance.
+ * They were written for simulated clients, so `ProgramContext` imitates a client's context on the service's node.
+ *
+ * A standalone consumer simulates processing a message by setting a *work timer*. Here that timer is never set: the
+ * service's handler runs instead, and `settleMessage` calls the timer's handler when it succeeds. The timer's key names
+ * the *worker*, and a *receipt* identifies the delivery that the worker has. A *use* is the broker's name in `uses`.
+ */
 import {
   copyState,
   type AnyMessage,
@@ -24,6 +31,7 @@ interface Session {
   readonly kind: Kind;
   /** Its key in `state.clients`, and the prefix of its timers' keys. */
   readonly slot: string;
+  /** The client's address, made of its node, kind and incarnation. */
   readonly self: string;
   readonly program: ClientProgram;
   readonly options: unknown;
@@ -129,7 +137,10 @@ class ProgramContext implements ClientCtx<any, string, any, any> {
   }
 }
 
-/** The stored state is frozen and may be shared with a copy of the world, so the program works on a copy. */
+/**
+ * Runs one step of a client program, booting it first if necessary, and queues a handler's input for each work timer
+ * that it set. The stored state is frozen and may be shared with a copy of the world, so the program works on a copy.
+ */
 function drive(instance: Instance, session: Session, step: (state: any, ctx: ProgramContext) => void): void {
   const { clients } = instance.state;
   const ctx = new ProgramContext(instance, session);
@@ -169,7 +180,10 @@ export function onClientTimer(instance: Instance, timer: string): void {
   drive(instance, session, (state, ctx) => session.program.onTimer![name]!(state, ctx, key.join(" ")));
 }
 
-/** Tells the consumer how a handler ended. Returns false if the service must retry the message itself. */
+/**
+ * Reports a handler's outcome to the consumer. Returns false if the handler failed and the broker cannot take the
+ * message back, so that the service must retry it itself.
+ */
 export function settleMessage(
   instance: Instance,
   source: Extract<Source, { type: "broker" }>,

@@ -119,7 +119,10 @@ function settingsOf(given: unknown, allowed: readonly string[], call: string): T
   return plainCopy(given, `the last argument of \`${call}\``) as Table<Value>;
 }
 
-/** `batch`, `next` and `scan` of a bundled store are built from single-key calls. */
+/**
+ * The intent of `target.method(...args)`. A bundled store's `batch`, `next` (increment a counter and return it) and
+ * `scan` are built from single-key calls.
+ */
 export function intentOf(wiring: Wiring, target: string, method: string, args: readonly unknown[]): Intent {
   const call = `${target}.${method}`;
   const single = (name: string, given: readonly unknown[]) => singleIntent(wiring, target, name, given, call);
@@ -205,7 +208,7 @@ function singleIntent(
   return { target, method, f: isNative ? method : fallback, key, value, headers: NO_SETTINGS };
 }
 
-/** The arguments as the handler gave them. */
+/** Recovers the arguments that the handler gave, by undoing the translation of `intentOf`. */
 export function argumentsOf({ method, f, key, value }: Intent): Table<Value> {
   if (f === BATCH) return { key, ...(value as Table<Value>) };
   if (f === "update" && method === "next") return { key };

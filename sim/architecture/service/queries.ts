@@ -6,7 +6,7 @@ import type { Table } from "../messages.ts";
 import { shownArgument } from "./built-ins.ts";
 
 const MAX_ITEMS = 1000;
-/** By kind of item: the field with its argument. */
+/** By kind of item: the field with its argument. A `delete` has none, which is written as "". */
 const ITEMS = { write: "value", add: "amount", delete: "" };
 const EXAMPLE = 'For example: [{ write: "a", value: 1, ifValue: null }, { add: "b", amount: -1 }, { delete: "c" }]';
 
@@ -19,7 +19,7 @@ export function rangeOf(settings: Table<Value>, call: string): ScanRange {
   );
 }
 
-/** Each item as the method and the arguments of a single write. */
+/** Turns each item of a batch into a single call: `{ add: "b", amount: -1 }` becomes `["add", ["b", -1, {}]]`. */
 export function itemsOf(given: unknown, call: string): [method: string, args: unknown[]][] {
   if (!Array.isArray(given) || given.length > MAX_ITEMS) {
     throw new MisuseError(`\`${call}\` takes a list of at most ${MAX_ITEMS} writes`, EXAMPLE);

@@ -1,4 +1,9 @@
-/** The state of a service's instance. Only the feeds' checkpoints survive a crash. */
+/**
+ * The state of one instance of a service. Only the feeds' checkpoints survive a crash.
+ *
+ * A *task* is one execution of a handler, and a *call* is its request to a store, a broker or a service. A call has one
+ * or more *attempts*. A *use* names a store or broker, and a *feed* is a database's stream of changes.
+ */
 import { SortedMap, type NodeId, type Reply, type Request, type Value } from "../../protocol.ts";
 import type { CallRequest, Changes, Delivery, FeedPosition, HostCtx } from "../messages.ts";
 import type { Service, Wiring } from "../wiring.ts";
@@ -15,6 +20,7 @@ export type Source =
   | { readonly type: "feed"; readonly use: string }
   | { readonly type: "tick" };
 
+/** How many calls between services the input is nested in. */
 export const depthOf = (source: Source): number => (source.type === "service" ? source.request.depth! : 0);
 
 /** A handler and its input. */
@@ -48,6 +54,7 @@ export interface Peer {
   readonly token: Value;
   /** Failed attempts in a row. */
   readonly failures: number;
+  /** Until when the circuit breaker is open. */
   readonly openUntil: number;
   /** How often the breaker has opened. */
   readonly openings: number;
@@ -67,12 +74,14 @@ export interface State {
   /** By target: how many of them are open. */
   open: Record<string, number>;
   peers: Record<string, Peer>;
+  /** The calls that have arrived since this boot, to drop duplicate packets. */
   received: SortedMap<string, true>;
   /** The states of the brokers' client programs, by use and kind. */
   clients: Record<string, object>;
   /** By database: the changes that have been fetched and not handled, and the position of the first. */
   changes: Record<string, Changes["changes"]>;
   cursors: Record<string, FeedPosition>;
+  /** By database: the persisted position, from which the feed resumes after a crash. */
   checkpoints: Record<string, FeedPosition>;
 }
 
@@ -108,11 +117,13 @@ export interface Instance {
   readonly options: ServiceOptions;
   readonly state: State;
   readonly ctx: HostCtx;
+  /** The follow-ups that `runAgenda` handles before the runtime's handler returns. */
   readonly agenda: FollowUp[];
 }
 
 const servers = new WeakMap<HostCtx, Map<string, readonly NodeId[]>>();
 
+/** The nodes that take calls to a store, broker or service. Cached for each context. */
 export function serversOf({ wiring, ctx }: Instance, target: string): readonly NodeId[] {
   let known = servers.get(ctx);
   if (known === undefined) {

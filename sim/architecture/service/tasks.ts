@@ -1,4 +1,12 @@
-/** A handler's life: it waits for a free slot, works, makes its calls, and reports its outcome to its input's source. */
+/**
+ * Runs a service's tasks. A task is one execution of a handler, for an input from a client, another service, a broker,
+ * a database's change feed or a periodic tick. It goes through these functions:
+ *
+ * 1. `accept` starts it, queues it until `admit` finds a free slot, or rejects it as overloaded.
+ * 2. `start` waits for the simulated processing time, `work`.
+ * 3. `advance` runs the handler up to its next call, and `resume` continues it with the reply.
+ * 4. `report` sends the outcome to the input's source.
+ */
 import type { Reply } from "../../protocol.ts";
 import { INDEFINITE } from "../../runtime/architecture.ts";
 import { dotted, READS, type Delivery, type Return } from "../messages.ts";
@@ -9,7 +17,7 @@ import { onChangeHandled } from "./feed.ts";
 import type { FinishedCall } from "./replay.ts";
 import { depthOf, type Instance, type Source, type Task } from "./state.ts";
 
-/** Handles everything that follows from one step. */
+/** Handles the follow-ups of one step of the instance, including those that are added meanwhile. */
 export function runAgenda(instance: Instance): void {
   for (const next of instance.agenda) {
     if (next.type === "input") accept(instance, next.handler, next.delivery, next.source);
@@ -27,6 +35,7 @@ export function accept(instance: Instance, handler: string, delivery: Delivery, 
   const open = state.running.size + state.queued.size + 1;
   ctx.emit("handler.received", { service: service.name, handler, task, ...delivery, ...operation, ...tick, open });
 
+  // Only a caller can be rejected. Messages, changes and ticks wait.
   const isCall = source.type === "client" || source.type === "service";
   if (isCall && open > (options.concurrency ?? Infinity) + (options.maxWaiting ?? Infinity)) {
     return fail(instance, task, { handler, delivery, source, finished: [] }, "overloaded");
@@ -50,6 +59,7 @@ function admit(instance: Instance): void {
 function start(instance: Instance, id: number, task: Task): void {
   const { state, ctx, options } = instance;
   state.running = state.running.set(id, task);
+  // `work` is a range, [shortest, longest].
   if (options.work[1] > 0) ctx.setTimer("work", options.work, String(id));
   else advance(instance, id);
 }
@@ -94,7 +104,7 @@ function report(instance: Instance, id: number, task: Task, reply: Reply): void 
   switch (source.type) {
     case "client":
       if (hasSucceeded) return ctx.reply(source.request, reply);
-      // A plain `fail` would tell the checkers that nothing happened.
+      // A plain `fail` would tell the checkers that nothing happened. `attemptOnly` says so only of this attempt.
       return ctx.reply(source.request, {
         ...reply,
         [mayHaveEffects(instance, task) ? INDEFINITE : "attemptOnly"]: true,
@@ -112,7 +122,7 @@ function report(instance: Instance, id: number, task: Task, reply: Reply): void 
   }
 }
 
-/** A `scan` of a service or of a user's store may do anything. */
+/** Whether the task may have changed anything. A `scan` is known to be a read only in a bundled store. */
 const mayHaveEffects = ({ wiring }: Instance, { handler, finished }: Task): boolean =>
   handler !== "read" &&
   finished.some(({ intent: { target, f } }) =>

@@ -1,6 +1,10 @@
-/** The options of keyspaces and tables in CQL. */
+/**
+ * Reads the options of keyspaces and tables in CQL. `CREATE KEYSPACE shop WITH replication = { 'dc1': 3 } AND
+ * durable_writes = false` yields the entries `replication.dc1` and `durable_writes`.
+ */
 import type { Text } from "./text.ts";
 
+/** Recognizes a text as CQL. */
 export const CQL = /^[ \t]*(CREATE|ALTER)\s+(KEYSPACE|TABLE)\b/im;
 /** A comment, a string, a word, or any other character. */
 const TOKEN = /(?:--|\/\/).*|\/\*[^]*?(?:\*\/|$)|('(?:[^']|'')*'|[\w.]+|\S)/g;

@@ -1,12 +1,17 @@
-/** HOCON, the format of the Java driver's application.conf. Substitutions stay as they are written. */
+/**
+ * Reads HOCON, the format of the Java driver's application.conf: `a { b = 2 s }` yields the entry `a.b` with the value
+ * `2 s`. The contents of lists are skipped, and substitutions such as `${X}` stay as they are written.
+ */
 import type { Text } from "./text.ts";
 
+/** Recognizes a text as HOCON. */
 export const HOCON = /^[ \t]*(datastax-java-driver\b|[\w.-]+[ \t]*=?[ \t]*\{)/m;
 /** A comment, or else a string, a substitution, a mark or a word. */
 const TOKEN = /(?:#|\/\/).*|("(?:\\.|[^"\\\n])*"|\$\{[^{}\n]*\}|[{}[\],=:\n]|[^\s{}[\],=:"#]+)/g;
 const MAX_DEPTH = 16;
 
 export function readHocon(text: Text): void {
+  // The names of the enclosing blocks, and the current entry's words and offset.
   const blocks: string[] = [];
   let words: string[] = [];
   let start = 0;

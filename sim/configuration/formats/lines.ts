@@ -17,11 +17,13 @@ export interface Word {
 const TOKEN = /(?:#|\/\/|^;).*|\\[ \t]*\n|(\n)|((?:"(?:\\[^]|[^"\\])*"|'[^']*'|\\.|[^\s\\])+)/gm;
 const FLAG = /^--?([a-z][\w.-]+)(?:=([^]*))?$/i;
 const ASSIGNMENT = /^([a-z_][\w.-]*)=([^]*)$/i;
+/** A word that ends a value: `;`, `&&`, `|`, the `]` of a list, or a redirection such as `2>log`. */
 const OPERATOR = /^(?:[;&|]+|\],?|\d?[<>].*)$/;
 /** Quoted items of a list in brackets, as in `args = ["--a=1", "--b=2"]`. */
 const LIST_ITEMS = /^(?:(?:\w+=)?\[)?(?:(?:"[^"\\]*"|'[^']*')(?:,|\],?$|$))+$/;
 const URI = /^[\w+:]+:\/\/\S*$/;
 
+/** Splits the text into lines of words, and adds each line's entries to `text`. */
 export function readLines(text: Text): void {
   let words: Word[] = [];
   for (const { 1: end, 2: word, index } of `${text.text}\n`.matchAll(TOKEN)) {
@@ -53,6 +55,7 @@ function readLine(text: Text, words: readonly Word[]): void {
     return readArguments(text, [withText(first, first.text.slice("Environment=".length)), ...rest]);
   }
   if (first.text === "CMD" || first.text === "ENTRYPOINT") {
+    // Strips the brackets and commas of the form `CMD ["redis-server", "--save", "60"]`.
     return readArguments(
       text,
       rest.map((word) => withText(word, word.text.replace(/^\[|[,\]]$/g, ""))),
@@ -73,6 +76,7 @@ function readLine(text: Text, words: readonly Word[]): void {
   const value = valueOf(end === -1 ? following : following.slice(0, end));
   text.add("line", name, value.replace(/^[=:] ?/, ""), first.from);
 
+  // The inline value may be a command line, as in `command="redis-server --save 60 1"`.
   const mayHoldArguments = /\s|^--/.test(inlineValue ?? "");
   readArguments(text, mayHoldArguments ? words : rest);
 }

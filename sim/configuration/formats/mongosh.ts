@@ -118,6 +118,7 @@ export function readMongosh(text: Text, code: string): void {
 
     const node = expressionAt(code, index);
     // A failed attempt may have read to the end of the text.
+    // It costs a step for each 1,024 characters.
     text.file.budget.step(node === undefined ? 1 + ((code.length - index) >> 10) : 1);
     if (node !== undefined) script.read(node);
     else if (start === "{" && code.slice(0, index).trim() === "") {

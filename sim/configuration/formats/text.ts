@@ -1,4 +1,8 @@
-/** A text that a reader turns into entries: a whole file, or a part of one, such as a script in YAML. */
+/**
+ * What the readers of configuration formats share. A reader gets a `Text`, and calls `add` for each setting (an
+ * *entry*) that it finds. If a value is itself a script or a configuration, such as a redis.conf inside a ConfigMap, it
+ * calls `embed`, which reads it as a nested `Text`. Entries of nested texts still report their place in the file.
+ */
 import type { FileEntry, SettingsFormat } from "../../protocol.ts";
 
 export interface LocatedEntry extends FileEntry {
@@ -41,6 +45,7 @@ export class Budget {
     if (++this.#entries > MOST_ENTRIES) throw new FileProblem(`has more than ${MOST_ENTRIES} settings`);
   }
 
+  /** Charges for work, in rough units of one word, node or entry. */
   step(count = 1): void {
     this.#steps += count;
     if (this.#steps > MOST_STEPS) throw new FileProblem(`has more than ${MOST_ENTRIES} settings`);
@@ -58,10 +63,13 @@ export interface FileReading {
 export class Text {
   readonly text: string;
   readonly file: FileReading;
+  /** The `unit` of the entries that are added next. */
   unit = "";
   /** The values in the current document, by name. */
   values = new Map<string, string>();
+  /** How deeply it is embedded: 0 for a whole file. */
   #depth = 0;
+  /** Maps an offset in this text to one in the file. */
   #locate = (offset: number): number => offset;
 
   constructor(text: string, file: FileReading) {
@@ -69,6 +77,7 @@ export class Text {
     this.file = file;
   }
 
+  /** Records a setting. `text` is its value, and `offset` is that of its name in this text. */
   add(syntax: FileEntry["syntax"], path: string | readonly string[], text: string, offset: number): void {
     const keys = [path].flat();
     const name = keys.join(".");
@@ -86,6 +95,7 @@ export class Text {
   /** Reads a value as a nested text. `from` and `to` are its offsets here, where it may be quoted or indented. */
   embed(value: string, from: number, to: number): void {
     if (this.#depth === DEEPEST_EMBEDDING || value === this.text) return;
+    // One step for each 64 characters.
     this.file.budget.step(1 + (value.length >> 6));
     const inner = new Text(value, this.file);
     inner.unit = this.unit;
@@ -93,6 +103,7 @@ export class Text {
     let offsets: ReadonlyMap<number, number> | undefined;
     inner.#locate = (offset) => {
       offsets ??= sameWords(value, this.text.slice(from, to));
+      // Quoting and indentation shift offsets, so the place is found by the next word.
       const start = offset + Math.max(0, value.slice(offset, offset + 100).search(/\w/));
       return this.#locate(from + (offsets.get(start) ?? 0));
     };
@@ -107,15 +118,16 @@ export class Text {
 
 /** Maps the offset of each word in `value` to the offset of the same occurrence in its `quoted` form. */
 function sameWords(value: string, quoted: string): Map<number, number> {
-  const later = new Map<string, number[]>();
+  const offsetsByWord = new Map<string, number[]>();
+  // Escapes such as \n are blanked, so that they do not join the next word. Reversed, so that `pop` gives the first.
   for (const { 0: word, index } of [...quoted.replace(/\\[nrt]/g, "  ").matchAll(/\w+/g)].reverse()) {
-    (later.get(word) ?? later.set(word, []).get(word)!).push(index);
+    (offsetsByWord.get(word) ?? offsetsByWord.set(word, []).get(word)!).push(index);
   }
-  return new Map([...value.matchAll(/\w+/g)].map(({ 0: word, index }) => [index, later.get(word)?.pop() ?? 0]));
+  return new Map([...value.matchAll(/\w+/g)].map(({ 0: word, index }) => [index, offsetsByWord.get(word)?.pop() ?? 0]));
 }
 
 export const blank = (text: string): string => text.replace(/[^\n]/g, " ");
 
-/** Comments become spaces, so offsets stay. */
+/** Replaces `#`, `//` and block comments, and lines that start with `;` or `-- `, by spaces, so that offsets stay. */
 export const withoutComments = (text: string): string =>
   text.replace(/(?<!\S)(?:(?:#|\/\/).*|\/\*[\s*][^]*?(?:\*\/|(?![^])))|^[ \t]*(?:;|-- ).*/gm, blank);

@@ -19,6 +19,7 @@ import { readArguments, readVariable, type Word } from "./lines.ts";
 import { MOST_ENTRIES, type Text } from "./text.ts";
 
 const MAX_DEPTH = 16;
+// Keys whose values are variables (`extraEnvVars`), a command line (`extraFlags`), or a file (`redis.conf`).
 const ENVIRONMENT_KEY = /^(env|environment|.*Env(Vars)?)$/;
 const ARGUMENTS_KEY = /^(command|entrypoint|test|cmd)$|(args?|flags|opts)$/i;
 const CONFIGURATION_KEY = /(conf|config|configuration|configmap|script)$|\.\w+$/i;
@@ -51,6 +52,7 @@ function useYaml11Integers(document: Document): void {
 }
 
 export function readYaml(text: Text, source = text.text): void {
+  // Checked before parsing: 100 opening brackets or list markers in a row, or an indentation of 1,000.
   if (/([[{]\s*){100}|(- ){100}|^ {1000}/m.test(source)) return text.fail("is nested too deeply", 0);
 
   const documents = parseAllDocuments(source, { uniqueKeys: false, prettyErrors: false, logLevel: "silent" });
@@ -66,6 +68,7 @@ export function readYaml(text: Text, source = text.text): void {
   }
 }
 
+/** Walks one YAML document, and adds its entries to the text. */
 class DocumentWalk {
   readonly #text: Text;
   readonly #anchors = new Map<string, Node>();
@@ -74,6 +77,7 @@ class DocumentWalk {
     this.#text = text;
   }
 
+  /** Returns an alias's target, or the node itself. Remembers anchors for later aliases. */
   #resolve(node: unknown): unknown {
     if (isAlias(node)) return this.#anchors.get(node.source);
     if (isNode(node) && node.anchor !== undefined) this.#anchors.set(node.anchor, node);

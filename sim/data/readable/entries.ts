@@ -6,7 +6,7 @@ import { isObject } from "./original.ts";
 
 export type Key = string | number;
 
-/** A property's name is always a string. Undefined unless it is how a number is written. */
+/** The key as a number: 12 for "12", since property names are strings. Undefined for "012" or "length". */
 export function asNumber(key: Key): number | undefined {
   const number = Number(key);
   return Number.isFinite(number) && (number === key || String(number) === key) ? number : undefined;

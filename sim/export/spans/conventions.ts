@@ -6,6 +6,7 @@ import { attributeOf, type Attributes, type Description, type SpanKind } from ".
 
 export type { Description };
 
+/** By a client's operation: its span kind and `messaging.operation.type`. Any other counts as a database's. */
 const MESSAGING = new Map<string, readonly [SpanKind, type: string]>([
   ["enqueue", ["producer", "send"]],
   ["send", ["producer", "send"]],
@@ -20,6 +21,7 @@ export const messaging = (system: string, name: string, type: string): Attribute
   "messaging.operation.type": type,
 });
 
+/** The root span of a client's operation. In an architecture, it is a remote call of the first service. */
 export function describeOperation({ name, key, data, operation }: TraceEvent, header: TraceHeader): Description {
   const { protocol, architecture } = header;
   const [kind, type] = MESSAGING.get(name) ?? ["client"];

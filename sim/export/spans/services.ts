@@ -51,6 +51,7 @@ function attributesOf(
   };
 }
 
+/** Pass every event of the trace to `event`, in order. The other methods describe the event that was passed last. */
 export class ServiceSpans {
   readonly #header: TraceHeader;
   readonly #traffic: Traffic;

@@ -1,3 +1,4 @@
+/** Wraps an invariant's view so that its states are *readable*: proxies in which a log also reads like an array. */
 import { originalOf } from "../../data/readable/original.ts";
 import type { StateReader } from "../../data/readable/reader.ts";
 import type { NodeId } from "../../protocol.ts";
@@ -10,6 +11,7 @@ export const readerOf = (view: View<unknown>): StateReader | undefined => Reflec
 
 /** The same view, whose states are read through `reader`. A state keeps one identity while it is current. */
 export function readableView<Shown extends object>(view: View<Shown>, reader: StateReader): View<Shown> {
+  // By node: the proxies of its last three states, newest first.
   const latest = new Map<NodeId, { readonly state: Shown; readonly proxy: Shown }[]>();
   const readable = (node: NodeId, state: Shown | undefined): Shown | undefined => {
     if (state === undefined) return undefined;

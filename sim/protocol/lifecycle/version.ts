@@ -36,6 +36,7 @@ export interface Upgrade {
   migrate?(saved: any): object;
 }
 
+// The fields of an `Upgrade`. `tables` and `ofClient` are merged entry by entry, and `others` are replaced as a whole.
 const tables = ["onMessage", "onTimer", "onRequest", "onCommand", "rules"] as const;
 const ofClient = ["onOperation", "onMessage", "onTimer"] as const;
 const others = [

@@ -1,6 +1,7 @@
 /**
- * The driver's copy of a node's state. Invariants may detect changes by object identity, which the simulator preserves
- * across messages and restarts and serialization does not. The mirror restores it for log entries and across restarts.
+ * The driver's copy of the state of a node that runs as a real process, rebuilt from the deltas that the node sends.
+ * Invariants may detect changes by object identity, which the simulator preserves across messages and restarts and
+ * serialization does not. The mirror restores it for log entries and across restarts.
  */
 import { encode } from "../../data/codec.ts";
 import { applyDelta, type Delta } from "../../data/delta.ts";

@@ -1,4 +1,7 @@
-/** Decides whether a node's output is a flood. */
+/**
+ * Decides whether a Maelstrom node's output is a flood: more messages per second than the limit allows. One token
+ * bucket covers all output. A second, slower one is refilled whenever the node responds to a client.
+ */
 import { formatCount } from "../../explain/index.ts";
 
 export const USUAL_FLOOD_LIMIT = 5_000;
@@ -14,6 +17,7 @@ const UNRESPONSIVE_SHARE = 0.2;
 
 class TokenBucket {
   readonly rate: number;
+  /** Infinity means full: `take` caps it at the capacity. */
   #tokens = Infinity;
 
   constructor(rate: number) {

@@ -135,6 +135,7 @@ export class MaelstromServer {
   #route(to: number, envelope: Envelope): void {
     setImmediate(() => {
       const { self, topology } = this.#running as Running;
+      // A gateway is in the same process as its node.
       const dest = topology.nameOf(to % topology.nodeCount);
       if (dest === self) this.#deliver(to, envelope);
       else this.#write(self, dest, { type: envelope.name, [PAYLOAD]: encode({ to, envelope }) });

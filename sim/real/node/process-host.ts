@@ -2,7 +2,8 @@
  * The real host of one runtime, inside the node's own process: wall-clock timers, a file, and the driver's socket.
  *
  * It replaces the simulator's `SimulatedNode`, and `WriteAheadLog.sync` is its disk. It sends what happened to the
- * driver, where `RemoteNode` passes each message to the simulated network.
+ * driver, the parent process that runs the clients and the checks. There, `RemoteNode` passes each message to the
+ * simulated network.
  */
 import { DeltaTracker } from "../../data/delta.ts";
 import { Streams } from "../../kernel/stream.ts";
@@ -88,6 +89,7 @@ export class ProcessHost implements Host, Device {
     this.#reports = [];
   }
 
+  /** Queues a trace event for the driver. Returns its number, by which later reports refer to it. */
   #record(event: EventReport): number {
     this.#reports.push({ type: "event", event });
     return this.#events++;
@@ -123,6 +125,7 @@ export class ProcessHost implements Host, Device {
 
     const { name, key } = effect;
     const id = `${name}\n${key}`;
+    // 0 stands for no timer.
     this.#timers.cancel(this.#named.get(id) ?? 0);
     this.#named.delete(id);
     if (effect.type === "cancelTimer") return;

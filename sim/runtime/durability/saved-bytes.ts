@@ -20,6 +20,7 @@ export class SavedBytes {
   /** For each long array that was measured, the total size of its elements. */
   readonly #elementBytes = new WeakMap<readonly unknown[], number>();
 
+  /** The bytes written to go from one capture, which is a snapshot of a node's durable fields, to the next. */
   between(before: Capture, after: Capture): number {
     return this.#ofOneLog(before, after) ?? this.#ofAnyChange(before, after);
   }
@@ -31,12 +32,14 @@ export class SavedBytes {
     for (const field in change) {
       const now = after[field];
       if (!isLongArray(now)) continue;
+      // Count the elements separately, and leave an empty array in their place.
       arrayBytes += this.#ofElements(before[field], now) + lengthSize(now.length) - lengthSize(0);
       change = { ...change, [field]: { type: "set", value: [] } };
     }
     return arrayBytes + sizeOf(change ?? null);
   }
 
+  /** The total size of the elements of `now`. If `old` was measured, its total is corrected by what differs. */
   #ofElements(old: unknown, now: readonly unknown[]): number {
     const measured: readonly unknown[] = Array.isArray(old) && this.#elementBytes.has(old) ? old : [];
     const common = firstDifference(measured, now, 0, Math.min(measured.length, now.length));
@@ -51,6 +54,7 @@ export class SavedBytes {
   /** The size of the change if only one log has grown. Otherwise undefined. */
   #ofOneLog(before: Capture, after: Capture): number | undefined {
     let bytes: number | undefined;
+    // The fields that `after` has, less those that `before` has. It must come to 0.
     let fieldsAdded = 0;
     // With `for…in`, Node.js 26 assumes that both captures have one shape, and recompiles each time that they differ.
     for (const field of Object.keys(after)) {
@@ -62,6 +66,7 @@ export class SavedBytes {
       const isSecondChange = bytes !== undefined;
       if (isSecondChange || !(old instanceof Log && now instanceof Log)) return undefined;
       if (now.length <= old.length || old.base !== now.base) return undefined;
+      // The change of a compacted log also has its `base`.
       bytes = this.#ofEntries(now, old.commonPrefix(now)) + (now.base > 0 ? 1 + numberSize(now.base) : 0);
     }
 

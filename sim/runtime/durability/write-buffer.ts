@@ -28,6 +28,9 @@ const EMPTY = Log.of<Value>();
  * A node's view of its disk, like a page cache: the state that `persist()` saved, the protocol's files, and the writes
  * that are not durable yet. Each write gets the next version number. One sync runs at a time and covers the writes that
  * preceded it; later writes share the next sync.
+ *
+ * A *capture* is a snapshot of the durable fields, which `persist()` takes. It is *refused* if the disk is full. A host
+ * syncs by calling `beginSync`, then `takeWrite` while `hasWork`, and finally `markSynced` or `markFailed`.
  */
 export class WriteBuffer {
   /** The version of the last write. */
@@ -68,6 +71,7 @@ export class WriteBuffer {
     return this.#refused;
   }
 
+  /** Queues a capture and requests its sync. Later sends wait for it, unless it is saved in the background. */
   capture(capture: Capture, isBackground = false): void {
     this.written += 1;
     if (this.#refused !== undefined) {
@@ -127,7 +131,7 @@ export class WriteBuffer {
     return gap === undefined ? this.durable : Math.min(this.durable, gap.from - 1);
   }
 
-  /** True while the last capture is not durable. */
+  /** Whether sends must wait, because the last capture is not durable. */
   get holdsBack(): boolean {
     return this.confirmed < this.captured;
   }

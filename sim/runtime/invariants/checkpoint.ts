@@ -1,4 +1,7 @@
-/** Undoes an evaluation's changes to an invariant's memory, in place. */
+/**
+ * Undoes an evaluation's changes to an invariant's memory, which is the mutable state that it keeps between calls. The
+ * constructor saves the contents of every mutable object in it, and `restore` puts them back into the same objects.
+ */
 import { setField } from "../../data/copy.ts";
 import { isObject, originalOf } from "../../data/readable/original.ts";
 import { isMutable } from "./memory.ts";
@@ -6,7 +9,7 @@ import { isMutable } from "./memory.ts";
 type Entries = readonly (readonly [any, unknown])[];
 
 export class Checkpoint {
-  /** The originals of the proxies in the memory. */
+  /** The memory may hold proxies of nodes' states. These are the objects behind them, which are not saved. */
   readonly remembered = new Set<object>();
   /** The number of values that were saved. */
   size = 0;
@@ -27,6 +30,7 @@ export class Checkpoint {
     }
   }
 
+  /** `convert` may replace each saved value, and each key of a Map, on its way back. */
   restore(convert = (value: unknown): unknown => value): void {
     for (const [container, entries] of this.#contents) {
       if (Object.isFrozen(container)) continue;

@@ -1,4 +1,7 @@
-/** `structuredClone` refuses proxies, and an invariant may use it to remember a part of a state. */
+/**
+ * An invariant reads states through proxies, and may call `structuredClone` to remember a part of one. That function
+ * refuses proxies, so inside `withCloning` it is replaced by one that first removes them with `cloneable`.
+ */
 import { Immutable } from "../../data/immutable.ts";
 import { isObject, originalOf } from "../../data/readable/original.ts";
 import { copyMemory } from "./memory.ts";
@@ -15,6 +18,7 @@ function plainLeaf(leaf: unknown): unknown {
 }
 
 /** A copy without proxies, with arrays for logs and records for sorted maps. */
+// `copyMemory` does not test its root with `isBuiltIn`, so the value is wrapped in a list.
 export const cloneable = (value: unknown): unknown => (plain([value]) as unknown[])[0];
 
 type Scope = <Result>(evaluate: () => Result) => Result;

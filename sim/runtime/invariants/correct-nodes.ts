@@ -3,6 +3,7 @@ import type { Breach, Invariant, NodeId, View } from "../../protocol.ts";
 import { derivedFrom, recordOf } from "../../protocol/invariants/check-record.ts";
 import { breachOf } from "./dispatch.ts";
 
+/** The invariant without the `faulty` nodes: it is not called for them, and their violations are dropped. */
 export function onCorrectNodes(invariant: Invariant, faulty: readonly NodeId[]): Invariant {
   if (faulty.length === 0) return invariant;
   const isCorrect = (node: NodeId): boolean => !faulty.includes(node);

@@ -27,9 +27,10 @@ function callHookFor(
   return invariant.onChange?.(memory, node, view);
 }
 
-/** `node` is undefined at the end of a run. */
+/** Calls the hook for the occasion. `node` is undefined at the end of a run. Returns the violation, if there is one. */
 export const callHook: typeof callHookFor = (invariant, memory, node, occasion, view) => {
-  // A bundled check may run a user's handlers or merge functions, whose `Log.at` must keep its meaning.
+  // In a user's invariant, `log.at(-1)` counts from the end. A bundled one may run a user's handlers or merge
+  // functions, in which `Log.at` must keep its usual meaning.
   if (!isUsersCheck(invariant)) return callHookFor(invariant, memory, node, occasion, view);
   return countingFromEnd(() => callHookFor(invariant, memory, node, occasion, view));
 };
@@ -65,6 +66,7 @@ const HOOKS = { change: "onChange", clientChange: "onClientChange", reply: "onRe
 export const hasHook = (invariant: Invariant, occasion: Occasion): boolean =>
   (occasion.type === "event" ? invariant.onEvent?.[occasion.event] : invariant[HOOKS[occasion.type]]) !== undefined;
 
+/** The violation for an error that the invariant `name` threw. Rethrows the errors that are not violations. */
 export function breachOf(error: unknown, name: string, node: NodeId | undefined): Breach {
   if (isForbidden(error) || isNoTime(error)) throw error;
   const reads = readsBeforeThrow.get(error as object);

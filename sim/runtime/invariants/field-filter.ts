@@ -1,3 +1,8 @@
+/**
+ * Skips the invariants that a change of a node's state cannot concern. An invariant may name the `fields` that it
+ * reads: one with `fields: ["log"]` need not run when only `term` has changed. A node *shows* the fields that its
+ * `inspect` returns. A set of invariants is a bit mask, by their positions in the list, in which -1 means all.
+ */
 import type { Invariant } from "../../protocol.ts";
 import { outside, partChecked } from "../../protocol/parts.ts";
 import type { ShownTracker } from "../../trace/tracker.ts";
@@ -53,6 +58,9 @@ export class FieldFilter {
     for (const field of original.#known) this.#known.add(field);
   }
 
+  /**
+   * Records a node's fields, and updates the masks. Returns, for each field, the mask of the invariants that name it.
+   */
   #learn(shown: readonly string[]): number[] {
     for (const field of shown) this.#known.add(field);
     this.#always = this.#where(({ fields }) => !fields?.length || fields.some((field) => !this.#known.has(field)));

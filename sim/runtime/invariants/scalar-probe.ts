@@ -2,10 +2,16 @@
  * Confirms that an invariant reads a field of a number or a string. In `helper(node.values).some((item) => item.sum)`,
  * the source does not show whether the helper returns the map's numbers, or records that it has made from them. So a
  * temporary getter on the scalar's prototype detects the read.
+ *
+ * For a read of `sum` on a number, `suspect` registers the path. `watch` then defines `Number.prototype.sum` during an
+ * evaluation, and the path is `confirmed` if that getter runs.
  */
 import type { Path } from "../../data/readable/path.ts";
 
-/** Changing a built-in prototype discards optimized code. So this many evaluations are watched, and then ever fewer. */
+/**
+ * Changing a built-in prototype discards optimized code. So after this many evaluations, only the 32nd, 64th… are
+ * watched.
+ */
 const WATCHED = 16;
 
 const isPowerOfTwo = (count: number): boolean => (count & (count - 1)) === 0;

@@ -42,6 +42,10 @@ const OPAQUE_LOOPS = [
   new RegExp(String.raw`for\s*\((?:const|let)\s*${ENTRY}\s*of\s+[\w$.]+\([^()]*\)\)`, "g"),
 ];
 
+/**
+ * The fields that are written in an invariant's source text, as `node.term` is. It does not mean fields that it
+ * assigns.
+ */
 export class WrittenFields {
   /** By a field's name, or by `name,…` for its entries. */
   readonly #fields = new Map<string, Set<string>>();
@@ -50,6 +54,7 @@ export class WrittenFields {
 
   constructor(source: string) {
     const code = codeOf(source);
+    // This pattern needs the string literals, as in `["k1"]`, which `code` lacks.
     for (const [, key, field] of source.matchAll(FIELD_OF_FIELD)) this.#add(key!, field!);
     for (const [, key, field] of code.matchAll(FIELD_OF_ENTRY)) this.#add(`${key},${ANY}`, field!);
 

@@ -15,8 +15,9 @@ interface Target {
 }
 
 /**
- * Implements `ctx.forward`. It relays one attempt of a client's request and follows redirects, but never retries: the
- * client does. The reply carries the request back, so nothing is kept per request.
+ * Implements `ctx.forward`, by which a node passes a client's request to a part (a nested protocol, such as a shard).
+ * It relays one attempt and follows redirects, but never retries: the client does. The reply carries the request back,
+ * so nothing is kept per request. Nodes are indexes, and `cause` and `event` are ids of trace events.
  */
 export class Forwarder {
   readonly #topology: Topology;
@@ -68,6 +69,7 @@ export class Forwarder {
     for (const [part, node] of saved ?? []) this.#targets.set(part, { node, silentSince: undefined });
   }
 
+  /** The node to try: at first this one if it runs the part, and later the last target unless it has been silent. */
   #choose(part: string): number {
     const target = this.#targets.get(part);
     if (target === undefined) return this.#topology.runsPart(this.#index, part) ? this.#index : this.#another(part, -1);
@@ -75,6 +77,7 @@ export class Forwarder {
     return isSilent ? this.#another(part, target.node) : target.node;
   }
 
+  /** A random member that runs the part, other than `last`, which is -1 for none. Without one, `last` or this node. */
   #another(part: string, last: number): number {
     const others = this.#host.members().filter((node) => node !== last && this.#topology.runsPart(node, part));
     if (others.length === 0) return last < 0 ? this.#index : last;

@@ -1,4 +1,4 @@
-/** How a fresh machine gets Splitbrain for a project. */
+/** The command with which a generated CI workflow installs Splitbrain, and notes on what the user must do for it. */
 import { basename, isAbsolute, join, relative, resolve, sep } from "node:path";
 import { isFile } from "../../services/compose/files.ts";
 import { fieldsOf, textOf } from "../../services/compose/values.ts";

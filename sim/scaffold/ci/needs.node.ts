@@ -75,6 +75,7 @@ function packageOf(program: string): string | undefined {
   if (path === undefined) return undefined;
 
   const { stdout } = spawnSync("dpkg-query", ["--search", realpathSync(path), path], { encoding: "utf8" });
+  // A line of its output is `redis-tools: /usr/bin/redis-cli`, perhaps with `:amd64` after the package.
   return /^([a-z\d][a-z\d+.-]*)(?::\w+)?: /m.exec(stdout ?? "")?.[1];
 }
 
@@ -93,6 +94,7 @@ function commandsOf({ services, test, compose }: Fields): unknown[] {
   return commands.filter((command) => command !== undefined);
 }
 
+/** What a CI workflow must install or build to run all scenarios below the project's folder, `root`. */
 export function needsOf(root: string): Needs {
   const found = scenariosIn(root);
   const scenarios = found.map(([, data]) => data);

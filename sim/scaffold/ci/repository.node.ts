@@ -9,11 +9,13 @@ interface WorkflowFile {
   readonly text: string;
 }
 
+/** The nearest folder, from this one upwards, that has `.git`. */
 export function repositoryOf(folder: string): string | undefined {
   if (existsSync(join(folder, ".git"))) return folder;
   return dirname(folder) === folder ? undefined : repositoryOf(dirname(folder));
 }
 
+/** Moves a workflow that was written for the project's `folder` to the repository's root, and adjusts its paths. */
 export function atRepositoryRoot(folder: string, file: WorkflowFile): WorkflowFile {
   const root = repositoryOf(resolve(folder)) ?? folder;
   const project = relative(root, folder).split(sep).join("/");

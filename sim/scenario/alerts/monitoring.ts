@@ -16,6 +16,7 @@ import { formatDuration, quote } from "../values/quantities.ts";
 import { checkExporter, suggestExporter } from "./exporter.ts";
 import { readDuration, readRules, readTexts } from "./rules.ts";
 
+/** Nanoseconds in a millisecond. */
 const MS = 1_000_000;
 const DEFAULT_WINDOW_MS = 30 * 86_400_000;
 /** The selected samples of every scrape stay in memory. */

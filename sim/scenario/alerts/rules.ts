@@ -93,7 +93,10 @@ function readRule(
   return [reason === undefined ? { ...rule, expr } : { ...rule, reason }];
 }
 
-/** Each change of a label starts `for` again. Without `for`, the alert fires whatever its labels are. */
+/**
+ * The reason to skip an alert whose labels cannot be computed, if it has one. That matters only with `for`, because
+ * each change of a label restarts that wait.
+ */
 function unknownLabelReason({ type, labels, forMs }: Omit<Rule, "expr">): string | undefined {
   if (type !== "alert" || forMs === 0) return undefined;
   for (const [label, template] of Object.entries(labels)) {

@@ -37,7 +37,10 @@ export interface ListedFault extends PlacedFault {
   readonly isRepair: boolean;
 }
 
-/** `spansAt` has a run's occurrences by position. They replace what the file leaves open: times and targets. */
+/**
+ * Lists the faults in the file's order, and pairs them with their repairs. `spansAt` has a run's occurrences by
+ * position. They replace what the file leaves open: times and targets.
+ */
 export function listFaults(world: Cluster, spansAt?: ReadonlyMap<number, readonly FaultSpan[]>): ListedFault[] {
   const placed = world.faults.map((config, position): PlacedFault => {
     const { start, kind, params, isCommand } = config;
@@ -45,6 +48,7 @@ export function listFaults(world: Cluster, spansAt?: ReadonlyMap<number, readonl
 
     if (spansAt !== undefined) {
       const nodes = [...new Set(spans.flatMap(({ sides }) => sides.flat()))];
+      // A fault that never occurred gets an empty range of time.
       const times = { firstNs: spans[0]?.fromNs ?? Infinity, lastNs: spans.at(-1)?.fromNs ?? -1 };
       return { config, position, spans, nodes, ...times };
     }

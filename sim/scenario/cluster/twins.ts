@@ -1,4 +1,7 @@
-/** `{ at: 0s, twin: n1 }` adds the node `n1-twin`, which the rest of the file may name. */
+/**
+ * A twin is a second node with the same identity as its original, which models a Byzantine node.
+ * `{ at: 0s, twin: n1 }` adds the node `n1-twin`, which the rest of the file may name.
+ */
 import { twinOf } from "../../protocol/search/twins.ts";
 import type { Selector } from "../../world/config.ts";
 import { EMITTER } from "../../world/faults/select.ts";
@@ -6,13 +9,13 @@ import type { ScenarioFile } from "../file.ts";
 import type { Reader } from "../reading/reader.ts";
 import { quote } from "../values/quantities.ts";
 
-/** Undefined for a selector that is resolved only during the run. */
+/** The nodes that a selector names. An item is undefined where it is resolved only during the run. */
 function namesIn(selector: Selector): (string | undefined)[] {
   if (selector.type === "list") return selector.of.flatMap(namesIn);
   return [selector.type === "node" && selector.node !== EMITTER ? selector.node : undefined];
 }
 
-/** An error and its hint. */
+/** Why this node cannot have a twin: an error and its hint. Undefined if it can. */
 function problemWith(name: string | undefined, file: ScenarioFile): readonly [string, string] | undefined {
   const { nodes = [], newcomers = 0 } = file;
   const founders = nodes.slice(0, nodes.length - newcomers);

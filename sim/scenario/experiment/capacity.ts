@@ -1,11 +1,11 @@
-/** `experiment.capacity` */
+/** Validates `experiment.capacity`, which searches for the highest request rate that a configuration sustains. */
 import type { Reader } from "../reading/reader.ts";
 import { variedPaths } from "./vary.ts";
 
-/** The measure. It is no metric, because a single run does not have it. */
+/** The name under which that rate is reported. It is not a metric, because a single run does not have it. */
 export const CAPACITY = "capacity";
 
-/** In operations a second. */
+/** Rates in operations per second. `between` is the range to search. */
 export interface CapacityKeys {
   readonly between: readonly [number, number];
   readonly target?: number | undefined;

@@ -1,6 +1,9 @@
 /**
  * An experiment's named cells, for combinations that are not a matrix. Each cell overrides settings by their paths. A
  * setting that only other cells override keeps the file's value.
+ *
+ * The cells are applied to one document in turn, in place. `basesOf` first saves the keys that they touch, and
+ * `applyNamed` restores those before it applies each cell.
  */
 import type { Node, YAMLMap } from "yaml";
 import { isMap, isScalar, Pair } from "yaml";

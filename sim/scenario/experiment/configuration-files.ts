@@ -1,6 +1,7 @@
 /**
- * The cells of an experiment may name configuration files. Workers cannot read those, and a journal must not hold their
- * passwords, so each such cell gets the options that its files set.
+ * The cells of an experiment may name configuration files in `options.properties`, such as two versions of redis.conf.
+ * The sweep's workers cannot read those, and its journal must not hold their passwords. So each file is *embedded*:
+ * replaced by the options that it sets. An *axis* is one varied setting, and a *cell* is one combination of values.
  */
 import { isMap } from "yaml";
 import type { SettingsFinding } from "../../configuration/findings.ts";
@@ -21,7 +22,7 @@ export interface Embedder {
   readonly embed: (document: ScenarioDocument) => void;
 }
 
-/** `first` is the document of the first cell, which gets its options too. */
+/** The experiment with every file embedded. `first` is the document of the first cell, which is changed in place. */
 export function withEmbeddedFiles(given: Experiment, first: ScenarioDocument, embedder: Embedder): Experiment {
   const firstNamesFile = first.yaml.hasIn([OPTIONS, PROPERTIES]) && namesFile(optionsIn(first));
   if (firstNamesFile) embedder.embed(first);
@@ -31,6 +32,7 @@ export function withEmbeddedFiles(given: Experiment, first: ScenarioDocument, em
   const settingsOf = (overrides: readonly Override[]): Override[] => {
     const document = embeddedDocument(overrides, embedder);
     documents.push(document);
+    // A file may also decide the cluster's size, unless the experiment varies that itself.
     const sizes = variesSize ? [] : document.settings.decided;
     return [{ path: OPTIONS, value: optionsIn(document) }, ...sizes];
   };

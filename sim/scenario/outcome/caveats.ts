@@ -1,23 +1,31 @@
-/** What the figures in a question's answer leave out. An answer needs the same evidence as an expectation. */
+/**
+ * Finds the caveats of the metrics that a question's answer quotes. A figure may be only a lower bound, such as the
+ * length of an outage that had not ended, or may rest on too little evidence, such as a count of 0.
+ */
 import { metricInfo } from "../../metrics/index.ts";
 import type { Scenario } from "../scenario.ts";
 import { metricsIn } from "../../result/answer-template.ts";
 import type { Facts } from "./expectations.ts";
 import type { RunResult } from "../../result/result.ts";
 
+/**
+ * The result's `caveats`, by metric. `measured` are further metrics to examine, which also get the evidence's
+ * warnings.
+ */
 export function caveatsOf(
   { question, quoted }: Scenario,
   facts: Facts,
   measured: readonly string[] = [],
 ): Pick<RunResult, "caveats"> {
   const caveats = [...(quoted ?? metricsIn(question?.answer ?? "")), ...measured].flatMap((metric) => {
-    const limit = facts.metrics[metric] ?? null;
-    if (limit === null) return [];
+    const value = facts.metrics[metric] ?? null;
+    if (value === null) return [];
     // Bad events that were counted did happen. Only their absence needs evidence.
-    if (limit > 0 && metricInfo(metric)?.kind === "events" && metric.endsWith(".count")) return [];
+    if (value > 0 && metricInfo(metric)?.kind === "events" && metric.endsWith(".count")) return [];
 
     const bound = facts.lowerBounds?.[metric];
-    const evidence = facts.evidenceOf({ metric, limit, isUpperBound: true });
+    // Ask for the evidence that the expectation `metric <= value` would need.
+    const evidence = facts.evidenceOf({ metric, limit: value, isUpperBound: true });
     const isLowerBound = bound !== undefined || evidence.isLowerBound === true;
     const warning = measured.includes(metric) ? evidence.warning : undefined;
     const remark = isLowerBound ? evidence.note : warning;

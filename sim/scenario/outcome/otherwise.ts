@@ -1,4 +1,7 @@
-/** Reads a scenario again with other settings: an outage with its fix, or a question with its change. */
+/**
+ * Reads a scenario a second time with some settings changed, for a second run to compare with: an incident with its
+ * fix, or a question with its `change`. Errors of that second reading are reported at the changed settings.
+ */
 import {
   isMap,
   isScalar,
@@ -32,8 +35,8 @@ export function checkSettings(reader: Reader, path: string): void {
 }
 
 /**
- * Parses the scenario with the settings at `path` applied, and with the expectations that `expect` returns. The file
- * itself must be valid.
+ * Parses the scenario with the settings at `path`, such as `["question", "change"]`, applied, and with the expectations
+ * that `expect` returns. `what` prefixes each error, as in "with the change". The file itself must be valid.
  */
 export function readOtherwise(
   reader: Reader,

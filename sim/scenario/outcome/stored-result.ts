@@ -16,6 +16,7 @@ const PARSERS = new Map<string, (text: string) => number>([
 export function upgradedResult<Stored>(given: Stored): Stored {
   const stored = withEndings(withCurrentNames(given));
   const { revision, expectations, metrics = {} } = Object(stored) as Partial<RunResult>;
+  // A result with a `revision` already has typed expectations.
   if (revision !== undefined || !Array.isArray(expectations)) return stored;
   return {
     ...stored,
@@ -24,13 +25,14 @@ export function upgradedResult<Stored>(given: Stored): Stored {
   };
 }
 
-/** A result names options, and may have a metric whose name had the prefix. */
+/** Replaces the prefixed names of older versions, wherever the result has them: in options and in metrics. */
 function withCurrentNames<Stored>(stored: Stored): Stored {
   const text = JSON.stringify(stored) ?? "";
   const migrated = withoutPrefixes(text);
   return migrated === text ? stored : JSON.parse(migrated);
 }
 
+/** Gives each process exit its `ending`, which an older result has only in the words of its message. */
 function withEndings<Stored>(stored: Stored): Stored {
   const { services } = Object(stored) as Partial<RunResult>;
   if (!Array.isArray(services?.exits)) return stored;
@@ -41,6 +43,7 @@ function withEndings<Stored>(stored: Stored): Stored {
   return { ...stored, services: { ...services, exits: typed(exits), ...restarts } };
 }
 
+/** Recovers an expectation's fields, such as its limit, from the sentence in `detail`. */
 function upgraded(expectation: ExpectationResult, metrics: RunResult["metrics"]): ExpectationResult {
   const { name, detail = "" } = expectation;
   const { limit, ...facts } = factsInDetail(name, detail);

@@ -1,6 +1,9 @@
 /**
  * Formats a failed or unknown verdict as the message of an exception, for a test runner to show. The message is a
  * series of titled sections, such as "Faults" and "Last log lines". Empty sections are left out.
+ *
+ * A *story* is the diagnosis of a failure of services, as a list of steps. An *account* replaces it for a real
+ * cluster whose calls are not decoded. A *stall* has the story of requests that hang or keep failing.
  */
 import { STACKS, stackLines } from "../services/describe.ts";
 import { accountLines } from "../../explain/cluster/words.ts";
@@ -33,6 +36,7 @@ const MAX_ERRORS = 3;
 
 /** One line for each fault that took effect, up to `MAX_FAULTS`. */
 function faultLines(faults: readonly FaultResult[]): string[] {
+  // `did` is false for a fault that matched no node or changed nothing.
   const injected = faults.filter(({ did }) => did);
   const lines = injected.slice(0, MAX_FAULTS).map(({ fault, nodes, to, fromNs, untilNs }) => {
     const length = untilNs === null || untilNs === fromNs ? "" : ` for ${formatDuration(untilNs - fromNs)}`;
@@ -45,7 +49,7 @@ function faultLines(faults: readonly FaultResult[]): string[] {
 const section = (title: string, lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : [[`${title}:`, ...lines].join("\n")];
 
-/** What a hunt shows below a failure's message. */
+/** The lines that a hunt shows below the message of the failure with this name. */
 export function detailLines({ services, faults }: RunResult, name: string): string[] {
   const failure = services?.failures.find((candidate) => candidate.name === name);
   const account = services?.account?.name === name ? services.account : undefined;
@@ -56,6 +60,7 @@ export function detailLines({ services, faults }: RunResult, name: string): stri
   const isOfCluster = account !== undefined || steps.some(({ type }) => type === "leader");
   const hasLogs = failure !== undefined && failure.story?.pattern === undefined && !isOfCluster;
 
+  // An account replaces the list of faults. A failover's story replaces only a short one.
   const omitsFaults = account !== undefined || (isOfCluster && faults.length <= 2);
 
   const sections = [
@@ -69,6 +74,7 @@ export function detailLines({ services, faults }: RunResult, name: string): stri
     ...section("Last log lines", hasLogs ? lastLines(failure) : []),
   ];
   return [
+    // `frameLines` indents by four spaces, and these lines by two.
     ...frameLines(failure?.stack ?? "").map((frame) => frame.slice(2)),
     ...(story === undefined ? [] : storyLines(story)),
     ...longerRunLines(services),

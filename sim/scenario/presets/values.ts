@@ -12,7 +12,10 @@ export interface Target {
   readonly shape: Shape;
 }
 
-/** Case and separators do not matter, so `ELECTION_TIMEOUT` is `election-timeout`. */
+/**
+ * Follows a setting's keys down through the options' shape, which describes the values that each accepts. Undefined if
+ * there is no such option. Case and separators do not matter, so `ELECTION_TIMEOUT` is `election-timeout`.
+ */
 export function targetOf(
   shape: Shape,
   [key, ...rest]: readonly string[],
@@ -61,6 +64,7 @@ export const SETTING: FileShape = { type: "either", scalar: { type: "scalar" }, 
 
 /** What `valueOf` accepts for a shape, for editors. */
 export function realSpellingsOf(shape: FileShape, unit?: "ms" | "s"): FileShape {
+  // `either` serves as a plain union of two shapes here, so its `map` need not be a map.
   const or = (other: FileShape): FileShape => ({
     type: "either",
     scalar: shape,
@@ -94,7 +98,7 @@ export function realSpellingsOf(shape: FileShape, unit?: "ms" | "s"): FileShape 
   }
 }
 
-/** A text that does not fit stays as it is, and the scenario's reader reports it. */
+/** Converts a setting's text for an option. A text that does not fit stays as it is, and the reader reports it. */
 export function valueOf(text: string, shape: Shape, unit: "ms" | "s" | undefined): string | number | boolean {
   const time = millisecondsOf(text);
   const truth = booleanOf(text);
@@ -103,6 +107,7 @@ export function valueOf(text: string, shape: Shape, unit: "ms" | "s" | undefined
   if (shape.type === "boolean") return truth ?? text;
   if (shape.type === "duration" && time !== undefined) return /^\d+m?s$/.test(text) ? text : `${time}ms`;
   if (shape.type === "choice") {
+    // `on` may select the choice `true`. The choices `0` and `1` are numbers, and not booleans.
     const isSameBoolean = (choice: string): boolean =>
       truth !== undefined && !/\d/.test(choice) && booleanOf(choice) === truth;
     return shape.of.find((choice) => choice.toLowerCase() === text.toLowerCase() || isSameBoolean(choice)) ?? text;

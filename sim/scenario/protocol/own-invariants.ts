@@ -2,6 +2,9 @@
  * A scenario's custom `invariants`. The loader attaches them to the protocols, and they take effect only when a
  * scenario with that key is parsed. So a hunt's probes of the protocol do not see them, and the hunt generates the
  * same runs with and without them.
+ *
+ * So there are two steps. `attachInvariants` stores them on each protocol under a symbol, and
+ * `withScenarioInvariants` later adds them to that protocol's `invariants`.
  */
 import { isSeq } from "yaml";
 import type { AnyProtocol, Invariant } from "../../protocol.ts";
@@ -52,7 +55,9 @@ export function attachInvariants(
   return Object.fromEntries(Object.entries(protocols).map(([name, protocol]) => [name, known.get(protocol)!]));
 }
 
-/** The protocol that the scenario runs. The verdict on services evaluates their invariants itself. */
+/**
+ * The protocol with the attached invariants in effect. Services are left alone: their verdict evaluates them itself.
+ */
 export function withScenarioInvariants(protocol: AnyProtocol, file: ScenarioFile): AnyProtocol {
   if (file.invariants === undefined || file.services !== undefined) return protocol;
   const added = attachedTo(protocol);
@@ -88,7 +93,7 @@ export function invariantsProblem(list: unknown): string | undefined {
   return undefined;
 }
 
-/** The key is a module's path, or the names of invariants that a test has passed as values. */
+/** Validates the key `invariants`: a module's path, or the names of invariants that a test has passed as values. */
 export function checkOwnInvariants(file: ScenarioFile, protocol: AnyProtocol, reader: Reader): void {
   const named = (file.invariants ?? []).filter((name) => name !== undefined);
   const [first] = named;

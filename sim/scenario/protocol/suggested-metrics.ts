@@ -9,7 +9,7 @@ import { loaderOf } from "../services/config.ts";
 export function suggestedMetrics(protocol: AnyProtocol | undefined): string[] {
   const available = Object.keys(metricsFor(protocol));
   const isOfServices = protocol === undefined || loaderOf(protocol) !== undefined;
-  // The elections and the log of an inner part have the part's name before them.
+  // Only a top-level `election.won` counts. The election and log metrics of a part are prefixed with the part's name.
   const elects = isOfServices || protocol.events === undefined || Object.hasOwn(protocol.events, "election.won");
   const applies = (name: string): boolean => {
     if (Object.hasOwn(brokeredMetrics, name) || name.startsWith("process.")) return isOfServices;

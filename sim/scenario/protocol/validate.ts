@@ -18,7 +18,10 @@ import { found } from "../reading/spot.ts";
 
 type Options = { readonly [name: string]: unknown };
 
-/** The options with the defaults that their presets give them, also in parts. */
+/**
+ * Applies the defaults that follow from other options, also in parts. Here a *preset* belongs to one value of a choice
+ * option, and gives defaults for the options that the scenario does not set.
+ */
 export function withPresets(protocol: AnyProtocol, written: Options, reader: Reader, path = "options"): Options {
   const isSet = (option: string): boolean => reader.at(`${path}.${option}`) !== undefined;
   const partOptions = Object.entries(protocol.parts ?? {}).flatMap(([part, partProtocol]) =>
@@ -107,6 +110,7 @@ function reportNanoseconds(shape: FileShape, value: unknown, path: string, reade
     return longest > 0 && longest < us(1);
   };
   if (!isTiny(value)) return false;
+  // A minimum of 1 only says that the duration is positive.
   const hasTinyMinimum = isTiny(shape.min) && shape.min !== 1;
   const takesNanoseconds = shape.signed === true || isTiny(shape.default) || hasTinyMinimum;
   if (takesNanoseconds) return false;

@@ -7,6 +7,7 @@ import type { Scene } from "./victims.ts";
 /** A node's group is its name without the number, such as `broker-`. A new node is named after a group. */
 const groupOf = (name: string): string => name.replace(/\d+$/, "");
 
+/** For `isOnlyNamed`: these kinds are generated only if they are asked for by name. */
 const always = (): boolean => true;
 const pickNode = ({ nodes, reach }: Scene, dice: Dice): string =>
   dice.pick(reach === undefined ? nodes : reach.among.filter((name) => nodes.includes(name)));
@@ -25,6 +26,7 @@ export const memberKinds: { readonly [kind: string]: DrawableKind } = {
   },
 };
 
+/** Whether the kind is a permanent change of membership. */
 export const isForGood = (kind: string): boolean => Object.hasOwn(memberKinds, kind);
 
 /** The additional kinds of faults that a protocol declares support for. */
@@ -46,6 +48,7 @@ export class Members {
     this.#names = new Set([...nodes, ...others]);
   }
 
+  /** Names each joining node, and drops each `leave` that repeats a node or would not leave its group a majority. */
   settle<Fault extends object>(faults: readonly Fault[]): Fault[] {
     return faults.flatMap((fault) => {
       const { join, leave } = fault as { readonly join?: string; readonly leave?: string };

@@ -1,7 +1,7 @@
 /**
  * The reach of random faults: which nodes they may target, and how many at once. For example,
  * `random: { nodes: role(broker), atMost: minority }`. An item is one generated fault, and the scene describes the
- * cluster for which the faults are generated.
+ * cluster for which the faults are generated. `Dice` is the seeded source of randomness.
  */
 import { isWithin } from "../../world/network/link.ts";
 import type { Selector } from "../../world/config.ts";
@@ -19,7 +19,10 @@ export interface Reach {
   readonly atMost: number;
 }
 
-/** Reads the targets from a scenario. A `minority` or `random` selector is sampled once, for the whole run. */
+/**
+ * The reach that a `random` item sets, or undefined if it sets none. A `minority` or `random` selector is sampled once,
+ * for the whole run.
+ */
 export function reachOf(
   { nodes: selector, atMost }: RandomParams,
   file: ScenarioFile,

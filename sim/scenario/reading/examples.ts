@@ -1,4 +1,4 @@
-/** A valid value of each shape, on one line, for error messages. */
+/** Example values for error messages. A *shape* describes what one key of a scenario accepts. */
 import type { MetricUnit } from "../../metrics/metric.ts";
 import { formatDuration } from "../values/quantities.ts";
 import type { FaultKind, FieldsShape, FileShape, ShapeOf } from "./shape.ts";
@@ -79,13 +79,16 @@ const examples: { readonly [Type in FileShape["type"]]: string | ((shape: ShapeO
 /** An option's default suits it better than any fixed figure. */
 const SHOWS_DEFAULT = new Set(["integer", "number", "duration", "durationRange", "text"]);
 
+/** A valid value of the shape, as one line of YAML. */
 export function exampleOf(shape: FileShape): string {
   const defaultValue = "default" in shape && SHOWS_DEFAULT.has(shape.type) ? shape.default : undefined;
+  // A default of 0 or "" would make a poor example.
   if ([defaultValue].flat().some(Boolean)) return writtenText(shape, defaultValue);
   const example = examples[shape.type] as string | ((shape: FileShape) => string);
   return typeof example === "string" ? example : example(shape);
 }
 
+/** A map with the required keys and those marked as `shown`, or else with the first key. */
 function fieldsExample({ fields, required = [], oneOf = [], others, shown = [] }: FieldsShape): string {
   const needed = new Set([...required, ...oneOf.map(([first]) => first), ...shown]);
   const entries = Object.entries(fields);

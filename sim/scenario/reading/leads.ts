@@ -2,6 +2,9 @@
  * Suggestions for an unknown key that is not a misspelling. A lead names the key that the user probably wants, with
  * a hint. The unknown key may be another word for it (`leadByWord`), or the right key in the wrong section
  * (`leadByPlace`).
+ *
+ * For example, a top-level `loss` leads to `network.loss`. A *section* is the map that holds a key, and "" is the top
+ * level. A *shape* describes what a key accepts, and a *spot* is a place in the YAML.
  */
 import { isMap } from "yaml";
 import { fullMetricName } from "../../metrics/short-names.ts";
@@ -66,7 +69,7 @@ function leadTo(path: string, from: string, root: FieldsShape, value?: string, w
 /** Metrics put the noun first, so `reads.stale` is as likely a guess as `staleReads`. */
 const sortedWords = (name: string): string => wordsOf(name).sort().join(" ");
 
-/** `section` is where the name was written, and `root` the shape of the whole scenario. */
+/** For a name that is another word for a key. `section` is where it was written, and `root` is the scenario's shape. */
 export function leadByWord(name: string, section: string, root: FieldsShape, value: Spot): Lead | undefined {
   const timing = section === "faults" ? FAULT_WORDS.get(name) : undefined;
   if (timing !== undefined) {
@@ -154,7 +157,7 @@ export function commandFor(section: string, protocolName: string | undefined): s
   return key === "" ? undefined : `splitbrain describe ${isDescribed ? `${key}.${inner}` : key}`;
 }
 
-/** The related keys, unless there is a better lead; then all keys, or where to find them. */
+/** The hint for an unknown key: related keys, unless there is a lead, and then all keys or where to find them. */
 export function keysHint(
   name: string,
   section: string,
@@ -202,6 +205,7 @@ export function describeKey({ fields }: FieldsShape, key = ""): string | undefin
 /** What an option's choices mean. An unsafe choice, such as local reads in Raft, may exist as a mutant. */
 export function choiceHint({ summary }: FileShape, spot: Spot, root: FieldsShape | undefined): string | undefined {
   const mutants = fieldOf(fieldOf(root, "options"), "mutant");
+  // The mutants that share a word with the value, and of those the first that shares one with the option's name.
   const named = mutants?.type === "mutant" ? relatedKeys(textOf(spot) ?? "", mutants.of) : [];
   const [mutant] = relatedKeys(spot.where, named);
   return mutant === undefined

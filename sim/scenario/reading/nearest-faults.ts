@@ -35,7 +35,7 @@ function similarity(name: string, kind: string): number {
   return Math.max(...shares);
 }
 
-/** The only kind that has this name as another word for it, such as `skew` for `clock`. */
+/** The only kind that has this name as another word for it, such as `skew` for `clock`. A mere misspelling has none. */
 export function kindCalled(name: string, kinds: readonly string[]): string | undefined {
   const exact = kinds.filter((kind) =>
     wordsForFault(kind).some((phrase) => wordsOf(phrase).join("") === wordsOf(name).join("")),
@@ -69,7 +69,10 @@ const SHARE = /^\d[\d.]*%$/;
 const isTarget = (value: unknown): boolean =>
   [value].flat().every((item) => typeof item === "string" && /^[a-z]/i.test(item));
 
-/** An example of `kind` with the times, target and amount of an item that called it `name`. */
+/**
+ * Rewrites a fault that the user called `name` as a valid one of `kind`, for a hint. It starts from the kind's example,
+ * and puts in the user's times, targets and amounts, which it recognizes by their form: `n2`, `2s` or `10%`.
+ */
 export function rewrittenFault(
   item: Record<string, unknown>,
   name: string,

@@ -1,4 +1,7 @@
-/** The metric that an unknown name means by its words. Spelling misleads: `writes.ok` is close to `writes.lost`. */
+/**
+ * Suggests the metric that an unknown name means, by its words. Comparing letters would mislead: `writes.ok` is close
+ * to `writes.lost`, but means `operations.ok`.
+ */
 import { isSliceable, splitSlice } from "../../metrics/slices.ts";
 import { SERVICES } from "../services/config.ts";
 import { wordsOf } from "./nearest-faults.ts";
@@ -39,6 +42,7 @@ const stems = (name: string): string =>
     .sort()
     .join(" ");
 
+/** One of the `known` metrics, with the name's slice (`@eu`) if it can have one. Undefined without a suggestion. */
 export function metricMeant(name: string, known: readonly string[]): string | undefined {
   const { metric, slice } = splitSlice(name);
   const given = stems(metric);

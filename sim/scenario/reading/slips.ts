@@ -41,6 +41,7 @@ const lineSlips: readonly Slip[] = [
     hint: ([sign]) => `write ${sign === "：" ? "`:`" : "`,`"}`,
   },
   {
+    // `key:value`, at the start of a line or inside braces. A URL or a Windows path does not match.
     pattern: /(?<=^\s*(?:- +)*|[{,]\s*)([A-Za-z][\w.]*):(?![\s/\\:]|$)([^\s,}\]]+)/,
     message: () => "a space is missing after the colon",
     hint: ([, key, value]) => `write \`${key}: ${value}\``,
@@ -70,11 +71,13 @@ const valueSlips: readonly Slip[] = [
     hint: ([text]) => `write "${text.slice(1, -1)}"`,
   },
   {
+    // `1-5ms`, `1ms to 5ms`
     pattern: new RegExp(`(?<![\\w.])(${NUMBER})(${UNIT})?\\s*(?:-|–|—|−|…|\\.{3,}|\\bto\\b|~)\\s*(${NUMBER})(${UNIT})`),
     message: () => "a range is written with two dots",
     hint: ([, from, unit, to, last]) => `write \`${from}${unit ?? last}..${to}${last}\``,
   },
   {
+    // `1..5ms`
     pattern: new RegExp(`(?<![\\w.])(${NUMBER})\\s*\\.\\.\\s*(${NUMBER})(${UNIT})`),
     message: () => "both ends of a range need a unit",
     hint: ([, from, to, unit]) => `write \`${from}${unit}..${to}${unit}\``,

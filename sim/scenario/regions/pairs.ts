@@ -23,6 +23,7 @@ export const occupiedZones = ({ workload }: ScenarioFile, reader: Reader): strin
 export function hasLatency({ network }: ScenarioFile, zones: readonly string[]): (a: string, b: string) => boolean {
   const known = withRegions(zones);
   const latencyPairs = Object.entries(network?.zones ?? {})
+    // A value with a `type` is a latency by itself. An undefined one was invalid, and has been reported.
     .filter(([, link]) => link === undefined || "type" in link || link.latency !== undefined)
     .flatMap(([key]) => sidesOf(key, known));
 
@@ -40,8 +41,9 @@ export function pairsText(pairs: readonly Pair[]): string {
 }
 
 /**
- * The zones that this placement leaves empty, so that one `network.zones` serves every placement of a sweep. To rule
- * out a misspelt name, there must be a latency between every two of that zone and the zones with nodes.
+ * The zones that `network.zones` names although nothing is placed there. They are allowed so that one map serves every
+ * placement of a sweep. To rule out a misspelt name, such a zone and the zones with nodes must have a latency for
+ * each pair.
  */
 export function emptyZones(file: ScenarioFile, reader: Reader): string[] {
   const zones = occupiedZones(file, reader);

@@ -49,6 +49,7 @@ export function withCompose<T>(protocol: AnyProtocol | undefined, reader: Reader
   services.items = mergedServices(project.services, pairsOf(document, writtenServices?.value), document);
 
   root.items = [...written.filter((pair) => pair !== writtenServices), new Pair(writtenServices?.key ?? key, services)];
+  // The services are inserted only temporarily, so loading them must not mark the document as changed.
   document.isOverridden = isOverridden;
   try {
     return read();

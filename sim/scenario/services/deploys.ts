@@ -1,4 +1,7 @@
-/** What the `deploy` faults of a scenario install, and where. */
+/**
+ * Reads the `deploy` faults of a scenario, which install another release of a program: `{ deploy: api, to: v2.js }`.
+ * What `to` names depends on the service's kind: an entry file for `run`, a command, or an image.
+ */
 import type { Selector } from "../../world/config.ts";
 import type { ScenarioFile } from "../file.ts";
 import type { Reader } from "../reading/reader.ts";

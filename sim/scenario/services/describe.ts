@@ -1,6 +1,10 @@
 /**
  * Formats a test's failures and the exits of processes as lines of text, for the command line and for the library's
  * errors. A `…Lines` function returns no lines if it has nothing to report.
+ *
+ * A *story* is the diagnosis of a failure, as a list of steps. An *account* replaces it for a real cluster whose calls
+ * are not decoded. A *stall* has the story of requests that hang or keep failing. The constants in capitals that hold
+ * a phrase, such as `DOWN`, are the titles of sections.
  */
 import { withoutLogStamps } from "../../explain/free-text.ts";
 import { accountLines } from "../../explain/cluster/words.ts";
@@ -16,7 +20,7 @@ const MAX_FRAMES = 6;
 const MAX_EXITS = 10;
 const MAX_ERRORS = 5;
 
-/** Loggers colour their output, and no program's text may control the reader's terminal. */
+/** Removes colour codes and control characters other than newlines and tabs, so no program controls the terminal. */
 export const plainText = (text: string): string => text.replace(/(?![\n\t\r])\p{Cc}\[[\d;]*m|(?![\n\t])\p{Cc}/gu, "");
 
 const indented = (text: string, indent: string): string[] =>
@@ -112,8 +116,9 @@ export function exitLines({ exits }: ServicesResult): string[] {
   return groups.size > MAX_EXITS ? [...lines, `  … and ${formatCount(groups.size - MAX_EXITS)} more`] : lines;
 }
 
-/** Errors that are only counted get no stack, unless nothing else may explain a failure. */
+/** The errors inside programs. Only defects, bugs and the first error of a failed run get a stack. */
 export function programErrorLines({ programErrors = [], failures }: ServicesResult, limit = MAX_EXITS): string[] {
+  // An exception that ended its process is left to `exitLines`.
   const errors = programErrors.filter(({ kind, isExit }) => !(isExit && kind === "exception"));
   const lines = errors.slice(0, limit).flatMap(({ node, atNs, kind, message, place, stack, count, defects }, at) => {
     const times = count === 1 ? "" : ` and ${countOf(count - 1, "more time")}`;

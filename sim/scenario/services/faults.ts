@@ -40,6 +40,7 @@ function checkProgramTargets({ faults = [] }: ScenarioFile, services: readonly S
     if (fault.kind === "silentClient" && reader.at("test") === undefined) {
       reader.report(reader.spotOf(`faults.${at}.silentClient`), "`silentClient` needs a `test`, whose machine it uses");
     }
+    // "x" stands in for a missing `run`, which is not the same error as an empty one.
     if (fault.kind === "exec" && String(fault.params["run"] ?? "x").trim() === "") {
       reader.report(reader.spotOf(`faults.${at}.run`), "`run` is empty");
     }

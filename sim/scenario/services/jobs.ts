@@ -8,7 +8,7 @@ import type { Reader } from "../reading/reader.ts";
 import type { Condition, ServiceConfig } from "./config.ts";
 import { isServer } from "./kinds.ts";
 
-/** The services and instances that a fault's parameters name. */
+/** The services and instances that a fault's parameters name, at any depth: selectors with a `node` or a `role`. */
 export const namedTargets = (params: object): Set<string | undefined> =>
   new Set([...JSON.stringify(params).matchAll(/"(?:node|role)":"([^"]+)"/g)].map(([, name]) => name));
 

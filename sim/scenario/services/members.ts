@@ -118,7 +118,10 @@ export function requirePorts(
   }
 }
 
-/** The services of one cluster are each other's peers. Those that omit `peers` use the first one given. */
+/**
+ * The services with their `peers` resolved. In a scenario, that key is the format of one peer, such as `{node}:7000`.
+ * The services of one cluster are each other's peers, and those that omit the key use the first one given.
+ */
 export function withPeers(file: ScenarioFile, cluster: readonly string[], reader: Reader): ServiceConfig[] {
   const services = file.deployment?.services ?? [];
   const members = services.filter(({ instances }) => cluster.includes(instances[0]!));

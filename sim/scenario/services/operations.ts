@@ -2,6 +2,10 @@
  * Applies a test's `operations` and `leader` to a scenario, in two steps. Before the scenario is read,
  * `withTestInterface` gives the protocol the test's operations and model. Afterwards, `withOperations` finds the
  * cluster that they address, the client's policy, and the time of the final reads.
+ *
+ * Services run in the simulator as one protocol, and only that protocol has a loader (`loaderOf`). A *test interface*
+ * is what the test exports: its operations, its model and whether it has a `leader`. A test is a JavaScript module, a
+ * map of commands, or a map of *request templates* such as `GET http://{node}/kv/{key}`.
  */
 import { isMap, isScalar, type YAMLMap } from "yaml";
 import { models, transactionModels, type Model } from "../../check/index.ts";
@@ -39,6 +43,7 @@ function textAt(document: ScenarioDocument, key: string): string | undefined {
 function needsCluster(document: ScenarioDocument): boolean {
   const { root } = document;
   if (!isMap(root)) return false;
+  // The text of a YAML map or list is its JSON.
   const textOf = (key: string): string => String(document.resolve(root.get(key, true)) ?? "");
   const usesRoles = ["faults", "expect", "workload"].some((key) =>
     /\b(leader|followers?|elections?)\b/.test(textOf(key)),
@@ -181,6 +186,7 @@ export function withOperations(given: ScenarioFile, protocol: AnyProtocol | unde
 /** Among a few keys, the writes after a fault overwrite each one that a replica missed, and so hide its divergence. */
 const COMPARED_KEYS = 30;
 
+/** Raises the default number of keys if a test of request templates expects the replicas to converge. */
 function withComparedKeys(file: ScenarioFile, reader: Reader): ScenarioFile {
   const { deployment, workload } = file;
   if (deployment?.requests === undefined || convergedWithin(file) === undefined) return file;
@@ -209,6 +215,7 @@ function clientPolicyOf(file: ScenarioFile, cluster: Cluster, operations: readon
   );
   if (usesPort) requirePorts(cluster.instances, services, "test.operations", reader);
 
+  // Without a reported leader, the client can infer one from the writes.
   const probes = operations.includes("read") && operations.includes("write");
   const reportsLeader = cluster.hasLeader || cluster.hasPrimary;
   const infersLeader = probes && !reportsLeader && cluster.instances.length > 1;
@@ -221,7 +228,7 @@ function clientPolicyOf(file: ScenarioFile, cluster: Cluster, operations: readon
   } satisfies ClientPolicy;
 }
 
-/** Real systems take seconds to recover, so the reads start halfway through the time that is left. */
+/** Sets `workload.final`. Real systems take seconds to recover, so the reads start halfway through the time left. */
 function withFinalReads(file: ScenarioFile, protocol: AnyProtocol, reader: Reader): ScenarioFile {
   const within = convergedWithin(file);
   const canCompare = supportsFinalReads(protocol) || programOf(protocol)?.onOperation[TXN] !== undefined;

@@ -2,6 +2,10 @@
  * Adapts a schedule of random faults to services. It removes the targets that cannot have a fault, and adds three
  * sorts of fault: a blocked link between the clients and a node, faults at the code's fault points, and faults at one
  * step of a request. The order of the calls to `dice` decides which schedule a seed generates.
+ *
+ * A *fault point* is a place where a service calls `faultPoint(name)`. The target `emitter` is the instance whose event
+ * triggers the fault. `scene.reach` is set if the scenario limits the targets, and then no faults are added.
+ * `settings.moments` allows event-triggered faults. A value that a list repeats is picked more often.
  */
 import { hasEffect } from "../../faults/kinds.ts";
 import { ms, NS_PER_MS } from "../../kernel/time.ts";
@@ -98,6 +102,7 @@ function withoutOmitted(fault: DrawnFault, { services, cluster = [] }: ServicesS
   if (sparesCluster || sparesEveryCluster) spared.push("leader", "follower");
 
   const nodes = services.flatMap(({ instances }) => instances);
+  // `random(2)` is resolved now, so that a reliable instance can be removed from it.
   const spelledOut = (name: string) => (name === "random(2)" && reliable.length > 0 ? dice.some(nodes, 2) : name);
   const remaining = namesOf(hasNodes ? value.nodes : value, nodes, dice)
     .flatMap(spelledOut)
@@ -159,7 +164,10 @@ function faultPointFaults([from, until]: Window, kinds: readonly string[], scene
   }).flat();
 }
 
-/** Faults at the nth distinct statement from some time on, so that a rare statement is as likely as a frequent one. */
+/**
+ * Faults at the nth distinct statement from some time on, so that a rare statement is as likely as a frequent one.
+ * At every second start there may also be a kill during a recovery: at one of the first writes after a restart.
+ */
 function requestFaults([from, until]: Window, kinds: readonly string[], scene: Scene, dice: Dice): DrawnFault[] {
   const usable = interruptions.filter(({ kind }) => kinds.includes(kind));
   const count = Math.min(STATEMENT_FAULTS.max, Math.floor((until - from) / STATEMENT_FAULTS.everyMs));

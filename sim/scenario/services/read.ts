@@ -1,6 +1,10 @@
 /**
  * Reads `services` and `test`. `withServices` turns them into a deployment, validates it, and makes each instance of a
  * service a node. `withDeployment` later applies that deployment to the configuration of the run.
+ *
+ * The *loader* reads the project's files, and is missing where there are none. A *release* is what a `deploy` fault
+ * installs. `CodeFacts` are found in the services' source, such as their fault points. After an error, `nodes` is left
+ * undefined, so that no further errors follow from it.
  */
 import { NS_PER_MS } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
@@ -259,6 +263,7 @@ function serviceOf(name: string, file: ServiceFile, reader: Reader): ServiceConf
   };
 }
 
+/** Labels joined by dots, with at least one letter, and not `localhost`. */
 const HOST_NAME = /^(?!localhost$)(?=.*[a-z])[a-z\d_-]+(\.[a-z\d_-]+)*$/i;
 
 /** Reports invalid service and host names, and host names that two services share. Host names ignore case. */
@@ -380,6 +385,7 @@ export function withDeployment(world: WorldConfig, deployment: Deployment, reade
   const hasTimeout = reader.at("workload.timeout") !== undefined || servers !== undefined;
   const timeout = hasTimeout ? workload.timeout : duration + 1;
 
+  // The test's `check` waits for the workload, the final reads and the start of the last fault.
   const checkFromNs = Math.max(workload.until, workload.final?.at ?? 0, ...faults.map(lastStartOf));
   const options = { deployment, checkFromNs, durationNs: duration, timeoutNs: timeout } satisfies DeploymentOptions;
   const lateNodes = faults.flatMap(({ kind, params }) => (kind === "join" ? (params.value as readonly string[]) : []));

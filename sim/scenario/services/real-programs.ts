@@ -12,6 +12,7 @@ import { programsOfTest } from "./test-commands.ts";
 
 type Planned = { text: string; file: string; overrides: readonly Override[]; module?: unknown };
 
+/** Whether a `test` runs commands: it is a map without `operations`, or one of its request templates is a command. */
 function hasCommands(test: unknown): boolean {
   if (typeof test !== "object" || test === null) return false;
   const { operations, leader } = test as RequestsFile;

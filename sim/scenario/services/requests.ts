@@ -1,4 +1,7 @@
-/** Reads a test's request templates: `test.operations`, `test.leader`, and what their replies mean. */
+/**
+ * Reads a test's request templates, `test.operations` and `test.leader`, and what their replies mean. A template is a
+ * request with placeholders, as in `read: "GET http://{node}:8080/kv/{key}"`. `f` is the name of an operation.
+ */
 import type { Reader } from "../reading/reader.ts";
 import { parseTemplate, placeholdersIn, type Placeholder, type StoreRequest } from "./request-template.ts";
 import type { TestCommands } from "./test-commands.ts";
@@ -38,9 +41,13 @@ export interface RequestTemplates {
 /** The name of the empty module that stands for a test of templates. */
 export const REQUESTS_MODULE = "(requests)";
 export const LEADER = "leader";
-/** No store knows that the text `null` stands for a missing key, so a `cas` that fails to match it shows nothing. */
+/**
+ * The error of a `cas` that expected a missing key. A template sends that as the text `null`, which no store takes
+ * for a missing key, so the mismatch says nothing about the store.
+ */
 export const NOTHING_TO_COMPARE = "it expected no value";
 
+/** The placeholders that each template must contain. It may contain no other of `OF_OPERATION`. */
 const NEEDED: { readonly [f: string]: readonly Placeholder[] } = {
   read: ["key"],
   write: ["key", "value"],
@@ -66,6 +73,7 @@ function problemWith(f: string, { request, ok, mismatch }: RequestTemplate): str
   return f === LEADER && ok === undefined ? "`leader` needs `ok`: a text that only the leader replies" : undefined;
 }
 
+/** Undefined after an error. `shared` is `test.refused`, which applies to every template. */
 function readTemplate(f: string, given: string | TemplateFields, shared: readonly string[], reader: Reader) {
   const path = f === LEADER ? "test.leader" : `test.operations.${f}`;
   const { request: text, headers, ...fields }: TemplateFields = typeof given === "string" ? { request: given } : given;

@@ -1,4 +1,8 @@
-/** A service's `state`, which reads it from log lines, and `invariants` in a scenario with services. */
+/**
+ * Reads a service's `state`, and `invariants` in a scenario with services. `state` lists regular expressions that
+ * extract an instance's state from its log lines: `now (?<role>\w+)` sets the field `role`. The names `etcd` and
+ * `hashicorp-raft` stand for bundled patterns. `invariants` is `raft`, a module's path, or a list of both.
+ */
 import { isMap, isSeq } from "yaml";
 import type { ReportedState } from "../../runtime/assertions.ts";
 import { ELECTED } from "../../trace/service-names.ts";
@@ -19,6 +23,7 @@ export const ABOUT_STATE = ["agree", RAFT, SETTLES, "state"];
 export function modulePathIn({ yaml }: ScenarioDocument, key: string): (string | number)[] {
   const node = yaml.get(key);
   const at = key === "invariants" && isSeq(node) ? (node.toJSON() as unknown[]).indexOf(RAFT) : -1;
+  // In a list with `raft`, the module is the other of the two items.
   return at === 0 || at === 1 ? [key, 1 - at] : [key];
 }
 
@@ -38,12 +43,13 @@ export const stateEvents = {
 export interface StatePattern {
   /** Each named group is a field. */
   readonly match: RegExp;
+  /** Fields that a matching line sets to fixed values. */
   readonly set?: ReportedState;
   /** A field that counts the matching lines. */
   readonly counts?: string;
 }
 
-/** Neither library logs its indexes as they advance. */
+/** The bundled patterns, by server. Neither logs its indexes as they advance, so there are no patterns for those. */
 const shipped = new Map<string, readonly StatePattern[]>([
   [
     "etcd",

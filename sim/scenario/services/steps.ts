@@ -49,6 +49,7 @@ export function problemWithStep(
   return undefined;
 }
 
+/** Whether the whole text matches the pattern, in which `*` stands for any text. */
 function matchesGlob(pattern: string, text: string): boolean {
   const [first = "", ...parts] = pattern.split("*");
   const last = parts.pop();
@@ -69,7 +70,10 @@ export function matchesStep({ kind, pattern }: StepTrigger, subject: string): bo
   return matchesGlob(/^[/*]/.test(path) ? path : `*/${path}`, subject);
 }
 
-/** The trigger that matches this line or path, and those that differ from it only in numbers, times and ids. */
+/**
+ * The trigger that matches this line or path, and those that differ from it only in numbers, times and ids. For the
+ * line `node 3 became leader`, it is `logged(node * became leader)`.
+ */
 export function templateOf(kind: FileStep | "logged", subject: string): string {
   if (kind !== "logged") return `${kind}(${subject.replace(/(?<=\btmp)\w{6,}|[\da-f-]*\d[\da-f-]*/g, "*")})`;
 

@@ -1,6 +1,9 @@
 /**
  * Reads a `test` that is a map instead of a JavaScript module. It has either commands for its stages (`setup`,
  * `client` and `check`, or a `template`), or request templates under `operations`.
+ *
+ * The two are unrelated: `template` supplies the drivers that act as clients, whereas a *request template* is one
+ * request with placeholders, such as `GET http://{node}/kv/{key}`.
  */
 import type { AnyProtocol } from "../../protocol.ts";
 import { programOf } from "../../runtime/program.ts";
@@ -107,7 +110,10 @@ function checkPaths(
   }
 }
 
-/** A module's path is returned as it is. Request templates get `REQUESTS_MODULE` in place of a module. */
+/**
+ * The deployment's `test` and `requests`. A module's path is returned as it is, and a map as `TestCommands`. Request
+ * templates go into `requests`, with `REQUESTS_MODULE` in place of a module.
+ */
 export function readTest(
   { test, workload, folder = "." }: ScenarioFile,
   services: readonly ServiceConfig[],

@@ -1,4 +1,7 @@
-/** The events of services' requests, such as `sent(SQLQuery UPDATE accounts)`. */
+/**
+ * Parses and validates a fault's `when` that waits for a request of a service. `sent(SQLQuery UPDATE accounts)` has
+ * the step `sent`, the message type `SQLQuery`, and the start of a statement.
+ */
 import { REQUEST_TYPES, serverMessageTypes } from "../../wire/types.ts";
 import type { RequestStep } from "../../runtime/process.ts";
 import { misspelt, type Message } from "../reading/diagnostics.ts";
@@ -29,6 +32,7 @@ export const triggerText = ({ step, type, statement }: RequestTrigger): string =
 /** `SELECT price` starts `SELECT price, stock FROM items`, but not `SELECT prices`. `POST /a` starts `POST /a/?`. */
 export function startsStatement(start: string, statement: string): boolean {
   const isPrefix = statement.toLowerCase().startsWith(start.toLowerCase());
+  // The prefix must end at a boundary: before a separator or the end, or with the slash of a URL's path.
   return isPrefix && (/^[ ,;()=/?]?$/.test(statement.charAt(start.length)) || /\S \/.+\/$/.test(start));
 }
 

@@ -1,6 +1,9 @@
 /**
  * Writes what a version's defaults chose as explicit settings, so that a derived scenario keeps the meaning. For
  * example, a default duration becomes `duration: 25s`, and a `skew` whose clock is reset gets `reset: true`.
+ *
+ * A scenario's `version` selects its defaults (`reader.defaults`). A *derived* scenario is one that a command makes
+ * from another, such as a hunt's shrunk failure.
  */
 import { isMap } from "yaml";
 import type { Selector } from "../../world/config.ts";
@@ -92,6 +95,7 @@ function asPartition(file: ScenarioFile, fault: FaultItem, path: string, reader:
  */
 export function withoutNewDefaults(document: ScenarioDocument, scenario: Scenario): void {
   const { source, written, random, defaults, world } = scenario;
+  // `written` is the user's text, and `source` is that text with the defaults made explicit.
   // A text that only lacks its transport, or the checks of the release that wrote it, has no new defaults.
   const transport = explicitTransport(scenario);
   const olderSettings = [transport, [GUARANTEES_OFF], [...transport, GUARANTEES_OFF]];

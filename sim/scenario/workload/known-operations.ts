@@ -1,4 +1,6 @@
-/** Checks that the history's model defines every operation of the workload. */
+/**
+ * Checks that the model against which the history is checked, such as `kv`, defines every operation of the workload.
+ */
 import { type Model, modelOf, transactionModels } from "../../check/index.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import type { ScenarioFile } from "../file.ts";

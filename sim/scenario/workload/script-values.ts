@@ -1,4 +1,7 @@
-/** The `value`, `index` and `returns` of a scripted step. */
+/**
+ * Reads and validates `value`, `index` and `returns` in a step of `workload.script`, such as `{ write: x, value: 1
+ * }`.
+ */
 import { isMap, isSeq } from "yaml";
 import { models, type Operation } from "../../check/index.ts";
 import type { AnyProtocol } from "../../protocol.ts";
@@ -13,7 +16,10 @@ import { modelOfHistory } from "./transactions.ts";
 
 type StepValues = Pick<ScriptedOperation, "value" | "index" | "returns">;
 
-/** A protocol's operation with one of these names keeps its meaning. Without a reader, the step has the data. */
+/**
+ * Those of the three keys that the step has, except any that names one of the protocol's operations (`served`). With a
+ * reader they are read from the YAML at `path`, and otherwise from `step`.
+ */
 export function stepValues(step: ScriptedFile, served: readonly string[], path: string, reader?: Reader): StepValues {
   const given = ["value", "index", "returns"].filter((name) => name in step && !served.includes(name));
   const dataOf = (name: string): unknown => (reader ? dataAt(reader.spotOf(`${path}.${name}`), reader) : step[name]);
@@ -34,6 +40,7 @@ function dataAt(spot: Spot, reader: Reader, depth = 0): unknown {
   return node?.toJSON() ?? null;
 }
 
+/** Reports a `value` or `index` that does not suit the step's operation in the history's model. */
 export function checkStepValues(
   step: ScriptedFile,
   file: ScenarioFile,

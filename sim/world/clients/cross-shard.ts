@@ -22,7 +22,10 @@ function sampleKey(sample: (attempt: number) => string, fits: (key: string) => b
   return otherwise;
 }
 
-/** Moves all steps to the first one's shard, or the last to another. To cross shards, a lone step gets a second. */
+/**
+ * Adjusts a transaction's keys. With the probability `share` it is to cross shards: unless it does already, its last
+ * step moves to another shard, and a lone step gets a second. Otherwise all steps move to the first one's shard.
+ */
 export function placeSteps(
   steps: readonly Step[],
   { share, shardOf }: Sharding,

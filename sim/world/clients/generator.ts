@@ -1,4 +1,4 @@
-/** The generator of a client program. All clients of a run share one. */
+/** The function with which a protocol's client program generates its operations. All clients of a run share one. */
 import type { Generator } from "../../protocol/client.ts";
 import { isProgram } from "../../runtime/program.ts";
 import type { Topology } from "../../runtime/topology.ts";

@@ -1,5 +1,6 @@
 /**
- * Chooses the operations of a final reader: it reads each key once, and drains each queue.
+ * Chooses the operations of a final reader, the client that runs after the workload to see what survived. It reads
+ * each key once, and drains each queue.
  *
  * A "look" is one such operation. `begin` queues the first few, and `goOn` queues at most one more for each that
  * completes, which bounds the concurrency. The client removes them from the queue with `take`.
@@ -93,6 +94,7 @@ export class LastLook {
   /** Whether a poll got further than the previous one. It may return a limited batch, so there may be more. */
   #advance(key: string, batch: Value): boolean {
     const last: unknown = Array.isArray(batch) ? batch.at(-1) : undefined;
+    // A batch is a list of records, each of which starts with its offset.
     const offset: unknown = Array.isArray(last) ? last[0] : undefined;
     if (typeof offset !== "number" || !(offset > (this.#offsets.get(key) ?? -Infinity))) return false;
     this.#offsets.set(key, offset);

@@ -13,10 +13,12 @@ const fields: { readonly [name: string]: Shape } = {
   nth: { type: "integer", min: 1, summary: "Only this one of the matching messages; 1 is the oldest. Default: all." },
 };
 
+/** Selects the matching messages. The result lists their receivers, and `did` is false if there are none. */
 function choose(world: FaultWorld, { kind, params: { value }, stream }: ActiveFault): Struck {
   const from = select(world, value.from, stream);
   const to = select(world, value.to, stream);
   const matching = messagesInFlight(world.pendingEvents())
+    // An ordered connection can delay a message, but never loses a single one.
     .filter(({ isOrdered }) => !isOrdered || kind === "delayMessage")
     .map(({ flight }) => flight)
     .filter((flight) => from.includes(flight.from) && to.includes(flight.to))

@@ -4,7 +4,7 @@ import { NOBODY, type FaultDefinition, type FaultWorld, type Struck } from "./fa
 import { chooseLinks, linkFields } from "./links.ts";
 import { select } from "./select.ts";
 
-/** The open connections between two groups, or all those of `nodes`, whose ends are both up. */
+/** The open connections whose ends are both up: those between the two `groups` or, without any, all of `nodes`. */
 function connectionsOf(world: FaultWorld, { nodes, groups }: Pick<Struck, "nodes" | "groups">): Direction[] {
   const [near = nodes, far] = groups ?? [];
   const joins = (a: number, b: number): boolean => near.includes(a) && far?.includes(b) !== false;
@@ -29,6 +29,7 @@ export const reset: FaultDefinition = {
   instant: true,
   choose(world, fault) {
     const value = fault.params.value as Selector | { readonly link: unknown };
+    // Only a selector has a `type`.
     const ends = "type" in value ? { ...NOBODY, nodes: select(world, value, fault.stream) } : chooseLinks(world, fault);
     const connections = connectionsOf(world, ends).length;
     return { ...ends, did: connections > 0, data: { connections } };

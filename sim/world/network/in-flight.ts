@@ -8,7 +8,10 @@ export interface InFlight extends PendingEvent<WorldEvent> {
   readonly isOrdered: boolean;
 }
 
-/** The messages among the pending events, in the order in which they were sent. */
+/**
+ * The messages among the pending events, in the order in which they were sent. A node's messages to itself are left
+ * out.
+ */
 export function messagesInFlight(pending: readonly PendingEvent<WorldEvent>[]): InFlight[] {
   const found = pending.flatMap((event) => {
     const { payload } = event;

@@ -1,4 +1,11 @@
-/** What the faults `hold` and `reset` do to single TCP connections of services. */
+/**
+ * What the faults `hold` and `reset` do to single TCP connections of services. `hold` picks the first connection on
+ * which one of its senders has data, and keeps that direction's segments until `release`. `reset` sends both ends an
+ * RST, and drops their later segments.
+ *
+ * The network calls `onSend` when a message (a `Flight`) leaves, and `intercepts` when it is due to arrive. Endpoints
+ * and faults are numbers.
+ */
 import type { AnyMessage } from "../../protocol.ts";
 import type { Flight } from "./message.ts";
 
@@ -73,7 +80,7 @@ export class TcpFaults {
     this.#open.delete(keyOf(reversed(direction)));
   }
 
-  /** Whether a segment that is due is dropped or held. */
+  /** Takes a segment that is due if its connection is reset or held. True means that it must not be delivered now. */
   intercepts(flight: Flight): boolean {
     const segment = this.#broken.size + this.#holds.size === 0 ? undefined : segmentOf(flight);
     if (segment === undefined) return false;

@@ -45,6 +45,7 @@ export class Postponement {
     return this.isWaiting ? this.#allowanceNs : this.delayNs;
   }
 
+  /** Lets the run last up to this much longer while it waits for the services to become ready. */
   allowUntil(atNs: number): void {
     this.#allowanceNs = Math.max(this.#allowanceNs, atNs);
   }

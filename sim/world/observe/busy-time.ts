@@ -5,6 +5,7 @@ export class BusyTime {
   #totalNs = 0;
   /** The bookings that may not have ended, in case the run ends before the window does. */
   #open: (readonly [fromNs: number, untilNs: number, weight: number])[] = [];
+  /** The length at which `#open` is next cleared of the bookings that have ended. */
   #pruneAt = 64;
   readonly #stepNs: number;
   /** The busy time in each step of the window. */
@@ -31,11 +32,12 @@ export class BusyTime {
     this.#pruneAt = 64 + 2 * this.#open.length;
   }
 
-  /** From 0 to 1; undefined before the window. */
+  /** The busy share of the window up to now, from 0 to 1. Undefined before the window. */
   share(nowNs: number): number | undefined {
     const lengthNs = this.#overlap(0, nowNs);
     if (lengthNs === 0) return undefined;
     let busyNs = this.#totalNs;
+    // The total includes the parts of bookings that still lie in the future.
     for (const [fromNs, untilNs, weight] of this.#open) {
       busyNs -= weight * this.#overlap(Math.max(fromNs, nowNs), untilNs);
     }

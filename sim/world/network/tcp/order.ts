@@ -1,15 +1,19 @@
-/** Keeps each connection's messages in order at the receiver, whether they travel whole or as packets. */
+/**
+ * Keeps each connection's messages in order at the receiver, whether they travel whole or as packets. Call `add` when
+ * a message is sent, `holds` when it arrives, and `remove` when it is delivered or dropped. A *lane* is the queue of
+ * one direction of a connection.
+ */
 import type { Flight } from "../message.ts";
 
 /** One direction of a connection. Its messages in flight form a list, of which only the first can be delivered. */
-interface Lane {
+interface DirectionQueue {
   /** The ids at the list's ends. -1 if it is empty. */
   first: number;
   last: number;
 }
 
-interface Place {
-  readonly lane: Lane;
+interface QueuedMessage {
+  readonly lane: DirectionQueue;
   readonly sentNs: number;
   /** The id of the next message, or -1. */
   next: number;
@@ -24,9 +28,9 @@ const ENDPOINTS = 2 ** 20;
 
 export class Order {
   /** By the messages' ids. */
-  readonly #places = new Map<number, Place>();
+  readonly #places = new Map<number, QueuedMessage>();
   /** The lanes that take new messages, by their connection's name and their direction. */
-  readonly #lanes = new Map<string, Map<number, Lane>>();
+  readonly #lanes = new Map<string, Map<number, DirectionQueue>>();
 
   has({ id }: Flight): boolean {
     return this.#places.get(id)?.isGone === false;
@@ -97,8 +101,9 @@ export class Order {
 
   copy(): Order {
     const copy = new Order();
-    const copies = new Map<Lane, Lane>();
-    const copyOf = (lane: Lane): Lane => copies.get(lane) ?? copies.set(lane, { ...lane }).get(lane)!;
+    const copies = new Map<DirectionQueue, DirectionQueue>();
+    const copyOf = (lane: DirectionQueue): DirectionQueue =>
+      copies.get(lane) ?? copies.set(lane, { ...lane }).get(lane)!;
     for (const [id, place] of this.#places) copy.#places.set(id, { ...place, lane: copyOf(place.lane) });
     for (const [name, lanes] of this.#lanes) {
       copy.#lanes.set(name, new Map(Array.from(lanes, ([direction, lane]) => [direction, copyOf(lane)])));
