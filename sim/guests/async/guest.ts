@@ -4,6 +4,9 @@
  * Calls cross in two directions. `Entries` deliver events into the context, and the `Bridge` lets the context use the
  * runtime's `Ctx` for the clock, the network and the disk. After each event, `#finish` runs the context's event loop
  * until it has nothing to do at the current time.
+ *
+ * An async node is a JavaScript program that runs on the simulated Node.js: a node of `defineNode`, a service, or a
+ * test. A refusal is the error for a feature that is not simulated, and ends the run.
  */
 import { DEFAULT_EPOCH_MS } from "../../scenario/services/date.ts";
 import type { AnyMessage, Reply, Request, Value } from "../../protocol.ts";

@@ -1,4 +1,8 @@
-/** A machine's view of its process's TCP connections, with which it closes them once the process is gone. */
+/**
+ * A machine's view of its process's TCP connections, with which it closes them once the process is gone, as a kernel
+ * does. It follows every segment that the process sends or receives. Sequence numbers count segments, from 0 for
+ * the SYN or SYN-ACK.
+ */
 import type { AnyMessage } from "../../protocol.ts";
 import type { Packet } from "../../runtime/process.ts";
 import { segmentTypes } from "../../wire/types.ts";
@@ -14,9 +18,11 @@ interface Segment extends AnyMessage {
 
 interface Connection {
   readonly to: string;
+  /** The last segment that was sent. Its `ack` is 0 until the peer has answered. */
   last: Segment;
   nextSeq: number;
   readonly unacknowledged: Segment[];
+  /** Whether this side has sent its FIN, and whether the peer has. */
   hasEnded: boolean;
   hasPeerEnded: boolean;
 }
@@ -49,6 +55,7 @@ export class SocketTable {
     const connection = this.#connections.get(key);
     if (connection === undefined) return;
     connection.last = segment;
+    // A plain ACK or a retransmission.
     if (segment.seq !== connection.nextSeq) return;
     connection.nextSeq += 1;
     connection.unacknowledged.push(segment);
@@ -68,7 +75,10 @@ export class SocketTable {
     if (isClosed || segment.type === "RST") this.#connections.delete(key);
   }
 
-  /** Unacknowledged data is sent once more, because no later retransmission can fill a gap before the FIN. */
+  /**
+   * Returns the packets that close each established connection. Unacknowledged data is sent once more, because no later
+   * retransmission can fill a gap before the FIN.
+   */
   close(): Packet[] {
     const established = [...this.#connections.values()].filter(({ last }) => last.ack > 0);
     this.#connections.clear();
@@ -79,7 +89,10 @@ export class SocketTable {
   }
 }
 
-/** A plain ACK gets no reset: it may acknowledge the FIN, which the peer must see as an orderly close. */
+/**
+ * The answer to a packet for a closed port, if any. A plain ACK gets no reset: it may acknowledge the FIN, which
+ * the peer must see as an orderly close.
+ */
 export function refuseSegment(segment: AnyMessage): AnyMessage | undefined {
   // A real program's connected UDP socket is notified that the port is unreachable.
   const { type, port, fromPort, connected } = segment as Segment & { readonly connected?: true };

@@ -1,8 +1,13 @@
-/** The services that nodes can call. Sources: doc/services.md and src/maelstrom/service.clj of jepsen-io/maelstrom. */
+/**
+ * The services that Maelstrom's nodes can call: three key-value stores (linearizable, sequentially consistent, and
+ * last-write-wins) and a timestamp oracle. Each is a pure function from a state and a request to the next state and a
+ * reply. Sources: doc/services.md and src/maelstrom/service.clj of jepsen-io/maelstrom.
+ */
 import { equal, SortedMap, type Value } from "../../protocol.ts";
 import { canonicalJson, formatJson } from "./json.ts";
 import { errorBody, type Body } from "./messages.ts";
 
+/** Picks a random item. */
 export type Pick = <Item>(list: readonly Item[]) => Item;
 
 export interface Service<State = any> {

@@ -20,11 +20,11 @@ export class Actions {
     this.#boot = boot;
   }
 
-  /** It takes effect when the boot next settles. */
+  /** The action takes effect when the boot next settles, that is, when its program next runs. */
   start(action: ProgramAction): void {
     if (action.type === "exec") this.#exec(action.command);
     else if (action.type === "killChild") this.#killChild();
-    // To the program, the fault 0 would be none.
+    // The supervisor takes the id 0 for no fault, so the ids are shifted by one.
     else if (action.type === "stall") this.#boot.setStall(action.fault + 1, action.call, action.countsAll);
     else if (action.type === "resume") this.#boot.setStall(action.fault + 1, 0);
   }
@@ -35,7 +35,10 @@ export class Actions {
     }
   }
 
-  /** A pool starts its helpers, such as Python's resource tracker, before its workers. */
+  /**
+   * Kills the newest worker: a process that runs the same executable as its parent. The newest is chosen because a pool
+   * starts its helpers, such as Python's resource tracker, before its workers.
+   */
   #killChild(): void {
     const processes = this.#boot.processes().filter(({ executable }) => !SHELL.test(executable));
     const workers = processes.filter((child) =>

@@ -1,4 +1,8 @@
-/** Compiles `native/` on first use. */
+/**
+ * Compiles the C code in `native/` on first use, into the user's cache. It has the shim, which loads a program and
+ * handles its system calls, and the supervisor, which owns one instance's processes. A change to any source file
+ * gives a new folder.
+ */
 import { builtin } from "../../platform/machine.ts";
 import { cacheFolder, ensureEntry, shortHash } from "./cache.ts";
 import { ProgramError } from "./errors.ts";

@@ -1,11 +1,14 @@
-/** The user's cache: the compiled shim and supervisor, empty PostgreSQL clusters, and the results of jobs. */
+/**
+ * The user's cache: the compiled shim and supervisor, empty PostgreSQL clusters, and the results of jobs. An entry is a
+ * folder. It is filled as a draft and then renamed. Its seal is a file beside it, named after a hash of its listing.
+ */
 import { builtin } from "../../platform/machine.ts";
 import { ProgramError } from "./errors.ts";
 
 export const shortHash = (text: string): string =>
   builtin("crypto").createHash("sha256").update(text).digest("hex").slice(0, 16);
 
-/** Whatever is in it gets executed, so it must be private. A user without a home folder gets one under /tmp. */
+/** Creates and returns the cache's folder. Its contents get executed, so it must be private. It may be under /tmp. */
 export function cacheFolder(): string {
   const { mkdirSync, lstatSync } = builtin("fs");
   const { join, resolve } = builtin("path");

@@ -1,5 +1,9 @@
 /**
- * The simulator's end of `native/shim/inspect/assertions.c`, for one boot. It joins each process's writes into lines.
+ * The channel on which one boot of a real program reports assertions, state, operations and fault points, as lines of
+ * JSON. It joins each process's writes into lines, and passes each parsed record on. There are two paths: ours, and
+ * that of Antithesis's SDKs (`isOfSdk`). The program's end is `native/shim/inspect/assertions.c`.
+ *
+ * A fault point is a named place in the program for which a fault can wait. Its thread waits there until `release`.
  */
 import type { AssertionSink, Instance } from "../contract/kind.ts";
 import type { Boot } from "./boot.ts";
@@ -25,7 +29,7 @@ interface Writer {
 }
 
 export class Channel {
-  /** Those that were reached, until the process takes them. */
+  /** The names of the fault points that were reached, until `ProgramProcess` takes them. */
   readonly faultPoints: string[] = [];
   readonly #waitingThreads: number[] = [];
   readonly #instance: Instance;

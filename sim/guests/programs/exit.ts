@@ -25,6 +25,7 @@ interface Circumstances {
   readonly error: LastError | undefined;
 }
 
+/** Describes any exit, including a clean one. `error` is the last traceback, and `gist` the message on one line. */
 export function crashOf(exit: Exit, boot: Boot, { nowNs, stopSignal, error }: Circumstances): Crash {
   const ending = endingOf(exit, stopSignal);
   const plain = crashFor(ending);

@@ -1,4 +1,8 @@
-/** The cached results of jobs. An entry is valid while every file that the jobs looked at is unchanged. */
+/**
+ * The cached results of jobs, which are services that run once and exit, such as a migration. An entry has the servers'
+ * data after them. It is valid while every file that the jobs looked at (`inputs`) is unchanged, so its name has a hash
+ * of its `key` and one of those files' state.
+ */
 import { builtin } from "../../platform/machine.ts";
 import { cacheFolder, ensureEntry, shortHash, isIntact, removeEntry } from "./cache.ts";
 import { isBelow, statusOf } from "./search-path.ts";
@@ -17,7 +21,10 @@ interface Index extends Pick<JobResult, "output"> {
 const PREFIX = "jobs-";
 const MAX_ENTRIES = 24;
 
-/** Only the project's folders count with their entries, because a job also passes through /tmp and the home folder. */
+/**
+ * A file's size and time, a project folder's entries, 1 for any other folder, and 0 for anything else. Other folders'
+ * entries do not count, because a job also passes through /tmp and the home folder.
+ */
 function stateOf(path: string, project: string): unknown {
   const status = statusOf(path);
   if (status?.isDirectory() !== true) return status?.isFile() === true ? [status.size, status.mtimeMs] : 0;

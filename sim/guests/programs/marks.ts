@@ -4,6 +4,9 @@
  *
  * TCP splits and merges writes, so a segment is matched to its sends by counting bytes: each connection has a queue of
  * sends, and each new segment consumes its length from the front of that queue.
+ *
+ * The tracer records a run in order to explain its failure. In a rerun it also asks for the stacks at some marks. The
+ * operations that `start` and `takeWanted` return are for the instance's supervisor, whose reports come to `onReport`.
  */
 import type { AnyMessage } from "../../protocol.ts";
 import { withMachine } from "../../platform/guard.ts";
@@ -158,6 +161,7 @@ export class Marks {
 
   /** The bytes hold a 64-bit time, eight 32-bit fields, a NUL-terminated path (empty for a socket), and then a text. */
   #decode({ id: thread, values: [process, kindIndex], bytes }: Report): Mark {
+    // The fields are those of `struct mark`: index, calls, bytes, socket, port, peer address and peer port.
     const field = (at: number): number => bytes.readUInt32LE(8 + 4 * at);
     const kind = MARK_KINDS[kindIndex] as MarkKind;
     const id = { node: this.#node, boot: this.#boot, index: field(0), process, thread, call: field(1) };

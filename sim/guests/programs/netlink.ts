@@ -12,10 +12,16 @@ function words(...numbers: number[]): Buffer {
   return Buffer.from(new Uint32Array(numbers).buffer);
 }
 
+/** A `struct rtattr`: its length and type, and then the value, padded to four bytes. */
 function attribute(type: number, value: Buffer): Buffer {
   return Buffer.concat([words((4 + value.length) | (type << 16)), value, Buffer.alloc(-value.length & 3)]);
 }
 
+/**
+ * For each interface, the bodies of its two messages. A link's attributes are its MAC address (1), name (3) and MTU
+ * (4). An address's are the address (1), the local address (2) and the label (3). 772 is the hardware type of a
+ * loopback.
+ */
 function interfacesOf(address: string): { link: Buffer; address: Buffer }[] {
   const interfaces = [
     { name: "lo", ip: LOOPBACK, hardware: 772, flags: 0x8, scope: 254 },

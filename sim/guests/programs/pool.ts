@@ -1,4 +1,7 @@
-/** Keeps prepared sandboxes between runs, because a run then only has to restore the files that changed. */
+/**
+ * Keeps prepared sandboxes (an instance's supervisor and files) between runs, because a run then only has to
+ * restore the files that changed. A run leases one for each instance.
+ */
 import { Sandbox, type Image } from "./sandbox.ts";
 import type { Branching } from "./snapshots/tree.ts";
 
@@ -30,7 +33,10 @@ function evict(): void {
   entries = entries.filter((entry) => !evicted.includes(entry));
 }
 
-/** A sandbox with no process, and with the image's disk. */
+/**
+ * A sandbox with no process, and with the image's disk. With `branching`, the run may resume earlier runs'
+ * snapshots.
+ */
 export function lease(image: Image, name: string, branching?: Branching): Lease {
   evict();
   const idle = entries.filter((other) => other.image === image && !other.isLeased);

@@ -1,13 +1,16 @@
-/** Prepares the real folder that takes a program's changes, and tells the supervisor about the layers below it. */
+/**
+ * Prepares the private layer: the real folder (`disk`) that takes a program's changes to its files. The layers below it
+ * are the mounts of a `Layout`, which are never written, and of which the supervisor learns through operations.
+ */
 import { builtin } from "../../platform/machine.ts";
 import type { Launch } from "./boot.ts";
 import type { Operation } from "./messages.ts";
 import { isBelow } from "./search-path.ts";
 import { APP, mountFlags, SHARED_MEMORY, USER_ID, type Layer, type Layout } from "./view.ts";
 
-/** 8:0, as in /proc/self/mountinfo. */
+/** The device number 8:0, as in /proc/self/mountinfo. */
 const DISK = 0x800;
-/** MariaDB never syncs a log that is on the same device as /dev/shm. */
+/** The folders with device numbers of their own. MariaDB never syncs a log that is on the same device as /dev/shm. */
 const DEVICES = [
   [SHARED_MEMORY, 0x1a],
   ["/dev", 0x18],
@@ -29,7 +32,10 @@ export function operationsFor({ layers, entries }: Layout): Operation[] {
   ];
 }
 
-/** A volume may hold a program's links, which the kernel would follow into the machine. So none is passed through. */
+/**
+ * Creates `path` below `disk`. It replaces any link on the way, which the kernel would follow into the real
+ * machine.
+ */
 export function makeFolder(disk: string, path: string): void {
   const { chmodSync, lstatSync, mkdirSync, rmSync } = builtin("fs");
   let real = disk;
@@ -48,7 +54,7 @@ export function writeSkeleton(disk: string, { folders, links }: Layout): void {
   for (const [path, target] of Object.entries(links)) builtin("fs").symlinkSync(target, disk + path);
 }
 
-/** It follows no link. */
+/** Empties the folder except for the paths in `kept`. It follows no link. */
 export function removeAllBut(folder: string, kept: readonly string[]): void {
   for (const entry of builtin("fs").readdirSync(folder, { withFileTypes: true })) {
     const path = `${folder}/${entry.name}`;
@@ -58,7 +64,7 @@ export function removeAllBut(folder: string, kept: readonly string[]): void {
   }
 }
 
-/** It precedes each start. */
+/** The operation that sets the user and the working folder of a boot's first process. It precedes each start. */
 export function firstUserOf({ user, cwd = APP }: Pick<Launch, "user" | "cwd">): Operation {
   const { uid = USER_ID, gid = USER_ID, groups = [] } = user ?? {};
   return { kind: "user", data: [cwd, ...[uid, gid, ...groups.toSorted((a, b) => a - b)].map(String)] };

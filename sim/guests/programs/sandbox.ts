@@ -7,6 +7,9 @@
  *
  * Requests may be answered from a cache of earlier runs (`snapshots/tree.ts`), so `disk` need not match the current
  * run. Before reading or changing real files, call `supervisor.leave()`, or do it inside `supervisor.step`.
+ *
+ * The supervisor is the C process that runs the instance's programs. A layout is the list of mounts below `disk`, which
+ * changes when a deploy switches the root to another image. The supervisor reports success as the id 0.
  */
 import { builtin } from "../../platform/machine.ts";
 import { buildFolder, requirePlatform } from "./build.ts";
@@ -121,6 +124,7 @@ export class Sandbox {
   #resetOperations(): Operation[] {
     return [
       { kind: "kill" },
+      // With `true`, no unsynced change is lost.
       { kind: "lose", values: [0, true] },
       ...(this.#layout === this.#firstLayout ? [] : operationsFor(this.#firstLayout)),
       { kind: "mirror", data: ["template", "disk"] },

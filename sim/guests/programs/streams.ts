@@ -4,6 +4,9 @@
  * operations for the program. While the program is paused, its connections still acknowledge data, and their events
  * are held.
  *
+ * Reports and operations are the messages from and to the program's supervisor. An observer watches the connections
+ * that other machines make to a built-in server.
+ *
  * Not modelled: IPv6 beyond its loopback address, and Linux's hash for SO_REUSEPORT (the peer's port picks the
  * listener).
  */

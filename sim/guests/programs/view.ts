@@ -4,6 +4,10 @@
  * The root is either this machine's, read-only and with the project at `/app`, or an unpacked image. A `Layer` mounts a
  * real path (its source) at a path that the program sees, and the program's changes go to a private layer above them
  * all. These are not mounts of the kernel: the shim resolves every path itself.
+ *
+ * `layoutOf` turns a `View`, which says what an instance needs, into a `Layout`. With the project in
+ * `/home/me/shop`, one layer has the path `/app` and the source `/home/me/shop`. `machine` is the real folder with
+ * our own `/proc`, `/sys` and files of `/etc`.
  */
 import { builtin } from "../../platform/machine.ts";
 import { ProgramError } from "./errors.ts";
@@ -55,7 +59,16 @@ export interface View {
   readonly volumes?: readonly string[];
 }
 
-/** `enum mount_flag`, in its order. */
+/**
+ * `enum mount_flag`, in its order. The less obvious ones are:
+ *
+ * - empty: it has no source.
+ * - unchecked: every user may read what the real user can.
+ * - unlisted: its parent does not list it.
+ * - alias: its source is another path of the program.
+ * - public: it shows only what every real user may read.
+ * - volume: its changes survive a switch to another root.
+ */
 // oxfmt-ignore
 export const mountFlags = [
   "empty", "readOnly", "unchecked", "keepsTimes", "unlisted", "alias", "public", "foldersOnly", "project", "fixedModes",

@@ -2,11 +2,12 @@
 
 export const LOOPBACK = "127.0.0.1";
 
+/** The second byte of a moved node's address cycles through 2 to 127. */
 const MOVES = 126;
 
 /**
- * `n7` is 10.0.0.7. Other founders are numbered in 10.1.0.0/16, and other names are hashed into 10.128.0.0/9.
- * A founder that moves goes to 10.2.0.0/16, then to 10.3.0.0/16, and so on.
+ * `n7` is 10.0.0.7. The other `nodes` are numbered in 10.1.0.0/16, and other names are hashed into 10.128.0.0/9.
+ * A node that a deploy has moved goes to 10.2.0.0/16, then to 10.3.0.0/16, and so on.
  */
 export function addressFor(name: string, nodes: readonly string[], moves = 0): string {
   const position = nodes.indexOf(name) + 1;

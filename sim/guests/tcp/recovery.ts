@@ -1,4 +1,8 @@
-/** The congestion window of a program's connection, from a timeout until no acknowledgement is missing. */
+/**
+ * Limits a connection's retransmissions by a congestion window, from a timeout until everything is acknowledged.
+ * After a timeout it starts again at the oldest unacknowledged segment, and each acknowledgement lets further ones
+ * follow.
+ */
 import { CongestionWindow, PACKET_BYTES } from "../../kernel/congestion-window.ts";
 
 type Unacknowledged<Segment> = readonly { readonly segment: Segment; readonly bytes: number }[];
@@ -10,23 +14,26 @@ export class Recovery<Segment extends { readonly seq?: number; urgent?: true }> 
   #lastSeq = -1;
   #bytesInFlight = 0;
 
-  onTimeout(open: Unacknowledged<Segment>): Segment[] {
+  onTimeout(unacknowledged: Unacknowledged<Segment>): Segment[] {
     this.#window.onTimeout();
     this.#lastSeq = -1;
-    return this.#fill(open);
+    return this.#fill(unacknowledged);
   }
 
-  onAcknowledged(open: Unacknowledged<Segment>, nowNs: number): Segment[] {
-    const left = open.reduce((sum, { segment, bytes }) => sum + (segment.seq! <= this.#lastSeq ? bytes : 0), 0);
-    this.#window.onAcknowledged(Math.ceil((this.#bytesInFlight - left) / PACKET_BYTES), nowNs);
-    return this.#fill(open);
+  onAcknowledged(unacknowledged: Unacknowledged<Segment>, nowNs: number): Segment[] {
+    const stillInFlight = unacknowledged.reduce(
+      (sum, { segment, bytes }) => sum + (segment.seq! <= this.#lastSeq ? bytes : 0),
+      0,
+    );
+    this.#window.onAcknowledged(Math.ceil((this.#bytesInFlight - stillInFlight) / PACKET_BYTES), nowNs);
+    return this.#fill(unacknowledged);
   }
 
   /** Small segments share a packet, and a large one is not divided. */
-  #fill(open: Unacknowledged<Segment>): Segment[] {
+  #fill(unacknowledged: Unacknowledged<Segment>): Segment[] {
     const due: Segment[] = [];
     this.#bytesInFlight = 0;
-    for (const { segment, bytes } of open) {
+    for (const { segment, bytes } of unacknowledged) {
       if (segment.seq! > this.#lastSeq) {
         if (this.#bytesInFlight >= this.#window.packets * PACKET_BYTES) {
           // Linux acknowledges at once after a loss.

@@ -1,7 +1,12 @@
 /**
- * Checks what a story is about to claim against all of the run's traffic. A claim that may be false is not made.
- * There are two checks: a pattern must include a write that produced the wrong value, and a statement about an
- * unfinished job ("no worker received it", "this was its last write") must not be contradicted by other requests.
+ * Checks what a story (the explanation of a failed assertion) is about to claim against all of the run's traffic. A
+ * claim that may be false is not made. There are two checks:
+ *
+ * - A match of a bug pattern must include a producer: a write that produced the wrong value. If a list has `order-7`
+ *   twice, the producer is the second write of `order-7`. See `producersOf` and `omitsProducer`.
+ * - A statement about an unfinished job ("no worker received it", "this was its last write") must not be contradicted
+ *   by other requests. See `contradictionsOf`. The job's `trail` has its ids, its steps, and its `takes`: the steps
+ *   that handed it to a worker.
  */
 import { readsOf, writesOf, type Exchange } from "../../explain/data/exchange.ts";
 import { isOpaque, mayHideWrite } from "../../wire/opaque.ts";
@@ -22,6 +27,7 @@ const sends = ({ values }: Exchange, value: string): boolean => includesValue(ne
 export function producersOf({ fact, ids, number, source }: WrongValue): Exchange[] {
   if (fact.type === "missing") return [];
 
+  // Prefer the tables and keys behind a service's response to the service as a whole.
   const stored = source.accesses.filter(({ store }) => store !== "service");
   const readAccesses = stored.length > 0 ? stored : source.accesses;
   const writes = source.failed.writes
@@ -35,6 +41,7 @@ export function producersOf({ fact, ids, number, source }: WrongValue): Exchange
     return ids.flatMap((id) => writes.filter((write) => sends(write, id)).slice(correctWrites));
   }
 
+  // A changed value. Only an id with a digit selects a row: any other may be the name of a field.
   const rowWrites = writes.filter((write) => ids.every((id) => !/\d/.test(id) || sends(write, id)));
   const last = rowWrites.pop();
   if (last === undefined || !sends(last, fact.value)) return [];
@@ -46,7 +53,7 @@ export function producersOf({ fact, ids, number, source }: WrongValue): Exchange
   return replacedRightValue ? [last] : [];
 }
 
-/** A pattern cannot explain a value without the write that produced it. */
+/** True if producers are known and the match has none of them, so that it cannot explain the value. */
 export function omitsProducer({ works }: Match, producers: readonly Exchange[]): boolean {
   const matched = works.flatMap(treeOf);
   const isInMatch = (write: Exchange): boolean => matched.some((work) => work === write.work || work === write.handler);
@@ -89,7 +96,7 @@ function undecodedAmong(later: readonly Exchange[], { trail, steps: exchanges }:
   return undecoded.filter((exchange) => !decodedKinds.has(kindOf(exchange)));
 }
 
-/** `lastWrite` is the write that the story would call the job's last. */
+/** Collects the requests that speak against the job's story. `lastWrite` is the write that it would call the last. */
 export function contradictionsOf(job: Unfinished, lastWrite: Exchange): Contradictions {
   const { trail, steps: exchanges } = job;
   const hasId = (exchange: Exchange): boolean =>

@@ -1,4 +1,7 @@
-/** A service's failure as the numbered steps of `explain` and the replay. */
+/**
+ * Turns a story into the numbered steps of `explain` and the replay. A story explains a failure of services as a
+ * diagram, with a lane for each request or job. A step reads like `A: <action> <outcome> at <line>`.
+ */
 import type { Searchable } from "../../trace/lookup.ts";
 import { shortenAmong } from "../../text/shorten.ts";
 import type { Step, Steps, Summary } from "../../explain/steps/index.ts";
@@ -34,7 +37,10 @@ function stepOf(step: DataStep, story: DataStory): Step {
   return { event: step.event, timeNs: step.timeNs, kind, text: withSeen(text, step, shownSteps(story)) };
 }
 
-/** They end with `failure`, but their focus is the step that did the harm. */
+/**
+ * The story's steps, followed by `failure`. `focus` is the index of the step to highlight: the last that is part of the
+ * bug pattern, or else the last in any lane.
+ */
 export function stepsOfStory(story: DataStory, failure: Step): Steps & Pick<Summary, "definitions" | "story"> {
   const shown = shownSteps(story);
   const blamed = shown.findLastIndex((step) => step.type === "missing" || ("role" in step && step.role !== undefined));

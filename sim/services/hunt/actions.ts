@@ -10,7 +10,10 @@ export const failedActionKey = (name: string): string => `action ${name}`;
 export const isExcused = ({ subject }: Remark, actions: readonly ActionCoverage[] = []): boolean =>
   actions.some(({ name, succeeded }) => succeeded > 0 && subject === failedActionKey(name));
 
-/** `offered` are the actions that the hunt's patterns may call. */
+/**
+ * The warning, if any, that the hunt left the test's actions unused. `offered` are those that its patterns may
+ * call.
+ */
 export function ignoredActions({ protocol, deployment }: Scenario, offered: readonly string[] | undefined): string[] {
   const { actions, misspeltActions } = interfaceOf(protocol) ?? {};
   if (misspeltActions !== undefined) {

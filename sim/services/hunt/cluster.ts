@@ -2,6 +2,9 @@
  * Hunts in a cluster of services with the fault patterns of `hunt PROTOCOL`, slowed down to a real system's
  * timeouts. Each run picks a timescale, generates patterns in a window that is scaled down by it, and scales their
  * times up again. A fault that a real process cannot have is adapted or left out.
+ *
+ * The `random` item is the entry of `faults` with which a hunt asks for random faults. A `reliable` service may not
+ * lose its memory. `clusterPlan` is called once for a hunt, and `clusterFaults` for each seed.
  */
 import { hasEffect } from "../../faults/kinds.ts";
 import { Stream } from "../../kernel/stream.ts";
@@ -24,6 +27,7 @@ export interface ClusterPlan {
   readonly hasOthers: boolean;
   readonly hasReliable?: boolean;
   readonly clients: number;
+  /** The kinds of fault that the cluster's service can have. */
   readonly kinds: readonly string[];
   readonly fromMs: number;
   readonly untilMs: number;
@@ -77,7 +81,7 @@ export function clusterPlan(
   };
 }
 
-/** The faults of a seed's run, in place of the `random` item. */
+/** The faults of a seed's run, in place of the `random` item. None if the run keeps that item. */
 export function clusterFaults(plan: ClusterPlan | undefined, seed: number): Fields[] {
   if (plan === undefined) return [];
   const dice = new Dice(new Stream(`${seed}/campaign/cluster`));

@@ -2,6 +2,9 @@
  * The ordinary faults, which services meet in production: stops, kills, pauses, deploys and so on. Early runs of a
  * hunt inject each one into each service that it suits, one after another in equal slots. Later runs mix random
  * subsets of them.
+ *
+ * A `Stage` has the targets, the window of the faults in milliseconds (`from`, `until`) and the random source (`dice`).
+ * A service is mortal unless it is `reliable`, which means that it may not lose its memory.
  */
 import { time, type Fields } from "../../campaign/swarm/data.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -36,6 +39,7 @@ export function ordinaryRuns({ deployment, expect }: Scenario, windowMs: number)
 
   const perRun = Math.max(2, Math.floor(windowMs / SLOT_MS));
   const each = (kind: Ordinary["kind"], services: readonly ServiceConfig[]): Ordinary[] =>
+    // The faults of one run come from one group.
     services.map(({ instances }) => ({ kind, instances }));
   const groups = [
     [...each("stop", mortal), ...each("pause", longRunning)],
@@ -75,6 +79,7 @@ function faultOf(stage: Stage, kind: string, target: string, atMs: number, lengt
   });
 }
 
+/** The items of `faults` for one entry of `ordinaryRuns`. */
 export function ordinaryFaults(stage: Stage, run: readonly Ordinary[]): Fields[] {
   const slot = (stage.until - stage.from) / run.length;
   return run.flatMap(({ kind, instances }, turn) => {

@@ -2,6 +2,11 @@
  * Fault patterns that are aimed at what services do: their statements, log lines, syncs, renames and recoveries. Each
  * takes a `Stage` (the targets, a window of time in milliseconds, and the random source) and returns items of `faults`.
  * A `triggered` fault waits for an event, and its target `emitter` is the instance at which that event occurs.
+ *
+ * A `timed` fault has a fixed start. Both return no item if the window has no room for it. A step is a statement, log
+ * line, sync or rename. `starts(stage, gap, most)` spreads up to `most` times over the window. Among the targets,
+ * `mortal` are those that may lose their memory (not `reliable`), `own` those of them that run the user's code, and
+ * `members` those of a cluster. A value that a list repeats is picked more often.
  */
 import { ELECTED } from "../../scenario/services/config.ts";
 import { anyStep } from "../../scenario/services/steps.ts";
@@ -34,6 +39,7 @@ const TIMESCALES = [300, 700, 1_500, 1_500, 3_000, 6_000];
 const DOWNTIMES = [20, 20, 100, 400];
 /** A crash a little after a step comes after the reply, and before the next request's sync. */
 const LAGS = [0, 0, 0, 1, 3, 10];
+/** For each run. Holds and stalls count as harmless. */
 const MAX_FAULTS = { harmless: 48, other: 16 };
 
 const atStatement = (step: "sending" | "sent" | "received"): string => triggerText({ step, type: DISTINCT });
@@ -231,6 +237,7 @@ export const chains: Pattern = (stage) => {
   });
 };
 
+/** The machines that a power cut affects. */
 const poweredOf = ({ members, mortal }: Stage): unknown => oneOrList(members.length > 0 ? members : mortal);
 
 /** All machines lose power, after most of the workload. */

@@ -15,7 +15,7 @@ import { OBSERVERS } from "../../observe/index.ts";
 const STEPS_PER_SLICE = 100;
 const CALL_METRIC = /^(availability|unavailable|operations|latency)\b/;
 
-/** A run fails if the services never recover. The limit is written out, so that a failure file keeps it. */
+/** Adds the expectation that the services recover. Its limit is written out, so that a failure file keeps it. */
 export function expectRecovery(document: ScenarioDocument, { deployment, world, random, expect }: Scenario): void {
   if (deployment?.test === undefined || world.workload.clients === 0) return;
   if (document.yaml.hasIn(["expect", RECOVERS])) return;
@@ -57,7 +57,10 @@ export function withObservedLeader(scenario: Scenario, startup?: Startup): Scena
   return { ...scenario, deployment: { ...deployment, cluster: { ...deployment.cluster, hasLeader } } };
 }
 
-/** Production is rarely a first boot. The key goes into the scenario, so that a failure file keeps its meaning. */
+/**
+ * Treats the files of the first boot as synced, because production is rarely a first boot. The key goes into the
+ * scenario, so that a failure file keeps its meaning.
+ */
 export function assumeBootFilesSynced(document: ScenarioDocument, { deployment }: Scenario): void {
   const hasRealFiles = deployment?.services.some(({ kind }) => realKinds.includes(kind));
   if (!hasRealFiles) return;

@@ -3,6 +3,14 @@
  * instance, the victim. The test's `actions` and bursts of operations are aimed at that victim too. A run uses few
  * kinds of each, because a restart or an opposite action would undo what the others led to. Times are in
  * milliseconds.
+ *
+ * A pattern takes a `Stage` (the targets, the window and the random source) and returns items of `faults`. `timed`
+ * makes one at a fixed time, and `triggered` one that waits for an event. The target `emitter` is the instance at which
+ * that event occurs. A value that a list repeats is picked more often. One round may be:
+ *
+ *     from    start                            end                 until
+ *     |-------|== the leader is isolated ======|-------------------|
+ *              a burst of operations, actions    a second fault (the sequel)
  */
 import { time, type Fields } from "../../campaign/swarm/data.ts";
 import type { Dice } from "../../scenario/random/dice.ts";
@@ -91,8 +99,9 @@ function roundsOf(stage: Stage, counts: readonly number[], leastShare = 0.4): Ro
 }
 
 /**
- * Calls an action during each outage; just before, so that it is interrupted; afterwards; or at a change of state.
- * A run keeps to its targets and moments, because an action for another instance often makes the cluster refuse the next.
+ * Calls the action named `run` in each round: during the outage; just before, so that it is interrupted; afterwards; or
+ * at a change of state. All rounds use the same targets and moments, because an action for another instance often makes
+ * the cluster refuse the next.
  */
 function actionsIn(rounds: readonly Round[], run: string): Fields[] {
   const { dice, members, events = [] } = rounds[0] as Round;

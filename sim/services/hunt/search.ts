@@ -2,6 +2,14 @@
  * Chooses the faults of each run in a hunt of services. The first run has none, the next have one each, and then the
  * patterns take turns with the ordinary faults, so that two dozen runs have tried most. The seed alone decides: a run's
  * turn is its distance from `calmSeed`, and indexes `TURNS`, `CLUSTER_TURNS` or `AIMED_TURNS`.
+ *
+ * - pattern: a function that generates the faults of one run, such as `interruptions`.
+ * - ordinary faults: stops, kills, pauses and deploys, each injected into each service that it suits.
+ * - the `random` item: the entry of `faults` that asks for random faults. A run keeps it unless it gets other faults.
+ * - aimed: a cluster that has actions or reports its state, so that faults can be timed by those.
+ *
+ * With `calmSeed` 1 and no cluster, seed 1 has no faults, seed 2 a long outage, seed 3 a power cut, and seed 4 the
+ * first entry of `TURNS`. `searchPlan` is called once for a hunt, and `searchFaults` for each seed.
  */
 import { Stream } from "../../kernel/stream.ts";
 import { NS_PER_MS } from "../../kernel/time.ts";
@@ -214,6 +222,7 @@ interface Schedule {
   readonly endsEarly?: boolean;
 }
 
+/** The faults of the pattern whose turn it is, or else a cluster's own patterns. */
 function patternRun(plan: SearchPlan, cluster: ClusterPlan | undefined, turn: number): Schedule {
   const stage = stageOf(plan, `${plan.calmSeed + turn}/campaign/search`);
   const faults = faultsOf(stage, turn);
@@ -237,6 +246,7 @@ function usualRun(plan: SearchPlan, cluster: ClusterPlan | undefined, turn: numb
 
   const stage = stageOf(plan, `${calmSeed + turn}/campaign/ordinary`);
   const { first, distance } = ORDINARY_TURNS;
+  // The turn of the nth run of ordinary faults: 10, 15, 17, 19 and so on, or from 3 on in an aimed cluster.
   const turnOf = (nth: number): number => {
     if (isAimed) return FIRST_RUNS + nth;
     return first[nth] ?? Math.max(...first) + distance * (1 + nth - first.length);
@@ -265,7 +275,10 @@ function scheduleOf(plan: SearchPlan, cluster: ClusterPlan | undefined, seed: nu
   return { faults: faults.length === 0 ? [] : [...faults, ...scatteredActions(stage)] };
 }
 
-/** Runs with bursts are inserted among the others, which keep their order. Undefined for such a run. */
+/**
+ * The seed whose faults this run takes. Runs with bursts are inserted among the others, which keep their order, so it
+ * lags behind `seed`. Undefined for a run with bursts.
+ */
 function seedAmongOthers({ bursts: burstPlan, calmSeed }: SearchPlan, seed: number): number | undefined {
   const laterRun = seed - calmSeed - FIRST_RUNS;
   if (burstPlan === undefined || laterRun < 0) return seed;

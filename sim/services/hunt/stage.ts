@@ -1,4 +1,7 @@
-/** What the fault patterns of services are generated for. Times are in whole milliseconds. */
+/**
+ * The input of a fault pattern for services (a `Stage`), and the helpers with which patterns build items of a
+ * scenario's `faults`. Times are in whole milliseconds.
+ */
 import type { Dice } from "../../scenario/random/dice.ts";
 import { time, type Fields } from "../../campaign/swarm/data.ts";
 
@@ -36,6 +39,7 @@ export interface Stage extends Targets {
 
 export type Pattern = (stage: Stage) => Fields[];
 
+/** The least length of a fault. */
 const SHORTEST = 10;
 
 /** A fault at a fixed time, truncated to the window. */

@@ -11,6 +11,7 @@ import { countOf } from "../../text/units.ts";
 import { restrictionIn } from "./additional/job.ts";
 import type { SearchPlan } from "./search.ts";
 
+/** The kinds of fault that apply to any scenario, to one with several instances, and to one with real programs. */
 const OF_ALL = ["stop", "kill", "crash", "pause", "deploy", "reset", "hold", "block", "slow", "flaky", "skew"];
 const OF_SEVERAL = ["isolate", "partition"];
 const OF_PROGRAMS = ["diskError", "killChild", "silentClient", "diskFull", "diskSlow", "diskStall", "bitrot", "stall"];
@@ -48,7 +49,10 @@ export function untriedFaults(
   ];
 }
 
-/** The shortest come first, because an outage in production is most likely to outlast those. */
+/**
+ * The services' timers that no fault outlasted, and the checks that additional runs left open. The shortest timers come
+ * first, because an outage in production is most likely to outlast those.
+ */
 export function unreachedTimers(plan: CampaignPlan, { longerTimers = [], checkGaps = [] }: HuntReport): Untested[] {
   const restriction = restrictionIn(plan);
   const why = restriction === undefined ? "" : ` (the scenario's \`${restriction}\` rules out longer faults)`;

@@ -1,8 +1,14 @@
 /**
- * Shrinks a real cluster's failure to the operations that its account names (the suspects). A run takes CPU
- * seconds, and any change reorders the servers' threads from there on, so removing one thing at a time works badly.
+ * Shrinks a real cluster's failure to the operations that its explanation (`account`) names: the suspects. A run takes
+ * CPU seconds, and any change reorders the servers' threads from there on, so removing one thing at a time works badly.
  * Instead it guesses whole small scenarios, and repeats each with other delays, because a right guess may pass
  * under one schedule.
+ *
+ * For a stale read among thousands of operations, the suspects are a write and the read. One guess has only those two
+ * and the faults that were active, moved to the start of the run. Another replaces the faults by one isolation.
+ *
+ * A call with `to` is an operation for that instance. Any other is a call of the test's `client`. `search.accepts`
+ * keeps a candidate as `search.data` if it fails the same way, and `acceptsOne` keeps the first that does.
  */
 import { hasEffect } from "../../faults/kinds.ts";
 import { scripted } from "../../campaign/shrink/script.ts";
@@ -53,8 +59,11 @@ function suspectsIn({ services, evidence, elections = [] }: Observation): readon
 
 class Guesses {
   readonly #seen: Observation;
+  /** All calls of the run, in the order of `#seen.operations`. */
   readonly #script: readonly Fields[];
+  /** Each occurrence of a fault, with its time and its nodes written out. */
   readonly #faults: readonly Fields[];
+  /** The suspects. */
   readonly #calls: readonly Fields[];
 
   constructor(data: ScenarioData, observed: Observation, pinsOf: Focus["pinsOf"]) {
@@ -129,7 +138,10 @@ class Guesses {
       .map((neighbours) => ({ calls: neighbours, faults: this.#faults }));
   }
 
-  /** A call of `client` that succeeded earlier. A log often must not be empty, and the file needs one to pass after a fix. */
+  /**
+   * A call of `client` that succeeded earlier, if the guess has none before its faults. A log often must not be empty,
+   * and the shrunk scenario needs such a call to pass after a fix.
+   */
   #before({ calls, faults }: Guess): Fields[] {
     const firstNs = Math.min(...[...calls, ...faults].map(startOf));
     if (calls.some((call) => "to" in call || startOf(call) < Math.min(...faults.map(startOf)))) return [];

@@ -1,6 +1,10 @@
 /**
- * A run has many interrupted requests, but few kinds of them. An episode repeats one kind alone: one call, one fault at
- * one of its statements, and two calls that arrive meanwhile. One attempt tries all episodes, one after another.
+ * Builds candidates for shrinking out of episodes. A run has many interrupted requests, but few kinds of them. An
+ * episode repeats one kind alone: one call, one fault at one of its statements, and two calls that arrive meanwhile.
+ * One attempt tries all episodes, one after another.
+ *
+ * If 40 replies to `UPDATE accounts …` were delayed, they give one episode: a call that sends this statement, and a
+ * partition once the server has received it. The target `emitter` is the instance at which a fault's `when` occurs.
  */
 import { hasEffect } from "../../faults/kinds.ts";
 import type { RequestRecord } from "../../runtime/process.ts";
@@ -31,7 +35,10 @@ const RECOVERY_NS = 2_000 * MS;
 /** When the other calls start, as a share of the fault's length. */
 const MEANWHILE = [0.5, 0.75];
 
-/** The simplest faults that do to a request what the run's faults did. */
+/**
+ * The simplest faults that do to a request what the run's faults did. `isBefore` says that the request was lost or
+ * delayed, and `isAfter` that its reply was.
+ */
 function interruptionsOf(request: RequestRecord, wasKilled: boolean, { services }: Evidence): Interruption[] {
   const { type, from, to, isBefore, isAfter, delayNs = 0 } = request;
   const triggerAt = (step: "sent" | "received"): string =>

@@ -49,8 +49,8 @@ export interface Evidence {
 }
 
 /**
- * With more suspects, the calls that the message names are preferred. A job stands for all calls that filled its
- * queue.
+ * With more suspects than this, the calls that the message names are preferred. There can be many, because a suspected
+ * job makes a suspect of each call that filled its queue.
  */
 const MAX_SUSPECTS = 3;
 

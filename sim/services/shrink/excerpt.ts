@@ -3,6 +3,9 @@
  * other calls, connections are cold and latencies differ, so a fault at a fixed time misses. It is tied to the
  * statement that it affected instead: `at: 3.2s` becomes a `when` for that statement, with `nth` recounted among
  * the remaining calls.
+ *
+ * The target `emitter` is the instance at which a fault's `when` occurs. The suspects are the calls that explain the
+ * failure. A request's `operation` is the call that caused it, or -1 for background work. The entry point is `of`.
  */
 import { hasEffect } from "../../faults/kinds.ts";
 import { ms } from "../../kernel/time.ts";
@@ -37,6 +40,7 @@ export interface Choice {
   readonly reachNs?: number;
 }
 
+/** An excerpt's first call or fault comes at most this long after its start. */
 const LEAD_NS = ms(100);
 /** A statement may come this much later in the excerpt. */
 const SLACK_NS = ms(1_500);

@@ -3,6 +3,14 @@
  * `on…` method builds candidates from one kind of evidence, and the search keeps the first that still fails the
  * same way. A call's pins are its `iteration` and `random` values, which make it do in the candidate what it did in
  * the run.
+ *
+ * - suspects: the calls that explain the failure. `touching` are all that wrote what the assertion read.
+ * - story: the explanation of the failure, with the requests and faults that it shows.
+ * - excerpt: a scenario with only some of the calls. Its faults are `tied` to the statements that they interrupted, or
+ *   stay `timed`.
+ * - episode: one call with one fault at one of its statements.
+ *
+ * `search.data` is the smallest failing scenario so far. A method that returns a boolean says whether it replaced that.
  */
 import { faultsOf, timeOf, timeText, without, withFaults, withScript } from "../../campaign/shrink/data.ts";
 import type { Fields, ScenarioData } from "../../campaign/shrink/data.ts";
@@ -20,7 +28,9 @@ const MAX_SUSPECTS = 32;
 const RACING_CALLS = 12;
 /** A script with more calls gets a second guess before it is shrunk piece by piece. */
 const FEW_CALLS = 4;
+/** These are added to the scenario's seed. */
 const OTHER_SEEDS = [1, 2];
+/** How many of the last calls `onLastCalls` tries. */
 const LAST_CALLS = [1, 3, 8, 24];
 
 const callsWith = ({ calls }: Evidence, operations: readonly number[]): Call[] =>

@@ -1,4 +1,7 @@
-/** A hunt's run of a cluster has dozens of actions and bursts, but few kinds of them. One attempt removes a kind. */
+/**
+ * A shrinking pass that removes all faults of one kind in one attempt, the largest group first. A hunt's run of a
+ * cluster has dozens of actions and bursts (`load`), but few kinds of them.
+ */
 import { faultsOf, withFaults, type Fields } from "../../campaign/shrink/data.ts";
 import { kindOf } from "../../campaign/shrink/kinds.ts";
 import type { Pass } from "../../campaign/shrink/pass.ts";

@@ -1,6 +1,9 @@
 /**
  * Makes a small scenario of services easier to read: default settings, fewer clients, shorter pauses and round times.
  * It tries all changes in one run. If that no longer fails the same way, it tries each half of them, recursively.
+ *
+ * `search.data` is the smallest failing scenario so far, and `search.accepts` replaces it by a candidate that fails the
+ * same way. `fitted` sets a candidate's duration.
  */
 import { faultsOf, timeOf, timeText, without, withFaults, withScript } from "../../campaign/shrink/data.ts";
 import type { Fields, ScenarioData } from "../../campaign/shrink/data.ts";
@@ -49,6 +52,7 @@ const shorterPauses: Change = (data) => {
     .map((item) => [startOf(item), timeOf(windowOf(item)[1]) ?? startOf(item) + latestOf(item["for"])] as const)
     .sort(([a], [b]) => a - b);
 
+  // With this start, the first call or fault comes no later than `STEP_NS`.
   let busyUntilNs = STEP_NS - MAX_PAUSE_NS;
   const cuts = spans.map(([fromNs, untilNs]) => {
     const byNs = Math.max(0, fromNs - busyUntilNs - MAX_PAUSE_NS);
@@ -88,6 +92,7 @@ const changes: readonly Change[] = [
   eachFault(asKill),
   shorterPauses,
   rounder(STEP_NS),
+  // With at most two faults, those that wait for an event lose their windows.
   (data) =>
     faultsOf(data).length > 2 ? data : eachFault((fault) => (fault["when"] ? without(fault, "between") : fault))(data),
 ];

@@ -2,6 +2,14 @@
  * Shrinks a scenario with `services`. Its runs are slow, so it first guesses from the failing run's evidence
  * (`cluster.ts`, `focus.ts`), and prefers the cuts that leave the rest of a run as it was, such as an earlier end.
  * The services stay as they are, and `check` keeps all its time: with less, any test could fail.
+ *
+ * `shrinkServices` has the order of the passes. A failure to recover has its own (`shrinkStall`). Any other tries
+ * `shrinkCluster`, then `searchForCalls`, and ends with `keepEvidence`.
+ *
+ * - `search.data` is the smallest failing scenario so far. `search.accepts` replaces it by a candidate that fails the
+ *   same way, and `acceptsOne` by the first that does. `observe` runs a scenario, and returns its calls and faults.
+ * - The quiet time lasts from the end of the workload and the faults (`settledNs`) to the end of the run.
+ * - An operation whose `to` is empty is a call of the test's `client`. Any other went to that instance of a cluster.
  */
 import { hasOtherMessage } from "../../campaign/shrink/message.ts";
 import type { Shrinking } from "../../campaign/shrink/shrink.ts";
@@ -104,7 +112,10 @@ class Cuts {
     return this.fitted({ ...cut, workload: { ...data.workload, until, ...(script && { script }) } });
   }
 
-  /** Bisects for the earliest end that still fails. With `slack`, it stops once only so many calls are in doubt. */
+  /**
+   * Bisects for the earliest end that still fails. With `slack`, it stops once only so many calls are in doubt. By
+   * default it goes on until the end is known to within `STEP_NS`.
+   */
   async truncate(slack = -1): Promise<void> {
     const { search, observe } = this.#bench;
     const { failedNs = Infinity, evidence } = observe(search.data) ?? {};
@@ -157,7 +168,7 @@ class Cuts {
     }
   }
 
-  /** A fault at a fault point usually does the same harm at its first occurrence. */
+  /** Drops `nth` and `between` from each fault that waits for an event. The first occurrence usually does as well. */
   async firstOccurrences(): Promise<void> {
     const { search } = this.#bench;
     for (let position = 0; position < faultsOf(search.data).length; position += 1) {
@@ -244,8 +255,8 @@ function withoutDelay(seen: Observation | undefined): Observation | undefined {
 }
 
 /**
- * Lets the file pass once the bug is fixed. That takes a call that no fault can make fail, and the time that `check` had.
- * `cuts` has that time.
+ * Makes sure that the shrunk scenario can pass once the bug is fixed. That takes a call that no fault can make
+ * fail, and the time that `check` had. It adds `call` if there is none, and `cuts` has that time.
  */
 async function keepEvidence({ search, observe }: Bench, cuts: Cuts, call: Fields): Promise<void> {
   if (search.data["test"] === undefined) return;
@@ -373,6 +384,7 @@ function withoutExtras(data: ScenarioData, failed: string): ScenarioData {
 async function shrinkServices(bench: Bench, failed: string): Promise<Limit | undefined> {
   const { search } = bench;
   const quietNs = Math.max(0, durationOf(search.data) - settledNs(search.data));
+  // For a failure that does not need the end of the run, 5 s of quiet time suffice.
   const short = new Cuts(bench, Math.min(quietNs, 5_000 * MS));
   await fewerKinds(bench);
   if (failed === RECOVERS) {
@@ -398,6 +410,7 @@ async function shrinkServices(bench: Bench, failed: string): Promise<Limit | und
   if (!search.isOver && faultsOf(search.data).some((fault) => "action" in fault)) await cuts.fewerFaults();
 
   const { limit } = search;
+  // `keepEvidence` runs even if the budget is spent.
   search.share = Infinity;
   if (call !== undefined && failed !== "setup") await keepEvidence(bench, new Cuts(bench, quietNs), call);
   return limit;

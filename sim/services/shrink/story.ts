@@ -1,4 +1,8 @@
-/** Candidates that have only the faults, or the faults and calls, of a failure's story. */
+/**
+ * Candidates for shrinking that have only the faults, or the faults and calls, that a failure's explanation (its story)
+ * shows. A stuck job is one that the assertion names and that never finished. Its blocker is another unfinished job
+ * that may keep it waiting. `asItStruck` writes a fault out as it occurred, with its nodes by name.
+ */
 import { faultsOf, timeText, without, withFaults, type Fields, type ScenarioData } from "../../campaign/shrink/data.ts";
 import { asItStruck, kindOf } from "../../campaign/shrink/kinds.ts";
 import type { Observation, ObservedFault } from "../../campaign/shrink/observe.ts";

@@ -1,4 +1,7 @@
-/** What the channel for assertions adds to a run's result. */
+/**
+ * What the assertions that programs write to SPLITBRAIN_ASSERTIONS add to a run's result: how often each held or
+ * failed, and the lines that could not be parsed. Both arrive as the supervisor's notes.
+ */
 import { countOf, formatInstant } from "../../explain/index.ts";
 import type { AssertionCount } from "../../runtime/assertions.ts";
 import type { ExpectationResult } from "../../result/result.ts";
@@ -16,13 +19,13 @@ function unreadableText(notes: readonly TimedNote[], isInterrupted: boolean): st
   return `${countOf(lines.length, "line")} in SPLITBRAIN_ASSERTIONS could not be understood; ${first}`;
 }
 
-/** Such a line may have been a failed assertion. */
+/** An unreadable line makes the verdict unknown, because it may have been a failed assertion. */
 export function judgeRecords(notes: readonly TimedNote[]): ExpectationResult[] {
   const detail = unreadableText(notes, false);
   return detail === undefined ? [] : [{ name: "records", verdict: "unknown", detail }];
 }
 
-/** A program is not to blame for a line in the middle of which it was stopped. */
+/** Only a warning for a line that a program was still writing when it was stopped. */
 export const warningsOfRecords = (notes: readonly TimedNote[]): string[] =>
   [unreadableText(notes, true)].filter((text) => text !== undefined);
 

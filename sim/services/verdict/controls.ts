@@ -1,4 +1,9 @@
-/** A test can also stop succeeding by itself, for example once its tickets are sold out. Only another run shows that. */
+/**
+ * Controls: reruns that confirm or excuse a result, mostly that of `recovers` (calls succeed again after the last
+ * fault). A test can also stop succeeding by itself, for example once its tickets are sold out, and only a run without
+ * faults shows that. A judgement's `notAsked` lists the expectations that were skipped, each with the reason. A
+ * suite is a test with a `client` command and no `check`.
+ */
 import { advanceToEnd, withoutFaults } from "../../run/rerun.ts";
 import { rerun, type Run, type RunOptions } from "../../run/run.ts";
 import type { Judgement } from "../../run/observer.ts";
@@ -12,6 +17,7 @@ import { WRONG_REPLIES, lacksLaterCall } from "./recovery/verdict.ts";
 import { isSuite, REPEAT } from "./test-commands.ts";
 import { OBSERVERS } from "../../observe/index.ts";
 
+/** Runs a variant of the original's scenario to its end, and returns its results and the supervisor's notes. */
 export function controlRun(original: Run, scenario: Scenario, options: Partial<RunOptions>) {
   const { snapshots, onSavedBoot } = original.world.supervisor.programs ?? {};
   const programs = { snapshots, onSavedBoot };
@@ -33,13 +39,17 @@ function withFurtherCalls(original: Run, scenario: Scenario): ExpectationResult 
   return resultIn(original, unchecked, { purpose: "search", addsCalls: true }, RECOVERS);
 }
 
+/** A run without faults has a result for `recovers` only if a further call succeeded. */
 function succeedsWithoutFaults(original: Run): boolean {
   const { options, workload } = original.scenario.world;
   const faultFree = withoutFaults(original.scenario, { options: { ...options, checkFromNs: workload.until } });
   return withFurtherCalls(original, faultFree) !== undefined;
 }
 
-/** In the run itself, a call after the last fault could change what `check` counts, or overwrite the fault's damage. */
+/**
+ * If `recovers` was skipped because no call followed the last fault, a second run makes such calls. In the run itself,
+ * they could change what `check` counts, or overwrite the fault's damage.
+ */
 function withLaterCall(judgement: Judgement, original: Run, facts: ServicesFacts): Judgement {
   const isOpen = judgement.notAsked.length > 0 && verdictOf(judgement.expectations) !== "fail" && lacksLaterCall(facts);
   const found = isOpen ? withFurtherCalls(original, original.scenario) : undefined;
@@ -51,6 +61,7 @@ function withLaterCall(judgement: Judgement, original: Run, facts: ServicesFacts
   return { expectations: [...judgement.expectations, { ...result, ...more }], notAsked: [] };
 }
 
+/** Returns the judgement as the controls correct it, with the failure that explains the most first. */
 export function withControls(judgement: Judgement, original: Run, facts: ServicesFacts): Judgement {
   const { expectations, notAsked } = withLaterCall(judgement, original, facts);
   const failed = (wanted: string) => expectations.find(({ name, verdict }) => name === wanted && verdict === "fail");

@@ -1,4 +1,7 @@
-/** Successes that the run's traffic, or the suite's own report, contradicts. They qualify a pass. */
+/**
+ * Finds successes that the run's traffic, or a test runner's own report, contradicts. A doubt is such a contradiction,
+ * as when a command exits with 0 although all its connections were refused. It is reported beside a pass.
+ */
 import { countOf } from "../../explain/index.ts";
 import type { Doubt } from "../../runtime/assertions.ts";
 import type { ServicesFacts } from "./facts.ts";
@@ -13,7 +16,7 @@ export function doubtText(doubt: Doubt): string {
   return `${doubt.type === "skipped" ? "ran no test and " : ""}printed \`${doubt.line}\``;
 }
 
-/** One call may have met a slow recovery. */
+/** How many doubtful calls must end the run. A single one may have met a slow recovery. */
 const MIN_CALLS = 2;
 
 export function doubtfulSuccesses(run: ServicesFacts): { name: string; text: string }[] {
@@ -23,6 +26,7 @@ export function doubtfulSuccesses(run: ServicesFacts): { name: string; text: str
   }
 
   const doubts = run.hasOperations ? [] : run.calls.faultFree.filter(({ outcome }) => outcome === "ok").map(doubtOf);
+  // The doubts since the last call without one. If those are too few, only a runner's reported failures count.
   const last = doubts.slice(doubts.lastIndexOf(undefined) + 1);
   const counted = last.length >= MIN_CALLS ? last : doubts.filter((candidate) => candidate?.type === "failed");
   const example = counted.at(-1);

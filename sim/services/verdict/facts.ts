@@ -2,6 +2,10 @@
  * What a run of services has shown. Every part of its verdict reads this record, and none starts another run. Its
  * sources are the notes that processes and the test report, and the events that `traffic`, `lifetimes` and `logs`
  * follow. `calls`, `requests`, `faults` and `errors` are empty until `finish`.
+ *
+ * A note is a record that the supervisor keeps, such as the end of a call or the exit of a process. A stage is a
+ * part of the test: `setup`, `client`, `check` or `always`. A control is a rerun that confirms or excuses a
+ * failure.
  */
 import type { RequestRecord, UserError } from "../../runtime/process.ts";
 import { FINAL } from "../../runtime/program.ts";
@@ -181,6 +185,7 @@ export class ServicesFacts {
     return Math.max(0, (this.notesOf("asserted")[0]?.count ?? 0) - this.caught.length);
   }
 
+  /** How many assertions count for an attempt of `check` that passed. */
   assertionsOf({ assertions }: NoteOf<"passed">): number {
     // Without calls and faults, nothing happens after `setup`, so it may do the asserting.
     const isIdle = this.calls.all.length === 0 && this.calls.firstFaultNs === Infinity;

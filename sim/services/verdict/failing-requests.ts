@@ -3,6 +3,10 @@
  * reports an endpoint that never worked or has stopped working, and an instance that fails what the others serve.
  * Most conditions here rule out errors that a sound system also has: those that the test provokes, a follower's
  * refusals, and flakiness.
+ *
+ * An endpoint is one statement from one service to another, such as `POST /charges` from `api` to `payments`. A finding
+ * (`UncheckedHarm`) is reported beside a pass. `serviceOf` is undefined for a machine of the test, and `isCalmAt` is
+ * true while no fault is active or has just ended.
  */
 import { countOf, formatInstant } from "../../explain/index.ts";
 import type { RequestRecord } from "../../runtime/process.ts";
@@ -116,7 +120,7 @@ function lastingErrors(requests: readonly RequestRecord[], run: ServicesFacts): 
   return isHidden && calls.isCalmAt(lastNs) ? errors : [];
 }
 
-/** One successful call is a recovery, so reads or a health check can hide that writes still fail. */
+/** Reports the first failing endpoint. One successful call is a recovery, so reads can hide that writes still fail. */
 export function failingEndpoints(run: ServicesFacts): UncheckedHarm[] {
   for (const requests of run.hasOperations ? [] : byEndpoint(run)) {
     const errors = hasNeverWorked(requests, run) ? requests : lastingErrors(requests, run);

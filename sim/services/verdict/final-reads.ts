@@ -44,7 +44,7 @@ export class FinalReads {
     this.#reads.set(instance, reads);
     if (kind === "invoke") return;
 
-    // A final transaction has one step.
+    // A read has its key in the event. A final transaction has none there, and one step: `["r", key, value]`.
     const [, name, value] = key === "" && Array.isArray(data) ? (data[0] ?? []) : ["r", key, data];
     const elements =
       this.#isSet && Array.isArray(value) ? value.map((element) => JSON.stringify(element)).sort() : undefined;

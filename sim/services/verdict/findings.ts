@@ -1,4 +1,8 @@
-/** What a hunt counts across its runs of services, although it fails none of them. */
+/**
+ * The problems that a hunt counts across its runs of services, although they fail none: crashes, failed restarts,
+ * logged errors, promises that never settled, and caught assertions. A finding's `key` is the same in every run
+ * that has it.
+ */
 import type { Finding } from "../../campaign/jobs/job.ts";
 import type { ProcessExitResult, ServicesResult } from "../../result/services.ts";
 import { summaryOf } from "./error-summary.ts";
@@ -9,7 +13,7 @@ import { withoutIds } from "./test-calls.ts";
 export const exitText = ({ message, stack, gist }: Pick<ProcessExitResult, "message" | "stack" | "gist">): string =>
   summaryOf({ message: gist ?? message, stack });
 
-/** A log line has times, ports, addresses and hexadecimal ids. */
+/** The exit's text without what varies between runs: a log line has times, ports, addresses and hexadecimal ids. */
 const masked = (exit: ProcessExitResult): string =>
   exit.gist === undefined
     ? exitText({ ...exit, message: withoutIds(exit.message) })

@@ -50,7 +50,10 @@ function hasUnfinishedStage(notes: readonly TimedNote[]): boolean {
   });
 }
 
-/** Undefined if nothing hangs. Calls that a fault made wait count only if they are why the run did not pass. */
+/**
+ * The time at which to take the stacks, or undefined if nothing hangs. Calls that a fault made wait count only if they
+ * are why the run did not pass.
+ */
 export function hangOf(facts: HangFacts): number | undefined {
   const { expectations, endNs, notes, calls, traffic, failures } = facts;
   // A process that crashes in every boot explains what does not finish, and leaves no threads to look at.

@@ -1,7 +1,11 @@
 /**
  * Parts of a system that are out of service while the test's calls succeed: a service that refuses connections, one
  * that does not respond, an instance that no longer listens, or a program that keeps logging such errors. Each of
- * these qualifies a pass.
+ * these is reported beside a pass, as an `UncheckedHarm`.
+ *
+ * A link is the traffic from one machine to another. `settledNs` is when everything should have recovered from the last
+ * fault, and `isCalmAt` is true while no fault is active or has just ended. `WAIT.calls` is the number of failures that
+ * shows that a service has stopped.
  */
 import { countOf, formatDuration, formatInstant, listOf } from "../../explain/index.ts";
 import type { UncheckedHarm } from "../../result/result.ts";
@@ -39,7 +43,10 @@ export function loggedOutages(run: ServicesFacts): UncheckedHarm[] {
   return [{ name: "connections", text: `${last.node} kept logging \`${line}\` while no fault was active` }];
 }
 
-/** A wrong port, behind a fallback or an ignored error. Peers of one service may probe ports that are rarely open. */
+/**
+ * A service that refuses every connection from another, as with a wrong port behind a fallback or an ignored error.
+ * Peers of one service do not count, since they may probe ports that are rarely open.
+ */
 function unreachedServices(run: ServicesFacts): UncheckedHarm[] {
   const { serviceOf, calls } = run;
   const { links } = run.traffic;

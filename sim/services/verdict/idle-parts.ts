@@ -2,6 +2,10 @@
  * A part that does nothing may be broken, or only have nothing to do. A rerun tells which. A dependency that fell
  * silent after a fault is broken if it stays in use without the faults. An unused instance is broken if calls fail
  * once they are all sent to it.
+ *
+ * `abandonedServices` makes the first check, and `brokenSpares` the second. Both are for a run that passed, and their
+ * findings (`UncheckedHarm`) are reported beside the pass. A link is the traffic from one machine to another, and
+ * `settledNs` is when everything should have recovered from the last fault.
  */
 import { formatInstant } from "../../explain/index.ts";
 import { ms } from "../../kernel/time.ts";
@@ -22,7 +26,7 @@ import type { RunOptions } from "../../run/options.ts";
 
 /** Segments within this time are one use of a link. */
 const TICK_NS = ms(200);
-/** Each costs a run. */
+/** How many unused instances are tested. Each costs a run. */
 const MAX_INSTANCES = 3;
 
 /** Reruns a scenario without its expectations. `watch` advances the run, and reads its facts. */
@@ -136,6 +140,7 @@ export function brokenSpares(original: Run, facts: ServicesFacts): UncheckedHarm
 
     const last = other.requests.findLast(({ to }) => to === onlyInstance);
     if (last === undefined) return false;
+    // A reply without an HTTP status counts as a possible refusal, and a missing reply does not.
     const status = last.status ?? (last.isAnswered ? 503 : 0);
     const mayBeRefusal = status >= 300 && status !== 500;
     if (mayBeRefusal && mayFollow(onlyInstance, other)) return false;

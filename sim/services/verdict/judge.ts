@@ -2,6 +2,10 @@
  * Watches a run of services, and puts its verdict together. Events fill a `ServicesFacts`, which `finish` completes.
  * `judge` derives the results from those facts alone. `control` then makes the reruns that confirm or excuse a result,
  * and `explain` those that find a failure's cause.
+ *
+ * A judgement has the results of the expectations, and those that were skipped (`notAsked`). Harm is a problem that no
+ * expectation covers, which is reported beside a pass. A search is a run of which a hunt mainly needs the verdict, so
+ * it may end as soon as that is certain. The overtime is the time that is added to wait for a recovery.
  */
 import { ClusterRecorder } from "../../explain/cluster/recorder.ts";
 import { formatDuration } from "../../explain/index.ts";
@@ -83,6 +87,7 @@ export class ServicesJudge implements Judge, TraceSink {
   readonly #run: Run;
   readonly #faults: FaultLog;
   readonly facts: ServicesFacts;
+  /** Whether the run may end once `check` has passed, and whether it may once the final reads are complete. */
   readonly #isSearching: boolean;
   readonly #endsAfterReads: boolean;
   readonly #finalReads: FinalReads | undefined;
@@ -92,6 +97,7 @@ export class ServicesJudge implements Judge, TraceSink {
   /** The harm that reruns have found in idle parts. */
   readonly #idle: UncheckedHarm[] = [];
   #nowNs = 0;
+  /** The input of `judge`, for judging again once a control has excused a failure. */
   #judged: RunFacts | undefined;
 
   constructor(run: Run, { explains = false, ...options }: RunOptions, faults: FaultLog) {

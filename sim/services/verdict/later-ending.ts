@@ -1,6 +1,8 @@
 /**
- * A template's `eventually_` or `finally_` command may fail because the services have not recovered yet. A retry could
- * hide a bug, such as duplicates in a queue that the first attempt drained. So a rerun starts it later, and only once.
+ * A template is a folder of test commands in the style of Antithesis, and its ending is the `eventually_` or `finally_`
+ * command that serves as `check`. That may fail because the services have not recovered yet. A retry could hide a bug,
+ * such as duplicates in a queue that the first attempt drained. So a rerun starts it later, and only once. If it passes
+ * there, the failure is excused.
  */
 import { formatInstant } from "../../explain/index.ts";
 import type { Run } from "../../run/run.ts";

@@ -1,6 +1,7 @@
 /**
- * A failure in which acknowledged messages or commits were lost starts with how many, because a counterexample shows
- * only one. The lost writes of other stores are a fact of the headline.
+ * Puts a count such as "3 of 120 acknowledged messages were lost." before the detail of a failure, because a
+ * counterexample shows only one loss. It covers queues (the model `bag`) and transactions that append to lists. For
+ * other stores, the report's headline has the lost writes.
  */
 import type { Operation } from "../../check/history.ts";
 import { lostFromBag } from "../../check/messages/bag.ts";
@@ -15,21 +16,21 @@ export interface DataAtEnd {
   readonly settledNs: number;
 }
 
-type Step = readonly [f: string, key: unknown, value: unknown];
+type TransactionStep = readonly [f: string, key: unknown, value: unknown];
 
-const stepsOf = (value: unknown, f: string): Step[] =>
-  Array.isArray(value) ? (value as Step[]).filter((step) => Array.isArray(step) && step[0] === f) : [];
+const stepsOf = (value: unknown, f: string): TransactionStep[] =>
+  Array.isArray(value) ? (value as TransactionStep[]).filter((step) => Array.isArray(step) && step[0] === f) : [];
 
 /** The commits with an append that no final read of its key shows. */
 function lostCommits(commits: readonly Operation[], history: readonly Operation[], settledNs: number): number {
   const fromNs = commits.reduce((last, { returnedAt }) => Math.max(last, returnedAt), settledNs);
-  const left = new Map<unknown, Set<unknown>>();
+  const finalElements = new Map<unknown, Set<unknown>>();
   for (const { output } of history.filter(({ outcome, invokedAt }) => outcome === "ok" && invokedAt >= fromNs)) {
     for (const [, key, list] of stepsOf(output, "r")) {
-      left.set(key, new Set([...(left.get(key) ?? []), ...(Array.isArray(list) ? list : [])]));
+      finalElements.set(key, new Set([...(finalElements.get(key) ?? []), ...(Array.isArray(list) ? list : [])]));
     }
   }
-  const isLost = ([, key, value]: Step): boolean => left.get(key)?.has(value) === false;
+  const isLost = ([, key, value]: TransactionStep): boolean => finalElements.get(key)?.has(value) === false;
   return commits.filter(({ input }) => stepsOf(input, "append").some(isLost)).length;
 }
 

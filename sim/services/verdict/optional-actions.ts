@@ -1,4 +1,7 @@
-/** A test may export `actions` for another purpose. Such a function throws when a hunt calls it, even without faults. */
+/**
+ * Excuses the failures of optional actions. A hunt calls the functions in a test's `actions`, but a test may export
+ * that name for another purpose. Such a function throws even without faults, which a rerun (the control) shows.
+ */
 import { withoutFaults } from "../../run/rerun.ts";
 import type { Run } from "../../run/run.ts";
 import type { Selector } from "../../world/config.ts";
@@ -27,6 +30,7 @@ export function excuseOptionalActions(original: Run, facts: ServicesFacts): bool
   for (const note of facts.notesOf("failed")) {
     if (note.action?.isOptional && note.action.name === failure.action.name) facts.excused.add(note);
   }
+  // Another action's failure may now be the first.
   excuseOptionalActions(original, facts);
   return true;
 }

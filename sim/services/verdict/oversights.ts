@@ -1,6 +1,9 @@
 /**
  * Findings that qualify a pass of a test of services: flaws in the test, and failures that it ignores. `harmToServices`
  * collects them all, and leaves out those that the scenario has an expectation for.
+ *
+ * An example is a test that passes although it ignored HTTP errors in most calls. A finding (`UncheckedHarm`) does not
+ * change the verdict. Its `name` is that of the expectation or metric that would cover it.
  */
 import { listOf } from "../../explain/index.ts";
 import { formatInstant } from "../../text/times.ts";
@@ -76,7 +79,7 @@ function lateWrites(run: ServicesFacts): UncheckedHarm[] {
 const stuckText = ({ instance, count, fromNs, untilNs }: StuckInstance): string =>
   `${instance} served none of its last ${countOf(count, "operation")}, from ${formatInstant(fromNs)} to ${formatInstant(untilNs)}`;
 
-/** A hunt leaves out the harm named `availability`, which is what a slow recovery from its faults can explain. */
+/** Failed calls. A hunt leaves out findings named `availability`, which a slow recovery from its faults can explain. */
 function failedCalls({ calls: testCalls, failedRestarts, hasOperations, callNoun }: ServicesFacts): UncheckedHarm[] {
   const { faultFree: calls, unexplained: failures, stall } = testCalls;
   const running = testCalls.stuck.filter(({ instance }) => !failedRestarts.some(({ node }) => node === instance));
@@ -116,6 +119,7 @@ function crashes(run: ServicesFacts): UncheckedHarm[] {
   );
 }
 
+/** `idle` are the findings of the reruns in `idle-parts.ts`. */
 export function harmToServices(test: ServicesFacts, run: EndState, idle: readonly UncheckedHarm[]): UncheckedHarm[] {
   const isCovered = expects(run, "availability", "operations.fail", "unavailable.total");
   const endpoints = doubtfulSuccesses(test).length > 0 ? [] : failingEndpoints(test);

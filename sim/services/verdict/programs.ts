@@ -1,4 +1,7 @@
-/** What a report says about jobs, the ports of real programs, and the settings of servers. */
+/**
+ * What a report says about jobs (services that run once and exit), the ports of real programs, and the settings of
+ * servers. It comes from the notes that the supervisor keeps during the run.
+ */
 import { formatInstant, listOf } from "../../explain/index.ts";
 import type { ExpectationResult } from "../../result/result.ts";
 import type { TimedNote } from "../../world/node/supervisor.ts";
@@ -29,6 +32,7 @@ export function judgeJobs(notes: readonly TimedNote[]): ExpectationResult[] {
   return unfinished.length === 0 ? [] : [{ name, verdict: "unknown", detail }];
 }
 
+/** Warns of each server that kept its writes only because our default settings are more durable than its own. */
 export function defaultsThatMattered(notes: readonly TimedNote[]): string[] {
   const kept = notes.filter((note) => note.type === "keptByDefault");
   return [...new Map(kept.map((note) => [note.node, note.settings]))].map(([node, settings]) => {

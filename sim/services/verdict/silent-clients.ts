@@ -1,4 +1,8 @@
-/** Hunts open silent connections to every real program, including a single-threaded fake that they block for ever. */
+/**
+ * Adds advice to a failure that followed a `silentClient` fault: a connection on which nothing is sent. Hunts open
+ * those to every real program. That blocks a single-threaded fake for ever, which is no bug in the system under
+ * test.
+ */
 import { listOf } from "../../explain/index.ts";
 import type { Judgement } from "../../run/observer.ts";
 import type { ServicesFacts } from "./facts.ts";

@@ -7,7 +7,10 @@ import type { StatementResult } from "../../result/services.ts";
 /** Keys that are built from names, such as `user:alice`, can make any number of statements. */
 const MAX_STATEMENTS = 100;
 
-/** No fault starts after `check`, so its own statements are no gap. `delayNs` is that of a late `setup`. */
+/**
+ * No fault starts once `check` has, so the statements of `check` are left out. `delayNs` is how long a late `setup` has
+ * postponed it.
+ */
 export function statementsOf(
   allRequests: readonly RequestRecord[],
   scenario: Scenario,
@@ -26,6 +29,8 @@ export function statementsOf(
     for (const statement of statements) {
       const key = `${service} ${statement}`;
       const known = found.get(key);
+      // If a process ended with the request open, a missing reply counts as an interruption before the statement. If no
+      // reply was due and the request started a fault after it had left, that counts as one after it.
       const isOpen = isAbandoned === true && isAnswered !== true;
       const lacksReply = isOpen && answered.has(statement);
       const wasLast = isOpen && !lacksReply && faults.some(({ step }) => step !== "sending");

@@ -15,6 +15,7 @@ function adviceOnOthers({ scenario: { deployment }, services }: ServicesFacts): 
   return ` The client sent nothing to ${listOf(others.map(({ name }) => name))}; list all replicas under \`workload.service\`.`;
 }
 
+/** The verdict is unknown if the workload never started, because no first write succeeded or was read back. */
 export function judgeFirstWrite(run: ServicesFacts): ExpectationResult | undefined {
   const [note] = run.notesOf("noFirstWrite");
   if (note === undefined) return undefined;

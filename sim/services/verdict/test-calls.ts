@@ -2,6 +2,9 @@
  * Compares the calls of a test's `client` with the faults, to tell the failures that a fault explains from the others.
  * A disturbance is a fault, or a process's downtime after the first fault, together with the recovery that follows it.
  * A call that overlaps none is fault-free, and its failure counts against the system.
+ *
+ * If a partition lasts from 3 s to 5 s, it explains the failures of calls that overlap 3 s to 7 s (`RECOVERY_NS`). A
+ * call that fails at 8 s is unexplained. `WAIT.calls` failures in a row are needed to show that a service has stopped.
  */
 import { seconds } from "../../kernel/time.ts";
 import type { Doubt } from "../../runtime/assertions.ts";
@@ -234,7 +237,10 @@ function requestsText([first, ...others]: readonly string[]): string {
   return others.length > 1 ? ` (first: ${first})` : ` (${[first, ...others].join("; ")})`;
 }
 
-/** Addresses, ports, exit codes and HTTP statuses identify an error, so they stay. */
+/**
+ * Replaces numbers by `N`, so that `order 17 failed with 503` becomes `order N failed with 503`. Addresses, ports, exit
+ * codes, HTTP statuses and names such as `node1` identify an error, so they stay.
+ */
 export const withoutIds = (message: string): string =>
   message.replace(
     /(\d+(?:\.\d+){3}(?::\d+)?|(?<![\dT]\d):\d{2,5}\b|\bcode \d+|\b[45]\d\d\b|\b[a-z]{3,}\d\b)|\d+(?:\.\d+)?/g,

@@ -2,6 +2,9 @@
  * What differs in the verdict on a test that is made of commands. It refines the results of `client` and `check`. A
  * suite is a test with a `client` command and no `check`. A template is a folder of commands in the style of
  * Antithesis.
+ *
+ * A command has only its exit code, which does not tell a failed assertion from an outage. The verdict therefore also
+ * looks at when it ran. The supervisor's `commandEnded` notes have each run of a command, with an `error` if it failed.
  */
 import type { Worded } from "../../explain/remarks/remark.ts";
 import { countOf, formatCount, formatInstant } from "../../explain/index.ts";
@@ -134,6 +137,7 @@ function judgeClient(result: ExpectationResult, run: ServicesFacts): Expectation
   return [{ ...result, verdict: "pass", detail: `${share}${more}.` }];
 }
 
+/** Returns the results as they apply to commands, or unchanged if the test is a module. */
 export function judgeCommands(results: readonly ExpectationResult[], run: ServicesFacts): readonly ExpectationResult[] {
   if (commandsOf(run.scenario.deployment) === undefined) return results;
   if (results.length === 0 && run.scenario.expect.every(({ type }) => type === "invariants")) {

@@ -2,6 +2,10 @@
  * The verdict on a run of services, from what its processes and its test reported. Each stage of the test (`setup`,
  * `client`, `check`, `always`) gets a result. A stage that did not fail passes only if it has evidence. If there is
  * a gap, such as no assertion or no successful call, its verdict is unknown.
+ *
+ * A gap is a sentence that says why the evidence is too weak, such as "It was never called." Notes are the supervisor's
+ * records of what happened. A test has either a `client` function, which makes its own assertions, or `operations`,
+ * whose history the scenario's expectations check. The entry point is `judgeServices`.
  */
 import { weigh, type Evidence } from "../../check/evidence.ts";
 import { gistOf } from "../../explain/free-text.ts";

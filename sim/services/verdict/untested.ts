@@ -1,6 +1,7 @@
 /**
  * Finds, from a run's traffic, what a test of services did not exercise: faults on instances without traffic,
- * operations that sent nothing, or a `check` that passed only on another instance. Each finding qualifies a pass.
+ * operations that sent nothing, or a `check` that passed only on another instance. Each finding (`UncheckedHarm`) is
+ * reported beside a pass. `serviceOf` is undefined for a machine of the test.
  */
 import { byCount, countOf, listOf } from "../../explain/index.ts";
 import type { ExpectationResult, UncheckedHarm } from "../../result/result.ts";

@@ -1,4 +1,7 @@
-/** How long the test waited, for its calls and for replies, and when a wait is a hang. */
+/**
+ * Tracks how long the test waited, and defines when a wait is a hang. `Waits` keeps two records: each call of the
+ * workload (an attempt), and each time that a machine of the test sent data and got nothing back (a silence).
+ */
 import { ms, seconds } from "../../kernel/time.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 import type { Span } from "./test-calls.ts";
@@ -27,6 +30,7 @@ const CLOSING = new Set(["FIN", "RST"]);
 /** A machine of the test had sent data to an instance, and got nothing back. */
 type Silence = Span & { readonly machine: string };
 
+/** One call. `untilNs` and `isOk` are unset while it is in flight. */
 export interface Attempt {
   readonly fromNs: number;
   readonly event: number;
@@ -37,6 +41,7 @@ export interface Attempt {
 export class Waits {
   /** The calls of the workload's clients. */
   readonly attempts: Attempt[] = [];
+  /** A call hangs after this time. It grows with the slowest call that has succeeded. */
   hangNs = WAIT.hangNs;
   /** A replica may serve local reads although its cluster is stuck, so only writes show a recovery. */
   readonly ignoresReads: boolean;
@@ -46,6 +51,7 @@ export class Waits {
   readonly #names: readonly string[];
   /** By the pair of machines. */
   readonly #open = new Map<number, Silence>();
+  /** The silences that have ended, and were long enough for a timeout. */
   readonly #long: Silence[] = [];
 
   /** `names` are those of the `nodes` instances, followed by the test's machines. */
@@ -77,6 +83,7 @@ export class Waits {
 
   onSend({ name, node, peer, time }: TraceEvent): void {
     const isFromTest = node >= this.#nodes;
+    // Only segments between the test and an instance count.
     if (HANDSHAKE.has(name) || isFromTest === peer >= this.#nodes) return;
 
     const key = Math.max(node, peer) * this.#nodes + Math.min(node, peer);

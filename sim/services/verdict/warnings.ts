@@ -1,6 +1,7 @@
 /**
- * The warnings of a run of services. Each has a subject, by which a hunt recognizes it across runs. A hunt counts those
- * that are `counted`, and leaves out the `uncounted` ones.
+ * The warnings of a run of services, such as a slow start, a wrong port or an uncaught error. They come mostly from the
+ * notes that the supervisor keeps, and do not change the verdict. Each has a subject, by which a hunt recognizes it
+ * across runs. A hunt's report counts those that are wrapped in `counted`, and leaves out the `uncounted` ones.
  */
 import { byCount, countOf, formatInstant, listOf } from "../../explain/index.ts";
 import { remark, type Remark, type Worded } from "../../explain/remarks/remark.ts";
@@ -41,6 +42,7 @@ function hasStartedWell({ notes, calls }: ServicesFacts): boolean {
 function withoutHarmless(run: ServicesFacts): readonly TimedNote[] {
   if (!hasStartedWell(run)) return run.notes;
   return run.notes.filter((note) => {
+    // A refusal at a port on which it listens means that it is bound to the loopback interface only.
     if (note.type === "refusedPort") return note.ports.includes(note.port);
     // A worker that shares a module with a server looks like one.
     if (note.type === "unready") return !run.traffic.listeners.has(note.node) && !run.traffic.isOnlyClient(note.node);
@@ -65,7 +67,10 @@ function warningsOfStartup(run: ServicesFacts, notes: readonly TimedNote[]): Wor
   ]);
 }
 
-/** A command's exit code does not tell a failed assertion from an outage, but its traffic does. */
+/**
+ * Warns of `client` commands that failed after a fault although the services answered them. An exit code does not tell
+ * a failed assertion from an outage, but the traffic does.
+ */
 function wrongAnswers({ notes, calls }: ServicesFacts): string[] {
   const errors = notesOf(notes, "commandEnded").flatMap(({ stage, startedNs: fromNs, atNs: untilNs, ...command }) => {
     const isAfterFault = fromNs >= calls.firstFaultNs && !calls.isDisturbed({ fromNs, untilNs });

@@ -1,4 +1,9 @@
-/** Node.js's older classes are functions, which packages call without `new`, or as `Parent.call(this)` to inherit. */
+/**
+ * Node.js's older classes are functions, which packages call without `new`, or as `Parent.call(this)` to inherit. A
+ * `class` allows neither, so it is declared as `class Socket extends adoptable(Duplex)` and exported as
+ * `callable(Socket)`. For `Socket.call(existing)`, the base constructor then returns `existing` (adopts it), and the
+ * class's fields and constructor initialize that object.
+ */
 
 type Class = abstract new (...parameters: any[]) => any;
 
@@ -26,6 +31,7 @@ export function callable<Kind extends Class>(Kind: Kind): Kind {
     return Reflect.construct(Kind, parameters, new.target === undefined || new.target === Callable ? Kind : new.target);
   }
   Callable.prototype = Kind.prototype;
+  // The bundler may have renamed `Socket` to `_Socket` or `Socket2`.
   Object.defineProperty(Callable, "name", { value: Kind.name.replace(/^_|\d+$/g, "") });
   Object.defineProperty(Kind.prototype, "constructor", { value: Callable });
   return Object.setPrototypeOf(Callable, Kind);

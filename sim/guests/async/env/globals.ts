@@ -7,6 +7,7 @@ import { SimulatedPromise } from "./scheduling/promise.ts";
 import { queueMicrotask, timers } from "./scheduling/timers.ts";
 import { installStacks } from "./stacks.ts";
 
+/** A lazy global for each of the space-separated names, which are members of the module that `load` returns. */
 const members = (names: string, load: () => any): [string, () => unknown][] =>
   names.split(/\s+/).map((name) => [name, () => load()[name]]);
 

@@ -1,4 +1,7 @@
-/** Deterministic calls of the host's modules. No object of the host reaches the user's code. */
+/**
+ * Calls deterministic functions of the host: the real Node.js that runs the simulator. The target is one of its
+ * modules, by name, or an object that an earlier call returned. No object of the host reaches the user's code.
+ */
 import { host } from "./host.ts";
 import { Buffer } from "./library/buffer.ts";
 

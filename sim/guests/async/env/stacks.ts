@@ -1,4 +1,7 @@
-/** Stack traces name the user's files, although V8 sees only the bundle. */
+/**
+ * Makes stack traces name the user's files, although V8 sees only the bundle. A formatter is a value of
+ * `Error.prepareStackTrace`, which V8 calls with the frames. Some functions here swap it briefly, to get other results.
+ */
 import { BUNDLE_FILE } from "../bridge.ts";
 import { host } from "./host.ts";
 import { onReset } from "./reset.ts";
@@ -11,6 +14,8 @@ function sourceMappedStack(error: Error, frames: NodeJS.CallSite[]): string {
     const position = positionOf(frame);
     const name = frame.getFunctionName();
     if (position === "") return [];
+    // A name is left out if it is no plain identifier, is `body`, begins with `__` as the bundler's helpers do, or
+    // is the file's.
     return /^(?!__|body$)[\w$#.]+$/.test(name ?? "") && !position.startsWith(`${name}:`)
       ? `    at ${name} (${position})`
       : `    at ${position}`;

@@ -13,8 +13,12 @@ export function nearest(name: string, path: string): string | undefined {
   return folder === path ? undefined : nearest(name, folder);
 }
 
-/** Undefined if neither the configuration nor one that it extends has the option. */
+/**
+ * The tsconfig's `emitDecoratorMetadata`. Undefined if neither it nor a configuration that it extends has the
+ * option.
+ */
 function emitsMetadata(config: string, depth = 0): boolean | undefined {
+  // The expression removes comments, and keeps strings.
   const text = builtin("fs")
     .readFileSync(config, "utf8")
     .replace(/("(?:[^"\\]|\\.)*")|\/\/.*|\/\*[^]*?\*\//g, "$1");

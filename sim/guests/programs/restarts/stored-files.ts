@@ -1,4 +1,8 @@
-/** Whether an instance has stored anything. A lock counts, be it a file, a folder, a link or a socket, also in /tmp. */
+/**
+ * Finds out whether an instance has stored anything in its private layer, the folder that takes its changes to
+ * files. If it has not, its restart can use a saved boot (see `restarts.ts`). Python's bytecode does not count. A
+ * lock does, be it a file, a folder, a link or a socket, also in /tmp.
+ */
 import { builtin } from "../../../platform/machine.ts";
 import { isBelow, statusOf } from "../search-path.ts";
 import { HOOK_PATH } from "../stacks/node-hook.ts";
@@ -9,7 +13,7 @@ const BYTECODE = /\/__pycache__\/[\w.-]+\.pyc$/;
 /** As `mkstemp` names them, such as /tmp/wgunicorn-k3_x9q1z. No later boot can guess such a name. */
 export const isTemporaryName = (path: string): boolean => /^\/tmp\/[\w-]*\w{6}$/.test(path) && !/lock|pid/i.test(path);
 
-/** The private layer also gets a copy of each folder that a program opens. */
+/** Whether the program did not create this folder. The private layer also gets a copy of each folder that it opens. */
 function isGivenFolder(path: string, { folders, layers }: Layout): boolean {
   const leadsToFolder = folders.some((folder) => isBelow(folder, path));
   if (leadsToFolder || layers.some((mount) => isBelow(mount.path, path))) return true;

@@ -1,6 +1,10 @@
 /**
  * Until its first input, a saved boot gets the same requests in every run, so it is answered from a recording. Its
  * output keeps its times, and a fault can interrupt it anywhere. Only then do the real processes have to catch up.
+ *
+ * A saved boot is a restart that many runs share (see `restarts/restarts.ts`). A step is one request to the supervisor
+ * with its reply. To catch up, the real processes resume the latest snapshot and repeat the steps since. A step has
+ * "declined" if saving or resuming a snapshot there has failed.
  */
 import { snapshotCounts } from "../../../run/snapshots.ts";
 import { ms } from "../../../protocol.ts";

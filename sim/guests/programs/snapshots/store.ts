@@ -1,4 +1,8 @@
-/** The snapshots of all instances in this process, within one limit on their size. `../native/snapshot` makes them. */
+/**
+ * The snapshots of all instances in this process, within one limit on their size. A snapshot is the saved state of
+ * a real program's instance, which its supervisor keeps under a small id (`../native/snapshot`). To make room, the
+ * least recently used are dropped, except those that the current run has used.
+ */
 import { snapshotCounts } from "../../../run/snapshots.ts";
 import { builtin } from "../../../platform/machine.ts";
 import { ProgramError } from "../errors.ts";
@@ -40,7 +44,7 @@ function noteDeclined(reason: string): undefined {
   snapshotCounts.declined.set(reason, (snapshotCounts.declined.get(reason) ?? 0) + 1);
 }
 
-/** For a step that is repeated to catch up with a run. */
+/** Throws unless a step that was repeated, to catch up with a run, had its recorded result. */
 export function requireSame(result: unknown, recorded: unknown): void {
   if (builtin("util").isDeepStrictEqual(result, recorded)) return;
   snapshotCounts.hasDiverged = true;

@@ -1,4 +1,10 @@
-/** Reads what unwinding needs from a 64-bit, little-endian ELF file. */
+/**
+ * Reads what unwinding needs from a 64-bit, little-endian ELF file. The numbers are the offsets of fields in elf(5):
+ *
+ *     file header      32 e_phoff, 40 e_shoff, 54 e_phentsize, 58 e_shentsize, 62 e_shstrndx
+ *     program header   0 p_type, 8 p_offset, 16 p_vaddr, 32 p_filesz
+ *     section header   0 sh_name, 16 sh_addr, 24 sh_offset, 32 sh_size
+ */
 import { builtin } from "../../../platform/machine.ts";
 
 export interface Elf {
@@ -15,6 +21,7 @@ const number64 = (bytes: Buffer, at: number): number => Number(bytes.readBigUInt
 
 function parse(read: (offset: number, length: number) => Buffer): Elf {
   const header = read(0, 64);
+  // The number of entries follows their size.
   const table = (offsetAt: number, sizeAt: number): Buffer[] => {
     const size = header.readUInt16LE(sizeAt);
     const count = header.readUInt16LE(sizeAt + 2);

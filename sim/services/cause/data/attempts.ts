@@ -1,9 +1,13 @@
-/** The connections that a real program's requests begin. Each is one of the request's waits until it is established. */
+/**
+ * Records the connections that a real program fails to establish while it serves a request. Each `connect` call
+ * becomes one of the request's `waits`, and is removed again when its SYN-ACK arrives. The waits that remain are the
+ * failed attempts. A mark is the record of a system call, and a `Work` is here the request being served.
+ */
 import type { TraceEvent } from "../../../trace/event.ts";
 import type { Names } from "../../../explain/names.ts";
 import type { Mark, Moment, Wait, Work } from "../../../explain/data/exchange.ts";
 
-/** A loop of retries needs no more to be seen. */
+/** Two failed attempts are enough to show a loop of retries. */
 const MAX_FAILURES = 2;
 
 type Attempt = readonly [Work, Wait];
@@ -19,7 +23,7 @@ export class Attempts {
     this.#names = names;
   }
 
-  /** `work` is the request that the thread read last. */
+  /** For the mark of a `connect`. `work` is the request that its thread read last. */
   onMark(mark: Mark, work: Work | undefined, at: Moment): void {
     const unreached = this.#names.nodes.indexOf(mark.peer ?? "");
     if (work === undefined || unreached < 0) return;

@@ -1,6 +1,10 @@
 /**
  * Splits a round of a consumer's loop that received several messages into one job for each. A step belongs to the
  * message with which it shares the most tokens. Ties are broken by assuming that messages are handled in order.
+ *
+ * A round is one iteration of the loop, a step is a request that it sent, and a token is a word or number. The round
+ * `receive [job-1, job-2], INSERT job-1, ack, INSERT job-2, ack` becomes `receive, INSERT job-1, ack` and
+ * `INSERT job-2, ack`.
  */
 import type { Exchange, Work } from "../../../explain/data/exchange.ts";
 import type { Delivery } from "../../../wire/operation.ts";
@@ -33,6 +37,7 @@ export function closestTo(tokens: readonly string[], messages: readonly Delivery
 function ownersOf(steps: readonly Exchange[], batch: readonly Delivery[]): Map<object, Delivery> | undefined {
   const owners = new Map<object, Delivery>();
   const acksFirst = steps[0]?.acks !== undefined;
+  // The message that is in progress if they are handled in order.
   let expected = batch[0] as Delivery;
 
   for (const step of steps) {
@@ -55,7 +60,7 @@ function ownersOf(steps: readonly Exchange[], batch: readonly Delivery[]): Map<o
   return owners;
 }
 
-/** The round itself if it cannot be split. Otherwise its steps and waits move to the new jobs. */
+/** Returns one job for each message, and moves the round's steps and waits to them; or else the unsplit round. */
 export function jobsOfBatch(round: Work): Work[] {
   const [receive, ...steps] = round.exchanges;
   const batch = receive?.deliveries ?? [];

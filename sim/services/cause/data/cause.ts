@@ -4,6 +4,13 @@
  * `chooseMatch` looks for a known bug pattern, which is named only if an experiment (a rerun) supports it. Without
  * one, the story shows a job that never finished, the requests that hang, or the work that wrote what the assertion
  * read. `buildStory` then merges the steps of the chosen work in time order.
+ *
+ * - work: a call of the test, a request that a service handles, or a background job. Each has a lane (a column).
+ * - focus: what the failed assertion read. Its subjects are the ids in the assertion's message, such as `order-7`.
+ * - match: steps that meet the conditions of a pattern, such as a lost update. A finding is a match with its
+ *   experiment, if it has one. A rival is a second match that explains the failure as well.
+ * - suspects: the works that the story shows. A `Teller` turns them into lanes and steps.
+ * - A fault whose number (`fault`) is negative was not injected: a program exited by itself.
  */
 import type { Work } from "../../../explain/data/exchange.ts";
 import { testOverlap, type Finding, type Rerun } from "./experiments.ts";
@@ -55,7 +62,10 @@ function storyOfRivals(first: Match, second: Match, focus: Focus): DataStory | u
   return firstStory && secondStory && jointStory([firstStory, secondStory]);
 }
 
-/** Decides between the story of the chosen match and that of a job that never finished. */
+/**
+ * Decides between the story of the chosen match and that of a job that never finished. An unfinished job is looked for
+ * if there is neither a pattern nor a hang, or if the pattern is a repeat or a partial write (see `concernsJob`).
+ */
 function storyOfChoice(
   choice: Choice,
   originalFocus: Focus,
@@ -67,6 +77,7 @@ function storyOfChoice(
   if (finding !== undefined && rival !== undefined) return storyOfRivals(finding.match, rival, originalFocus);
 
   const focus = refocused(originalFocus, choice);
+  // Undefined unless an experiment supports the match.
   const pattern = finding?.experiment && finding.match.name;
   const isRepeat = pattern === "duplicate" || pattern === "retry";
   const mayBeStuck = pattern === undefined ? hangOf(focus) === undefined : isRepeat || pattern === "partial-write";
@@ -95,6 +106,7 @@ function storyOfChoice(
  * Whether the pattern is still worth naming, given an unfinished job. Postponing a fault also lets stuck work finish,
  * so that experiment alone does not support a repeat or a partial write.
  */
+// `job.missing` is the write that the job never made. If the assertion reads its data, the job is the explanation.
 function concernsJob({ name, roles, missing }: Match, job: Unfinished, focus: Focus): boolean {
   if (name !== "partial-write") return !focus.writes(job.missing);
 
@@ -215,6 +227,7 @@ function withoutRepeats(steps: readonly DataStep[]): DataStep[] {
   });
 }
 
+// Each tie-breaker returns 0 if it does not apply.
 /** Orders steps by time, and those of one instant by what is known about their causal order. */
 function compareSteps(a: DataStep, b: DataStep): number {
   return a.timeNs - b.timeNs || blockedReadsLast(a, b) || byMark(a, b) || a.event - b.event || orderOf(a) - orderOf(b);
@@ -227,6 +240,7 @@ function blockedReadsLast(a: DataStep, b: DataStep): number {
   return Number(isBlockingRead(a)) - Number(isBlockingRead(b));
 }
 
+/** Such as `BLPOP`, `BRPOP`, `BZPOPMIN` or `XREAD BLOCK 1000`. */
 const isBlockingRead = (step: DataStep): boolean =>
   step.type === "exchange" && step.protocol === "redis" && /^B[LRZ]|\bBLOCK \d/.test(step.text);
 
@@ -249,15 +263,15 @@ function buildStory(teller: Teller, focus: Focus, hang?: Hang): DataStory | unde
   const stuck = hang === undefined ? [] : teller.stuckSteps(hang);
   const taken = works.flatMap((work, lane) => teller.laneSteps(work, lane));
   const laneSteps = [...(hang === undefined ? taken : withoutRepeats(taken)), ...stuck];
-  const ownSteps = laneSteps.filter(({ weight, timeNs }) => weight > 0 && timeNs <= failure.atNs);
-  if (ownSteps.length === 0) return undefined;
+  const shownSteps = laneSteps.filter(({ weight, timeNs }) => weight > 0 && timeNs <= failure.atNs);
+  if (shownSteps.length === 0) return undefined;
 
   const steps = [
-    ...ownSteps,
+    ...shownSteps,
     ...teller.faultSteps(),
     ...teller.leaderSteps(),
     ...teller.errorSteps(),
-    ...teller.missingSteps(ownSteps),
+    ...teller.missingSteps(shownSteps),
     ...teller.readSteps(),
   ];
   steps.sort(compareSteps);

@@ -7,8 +7,9 @@ export type ConnectionEnd = Moment & { readonly isByServer: boolean };
 
 export class Closes {
   readonly byConnection = new Map<number, ConnectionEnd>();
+  /** By connection: the node that opened it. */
   readonly #clients = new Map<number, number>();
-  /** By message: the connection that it closes. */
+  /** By message, for each FIN or RST that a server has sent: its connection. The client learns of it on delivery. */
   readonly #inFlight = new Map<number, number>();
 
   event(event: TraceEvent): void {

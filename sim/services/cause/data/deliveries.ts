@@ -2,6 +2,10 @@
  * The messages that a broker has delivered to one process. Each starts a job, and most consumers do one at a time.
  * A job is waiting until its first step, and current while it is the last that took one. Its receipt ties an
  * acknowledgement to it. From these, `ownerOf` guesses which job a step belongs to.
+ *
+ * A step is a request that the process sends, and its `shape` is its text without the values. For example, two
+ * messages without receipts arrive, and the process sends SELECT, UPDATE, SELECT. The first two steps go to the first
+ * job. The third repeats a shape that this job has already sent, so it goes to the second.
  */
 import type { Operation, Work } from "../../../explain/data/exchange.ts";
 
@@ -56,6 +60,7 @@ export class Deliveries {
 
   /** The job that takes this step, or undefined if no message's does. `guess` is the work that its cause suggests. */
   ownerOf(operation: Operation, guess: Work | undefined): Work | undefined {
+    // The guess is a request or a loop, and not a message's job.
     if (guess !== undefined && guess.delivery === undefined) return guess;
 
     const work = guess ?? this.#current;

@@ -4,6 +4,14 @@
  * A trial is a rerun with one change that removes the pattern's condition: for a race, it holds back the later request
  * until the earlier has ended. Any delay can hide a failure by accident, so the control applies the same delay to an
  * unrelated request. `DESIGNS` gives the trials of each pattern, and `Trials` runs them within a budget.
+ *
+ * For example, requests A and B both read a balance and then write it (a match of `lost-update`). The trial delays B
+ * until A has ended, and the test passes. The control delays an unrelated request C as long, and the test still fails.
+ * Only then is the pattern named. A match is "refuted" if its trial fails with the same message, and "open" if no
+ * trial decides it.
+ *
+ * A `Work` is a call of the test, a request or a job, and an `Exchange` is one request that it sent, with the reply.
+ * The `Focus` has what the failed assertion read. A fault with a negative number was not injected, and is not changed.
  */
 import type { PatternName, Experiment } from "../../../explain/data/story.ts";
 import { endpointName } from "../../../explain/names.ts";
@@ -31,6 +39,7 @@ export interface Change {
   readonly isFaultFree?: boolean;
   /** Gets the steps of the rerun. */
   readonly onRecorded?: (recording: Recording) => void;
+  /** Faults that start `delayNs` later. */
   readonly postponed?: readonly number[];
   /** Crashes that keep all that was written. */
   readonly lossless?: readonly number[];
@@ -71,7 +80,7 @@ function holdOf({ client, server, connection, sent, applied, isPushed }: Exchang
 
 const usesNetwork = ({ protocol }: Exchange): boolean => protocol !== "file";
 
-/** The work that began later waits until the other has ended. */
+/** The trial for a race: the later work waits until the other has ended. None if they did not overlap. */
 function inSequence({ works }: Pick<Match, "works">): Trial[] {
   const firstRequests = works.flatMap((work) => work.request ?? work.exchanges.find(usesNetwork) ?? []);
   const [early, late] = firstRequests.toSorted((a, b) => (a.arrived ?? a.sent).event - (b.arrived ?? b.sent).event);
@@ -143,7 +152,7 @@ function withLosslessCrashes({ works }: Match, focus: Focus): Trial[] {
 /** The write that a match of a lost write is about. */
 const writeOf = ({ works, roles }: Match): Exchange | undefined => roles.write ?? roles.otherWrite ?? works[0]?.request;
 
-/** The server gets none of the writes that it would lose until the fault has begun. */
+/** The trial for a lost write: the server gets none of the writes that it would lose until the fault has begun. */
 function withoutWrites(match: Match, focus: Focus, matches: readonly Match[]): Trial[] {
   const write = writeOf(match) as Exchange;
   const { server, sent } = write;
@@ -166,6 +175,7 @@ function withLaterRead({ roles: { read } }: Match): Trial[] {
   return [{ type: "sequence", delayNs: USUAL_LENGTH_NS, hold: holdOf(read as Exchange, untilNs) }];
 }
 
+/** Returns the trials for a match, in the order in which to run them. `matches` are all those of the failure. */
 type Design = (match: Match, focus: Focus, matches: readonly Match[]) => Trial[];
 
 const DESIGNS: { readonly [name in PatternName]: Design } = {
@@ -227,7 +237,10 @@ function controlOf({ works }: Pick<Match, "works">, delayNs: number, focus: Focu
   };
 }
 
-/** A crash between two steps is not the cause if the same failure follows a crash before both. */
+/**
+ * Whether the same failure follows if the crash comes just before the work begins. A crash between two of its steps is
+ * then not the cause. Only a partial write or a duplicate is tested in this way, which takes one more rerun.
+ */
 function failsWithoutSteps({ name, works }: Match, focus: Focus, rerun: Rerun): boolean {
   const { start, node, exchanges } = works[0] as Work;
   const machines = [node, ...exchanges.map(({ server }) => server)].map((endpoint) =>
@@ -245,7 +258,10 @@ function failsWithoutSteps({ name, works }: Match, focus: Focus, rerun: Rerun): 
   return rerun({ delayNs: 0, advanced }) === "same";
 }
 
-/** Whether its steps use what the assertion read. Assumed where a write is missing, as that may only lead there. */
+/**
+ * Whether the match's steps access what the assertion read. This is assumed for the two patterns in which a write is
+ * missing, since the steps that did happen may only lead up to that data.
+ */
 function touchesAssertion({ name, works }: Match, focus: Focus): boolean {
   const steps = works
     .flatMap(treeOf)
@@ -279,14 +295,17 @@ function repeatsOf({ name, works }: Match, matches: readonly Match[], focus: Foc
 export const firstOfEachName = (matches: readonly Match[]): Match[] =>
   matches.filter(({ name }, index) => matches.findIndex((other) => other.name === name) === index);
 
-/** A rerun that passes without a match's steps. */
+/** A trial in which the test passed, with the recording of that rerun. Its control has yet to run. */
 export interface PassedTrial {
   readonly match: Match;
   readonly experiment: Experiment;
   readonly recording: Recording | undefined;
 }
 
-/** The reruns for one failure. Several matches may need the same one, which is made once. */
+/**
+ * The reruns for one failure. Several matches may need the same one, which is made once. Call `firstPassed`, and then
+ * `controlled` with its result. `isRefuted` and `firstOpen` report on the trials that have run so far.
+ */
 export class Trials {
   readonly #matches: readonly Match[];
   readonly #focus: Focus;

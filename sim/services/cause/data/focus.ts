@@ -4,6 +4,10 @@
  * An item is a table, key, queue or service. A clue is a token of the assertion's message that also occurs in the
  * traffic, weighted by how specific it is. For "order-7 was charged 2 times", `order-7` is a strong clue and `2` a weak
  * one. The first identifiers among the clues are the subjects. The relevance of work is the sum of its clues' weights.
+ *
+ * A `Work` is a call of the test, a request that a service handles, or a background job. An `Exchange` is one request
+ * that it sent, with the reply, and its `shape` is its text without the values. A token is a word or number. An
+ * identifier is a token with a digit, other than a number of up to three digits.
  */
 import { isWrite, itemOf, type Access, type Exchange, type Work } from "../../../explain/data/exchange.ts";
 import { payloadOf } from "./batches.ts";
@@ -56,7 +60,10 @@ function failedWork({ works, names }: Recording, { name, node, atNs }: FailedAss
 /** The stem that `account`, `accounts` and `account_id` share. */
 const labelOf = (word: string): string => word.toLowerCase().replace(/(_?id|s)$/, "");
 
-/** How an access names its rows: `sku = 8`, `accounts.id = 3`, `lot:3` or `/lots/3`. */
+/**
+ * How an access names its rows. `WHERE sku = 8` gives `[sku, 8]`, and `WHERE id = 3` on `accounts` gives `[account,
+ * 3]`. The key `lot:3` and the path `/lots/3` both give `[lot, 3]`.
+ */
 function labelsOf({ store, name, where }: Access): (readonly [label: string, value: string])[] {
   if (store === "table") {
     return Object.entries(where).map(([column, value]) => [labelOf(column) || labelOf(name), value]);
@@ -88,11 +95,12 @@ export class Focus {
   readonly #words: readonly string[];
   /** The words with which the message selects rows, such as `sku` in "SKU 8". */
   readonly #labels = new Set<string>();
-  /** These two are computed on first use. */
+  /** The shapes of the exchanges that send a subject. Computed on first use. */
   #shapesOfSubjects: Set<string> | undefined;
+  /** By token: the result of `authorOf`. Computed on first use. */
   #authors: Map<string, Work | undefined> | undefined;
 
-  /** `wrongIds` count as identifiers in the message. */
+  /** `wrongIds` are the ids of values that differ from a passing rerun. They count as identifiers in the message. */
   constructor(recording: Recording, failure: FailedAssertion, wrongIds: readonly string[] = []) {
     this.recording = recording;
     this.failure = failure;
@@ -203,8 +211,9 @@ export class Focus {
   }
 
   /**
-   * Fills in `#clues` and `subjects`. A clue weighs more if few works have it, and if it comes early in the
-   * message.
+   * Fills in `#clues` and `subjects`. The base weight is 4 for an identifier, 1 for a small number and 0.5 for a word.
+   * It is raised if few works have the token, and a little if it comes early in the message. If `order-7` is the first
+   * token and two works have it, it weighs 4 * (1 + 1/2 + 1/10) = 6.4.
    */
   #weighClues(wrongIds: readonly string[]): void {
     const works = this.works.filter(({ kind }) => kind !== "call");
@@ -228,12 +237,12 @@ export class Focus {
     return [...this.#clues].reduce((sum, [token, weight]) => sum + (has(token) ? weight : 0), 0);
   }
 
-  /** Whether it sends or receives a clue, other than a weak one. */
+  /** Whether the exchange sends or receives a clue that weighs at least 1. */
   isMentioned(exchange: Exchange): boolean {
     return this.mentions(tokensOf(exchange));
   }
 
-  /** Whether it sends an identifier that the message has. */
+  /** Whether the exchange sends an identifier that the assertion's message has. */
   names({ values }: Exchange): boolean {
     return tokensIn(values).some((token) => (this.#clues.get(token) ?? 0) >= IDENTIFIER);
   }
@@ -244,7 +253,10 @@ export class Focus {
     return this.subjects.filter((subject) => tokens.includes(subject));
   }
 
-  /** True if steps of its shape send a subject, but this one has none and sends another identifier. */
+  /**
+   * Whether the exchange is the same kind of step for another item. If the subject is `order-7` and some work sends
+   * `INSERT … 'order-7'`, this is true of `INSERT … 'order-8'`.
+   */
   isAboutOthers(exchange: Exchange): boolean {
     const sends = ({ values }: Exchange): boolean => tokensIn(values).some((token) => this.subjects.includes(token));
     this.#shapesOfSubjects ??= new Set(

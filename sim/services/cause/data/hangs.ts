@@ -3,6 +3,9 @@
  * hang: requests that have been open for as long as a timeout, and a restarted process that refuses connections.
  * The suspects are the first waiting requests, and either the transactions that lock their rows or an earlier request
  * that failed and may have leaked a lock.
+ *
+ * `hangOf` detects the hang, and `suspectsOfHang` chooses the works (requests and jobs) that its explanation shows.
+ * A work's `interruption` is the crash or kill of its process. Only a crash or kill sets a fault's `losesData`.
  */
 import { faultRecord } from "../../../faults/kinds.ts";
 import { endpointName } from "../../../explain/names.ts";
@@ -40,6 +43,7 @@ function waitingRequests({ recording: { works }, failure: { atNs }, failed }: Fo
   const open = works.filter(isOpen);
   const oldestOn = (work: Work | undefined): Work | undefined => open.find(({ node }) => node === work?.node);
 
+  // Start at the test's last open request, and follow the oldest request on its node to the innermost open one.
   const lastOfTest = open.findLast((work) => failed === undefined || treeOf(failed).includes(work));
   const outer = oldestOn(lastOfTest);
   const oldest = oldestOn(outer && treeOf(outer).findLast(isOpen));
@@ -74,7 +78,7 @@ function silentRestart({ recording, failure: { atNs }, failed, reads }: Focus): 
   return { node: last.node, requests: [], restartNs };
 }
 
-/** Undefined while a fault is active, which explains the wait. */
+/** The service that hangs at the failure, if any. There is none while a fault is active, which explains the wait. */
 export function hangOf(focus: Focus): Hang | undefined {
   const { atNs } = focus.failure;
   const isActive = ({ name, from, until }: Fault): boolean => {

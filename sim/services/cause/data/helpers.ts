@@ -1,4 +1,8 @@
-/** Finds the user's shared helpers, so that a step names their caller. */
+/**
+ * Finds the user's shared helpers, so that a report can name the line that called them. If `db.ts:10` sends a SELECT
+ * for `orders.ts:5` and an UPDATE for `orders.ts:9`, it is a helper. Frames are `file:line`, the innermost first, and
+ * a request's `shape` is its text without the values.
+ */
 import type { Recording } from "./recorder.ts";
 
 const fileOf = (frame: string): string => frame.replace(/:\d+$/, "");

@@ -20,7 +20,10 @@ export interface Involved {
   readonly faults: readonly number[];
 }
 
-/** The calls behind some work. A job has none, so it stands for the calls that wrote what it read, with the same values. */
+/**
+ * The test's calls that led to these requests and jobs. No call requests a job, so for a job they are the earlier calls
+ * that wrote a table, key or queue which it used, and that may concern the ids in the assertion's message.
+ */
 function callsBehind(works: readonly Work[], focus: Focus): Work[] {
   const roots = new Set(works.map((work) => ancestryOf(work).at(-1) as Work));
   const jobs = [...roots].filter(({ kind }) => kind === "job");

@@ -1,4 +1,7 @@
-/** Whether work has anything to do with a failure. Work that only came before it is no cause. */
+/**
+ * Checks that the suspects (the requests and jobs that an explanation would show) are linked to the failure by their
+ * data. Work that only came before it is no cause. This is for failures with no other evidence, such as an experiment.
+ */
 import { overlaps, writesOf, type Exchange, type Work } from "../../../explain/data/exchange.ts";
 import { IDENTIFIER, treeOf, type Focus } from "./focus.ts";
 import { faultsOn, hasGoneWrong, type Suspects } from "./suspects.ts";

@@ -1,4 +1,7 @@
-/** The write that a request or job overwrote without having seen it. */
+/**
+ * Finds the write that a request or job overwrote without having seen it: A reads x, B writes x, and A sets x. Given A,
+ * `overwrittenIn` returns B, so that the explanation shows both. `readAt` and `appliedAt` are event ids.
+ */
 import { itemOf, readsOf, writesOf, type Access, type Exchange, type Work } from "../../../explain/data/exchange.ts";
 import type { Focus } from "./focus.ts";
 import { applied, appliedAt, meet, readAt } from "./patterns/match.ts";

@@ -3,8 +3,9 @@ import type { Exchange, Work } from "../../../explain/data/exchange.ts";
 import { tokensIn } from "./tokens.ts";
 
 /**
- * A queue of the user's own has no decoder. A request is its receive if it starts each round of a loop in the same
- * words, some rounds end with it, and others pass on an id from its response.
+ * A custom queue has no decoder, so its receive looks like any other HTTP write, such as `POST /next`. A request counts
+ * as a receive if it starts rounds (iterations) of a loop with the same text, some rounds end with it (`idle`), and
+ * others pass on an id from its response (`feeding`). Its accesses then get the verb `take`.
  */
 export function markReceives(works: readonly Work[]): void {
   const keyOf = ({ server, text }: Exchange): string => `${server} ${text}`;

@@ -6,6 +6,12 @@
  * arrived and was answered, and asks `Works` which call, request or job it belongs to. There are two sources for
  * that: the simulated Node.js reports origins (a task and a stack), and a real program reports marks (a system call
  * and its thread). `finish` splits background loops into rounds, and returns the `Recording`.
+ *
+ * Order of calls: `onOutput`, `onSegment` and `onMark` come while a handler runs, before `event` gets the events that
+ * it caused. An input is an event that runs a process's code, such as a delivery or a timer. What its handler left
+ * pending is recorded when the next input begins.
+ *
+ * Nodes are numbered with the services' instances first, so an index of `names.nodes.length` or more is the test's.
  */
 import type { TraceEvent, TraceSink } from "../../../trace/event.ts";
 import { lostFileOf } from "../../../trace/lost-files.ts";
@@ -131,6 +137,7 @@ export class DataRecorder implements TraceSink {
   /** The last event of each instant. */
   readonly #instants: Moment[] = [];
   #lastEvent = 0;
+  /** How many exchanges there are so far. It gives each its `order`. */
   #exchanges = 0;
   #recording: Recording | undefined;
 
@@ -230,6 +237,7 @@ export class DataRecorder implements TraceSink {
     if (kind === "send") this.#onSend(event);
     else if (kind === "deliver") this.#onDeliver(event);
     else if (kind === "timer" && name === "execve" && event.node < this.#names.nodes.length) {
+      // Only a real program has this timer.
       this.#programs.add(event.node);
     } else if (kind === "write") this.#onFile(event);
     else if (kind === "emit") this.#onEmit(event);
@@ -321,6 +329,7 @@ export class DataRecorder implements TraceSink {
   }
 
   #onFault(event: TraceEvent): void {
+    // `did` is false for a fault that had no effect.
     const { nodes = [], did = true } = Object(event.data) as { nodes?: string[]; did?: boolean };
     const begun = this.#faults.findLast(({ fault }) => fault === event.fault);
     if (event.kind === "faultEnd" && begun !== undefined) begun.until = momentOf(event);
@@ -349,6 +358,7 @@ export class DataRecorder implements TraceSink {
     if (fault === undefined && hasWork) this.#faults.push(exit);
     if (fault === undefined) return;
 
+    // A crash event is named after what the node loses.
     fault.losesData = event.name !== "nothing";
     // Each file that a real program loses has an event, unless the whole disk is gone.
     const isProgram = this.#programs.has(event.node) || this.#traffic.servers.has(event.node);
@@ -473,6 +483,7 @@ export class DataRecorder implements TraceSink {
     if (exchange.isOneWay === true) return;
 
     const count = (this.#served.get(conversation) ?? 0) + 1;
+    // The task's name is the one that the simulated Node.js reports in `Origin.task`.
     this.#served.set(conversation, count);
     const task = `${conversation.clientPort}#${count}`;
     exchange.handler = this.#works.begin(task, event, { kind: "request", request: exchange });

@@ -2,6 +2,9 @@
  * Corrects lanes once stacks are known. Goroutines share threads, so background work can look like a request's step.
  * The root of a step is the outermost frame of its stack. A request's step that has the root of a background job moves
  * to that job's lane.
+ *
+ * A lane is the column of one request or job in a failure's diagram (its story). Only a real program's steps have a
+ * `mark`, which says on which instance and in which boot they were taken.
  */
 import type { DataStep, DataStory, Lane } from "../../../explain/data/story.ts";
 
@@ -39,7 +42,7 @@ export function renumbered(story: DataStory): DataStory {
 export const withoutEmptyLanes = (story: DataStory): DataStory =>
   story.lanes.every((_, index) => story.steps.some(({ lane }) => lane === index)) ? story : renumbered(story);
 
-/** Moves misplaced steps to the lanes of their jobs. A pattern's sentence depends on its lanes, so those stay. */
+/** Moves misplaced steps to their jobs' lanes. A story with a pattern is left alone: its text refers to its lanes. */
 export function withTrueLanes(story: DataStory): DataStory {
   const kindOf = (step: DataStep): Lane["kind"] | undefined => story.lanes[step.lane ?? -1]?.kind;
   const roots = story.pattern === undefined ? backgroundRoots(story) : new Set();

@@ -19,7 +19,7 @@ const keyOf = (step: Exchange): string => `${step.shape} ${isReceive(step) ? "" 
 
 const isSetUp = ({ accesses, protocol }: Exchange): boolean => accesses.length === 0 && protocol !== "sql";
 
-/** The loop's head is the first step that recurs. */
+/** The key of the loop's head: the first step that occurs at least `minCount` times. */
 function headOf(exchanges: readonly Exchange[], minCount: number): string | undefined {
   const counts = new Map<string, number>();
   for (const step of exchanges) if (!isSetUp(step)) counts.set(keyOf(step), (counts.get(keyOf(step)) ?? 0) + 1);
@@ -29,7 +29,10 @@ function headOf(exchanges: readonly Exchange[], minCount: number): string | unde
 /** A round with a step this often has an inner loop, as a leader's does after it has taken its lock. */
 const INNER_ROUNDS = 8;
 
-/** A consumer's round starts at each request for messages, so that an empty poll is no part of the next job. */
+/**
+ * Returns the rounds of a background loop, and any other work unchanged. A consumer's round starts at each request for
+ * messages, so that an empty poll is no part of the next job.
+ */
 export function roundsOf(work: Work): Work[] {
   if (work.kind !== "job" || work.delivery !== undefined) return [work];
   const hasMessages = ({ exchanges }: Work): boolean =>

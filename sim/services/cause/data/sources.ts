@@ -2,6 +2,9 @@
  * Where the message of a job came from: its receive, its publish, and the earlier jobs that got it too. For a
  * broker whose deliveries are decoded, the message ledger knows the publish. For any other queue it is found by the
  * message's content.
+ *
+ * A job gets its message in one of three ways: as one of a batch (`work.message`), from a broker that started the job
+ * with it (`work.delivery`), or by a step of its own, such as a pop (`receiveOf`).
  */
 import { writesOf, type Exchange, type Work } from "../../../explain/data/exchange.ts";
 import { isReceive, type Delivery } from "../../../wire/operation.ts";
@@ -13,6 +16,7 @@ export interface Source {
   readonly publish: Exchange;
   /** Which delivery of the message the job got. It counts from 1. */
   readonly attempt: number;
+  /** The earlier jobs that got the same message. */
   readonly earlier: readonly Work[];
 }
 
@@ -84,7 +88,10 @@ function deliveryBehind(write: Exchange, candidates: readonly Delivery[], { reco
   return messages.size === 1 ? closest.at(-1) : undefined;
 }
 
-/** Undefined if the publish was not seen. Unless the work has exactly one message, it takes `write` to select one. */
+/**
+ * Finds the publish of the job's message. Undefined if that was not seen. If the job has several messages or none,
+ * the values of `write` select one.
+ */
 export function sourceOf(work: Work, focus: Focus, write?: Exchange): Source | undefined {
   if (work.kind !== "job") return undefined;
   const deliveries = deliveriesOf(work);

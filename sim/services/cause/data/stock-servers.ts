@@ -1,4 +1,7 @@
-/** A stock database or broker keeps its own files consistent, so its writes to them are no steps of a cause. */
+/**
+ * Leaves the file operations of stock (off-the-shelf) databases and brokers out of a failure's explanation. Such a
+ * server keeps its own files consistent, so they are no part of the cause.
+ */
 import type { Work } from "../../../explain/data/exchange.ts";
 import type { Deployment, ServiceConfig } from "../../../scenario/services/config.ts";
 
@@ -11,13 +14,17 @@ function isStock({ container, spec }: ServiceConfig): boolean {
     .replace(/^exec /, "")
     .split(/[ ,]/);
   const image = container?.build === undefined ? container?.image : undefined;
+  // `docker.io/library/postgres:16` becomes `postgres`.
   return [program, image].some((path = "") => STOCK.test(path.replace(/.*\//, "").replace(/[:@].*/, "")));
 }
 
 export const stockInstances = (deployment: Deployment | undefined): string[] =>
   deployment?.services.filter(isStock).flatMap(({ instances }) => instances) ?? [];
 
-/** An image that is built from a database's has another name, but it still answers SQL or MongoDB's commands. */
+/**
+ * Removes those operations in place. Any node that answers SQL or MongoDB's commands counts as such a server, because
+ * an image that is built from a database's has another name.
+ */
 export function dropFilesOfServers(works: readonly Work[], stockNodes: readonly number[]): void {
   const queries = works
     .flatMap(({ exchanges }) => exchanges)

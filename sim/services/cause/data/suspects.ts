@@ -4,6 +4,10 @@
  * They start as the works of a pattern's match or, without one, as the writers that score best against the assertion.
  * Unless the match suffices, other work that overwrote or overtook their data is added. Landmarks are single steps of
  * any work that are shown too, such as the first read after a restart.
+ *
+ * A story is the diagram that explains a failure. A `Work` is a call of the test, a request or a job, and has one lane
+ * (column) there. Its steps are exchanges: requests that it sent, with their replies. The `Focus` has what the
+ * assertion read. The reader is the work whose result failed the assertion. The entry point is `suspectsOf`.
  */
 import { endpointName } from "../../../explain/names.ts";
 import {
@@ -98,7 +102,12 @@ function readerOf({ failed, failure }: Focus): Work | undefined {
   return failed?.exchanges.findLast(({ handler }) => handler !== undefined)?.handler ?? failed;
 }
 
-/** Returns a function that scores how well some work fits the assertion and the work that has been chosen so far. */
+/**
+ * Returns a function that scores how well some work fits the assertion and the work that has been chosen so far. The
+ * score is its relevance, which is over 4 for each identifier that it shares with the assertion's message, plus points
+ * for each sign of involvement. A request that wrote what was read (1), got an error (1.5) and has steps (0.5) gets 3
+ * points, so it ranks below one that has the message's `order-7`.
+ */
 function scorerOf(focus: Focus): (work: Work, chosen: readonly Work[]) => number {
   const { failed, reads, failure } = focus;
   const failedWorks = failed === undefined || failure.name === "check" ? [] : treeOf(failed);
@@ -183,6 +192,7 @@ function likeliestWorks(focus: Focus): Work[] {
     .slice(-MAX_CANDIDATES);
   const near = shown.filter((work) => named.some((other) => areConcurrent(other, work))).slice(-MAX_CANDIDATES);
   const recent = [...new Set([...named, ...near])];
+  // If nothing is chosen yet, work that overlaps another candidate gets an extra point.
   const overlapping = new Set(
     chosen.length > 0 ? [] : recent.filter((a) => recent.some((b) => a !== b && areConcurrent(a, b))),
   );
@@ -305,7 +315,10 @@ function worksAround(first: readonly Work[], match: Match | undefined, focus: Fo
   return [...overwrittenIn(first, focus), ...disturbersOf(first, focus), ...overtakerOf(first, focus)];
 }
 
-/** `isNarrow` leaves out the work around them, which matters only while the bug has no name. */
+/**
+ * The suspects for a match, or for a failure without one. `isNarrow` leaves out the other work that affected their
+ * data, which matters only while the bug has no name.
+ */
 export function suspectsOf(focus: Focus, match: Match | undefined, isNarrow = false): Suspects {
   const first = match === undefined ? likeliestWorks(focus) : withReader(match, focus);
   const others = isNarrow ? [] : worksAround(first, match, focus);

@@ -2,6 +2,10 @@
  * Turns the requests and jobs that a failure is about into the lanes and steps of its story. A lane is the column
  * of one work. Each step gets a weight, by which a long story is shortened: the heaviest steps stay, and those of
  * weight 0 are never shown. A step's role is its part in the pattern, such as the stale `read` of a lost update.
+ *
+ * A story is the diagram that explains a failure, and a `Work` is a call of the test, a request or a job. The suspects
+ * are the works to show in full. A landmark is a single step of any work that is shown too. The subjects are the ids in
+ * the assertion's message. Each `…Steps` method returns one kind of step, and the caller merges them by time.
  */
 import { endpointName, isClient } from "../../../explain/names.ts";
 import { shortenAmong } from "../../../text/shorten.ts";
@@ -40,10 +44,20 @@ const MAX_TEXT = 300;
 /** A long step is compared with so many others, to keep what tells them apart. */
 const MAX_ALIKE = 30;
 const MAX_ERRORS = 2;
-/** The steps of a pattern; faults and errors; the assertion's data and what went wrong; other steps; polls. */
-const WEIGHT = { role: 100, fault: ESSENTIAL, related: 55, context: 35, routine: ROUTINE } as const;
+const WEIGHT = {
+  /** The steps of a pattern. */
+  role: 100,
+  /** Faults, errors, and other steps that every report shows. */
+  fault: ESSENTIAL,
+  /** Steps on the assertion's data, and those that went wrong. */
+  related: 55,
+  /** Any other step. */
+  context: 35,
+  /** Empty polls, and steps for other items. */
+  routine: ROUTINE,
+} as const;
 
-/** A batch is shown from the element that the assertion names. */
+/** Drops the entries of a nested Redis list that precede the first with a subject, so that truncation keeps that. */
 function fromSubject(list: string, { subjects }: Focus): string {
   const elements = list.split(", [");
   const index = elements.findIndex((element) => tokensIn([element]).some((token) => subjects.includes(token)));
@@ -197,6 +211,7 @@ export class Teller {
     return next !== undefined && order >= next.order;
   }
 
+  /** How much the step matters to the story. The first rule that applies decides. */
   #weightOf(exchange: Exchange): number {
     const { accesses, protocol, work, reply, receipt, isPoll } = exchange;
     const focus = this.#focus;
@@ -213,6 +228,7 @@ export class Teller {
     if (isHousekeeping) return 0;
     if (hasGoneWrong(exchange) && isPoll !== true) return WEIGHT.related;
 
+    // The reply is an empty string or `[]`.
     const isEmpty = reply?.type !== "rows" && replyValues(exchange).every((value) => /^(\[\])?$/.test(value));
     const isTake = reply?.type === "value" && accesses.some(({ verb }) => verb === "take" || verb === "change");
     const isEmptyPoll = isEmpty && (isTake || isPoll === true);
@@ -381,12 +397,15 @@ export class Teller {
     }));
   }
 
-  /** The last four of the faults that may matter. */
+  /**
+   * The last four of the faults that may matter: those that affected the suspects, those that may have caused a
+   * change of leader, and, unless a match suffices, all of them if there are at most three.
+   */
   faultSteps(): DataStep[] {
     const { recording, failure } = this.#focus;
     const earlier = recording.faults.filter(({ from }) => from.timeNs <= failure.atNs);
 
-    // The fault that caused a failover need not have met any request.
+    // The fault that caused a failover need not have met any request. Of one or two faults, each is assumed to have.
     const isActiveAt = ({ from, until }: Fault, timeNs: number): boolean =>
       from.timeNs <= timeNs && timeNs <= (until?.timeNs ?? Infinity);
     const isOfFailover = (fault: Fault): boolean =>
@@ -432,6 +451,7 @@ export class Teller {
         this.works.some((work) => isDuring(error, work) || mayEnd(error, work)),
     );
 
+    // Reversed, so that the map keeps the earliest of equal errors.
     const distinct = new Map(during.toReversed().map((error) => [`${error.place} ${error.message}`, error]));
     return [...distinct.values()].slice(-MAX_ERRORS).map(({ node, message, place, ...at }) => ({
       type: "error",

@@ -1,9 +1,13 @@
-/** Which request each thread of a real program serves, in programs where a thread serves one at a time. */
+/**
+ * Tracks which request each thread of a real program serves. That works only if a thread reads a request, responds, and
+ * then reads the next. Once a node does otherwise, it counts as multiplexed, and its threads are no longer used as
+ * evidence. A mark is the record of a system call, with its process and thread.
+ */
 import type { MarkId, Work } from "../../../explain/data/exchange.ts";
 
 export const threadOf = ({ process, thread }: MarkId): string => `${process}/${thread}`;
 
-/** An event loop usually runs there, and takes turns between requests and background work. */
+/** An event loop usually runs on the main thread, and takes turns between requests and background work. */
 export const isMainThread = ({ process, thread }: MarkId): boolean => process === thread;
 
 export class Threads {

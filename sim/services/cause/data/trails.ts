@@ -1,6 +1,9 @@
 /**
  * The trail of a failure: steps of any work that show what became of its data. They are shown beside the suspects' own
  * steps, and follow the identifiers in the assertion's message and the suspects' files, locks and idempotency keys.
+ *
+ * If the message names `order-7` (a subject), the trail may be its INSERT, its publish and a worker's UPDATE. The
+ * suspects, `works` below, are the requests and jobs that the explanation shows in full.
  */
 import type { Exchange, Work } from "../../../explain/data/exchange.ts";
 import { replyValues, type Focus } from "./focus.ts";
@@ -13,7 +16,7 @@ const MAX_ANSWER = 24;
 
 const byOrder = (a: Exchange, b: Exchange): number => a.order - b.order;
 
-/** Tells the processes of one node apart. */
+/** Tells the processes of one node apart, by the crash or kill that ended each. */
 const processOf = ({ client, work }: Exchange): string => `${client} ${(work.loop ?? work).interruption?.event}`;
 
 function firstOfEach(exchanges: readonly Exchange[], keyOf: (step: Exchange) => string): Exchange[] {
@@ -83,7 +86,7 @@ function idempotencyKeySteps(works: readonly Work[], steps: readonly Exchange[])
   return firstOfEach(keyed, ({ idempotencyKey = "" }) => idempotencyKey).slice(-KEPT.first);
 }
 
-/** The most informative steps come first. */
+/** The trail for these suspects. The most informative steps come first. */
 export function trailOf(works: readonly Work[], focus: Focus): Exchange[] {
   const steps = focus.works
     .flatMap(({ kind, exchanges }) => (kind === "call" ? [] : exchanges))

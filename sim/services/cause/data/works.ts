@@ -1,6 +1,16 @@
 /**
  * Decides which call, request or job an output belongs to. The simulated Node.js reports that. For a real program it is
  * the request that its thread serves, or else the one whose values it has, or else the one that its cause continues.
+ *
+ * - output: a statement, request or file operation that a process sends. Once it has an owner, it is a step of that.
+ * - origin: the task and the stack behind an output. Only the simulated Node.js has them.
+ * - mark: the system call behind a real program's output, with its thread.
+ * - cause: the earlier event that made the process run, such as the delivery of a reply.
+ * - identifier: a value such as `order-7`. A step's `shape` is its text without the values.
+ *
+ * For example, an event loop serves `POST /orders/order-7` and `POST /orders/order-8` at once, so its thread says
+ * nothing. `UPDATE … 'order-8'` goes to the second request by its identifier. The COMMIT has none, and goes to the work
+ * that has the connection's open transaction. `DataRecorder` calls `ownerOf` for each output, in the order of events.
  */
 import type { TraceEvent } from "../../../trace/event.ts";
 import { Deliveries } from "./deliveries.ts";
@@ -16,7 +26,7 @@ import {
 import { isMainThread, threadOf, Threads } from "./threads.ts";
 import { isIdentifier, tokensIn } from "./tokens.ts";
 
-/** All clients share the test's process. */
+/** The process number of the test, which all clients share. Nodes from `#nodeCount` on are clients. */
 const TEST = -1;
 /** Each output is compared with the inputs of so many requests and messages. */
 const MAX_RIVALS = 50;
@@ -129,7 +139,7 @@ export class Works {
     return work;
   }
 
-  /** A broker's message starts a job in a service. The test's own work goes on. */
+  /** Returns the work that gets a broker's message: a new job in a service, or the work in progress in the test. */
   deliver(delivery: NonNullable<Work["delivery"]>, event: TraceEvent): Work {
     const { node } = event;
     if (node >= this.#nodeCount) return this.#idleOn(node)[0] ?? [...this.openOn(node)][0] ?? this.named("", event);
@@ -182,6 +192,7 @@ export class Works {
     const { shape } = operation;
     const transaction = /^(begin|start transaction)\b/.test(shape) ? [] : session?.transaction;
     transaction?.push(operation);
+    // `ROLLBACK TO SAVEPOINT` does not end the transaction.
     const isOver = /^(commit|rollback)\b(?! (\w+ )?to )/.test(shape);
     this.#sessions.set(connection, { last: work, transaction: isOver ? undefined : transaction });
     return work;
@@ -317,6 +328,7 @@ export class Works {
     deliveries?.onStep(work, exchange);
   }
 
+  /** Makes the exchange a step of `work` instead of its present owner. */
   move(exchange: Exchange, work: Work): void {
     if (exchange.work === work) return;
     const { exchanges } = exchange.work;

@@ -15,8 +15,8 @@ function pairedWith(words: readonly string[], name: string | undefined): string 
 }
 
 /**
- * The value of the key or of its member after the write, which is null if it is removed. A `Fit` if there is none
- * to give.
+ * The value of the key or of its member after the write, which is null if it is removed. Otherwise "unrelated" if the
+ * write leaves it as it is, or "unknown". `words` are the command's arguments, from the key on.
  */
 function storedBy(write: Exchange, { name: key, where: { member } }: Access): { value: string | null } | Fit {
   const { values: words, reply } = write;
@@ -38,6 +38,7 @@ function storedBy(write: Exchange, { name: key, where: { member } }: Access): { 
 function popMatcher(popped: string, { accesses }: Exchange): ReadMatcher {
   const fitOf = (write: Exchange): Fit => {
     const [key, ...elements] = write.values;
+    // By command, the reply is the element, a list of it, or the key and the element.
     const isPopped = (element: string): boolean => [element, `[${element}]`, `[${key}, ${element}]`].includes(popped);
     const isPush = /^([LR]PUSHX?|SADD)$/.test(nameOf(write)) && accesses.some(({ name }) => name === key);
     return isPush && elements.some(isPopped) ? "same" : "unrelated";

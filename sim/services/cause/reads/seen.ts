@@ -2,6 +2,9 @@
  * Adds to each read of a story the write that it saw, where the values and the order of the steps show that. A matcher
  * for the read's protocol says how each earlier write fits the result. The read saw the last related write if that was
  * certainly visible and fits. Otherwise it saw the only write that can have produced the result, if there is just one.
+ *
+ * A story is the diagram that explains a failure. For a read that returned 5, a write of 5 fits as `same`, a write of 6
+ * as `other`, and `SET n = n + 1` as `computed`. A write to other data is `unrelated`, and any other is `unknown`.
  */
 import { writesOf, type Exchange } from "../../../explain/data/exchange.ts";
 import type { DataStep, DataStory, SeenWrite } from "../../../explain/data/story.ts";
@@ -55,6 +58,7 @@ function isCertainlyVisible(write: Exchange, read: Exchange, recording: Recordin
   return write.server === read.server && appliedNs <= snapshotNs && hasRestarted !== true;
 }
 
+/** The write whose data the read returned. Undefined if the traffic does not show which one it was. */
 export function writeSeenBy(
   read: Exchange,
   exchanges: readonly Exchange[],

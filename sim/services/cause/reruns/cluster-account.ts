@@ -1,7 +1,7 @@
 /**
- * Decides how a failed run of services is explained. A story shows statements and requests, which says little if
- * the test talks directly to a cluster's replicas or if the failure is about their reported state. Such a run gets
- * the account of a cluster instead.
+ * Decides which of two explanations a failed run of services gets. The usual one, a story, is a diagram of statements
+ * and requests. That says little if the test talks directly to a cluster's replicas, or if the failure is about their
+ * reported state. Such a run gets a `ClusterAccount` instead, which `explain/cluster` builds.
  */
 import { accountOf, type ClusterAccount } from "../../../explain/cluster/account.ts";
 import type { ClusterRecorder } from "../../../explain/cluster/recorder.ts";
@@ -13,8 +13,10 @@ import { ABOUT_STATE } from "../../../scenario/services/state.ts";
 import { reportedCourse } from "../../state/story.ts";
 import type { ServicesFacts } from "../../verdict/facts.ts";
 
+/** The expectations about data, besides the consistency levels (`isLevel`). */
 const ABOUT_DATA = ["client", "check", "always", "converged", "writes.lost"];
 
+/** Whether a run of this scenario may need an account. A service of the kind `command` is a real program. */
 export function mayHaveAccount({ deployment }: Scenario): boolean {
   if (reportsState(deployment)) return true;
   if (deployment?.test === undefined) return false;

@@ -43,6 +43,7 @@ function waitingThreads(original: Run, instances: readonly string[], atNs: numbe
     (readers.get(node)?.() ?? []).filter((thread) => placeOf(thread) !== "");
 
   return rerun(original.scenario, OBSERVERS, { tracer, programs: EXPLAINING }, (run) => {
+    // It stops 1 ns before `atNs` at the latest.
     const advanceUntil = (isDone: () => boolean, steps: number): void => {
       while (!isDone() && run.world.now < atNs - 1) if (!run.advance(steps, atNs - 1)) return;
     };
@@ -70,6 +71,7 @@ function groupsOf(node: string, threads: readonly ThreadFrames[], atNs: number):
   });
 }
 
+/** Adds the waiting threads to the result, if a cluster of real programs got stuck. This takes one rerun. */
 export function withClusterStacks(result: RunResult, original: Run, facts: ServicesFacts): RunResult {
   const { services } = result;
   const real = facts.scenario.deployment?.cluster?.instances.filter((instance) =>

@@ -23,6 +23,10 @@ type Range = readonly [number, number];
 
 const shifted = ([from, until]: Range, ns: number): Range => [from + ns, until + ns];
 
+/**
+ * The same fault, `ns` later. One that waits for a trigger follows it by `ns` more, and its window ends as much
+ * later.
+ */
 function postponed(fault: FaultConfig, ns: number): FaultConfig {
   const { start } = fault;
   if (start.type === "at") return { ...fault, start: { ...start, at: shifted(start.at, ns) } };
@@ -67,6 +71,7 @@ function changedScenario(
 
 /** A function that reruns `original` with a change, and compares the outcome with `failure`. */
 export function rerunOf(failure: Pick<TestFailure, "name" | "message">, original: Run): Rerun {
+  // Time that is added to the end of each rerun. Once one has needed it, all later ones get it.
   let extraNs = 0;
   const { positions } = original.world.schedules;
   const attempt: Rerun = (change) => {

@@ -1,6 +1,9 @@
 /**
  * Adds the user's source lines to the steps of a failure's explanation (its story). A mark identifies one operation of
  * a real program. The original run has no stack traces, so a rerun captures one at each step's mark.
+ *
+ * A mark is found again by its node, boot and index. If the rerun has another system call there, or none, the step is
+ * "diverged" and gets no line. A frame with `isOwn` is in the user's code, and not in a library.
  */
 import { rerun, type Run } from "../../../run/run.ts";
 import type { CodeTracer } from "../../../runtime/process.ts";
@@ -92,7 +95,10 @@ function located(step: DataStep, stack: Stack | "diverged" | undefined): DataSte
   return frames.length > 0 ? { ...step, frames } : { ...step, noLine: stack?.noLine ?? "unreadable" };
 }
 
-/** Counts the innermost frames that a step shares with other kinds of operation: these are helper functions. */
+/**
+ * Counts the innermost frames that a step shares with other kinds of operation: these are helper functions. If a SELECT
+ * has the frames `db.py:10, app.py:5` and an UPDATE has `db.py:10, app.py:9`, each has one.
+ */
 function withHelpers(step: DataStep, steps: readonly DataStep[]): DataStep {
   // The first word of a real program's operation, such as its SQL verb.
   const kindOf = (other: DataStep): string | undefined => {

@@ -1,4 +1,8 @@
-/** A run can end before a slow recovery does, as when only TCP keepalive ends a wait. This rerun goes on. */
+/**
+ * Reruns a failed scenario for longer, to tell a slow recovery from none. A run can end before a recovery does, as when
+ * only TCP keepalive ends a wait. `name` is the expectation that failed: "recovers" waits for a call of the workload to
+ * succeed, and "check" for an attempt of the test's `check` to pass. Notes are the supervisor's records of those.
+ */
 import type { LongerRun } from "../../../explain/data/stuck.ts";
 import { seconds } from "../../../kernel/time.ts";
 import { rerun, type Run } from "../../../run/run.ts";
@@ -39,7 +43,10 @@ function isSuccess(note: TimedNote, name: LongerRun["name"]): boolean | undefine
   return isAttempt ? note.type === "passed" : undefined;
 }
 
-/** `lastNs` is when the original failed for the last time. Undefined if the rerun has no later outcome. */
+/**
+ * Returns when the rerun recovered, or else until when it kept failing. Undefined if it has no later outcome. `lastNs`
+ * is when the original failed for the last time. `isStuck`: a job or a service is stuck, so the rerun waits longer.
+ */
 export function longerRunOf(
   original: Run,
   name: LongerRun["name"],
@@ -51,6 +58,7 @@ export function longerRunOf(
     const { notes } = run.world.supervisor;
     let failedNs = lastNs;
     let seen = 0;
+    // The events up to `lastNs`, which do not count as added.
     let eventsBefore = 0;
 
     for (let goesOn = true; goesOn;) {

@@ -2,6 +2,9 @@
  * Finds where the threads of a service that hangs are waiting. A rerun takes all their stacks twice: while the
  * process is idle, and at the failure. A thread that has moved is either the one that serves a stuck request, or is
  * reported in a group with the others at its place.
+ *
+ * A place is a thread's stack in the user's code (the frames with `isOwn`). The result goes into the story, the diagram
+ * that explains the failure. That has a lane (a column) for each request, and a `stuck` step for each that hangs.
  */
 import { ESSENTIAL, type DataStep, type DataStory } from "../../../explain/data/story.ts";
 import { rerun, type Run } from "../../../run/run.ts";
@@ -48,6 +51,7 @@ export function callOf({ frames, runtime }: ThreadFrames): Pick<StuckStep, "call
   const { name, file = "" } = frames[frames.findIndex(({ isOwn }) => isOwn) - 1] ?? {};
   if (!name) return {};
   const module = runtime === "python" ? /(\w+)(\/__init__)?\.py$/.exec(file)?.[1] : undefined;
+  // `threading.py` and `wait` give `threading.wait`. A C symbol loses its decoration: `__GI___poll` gives `poll`.
   return { call: module === undefined ? name.replace(/^(__GI_)?_+|@.*$/g, "") : `${module}.${name}` };
 }
 

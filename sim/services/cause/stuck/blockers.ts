@@ -2,6 +2,9 @@
  * Finds the blockers of a job that no worker took: other jobs of its queue that were taken and never finished. If the
  * queue keeps an order or limits the jobs in progress, they keep later jobs waiting. A take is the step that hands
  * a job to a worker, and a job is unfinished if it lacks a write that a finished one has.
+ *
+ * For example, the assertion misses `job-9`, which waits behind `job-8`, whose worker was killed after the take. A
+ * `Trail` has all steps (requests) of one job. `finished` is the trail of a job that ran to its end, for comparison.
  */
 import type { Exchange } from "../../../explain/data/exchange.ts";
 import type { Focus } from "../data/focus.ts";
@@ -40,7 +43,7 @@ function lackingWrite(trail: Trail, finished: Trail, focus: Focus): Exchange | u
   return hasEffect ? release : (effect ?? release);
 }
 
-/** Undefined if no worker took it, if it finished, or if it may still be in progress. */
+/** The job as one that was taken and left unfinished. Undefined if no worker took it, or it finished or still may. */
 export function asTaken(trail: Trail, finished: Trail | undefined, focus: Focus): TakenJob | undefined {
   const take = trail.takes.at(-1);
   if (take === undefined) return undefined;
@@ -68,7 +71,7 @@ function nearestPeers({ trail, steps }: NamedJob, { recording }: Focus): string[
   return peers.sort((a, b) => (distances.get(a) ?? 0) - (distances.get(b) ?? 0)).slice(0, MAX_PEERS);
 }
 
-/** Those that have the most values in common with the job, such as its type or group, come first. */
+/** The job's blockers. Those that have the most values in common with it, such as its type or group, come first. */
 export function blockersOf(job: NamedJob & { readonly finished?: Trail }, focus: Focus): TakenJob[] {
   const { trail, finished, steps } = job;
   if (trail.takes.length > 0 || !steps.some(isBackground)) return [];

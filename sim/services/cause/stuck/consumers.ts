@@ -1,4 +1,10 @@
-/** What the workers were doing while a job waited for them. */
+/**
+ * What the workers were doing while a job waited for them, judging by the last poll (request for work) of each:
+ *
+ * - halfOpen: a worker still waits for a reply from a server process that has ended.
+ * - asking: a worker waits for a reply, or has polled in the second half of the job's wait.
+ * - stopped: no worker polls any more.
+ */
 import type { Exchange, Fault } from "../../../explain/data/exchange.ts";
 import type { Consumers } from "../../../explain/data/stuck.ts";
 import { isReceive } from "../../../wire/operation.ts";
@@ -9,7 +15,7 @@ import type { Unfinished } from "./unfinished.ts";
 
 export interface Polling {
   readonly state: Consumers["state"];
-  /** The last one of each worker. */
+  /** The last poll of each worker that is in that state. */
   readonly requests: readonly Exchange[];
   readonly fault?: Fault | undefined;
 }

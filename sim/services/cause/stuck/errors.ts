@@ -53,6 +53,7 @@ export function lastingError({ works, recording, failure }: Focus, ofWorkers: bo
     return hasWorked ? innermost : innermost.filter(failsCall);
   });
 
+  // The expression removes each word with a digit, such as `order-7`.
   const groups = grouped(lasting, (step) => `${step.server} ${errorOf(step)?.replace(/[\w-]*\d[\w-]*/g, "")}`)
     .filter((errors) => errors.filter(({ sent }) => sent.timeNs >= faultsEndNs).length >= MIN_ERRORS)
     .sort((a, b) => b.length - a.length);

@@ -1,4 +1,8 @@
-/** The calls and faults in the story of a stuck job, so that shrinking can try those first. It makes no rerun. */
+/**
+ * The calls and faults behind a job that never finished, so that shrinking can try those first. It makes no rerun. The
+ * job is the one that the assertion's message names. If no worker took it, a blocker is another job of its queue that
+ * was taken and never finished.
+ */
 import type { Exchange, Fault } from "../../../explain/data/exchange.ts";
 import { endpointName } from "../../../explain/names.ts";
 import { ancestryOf, Focus, type FailedAssertion } from "../data/focus.ts";

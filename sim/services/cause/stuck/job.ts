@@ -2,6 +2,10 @@
  * Collects the facts about an unfinished job: which worker took it last, what became of that process or connection, and
  * its last write. A take is the step that hands the job to a worker, and the holder is the process that then has it.
  * If no worker took it, the facts say what the consumers were doing, and which other jobs may block it.
+ *
+ * A job's `trail` has all its steps (requests), from the `enqueue` on. `finished` is the trail of a comparable job that
+ * ran to its end, and `missing` is the write of that which this job lacks. A sighting is a request of background work
+ * that has the job's id, although no take was found. The entry point is `followJob`.
  */
 import type { Exchange, Fault } from "../../../explain/data/exchange.ts";
 import type { Blocker, Consumers, Holder, StuckJob, Take } from "../../../explain/data/stuck.ts";
@@ -46,7 +50,10 @@ function sharedTake({ trail, steps }: Unfinished, focus: Focus): { step: Exchang
 
 type Held = Pick<TakenJob, "trail" | "missing">;
 
-/** What ended the process, the first other fault that hit it, and its last step for the job. */
+/**
+ * For the process that got the job by the step `held`: the fault that ended it (`end`), the first other fault that hit
+ * it (`fault`), its last step for the job (`last`), and when it ended or else the assertion failed (`untilNs`).
+ */
 export function faultsOnHolder(held: Exchange, { trail, missing }: Held, { recording, failure }: Focus) {
   const ended = endOfSender(held, recording);
   const end = ended !== undefined && ended.timeNs <= failure.atNs ? ended : undefined;
@@ -150,6 +157,7 @@ function lastWritesOf({ trail, missing }: Unfinished, take: Exchange | undefined
   return { lastWrite, visible };
 }
 
+/** The facts that the report states about the job, and the steps to show with them. */
 export function followJob(job: Unfinished, focus: Focus): FollowedJob {
   const { trail, finished, missing } = job;
   const { recording } = focus;
@@ -165,6 +173,7 @@ export function followJob(job: Unfinished, focus: Focus): FollowedJob {
   // A reader of a log gets each entry once, whereas a listing returns it again and again.
   const delivered =
     sighted.length === 1 ? sighted.find((step) => step.received && step.client === missing.client) : undefined;
+  // The step by which some process got the job.
   const held = take ?? accepted ?? delivered;
   // If even the finished job shows no take, the lack of one proves nothing.
   const isTakeUnknown = trail.takes.length === 0 && (sighted.length > 0 || finished.takes.length === 0);

@@ -1,6 +1,10 @@
 /**
  * Builds the story of a stuck job or a lasting error. It shows the steps and faults that the report's sentences
  * mention, and the job's last takes and writes. All background work of one process shares a lane.
+ *
+ * A story is the diagram that explains a failure, with a lane (a column) for each request or job. A take is the step
+ * that hands a job to a worker, and its holder is that worker's process. A lasting error is one that requests keep
+ * getting after the faults have ended. A short report shows the steps with the highest weights.
  */
 import type { Exchange, Fault, Work } from "../../../explain/data/exchange.ts";
 import { ESSENTIAL, type DataStep, type DataStory } from "../../../explain/data/story.ts";
@@ -38,7 +42,7 @@ function contextOf({ trail: { steps, takes } }: Unfinished): Exchange[] {
   return [...takes.slice(-MAX_TAKES), ...inOrder([...distinct.values()]).slice(-MAX_WRITES)];
 }
 
-/** To answer the test, a service may also read other jobs. */
+/** Whether one of the assertion's reads is worth showing. To answer the test, a service may also read other jobs. */
 function isAbout(read: DataStep, job: Unfinished | undefined): boolean {
   if (read.type !== "exchange") return false;
   if (read.isIndirect !== true || job === undefined) return true;

@@ -2,6 +2,10 @@
  * The trail of a job: all its steps, from the write that queued it. A step belongs to the job if it has the job's
  * id, or something that the queue gave the job: another id (an alias), the serial number of its row, or a
  * delivery's receipt. The takes are those of its steps that handed it to a worker.
+ *
+ * For `job-7` in a SQL queue, the trail may be `INSERT … 'job-7'` (the enqueue), a claim that returns it as row 12 (a
+ * take), and `UPDATE … WHERE id = 12`, which has only the serial number. A step is one request with its reply. Its kind
+ * (`kindOf`) ignores its values.
  */
 import type { Exchange } from "../../../explain/data/exchange.ts";
 import { isOpaque } from "../../../wire/opaque.ts";
@@ -83,6 +87,7 @@ function callsWithRowOf(take: Exchange, ids: readonly string[], allSteps: readon
   const isPoll = (step: Exchange): boolean => step.shape === take.shape;
   if (!calls.some((step) => step.order < order || isPoll(step))) return calls;
 
+  // For example, worker 3 polls with `fetch_job(3)` and gets job 3, so `heartbeat(3)` may mean either.
   // It is ambiguous, so a call counts only if the same parameter has other values elsewhere that no poll sends.
   const constants = new Set(
     allSteps.filter(isPoll).flatMap((step) => step.values.map((value) => `${step.client} ${value}`)),
@@ -119,7 +124,7 @@ function takesIn(steps: readonly Exchange[], sends: (step: Exchange) => boolean)
   });
 }
 
-/** `allSteps` are in the order of their execution. Undefined if nothing stored the id. */
+/** The trail of the job with this id. `allSteps` are in the order of execution. Undefined if nothing stored the id. */
 export function trailOf(id: string, allSteps: readonly Exchange[]): Trail | undefined {
   // A request's write may get the id from the server, in its reply.
   const stores = (step: Exchange): boolean => {

@@ -1,6 +1,9 @@
 /**
  * Decides whether the job that an assertion names is unfinished: it lacks a write that background work makes otherwise.
  * For comparison it takes the same job in a rerun without faults, or else another job of the same queue.
+ *
+ * If `job-7` has an INSERT and a claim, and its counterpart also has `UPDATE … 'done'`, then that UPDATE is `missing`.
+ * A `Trail` has all steps (requests) of one job. Its `takes` are those that handed it to a worker.
  */
 import type { Exchange, Work } from "../../../explain/data/exchange.ts";
 import { isRead } from "../../../wire/operation.ts";
@@ -43,6 +46,7 @@ export function missingWrite(
   focus: Focus,
 ): Exchange | undefined {
   const keyOf = (step: Exchange): string => `${step.shape} ${step.statement} ${statesOf(step).join()}`;
+  // A deferred write is one of background work, or one that a request made after its response.
   const isDeferred = (step: Exchange): boolean =>
     isBackground(step) || step.sent.timeNs > (step.work.request?.replied?.timeNs ?? Infinity);
   const writes = finishedSteps.filter((step) => hasWritten(step) && !takes.includes(step));
@@ -82,7 +86,10 @@ export function namedJob(focus: Focus): NamedJob | undefined {
   return ofTest && { ...ofTest, isOfTest: true };
 }
 
-/** `faultFree` gives the recording of a rerun without faults, if that passes. */
+/**
+ * Undefined if the message names no job, or if that lacks no write or may still be in progress. `faultFree` gives the
+ * recording of a rerun without faults, if that passes.
+ */
 export function unfinishedJob(
   focus: Focus,
   faultFree: () => Recording | undefined,

@@ -2,6 +2,9 @@
  * How much a write adds to a number that the test read. `INCRBY k 5` adds 5 to `GET k`, an INSERT adds 1 to a
  * count, and `SET n = n - 2` adds -2 to `sum(n)`. The sign tells whether repeating or losing the write can explain
  * a wrong number.
+ *
+ * A request's `shape` is its text without the values. For SQL it is in lower case with spaces between the tokens, as
+ * in `select sum ( n ) from t`, which the regular expressions here rely on.
  */
 import { itemOf, writesOf, type Access, type Exchange } from "../../../explain/data/exchange.ts";
 
@@ -35,6 +38,7 @@ function isCount({ read: { protocol, shape }, column, isLength }: Quantity): boo
 function redisAmount({ shape, values }: Exchange): number | undefined {
   const [, direction, by] = /^[HZ]?(INCR|DECR)(BY)?/.exec(shape) ?? [];
   if (direction === undefined) return undefined;
+  // The amount follows the key in `INCRBY k 5`, and the field in `HINCRBY k f 5`.
 
   const size = by === undefined ? 1 : Number(values[shape.startsWith("H") ? 2 : 1]);
   return direction === "INCR" ? size : -size;
@@ -103,14 +107,14 @@ function knownAmount(write: Exchange, access: Access, quantity: Quantity): numbe
   return write.protocol === "redis" ? redisAmount(write) : undefined;
 }
 
-/** Undefined if that is not known, or if it writes other data. */
+/** What the write adds to the number. Undefined if that is zero or not known, or if it writes other data. */
 export function amountOf(write: Exchange, quantity: Quantity): number | undefined {
   const access = writeTo(quantity.accesses, write);
   const amount = access && knownAmount(write, access, quantity);
   return amount === undefined || Number.isNaN(amount) || amount === 0 ? undefined : amount;
 }
 
-/** For a write that stores a number which it has computed from a read. */
+/** What a read-modify-write added: the number that `write` stored, less the one that `read` returned. */
 export function computedAmountOf(read: Exchange, write: Exchange, quantity: Quantity): number | undefined {
   const { reply } = read;
   const { values = {} } = writeTo(quantity.accesses, write) ?? {};

@@ -3,6 +3,12 @@
  * rerun that passes may support several. The choice therefore also compares the assertion's reads with those of a
  * passing run, and takes the likeliest match that can explain the wrong values. A rival is a second match that does
  * so too.
+ *
+ * For example, a crash causes both a retry and a partial write, and postponing it makes the test pass. The balance is
+ * too high by one deposit. A repeated deposit fits that ("yes") and a lost one does not ("no"), so the retry is chosen.
+ *
+ * A match is a set of steps that meets the conditions of a bug pattern. A trial is a rerun without those conditions. A
+ * producer is a write that produced a wrong value. A finding is the chosen match, with its experiment if it has one.
  */
 import type { Exchange } from "../../../explain/data/exchange.ts";
 import { omitsProducer, producersOf } from "../contradictions.ts";
@@ -93,6 +99,7 @@ function withoutPattern(matches: readonly Match[], trials: Trials, wrong: readon
   return { finding: trials.firstOpen(possible), wrong };
 }
 
+/** Returns the match to show, if any, and the wrong values. It makes the reruns that this takes. */
 export function chooseMatch(focus: Focus, rerun: Rerun | undefined, faultFree: FaultFree): Choice {
   const matches = matchesIn(focus);
   const trials = new Trials(matches, focus, rerun);

@@ -2,6 +2,10 @@
  * Finds the values that were wrong: those that a failed assertion read, and does not read in a rerun that passes.
  * Each of its reads is paired with the rerun's read of the same text, and their results are compared. The two runs
  * may have made different calls, so a difference that those could account for is marked as doubtful.
+ *
+ * For example, `SMEMBERS paid` returns `order-1`, and in the rerun `order-1, order-2`. The wrong value is the missing
+ * member `order-2`. Its `fact` is what the report prints, its `ids` are the wrong members or rows, and its `otherIds`
+ * are the rest of the result. The entry point is `wrongValuesOf`.
  */
 import type { Difference } from "../../../explain/data/differences.ts";
 import type { Exchange, Work } from "../../../explain/data/exchange.ts";
@@ -89,6 +93,7 @@ function varied(wrong: readonly WrongValue[], count: number): WrongValue[] {
   return [...new Set([...firsts, ...wrong])].slice(0, count);
 }
 
+/** Whether the failed assertion made a read whose result can be compared with a rerun's. */
 export const isComparable = ({ failed, failure }: Focus): boolean =>
   failure.name !== "setup" && failed?.exchanges.some((step) => isQuery(step) && tablesOf(step) !== undefined) === true;
 
@@ -126,7 +131,10 @@ export const factsOf = (wrong: readonly WrongValue[]): Difference[] =>
     MAX_FACTS,
   ).map(({ fact }) => fact);
 
-/** The first id of each, as a word of a request. The name of a changed value may be a field, which any request has. */
+/**
+ * The first id of each wrong value, as a token to search requests for. A changed value's id is skipped if it has no
+ * digit, since it may be the name of a field, which any request has.
+ */
 export const subjectsOf = (wrong: readonly WrongValue[]): string[] =>
   wrong.flatMap(({ ids: [id = ""], isDoubtful, fact }) => {
     const mayBeField = fact.type === "changed" && !/\d/.test(id);

@@ -2,6 +2,11 @@
  * Whether a match of a pattern explains a wrong value. A repeated insert cannot explain a missing member, and a lost
  * increment cannot explain a number that is too high. Each family of patterns has a function that asks two things:
  * do the match's steps concern the wrong row or member, and does their effect point in the right direction?
+ *
+ * A wrong value is a difference between what the assertion read and what it reads in a passing rerun. Its `fact.type`
+ * is "missing", "extra" or "repeated" for members of a list, and "changed" for a value. For a number, `excess` is
+ * by how much it is too high. A match's `roles` are its steps. In a race or a repeat, `write` is the later write,
+ * and `otherWrite` the earlier.
  */
 import { writesOf, type Exchange, type Work } from "../../../explain/data/exchange.ts";
 import type { PatternName } from "../../../explain/data/story.ts";
@@ -15,7 +20,10 @@ import { dataOf, includesValue } from "./runs.ts";
 /** `yes`: its steps have that very effect. `no`: they cannot have it. `maybe`: they may lead to it. */
 export type Fit = "yes" | "maybe" | "no";
 
-/** `race`: two requests act on stale reads. `order`: any other wrong order of steps. */
+/**
+ * `repeat`: a write took effect twice. `omission`: it never did. `loss`: it did, and was then lost or not seen.
+ * `race`: two requests act on stale reads. `order`: any other wrong order of steps.
+ */
 export type Family = "repeat" | "omission" | "loss" | "race" | "order";
 
 export const FAMILIES: { readonly [name in PatternName]: Family } = {
@@ -75,7 +83,7 @@ const areInserts = (steps: readonly Exchange[]): boolean =>
 
 /**
  * Whether the writes move the number in the direction of its error. `sign` is 1 for surplus writes, and -1 for lost
- * ones.
+ * ones. With an excess of 5, a write that adds 5 gives "yes" if it was repeated, and "no" if it was lost.
  */
 function byAmounts(steps: readonly Exchange[], sign: number, { number }: WrongValue): Fit {
   if (number === undefined) return "maybe";
@@ -113,6 +121,7 @@ function fitOfRepeat({ name, roles }: Match, wrong: WrongValue): Fit {
   return writers.every((step) => isOutnumbered(step, wrong)) ? "no" : "maybe";
 }
 
+/** For the families `omission` and `loss`. */
 function fitOfLoss({ name, works, roles, missing }: Match, wrong: WrongValue): Fit {
   const isOmission = FAMILIES[name] === "omission";
   const write = isOmission ? (roles.failed ?? missing) : (roles.otherWrite ?? roles.write);

@@ -1,4 +1,7 @@
-/** Which differences count if `client` or `always` fails. Most then only show that work is still in progress. */
+/**
+ * Filters the differences from a passing rerun if the assertion failed midway, in `client` or `always`. Most of them
+ * then only show that work is still in progress. A missing member counts only if it was popped and then dropped.
+ */
 import { hasGoneWrong } from "../data/suspects.ts";
 import { MAX_VALUES, shortValue, type WrongValue } from "./results.ts";
 import { dataOf, includesValue, type ComparedRun } from "./runs.ts";

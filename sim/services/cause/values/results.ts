@@ -4,6 +4,9 @@
  *
  * The rerun may have completed other calls, and so may rightly differ. A difference counts only if it is larger than
  * those calls can account for (`fewerCalls`, `moreCalls`). Otherwise it is left out, or marked as doubtful.
+ *
+ * For example, the rerun completed two more deposits of at most 10 each. A balance that is 15 too low is then doubtful,
+ * and one that is 25 too low is wrong. The entry point is `differencesIn`.
  */
 import type { Difference } from "../../../explain/data/differences.ts";
 import type { Access, Exchange } from "../../../explain/data/exchange.ts";
@@ -41,7 +44,9 @@ const MAX_TEXT = 200;
 const MAX_VALUE = 40;
 /** How many changed rows are compared. Each needs a pass over the run's writes. */
 const MAX_CHANGES = 20;
+/** A date such as `2024-01-31`, or a Unix time. */
 const TIME = /^"?\d{4}-\d\d-\d\d|^\d{10,}(\.\d+)?$/;
+/** A UUID or a long hexadecimal id. */
 const RANDOM = /^[\da-f-]{16,}$/i;
 
 export const shortValue = (value: string): string => abridge(value, MAX_VALUE) || '""';
@@ -179,6 +184,7 @@ function differentLength(source: ComparedRead, length: number, rerunLength: numb
   return changedValue(source, place, String(length), String(rerunLength));
 }
 
+/** Compares two lists. `arranged` puts the key column first, and the rows are then paired by it. */
 function differentRows(source: ComparedRead, table: Table, rerunTable: Table): WrongValue[] {
   // The rerun's table supplies the columns, unless it is empty.
   const model = rerunTable.length > 0 ? rerunTable : table;
@@ -217,7 +223,7 @@ function differentPresence(source: ComparedRead, ids: string[], isMissing: boole
   }));
 }
 
-/** A table is undefined if the result has nothing at its path. */
+/** Compares the two runs' tables at one path of a result. One of them is undefined if that run has nothing there. */
 export function differencesIn(
   source: ComparedRead,
   given: Table | undefined,

@@ -10,7 +10,7 @@ export function keyTokensOf(value: string): string[] {
   return /\d/.test(value) ? tokens.filter((token) => /\d/.test(token)) : tokens;
 }
 
-/** Redis answers most writes with a count, which may happen to equal an id. */
+/** The tokens of a step's data. Redis answers most writes with a count, which may equal an id, so that is left out. */
 export function dataOf(step: Exchange): string[] {
   const isCounted = step.protocol === "redis" && writesOf(step).some(({ verb }) => /^(insert|set|delete)$/.test(verb));
   return isCounted ? tokensIn(step.values) : tokensOf(step);
@@ -34,6 +34,7 @@ export class ComparedRun {
   /** The writes that took effect, or were confirmed. */
   readonly writes: readonly Exchange[];
   readonly succeededCalls: number;
+  /** How many calls succeeded, by the text of their requests without generated values. */
   readonly #succeeded: ReadonlyMap<string, number>;
   readonly #failedCalls: number;
   readonly #written: ReadonlySet<string>;
@@ -55,7 +56,10 @@ export class ComparedRun {
     return includesValue(this.#written, value);
   }
 
-  /** How many of its calls may have had an effect that the other run rightly lacks. */
+  /**
+   * How many of its calls may have had an effect that the other run rightly lacks: extra successes, and all
+   * failures.
+   */
   callsBeyond(other: ComparedRun): number {
     const surplus = [...this.#succeeded].map(([text, count]) => Math.max(0, count - (other.#succeeded.get(text) ?? 0)));
     return surplus.reduce((sum, count) => sum + count, this.#failedCalls);

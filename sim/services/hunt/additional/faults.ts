@@ -3,6 +3,11 @@
  * There are four kinds: an outage that outlasts one of the services' timers; a kill, and a second one during the
  * recovery that a timer starts; a fault in a late recovery that the first run showed; and resets at a `reliable`
  * service.
+ *
+ * A late recovery is a series of writes long after the faults and the workload have ended, as when a sweep takes over
+ * the job of a dead worker. A `Stage` has the targets, the window of the faults (`from`, `until`) and the random source
+ * (`dice`). Its `members` are those of a cluster. The target `emitter` is the instance at which the awaited event
+ * occurs.
  */
 import { time, type Fields } from "../../../campaign/swarm/data.ts";
 import type { ProtocolTimer } from "../../../explain/remarks/checks.ts";
@@ -83,7 +88,10 @@ function statementTrigger({ dice, own: userInstances }: Stage, { requests }: Run
   return { when: triggerText({ step: "sent", type: DISTINCT }), ...(nth > 1 && { nth }) };
 }
 
-/** It starts in the first half of the workload. The second half starts after the timer, and outlasts the outage. */
+/**
+ * An outage that outlasts the timer. It starts in the first half of the workload. The workload then rests for longer
+ * than the timer, and its second half outlasts the outage.
+ */
 function longOutage(stage: Stage, profile: RunProfile, timer: ProtocolTimer): AddedFaults {
   const { dice, from, until, members } = stage;
   const timerMs = msOf(timer.delayNs);
@@ -129,8 +137,8 @@ function awaitedRecovery(stage: Stage, profile: RunProfile, timer: ProtocolTimer
 }
 
 /**
- * One of the late writes, the first of each kind. A fault that waits for a statement must not meet a `reliable`
- * sender.
+ * Picks one of the late writes to interrupt, among the first of each kind. It leaves out statements that instances
+ * other than the user's also send, because a fault that waits for a statement must not meet a `reliable` sender.
  */
 function chooseLateWrite(
   { dice, own: userInstances }: Stage,

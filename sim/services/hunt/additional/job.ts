@@ -1,6 +1,9 @@
 /**
  * Some seeds have an additional run: with an outage that outlasts a timer, with a fault in a late recovery, or with
  * resets at a `reliable` service. The seed and its own run decide, so the choice is the same in every worker and shard.
+ *
+ * `withAdditionalRun` is called with the result of the seed's usual run. If that passed and the budget allows it, it
+ * chooses faults from that run's profile, runs them, confirms any failure, and merges the two results.
  */
 import { withGaps } from "../../../campaign/checks/account.ts";
 import type { Result } from "../../../campaign/jobs/branches.ts";
@@ -68,7 +71,10 @@ function runWith(runs: SeedRuns, base: Scenario, added: AddedFaults, form: RunFo
   }
 }
 
-/** A failure counts only if much more time does not end it, and if the longer run alone does not cause it. */
+/**
+ * Returns the result that counts for the failure `found`. It is a failure only if much more time does not end it,
+ * and if the longer run alone, with no fault but a `heal`, does not cause it.
+ */
 function confirmed(runs: SeedRuns, base: Scenario, added: AddedFaults, found: Result): Result | undefined {
   const first = found.failures[0]!;
 
@@ -101,6 +107,7 @@ export const searches: readonly SearchRow[] = [
 /** A seed takes the run with the probability at which its expected cost is within the budget. */
 function withAdditionalRun(runs: SeedRuns, { profile, ...usual }: Result): Result {
   const { plan, job } = runs;
+  // A number from 0 to 1 that stands in for a random sample.
   const share = (job.seed * GOLDEN_RATIO) % 1;
   if (profile === undefined || usual.kind !== "pass") return usual;
   if (share >= BUDGET || restrictionIn(plan) !== undefined) return usual;

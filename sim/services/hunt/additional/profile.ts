@@ -1,6 +1,9 @@
 /**
  * What a seed's usual run shows of the services: their timers, their late recovery, and what an idle second costs. The
  * faults and the cost of the seed's additional run are derived from this profile.
+ *
+ * `Profiler` gets the events of the usual run, and then `finish`. A slow startup postpones the workload and the faults
+ * by `postponement.delayNs`. The scenario's times are the run's without that delay.
  */
 import type { Outcome } from "../../../campaign/jobs/job.ts";
 import type { RunProfiler } from "../../../campaign/subject.ts";
@@ -158,6 +161,7 @@ export class Profiler implements RunProfiler {
       second >= first ? Math.min(events, EVENTS_PER_WAKE_UP * wakeUps) : [],
     );
     const length = Math.max(0, Math.floor(untilNs / SECOND_NS) - first);
+    // Seconds without events have no entry. In descending order they would come last, so a missing one counts as 0.
     return counts.sort((a, b) => b - a)[Math.floor(0.75 * length)] ?? 0;
   }
 }

@@ -2,6 +2,10 @@
  * Keeps calling services whose calls still fail after the last fault, until one succeeds or the limit has passed. The
  * supervisor calls `onTick` after the workload, and prolongs the run while that returns a delay. It gives up once
  * `WAIT.calls` calls that began after the limit (`withinNs`) have failed or hung.
+ *
+ * The overtime is that added time. With a limit of 30 s and a last fault that ends at 10 s, calls go on past the end of
+ * the workload until one succeeds, or until five that began after 40 s have failed. An attempt is one call, and
+ * `waits.stalled` are those since the last success.
  */
 import { ms, seconds } from "../../../kernel/time.ts";
 import type { FaultResult } from "../../../result/result.ts";
@@ -32,6 +36,10 @@ export class RecoveryOvertime implements Overtime {
   readonly withinNs: number;
   /** In a run without faults: makes a few more calls in any case, to see whether those would succeed. */
   readonly isControl: boolean;
+  /**
+   * Makes at least one call after the workload, and ends the run with the overtime. Set in a rerun for that
+   * purpose.
+   */
   readonly #addsCalls: boolean;
   readonly #run: ServicesFacts;
   readonly #waits: Waits;

@@ -2,6 +2,10 @@
  * The expectation `recovers`: whether calls succeeded again after the last fault, and if not, what is stuck. It
  * fails if the overtime gave up, if the first success came too late, or if a required restart failed. A failure
  * names the fault that probably began the outage, and a suspect: the service that seems to be stuck.
+ *
+ * The overtime prolongs a run with further calls, and gives up if they still fail after its limit (`withinNs`). An
+ * attempt is one call, and `waits.stalled` are those since the last success. A link is the traffic from one machine to
+ * another. `serviceOf` is undefined for a machine of the test. The entry point is `judgeRecovery`.
  */
 import { countOf, formatDuration, formatInstant, listOf } from "../../../explain/index.ts";
 import { faultNoun } from "../../../explain/links.ts";
@@ -26,9 +30,10 @@ interface Suspect {
   readonly evidence: string;
 }
 
-/** Nothing is visibly stuck, so the calls may fail on data that the fault has damaged. */
+/** The symptom if nothing is visibly stuck. The calls may then fail on data that the fault has damaged. */
 export const WRONG_REPLIES = "wrong replies";
 
+/** The symptom if an instance could not start again. */
 export const NO_RESTART = "restart";
 
 const endOf = ({ fromNs, untilNs }: FaultResult): number => untilNs ?? fromNs;
@@ -121,7 +126,10 @@ function isAnswering(facts: RecoveryFacts): boolean {
   );
 }
 
-/** Any fault since the last successful call can be the one that made the outage last. `first` is the next call. */
+/**
+ * The faults that may have made the outage last, which are those since the last successful call. `first` is the first
+ * call after that success.
+ */
 function suspectedFaults(run: ServicesFacts, faults: readonly FaultResult[], first: Attempt): readonly FaultResult[] {
   const exitNs = lastingExit(run)?.atNs ?? Infinity;
   const brokenNs = Math.min(first.untilNs ?? first.fromNs + run.traffic.waits.hangNs, exitNs);
@@ -132,6 +140,7 @@ function suspectedFaults(run: ServicesFacts, faults: readonly FaultResult[], fir
   return [earliest, ...faults.slice(faults.indexOf(earliest) + 1).filter(({ fromNs }) => fromNs <= exitNs)];
 }
 
+/** The result once the overtime has given up. */
 function failure(facts: RecoveryFacts, faults: readonly FaultResult[]): ExpectationResult {
   const { stalled, ignoresReads } = facts.run.traffic.waits;
   const noun = ignoresReads ? "write" : "call";
@@ -207,7 +216,10 @@ export function lacksLaterCall({ calls, traffic: { waits }, isComplete, waitsFor
   return waitsForRecovery && isComplete && lastNs < calls.lastFaultEndNs && calls.lastFaultEndNs !== Infinity;
 }
 
-/** A run that cannot show a recovery skips the expectation, because a hunt adds it to runs of every shape. */
+/**
+ * Judges `recovers`. A run that cannot show a recovery skips it (`notAsked`), because a hunt adds the expectation
+ * to runs of every shape.
+ */
 export function judgeRecovery(run: ServicesFacts, overtime: RecoveryOvertime): Judgement {
   const facts = { run, overtime };
   const { lost } = overtime;
@@ -256,6 +268,7 @@ export function judgeRecovery(run: ServicesFacts, overtime: RecoveryOvertime): J
   if (first === undefined) return skipped("no call succeeded or failed for long after the last fault");
   const returned = run.calls.all.filter(({ fromNs, outcome }) => fromNs >= endNs && outcome === "ok");
   const doubts = [...returned.map(doubtOf), ...lastRuns.filter(({ error }) => !error).map(({ doubt }) => doubt)];
+  // A doubt contradicts a call's success. If every success has one, none shows a recovery.
   const last = doubts.includes(undefined) ? undefined : doubts.at(-1);
   if (last !== undefined) return skipped(`no call since the last fault shows a recovery: the last ${doubtText(last)}`);
   return judged(judgeSuccess(facts, later, first));

@@ -1,9 +1,14 @@
-/** Keys, ciphers and signatures of `node:crypto`, as far as their results do not depend on the host's randomness. */
+/**
+ * Keys, ciphers and signatures of the simulated `node:crypto`. The host (the real Node.js that runs the simulator) does
+ * the work, and each object here keeps a private handle to the host's. What depends on the host's randomness is
+ * refused, which ends the run with an input error.
+ */
 import { hints } from "../../builtins.ts";
 import { refuse, withRefused } from "../host.ts";
 import { Buffer, toBuffer } from "../library/buffer.ts";
 import { nativeHandle, nativeValue } from "../native.ts";
 
+/** The host's key behind each `KeyObject`. */
 const handles = new WeakMap<object, object>();
 
 /** A key, or options that contain one, as the host takes it. */

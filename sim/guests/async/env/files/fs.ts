@@ -19,6 +19,7 @@ class FileHandle {
   }
 
   static {
+    // Each method is a call on the descriptor: `handle.read` is `read`, and `handle.sync` is `fsync`.
     const same = ["read", "readv", "write", "writev", "readFile", "writeFile"].map((name) => [name, name]);
     const prefixed = ["sync", "datasync", "stat", "truncate", "chmod", "chown", "utimes"].map((name) => [
       name,
@@ -49,6 +50,7 @@ class FileHandle {
     if (fd !== -1) await promised("close", fd).catch(Object);
   }
 
+  /** A stream closes the descriptor that it was given, so the handle forgets it then. */
   #owned<Stream extends NodeJS.EventEmitter>(stream: Stream): Stream {
     return stream.once("close", () => (this.fd = -1));
   }

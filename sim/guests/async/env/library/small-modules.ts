@@ -1,4 +1,4 @@
-/** `node:os`, `node:dns` and `node:querystring`. */
+/** The simulated `node:os`, `node:dns` and `node:querystring`, and the constants of `node:http2`. */
 import { addressOf, instancesOf, LOOPBACK, resolveHost } from "../network/addresses.ts";
 import { systemErrors } from "../errors.ts";
 import { uptimeNs } from "../scheduling/clock.ts";
@@ -49,6 +49,7 @@ export const os = {
   uptime: () => uptimeNs() / 1e9,
 };
 
+/** All addresses of a host name, beginning with the one that the lookup chose. */
 function everyAddress(name: string, first: string): string[] {
   return [first, ...instancesOf(name).filter((instance) => instance !== first)];
 }
@@ -103,6 +104,7 @@ export const dns = {
   },
 };
 
+/** A function of the real `node:querystring`. Its arguments and result cross to the simulator as JSON. */
 const query =
   (method: Parameters<typeof host.querystring>[0]) =>
   (...parameters: unknown[]): any =>

@@ -35,6 +35,7 @@ export class TextDecoder {
   readonly fatal: boolean;
   readonly ignoreBOM: boolean;
   readonly #decoder: StringDecoder;
+  /** Whether a stream has produced text yet. A byte order mark is dropped only before that. */
   #hasBegun = false;
 
   constructor(label = "utf-8", { fatal = false, ignoreBOM = false } = {}) {

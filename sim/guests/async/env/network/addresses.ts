@@ -6,6 +6,7 @@ import { perBoot } from "../reset.ts";
 
 export { isLoopback, LOOPBACK };
 
+/** Each node's name by its address, and the reverse. */
 const names = perBoot(new Map<string, string>());
 const addresses = perBoot(new Map<string, string>());
 
@@ -24,6 +25,7 @@ export function nodeAt(address: string): string | undefined {
   if (isLoopback(address)) return boot.id;
   const known = names.get(address);
   if (known !== undefined) return host.hasNode(known) ? known : undefined;
+  // This fills `names`. A node such as `n7` may also join later, so its name is derived from the address.
   boot.nodes.forEach(addressOf);
   const [, high, low] = /^10\.0\.(\d+)\.(\d+)$/.exec(address) ?? [];
   const name = names.get(address) ?? `n${Number(high) * 256 + Number(low)}`;

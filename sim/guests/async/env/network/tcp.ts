@@ -1,4 +1,4 @@
-/** The simulated TCP on this context's event loop. */
+/** Runs the simulated TCP (`Connection`) on the event loop of the simulated Node.js. `net.ts` builds sockets on it. */
 import { listenerOn } from "../../../tcp/addresses.ts";
 import { Connection, type KeepAlive, type Segment, type TcpHost } from "../../../tcp/connection.ts";
 import { Buffer } from "../library/buffer.ts";
@@ -17,6 +17,7 @@ interface Listener {
   accept(connection: Connection): void;
 }
 
+/** By port. */
 export const listeners = perBoot(new Map<number, Listener>());
 
 const tcpHost: TcpHost<Alarm> = {
@@ -43,6 +44,7 @@ transports.tcp = (segment: Segment, address) => {
 };
 
 export function openConnection(address: string, port: number): Connection {
+  // A connection to a local port without a listener goes to the service that publishes that port, if there is one.
   const target = address === LOOPBACK && !listeners.has(port) ? boot.service?.published?.[port] : undefined;
   if (target !== undefined) return openConnection(resolveHost(target.host) as string, target.port);
   const localPort = ephemeralPort((candidate) => listeners.has(candidate));

@@ -83,6 +83,7 @@ class Server extends secured(NetServer) {
 }
 
 export function connect(...parameters: any[]): TLSSocket {
+  // Options may also follow a port and a host, where `optionsOf` does not look.
   const extra = parameters.findLast((parameter) => typeof parameter === "object");
   const [address, callback] = optionsOf(parameters);
   const options = { ...extra, ...address, host: address.host ?? extra?.host };

@@ -1,6 +1,9 @@
 /**
  * Makes lowered async functions look native. Libraries test for one to decide whether to pass it a callback. A lowered
  * function is recognized by its source, on demand, so creating one costs nothing.
+ *
+ * The bundler lowers `async (x) => …` to `(x) => __async(…)`, a plain function around a generator. Without this file,
+ * `fn.constructor.name` would be "Function" and not "AsyncFunction".
  */
 
 const { toString, bind } = Function.prototype;

@@ -1,6 +1,9 @@
 /**
  * Replaces esbuild's helper `__asyncGenerator`. After `return()`, that helper resumes every `await` with another
  * return, so a `finally` block ends at its first `await`, and a loop's `break` skips the generator's cleanup.
+ *
+ * The bundler lowers an async generator to a plain one (`body`), which yields both its values and what it awaits. This
+ * drives that generator, and returns only the values to the caller.
  */
 import { onReset } from "../reset.ts";
 import { nativePrototype } from "./async-functions.ts";

@@ -64,7 +64,10 @@ function simulatedDate(Native: DateConstructor): DateConstructor {
   return Object.assign(Date, { now: nowMs, parse, UTC: Native.UTC }) as unknown as DateConstructor;
 }
 
-/** The engine would read a date without a zone in the machine's. */
+/**
+ * Makes a date without a zone mean UTC, or the engine would read it in the machine's. An ISO date alone is UTC
+ * already.
+ */
 function withZone(text: string): string {
   if (/^\d{4}(-\d\d){0,2}$|\dZ$|\b(GMT|UTC?|Z|[ECMP][SD]T)\b|:\d\d(\.\d+)? ?[+-]\d\d:?\d\d/i.test(text)) return text;
   return /\dT\d/.test(text) ? `${text}Z` : `${text} UTC`;
@@ -78,6 +81,7 @@ function useUtc(date: any): void {
   date.getDay = date.getUTCDay;
   date.getTimezoneOffset = () => 0;
   const zone = "GMT+0000 (Coordinated Universal Time)";
+  // `toUTCString` gives `Wed, 01 Jan 2025 00:00:00 GMT`, whose five parts these reorder.
   const formats = { toString: `$1 $3 $2 $4 $5 ${zone}`, toDateString: "$1 $3 $2 $4", toTimeString: `$5 ${zone}` };
   for (const [name, format] of Object.entries(formats)) {
     date[name] = function (this: Date) {

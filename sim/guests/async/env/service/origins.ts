@@ -4,6 +4,10 @@
  *
  * The origin is stored in the async scope, like the value of an `AsyncLocalStorage`, so callbacks inherit it.
  * A position is `file:line:column`, or "" for a frame that is not in the user's files.
+ *
+ * A task is `c1#3` for a client's third call, and `job` or `job 2` for background work. The event loop calls `mark`,
+ * `onCall`, `onReturn` and `onResume` through `watchers`. Async functions are lowered to generators, so V8's stack does
+ * not show their callers after an `await`. Those are kept in `current.callers`.
  */
 import type { CodeOrigin as Origin } from "../../../../runtime/process.ts";
 import { host } from "../host.ts";

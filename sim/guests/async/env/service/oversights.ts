@@ -1,4 +1,8 @@
-/** What a test's calls overlook: failed assertions that they catch, promises that they assert, and HTTP errors. */
+/**
+ * Records what a test's calls overlook: failed assertions that they catch, promises that they assert without
+ * `await`, and HTTP errors. The call is stored in the async scope, so its callbacks inherit it. A place is a line
+ * of the test.
+ */
 import type { Oversights, TestFunction } from "../../service-bridge.ts";
 import { perBoot } from "../reset.ts";
 import { current } from "../scheduling/tasks.ts";

@@ -8,6 +8,7 @@ import { watchers } from "../scheduling/tasks.ts";
 import { stackUntilPackage } from "../stacks.ts";
 import { traceOrigins } from "./origins.ts";
 
+/** Matches `    at name (file:line:column)`, and captures `file:line` and the column. */
 const FRAME = /^ +at (?:.*? \()?(.+?:\d+):(\d+)\)?$/gm;
 
 const placesIn = (error: unknown): string[] => [...framesOf(error).matchAll(FRAME)].map((match) => match[1] as string);
@@ -52,7 +53,10 @@ export function watchCode(): void {
   if (boot.service !== undefined) watchers.onExecutor = remember;
 }
 
-/** A promise that waits for a timer is not stuck. */
+/**
+ * Runs a promise's executor, and notes where the promise was created. One that set a timer is not stuck, so is
+ * skipped.
+ */
 function remember(promise: object, runExecutor: () => void): void {
   const alarms = alarmCount();
   runExecutor();

@@ -21,6 +21,7 @@ interface Matchers {
 const HINT = "A scenario's test exports `setup`, `client` and `check`, and uses only vitest's `expect` and `assert`.";
 const RUNNER = "test it describe suite beforeAll afterAll beforeEach afterEach onTestFinished";
 
+/** `expect` and `assert` are undefined until `install` is called with Chai and vitest's matchers. */
 export function createVitest(): object {
   const vitest = withRefused(
     { expect: undefined as unknown, assert: undefined as unknown, install, watchChai },

@@ -3,6 +3,10 @@
  *
  * - early-ack: it acknowledges a message before its write is confirmed, and the write never takes effect.
  * - stale-message: the write for an older message overwrites the write for a newer one.
+ *
+ * In an early-ack, the consumer receives `order-7`, acknowledges it, and crashes before its INSERT. In a stale-message,
+ * `price=1` is published before `price=2`, but is redelivered and written last. A job is the handling of one message,
+ * and its steps are the requests that it sends. `focus.writes` tests whether a step writes what the assertion read.
  */
 import { writesOf, type Exchange, type Work } from "../../../../explain/data/exchange.ts";
 import { isOpaque } from "../../../../wire/opaque.ts";

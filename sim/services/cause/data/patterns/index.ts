@@ -1,6 +1,9 @@
 /**
  * Searches a run for known kinds of bugs. A match has all the conditions of one pattern, and an experiment later
  * decides whether it is named. Matches about other data than the assertion's are dropped, and the rest are ranked.
+ *
+ * A `Work` is a call of the test, a request or a job. The `Focus` has what the failed assertion read, and scores work
+ * by the tokens that it shares with the assertion's message (its relevance).
  */
 import type { Exchange, Work } from "../../../../explain/data/exchange.ts";
 import type { PatternName } from "../../../../explain/data/story.ts";
@@ -66,6 +69,7 @@ function candidatesIn(focus: Focus): Match[] {
 
   const ends = new Map(writers.map((work) => [work, endOf(work)]));
   const overlap = (a: Work, b: Work): boolean => a.start.event < ends.get(b)! && b.start.event < ends.get(a)!;
+  // Each overlapping pair is tried in both orders. The patterns check that `late` is the one that wrote last.
   const rivals = (late: Work): Work[] => writers.filter((other) => other !== late && overlap(other, late));
 
   return [
@@ -102,6 +106,10 @@ function mayExplainFailure({ works, roles }: Match, focus: Focus): boolean {
   return focus.mayConcern(...works) && steps.every(isInTime) && !focus.areOtherRows(steps);
 }
 
+/**
+ * Ranks a match. For scale, sharing an identifier with the assertion's message is worth more than 4 in relevance, and
+ * each place in `PRECEDENCE` is worth 0.25.
+ */
 function scoreOf({ name, works, roles }: Match, focus: Focus): number {
   const { failed } = focus;
   const servesFailedWork = failed !== undefined && works.some((work) => ancestryOf(work).includes(failed));
@@ -114,7 +122,7 @@ function scoreOf({ name, works, roles }: Match, focus: Focus): number {
   );
 }
 
-/** The likeliest comes first. */
+/** All matches that may explain the failure, the likeliest first. */
 export function matchesIn(focus: Focus): Match[] {
   const matches = candidatesIn(focus).filter((match) => mayExplainFailure(match, focus));
   const scores = new Map(matches.map((match) => [match, scoreOf(match, focus)]));

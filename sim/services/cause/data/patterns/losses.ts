@@ -5,6 +5,10 @@
  * - overwrite: a crash came between the truncation of a file and the sync of its new contents.
  * - memory-only: the change was only in the memory of a process that died.
  * - lost-write, failover-loss, replica-lag: a read missed the write after its server crashed, or on another server.
+ *
+ * Each generator yields the matches for one `Work`: a request or a job. Its `interruption` is the crash or kill of its
+ * process, and `applied` gives its writes that took effect. For a step on a file, `shape` is the operation, such as
+ * `write` or `fsync`, and `values` begins with the path, which a rename follows with the new path.
  */
 import type { LostFile } from "../../../../trace/lost-files.ts";
 import { endpointName } from "../../../../explain/names.ts";
@@ -37,7 +41,11 @@ function syncedBefore(event: number, steps: readonly Exchange[]): (change: Excha
     syncs.some((sync) => sync.order > order && (shape !== "write" || sync.values[0] === path));
 }
 
-/** A file was written and never synced before a crash that lost such writes. */
+/**
+ * A file was changed and not synced before a crash that lost such changes. The match is `overwrite` if a real program
+ * had truncated the file and not responded yet, and `unsynced-rename` if it had responded after a rename. Otherwise it
+ * is `unsynced-write`.
+ */
 export function* unsyncedWrites(work: Work, focus: Focus): Generator<Match> {
   const crash = focus.recording.faults.findLast(({ from }) => from.event <= (work.interruption?.event ?? -1));
   if (crash?.losesData !== true) return;
@@ -117,7 +125,7 @@ export function* unsyncedResponses(work: Work, focus: Focus): Generator<Match> {
   yield { name: isRename ? "unsynced-rename" : "unsynced-response", works: [work], roles: {} };
 }
 
-/** It confirmed a change that had reached no disk or server when its process died. */
+/** The request confirmed a change that had reached no disk or server when its process died. */
 export function* memoryOnly(work: Work, focus: Focus): Generator<Match> {
   const { request, interruption } = work;
   if (request?.applied === undefined || interruption === undefined) return;
@@ -164,6 +172,7 @@ function misses(read: Exchange, write: Exchange): boolean {
   const [list = ""] = replyValues(read);
   if (addsSingleMember && listsAllMembers) {
     const isUnabridged = list.split(", ").length < MAX_ELEMENTS && member.length < 100;
+    // The reply is text such as `[1/9, 2/9]`. Without its brackets, each member is between two separators.
     if (isUnabridged) return !`, ${list.slice(1, -1)}, `.includes(`, ${member}, `);
   }
 
@@ -201,6 +210,7 @@ export function* missedWrites(work: Work, focus: Focus): Generator<Match> {
       continue;
     }
 
+    // The write's server has sent something to the read's server.
     const mayBeReplica = links.has(`${write.server} ${read.server}`);
     if (!mayBeReplica) continue;
     // A server that takes writes is no replica any more.

@@ -4,6 +4,9 @@
  * Patterns order steps by event id. A write takes effect at `appliedAt`, and a read at `readAt`. Both are Infinity for
  * what never happened, so `readAt(read) < appliedAt(write)` says that the read was answered and cannot have seen the
  * write.
+ *
+ * A `Work` is a call of the test, a request or a job. An `Exchange` (a step) is one request that it sent, with the
+ * reply. Its `shape` is its text without the values, which for SQL is in lower case with spaces between the tokens.
  */
 import {
   overlaps,

@@ -1,6 +1,10 @@
 /**
  * The pattern partial-write: a request or job makes one write, or responds with success, and its next write never takes
  * effect. That second write either failed, or was never sent and is known only from other work of the same kind.
+ *
+ * For example, a transfer debits one account, and its process is killed before the credit. Other transfers show that
+ * the credit comes next, so it is the match's `missing` step. Had it been sent in vain, it would have the role
+ * `failed`. A step's `shape` is its text without the values, and `applied` gives the writes that took effect.
  */
 import { endpointName } from "../../../../explain/names.ts";
 import { writesOf, type Exchange, type Work } from "../../../../explain/data/exchange.ts";
@@ -8,7 +12,10 @@ import { treeOf, type Focus } from "../focus.ts";
 import { isEmptyPoll } from "../sources.ts";
 import { applied, isOfBroker, meet, type Match } from "./match.ts";
 
-/** The write that follows `done` in other work, and that this work never completed. */
+/**
+ * The write that follows `done` in other work of the same kind, and that this work never completed. Without `done`, any
+ * write of theirs counts. It prefers a write to what the assertion read.
+ */
 export function missingStep(work: Work, done: Exchange | undefined, focus: Focus): Exchange | undefined {
   const isPeer = (other: Work): boolean =>
     other !== work && other.kind === work.kind && other.request?.shape === work.request?.shape;
@@ -55,10 +62,11 @@ function isRepeatedLater(failed: Exchange, focus: Focus): boolean {
   return failed.protocol !== "file" && focus.works.some(({ exchanges }) => exchanges.some(isRepeat));
 }
 
-/** It made one write, or responded with success, and then died or failed before its next write. */
+/** Matches work that made one write, or responded with success, and then died or failed before its next write. */
 export function* partialWrites(work: Work, focus: Focus): Generator<Match> {
   const { request } = work;
   const status = request?.reply?.type === "status" ? request.reply.status : undefined;
+  // Taking a lock and polling an empty queue do not count as the first write.
   const write = applied(work).findLast((step) => step.lockNs === undefined && !isEmptyPoll(step));
   const hasReportedSuccess = status !== undefined && status < 300;
   if (write === undefined && !hasReportedSuccess) return;

@@ -5,7 +5,14 @@
  *     late:   read x=1                write x=2
  *     early:            write x=5
  *
- * If both read before the other wrote, it may also be a check-then-insert, a write skew or a check-then-act.
+ * If both read before the other wrote, it may also be:
+ *
+ * - check-then-insert: both found nothing, and both inserted or wrote the same row.
+ * - write-skew: they wrote different rows, or both found a range empty.
+ * - check-then-act: any other case, as when both saw a seat as free and both took it.
+ *
+ * The file also has stale-cache (`staleFills`) and expired-lock (`expiredLocks`). `applied` gives a work's writes that
+ * took effect, `readAt` and `appliedAt` are event ids, and `meet` tests whether accesses may touch the same data.
  */
 import { readsOf, writesOf, type Exchange, type Work } from "../../../../explain/data/exchange.ts";
 import type { PatternName } from "../../../../explain/data/story.ts";
@@ -46,13 +53,13 @@ function isComputed(write: Exchange): boolean {
   return storedValues.some((value) => /^(-?\d+(\.\d+)?$|[[{])/.test(value));
 }
 
-/** The columns that an UPDATE assigns. */
+/** The columns that an UPDATE assigns: `a` and `b` for `update t set a = ? , b = ? where …`. */
 function assignedBy({ shape }: Exchange): string[] {
   const setClause = /^update .*? set (.*?)(?: where | returning |$)/.exec(shape)?.[1];
   return setClause?.match(/(?<=^|, )\S+(?= =)/g) ?? [];
 }
 
-/** Two writes that may overlap need not: they may select by different columns, or assign different ones. */
+/** Whether two writes to what may be one row collide. They do not if they select by or assign different columns. */
 function isSameField(write: Exchange, other: Exchange): boolean {
   if (write.protocol !== "sql") return true;
   // An empty list is unknown, and may have any column.
@@ -108,7 +115,7 @@ const lateWatch = (read: Exchange, write: Exchange): Exchange | undefined =>
     return isBetween && shape.startsWith("WATCH ") && read.accesses.some(({ name }) => values.includes(name));
   });
 
-/** `late` wrote after `early`, on the strength of a read from before that. */
+/** Matches each write that `late` made after one of `early`, and based on a read from before that. */
 export function* races(late: Work, early: Work, focus: Focus): Generator<Match> {
   // A race that begins after the last write to the assertion's data cannot have affected that.
   const lastOrder = applied(late).findLast((step) => focus.writes(step))?.order ?? Infinity;

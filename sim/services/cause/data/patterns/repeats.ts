@@ -5,6 +5,10 @@
  * - duplicate: two jobs or requests handle the same item, as after a redelivery, and each makes the write.
  *
  * A repeat counts only if it adds something (an insert, an increment, a new key) to what the assertion read.
+ *
+ * A work is a call of the test, a request or a job. A step's `shape` is its text without the values, and a token is a
+ * word or number in those. A token's author is the work that sent it before any other had it. In a match, `otherWrite`
+ * is the first write and `write` is the repeat.
  */
 import { writesOf, type Exchange, type Work } from "../../../../explain/data/exchange.ts";
 import { shortPath } from "../files.ts";
@@ -129,7 +133,11 @@ export function* retries(work: Work, focus: Focus): Generator<Match> {
   }
 }
 
-/** Whether a value that two works share shows that they handled the same item, and is no constant or equal amount. */
+/**
+ * Whether `token`, which the works of both writes have, shows that they handled the same item. It might also be a
+ * constant or an equal amount. A work's root is the call or job that it goes back to. The first rule that applies
+ * decides, and `/\D/` tests for a token that is more than a number.
+ */
 function isSameItem(token: string, first: Exchange, write: Exchange, focus: Focus): boolean {
   // Separate calls of the test may well ask for the same thing, unless the assertion says otherwise.
   const [firstRoot, secondRoot] = [first, write].map(({ work }) => ancestryOf(work).at(-1));
@@ -173,6 +181,7 @@ export function* duplicates(works: readonly Work[], focus: Focus): Generator<Mat
     }
   }
 
+  // A token that many writes share identifies no item, unless the assertion's message has it.
   const maxGroupSize = Math.max(2, writes.filter(accumulates).length / 4);
   for (const [key, group] of groups) {
     const token = key.slice(0, key.indexOf(" "));

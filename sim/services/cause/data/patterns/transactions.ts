@@ -4,13 +4,18 @@
  * - shared-transaction: two requests use one connection, and one commits or rolls back the other's write.
  * - outside-transaction: a write goes through another connection, and stays when its transaction is lost.
  * - skipped-row: a poller's cursor moves past a row whose insert was not yet committed.
+ *
+ * In a skipped-row, row 7 is inserted but commits after row 8. A poll for `id > 6` returns only row 8, and the next
+ * asks for `id > 8`. A `Work` is a request or a job. A statement's `origin` is the code that sent it, if that is
+ * known. Its `begin` and `commit` are the statements that began and ended its transaction, so `commit` may be a
+ * ROLLBACK.
  */
 import { writesOf, type Exchange, type Work } from "../../../../explain/data/exchange.ts";
 import type { Focus } from "../focus.ts";
 import { hasChanged } from "../../../../wire/sql/transaction.ts";
 import { applied, appliedAt, isRange, readAt, selects, type Match } from "./match.ts";
 
-/** Its statement ran in a transaction that other work ended. Without origins, that may only be a wrong guess of the work. */
+/** Matches a write whose transaction another request ended. It needs an origin, or else its work is only a guess. */
 export function* sharedTransactions(work: Work, focus: Focus): Generator<Match> {
   for (const write of work.exchanges.filter((step) => step.origin !== undefined && focus.writes(step))) {
     const end = write.commit as Exchange | undefined;
