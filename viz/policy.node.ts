@@ -15,6 +15,7 @@ const INLINE = /<(script|style)\b([^>]*)>([^]*?)<\/\1>/g;
 export function withPolicy(page: string, needs: Needs = {}): string {
   const hashes = { script: [] as string[], style: [] as string[] };
   for (const [, element, attributes = "", text = ""] of page.matchAll(INLINE)) {
+    // External scripts and embedded data need no hash.
     if (!/\bsrc=|type="(application\/json|text\/plain)"/.test(attributes)) {
       hashes[element as "script" | "style"].push(hashOf(text));
     }

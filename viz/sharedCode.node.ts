@@ -1,6 +1,9 @@
 /**
  * Builds the page and its worker together. Each script is self-contained, and both begin with the same text: the
  * modules that they share. An exported page has that text once.
+ *
+ * This Vite plugin makes the bundler emit three chunks: page, worker and shared. It then turns the shared chunk into
+ * `const sb_shared = …`, puts that in front of the other two, and replaces their `import` with a destructuring of it.
  */
 import { join } from "node:path";
 import type { Plugin, Rolldown } from "vite";
@@ -8,6 +11,7 @@ import { sourceIndexOf } from "./step/sourceIndex.ts";
 import { BUNDLED_SOURCES } from "./step/wire.ts";
 
 const WORKER_URL = 'new URL("./worker.ts", import.meta.url)';
+/** A minified chunk's first and last statements: `import{a as b}from"./shared.js";` and `export{c as a};`. */
 const IMPORT = /^import\{([^}]*)\}from"[^"]+";/;
 const EXPORT = /export\{([^}]*)\};?\s*$/;
 /** The files in which a handler's code can be. */
@@ -19,7 +23,10 @@ function asConstant({ code }: Rolldown.OutputChunk): string {
   return `const sb_shared=(()=>{"use strict";${code.replace(EXPORT, "")}\nreturn{${names}}})();\n`;
 }
 
-/** Every column stays where it is, so the source map stays valid. */
+/**
+ * The chunk's code, reading `sb_shared` in place of its import. Padding keeps each column, so the source map stays
+ * valid.
+ */
 function withoutImport({ code }: Rolldown.OutputChunk): string {
   const [statement, names] = IMPORT.exec(code)!;
   return `const{${names!.replaceAll(" as ", ":")}}=sb_shared;`.padEnd(statement.length) + code.slice(statement.length);
@@ -46,16 +53,17 @@ export const sharedCode: Plugin = {
       const worker = chunks.find(({ name }) => name === "worker")!;
       const [shared, ...others] = chunks.filter((chunk) => chunk !== page && chunk !== worker);
       if (shared === undefined || others.length > 0) return this.error("the page and its worker must share one chunk");
-      const start = withoutImportMeta(asConstant(shared));
-      page.code = start + withoutImport(page);
-      worker.code = start + withoutImportMeta(withoutImport(worker));
+      const sharedPrefix = withoutImportMeta(asConstant(shared));
+      page.code = sharedPrefix + withoutImport(page);
+      worker.code = sharedPrefix + withoutImportMeta(withoutImport(worker));
       // Of the source maps, only the part that leads from the worker to the protocols is kept.
       const { files, lines } = sourceIndexOf(worker.map!.toString(), (path) => PROTOCOL_FILE.exec(path)?.[0]);
-      const before = start
+      // The shared code now precedes the worker's, so the index gets an empty entry for each of its lines.
+      const prefixLines = sharedPrefix
         .split("\n")
         .slice(1)
         .map(() => []);
-      const source = JSON.stringify({ files, lines: [...before, ...lines] });
+      const source = JSON.stringify({ files, lines: [...prefixLines, ...lines] });
       this.emitFile({ type: "asset", fileName: worker.fileName.replace(/\.js$/, BUNDLED_SOURCES), source });
       for (const name of Object.keys(bundle)) {
         if (name.endsWith(".map") || name === shared.fileName) delete bundle[name];

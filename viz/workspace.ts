@@ -46,10 +46,12 @@ export class Workspace {
   readonly #options: WorkspaceOptions;
   readonly #tabs = h("div", { class: "run-tabs", role: "region", "aria-label": "Runs" });
   #runs: readonly OpenRun[] = [];
+  /** The latest run that was shown. It stays set while a paper covers it, and is run b during a comparison. */
   #shown: OpenRun | undefined;
   #papers: readonly Paper[] = [];
   /** The paper that is shown in place of a run, if any. */
   #paper: Paper | undefined;
+  /** The side-by-side comparison, while one is shown. */
   #beside: { readonly runs: readonly [OpenRun, OpenRun]; readonly comparison: Comparison } | undefined;
   /** Ends the comparison that is shown or in progress. */
   #comparing = new AbortController();
@@ -250,6 +252,7 @@ export class Workspace {
     return [shown, others.findLast((other) => parentAmong(other, this.#runs, nameOf) === shown) ?? others.at(-1)];
   }
 
+  /** Shows a run because the user chose it, and so also updates the URL. */
   #choose(run: OpenRun): void {
     this.#showRun(run);
     this.#options.onShow(run.address);

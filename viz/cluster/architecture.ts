@@ -1,6 +1,10 @@
 /**
  * An architecture as boxes and arrows, over the drawing of its nodes. Services are in one column and models in another,
  * so that no arrow crosses a box.
+ *
+ * A box is one component with all its nodes. It is either a service or a "model": a store, cache, topic or queue. An
+ * arrow is labelled with its backlog, such as "3 calls". Construct the map, attach it with `cover`, and then call
+ * `update` whenever the nodes' state changes.
  */
 import { countOf, formatCount } from "../../sim/text/units.ts";
 import type { ArchitectureBox } from "../../sim/trace/architecture.ts";
@@ -50,7 +54,10 @@ export class ArchitectureMap {
     for (const element of [this.#sheet, ...columns.flat()]) observer.observe(element);
   }
 
-  /** The parent gets classes, because a bare `:has()` makes the browser restyle the whole page after each change. */
+  /**
+   * Attaches the map on top of the drawing in `parent`. The parent gets classes, because a bare `:has()` makes the
+   * browser restyle the whole page after each change.
+   */
   cover(parent: Element): void {
     parent.classList.add("has-boxes", "shows-boxes");
     document.body.classList.add("on-boxes");
@@ -71,6 +78,7 @@ export class ArchitectureMap {
     return h("div", { class: "segmented" }, ...buttons);
   }
 
+  /** Builds one box's elements. `source` names the box that it follows, if any. */
   #figureOf(
     box: ArchitectureBox,
     { roles = [] }: StateHeader,
@@ -102,6 +110,7 @@ export class ArchitectureMap {
     const nodeCuts = cuts.filter(([from, to]) => from < length && to < length);
     // An undirected link is stored in both directions, as `from * length + to`.
     const cutLinks = new Set(nodeCuts.flatMap(([from, to]) => [from * length + to, to * length + from]));
+    // A running node counts as partitioned if it is outside the largest connected group.
     const largestGroup = groupsUnder(cutLinks, length, length).reduce((a, b) => (b.length > a.length ? b : a));
     this.#drawBoxes(backlogs, (node) =>
       statusOf(node) === "up" && !largestGroup.includes(node) ? "partitioned" : statusOf(node),
@@ -176,6 +185,7 @@ export class ArchitectureMap {
       return straight({ x: middle, y: from.offsetTop + from.offsetHeight }, { x: middle, y: to.offsetTop });
     }
 
+    // Boxes in one column that are not neighbours: bend out to the left, from below the middle to above the middle.
     const start = { x, y: from.offsetTop + from.offsetHeight * 0.7 };
     const end = { x, y: to.offsetTop + to.offsetHeight * 0.3 };
     return [start, { x: x - BEND, y: (start.y + end.y) / 2 }, end];

@@ -47,16 +47,17 @@ export function placedFaults({ faults, header: { nodes, clients }, points, isCut
 
   return faults.flatMap(({ kind, data = {}, isNamed }): PlacedFault[] => {
     const look = faultLook(kind, data, nodes);
-    const [near = [], far = []] = (data.groups ?? [data.nodes, nodes]).map(endpointNumbers);
+    // The fault affects the links between its first two groups or, without groups, between its nodes and all nodes.
+    const [firstSide = [], secondSide = []] = (data.groups ?? [data.nodes, nodes]).map(endpointNumbers);
     // If both sides have nodes, the links to clients are left out.
-    const hasNodes = [near, far].every((side) => side.some((at) => at < nodes.length));
+    const hasNodes = [firstSide, secondSide].every((side) => side.some((at) => at < nodes.length));
     const affectsLinks = look.link || kind === "block";
-    const pairs = affectsLinks ? near.flatMap((a) => far.map((b) => [a, b] as const)) : [];
+    const pairs = affectsLinks ? firstSide.flatMap((a) => secondSide.map((b) => [a, b] as const)) : [];
     const distinctLinks = pairs.filter(([a, b]) => {
       if (a === b) return false;
       const involvesClient = Math.max(a, b) >= nodes.length;
       if (hasNodes && involvesClient) return false;
-      const isListedInReverse = a > b && near.includes(b) && far.includes(a);
+      const isListedInReverse = a > b && firstSide.includes(b) && secondSide.includes(a);
       return !isListedInReverse;
     });
     const links = distinctLinks.length > MOST_LINKS ? [] : distinctLinks;
@@ -67,12 +68,16 @@ export function placedFaults({ faults, header: { nodes, clients }, points, isCut
     const isCutBothWays = kind === "block" && links.length === 1 && isCut?.(to, from);
     if (isCutBothWays) return from < to ? [{ ...placed, words: "link cut" }] : [];
 
+    // A link fault with no link to draw, as when there are too many, marks its endpoints instead.
     const needsBadge = look.link && links.length === 0;
     return [needsBadge ? { ...placed, badge: "other" } : placed];
   });
 }
 
-/** `at` counts from the middle of the link, of which `half` pixels on each side stay free for the shape. */
+/**
+ * The shape that interrupts a faulty link. `at(ahead, aside)` is the point so many pixels along and across the link,
+ * from the shape's centre. The link's line stops `half` pixels before that centre, on each side.
+ */
 const SHAPES: Record<LinkShape, { half: number; path(at: (ahead: number, aside?: number) => Spot): string }> = {
   loss: { half: 9, path: (at) => cross(at(0), 4) },
   delay: {
@@ -129,6 +134,7 @@ export function faultBadges(
       fault.targets.map((node) => {
         const nth = counts.get(node) ?? 0;
         const { x, y } = points[node]!;
+        // Four slots around the rim. The first two face the nearer edge of the drawing.
         const side = x < space.bounds.right / 2 - 1 ? -1 : 1;
         const angle = [-0.5, 0.5, Math.PI - 0.5, Math.PI + 0.5][nth % 4]!;
         const at = { x: x + side * (radius + 5) * Math.cos(angle), y: y + (radius + 5) * Math.sin(angle) };

@@ -45,7 +45,10 @@ export interface Scene extends Topology {
   readonly zoneLinks?: readonly SVGElement[];
 }
 
-/** `space` already contains the nodes and their labels. `under` is drawn below the nodes, and `over` above them. */
+/**
+ * Returns the elements to draw below the nodes (`under`) and above them (`over`). `space` records the rectangles and
+ * lines that labels must avoid. It must already contain the nodes and their labels, and this adds what it draws.
+ */
 export function groundOf(scene: Scene, space: LabelSpace): { under: SVGElement[]; over: SVGElement[] } {
   const { sides, areas = [], zoneLinks = [], ring } = scene;
   const faults = placedFaults(scene);
@@ -69,7 +72,8 @@ export function groundOf(scene: Scene, space: LabelSpace): { under: SVGElement[]
     ...faults.flatMap((fault) => faultyLinks(fault, scene, space)),
   ];
 
-  // The words also avoid the links on which a selection's messages may appear.
+  // The faults' labels also avoid the links on which a selection's messages may appear. These lines are not drawn,
+  // so they are removed again once the labels are placed.
   const nodes = scene.points.slice(0, Math.min(scene.header.nodes.length, MOST_AVOIDED));
   const lineCount = space.lines.length;
   space.lines.push(...nodes.flatMap((a, at) => nodes.slice(0, at).map((b) => [a, b] as const)));
@@ -96,6 +100,7 @@ function wallOf(
   if (ring === undefined || bridge === undefined || otherBridges.length > 0) return undefined;
 
   const start = points[bridge]!;
+  // The wall runs from the bridge node through the ring's centre. The cross product's sign gives a point's side of it.
   const sideOf = ({ x, y }: Point): number =>
     Math.sign(Math.round((ring.centre.x - start.x) * (y - start.y) - (ring.centre.y - start.y) * (x - start.x)));
   const separates = links.every(({ from, to, kind }) => {
@@ -107,6 +112,7 @@ function wallOf(
 
 /** The convex hull of the boxes, with a margin and rounded corners. */
 function fenceOf(boxes: readonly Rectangle[], space: LabelSpace): SVGElement {
+  // Each box contributes 16 points: four on a quarter circle at each of its corners.
   const corners = boxes.flatMap(({ left, right, top, bottom }) =>
     Array.from({ length: 16 }, (_, step): [number, number] => {
       const angle = ((step + 0.5) * Math.PI) / 8;

@@ -1,4 +1,7 @@
-/** A few words in the nearest free space of a cluster's drawing. */
+/**
+ * Places a short label in the free space of a cluster's drawing. The "subject" is the point that the label describes.
+ * `space` records the rectangles and lines that are already drawn, and each placed label is added to it.
+ */
 import { along, polyline, LabelSpace, type Spot } from "../../sim/explain/figure/shapes.ts";
 import { s } from "../dom.ts";
 import { textWidth } from "../theme.ts";
@@ -11,6 +14,7 @@ const BANDS = [
   [30, 50, 66],
   [80, 100, 125],
 ];
+/** Sixteen directions from the subject, in order of preference: horizontal first, and diagonal last. */
 const ANGLES = [0, 8, 1, 7, 15, 9, 12, 4, 2, 6, 14, 10, 3, 5, 13, 11].map((step) => (step * Math.PI) / 8);
 
 /** Splits the text at the space nearest to its middle. */
@@ -21,7 +25,10 @@ function inTwoLines(text: string): string[] {
   return middle === undefined ? [text] : [text.slice(0, middle + 1), text.slice(middle + 1)];
 }
 
-/** A line leads to the subject if the label is far from it, or nearer to one of `others`. Empty if there is no room. */
+/**
+ * Returns a label with the CSS class `kind` near the subject, or nothing if there is no room. Outside the nearest
+ * band, a leader line joins it to the subject. `others` are points that it must not appear to describe.
+ */
 export function labelNear(
   text: string,
   subject: Spot,
@@ -71,8 +78,12 @@ export function labelNear(
   return [];
 }
 
-/** On its own arrow, or else with a line that leads there, so that it is never read as another arrow's name. */
+/**
+ * Labels the arrow from `from` to `to`. The label goes on the arrow, or else gets a leader line, so that it is never
+ * read as another arrow's name.
+ */
 export function labelOn(text: string, from: Spot, to: Spot, space: LabelSpace, kind: string): SVGElement[] {
+  // The same space without this arrow's own line, which the label may cover.
   const others = new LabelSpace(
     space.bounds,
     space.taken,

@@ -30,6 +30,7 @@ export function mechanismMarks(
   places: Places,
   space: LabelSpace,
 ): SVGElement[] {
+  // `events` has the numbers of a message's send, and of its delivery or drop.
   const sent = messages.filter(({ events }) => events[0] <= session.event);
   const latestByLink = new Map(sent.map((message) => [[message.from, message.to].sort().join(" "), message]));
   // One label for each message name. The empty key is for a missing message that was dropped.
@@ -44,6 +45,7 @@ export function mechanismMarks(
       const isDropped = hasEnded && fate === "dropped";
       const hasArrow = role !== "round" || run.nodes.length <= ARROWS_UP_TO;
 
+      // In flight, the arrow grows from 30% to 90% of the link. Without a known duration it stays at half.
       let progress = 0.5;
       if (hasEnded) progress = 1;
       else if (untilNs > fromNs) progress = 0.3 + (0.6 * (session.timeNs - fromNs)) / (untilNs - fromNs);

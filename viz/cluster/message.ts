@@ -9,6 +9,7 @@ export interface MessageLook {
   readonly color: string;
   readonly isReply: boolean;
   readonly isLost?: boolean;
+  /** For a vote: whether it is granted, which replaces the dot with a mark. Undefined for other messages. */
   readonly grants?: boolean | undefined;
   /** From its sender to its receiver. */
   readonly heading?: Spot;
@@ -20,9 +21,9 @@ export class MessageMark {
   readonly group = s("g", {}, this.#head, this.#dot);
 
   draw({ color, isReply, isLost, grants, heading }: MessageLook): this {
-    const isMarked = grants !== undefined && !isLost;
-    const radius = isMarked ? 6.5 : 4;
-    const corners =
+    const showsVote = grants !== undefined && !isLost;
+    const radius = showsVote ? 6.5 : 4;
+    const arrowheadCorners =
       heading &&
       !isLost &&
       [
@@ -31,17 +32,17 @@ export class MessageMark {
         [2, 4],
       ].map(([ahead, aside]) => along(ORIGIN, heading, 0, radius + ahead!, aside));
     let kind = "message-dot";
-    if (isMarked) kind = `grant-mark${grants ? "" : " is-denied"}`;
+    if (showsVote) kind = `grant-mark${grants ? "" : " is-denied"}`;
     else if (isLost) kind += " is-lost";
     else if (isReply) kind += " is-reply";
 
     setAttribute(this.group, "style", `--color: var(${color})`);
-    setAttribute(this.#head, "d", corners ? polyline(...corners) : "");
+    setAttribute(this.#head, "d", arrowheadCorners ? polyline(...arrowheadCorners) : "");
     setAttribute(this.#dot, "class", kind);
     setAttribute(
       this.#dot,
       "d",
-      isLost ? cross(ORIGIN, radius) : circle(ORIGIN, radius) + (isMarked ? grantMark(ORIGIN, grants) : ""),
+      isLost ? cross(ORIGIN, radius) : circle(ORIGIN, radius) + (showsVote ? grantMark(ORIGIN, grants) : ""),
     );
     return this;
   }

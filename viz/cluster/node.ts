@@ -27,6 +27,7 @@ export interface NodeLook {
   readonly timerLeft?: number;
   /** Default: its term's. */
   readonly hue?: string | undefined;
+  /** The node's status, role and term at this time. Without one, the node is drawn as down. */
   readonly span: Span | undefined;
   /** The font size of the name in its disc, or 0 if there is no room for the name. */
   readonly nameSize: number;
@@ -135,7 +136,7 @@ export class NodeMark {
     setAttribute(this.group, "aria-pressed", String(isSelected));
   }
 
-  /** Its disc, and its labels if it has any. */
+  /** The rectangles that its disc and its labels occupy. Valid only after `draw`. */
   get footprint(): Rectangle[] {
     const { place, radius, isAbove = false, shift = 0, name, role, progress, figure } = this.#look;
     const width = Math.max(
@@ -216,6 +217,7 @@ export function elementOf(
   return s("rect", { class: is, x, y: top + y, width, height, rx: is.startsWith("copy") ? 4 : 1 });
 }
 
+/** A sentence on the node's status, followed by its role if it is up and has one. */
 export function inWords(name: string, span: Span | undefined): string {
   const role = span?.status === "up" ? roleTexts(span)[0] : "";
   return `${statusSentence(name, span)}${role === "" || role === undefined ? "" : `, ${role}`}`;

@@ -1,10 +1,16 @@
-/** Nodes on one ring, with their labels on its outside, so that links and faults have the inside. */
+/**
+ * Places nodes on one ring, with their labels on its outside, so that links and faults have the inside.
+ *
+ * The caller passes "offers": alternative sizes for a node's block of labels (`Said`), in order of preference. For each
+ * offer, `arrangeRing` shrinks the discs until nothing overlaps. The result's `said` is the index of the offer used.
+ */
 import { intersects, rectangleAt, type Rectangle, type Spot } from "../../sim/explain/figure/shapes.ts";
 import type { Area } from "../model/layout/areas.ts";
 import type { Arrangement, Said } from "../model/layout/arrange.ts";
 import { homeAngle } from "../model/layout/cluster.ts";
 
 const MOST_RADIUS = 22;
+/** The clear margin around a disc, in pixels. */
 const HALO = 5;
 /** The largest ratio of the ring's width to its height. */
 const FLATTEST = 1.35;
@@ -26,6 +32,7 @@ export function ringOrder(sides: readonly (readonly number[])[], count: number):
   return sides.every(isArc) ? Array.from({ length: count }, (_, node) => node) : sides.flat();
 }
 
+/** The rectangle of a node's labels, directly above or below its disc. */
 export function labelBox(
   { x, y }: Spot,
   radius: number,
@@ -37,6 +44,7 @@ export function labelBox(
 
 /** Arranges the nodes with the first size of labels in `offers` that fits. Returns undefined if none does. */
 export function arrangeRing(order: readonly number[], room: Area, offers: readonly Said[]): Ring | undefined {
+  // Two nodes are turned by a quarter, so that they are side by side.
   const angles = order.map(
     (_, node) => homeAngle(order.indexOf(node), order.length) - (order.length === 2 ? Math.PI / 2 : 0),
   );
@@ -47,10 +55,11 @@ export function arrangeRing(order: readonly number[], room: Area, offers: readon
   for (const [offerIndex, offer] of offers.entries()) {
     const leastRadius = Math.max(offer.leastRadius, offer.height > 0 ? 17 : 0);
     for (let radius = MOST_RADIUS; radius >= leastRadius; radius -= 1) {
-      const half = Math.max(radius + HALO, offer.width / 2 + 2);
-      const reach = radius + HALO + offer.height;
-      const maxRadiusX = (room.width / 2 - half) / Math.max(0.5, ...angles.map(Math.cos));
-      const maxRadiusY = (room.height - 2 * reach) / Math.max(1, lowest - highest);
+      const halfWidth = Math.max(radius + HALO, offer.width / 2 + 2);
+      const verticalReach = radius + HALO + offer.height;
+      // The ring is the largest ellipse that fits the room, never taller than wide, and no flatter than `FLATTEST`.
+      const maxRadiusX = (room.width / 2 - halfWidth) / Math.max(0.5, ...angles.map(Math.cos));
+      const maxRadiusY = (room.height - 2 * verticalReach) / Math.max(1, lowest - highest);
       const rx = Math.min(maxRadiusX, FLATTEST * maxRadiusY);
       const ry = Math.min(maxRadiusY, maxRadiusX);
 
@@ -70,7 +79,7 @@ export function arrangeRing(order: readonly number[], room: Area, offers: readon
 
       const shifts = places.map(({ x }) => {
         const fromMiddle = x - room.left - room.width / 2;
-        const shift = Math.min(room.width / 2 - Math.abs(fromMiddle) - half, half - radius - HALO);
+        const shift = Math.min(room.width / 2 - Math.abs(fromMiddle) - halfWidth, halfWidth - radius - HALO);
         return Math.sign(Math.round(fromMiddle)) * Math.max(0, shift);
       });
 
@@ -80,10 +89,11 @@ export function arrangeRing(order: readonly number[], room: Area, offers: readon
           radius,
           said: offerIndex,
           isAbove,
+          // Labels near the top or bottom of the ring stay centred on their discs.
           shifts: shifts.map((shift, node) => (Math.abs(Math.sin(angles[node]!)) < 0.7 ? shift : 0)),
-          half,
+          half: halfWidth,
           above: radius + HALO,
-          below: reach,
+          below: verticalReach,
         };
       }
     }

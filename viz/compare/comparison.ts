@@ -1,7 +1,8 @@
 /**
  * Shows two runs side by side at one virtual time: both figures, both clusters and, on request, all events in one list.
  * A "side" is one of the runs. The "lead" is the longer run, whose session drives playback for both. The "parting" is
- * the point at which the runs diverge, and a "row" is a position in the merged list of their events.
+ * the point at which the runs diverge, and a "row" is a position in the merged list of their events. A run's "figure"
+ * is its summary chart, and its `story` is what indexing found in its trace, such as the header and the faults.
  */
 import { h, iconButton } from "../dom.ts";
 import { parseAddress } from "../model/navigation/address.ts";
@@ -38,6 +39,7 @@ const LONGEST_FRAME_MS = 100;
 const AROUND = 24;
 
 export interface ComparedRun {
+  /** Identifies the run in the page's URL. */
   readonly address: string;
   readonly viewer: Viewer;
   readonly actions: PageActions;
@@ -79,6 +81,7 @@ export class Comparison {
   );
   readonly #closed: AbortSignal;
   readonly #observer = new ResizeObserver(() => this.#resize());
+  /** The selected node and the drawn key, as last shared between the sides. A side that differs has just changed. */
   #selected: number | undefined;
   #key: string | undefined;
   #frame = 0;
@@ -153,6 +156,7 @@ export class Comparison {
     useLabelsOf([a.run.story.header, b.run.story.header]);
     document.title = `${a.run.story.header.scenario} and ${b.run.story.header.scenario} · Splitbrain`;
 
+    // Each later move overrides the earlier ones, so a time in the URL wins.
     this.#goToDivergence();
     const fault = this.#firstFault();
     if (fault !== undefined) this.#goToFault(fault);
@@ -186,6 +190,7 @@ export class Comparison {
       n: () => this.#goToDifference(1),
       N: () => this.#goToDifference(-1),
       p: () => this.#showDivergence(),
+      // Swallowed, so that the lead's viewer does not act on it.
       x: () => {},
     };
     const act = shortcuts[event.key];
@@ -266,6 +271,7 @@ export class Comparison {
   /** Without a fault, a run and its changed copy open at the failure, if they have diverged by then. */
   #goToFailure(): void {
     const failing = this.#sides.find(({ run }) => run.story.summary !== undefined && run.story.summary.kind !== "none");
+    // `focus` is the index of the summary's main step.
     const { steps = [], focus = -1 } = failing?.run.story.summary ?? {};
     const failure = steps[focus];
     if (failing === undefined || failure === undefined) return;
@@ -343,9 +349,9 @@ export class Comparison {
 
   /** A node that is selected in one run is selected in the other, too. */
   #selectInBoth(): void {
-    const chosen = this.#sides.find(({ session }) => session.selectedNode !== this.#selected);
-    if (chosen === undefined) return;
-    this.#selected = chosen.session.selectedNode;
+    const changedSide = this.#sides.find(({ session }) => session.selectedNode !== this.#selected);
+    if (changedSide === undefined) return;
+    this.#selected = changedSide.session.selectedNode;
     for (const { session, run } of this.#sides) {
       session.selectedNode =
         this.#selected !== undefined && this.#selected < run.nodes.length ? this.#selected : undefined;
@@ -354,9 +360,9 @@ export class Comparison {
 
   /** A key that is chosen in one run has its replicas drawn in the other, too. */
   #drawKeyInBoth(): void {
-    const chosen = this.#sides.find(({ key }) => key !== this.#key);
-    if (chosen === undefined) return;
-    this.#key = chosen.key;
+    const changedSide = this.#sides.find(({ key }) => key !== this.#key);
+    if (changedSide === undefined) return;
+    this.#key = changedSide.key;
     for (const side of this.#sides) side.key = this.#key;
     this.#invalidate();
   }

@@ -25,25 +25,29 @@ const SHOWN_IN_FIGURES = /^(availability|unavailable\.\w+|outages\.\w+|writes\.l
 
 const openings = { better: "The change helped", worse: "The change made it worse", mixed: "The change is a trade-off" };
 
-/** `drawn`: how the runs' figures differ. `isChange`: the second run was derived from the first. */
+/**
+ * `figureDifferences`: how the runs' figures (summary charts) differ. `isChange`: the second run was derived from the
+ * first. `names`: what the headline calls two runs that are not related in that way.
+ */
 export function effectOf(
   a: RunOutcome,
   b: RunOutcome,
-  drawn: readonly Difference[],
+  figureDifferences: readonly Difference[],
   isChange: boolean,
   names = PLAIN_NAMES,
 ): Effect {
+  // A check that has a metric's name is a limit on that metric, so it is compared by value and not by verdict.
   const isMetric = (name: string): boolean => (measurementOf(a, name) ?? measurementOf(b, name)) !== undefined;
   const checkNames = [...new Set([...a.checks, ...b.checks].map(({ name }) => name))];
   const losses = Object.keys({ ...a.metrics, ...b.metrics }).filter((name) => isLoss(name, a) || isLoss(name, b));
   const differences = [
     ...checkNames.filter((name) => !isMetric(name)).flatMap((name) => verdictDifference(name, a, b)),
-    ...drawn,
+    ...figureDifferences,
     ...[...new Set([...checkNames.filter(isMetric), ...losses])].flatMap((name) => metricDifference(name, a, b)),
   ];
 
   const [first] = differences;
-  if (first === undefined) return { result: "same", headline: unchanged(a, b, isChange), differences };
+  if (first === undefined) return { result: "same", headline: unchangedHeadline(a, b, isChange), differences };
 
   const opposite = differences.find(({ isGain }) => isGain !== first.isGain);
   let result: Effect["result"] = first.isGain ? "better" : "worse";
@@ -53,7 +57,7 @@ export function effectOf(
 }
 
 /** The headline for two runs without a clear difference. */
-function unchanged(a: RunOutcome, b: RunOutcome, isChange: boolean): string {
+function unchangedHeadline(a: RunOutcome, b: RunOutcome, isChange: boolean): string {
   const isUndecided = (run: RunOutcome): boolean =>
     run.checks.length === 0 || run.checks.some(({ status }) => status === "unknown");
   if (isUndecided(a) || isUndecided(b)) return "No clear difference: not every check has a verdict in both runs.";
@@ -65,7 +69,7 @@ function unchanged(a: RunOutcome, b: RunOutcome, isChange: boolean): string {
   return isChange ? "The change made no clear difference." : "There is no clear difference between the outcomes.";
 }
 
-/** Harmful events that the protocol counts, such as duplicates. */
+/** Whether a metric counts harmful events, such as duplicates, and is above zero in this run. */
 function isLoss(name: string, run: RunOutcome): boolean {
   const { value, better } = measurementOf(run, name) ?? {};
   return /\.(count|falseAlarms)$/.test(name) && better === "lower" && (value ?? 0) > 0;

@@ -11,6 +11,10 @@ import type { Panel } from "../view.ts";
 import { PLAIN_NAMES, type RunNames } from "./settings.ts";
 import type { Side } from "./side.ts";
 
+/**
+ * `lead` is the longer run's session, which sets the playhead. `trade` has the summary's sentences. Dragging moves the
+ * playhead, and a press also selects the operation or numbered step under the pointer.
+ */
 export function figuresPanel(sides: readonly Side[], lead: Session, names: RunNames, trade: string[]): Panel {
   const runs = sides.map(({ run, name }, at) => ({
     figure: figureIn(run),

@@ -19,8 +19,11 @@ export function partingSentence({ event, timeNs, a, b }: Difference): string {
 }
 
 /**
- * Describes the first differing events, omitting one that was merely displaced by the other run's. A side's
- * `counterpart` is its own version of the other side's event.
+ * Describes the first differing events. Of each side, `here` is its event at the divergence (null if the run has
+ * ended), and `counterpart` is its own version of the other side's event (null if none was found).
+ *
+ * An event that was merely displaced is omitted. If run b adds a crash just before a delivery, run a's `here` is that
+ * delivery, and run b has it too at the same time. So only the crash is described.
  */
 function divergenceText(a: SideOfDifference, b: SideOfDifference): string {
   if (a.here === null || b.here === null) {

@@ -207,11 +207,13 @@ function itemsOf(merged: Merged, unfolded: ReadonlySet<number>): Int32Array {
   const items: number[] = [];
   let row = 0;
   while (row < merged.count) {
+    // All rows before `merged.from`, the divergence, are identical and need no check.
     let next = row < merged.from ? merged.from : row;
     while (next < merged.count && merged.likenessAt(next) === "same") next += 1;
     if (next - row >= FOLDED_FROM && !unfolded.has(row)) items.push(row);
     else for (let at = row; at < next; at += 1) items.push(at);
     row = next;
+    // The row that ended the identical sequence differs, and is an item by itself.
     if (row < merged.count) items.push(row);
     row += 1;
   }

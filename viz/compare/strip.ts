@@ -1,4 +1,8 @@
-/** The timeline lanes of one of two runs, with marks on the events that are missing or different in the other run. */
+/**
+ * The timeline lanes of one of two compared runs, with marks on the events that are missing or different in the other
+ * run. An event's "likeness" says how it compares: `alone` has no match there, and `changed` has one with other fields.
+ * `lead` is the longer run's session, whose time window both strips show. `partingNs` is when the runs diverge.
+ */
 import { h } from "../dom.ts";
 import type { Session } from "../model/navigation/session.ts";
 import { withAllLanes } from "../panels/plot/outline.ts";
@@ -21,6 +25,7 @@ export class Strip {
   readonly #lead: Session;
   readonly #merged: Merged;
   readonly #partingNs: number;
+  /** The inputs of the last paint, so that an unchanged canvas is not painted again. */
   #painted = "";
 
   constructor(side: Side, lead: Session, merged: Merged, partingNs: number) {
@@ -29,6 +34,7 @@ export class Strip {
     this.#merged = merged;
     this.#partingNs = partingNs;
 
+    // Only the lanes are wanted, so the other parts of the run's figure are emptied.
     const lanes = {
       ...withAllLanes(side.run),
       rows: [],
@@ -56,13 +62,13 @@ export class Strip {
   }
 
   update(): void {
-    const key = `${this.#lead.window} ${this.#side.run.pages.arrivals} ${this.#side.session.selectedNode}`;
-    if (key !== this.#painted) {
+    const paintKey = `${this.#lead.window} ${this.#side.run.pages.arrivals} ${this.#side.session.selectedNode}`;
+    if (paintKey !== this.#painted) {
       const picture = this.field.paint(paintEvents);
       this.#paintFold(picture);
       this.#paintDifferences(picture);
     }
-    this.#painted = key;
+    this.#painted = paintKey;
     this.field.update();
   }
 
@@ -92,6 +98,7 @@ export class Strip {
     context.setLineDash([]);
   }
 
+  /** Marks each differing event in view, and draws a histogram of them below the lanes, in columns of 2 pixels. */
   #paintDifferences(picture: Picture): void {
     const { name } = this.#side;
     const { context, lanes, lastEvent, width } = picture;
@@ -122,6 +129,7 @@ export class Strip {
       }
     });
 
+    // If there are too many marks, only the event at the divergence keeps its own.
     const shown = marks.length > MARKS_UP_TO ? marks.slice(0, 1).filter((event) => event === this.#merged.from) : marks;
     for (const event of shown) {
       const y = eventYOf(picture, event);

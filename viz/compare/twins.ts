@@ -28,10 +28,13 @@ const ignoredFields: ReadonlySet<string> = new Set([
 
 const codeOf = (likeness: Likeness): number => likenesses.indexOf(likeness);
 
-/** Matches the events from `from` on, which is the first that differs. */
+/**
+ * Matches the events from `from` on, which is the first that differs. For each run it returns two arrays, indexed by
+ * `event - from`: the number of the event's twin (or `NONE`), and a code for how alike the two are.
+ */
 export function twinsOf(a: EventLookup, b: EventLookup, from: number, most = MOST_EVENTS): Twins {
-  const ofA = sideFor(a, from, most);
-  const ofB = sideFor(b, from, most);
+  const ofA = unmatchedSide(a, from, most);
+  const ofB = unmatchedSide(b, from, most);
   const unmatchedInA = new Map<string, number[]>();
   const keysA = new EventKeys(from, (event) => event);
   const keysB = new EventKeys(from, (event) => ofB.twin[event - from] ?? NONE);
@@ -57,7 +60,7 @@ export function twinsOf(a: EventLookup, b: EventLookup, from: number, most = MOS
   return { from, a: ofA, b: ofB };
 }
 
-function sideFor({ count }: EventLookup, from: number, most: number): SideTwins {
+function unmatchedSide({ count }: EventLookup, from: number, most: number): SideTwins {
   const length = Math.max(0, Math.min(most, count - from));
   return { twin: new Int32Array(length).fill(NONE), likeness: new Uint8Array(length).fill(codeOf("alone")) };
 }
@@ -75,9 +78,9 @@ class EventKeys {
   /** The invocation event of each operation that began after the runs diverged. */
   readonly #begun = new Map<number, number>();
 
-  constructor(from: number, known: (event: number) => number) {
+  constructor(from: number, toFirstRun: (event: number) => number) {
     this.#from = from;
-    this.#known = known;
+    this.#known = toFirstRun;
   }
 
   /** An event's key, or undefined if its cause has no twin. */
@@ -91,8 +94,8 @@ class EventKeys {
     if (completionKinds.has(kind)) {
       const begin = this.#begun.get(operation);
       if (begin === undefined) return `end of ${operation}`;
-      const known = this.#known(begin);
-      return known === NONE ? undefined : `end from ${known}`;
+      const beginInFirstRun = this.#known(begin);
+      return beginInFirstRun === NONE ? undefined : `end from ${beginInFirstRun}`;
     }
     // A scheduled fault is matched by its time, because others may have been added before it.
     if (event.cause === NONE) {
@@ -100,6 +103,7 @@ class EventKeys {
     }
     const cause = event.cause < this.#from ? event.cause : this.#known(event.cause);
     if (cause === NONE) return undefined;
+    // A message's delivery and its drop have one key, so they match even if only one run loses the message.
     return kind === "deliver" || kind === "drop"
       ? `way of ${cause}`
       : `${kind} ${cause} ${node} ${peer} ${name} ${key}`;

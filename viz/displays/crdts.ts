@@ -17,9 +17,9 @@ import {
 import { formatInstant } from "../../sim/text/times.ts";
 import { setDifferences } from "../drawing/sets.ts";
 
-/** Shortens the replica ids in a tag. */
-type Tag = (id: string) => string;
-type Column = (payload: any, tag: Tag) => string[];
+/** Shortens the replica ids in a tag: `n1.4711:2` becomes `n1#2`. */
+type TagShortener = (id: string) => string;
+type Column = (payload: any, tag: TagShortener) => string[];
 type Columns = { readonly [title: string]: Column };
 
 const MOST_KEYS = 3;
@@ -29,7 +29,7 @@ const FEW_ELEMENTS = 4;
 const MOST_ELEMENTS = 40;
 
 /** A replica's id is its node and a random number. The number matters only if a node has had several. */
-function tagsIn({ nodes }: Snapshot): Tag {
+function tagsIn({ nodes }: Snapshot): TagShortener {
   const ids = [...new Set(nodes.flatMap(({ state }) => keysOf(state["seen"])))];
   const nodeOf = (id: string): string => id.replace(/\.\d+$/, "");
   const short = (id: string): string =>
@@ -45,6 +45,7 @@ function tablesOf(columns: Columns, snapshot: Snapshot): Table[] {
   const chosen = keys.toSorted((a, b) => Number(b === selected) - Number(a === selected)).slice(0, MOST_KEYS);
   if (chosen.length === 0) return [{ title: "Replicas", columns: [], rows: [], empty: "No updates yet." }];
 
+  // `values` has what a read returns, and `objects` has the payloads. Without payloads, only the values are shown.
   const recorded = nodes.some(({ state }) => state["objects"]) ? columns : {};
   const tables = chosen.map((key) => {
     const rows = nodes.map((node) => {

@@ -14,9 +14,11 @@ import {
 
 const LAST_RECORDS = 4;
 
+/** Kafka's internal topics, such as `__consumer_offsets`, start with an underscore. */
 const isInternal = (partition: string): boolean => partition.startsWith("_");
 const recordText = ({ key, value }: Data): string => `${key}\u00a0=\u00a0${plainText(value, "", 24)}`;
 
+/** A batch of a log has a transaction's marker, an entry of an internal topic, or ordinary records. */
 function batchText({ records, marker, entry }: Data): string {
   if (marker) return `${marker.outcome} marker`;
   if (entry) return entry.offsets ? `offsets of ${entry.group}` : plainText(entry, "", 40);
@@ -70,6 +72,7 @@ export const kafka: Display = {
     if (field === "metadata/log") return entry.command?.f === "update" ? metadataText(entry.command.value) : undefined;
     return entry.offset === undefined ? undefined : batchText(entry);
   },
+  // The label beside a node: the partitions that it believes it leads, or else just "broker".
   caption({ name, state }, nodes) {
     const claimed = keysOf(state["partitions"]).filter(
       (partition) => state["partitions"][partition].leader === name && !isInternal(partition),

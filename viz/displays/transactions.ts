@@ -86,7 +86,10 @@ function recentRequests({ field }: Shard): Data[] {
 
 const signed = (amount: number): string => `${amount < 0 ? "−" : "+"}${Math.abs(amount)}`;
 
-/** A transaction's steps, such as `read k1, k2 = 5`. More than two steps that all read are only counted. */
+/**
+ * A transaction's steps, each `[function, key, value]`, as `read k1, k2 = 5`. Three or more reads alone are
+ * counted.
+ */
 function stepsText(steps: readonly any[]): string {
   if (steps.length > 2 && steps.every(([f]) => f === "r")) return `read ${countOf(steps.length, "key")}`;
   const texts = steps.map(([f, key, value]) => {

@@ -17,6 +17,7 @@ export interface Backlogs {
   readonly arrows: readonly (ArchitectureArrow & { readonly count: number })[];
 }
 
+/** Each node's state, by field name. A store, cache, topic or queue prefixes its fields, as in `orders/log`. */
 type Nodes = readonly Fields[];
 
 const valuesOf = (nodes: Nodes, field: string): unknown[] => nodes.map((fields) => fields.get(field));
@@ -31,6 +32,7 @@ function recordsBehind({ from, to }: ArchitectureArrow, brokers: Nodes, consumer
     ...valuesOf(brokers, `${from}/offsets`).map((groups) => inner(groups, to)),
     ...valuesOf(consumers, `${from} consumer`).map((consumer) => inner(consumer, "positions")),
   ];
+  // Internal topics start with two underscores.
   const partitions = keysOf(ends).filter((partition) => !partition.startsWith("__"));
   return sum(partitions.map((partition) => Math.max(0, highest(ends, partition) - highest(positions, partition))));
 }

@@ -3,6 +3,9 @@
  * or `older`. Otherwise it is `same` as the most common value, or `other`. A replica without the key is `none`, and a
  * node that is not a replica of the key is `foreign`. Copies are compared by a fingerprint: the JSON of their version,
  * or else of their value.
+ *
+ * `drawn` is the protocol's declaration of where its copies are: the state `field` that maps keys to entries, and the
+ * properties of an entry that have its `value` and `version`. A hint is a write that a node keeps for another replica.
  */
 import type { AnyProtocol, DrawnReplicas } from "../../sim/protocol.ts";
 import type { Copy } from "./data.ts";
@@ -72,6 +75,7 @@ export function copiesFor(
   const isVersioned = drawn.siblings || drawn.version !== undefined;
   const sets = isVersioned ? [] : entries.map((entry) => inner(entry, drawn.value));
   const differences = setDifferences(sets, ELEMENTS_NAMED);
+  // With a limit of 0, the differing elements are counted instead of named.
   const counts = differences.some(Boolean) ? setDifferences(sets, 0) : [];
   // A long label would turn the ring of nodes into a column.
   const brief = differences.map((text = "", node) => (text.length > LONGEST_DIFFERENCE ? counts[node] : text));
@@ -134,6 +138,7 @@ export function replicasBy(
 ): Known["replicasOf"] {
   const nodesWithKey = (key: string): boolean[] => nodes.map((fields) => entryOf(drawn, fields, key) !== undefined);
 
+  // Becomes false, for good, once `holds` reads a field that was not recorded, or throws.
   let isComplete = true;
   const states = nodes.map((fields, node) => {
     const get = (_: object, name: string): unknown => {

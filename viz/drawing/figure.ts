@@ -1,6 +1,10 @@
 /**
  * Draws a node's data (its copy of a key, its logs and its queue) as lines below its disc. Each line is a list of
  * simple shapes, centred on the disc. The result is plain data, from which the caller builds SVG elements.
+ *
+ * Sizes are in pixels, and a constant named `…_WIDE` is a width. In a log, `end` is the length, `safe` is the length of
+ * the committed prefix, and a reader is a position in it, such as a consumer's offset. Only a partition's log has a
+ * name.
  */
 import { countOf, formatDuration } from "../../sim/text/units.ts";
 import { shortened } from "../panels/cluster/clusterWords.ts";
@@ -153,6 +157,7 @@ function barLine({ end, safe, readers, terms = [] }: LogExtent, [from, to]: read
     const width = xOf(last) - xOf(first) - (isDense ? 0 : 1);
     return last > first ? [{ type: "rect", is, x: xOf(first), y: 2, width, height: 6 }] : [];
   };
+  // `terms` covers only the log's last entries. Earlier ones get -1, for no term.
   const hueOf = (index: number): string => termClass(terms[index - end + terms.length] ?? -1);
   // A dense bar has one rectangle for each stretch of one colour, and any other bar one for each entry.
   const entries = (first: number, last: number, is: string): Shape[] => {

@@ -1,4 +1,8 @@
-/** The figures of all nodes. Each gets the space of the largest so far, so that nodes do not move with every event. */
+/**
+ * The figures of all nodes. A figure is the few lines below a node's disc that show its data, in a full or a short
+ * form. Each gets the space of the largest so far, so that nodes do not move with every event. Call `update` first,
+ * and then read `rooms` and `linesOf`.
+ */
 import type { Run } from "../model/run.ts";
 import type { Drawing, LogExtent, NodeDrawn } from "./data.ts";
 import { linesOf, WIDEST, type Around, type Line } from "./figure.ts";
@@ -25,6 +29,7 @@ export class Figures implements Around {
   timeNs = 0;
   readonly #run: Run;
   #drawing: Drawing | undefined;
+  /** By log: the range of entries that is drawn. It is the same on all nodes, so that their bars can be compared. */
   #windows = new Map<string, readonly [number, number]>();
   /** Caches each node's full and short figure. */
   #cache: { full?: Line[]; short?: Line[] }[] = [];
@@ -62,6 +67,7 @@ export class Figures implements Around {
     return this.#windows.get(`${field} ${name}`) ?? [0, ENTRIES];
   }
 
+  /** The name of a lease's holder. A number refers to a client. */
   nameOf(holder: string | number): string {
     return typeof holder === "string" ? holder : (this.#run.endpoints[this.#run.clientOf(holder)] ?? "a client");
   }

@@ -11,6 +11,7 @@ export class KeyChoice {
   readonly element = h("select", { class: "key-choice", "aria-label": "Key to show on each replica", hidden: true });
   readonly #view: View;
   readonly #follow = h("option", { value: "" });
+  /** The keys in the menu, joined, so that it is rebuilt only when they change. */
   #listed = "";
   /** The event whose key was taken last. */
   #followed = -1;
@@ -60,6 +61,7 @@ export class KeyChoice {
     const changed = details.changes.flatMap(({ before, after }) => changedKeys(before, after));
     // An emitted event's data may name a key, such as the member that a failure detector declares dead.
     const subjects = details.event.kind === "emit" ? Object.values(Object(details.event.data)).map(String) : [];
+    // These are the keys that the event may be about, best first.
     // Some protocols key their state by the operation's number.
     const touched = [details.event.key, ...subjects, operationKey, String(details.event.operation), ...changed];
 

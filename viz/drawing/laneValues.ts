@@ -23,6 +23,7 @@ export interface ValueSpan extends Pick<RoleSpan, "type" | "label"> {
   until: number;
 }
 
+/** A span's text and style. `holds` is the style of an up-to-date copy, and `follows` that of a node with no copy. */
 type Look = Pick<ValueSpan, "type" | "label">;
 
 /** What a node believes about the member `key`. A node without an entry for it gets an empty label. */
@@ -79,7 +80,10 @@ function entriesSetBy(change: EntriesChange): [string, unknown][] {
   return Object.entries(Object(change.type === "set" ? change.value : change.set));
 }
 
-/** `isSharded`: a node without the key may not be one of its replicas. */
+/**
+ * Returns the spans of all nodes for `key`, or none if the run is too long. If `key` is a node's name, the spans show
+ * what each node believes about that member. `isSharded`: a node without the key may not be one of its replicas.
+ */
 export function laneValuesOf(trace: Trace, key: string, isSharded: boolean): ValueSpan[] {
   const drawn = drawnIn(trace.header)?.replicas;
   if (drawn === undefined || trace.footer.events > MOST_EVENTS) return [];
@@ -117,6 +121,7 @@ export function laneValuesOf(trace: Trace, key: string, isSharded: boolean): Val
       for (const field of [drawn.field].flat()) {
         const change = annotation.change[field];
         if (change === undefined || change.type === "log" || change.type === "array") continue;
+        // A `set` replaces the whole field. The remaining type of change lists the entries that are set and gone.
         const record = change.type === "set" ? change.value : change.set;
         const isGone = change.type === "set" || change.gone.includes(key);
         if (isRecord(record) && Object.hasOwn(record, key)) {

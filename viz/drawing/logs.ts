@@ -10,18 +10,22 @@ const PARTITIONS = 12;
 /** Earlier entries are drawn without a colour. */
 const LAST_ENTRIES = 64;
 
+/**
+ * `field`, `safe` and `readers` name the state fields with the log, the length of its committed prefix, and its
+ * readers' positions. A single log gives one extent, without a name. A record of logs gives one for each partition.
+ */
 export function logsOf({ field, safe, readers }: DrawnLog, fields: Fields): LogExtent[] {
   const log = fields.get(field);
   if (log === undefined) return [];
-  const [ofSafe, ofReaders] = [safe, readers].map((name) => (name === undefined ? undefined : fields.get(name)));
+  const [safeValue, readersValue] = [safe, readers].map((name) => (name === undefined ? undefined : fields.get(name)));
   if (!isRecord(log)) {
     return [
       {
         field,
         name: "",
         end: sizeOf(log),
-        safe: numberIn(ofSafe),
-        readers: readersOf(readers ?? "", ofReaders),
+        safe: numberIn(safeValue),
+        readers: readersOf(readers ?? "", readersValue),
         ...termsOf(log),
       },
     ];
@@ -32,8 +36,8 @@ export function logsOf({ field, safe, readers }: DrawnLog, fields: Fields): LogE
       field,
       name,
       end: sizeOf(log[name]),
-      safe: numberIn(isRecord(ofSafe) ? ofSafe[name] : ofSafe),
-      readers: readersOf(readers ?? "", isRecord(ofReaders) ? ofReaders[name] : undefined),
+      safe: numberIn(isRecord(safeValue) ? safeValue[name] : safeValue),
+      readers: readersOf(readers ?? "", isRecord(readersValue) ? readersValue[name] : undefined),
     }));
 }
 
@@ -42,9 +46,9 @@ function termsOf(log: unknown): Pick<LogExtent, "terms"> {
   return terms.some((term) => term > 0) ? { terms } : {};
 }
 
-function readersOf(field: string, places: unknown): LogExtent["readers"] {
-  if (typeof places === "number") return [{ name: inWords(field), at: places }];
-  return isRecord(places)
-    ? Object.entries(places).flatMap(([name, at]) => (typeof at === "number" ? [{ name, at }] : []))
+function readersOf(field: string, positions: unknown): LogExtent["readers"] {
+  if (typeof positions === "number") return [{ name: inWords(field), at: positions }];
+  return isRecord(positions)
+    ? Object.entries(positions).flatMap(([name, at]) => (typeof at === "number" ? [{ name, at }] : []))
     : [];
 }

@@ -51,6 +51,7 @@ const byName = (a: string, b: string): number =>
 
 /** The view with the highest leader epoch, and among those the leader's own. */
 function newestView(views: readonly Table[], names: readonly string[]): Table {
+  // The epoch is doubled, so that the extra 1 for the leader's own view only breaks ties.
   const rank = (view: Table, node: number): number =>
     2 * (numberIn(view["leaderEpoch"]) ?? -1) + Number(view["leader"] === names[node]);
   const ranks = views.map(rank);
@@ -78,6 +79,10 @@ function groupsIn(groups: Table): GroupRow[] {
     });
 }
 
+/**
+ * One row for each partition and each consumer group. `drawn` is the protocol's declaration of which state fields have
+ * the views and offsets. `names` and `nodes` are each node's name and state.
+ */
 export function overviewOf(
   drawn: DrawnPartitions,
   names: readonly string[],
@@ -92,6 +97,7 @@ export function overviewOf(
   };
   const leaderOf = (partition: string): number => names.indexOf(String(newestOf(partition)["leader"]));
 
+  // Groups and their committed offsets are read from the leader of the partition that `drawn.coordinator` names.
   const coordinator = leaderOf(drawn.coordinator ?? "");
   const groups = groupsIn(read(coordinator, drawn.groups));
   const offsets = read(coordinator, drawn.offsets);
@@ -107,6 +113,7 @@ export function overviewOf(
       replicas: views.map((nodeView, node) => {
         const end = numberIn(read(node, drawn.ends)[name]);
         const status = statusOf(names[node] ?? "", nodeView, newest);
+        // A node that has no log and no role in the partition is not one of its replicas.
         return end === undefined && status === "out of sync" ? undefined : { status, end };
       }),
       highWatermark: numberIn(read(leader, drawn.safe)[name]),

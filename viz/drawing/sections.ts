@@ -19,7 +19,10 @@ function mergeIsolated(groups: readonly (readonly number[])[]): (readonly number
     : [...groups.filter(({ length }) => length > 1), isolated.flat()];
 }
 
-/** `groups` are the sides of a partition. `row` is the order of the nodes, if the protocol has one. */
+/**
+ * Returns one section for each side of a partition or, if the nodes have zones or roles, for each zone or role within
+ * a side. `groups` are the sides. `row` is the order of the nodes if the protocol has one, and is otherwise empty.
+ */
 export function sectionsOf(
   { nodes, zones, roles, drawn }: TraceHeader,
   groups: readonly (readonly number[])[],
@@ -28,13 +31,13 @@ export function sectionsOf(
   const sides = mergeIsolated(groups);
   const isolatedName = sides.length < groups.length ? "isolated nodes" : "";
   const isTiered = zones === undefined && roles !== undefined;
-  const kinds = zones ?? roles?.map((role) => roleName(role, { drawn }));
+  const zoneOrRoleByNode = zones ?? roles?.map((role) => roleName(role, { drawn }));
   const inRow = (members: readonly number[]): number[] => [
     ...row.filter((node) => members.includes(node)),
     ...members.filter((node) => !row.includes(node)),
   ];
 
-  if (kinds === undefined) {
+  if (zoneOrRoleByNode === undefined) {
     return {
       sections: sides.map((side, group) => ({
         nodes: inRow(side),
@@ -45,10 +48,10 @@ export function sectionsOf(
     };
   }
 
-  const names = [...new Set(nodes.map((_, node) => kinds[node] ?? ""))];
+  const names = [...new Set(nodes.map((_, node) => zoneOrRoleByNode[node] ?? ""))];
   const sections = sides.flatMap((side, group) =>
     names.flatMap((name) => {
-      const members = side.filter((node) => (kinds[node] ?? "") === name);
+      const members = side.filter((node) => (zoneOrRoleByNode[node] ?? "") === name);
       return members.length === 0 ? [] : [{ nodes: inRow(members), group, name }];
     }),
   );

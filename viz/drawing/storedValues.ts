@@ -1,4 +1,7 @@
-/** The value of one key in each store of an architecture. */
+/**
+ * The value of one key in each box (store or cache) of an architecture, read from the state of the box's nodes. A node
+ * keeps its rows either as a record by key, or as a log of writes, in which the key's last entry counts.
+ */
 import { formatValue } from "../../sim/explain/value.ts";
 import type { ArchitectureBox } from "../../sim/trace/architecture.ts";
 import { isLog } from "../model/indexing/logTrack.ts";
@@ -16,6 +19,7 @@ const ROWS = new Map(
 );
 const LONGEST_VALUE = 48;
 
+/** The rows on each of the box's nodes, except its controllers. */
 function rowsOf({ name, model = "" }: ArchitectureBox, nodes: readonly Fields[]): unknown[] {
   return nodes
     .filter((fields) => fields.get(`${name}/role`) !== "controller")
@@ -23,7 +27,7 @@ function rowsOf({ name, model = "" }: ArchitectureBox, nodes: readonly Fields[])
     .filter((rows) => rows !== undefined);
 }
 
-/** For a run that follows no key. */
+/** Any key that the box stores, to show when no key has been selected. */
 export function someKey(box: ArchitectureBox, nodes: readonly Fields[]): string | undefined {
   const keys = rowsOf(box, nodes).flatMap((rows) => {
     if (isLog(rows)) return rows.slice(0, 2).map((entry) => inner(entry, "key"));
@@ -32,7 +36,7 @@ export function someKey(box: ArchitectureBox, nodes: readonly Fields[]): string 
   return keys.find((key) => typeof key === "string");
 }
 
-/** Replicas that differ are joined with "or". It is empty for a box that has no rows. */
+/** Such as `k1: 3`, or `k1: 3 or 4` if the replicas differ. It is empty for a box that has no rows. */
 export function storedText(box: ArchitectureBox, nodes: readonly Fields[], key: string): string {
   const values = rowsOf(box, nodes).map((rows) => {
     const row = isLog(rows) ? rows.slice(0).findLast((entry) => inner(entry, "key") === key) : inner(rows, key);

@@ -10,6 +10,10 @@ export interface Votes {
 
 const NONE: Votes = { granted: [], text: "" };
 
+/**
+ * What one node shows in one election: as a candidate the votes that it has, or else the candidate that it voted for,
+ * while that one is still campaigning in the same term. `prefix` starts the names of the election's state fields.
+ */
 function votesIn(prefix: string, node: number, names: readonly string[], nodes: readonly Fields[]): Votes {
   const fieldOf = (at: number, field: string): unknown => nodes[at]?.get(prefix + field);
   const votesOf = (at: number): unknown[] => {
@@ -33,6 +37,7 @@ function votesIn(prefix: string, node: number, names: readonly string[], nodes: 
 
 /** The votes in the node's own election, or else in that of a part that it runs. A decided election has none. */
 export function votesAt(node: number, names: readonly string[], nodes: readonly Fields[]): Votes {
+  // The field `role` gives the prefix "", and a part's field such as `config/role` gives "config/".
   const prefixes = [...(nodes[node]?.keys() ?? [])].flatMap((field) => /^(.+\/|)role$/.exec(field)?.[1] ?? []);
   return prefixes.map((prefix) => votesIn(prefix, node, names, nodes)).find((votes) => votes !== NONE) ?? NONE;
 }

@@ -1,4 +1,10 @@
-/** Finds when a run's failure became inevitable, as `splitbrain explain --chances` does, on separate workers. */
+/**
+ * Finds when a run's failure became inevitable, as `splitbrain explain --chances` does, on separate workers.
+ *
+ * It first reproduces the failing run. Then it picks a time (a "moment"), and repeats the run several times, reseeded
+ * from that moment on. A `Chance` records how many of those runs still fail. `nextMoment` chooses each further moment
+ * from the results so far.
+ */
 import { chanceFrom, chancesAtFirst, MOMENTS, nextMoment, withChance, type Chance } from "../../sim/explain/chances.ts";
 import type { Changed, ScenarioText } from "../model/wire.ts";
 import { Pool, type Workshop } from "./pool.ts";
@@ -14,7 +20,7 @@ export interface ChancesAsked {
   readonly runs?: number;
 }
 
-interface Known extends Failed {
+interface ReproducedFailure extends Failed {
   readonly scenario: ScenarioText;
 }
 
@@ -22,7 +28,7 @@ export class Chances {
   /** The measurements so far, in time order. */
   found: readonly Chance[] = [];
   /** The failing run, once it has been reproduced. */
-  failed: Known | undefined;
+  failed: ReproducedFailure | undefined;
   /** The number of reseeded runs that have finished. */
   done = 0;
   /** The maximum number of reseeded runs. */
@@ -71,7 +77,8 @@ export class Chances {
     this.#onChange();
   }
 
-  async #reproduce(pool: Pool): Promise<Known | undefined> {
+  /** Reruns the scenario, checks its digest, and sets the first entries of `found`. */
+  async #reproduce(pool: Pool): Promise<ReproducedFailure | undefined> {
     const scenario = await this.#asked.scenario();
     if ("problem" in scenario) throw new Error(scenario.problem);
     const failed = await pool.do({ type: "trouble", scenario });
@@ -86,13 +93,14 @@ export class Chances {
     return { ...failed, scenario };
   }
 
-  async #search(failed: Known, pool: Pool): Promise<void> {
+  async #search(failed: ReproducedFailure, pool: Pool): Promise<void> {
     for (
       let fromNs = nextMoment(this.found, failed.turns);
       fromNs !== undefined;
       fromNs = nextMoment(this.found, failed.turns)
     ) {
       const chance = await this.#tryFrom(fromNs, failed, pool);
+      // The search was stopped meanwhile, and may have been resumed with another pool.
       if (this.#pool !== pool) return;
       this.found = withChance(this.found, chance);
       this.#onChange();
@@ -100,7 +108,8 @@ export class Chances {
     this.isWhole = true;
   }
 
-  async #tryFrom(fromNs: number, { scenario, ...failed }: Known, pool: Pool): Promise<Chance> {
+  /** Measures one moment: runs the scenario once with each seed, reseeded from `fromNs`. */
+  async #tryFrom(fromNs: number, { scenario, ...failed }: ReproducedFailure, pool: Pool): Promise<Chance> {
     const runs = Array.from({ length: this.#runs }, async (_, at) => {
       const again = await pool.do({ type: "again", scenario, failed, fromNs, seed: at + 1 });
       if (this.#pool !== pool) return undefined;

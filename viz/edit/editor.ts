@@ -111,6 +111,7 @@ export class Editor {
     const { selectionStart, value } = this.field;
     const lines = value.split("\n").length;
     const current = value.slice(0, selectionStart).split("\n").length;
+    // If the number of lines has changed, the errors' line numbers may be wrong, so all marks go.
     this.#errors = lines === this.#text.length ? this.#errors.filter(({ line }) => line !== current) : [];
   }
 
@@ -143,6 +144,7 @@ export class Editor {
     list.style.left = `calc(${-this.field.scrollLeft}px + ${column}ch)`;
   }
 
+  /** Redraws the line numbers and the coloured copy, for the lines that are scrolled into view. */
   draw(): void {
     const { scrollTop, scrollLeft, clientHeight } = this.field;
     const first = Math.floor(scrollTop / LINE_HEIGHT);

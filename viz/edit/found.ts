@@ -8,7 +8,8 @@ import type { Kind } from "./hunt.ts";
 /** The maximum number of seeds listed for each kind of failure. The rest are counted. */
 const MOST_SEEDS = 60;
 
-interface Shown {
+/** The elements of one kind of failure. `known` has the seeds that have a button, and `more` counts the rest. */
+interface KindSection {
   readonly element: HTMLElement;
   readonly count: HTMLElement;
   readonly seeds: HTMLElement;
@@ -19,7 +20,7 @@ interface Shown {
 export class Found {
   readonly element = h("div", { class: "hunt-found" });
   readonly #open: (seed: number) => void;
-  readonly #shown = new Map<string, Shown>();
+  readonly #shown = new Map<string, KindSection>();
 
   constructor(open: (seed: number) => void) {
     this.#open = open;
@@ -30,6 +31,7 @@ export class Found {
     this.element.replaceChildren();
   }
 
+  /** Adds the kinds and seeds that are new since the last call. Seeds stay in numerical order. */
   show(kinds: readonly Kind[]): void {
     for (const kind of kinds) {
       const { count, seeds, more, known } = this.#shown.get(kind.key) ?? this.#add(kind);
@@ -56,7 +58,7 @@ export class Found {
     }
   }
 
-  #add({ key, name, message }: Kind): Shown {
+  #add({ key, name, message }: Kind): KindSection {
     const count = h("span");
     const seeds = h("div", { class: "hunt-seeds" });
     const more = h("p");

@@ -5,7 +5,10 @@ export interface Piece {
   readonly words: string;
 }
 
-/** Its groups are a quoted string, a comment and a key. */
+/**
+ * Its three groups are a quoted string, a comment and a key. A key precedes `:`, and starts a line or follows `- `,
+ * `{` or `,`. In `- { crash: "n1" } # why`, it matches `crash`, `"n1"` and `# why`.
+ */
 const PIECES = /("(?:[^"\\]|\\.)*"|'(?:[^']|'')*')|((?<=^|\s)#.*)|((?<=^\s*(?:- +)*|[{,]\s*)[\w./-]+(?=:(?:\s|$)))/g;
 
 export function piecesOf(line: string): readonly Piece[] {

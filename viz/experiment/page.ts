@@ -1,4 +1,7 @@
-/** An experiment in the viewer: its controls and progress, above the report that `sweep` would write. */
+/**
+ * An experiment in the viewer: its controls and progress, above the report that `sweep` would write. A "cell" is one
+ * combination of the experiment's settings, and runs once with each seed. The runs start when the page is constructed.
+ */
 /// <reference types="vite/client" />
 import { countOf, formatCount } from "../../sim/text/units.ts";
 import { h, setText } from "../dom.ts";
@@ -40,6 +43,7 @@ export class ExperimentPage {
   readonly #status = h("p", { class: "experiment-status", role: "status" });
   /** One worker, so that reports arrive in order. */
   readonly #reporter: Pool;
+  /** The workers of the runs in progress. Closing this pool cancels them. */
   #running: Pool | undefined;
   /** How many seeds the latest report was asked for. */
   #reported = 0;
@@ -85,18 +89,20 @@ export class ExperimentPage {
     this.#reporter.close();
   }
 
+  /** The one button is Cancel while runs are in progress, and otherwise Run. */
   #press(): void {
     if (this.#running !== undefined) this.#running.close();
     else if (this.#seeds.reportValidity()) void this.#run();
   }
 
+  /** Runs every cell with the number of seeds in the field, and shows interim reports on the way. */
   async #run(): Promise<void> {
     const wanted = this.#seeds.valueAsNumber;
     const pool = new Pool(this.#actions.workshop);
     if (this.#runner.isSearch) return this.#search(pool, wanted);
 
     const problems: string[] = [];
-    const note = ({ message }: Error): void => {
+    const stopWithProblem = ({ message }: Error): void => {
       problems.push(message);
       pool.close();
     };
@@ -108,14 +114,14 @@ export class ExperimentPage {
       const { seeds, cells, finished } = this.#runner;
       Object.assign(this.#progress, { max: wanted * cells, value: finished });
       setText(this.#count, `${formatCount(this.#progress.value)} of ${countOf(wanted * cells, "run")}`);
-      if (seeds < wanted && seeds >= Math.max(1, GROWTH * this.#reported)) this.#show(seeds).catch(note);
+      if (seeds < wanted && seeds >= Math.max(1, GROWTH * this.#reported)) this.#show(seeds).catch(stopWithProblem);
     };
 
     onProgress();
-    await this.#runner.run(pool, wanted, onProgress).catch(note);
+    await this.#runner.run(pool, wanted, onProgress).catch(stopWithProblem);
     pool.close();
     const seeds = Math.min(wanted, this.#runner.seeds);
-    if (seeds > 0) await this.#show(seeds).catch(note);
+    if (seeds > 0) await this.#show(seeds).catch(stopWithProblem);
 
     let ending = seeds < wanted ? "Cancelled." : "Finished.";
     if (problems.length > 0) ending = `Stopped: ${problems[0]}.`;
@@ -123,6 +129,7 @@ export class ExperimentPage {
     this.#setRunning(undefined, seeds < wanted ? ending + rest : ending);
   }
 
+  /** Replaces the rest of `#run` if the experiment searches among designs. It shows one report, at the end. */
   async #search(pool: Pool, seeds: number): Promise<void> {
     this.#setRunning(pool, `Searching ${countOf(this.#runner.cells, "design")} in this browser.`);
     this.#progress.hidden = false;
@@ -147,6 +154,7 @@ export class ExperimentPage {
     setText(this.#status, status);
   }
 
+  /** Renders the report on the first `seeds` seeds of each cell. */
   async #show(seeds: number): Promise<void> {
     this.#reported = seeds;
     const report = await this.#runner.report(this.#reporter, seeds);

@@ -50,6 +50,7 @@ export class FindField {
   /** Synchronizes the input with the filter, which other controls can change. */
   update(): void {
     const { filter } = this.#view.find;
+    // Text that the user is typing, or a jump target, must not be overwritten.
     const holdsFilter = document.activeElement !== this.#input && targetOf(this.#input.value) === undefined;
     if (holdsFilter && this.#input.value !== filter.text) this.#input.value = filter.text;
     this.#clear.hidden = this.#input.value === "";
@@ -189,6 +190,7 @@ export class FindField {
   }
 }
 
+/** Whether the text may still become a jump target, such as `#4` or `7.` on the way to `7.3s`. */
 const beginsLikeTarget = (text: string): boolean => /^\s*[#@.\d]/.test(text);
 
 const isJump = (text: string): boolean => targetOf(text) !== undefined || text.startsWith("#");

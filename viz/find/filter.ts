@@ -1,6 +1,7 @@
 /**
  * The page's side of a run's event filter: its text, and which events it shows. The worker searches the run piece by
- * piece, and this class collects the results. An event is shown if it matches, or is a neighbour of a match.
+ * piece, and this class collects the results. An event is shown if it matches, or is a neighbour of a match: one of
+ * the few events directly before or after it. A "word" is one condition of the filter, such as `node:n1`.
  */
 import { eventKinds } from "../../sim/trace/event.ts";
 import type { Link } from "../model/link.ts";
@@ -19,10 +20,13 @@ const REDRAW_MS = 250;
 export class Filter {
   /** The text of the input field. */
   text = "";
+  /** Why the text is invalid, if it is. */
   problem: string | undefined;
   /** The last word is incomplete, and may still become valid. */
   isUnfinished = false;
+  /** How many events before and after each match are shown too. */
   neighbours = 0;
+  /** The values that each field can have in this run. A list's `isWhole` says that it is complete. */
   vocabulary: Vocabulary;
   /** The number of the current search, or 0 if there is none and all events are shown. */
   search = 0;
@@ -46,6 +50,7 @@ export class Filter {
     this.#link = link;
     this.#onChange = onChange;
 
+    // The page knows the nodes and terms already. The remaining types and keys come from the worker, after `learn`.
     const terms = [...new Set(run.story.spans.flat().map(({ term }) => term))]
       .filter((term) => term >= 0)
       .sort((a, b) => a - b);

@@ -1,4 +1,7 @@
-/** The highlighted causal path from a fault to a failure, and navigation along its steps. */
+/**
+ * The highlighted ("lit") causal path ("way") from a fault to a failure, and navigation along its steps. `light`
+ * requests a path from the worker, and `putOut` removes the highlight.
+ */
 import type { Broken } from "../../sim/explain/way.ts";
 import type { Link } from "../model/link.ts";
 import type { WayStep } from "./wire.ts";
@@ -25,10 +28,12 @@ export class LitWay {
 
   /** Highlights the path to a failure, by default the post-mortem's subject. Returns whether there is one. */
   async light(to: Broken | undefined): Promise<boolean> {
-    const asked = ++this.#asked;
+    const request = ++this.#asked;
+    // The worker reads the run in pieces, and `share` reaches 1 with the last. A newer request or `putOut` ends
+    // this one.
     for (;;) {
       const way = await this.#link.find({ ask: "way", to });
-      if (asked !== this.#asked) return false;
+      if (request !== this.#asked) return false;
       this.steps = way.steps;
       this.to = way.to ?? "";
       if (way.share < 1) this.problem = `Reading the run: ${Math.floor(100 * way.share)}%`;

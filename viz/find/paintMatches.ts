@@ -1,6 +1,7 @@
 /**
  * Paints the timeline's events while a filter is on: each match with its message's line, or counts if there are too
- * many. The worker finds the matches in the visible window.
+ * many. The worker finds the matches in the visible window, and returns them as "marks", in parallel arrays.
+ * Call `paint` first. It records the positions that `paintDots` and `at` use.
  */
 import { formatCount } from "../../sim/text/units.ts";
 import { eventKinds } from "../../sim/trace/event.ts";
@@ -15,7 +16,7 @@ import { type MarkColumns, type Marks, PARTS } from "./wire.ts";
 /** A pointer within this many pixels of a mark selects it. */
 const REACH = 9;
 
-interface Asked {
+interface MarksRequest {
   readonly search: number;
   readonly from: number;
   readonly to: number;
@@ -25,7 +26,7 @@ interface Asked {
 
 export class MatchPainter {
   readonly #view: View;
-  readonly #latest: Latest<Asked, Marks>;
+  readonly #latest: Latest<MarksRequest, Marks>;
   #asked = "";
   #marks: Marks | undefined;
   /** The positions of the painted events, for hit testing. */
@@ -77,6 +78,7 @@ export class MatchPainter {
   /** Paints each match's message line, and records the match's position for `paintDots` and `at`. */
   #paintMessageLines(picture: Picture, marks: MarkColumns): void {
     const { context } = picture;
+    // Beyond 300 lines they become translucent.
     context.globalAlpha = Math.min(1, Math.max(0.35, 300 / Math.max(1, marks.event.length)));
     context.lineWidth = 1.15;
     marks.event.forEach((event, at) => {
@@ -142,7 +144,10 @@ function colorOf({ palette }: View, marks: MarkColumns, at: number): string {
   ).color;
 }
 
-/** Paints a histogram below each node's bar. */
+/**
+ * Paints a histogram below each node's bar. `counts` has `PARTS` bins for each node, over the events `from` to
+ * `to`.
+ */
 function paintCounts(picture: Picture, { counts, from, to }: Marks & { readonly counts: Float32Array }): void {
   const { context, lanes } = picture;
   // Scale by the 95th percentile, so that one spike does not flatten the rest.

@@ -42,6 +42,7 @@ export interface Token {
   readonly to: number;
 }
 
+/** Splits at white space outside quotes: `node:n1 "term 3"` is two tokens. An unclosed quote extends to the end. */
 export function tokensOf(text: string): Token[] {
   return [...text.matchAll(/(?:"[^"]*"?|[^\s"])+/g)].map((match) => ({
     text: match[0],
@@ -92,6 +93,7 @@ export function readQuery(text: string, vocabulary: Vocabulary): Reading {
     }
     words.push({ field, values, isNot });
   }
+  // An empty text, such as `""`, is no condition.
   return { type: "query", words: words.filter(({ values }) => values[0] !== "") };
 }
 

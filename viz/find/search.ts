@@ -1,4 +1,10 @@
-/** Searches a run for events, and stores what is needed to draw each match. Only the worker uses this file. */
+/**
+ * Searches a run for events, and stores what is needed to draw each match. Only the worker uses this file.
+ *
+ * The page calls `next` until the whole trace has been read, and `marks` for the range of events in view. A
+ * "neighbour" is one of the few events directly before or after a match, which are shown with it. Matches and
+ * neighbours are stored in parallel arrays ("columns"), in order of event number.
+ */
 import type { Words as InWords } from "../../sim/explain/event.ts";
 import type { Trace } from "../../sim/trace/decode.ts";
 import { TraceEvent } from "../../sim/trace/event.ts";
@@ -12,6 +18,7 @@ const MAX_MARKS = 3000;
 const INITIAL_CAPACITY = 1 << 10;
 
 export class Search {
+  /** The number that the page gave this search. */
   readonly number: number;
   readonly #nodes: number;
   readonly #reading: Reading;
@@ -23,6 +30,7 @@ export class Search {
   #kind = new Uint8Array(INITIAL_CAPACITY);
   #node = new Int16Array(INITIAL_CAPACITY);
   #peer = new Int16Array(INITIAL_CAPACITY);
+  /** The event at the other end of the message or operation, such as a send's delivery; -1 if there is none yet. */
   #other = new Int32Array(INITIAL_CAPACITY);
   #name = new Uint16Array(INITIAL_CAPACITY);
   /** The matches and neighbours that were found since the last answer. */
@@ -34,8 +42,9 @@ export class Search {
     this.#nodes = trace.header.nodes.length;
     const isMatch = matcherOf(sought, trace.header, words);
     const { neighbours } = sought;
-    const before: TraceEvent[] = [];
-    let until = -1;
+    // The latest events that were not shown. They become neighbours if a match follows.
+    const recentNonMatches: TraceEvent[] = [];
+    let neighboursUntil = -1;
     this.#reading = new Reading(
       trace,
       {
@@ -43,13 +52,13 @@ export class Search {
           this.#pair(event);
           const found = isMatch(event);
           if (found) {
-            for (const earlier of before.splice(0)) this.#show(earlier, this.#neighbours);
-            until = event.id + neighbours;
+            for (const earlier of recentNonMatches.splice(0)) this.#show(earlier, this.#neighbours);
+            neighboursUntil = event.id + neighbours;
             this.#show(event, this.#matches);
-          } else if (event.id <= until) this.#show(event, this.#neighbours);
+          } else if (event.id <= neighboursUntil) this.#show(event, this.#neighbours);
           else if (neighbours > 0) {
-            before.push(Object.assign(new TraceEvent(), event));
-            if (before.length > neighbours) before.shift();
+            recentNonMatches.push(Object.assign(new TraceEvent(), event));
+            if (recentNonMatches.length > neighbours) recentNonMatches.shift();
           }
         },
       },
@@ -87,21 +96,22 @@ export class Search {
     };
   }
 
+  /** Counts the stored events `first` to `end` by node, in `PARTS` equal bins over the event numbers `from` to `to`. */
   #counts(first: number, end: number, from: number, to: number): Float32Array {
     const counts = new Float32Array(this.#nodes * PARTS);
-    const share = PARTS / (to - from + 1);
+    const binsPerEvent = PARTS / (to - from + 1);
     for (let at = first; at < end; at += 1) {
       const node = this.#node[at] as number;
       if (node < 0 || node >= this.#nodes) continue;
-      const part = node * PARTS + Math.floor(((this.#event[at] as number) - from) * share);
+      const part = node * PARTS + Math.floor(((this.#event[at] as number) - from) * binsPerEvent);
       counts[part] = (counts[part] as number) + 1;
     }
     return counts;
   }
 
   /** Records an event to draw. The columns stay sorted, because earlier neighbours are recorded before their match. */
-  #show({ id, kind, message, name, node, operation, peer }: TraceEvent, among: number[]): void {
-    among.push(id);
+  #show({ id, kind, message, name, node, operation, peer }: TraceEvent, resultList: number[]): void {
+    resultList.push(id);
     if (this.#count === this.#event.length) this.#grow();
     const at = this.#count++;
     this.#event[at] = id;
@@ -159,8 +169,8 @@ class Starts {
   begin(id: number, event: number): void {
     if (id < 0) return;
     if (id >= this.#begun.length) {
-      const before = this.#begun.length;
-      this.#begun = grown(this.#begun, id + 1).fill(-1, before);
+      const oldLength = this.#begun.length;
+      this.#begun = grown(this.#begun, id + 1).fill(-1, oldLength);
     }
     this.#begun[id] = event;
   }

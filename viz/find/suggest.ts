@@ -20,7 +20,7 @@ export function suggestionsFor(text: string, caret: number, vocabulary: Vocabula
     to: caret,
   };
   const { isNot, name, value } = partsOf(token.text);
-  const not = isNot || token.text === "-" ? "-" : "";
+  const negation = isNot || token.text === "-" ? "-" : "";
   const prefix = token.text === "-" ? "" : value;
 
   const suggest = (word: string, about: string): Suggestion => {
@@ -36,28 +36,31 @@ export function suggestionsFor(text: string, caret: number, vocabulary: Vocabula
 
   const field = fieldNames.find((fieldName) => fieldName === name);
   if (field !== undefined) {
-    const before = value.startsWith('"') ? "" : value.slice(0, value.lastIndexOf(",") + 1);
-    const last = value.slice(before.length).replaceAll('"', "");
+    // In `node:n1,n`, the earlier values are `n1,` and only `n` is completed.
+    const earlierValues = value.startsWith('"') ? "" : value.slice(0, value.lastIndexOf(",") + 1);
+    const typedValue = value.slice(earlierValues.length).replaceAll('"', "");
     const known = vocabulary[field].values.filter(
-      (candidate) => startsWith(candidate, last) && !before.split(",").includes(candidate),
+      (candidate) => startsWith(candidate, typedValue) && !earlierValues.split(",").includes(candidate),
     );
     // A value that is already complete needs no suggestion.
-    return known.length === 1 && known[0] === last
+    return known.length === 1 && known[0] === typedValue
       ? []
-      : known.slice(0, MOST).map((candidate) => suggest(`${not}${field}:${before}${quoted(candidate)}`, ""));
+      : known
+          .slice(0, MOST)
+          .map((candidate) => suggest(`${negation}${field}:${earlierValues}${quoted(candidate)}`, ""));
   }
   if (name !== undefined) return [];
 
   const names = fieldNames
     .filter((fieldName) => startsWith(fieldName, prefix))
-    .map((fieldName) => suggest(`${not}${fieldName}:`, fields[fieldName]));
+    .map((fieldName) => suggest(`${negation}${fieldName}:`, fields[fieldName]));
   if (prefix === "") return names;
   // Also match values, so that the user need not know which field has them.
   const values = (["node", "type", "kind", "key"] as const).flatMap((fieldName) =>
     vocabulary[fieldName].values
       .filter((known) => startsWith(known, prefix))
       .slice(0, 4)
-      .map((known) => suggest(`${not}${fieldName}:${quoted(known)}`, fields[fieldName])),
+      .map((known) => suggest(`${negation}${fieldName}:${quoted(known)}`, fields[fieldName])),
   );
   return [...names, ...values].slice(0, MOST);
 }

@@ -3,7 +3,7 @@ import type { TraceEvent, TraceSink } from "../../sim/trace/event.ts";
 import { keysOf } from "./matcher.ts";
 import type { RunWords } from "./wire.ts";
 
-/** A run may have a key for every operation. */
+/** The limit on each list of words, because a run may have a key for every operation. */
 const MOST = 2000;
 
 export class VocabularyOfRun implements TraceSink {
@@ -22,7 +22,10 @@ export class VocabularyOfRun implements TraceSink {
     if (name === "txn" && data === null) this.lacksKeys = true;
   }
 
-  /** Kinds and types are sorted by frequency. Keys are sorted by length, and then alphabetically. */
+  /**
+   * The words so far. `share` is how much of the run has been read, from 0 to 1. Kinds and types are sorted by
+   * frequency. Keys are sorted by length, and then alphabetically.
+   */
   words(share: number): RunWords {
     const isWhole = share === 1 && this.#types.size < MOST && this.#keys.size < MOST;
     return {

@@ -31,20 +31,21 @@ export class WayInCluster {
     if (key === this.#drawn) return;
     this.#drawn = key;
     // Several badges at one node are placed side by side.
-    const beside = new Map<number, number>();
-    this.element.replaceChildren(...way.steps.flatMap((step, at) => this.#step(step, at, places, beside)));
+    const badgeCounts = new Map<number, number>();
+    this.element.replaceChildren(...way.steps.flatMap((step, at) => this.#step(step, at, places, badgeCounts)));
   }
 
-  #step(step: WayStep, at: number, places: Places, beside: Map<number, number>): SVGElement[] {
+  /** Draws one step: a numbered curve if it is between two endpoints, or else a number at each endpoint it affects. */
+  #step(step: WayStep, at: number, places: Places, badgeCounts: Map<number, number>): SVGElement[] {
     const { run, session } = this.#view;
-    let look = step.event > session.event ? "is-later" : "";
-    if (step.event === session.event) look = "is-now";
+    let timeClass = step.event > session.event ? "is-later" : "";
+    if (step.event === session.event) timeClass = "is-now";
 
     const radiusOf = (endpoint: number): number => (endpoint < run.nodes.length ? places.nodeRadius : 12);
     const badge = ({ x, y }: Point): SVGElement =>
       s(
         "g",
-        { class: `lit-step ${look}`, transform: `translate(${x.toFixed(1)} ${y.toFixed(1)})` },
+        { class: `lit-step ${timeClass}`, transform: `translate(${x.toFixed(1)} ${y.toFixed(1)})` },
         s("circle", { r: BADGE }),
         s("text", { y: 3.5 }, String(at + 1)),
       );
@@ -53,20 +54,22 @@ export class WayInCluster {
       const from = beyondRim(ends[0], ends[1], radiusOf(step.peer));
       const to = beyondRim(ends[1], ends[0], radiusOf(step.node));
       const bend = alongWay(from, to, 0.5, BEND);
+      // The control point that makes the quadratic curve pass through `bend`.
       const control = { x: 2 * bend.x - (from.x + to.x) / 2, y: 2 * bend.y - (from.y + to.y) / 2 };
       const line = s("path", {
-        class: `lit-line ${look}`,
+        class: `lit-line ${timeClass}`,
         d: `M${from.x.toFixed(1)} ${from.y.toFixed(1)}Q${control.x.toFixed(1)} ${control.y.toFixed(1)} ${to.x.toFixed(1)} ${to.y.toFixed(1)}`,
       });
       return [line, badge(bend)];
     }
+    // A step without a node of its own gets the nodes of the fault that begins with it.
     const affected =
       step.node >= 0 ? [step.node] : (run.story.faults.find(({ begin }) => begin === step.event)?.nodes ?? []);
     return affected.flatMap((endpoint) => {
       const place = places.of[endpoint];
       if (place === undefined) return [];
-      const others = beside.get(endpoint) ?? 0;
-      beside.set(endpoint, others + 1);
+      const others = badgeCounts.get(endpoint) ?? 0;
+      badgeCounts.set(endpoint, others + 1);
       const aside = radiusOf(endpoint) * 0.8;
       return [badge({ x: place.x + aside + others * 2 * BADGE, y: place.y - aside })];
     });

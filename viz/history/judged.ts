@@ -5,7 +5,10 @@ import type { HistoryData } from "./data.ts";
 import { historyData } from "./history-data.ts";
 import type { JudgedHistory } from "../../sim/input/judgement.ts";
 
-/** `title`: the history's name. */
+/**
+ * `title` is the history's name. `brokenOff` is the line at which its file is truncated, if it is. That is added to
+ * `leftOut`, the note on what the picture omits.
+ */
 export function pictureData(title: string, { operations, verdict, brokenOff }: JudgedHistory): HistoryData {
   const data = historyData(
     title,
@@ -29,7 +32,10 @@ export function breaksOff(line: number): string {
  */
 const MOST_ENTRIES = 5_000_000;
 
-/** Materializes a witness's orders, some of which are lazy. Undefined if they are too long. */
+/**
+ * Materializes a witness: the orders of operations that show the history to be valid, some of which are lazy. Returns
+ * undefined if there is no witness, or if it is too long.
+ */
 export function listed(witness: Verdict["witness"]): Verdict["witness"] {
   let left = MOST_ENTRIES;
   const orders: LegalOrder[] = [];

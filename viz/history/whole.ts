@@ -1,4 +1,9 @@
-/** The view of a checked history: the verdict, the picture, and the counterexample or witness. */
+/**
+ * The view of a checked history: the verdict, the picture, and the counterexample or witness.
+ *
+ * A counterexample (`refutation` or `cycle`) shows why the history violates the consistency level. A witness shows
+ * that it satisfies the level: one valid order of the operations, or one for each `part`, such as a session.
+ */
 import { h } from "../dom.ts";
 import { themeButton } from "../themeButton.ts";
 import type { HistoryData } from "./data.ts";
@@ -77,6 +82,7 @@ function orders({ witness, hasPoints, clients, operations, facts, shows }: Histo
   const size = witness.reduce((sum, { order }) => sum + order.length, 0);
   if (hasPoints || size === 0) return undefined;
 
+  // The first of the header's facts is the level's name.
   const level = facts[0] ?? "";
   const [, isPerSession, about] = shows === "commits" ? COMMITS : ABOUT.find(([pattern]) => pattern.test(level))!;
   // A session's own order omits the reads of other sessions.

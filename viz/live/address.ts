@@ -6,6 +6,7 @@ import type { Recording } from "./wire.ts";
 
 export const isLive = (hash: string): boolean => /^#(live|challenge|continue|session)(=|$)/.test(hash);
 
+/** The URL fragment for a session: `live=…` if it is only protocol names, and otherwise the packed recording. */
 export async function fragmentOf(recording: Recording): Promise<string> {
   const { setups, actions, now, challenge } = recording;
   const areNames = setups.every((setup) => Object.keys(setup).length === 1 && /^[\w-]+$/.test(setup.protocol));
@@ -15,7 +16,10 @@ export async function fragmentOf(recording: Recording): Promise<string> {
     : `session=${await pack(JSON.stringify(recording))}`;
 }
 
-/** Throws an error for the user. The worker checks the recording's contents. */
+/**
+ * The recording (the setups and the user's actions) that a URL fragment describes. `sourceOf` looks up a bundled
+ * scenario. Errors are worded for the user. The worker checks the recording's contents.
+ */
 export async function recordingIn(hash: string, sourceOf?: (id: string) => string | undefined): Promise<Recording> {
   const parts = new URLSearchParams(hash.slice(1));
   const id = parts.get("challenge");

@@ -41,9 +41,13 @@ export function fieldsOf({ type, name = "value", choices }: Argument): Field[] {
   }
 }
 
+/** An integer of up to 15 digits becomes a number. Any other text, even `007`, stays a string. */
 const valueOf = (text: string): string | number => (/^(0|-?[1-9]\d{0,14})$/.test(text) ? Number(text) : text);
 
-/** A text is the reason why these contents cannot be used. `earlier` are the session's actions. */
+/**
+ * Turns the contents of the fields from `fieldsOf` into the call's argument, or returns an error message as a string.
+ * `earlier` are the session's actions. An empty result leaves the choice of the value to the client.
+ */
 export function argumentFrom(
   { type, choices }: Argument,
   contents: readonly string[],
@@ -51,25 +55,28 @@ export function argumentFrom(
 ): Pick<CallAction, "value" | "index"> | string {
   const [first = "", second = "", third = ""] = contents.map((text) => text.trim());
   const calls = earlier.filter((action) => action.type === "call");
-  const typed = calls.flatMap(({ value }) => value).filter((value) => typeof value === "number");
-  // The client's own next number may be one that the user has typed.
-  const unused = Math.max(calls.length, ...typed) + 1;
-  const given = (text: string) => {
+  const typedNumbers = calls.flatMap(({ value }) => value).filter((value) => typeof value === "number");
+  // The client's own next number may be one that the user has typed. So once the user has typed a number, an empty
+  // field gets an explicit, unused one.
+  const unused = Math.max(calls.length, ...typedNumbers) + 1;
+  const valueOrDefault = (text: string) => {
     if (text !== "") return { value: valueOf(text) };
-    return typed.length > 0 ? { value: unused } : {};
+    return typedNumbers.length > 0 ? { value: unused } : {};
   };
 
   switch (type) {
     case "value":
-      return choices ? { value: choices[Number(first)] } : given(first);
+      return choices ? { value: choices[Number(first)] } : valueOrDefault(first);
     case "amount":
       return first === "" ? {} : { value: Number(first) };
     case "exchange":
-      return first === "" ? given(second) : { value: [valueOf(first), given(second).value ?? unused] };
+      return first === ""
+        ? valueOrDefault(second)
+        : { value: [valueOf(first), valueOrDefault(second).value ?? unused] };
     case "position":
       return { index: Number(first) };
     case "insertion":
-      return { ...given(first), ...(second !== "" && { index: Number(second) }) };
+      return { ...valueOrDefault(first), ...(second !== "" && { index: Number(second) }) };
     case "transfer":
       if (second === third) return "Choose two different accounts.";
       return { value: { from: choices?.[Number(second)], to: choices?.[Number(third)], amount: Number(first || 1) } };

@@ -8,7 +8,7 @@ import { renderList, secondsText } from "./render.ts";
 
 const HINT = "Step through the events to see why a node acts.";
 
-/** It fills itself when the worker has answered. */
+/** Returns an empty element, which is filled when the worker responds. `side` is the index of the cluster. */
 function details(player: Player, side: number, subject: { message: number } | { event: number }): HTMLElement {
   const element = h("section", { class: "handler", tabindex: 0, "aria-label": "Details of the step" });
   void player.send({ do: "explain", side, ...subject }).then(({ explanation }) => {

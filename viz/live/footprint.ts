@@ -1,4 +1,7 @@
-/** Measures a node's labels, whose size depends on the protocol's words and on the font. */
+/**
+ * Measures a node's "footprint": the boxes that its disc and its labels occupy, relative to its centre. The labels are
+ * the client's above the disc and the caption below it. Their size depends on the protocol's words and on the font.
+ */
 import { DISC, type Box, type Footprint, type Size } from "./boxes.ts";
 import type { Rectangle } from "../../sim/explain/figure/shapes.ts";
 
@@ -47,6 +50,7 @@ export class MeasuredFootprint {
     this.#observer.disconnect();
   }
 
+  /** Enlarges a label's box to cover this size. Returns whether the footprint changed. */
   #grow(label: Label, { width, height }: Size): boolean {
     const known = this.#sizes.get(label);
     const fits = known !== undefined && width <= known.width && height <= known.height;

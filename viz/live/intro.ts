@@ -1,4 +1,4 @@
-/** The top of the story: what each protocol is, and the scenario that shows it. */
+/** The top of the live page's story panel: what each protocol is, and the bundled scenario that demonstrates it. */
 import { familyOf } from "../../sim/explain/families.ts";
 import { h, icon, withCode } from "../dom.ts";
 import { scenarioOf, scenarios, type BundledScenario } from "../scenarios.ts";
@@ -29,7 +29,7 @@ export class Intro {
     this.#player = player;
   }
 
-  /** It makes room for the story once the user acts. */
+  /** Describes the protocols until the user's first action, and then mostly makes room for the list of events. */
   show({ actions }: Frame): void {
     const { setups, challenge } = this.#player;
     const isFresh = actions.length === 0;

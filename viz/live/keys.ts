@@ -40,6 +40,7 @@ export function listenForKeys(player: Player, signal: AbortSignal): HTMLElement 
   const onKey = (event: KeyboardEvent): void => {
     const target = event.target as HTMLElement;
     const isUndo = event.key.toLowerCase() === "z";
+    // Undo and redo also work with Ctrl or Cmd, and Shift alone decides between them.
     let { key } = event;
     if (isUndo) key = event.shiftKey ? "Z" : "z";
     const isBrowserShortcut = event.altKey || ((event.ctrlKey || event.metaKey) && !isUndo);

@@ -15,7 +15,10 @@ export interface LatencyLabel extends Box {
   readonly text: string;
 }
 
-/** Short links have the least room, so they choose first. A link without room has no label. */
+/**
+ * Returns a label for each link that has room for one. `nodes` are the nodes' positions, and `taken` the boxes to
+ * avoid. Short links have the least room, so they choose first.
+ */
 export function placeLatencies(
   latencies: SideView["latencies"],
   nodes: readonly Point[],
@@ -41,6 +44,7 @@ export function placeLatencies(
   return labels;
 }
 
+/** Whether the line from `a` to `b` passes through the middle half of the node's disc. */
 function isOnLink(node: Point, a: Point, b: Point, zoom: number): boolean {
   const share = ((node.x - a.x) * (b.x - a.x) + (node.y - a.y) * (b.y - a.y)) / distance(a, b) ** 2;
   return share > 0 && share < 1 && distance(node, between(a, b, share)) < (zoom * DISC.width) / 4;

@@ -1,4 +1,10 @@
-/** Scales the nodes with their labels until they fit the replay's arrangement. Lengths are in pixels. */
+/**
+ * Places the nodes of a live cluster on its stage, with the replay's arrangement (`placeCells`). It scales the
+ * nodes and their labels down until they fit. Lengths are in pixels.
+ *
+ * A slot is a node's index. `groups[slot]` is the side of the partition that the node is on, and a footprint is the
+ * boxes that its disc and labels occupy.
+ */
 import type { Box } from "../cluster/ground.ts";
 import { RIM } from "../model/layout/areas.ts";
 import { placeCells, type Cell, type Section } from "../model/layout/arrange.ts";
@@ -49,7 +55,7 @@ function* attempts(width: number): Generator<{ zoom: number; margin: number; sha
   }
 }
 
-/** No footprint overlaps another, or leaves the stage. */
+/** Returns the first arrangement in which no footprint overlaps another, or leaves the stage. */
 export function layOut(
   groups: readonly number[],
   width: number,

@@ -1,4 +1,7 @@
-/** The menu of actions on a node, a client or a message. The simulation pauses while it is open. */
+/**
+ * The menu of actions on a node, a client or a message. The simulation pauses while it is open. `side` is the index of
+ * one of the compared clusters, and `slot` that of a node in it. An `Offer` is one entry of the menu.
+ */
 import { h, iconButton, isNarrow, setText } from "../dom.ts";
 import type { Field } from "./arguments.ts";
 import { messageDetails } from "./explain.ts";
@@ -42,6 +45,7 @@ export class Menu {
     ]);
   }
 
+  /** Opens the menu beside `anchor`: on its right if there is room. On a narrow screen the style sheet places it. */
   show(title: string, anchor: Element, contents: readonly (HTMLElement | undefined)[]): void {
     const { element } = this;
     const close = iconButton("cross", "Close", "Esc", () => element.close());
@@ -71,12 +75,14 @@ export class Menu {
       );
   }
 
+  /** One entry as a form. An `obstacle` is the reason why it is disabled. */
   #form({ label, fields, obstacle, action }: Offer): HTMLElement {
     const controls = obstacle === undefined ? fields.map(controlOf) : [];
     const note = h("p", { role: "status" }, obstacle);
     const submit = (event: Event): void => {
       event.preventDefault();
       const chosen = action(controls.map(({ value }) => value));
+      // A string is an error message about the fields' contents.
       if (typeof chosen === "string") {
         setText(note, chosen);
         return;

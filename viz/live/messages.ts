@@ -1,4 +1,7 @@
-/** The messages in flight, as buttons that travel from sender to receiver. */
+/**
+ * The messages in flight, as buttons that travel from sender to receiver, and their legend. A "family" is a type of
+ * request with its replies, which share a colour. The "terrain" is what the messages' routes must go around.
+ */
 import { h, setAttribute } from "../dom.ts";
 import { familyOf } from "../model/layout/palette.ts";
 import type { Point } from "./layout.ts";
@@ -19,6 +22,7 @@ export class Messages {
   readonly #buttons = new Map<number, { button: HTMLElement; dot: MessageMark }>();
   /** In order of first appearance, so that each keeps its colour. */
   readonly #families: string[] = [];
+  /** Which of "granted" and "denied" have appeared so far, for the legend. */
   readonly #marks = new Set<string>();
   /** By sender and receiver, on `#terrain`. */
   readonly #routes = new Map<string, readonly Point[]>();
@@ -29,6 +33,7 @@ export class Messages {
     this.#create = create;
   }
 
+  /** Adds, moves and removes buttons to match a frame. `places` has each node's and client's position, by name. */
   show({ messages, clients, nodes }: SideView, places: ReadonlyMap<string, Point>, terrain: Terrain): void {
     if (terrain !== this.#terrain) this.#routes.clear();
     this.#terrain = terrain;
@@ -48,6 +53,7 @@ export class Messages {
       const involvesClient =
         sent.message === "reply" || clients.some(({ name }) => name === sent.from || name === sent.to);
       const hue = involvesClient ? "client" : this.#hueOf(sent);
+      // A family is named after its request, so a message with another name is a reply.
       const isReply = sent.message === "reply" || !familyOf(sent.message).endsWith(sent.message.split("/").at(-1)!);
       const vote = sent.grants ? "granted" : "denied";
       const mark = sent.grants === undefined ? undefined : vote;

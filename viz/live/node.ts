@@ -57,6 +57,7 @@ export class ClientLabel {
   }
 }
 
+/** The text below a node's disc: why it is down, or the protocol's own caption, or else its role and term. */
 function roleText({ status, role, term }: NodeView, index: number, { story, spans, captions }: LiveState): string {
   if (status === "down") return spans[index]!.away ?? "crashed";
   const usual = [

@@ -69,6 +69,7 @@ function callOffers(
 ): Offer[] {
   const { key, actions, now } = frame;
   const { nodes, clients } = frame.controls[side]!;
+  // The clients that could make the call: the node's own and those that belong to no node, or only the named one.
   const callers = frame.sides[side]!.clients.filter(
     ({ name, slot = caller.slot }) => slot === caller.slot && name === (caller.client ?? name),
   );
@@ -78,6 +79,7 @@ function callOffers(
     .map((f) => {
       const argument = nodes[caller.slot]!.arguments[f];
       const isTransfer = argument?.type === "transfer";
+      // In a bank, a read returns every account and ignores the key.
       const isAudit = f === "read" && nodes[caller.slot]!.arguments["transfer"]?.type === "transfer";
       const isUp = callers.some(({ name, status }) => status !== "down" && clients[name]?.includes(f));
 

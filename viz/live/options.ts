@@ -22,6 +22,8 @@ export function showOptions(player: Player, menu: Menu, side: number, anchor: El
   };
   const fields = [
     ...general.map((option) => field(option, setup)),
+    // `own` lists the options that the protocol itself declares. They go into `options`, and the general ones into
+    // the setup.
     ...sideOptions.own.map((option) => field(option, options)),
   ];
   const apply = h("button", { class: "live-button is-strong" }, "Apply, and repeat my actions");
@@ -30,6 +32,7 @@ export function showOptions(player: Player, menu: Menu, side: number, anchor: El
   ]);
 }
 
+/** One labelled control, which writes into `values` as it is edited. Left empty, the default (`usual`) applies. */
 function field({ name, summary, usual, choices }: OptionView, values: Values): HTMLElement {
   const value = typeof values[name] === "string" ? values[name] : (JSON.stringify(values[name]) ?? "");
   const listed = choices

@@ -115,6 +115,8 @@ export class LivePage {
     const { frame } = await this.#player.open(recording);
     if (frame === undefined) return;
 
+    // `takeover` is the time at which a scenario stops and the user takes control. It is set only if there is a
+    // scenario.
     const isContinued = recording.now !== undefined && this.#player.frame?.takeover !== undefined;
     const isFresh = recording.actions.length === 0 && !isContinued;
     if (isFresh && !matchMedia("(prefers-reduced-motion)").matches) this.#player.playToTakeover();
@@ -147,6 +149,7 @@ export class LivePage {
     const sizes = frame.sides.map(({ nodes }) => nodes.length);
     const wasRebuilt = renderIfChanged(this.#sides, [setups, sizes], () => this.#buildSides(frame));
     if (wasRebuilt) {
+      // A rebuild keeps the side that had the focus selected, or else selects the last one.
       this.#select(this.#panels[focused] === undefined ? setups.length - 1 : focused);
       this.#panels[focused]?.element.querySelector("select")?.focus();
       this.#addSplitters();

@@ -2,7 +2,8 @@
  * The page's end of a live session: it sends commands to the worker, and advances time while playing. The worker
  * replies to commands in order, usually with a `Frame`: everything that the page shows at one time. Undo and redo
  * reopen an earlier `Recording` (the setups and the user's actions). The "takeover" is the time at which a scenario
- * stops and the user takes control.
+ * stops and the user takes control. A "side" is one of the compared clusters, and a "preset" is a protocol with a real
+ * system's settings, whose timeouts take seconds.
  */
 import type { CarriedModule } from "../model/navigation/carried.ts";
 import { playOf } from "./scenario.ts";
@@ -10,7 +11,7 @@ import type { Command, Frame, LiveAnswer, Recording, Setup, SideOptions } from "
 import type { LiveState, Look } from "./stateWire.ts";
 import { useLabelsOf } from "../labels.ts";
 
-/** By default a message is in flight for about half a second. */
+/** Virtual time per real time. By default a message is in flight for about half a second. */
 export const SPEEDS = [1 / 100, 1 / 25, 1 / 5, 1, 10] as const;
 const USUAL_SPEED = SPEEDS[1];
 /** A failover of 30 s would take 12 minutes at the usual speed. */
@@ -51,6 +52,7 @@ export class Player {
   #restoring: Promise<unknown> = Promise.resolve();
   /** The user's speed, while a scenario plays at another. */
   #userSpeed: number | undefined;
+  /** By side: which part of its state the worker sends with each frame. */
   readonly #looks: Look[] = [];
   #hasPreset = false;
   #isTicking = false;
@@ -71,7 +73,7 @@ export class Player {
     return { setups: this.setups, actions, now, challenge: this.challenge, key };
   }
 
-  /** Can be undone, unless it changes neither the clusters nor the actions. */
+  /** Starts a session from a recording. This can be undone, unless it changes neither the clusters nor the actions. */
   open(recording: Recording): Promise<LiveAnswer> {
     return this.send(this.#openCommand(recording));
   }
@@ -104,7 +106,7 @@ export class Player {
     return this.#redoStack.length > 0;
   }
 
-  /** The actions that came with a link are undone one by one. */
+  /** With an empty undo stack, as after opening a link, it removes the recording's last action. */
   undo(): Promise<unknown> {
     return this.#restore(() => this.#undoStack.pop() ?? withoutLastAction(this.recording), this.#redoStack);
   }
@@ -121,7 +123,10 @@ export class Player {
     return this.#restoring;
   }
 
-  /** Replaces, adds or removes one side, and repeats the actions. Those on its messages and timers must still fit. */
+  /**
+   * Replaces or adds one side, or removes it if `given` is undefined, and repeats the actions. Actions on a side's
+   * messages and timers name it by index, so they are dropped or renumbered as needed.
+   */
   setSide(side: number, given: Setup | undefined): Promise<LiveAnswer> {
     const { recording } = this;
     // Clusters that are compared play the same scenario.
@@ -171,6 +176,7 @@ export class Player {
     if (command.do !== "advance") this.revision += 1;
     const isPlaybackTick = this.isPlaying && command.do === "advance";
     if (!isPlaybackTick) this.notice = answer.notice;
+    // The scenario has reached the takeover, so the user's speed applies again.
     if (this.frame.now >= (this.frame.takeover ?? 0)) {
       this.speed = this.#userSpeed ?? this.speed;
       this.#userSpeed = undefined;
@@ -244,6 +250,7 @@ export class Player {
     void this.#tick();
   }
 
+  /** Suspends playback on behalf of `holder`, such as an open menu, or releases that hold. */
   hold(holder: object, isHeld: boolean): void {
     if (isHeld) this.#holds.add(holder);
     else this.#holds.delete(holder);

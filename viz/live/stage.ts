@@ -1,7 +1,8 @@
 /**
  * One live cluster, whose nodes can be clicked, and dragged apart or together. A group is one side of a partition, and
  * an island is the area drawn around it. A free client is one that belongs to no node. Nodes are indexed by slot here;
- * `nodeOrder` maps a slot to the node's index in the trace header.
+ * `nodeOrder` maps a slot to the node's index in the trace header. The "plan" has the positions of all that is drawn,
+ * and its "terrain" has the obstacles that messages travel around. `#side` says which of the compared clusters this is.
  */
 import { h, s, setAttribute, setText } from "../dom.ts";
 import { distance, isOn, regrouped, type Layout, type Point } from "./layout.ts";

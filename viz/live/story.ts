@@ -114,6 +114,7 @@ export class StoryPanel {
   #showChallenge({ sides, actions, now }: Frame): boolean {
     const challenge = challengeOf(this.#player.challenge);
     const applied = actions.filter(({ at }) => at <= now);
+    // Check again while it is unsolved, and after a rewind to before the solution or to before any action.
     if (now < this.#solvedAt || applied.length === 0) {
       this.#solvedAt = challenge?.isSolved(sides[0]!, applied) ? now : Infinity;
     }

@@ -17,6 +17,7 @@ function speedText(speed: number): string {
 export const button = (label: string, click: () => unknown, kind = ""): HTMLButtonElement =>
   h("button", { type: "button", class: `live-button ${kind}`, click }, label);
 
+/** Builds the bar. Call its `show` with each frame. The marks above the slider are the user's latest actions. */
 export function transport(player: Player): { element: HTMLElement; show(frame: Frame): void } {
   const toggle = (): void => player.play(!player.isPlaying);
   const play = h("button", { type: "button", class: "live-play", click: toggle });

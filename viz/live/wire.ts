@@ -1,4 +1,12 @@
-/** What the live page and its worker exchange. Times are virtual nanoseconds. */
+/**
+ * What the live page and its worker exchange. The page sends a `Command`, and the worker replies with a `LiveAnswer`,
+ * which usually has a `Frame`: all that the page shows at one time. Times are virtual nanoseconds.
+ *
+ * - side: one of the clusters that are compared. Every side gets the same actions.
+ * - slot: a node's position, which is the same on every side.
+ * - group: the nodes that reach each other during a partition.
+ * - story: the list of actions and notable events beside the clusters. A `Step` is one of its lines.
+ */
 import type { Argument } from "../../sim/protocol/client-side.ts";
 import type { CarriedModule } from "../model/navigation/carried.ts";
 import type { LiveState, Looks } from "./stateWire.ts";
@@ -130,7 +138,10 @@ export interface ClientView {
   readonly status?: "up" | "down" | "paused" | undefined;
 }
 
-/** Whether a protocol guarantees a level. `weakened`: only with other options. `undeclared`: it has no `promises`. */
+/**
+ * Whether a protocol guarantees a consistency level. `weakened`: only with other options. `undeclared`: it has no
+ * `promises`, the list of its guarantees.
+ */
 export type Guarantee = "given" | "weakened" | "none" | "undeclared";
 
 export interface CheckView {
@@ -176,7 +187,9 @@ export interface SideView {
   readonly checks: readonly CheckView[];
   /** The guarantees that only `run` checks, by their names in `expect`. */
   readonly unchecked: readonly string[];
+  /** The names of the violated invariants. */
   readonly violated: readonly string[];
+  /** Counts of operations. `ended` includes those that failed. */
   readonly tally: {
     readonly ended: number;
     readonly pending: number;
@@ -189,6 +202,7 @@ export interface SideView {
 
 export interface Step {
   readonly at: number;
+  /** `harm` is a bad outcome, such as a lost write, whether or not a guarantee forbids it. */
   readonly kind: "action" | "event" | "violation" | "harm";
   readonly text: string;
   readonly side?: number;
@@ -217,6 +231,7 @@ export interface Frame {
   /** The latest time that the session has reached. */
   readonly end: number;
   readonly key: string;
+  /** The group of each slot. */
   readonly groups: readonly number[];
   readonly sides: readonly SideView[];
   readonly steps: readonly Step[];

@@ -55,6 +55,7 @@ export function checkText({ name, verdict, label, guarantee, isMissing }: CheckV
   return verdict === "pass" ? level : `not ${level}`;
 }
 
+/** The guarantees that can be checked only at the end of a run, and therefore never in a live cluster. */
 const AT_END_TEXT: { readonly [guarantee: string]: { readonly noun: string; readonly meaning: string } } = {
   progress: { noun: "progress", meaning: "clients are served again after the last fault" },
   delivered: { noun: "delivery", meaning: "every acknowledged item is delivered in the end" },
@@ -87,7 +88,7 @@ export function tallyText(side: SideView): string {
 }
 
 /** The side's failed checks, as a phrase that follows its name. */
-function harmOf(side: SideView): string {
+function failuresText(side: SideView): string {
   const harms = failuresOf(side).map(({ name }) => {
     if (name === "invariants") return "violated an invariant";
     if (name === "writes.lost") return "lost an acknowledged write";
@@ -114,14 +115,14 @@ export function tradeOff(sides: readonly SideView[]): string | undefined {
   const intact = sides.filter((side) => !broken.includes(side));
   const unchecked = sides.flatMap((side) => side.unchecked);
   const uncheckedNote = unchecked.length === 0 ? "" : ` Not checked: ${nounsOf(unchecked)}.`;
-  const harmsOf = (subset: readonly SideView[]): string =>
-    listOf(subset.map((side) => `${named([side])} ${harmOf(side)}`));
+  const namedFailuresText = (subset: readonly SideView[]): string =>
+    listOf(subset.map((side) => `${named([side])} ${failuresText(side)}`));
 
   if (intact.length === 0) {
     const areAllowed = sides.flatMap(failuresOf).every(isAllowed);
     return areAllowed
       ? `No side broke a guarantee: each protocol allows these results.${uncheckedNote}`
-      : `${harmsOf(sides)}.`;
+      : `${namedFailuresText(sides)}.`;
   }
 
   const atRisk = sides.filter(({ checks }) => checks.some(({ isMissing }) => isMissing));
@@ -142,13 +143,16 @@ export function tradeOff(sides: readonly SideView[]): string | undefined {
   const times = (subset: readonly SideView[]): string =>
     listOf(subset.map(({ tally }) => formatDuration(tally.meanNs)));
   if (best.length === sides.length && broken.every(isFaster)) {
-    return `The trade-off: ${harmsOf(broken)}, but responded in ${times(broken)} on average; ${named(intact)} took ${times(intact)}.`;
+    return `The trade-off: ${namedFailuresText(broken)}, but responded in ${times(broken)} on average; ${named(intact)} took ${times(intact)}.`;
   }
-  if (mostCompleted(intact) === mostCompleted(sides)) return `${harmsOf(broken)}, without completing more operations.`;
-  const cost = best.length === 1 ? harmOf(best[0]!) : harmsOf(best);
+  if (mostCompleted(intact) === mostCompleted(sides)) {
+    return `${namedFailuresText(broken)}, without completing more operations.`;
+  }
+  const cost = best.length === 1 ? failuresText(best[0]!) : namedFailuresText(best);
   return `The trade-off: ${named(best)} completed more operations, but ${cost}; ${named(intact)} gave up availability instead.`;
 }
 
+/** A note on the protocols that normally use TCP but run on datagrams here, if there are any. */
 export function transportNotes(sides: readonly SideView[]): string[] {
   const names = [...new Set(sides.flatMap(({ protocol, lacksTcp }) => (lacksTcp ? protocol : [])))];
   return names.length === 0

@@ -3,6 +3,7 @@ import type { Trace } from "../../sim/trace/decode.ts";
 import { EventColumns } from "../../sim/trace/skim.ts";
 import { Words } from "./indexing/columns.ts";
 
+/** The number of events in a page. */
 export const PAGE = 4096;
 /** The number of pages that are cached. One view needs only a few. */
 const KEPT = 96;
@@ -71,6 +72,7 @@ export class Pages {
   readonly isWhole: boolean;
   #isPaused = false;
   readonly #load: LoadRows;
+  /** The loaded pages, oldest first; the pages that are requested; and those of them that are not sent yet. */
   readonly #there = new Map<number, Rows>();
   readonly #asked = new Set<number>();
   #next: number[] = [];
@@ -111,6 +113,7 @@ export class Pages {
     if (page < 0 || this.#isPaused || this.#asked.has(page)) return;
     this.#asked.add(page);
     this.#next.push(page);
+    // The first miss schedules one request, which takes all the misses of the current task.
     if (this.#next.length === 1) queueMicrotask(() => void this.#fetch());
   }
 
@@ -119,6 +122,7 @@ export class Pages {
     this.#next = [];
     for (const rows of await this.#load(pages)) this.#there.set(rows.page, rows);
     for (const page of pages) this.#asked.delete(page);
+    // Evict the oldest pages, but none that has just arrived.
     for (const page of this.#there.keys()) {
       if (this.#there.size <= KEPT) break;
       if (!pages.includes(page)) this.#there.delete(page);

@@ -17,6 +17,7 @@ export interface OutageLine {
 export interface RuleLine {
   readonly name: string;
   readonly status: string;
+  /** The rule had a false alarm, or it could fire but never did although an outage was missed. */
   readonly isSuspect: boolean;
 }
 
@@ -27,12 +28,17 @@ export function outageLines({ outages }: AlertGrades): OutageLine[] {
   return outages
     .toSorted((a, b) => rank(a) - rank(b) || length(b) - length(a))
     .map((outage) => {
+      // Splits the description after its first `): `, into the outage and what the alerts did.
       const [, what = "", alerts = ""] = /^(.*?\)): (.*)$/s.exec(describeOutage(outage)) ?? [];
       const grade = gradeOf(outage);
       return { outage, grade, title: `${GRADES[grade]} ${what}`, alerts: `${alerts.replace(/^no /, "No ")}.` };
     });
 }
 
+/**
+ * One line for each rule: those that fired first, and then the suspect ones. A "blind" rule cannot fire in this
+ * run.
+ */
 export function ruleLines({ rules, fired, blind = [], outages }: AlertGrades): RuleLine[] {
   const isAnyMissed = outages.some((outage) => gradeOf(outage) === "missed");
   const lines = [...new Set(rules)].map((name): RuleLine => {

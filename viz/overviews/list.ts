@@ -1,4 +1,4 @@
-/** Chooses the rows of a list that are in view. */
+/** Chooses the rows in view of the list of requests or transactions: it filters them, and folds repeated ones. */
 import type { ListRow } from "./data.ts";
 
 export interface FoldedRow extends ListRow {
@@ -25,7 +25,10 @@ const senderOf = ({ who, sender = who }: ListRow): string => sender;
 const isRepeat = (a: ListRow, b: ListRow): boolean =>
   senderOf(a) === senderOf(b) && a.text === b.text && a.result === b.result;
 
-/** Up to `count` rows, starting at `from` and going by `step`; in order of time. */
+/**
+ * Collects up to `count` rows, starting at `from` and going by `step`, and returns them in order of time. A row that
+ * repeats its sender's previous one is counted in that row, but never across a fault.
+ */
 export function folded(rows: readonly ListRow[], from: number, step: 1 | -1, count: number): FoldedRow[] {
   const kept: FoldedRow[] = [];
   let firstAfterFault = 0;

@@ -78,6 +78,7 @@ export class Requests implements TraceSink {
     else if (kind === "invoke") this.#callTexts.set(event.operation, describeCall(event.name, event.key, event.data));
     else if (kind === "ok" || kind === "fail" || kind === "info") this.#onCompletion(event);
 
+    // Notes which HTTP requests have now reached their server, and which responses have reached their client.
     for (const { started, answered } of this.#statements.traffic.readable) {
       for (const request of started) Object.assign(this.#calls.get(request) ?? {}, { hasArrived: true });
       for (const request of answered) Object.assign(this.#calls.get(request) ?? {}, { hasReturned: true });
@@ -93,6 +94,7 @@ export class Requests implements TraceSink {
     this.#rows.push({ event: line.event, kind, who, text, result: "", isFailed: line.level === "error" });
   }
 
+  /** All rows in order of time, without background traffic. Call this after the last event. */
   rows(): ListRow[] {
     for (const [{ text, reply, replySummary }, { row, hasArrived, hasReturned }] of this.#calls) {
       const unanswered = hasArrived ? "no response" : "never arrived";

@@ -17,6 +17,7 @@ export function joined(rows: readonly StatementRow[]): ListRow[] {
   for (const row of rows) {
     const session = `${row.server} ${row.process}`;
     const previous = last.get(session);
+    // The session's last statement still has no reply, so this row may be its lock wait or its late reply.
     const isOpen = previous?.request.outcome === "" && previous.lateReply === undefined;
     if (isOpen && row.wait !== undefined) previous.wait = row.wait;
     else if (isOpen && row.type === "reply" && previous.wait !== undefined) previous.lateReply = row;

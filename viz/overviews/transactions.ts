@@ -51,11 +51,13 @@ export class Transactions implements TraceSink {
   }
 }
 
+/** A transaction's steps, with their results if it committed. Empty for an operation that is not a transaction. */
 function stepsOf({ outcome, input, output }: Operation): readonly MicroOperation[] {
   const steps: unknown = (outcome === "ok" ? output : input) ?? input;
   return Array.isArray(steps) && steps.every(Array.isArray) ? (steps as unknown as MicroOperation[]) : [];
 }
 
+/** One step in words, such as `wrote 3` or `read [1, 2]`. An unfinished transaction's read has no result. */
 function stepText([f, , found]: MicroOperation, isDone: boolean, isList: boolean): string {
   const value = isList ? (found ?? []) : found;
   if (f !== "r") {

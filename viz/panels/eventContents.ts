@@ -19,6 +19,7 @@ const MOST_KEYS = 6;
 /** The contents to show: a string for a whole payload, or else a tree. Undefined if the sentence says it all. */
 export function contentsOf({ kind, name }: TraceEvent, contents: unknown, sentence: string): unknown {
   if (contents === null || contents === undefined) return undefined;
+  // A segment is a piece of a service's network traffic, with its bytes as text or in base64.
   if (isSegment(contents)) {
     if ((contents.text ?? contents.base64) === undefined) return undefined;
     const text = describeServerTraffic(name, contents) ?? payloadText(contents);
@@ -27,6 +28,7 @@ export function contentsOf({ kind, name }: TraceEvent, contents: unknown, senten
     );
   }
 
+  // An operation's sentence has its whole value, unless it was truncated with an ellipsis.
   if (OPERATION_KINDS.includes(kind) && !sentence.includes("…")) return undefined;
   if (!isRecord(contents)) return withReadableTimes(contents);
 

@@ -1,5 +1,6 @@
 /**
- * A failure as a sequence diagram: a grid with two tracks for each lifeline. Services have long labels, which wrap
+ * A failure as a sequence diagram. A lifeline is the vertical line of one participant. The diagram is a CSS grid with
+ * two tracks (columns) for each lifeline, which runs between them. Services have long labels, which wrap
  * between two lifelines so that none crosses them. A protocol's labels may cross lifelines.
  */
 import { formatStepTimes } from "../../sim/text/times.ts";
@@ -116,7 +117,7 @@ function rowButton(view: View, row: SequenceRow, at: number, time: string): HTML
   );
 }
 
-/** From one lifeline to another, and `reach` tracks further on both sides. */
+/** The `grid-column` style from a row's one lifeline to its other, and `reach` tracks further on both sides. */
 function tracksAround({ run }: View, { from, to }: SequenceRow, reach: number): string {
   const end = lineOf(run.story.lifelines!.length) - 1;
   return spanning(Math.max(2, lineOf(Math.min(from, to)) - reach), Math.min(end, lineOf(Math.max(from, to)) + reach));

@@ -2,6 +2,9 @@
  * The heading above the selection: a title for the selected step, operation or event, and a detail that says what led
  * to it. The detail comes from the selection's mechanism (the messages that caused it) or from its spread (how a write
  * reached the replicas).
+ *
+ * A step is one line of the run's summary. A step that sums up a period has an `example`: one event that represents
+ * it. A mechanism's `handler` is the event of a handler call, which a rerun can describe in a sentence.
  */
 import type { Mechanism } from "../../sim/explain/figure/mechanism/model.ts";
 import { mechanismText, operationText } from "../../sim/explain/figure/mechanism/words.ts";
@@ -23,6 +26,7 @@ const MIN_CLAUSE = 24;
 export function firstClause(text: string): [clause: string, rest: string] {
   let depth = 0;
   for (const { 0: mark, index } of text.matchAll(/[([{)\]}]|[:;.] /g)) {
+    // A match of one character is a bracket. The others are punctuation with its following space.
     if (mark.length === 1) depth += "([{".includes(mark) ? 1 : -1;
     else if (depth === 0 && index >= MIN_CLAUSE) return [text.slice(0, index), text.slice(index)];
   }
@@ -109,7 +113,7 @@ function isOutageStep({ session, run }: View): boolean {
   return step?.kind === "harm" && figureIn(run)?.outages.some(({ fromNs }) => fromNs === step.timeNs) === true;
 }
 
-/** `words` is the text of the step, or else of the event. */
+/** The title and the detail for the current selection. `words` is the text of the step, or else of the event. */
 function headingOf(view: View, words: string, handlerSentence: HandlerSentence): Heading {
   const { session, run } = view;
   const { mechanism, playing, event, caption } = session;
@@ -124,6 +128,7 @@ function headingOf(view: View, words: string, handlerSentence: HandlerSentence):
   }
 
   // A step's first clause is the title, and the rest begins the detail. An event's sentence is all title.
+  // `rest` starts with a punctuation mark and a space, which `slice(2)` drops.
   const [clause, rest] = isStep ? firstClause(words) : [words, ""];
   const title = capital(clause, run.nodes);
   const restOfStep = rest === "" ? "" : `${capital(rest.slice(2), run.nodes)}.`;

@@ -23,6 +23,10 @@ import { findingSection } from "../panels/verdict/finding.ts";
 import { StepSection } from "../step/replay.ts";
 import { headingPanel } from "./heading.ts";
 
+/**
+ * Returns the header, and the panels in three lists for the viewer to update. `panels` are the drawings and controls.
+ * `onWindow` are those of them that depend on the visible time window. `texts` are updated less often during playback.
+ */
 export function fillRegions(view: View, panes: Panes, actions: PageActions, scenarios: readonly BundledScenario[]) {
   const header = headerPanel(view, actions, scenarios, panes.sequenceButton);
   const cluster = clusterPanel(view);

@@ -36,7 +36,10 @@ export function brokenLinks(site: string): string[] {
   return [...new Set(problems)];
 }
 
-/** The path that the author knows. */
+/**
+ * The source of a built page, for messages: `a/index.html` is `a/README.md`, `b.ts.html` is `b.ts`, `c.html` is
+ * `c.md`.
+ */
 function sourceName(file: string): string {
   return file
     .replace(/(^|\/)index\.html$/, "$1README.md")

@@ -19,6 +19,7 @@ interface Offer {
 
 /** Flags that change the run and that an address cannot express. */
 const CHANGING_FLAGS = /--(?:set|mutant|protocol|host|vary)\b/;
+/** A scenario's reference to another file, such as `./model` or `protocol.ts`. */
 const FILE_NAME = /\.\/|\w\.(?:[cm]?[jt]s|ya?ml|json|csv|sql)\b/;
 
 export function playgroundLinks(md: MarkdownRenderer, scenarios: ReadonlySet<string>): void {

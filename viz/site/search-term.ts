@@ -26,6 +26,7 @@ export function searchTerm(token: string): string | null {
     .filter((word) => !fillers.split(" ").includes(word))
     // As a prefix, "mac" would find every "machine".
     .map((word) => word.replace(/^(macs?|macbook|osx)$/, "macos"))
+    // Crude stemming: first plurals ("retries" to "retry"), then endings and doubled letters ("debugger" to "debug").
     .map((word) => word.replace(/(?<=\w{2})ies$/, "y").replace(/(?<=\w{2}[^siu])s$/, ""))
     .map((word) => word.replace(/(?<=\w{4})(ing|ed|er|e)$/, "").replace(/(?<=\w{2})([bgnpt])\1$/, "$1"));
   // A heading may consist of such words alone: "What if".

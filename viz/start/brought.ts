@@ -1,4 +1,7 @@
-/** Identifies a file that the user opens in the page. All types here survive a structured clone. */
+/**
+ * Identifies the files that the user opens in the page ("brings"). The page sends a `BringAsk` to a worker for each,
+ * and gets a `Brought`: a trace, a scenario, a history or a problem. All types here survive a structured clone.
+ */
 import type { HistoryData } from "../history/data.ts";
 import type { CarriedModule } from "../model/navigation/carried.ts";
 import type { ScenarioText } from "../model/wire.ts";

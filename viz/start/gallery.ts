@@ -89,6 +89,7 @@ function groupSection(
 function groupOf({ id, asks }: BundledScenario): string {
   const folder = id.split("/")[0] as string;
   if (folder === "outages") return "Outages";
+  // `asks` is the question that the scenario answers, if it has one.
   if (asks !== undefined && folder !== "architectures") return "Questions";
   return families[folder] ?? folder;
 }

@@ -1,4 +1,4 @@
-/** Summarizes a run in a few hundred characters, from which its thumbnail is drawn. */
+/** Summarizes a run in a few hundred characters (a "glimpse"), from which its thumbnail on the start page is drawn. */
 import type { RunData } from "../model/indexing/indexer.ts";
 import { NEVER } from "../model/indexing/intervals.ts";
 import { outcomes, type FaultSpan, type Span, type Story } from "../model/narrative/story.ts";

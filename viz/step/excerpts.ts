@@ -1,4 +1,7 @@
-/** From the lines that ran to the functions around them. Indentation delimits a function, so no parser is needed. */
+/**
+ * Turns the source lines that a step executed into excerpts of the functions around them. Indentation delimits a
+ * function, so no parser is needed.
+ */
 import type { Excerpt, SourceIndex } from "./wire.ts";
 
 export interface SourcePosition {
@@ -12,7 +15,10 @@ const LONGEST = 60;
 const CONTEXT = 5;
 /** The first line of a function: `function`, an arrow, an assignment that continues below, or a method. */
 const FUNCTION = /\bfunction\b|=>|=$|^\s*(?!(?:if|for|while|switch)\b)[\w$"'-]+\s*\((?:.*\).*\{)?$/;
-/** The function around such a handler only builds the protocol. */
+/**
+ * A handler written as a property, `name: (…) =>`. The search stops there: the function around it only builds the
+ * protocol.
+ */
 const PROPERTY = /^\s*[\w$"'-]+: \(.*=>/;
 const CLOSING = /^\s*[)\]}]/;
 const COMMENT = /^\s*(\/\/|\/?\*)/;

@@ -3,7 +3,10 @@ import { h } from "../dom.ts";
 import { tree } from "../panels/tree.ts";
 import type { Excerpt, ExplainedStep } from "./wire.ts";
 
-/** Further functions start folded. A wrapper is short, so the handler inside it is still open. */
+/**
+ * Functions are shown unfolded until they total this many lines. A wrapper is short, so the handler inside it is
+ * open too.
+ */
 const OPEN_LINES = 16;
 
 export const sentenceLine = ({ sentence }: ExplainedStep): HTMLElement =>

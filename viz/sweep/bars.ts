@@ -1,4 +1,7 @@
-/** One metric and its slices as a grid of labelled bars: a row for each slice, and a column for each cell. */
+/**
+ * One metric of a sweep as a grid of labelled bars. It has a column for each cell (one combination of the sweep's
+ * settings), and a row for the whole metric and for each of its slices (the same metric over a subset of the data).
+ */
 import { max, min, scaleLinear, scaleLog } from "d3";
 import type { Figures, PlotData, SweepPage } from "../../sim/campaign/sweep/page-data.ts";
 import { h, s } from "../dom.ts";
@@ -37,6 +40,7 @@ export function drawBars(page: SweepPage, plot: PlotData): HTMLElement {
   );
 }
 
+/** Maps a value to a bar's width in percent. A logarithmic scale starts below the least value, so that it has a bar. */
 function scaleOver(allFigures: readonly Figures[], isLog: boolean): NumberScale {
   const ends = allFigures.map(estimateOf).flatMap(({ value, ci95 }) => [value, ci95[1] ?? value]);
   const positive = ends.filter((end) => end > 0);

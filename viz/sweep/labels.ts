@@ -15,6 +15,7 @@ interface Box {
   readonly y: number;
 }
 
+/** A letter's width and a line's height in pixels, and the most letters in a label. */
 const LETTER = 6.6;
 const LINE = 15;
 const LONGEST = 84;

@@ -1,6 +1,8 @@
 /**
  * The report of a sweep, for the page that `sweep` writes and for an experiment in the viewer. `sections` lists its
  * parts in order. A function for an optional section returns an empty list if the sweep has no data for it.
+ * A "cell" is one combination of the sweep's settings, and an "axis" is one setting that varies. `page.design` is set
+ * for a design search, which ranks the cells.
  */
 import { h, withCode } from "../dom.ts";
 import { save } from "../download.ts";
@@ -97,6 +99,7 @@ function comparisonSection(page: SweepPage): HTMLElement {
   return withDownloads(section("Comparison", about, foldedIfLong(page, comparisonTable(page))), page, MEDIAN_HINT, csv);
 }
 
+/** One of the plots that the experiment asks for, with its title, description and downloads. */
 function plotSection(page: SweepPage, plot: PlotData): HTMLElement {
   const by = plot.by.map((axis) => page.axes[axis]!.path).join(" and ");
   const { metric, against } = plot;

@@ -34,7 +34,7 @@ const GROUPS = [
   { name: "best or tied", colour: "var(--good)" },
 ];
 
-/** An index into `GROUPS`. */
+/** An index into `GROUPS`. A design's standing decides it, and for any other standing its place on the frontier. */
 function groupOf({ standing, isOnFrontier }: DesignRow): number {
   return { best: 4, tied: 4, unknown: 2, missed: 1 }[standing as string] ?? (isOnFrontier ? 3 : 0);
 }

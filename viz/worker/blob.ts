@@ -48,6 +48,7 @@ export class FileSource implements ByteSource {
     return bytes.subarray(offset - start, offset - start + length);
   }
 
+  /** Fetches a piece that covers the range, and evicts the oldest pieces that no longer fit into the cache. */
   #load(offset: number, length: number): CachedPiece {
     const [last] = this.#cache;
     const wanted =
@@ -55,8 +56,8 @@ export class FileSource implements ByteSource {
     const to = Math.min(this.size, offset + Math.max(length, wanted));
     const start = to === this.size ? Math.min(offset, Math.max(0, to - END)) : offset;
     const piece = { start, bytes: this.#backend.load(start, to) };
-    let room = CACHE_BYTES - piece.bytes.length;
-    this.#cache = [piece, ...this.#cache.filter(({ bytes }) => (room -= bytes.length) >= 0)];
+    let cacheBytesLeft = CACHE_BYTES - piece.bytes.length;
+    this.#cache = [piece, ...this.#cache.filter(({ bytes }) => (cacheBytesLeft -= bytes.length) >= 0)];
     return piece;
   }
 
@@ -66,16 +67,17 @@ export class FileSource implements ByteSource {
     use: (piece: Piece) => void,
   ): Promise<void> {
     if (this.#backend.stream === undefined) return pieces.forEach(use);
-    const coming: Promise<ReadableStream<Bytes>>[] = [];
-    let room = new ArrayBuffer(pieces.reduce((most, { bytes }) => Math.max(most, bytes), 0) + 1);
+    const pendingStreams: Promise<ReadableStream<Bytes>>[] = [];
+    // One buffer is reused for all pieces, so each replaces the whole cache.
+    let buffer = new ArrayBuffer(pieces.reduce((most, { bytes }) => Math.max(most, bytes), 0) + 1);
     for (const [at, piece] of pieces.entries()) {
-      for (const { bytes, offset } of pieces.slice(at + coming.length, at + 1 + AHEAD)) {
+      for (const { bytes, offset } of pieces.slice(at + pendingStreams.length, at + 1 + AHEAD)) {
         const fetched = this.#backend.stream(offset, offset + bytes);
         fetched.catch(() => {}); // The error is thrown below, when this piece is awaited.
-        coming.push(fetched);
+        pendingStreams.push(fetched);
       }
-      const bytes = await readInto(room, await coming.shift()!);
-      room = bytes.buffer;
+      const bytes = await readInto(buffer, await pendingStreams.shift()!);
+      buffer = bytes.buffer;
       this.#cache = [{ start: piece.offset, bytes }];
       use(piece);
     }

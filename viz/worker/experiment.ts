@@ -28,16 +28,23 @@ export async function answerTask(ask: TaskAsk): Promise<TaskAnswer> {
     return doTask({ ...ask, task });
   }
   try {
-    return { type: "done", done: await done(task, registryFor(modules)) };
+    return { type: "done", done: await runExperimentTask(task, registryFor(modules)) };
   } catch (error) {
     // The status line has no room for an excerpt of the scenario.
-    const [ofRun] = task.type === "sweep-report" && error instanceof InputError ? error.diagnostics : [];
-    if (ofRun !== undefined) return { type: "broken", message: ofRun.message };
+    const [firstDiagnostic] = task.type === "sweep-report" && error instanceof InputError ? error.diagnostics : [];
+    if (firstDiagnostic !== undefined) return { type: "broken", message: firstDiagnostic.message };
     return { type: "broken", message: complaintOf(error) ?? (error instanceof Error ? error.message : String(error)) };
   }
 }
 
-async function done(task: ExperimentTask, protocols: Registry): Promise<ExperimentDone[ExperimentTask["type"]]> {
+/**
+ * `sweep-plan` plans the sweep, `sweep-job` does one run, and `sweep-report` summarizes the outcomes that it is
+ * given.
+ */
+async function runExperimentTask(
+  task: ExperimentTask,
+  protocols: Registry,
+): Promise<ExperimentDone[ExperimentTask["type"]]> {
   if (task.type === "sweep-job") return runJob(task.plan, task.job, { protocols });
   const planned = plannedOf(task, protocols, task.type === "sweep-report" ? task.seeds : undefined);
   if (task.type === "sweep-plan") return { title: planned.scenario.name, plan: planned.plan, sweep: planned.sweep };
@@ -68,6 +75,10 @@ function plannedOf(
   });
 }
 
+/**
+ * The bundled table of reference figures with this name, in whichever of the two formats it has. Empty if there is
+ * none.
+ */
 function referenceOf(name = ""): Pick<SweepSettings, "reference" | "published"> {
   const text = references[`../../scenarios/experiments/reference${name}.csv`];
   if (text === undefined) return {};

@@ -12,6 +12,7 @@ import { floorsFor } from "../../sim/metrics/outages/outage.ts";
 import { WorkItems } from "../../sim/metrics/work/items.ts";
 import { isOfWorkload } from "../model/indexing/clientLanes.ts";
 
+/** Reads the trace, and builds the run's plot of operations, roles and faults. `options` are the protocol's options. */
 export function figureOf(
   trace: Trace,
   result: RunResult | undefined,
@@ -20,6 +21,7 @@ export function figureOf(
   options?: unknown,
 ): RunFigure {
   const hasStaleReads = Boolean(result?.metrics?.["staleness.share"]);
+  // If the run states no data model but has stale reads, the model is inferred from its operations.
   const model = modelOfRun(trace, []).model ?? (hasStaleReads ? recognise(eventsOf(trace)) : undefined);
   const clients = trace.header.clients.filter(isOfWorkload);
   // The events of an old trace, whose result has no work, may have had other fields.

@@ -1,4 +1,14 @@
-/** Finds events in the open run, and the causal path from a fault to a failure. Only the worker imports this. */
+/**
+ * Answers the page's searches in the open run. Only the worker imports this. There are four questions:
+ *
+ * - `matches`: the next events that match a filter.
+ * - `marks`: the matches in a range of events, for drawing.
+ * - `words`: the kinds, types and keys that occur in the run, for completion.
+ * - `way`: the causal path from a fault to a failure.
+ *
+ * A `Reading` goes through the trace a slice at a time. So an answer may be partial, with a `share` below 1, and the
+ * page then asks again.
+ */
 import { protocolOf } from "../workerRun.ts";
 import { troubleOf } from "../../sim/campaign/hunt/trouble.ts";
 import type { Words } from "../../sim/explain/event.ts";
@@ -68,6 +78,7 @@ export class Finds {
     this.#readWords ??= new Reading(this.#reopen(), this.#vocabulary, { withData: false });
     const share = this.#readWords.readOn();
     if (share < 1 || !this.#vocabulary.lacksKeys) return this.#vocabulary.words(share);
+    // The first pass skipped the events' data, but a transaction's keys are in its data. Start again with it.
     this.#vocabulary = new VocabularyOfRun();
     this.#readWords = new Reading(this.#reopen(), this.#vocabulary, { withData: true });
     return this.#vocabulary.words(0);
@@ -79,6 +90,7 @@ export class Finds {
       : { from, to, count: 0, marks: undefined, counts: undefined };
   }
 
+  /** The causal path to the failure `to`, or by default to the run's main problem: a violation, or else an outage. */
   #way(to: Broken | undefined): Way {
     const result = this.#trace.footer.result as RunResult | null;
     // The waits of the whole run matter only if no violation is known.

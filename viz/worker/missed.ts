@@ -13,18 +13,27 @@ import { eventsOf } from "../workerHistory.ts";
 
 const LEVEL = "linearizable";
 
-/** The run's problems. Such a read is added if the checker's violation precedes every fault. */
+/**
+ * The run's failures ("troubles"). Such a read is added to them if the checker's violation precedes every fault.
+ * A fault's `cuts` are the links that it breaks.
+ */
 export function troublesUnderCuts(trace: Trace, desk: Desk, story: Story): readonly Trouble[] {
-  const known = story.troubles.find(({ type, title }) => type === "expectation" && title === LEVEL);
+  const checkerViolation = story.troubles.find(({ type, title }) => type === "expectation" && title === LEVEL);
   const cuts = story.faults.filter(({ cuts }) => cuts.length > 0);
-  if (known === undefined || cuts.length === 0) return story.troubles;
-  if (story.faults.some(({ begin }) => begin <= known.event)) {
+  if (checkerViolation === undefined || cuts.length === 0) return story.troubles;
+  if (story.faults.some(({ begin }) => begin <= checkerViolation.event)) {
     return story.troubles;
   }
   const missed = missedWrite(operationsOf(eventsOf(trace)), cuts, (event) => answeredBy(desk, event));
   if (missed === undefined) return story.troubles;
   const { event, message, brief, key } = missed;
-  const trouble = { ...known, event, message, caption: briefText(brief), mentions: { names: [key], values: [] } };
+  const trouble = {
+    ...checkerViolation,
+    event,
+    message,
+    caption: briefText(brief),
+    mentions: { names: [key], values: [] },
+  };
   return [...story.troubles, trouble].sort((a, b) => a.event - b.event);
 }
 

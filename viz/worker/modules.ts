@@ -29,10 +29,12 @@ function exported(carried: CarriedModule, is: (value: unknown) => boolean): unkn
   return [exports, exports["default"], ...Object.values(exports)].find(is);
 }
 
+/** Evaluates a module's CommonJS text, and returns its exports. It may require only `splitbrain`. */
 function exportsOf(carried: CarriedModule): Exports {
   const { name, text } = carried;
   const script = `${text}${MODULE_END}//# sourceURL=module-${name.replace(/\W/g, (sign) => `-${sign.charCodeAt(0)}-`)}`;
   const module: { exports: Exports; end?: Error } = { exports: {} };
+  // An exported page's security policy forbids `eval`, so there the module is already a function, in a global.
   const load =
     (self as { [MODULES]?: { readonly [module: string]: Load } })[MODULES]?.[name] ??
     (new Function("module", "exports", "require", script) as Load);
@@ -41,6 +43,7 @@ function exportsOf(carried: CarriedModule): Exports {
     throw new Error(`the package ${name} cannot be loaded in a browser; use \`splitbrain run\`, and view its trace`);
   };
   withoutMachine(() => load(module, module.exports, require), true);
+  // `module.end` is an Error that the module's last line creates. Its stack shows where the module's lines are.
   noteModule(carried, module.end);
   return module.exports;
 }

@@ -32,7 +32,10 @@ function shown(shapes: Shapes, values: Values, under: string): OptionShown[] {
 /** A main setting's other values are offered only if it has at most this many. */
 const MOST_VALUES = 4;
 
-/** The protocol's remedies, and then the other values of those main settings that no remedy changes. */
+/**
+ * The What if menu's changes of settings. The protocol's remedies (named changes that may fix a failure) come first.
+ * Then come the other values of its main settings (`live.settings`) that no remedy changes.
+ */
 export function settingChoices(scenario: Scenario): Choice[] {
   const { protocol, world } = scenario;
   const remedies = remediesOf(scenario);

@@ -30,7 +30,10 @@ const WITHOUT_MODULE = {
   text: "This is the recorded run. For its source and What if, run `splitbrain view` in the project, with the same code.",
 };
 
-/** `isLocal` is false for a trace that stays on its server. The events of such a trace are not read in full. */
+/**
+ * Never throws for a damaged trace: the summary then says why it has no steps. `isLocal` is false for a trace that
+ * stays on its server. The events of such a trace are not read in full.
+ */
 export function runSummary(
   trace: Trace,
   result: RunResult,
@@ -46,6 +49,7 @@ export function runSummary(
       protocolOptions: protocol?.timeline && optionsIn(trace.header),
       explanation,
       findConflict,
+      // The result is kept, because the page needs the replicas' catch-ups too.
       findCatchUps() {
         catchUps = findCatchUps?.();
         return catchUps;

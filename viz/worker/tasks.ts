@@ -1,6 +1,7 @@
 /**
  * Reads and runs scenarios for the editor, the hunt and the failure probability, and keeps no trace. Only the worker
- * imports this.
+ * imports this. `edit/tasks.ts` describes each task. Where a function here returns a string, that is a message for the
+ * user in place of the result.
  */
 import { protocols } from "../../protocols/index.ts";
 import type { CampaignPlan, Outcome } from "../../sim/campaign/jobs/job.ts";
@@ -49,13 +50,13 @@ function scenarioOf({ name, source }: ScenarioText, registry: typeof protocols):
 
 export function doTask({ task, modules }: TaskAsk<ScenarioTask>): TaskAnswer {
   try {
-    return { type: "done", done: done(task, registryFor(modules)) };
+    return { type: "done", done: runTask(task, registryFor(modules)) };
   } catch (error) {
     return { type: "broken", message: error instanceof Error ? error.message : String(error) };
   }
 }
 
-function done(task: ScenarioTask, registry: typeof protocols): Done[Task["type"]] {
+function runTask(task: ScenarioTask, registry: typeof protocols): Done[Task["type"]] {
   switch (task.type) {
     case "read":
       return read(task.scenario, registry);
@@ -96,13 +97,14 @@ const planOf = ({ name, source }: ScenarioText): CampaignPlan => ({
   mostEvents: MOST_EVENTS,
 });
 
-function withRandomFaults(given: ScenarioText, registry: typeof protocols): ScenarioText | string {
-  const scenario = scenarioOf(given, registry);
-  if (scenario.random !== undefined) return given;
+/** The scenario with random faults added, as `splitbrain hunt` does. One that has them already stays as it is. */
+function withRandomFaults(scenarioText: ScenarioText, registry: typeof protocols): ScenarioText | string {
+  const scenario = scenarioOf(scenarioText, registry);
+  if (scenario.random !== undefined) return scenarioText;
   const loaded = { scenario, registry, module: undefined, slug: undefined, folder: "" };
   const target = { seed: undefined, mutant: undefined, overrides: [], budget: undefined, ...LIMITS };
   try {
-    const planned = planScenarioHunt({ text: given.source, file: scenario.file }, loaded, target);
+    const planned = planScenarioHunt({ text: scenarioText.source, file: scenario.file }, loaded, target);
     return { name: planned.scenario.name, source: planned.plan.text };
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
@@ -110,6 +112,7 @@ function withRandomFaults(given: ScenarioText, registry: typeof protocols): Scen
   }
 }
 
+/** Runs one seed. `isStorm` is set for a scenario with random faults. Any other runs exactly as written. */
 function outcomeOf(
   { scenario, seed, index = 0, isStorm = false }: Extract<Task, { type: "seed" }>,
   registry: typeof protocols,
@@ -118,6 +121,10 @@ function outcomeOf(
   return runJob(plan, { index, seed, lean: isStorm, isAsWritten: !isStorm }, { protocols: registry });
 }
 
+/**
+ * Runs an outage scenario with its fix (`cured`), or a question with its change. `result` is that of the original run,
+ * which is not repeated unless `verify` is set. Returns "" if the scenario has neither a fix nor a change.
+ */
 function withFix(scenario: Scenario, { result, verify }: Extract<Task, { type: "fix" }>): FixedOutcome | string {
   const { incident, question } = scenario;
   const fixed = incident?.cured ?? question?.changed;
@@ -126,14 +133,15 @@ function withFix(scenario: Scenario, { result, verify }: Extract<Task, { type: "
     return "Not run, because this version of Splitbrain does not reproduce the trace.";
   }
   // A trace holds only the scenario's own run.
-  const { result: whole, changed } = complete(runScenario(scenario), (needed) =>
+  const { result: combined, changed } = complete(runScenario(scenario), (needed) =>
     needed.role === "own" ? { result } : runToEnd(needed.scenario, { purpose: "report" }),
   );
-  const second = whole.cured ?? changed;
-  if (second === undefined) return "Not run, because the scenario's own run did not end.";
-  return { ...outcomeOfResult(fixed, second), answer: whole.question?.changed };
+  const fixedResult = combined.cured ?? changed;
+  if (fixedResult === undefined) return "Not run, because the scenario's own run did not end.";
+  return { ...outcomeOfResult(fixed, fixedResult), answer: combined.question?.changed };
 }
 
+/** By protocol: the text that the start page's search matches. */
 function searchTexts(registry: typeof protocols): Done["protocols"] {
   const texts = Object.entries(registry).map(([name, { summary = "", resembles = [], aliases = {} }]) => [
     name,
@@ -142,6 +150,10 @@ function searchTexts(registry: typeof protocols): Done["protocols"] {
   return Object.fromEntries(texts);
 }
 
+/**
+ * Runs the scenario, and returns its main problem (`trouble`) with the earlier events that may have decided it
+ * (`turns`).
+ */
 function failedRun(scenario: Scenario): Failed | string {
   const chunks: Uint8Array[] = [];
   const { result } = runToEnd(scenario, { purpose: "report", write: (bytes) => void chunks.push(bytes) });
@@ -162,6 +174,7 @@ function joined(chunks: readonly Uint8Array[]): Uint8Array {
   return bytes;
 }
 
+/** Whether the problem recurs when the run is reseeded at `fromNs`. Undefined if that is unknown. */
 function failsAgain(
   scenario: Scenario,
   { failed: { trouble, before }, fromNs, seed }: Extract<Task, { type: "again" }>,

@@ -19,7 +19,10 @@ const WITH_NEW_VALUE = ["write", "cas", "add", "send", "enqueue"];
 
 type Given = { readonly f: string; readonly value?: unknown };
 
-/** By operation. The protocol's own declarations override those of its data model. */
+/**
+ * The argument that the menu asks for at this node, by operation. The protocol's own declarations override those of its
+ * data model. A protocol that has only transactions (`writeStep` is set) takes no arguments.
+ */
 export function argumentsAt(cluster: LiveCluster, node: number, key: string): Arguments {
   const { world, prepared } = cluster;
   if (prepared.writeStep !== undefined) return {};
@@ -31,7 +34,10 @@ export function argumentsAt(cluster: LiveCluster, node: number, key: string): Ar
   return Object.fromEntries(Object.entries(declared).map(([f, argument]) => [f, bounded(argument)]));
 }
 
-/** The values of a queue or a log identify its items for the checks, so they stay generated. */
+/**
+ * The arguments of the standard data models. A queue's or a log's values identify its items, so they stay
+ * generated.
+ */
 function modelArguments({ prepared, scripted, calls }: LiveCluster, key: string): Arguments {
   const completed = (f: string) =>
     [...scripted, ...calls.values()].filter(({ completion }) => completion?.kind === "ok" && completion.name === f);
@@ -111,6 +117,7 @@ export function misfitOf(cluster: LiveCluster, action: CallAction): string | und
   const model = typeof scenario.model === "string" ? models[scenario.model] : undefined;
   if (model?.functions.includes(f) !== true) return undefined;
   if (index !== undefined) return `${f} takes no position`;
+  // The model validates whole operations, so the call is presented as one whose outcome is unknown.
   return model.misfit({
     f,
     key,

@@ -1,6 +1,10 @@
 /**
  * Follows the operations that the user starts ("calls"), and describes what each client got. An "obstacle" is a
  * sentence about a fault that keeps an operation from completing, such as a partition.
+ *
+ * A plain client is the simulator's own, and each of its sends is one attempt. A client program (`hasPrograms`) is
+ * the protocol's code, which chooses its nodes and retries by itself. An operation ends with `ok`, with `fail`, or
+ * with `info` if its outcome is unknown.
  */
 import { roleName } from "../../../sim/explain/names.ts";
 import { formatDuration } from "../../../sim/text/units.ts";
@@ -25,6 +29,7 @@ export interface Call {
   /** The obstacle when it was last sent, and when it ended without success. */
   whenSent?: string | undefined;
   whenEnded?: string | undefined;
+  /** Whether the network lost the latest request or its reply. */
   isDropped?: boolean;
   /** Whether the latest attempt has a reply, and whether the one before it had none. */
   hasReply?: boolean;
@@ -92,7 +97,7 @@ function reasonOf(call: Call, world: World): string | undefined {
 const sentences = (...parts: readonly (string | false | undefined)[]): string => parts.filter(Boolean).join(" ");
 
 /** Why a redirect ended the operation. */
-function declineText({ redirectedTo, role }: Call, node: string, world: World): string {
+function redirectText({ redirectedTo, role }: Call, node: string, world: World): string {
   const decliner = role ? `${node} (${roleName(role, world.protocol)})` : node;
   if (redirectedTo === undefined) return `${decliner} cannot serve the request, and knows no node that can.`;
   return `${decliner} redirected the request to ${redirectedTo}, but the client had no attempts left.`;
@@ -126,7 +131,7 @@ export function outcomeOf(call: Call, world: World): Outcome {
     return { state: "failed", text: `failed: ${reason}`, why: sentences(route, obstacle ?? refusal) };
   }
   if (reason === "redirected") {
-    return { state: "unknown", text: "not served", why: sentences(why, declineText(call, last, world)) };
+    return { state: "unknown", text: "not served", why: sentences(why, redirectText(call, last, world)) };
   }
   return {
     state: "unknown",

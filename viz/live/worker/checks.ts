@@ -13,6 +13,7 @@ import { STORES } from "./consistency.ts";
 const lostText = (count: number): string =>
   `${countOf(count, "acknowledged write")} ${byCount(count, "was", "were")} lost`;
 
+/** All chips of one cluster, in display order. `levels` are the chips of its consistency levels. */
 export function checkViews(checks: InterimChecks, scenario: Scenario, levels: readonly CheckView[]): CheckView[] {
   const views = [
     invariantsView(checks, scenario),
@@ -71,6 +72,7 @@ function convergenceView(checks: InterimChecks, { world }: Scenario): CheckView 
   return { ...common, detail: "The replicas differ now, which is allowed until then." };
 }
 
+/** One chip for each kind of work, such as jobs, of which any has been accepted. It says whether some was lost. */
 function workViews(checks: InterimChecks): CheckView[] {
   const begun = checks.work().filter(({ accepted }) => accepted > 0);
   return begun.map((balance) => ({
@@ -81,6 +83,7 @@ function workViews(checks: InterimChecks): CheckView[] {
   }));
 }
 
+/** One failing chip for each kind of harmful event that the protocol has counted, such as duplicates. */
 function harmViews({ harm }: InterimChecks): CheckView[] {
   return harm.found().map(({ name, metric, count }) => ({
     name: `${name}.count`,
@@ -91,6 +94,7 @@ function harmViews({ harm }: InterimChecks): CheckView[] {
   }));
 }
 
+/** The story's lines for the times at which writes were lost, or the replicas converged or failed to. */
 export function milestoneSteps({ milestones, convergesWithinNs }: InterimChecks): Step[] {
   return milestones.map((milestone): Step => {
     const at = milestone.atNs;
@@ -100,7 +104,7 @@ export function milestoneSteps({ milestones, convergesWithinNs }: InterimChecks)
   });
 }
 
-/** The expectations with which `run` gives the same verdicts. */
+/** The `expect` section of an exported scenario, with which `splitbrain run` gives the same verdicts as these chips. */
 export function expectationsFor(views: readonly CheckView[]) {
   const entries = views.flatMap(({ name, verdict, guarantee, isPast }): [string, unknown][] => {
     if (verdict === "unknown" || isPast || name === "invariants") return [];

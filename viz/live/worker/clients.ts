@@ -45,7 +45,7 @@ export function clientFor(cluster: LiveCluster, { slot, f, client: name }: CallA
   return named ?? candidates.find(reachesNode) ?? candidates[0];
 }
 
-/** Those of the views that are shown, each with the state of its process. */
+/** Keeps the views of the shown clients and of the services. One that runs a program gets the status of its process. */
 export function shownViews(cluster: LiveCluster, views: readonly ClientView[]): ClientView[] {
   const { world, header } = cluster;
   const names = [...shownClients(cluster).map((at) => header.clients[at]), ...(world.config.workload.services ?? [])];

@@ -27,7 +27,10 @@ const MOST_RECHECKED = 20_000;
 /** Beyond so many events, replicas of counters and sets are no longer marked stale. */
 const SHORT_HISTORY = 200;
 
-/** The consistency levels that any side asks for, as far as each side's model can be checked for them. */
+/**
+ * By side (one of the compared clusters): the levels to check. These are the levels that any side guarantees, and the
+ * usual one for any side's data model, as far as this side's model can be checked for them.
+ */
 export function levelsOf(sides: readonly Prepared[]): string[][] {
   const wanted = sides.flatMap(({ scenario, writeStep }) => {
     const { model } = scenario;
@@ -36,14 +39,14 @@ export function levelsOf(sides: readonly Prepared[]): string[][] {
     if (STORES.includes(model)) usual = ["linearizable"];
     return [...usual, ...guaranteed.filter((level) => !AT_END.includes(level))];
   });
-  return sides.map((side) => [...new Set(wanted)].filter((level) => accepts(side, level)));
+  return sides.map((side) => [...new Set(wanted)].filter((level) => acceptsLevel(side, level)));
 }
 
 const promisedLevels = (scenario: Scenario): string[] =>
   guaranteedChecks(scenario).flatMap((check) => (check.type === "consistency" && check.holds ? check.level : []));
 
 /** Whether a scenario for this side may expect the level. */
-function accepts({ parseWith }: Prepared, level: string): boolean {
+function acceptsLevel({ parseWith }: Prepared, level: string): boolean {
   try {
     parseWith({ expect: { [level]: true } });
     return true;
@@ -53,6 +56,7 @@ function accepts({ parseWith }: Prepared, level: string): boolean {
   }
 }
 
+/** Whether the protocol guarantees the level, or one that implies it, and whether this cluster's options keep that. */
 function guaranteeOf(level: string, scenario: Scenario): Guarantee {
   const { protocol, mutant } = scenario;
   if ((protocol.promises ?? protocol.promisesWith) === undefined) return "undeclared";
@@ -81,6 +85,7 @@ export class Consistency {
   readonly #model: Scenario["model"];
   /** By violated level: how many calls had ended when the last search for further violations was complete. */
   readonly #searched = new Map<string, number>();
+  /** The latest result of `views`, which is valid until another operation completes. */
   #checked: { readonly completions: number; readonly views: CheckView[] } | undefined;
 
   constructor(levels: readonly string[], scenario: Scenario) {
@@ -94,7 +99,10 @@ export class Consistency {
     this.#searched.clear();
   }
 
-  /** `calls` are the operations whose outcomes the page shows: all but those of a generated workload. */
+  /**
+   * Checks the history, and returns one verdict for each level. A level that was violated once keeps failing.
+   * `calls` are the operations whose outcomes the page shows: all but those of a generated workload.
+   */
   views(checks: InterimChecks, calls: readonly Call[]): CheckView[] {
     if (this.#checked?.completions === checks.completions) return this.#checked.views;
     const views = [...this.levels].map(([name, guarantee]): CheckView => {
@@ -127,6 +135,7 @@ export class Consistency {
       const relevant = isViolated ? withoutGeneratedReads(history, calls) : history;
       const rest = relevant.filter(({ event }) => !omittedEvents.has(event));
       checked += rest.length;
+      // Provisional: it is withdrawn below if this pass finds another violation.
       if (isViolated) this.#searched.set(level, ended);
 
       const hasResultToCheck = rest.some(

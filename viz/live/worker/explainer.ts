@@ -68,7 +68,7 @@ export class Explainer {
     return { step: this.#explained(this.#entries.find(({ event }) => event.id === id)) };
   }
 
-  /** Runs a copy of the world until the message is delivered or lost. */
+  /** Explains the step that a message will cause, by running a copy of the world until it is delivered or lost. */
   forecast(original: World, message: number, send: TraceEvent | undefined): LiveExplanation {
     let end: number | undefined;
     const event = ({ id, kind, message: other }: TraceEvent): void => {
@@ -121,7 +121,7 @@ export class Explainer {
   }
 }
 
-/** Explains what happens in each of the clusters during `act`. */
+/** Runs `act` once, nested inside each cluster's `follow`, so that all of them record its steps. */
 export function explained(
   [first, ...others]: readonly { explainer: Explainer; world: World }[],
   act: () => void,

@@ -1,4 +1,8 @@
-/** Translates an action into faults, each in two forms: as a scenario writes it, and as the world takes it. */
+/**
+ * Translates a user's action into faults. Each fault has two forms: `item`, as the exported scenario writes it, and
+ * `params`, as the running world takes it. A lasting fault gets a name, such as `n1 down`, so that a later `heal` can
+ * end it. `heal` also takes a kind of fault, or `all`.
+ */
 import { kindsWhere } from "../../../sim/faults/kinds.ts";
 import { formatDuration } from "../../../sim/scenario/values/quantities.ts";
 import type { FaultConfig, Selector } from "../../../sim/world/config.ts";
@@ -12,8 +16,14 @@ export interface LiveFault extends Pick<FaultConfig, "kind" | "name" | "params">
 
 const selectorOf = (node: string): Selector => ({ type: "node", node });
 
-function fault(kind: string, written: unknown, value: unknown, name?: string, beside?: object): LiveFault {
-  return { kind, name, params: { value, ...beside }, item: { [kind]: written, ...beside, ...(name && { name }) } };
+/** `written` is the fault's argument in a scenario, and `value` is its parsed form. */
+function fault(kind: string, written: unknown, value: unknown, name?: string, extraKeys?: object): LiveFault {
+  return {
+    kind,
+    name,
+    params: { value, ...extraKeys },
+    item: { [kind]: written, ...extraKeys, ...(name && { name }) },
+  };
 }
 
 const heal = (name: string): LiveFault => fault("heal", name, name);
@@ -26,7 +36,10 @@ const PARTITIONS = kindsWhere(({ effect }) => effect === "partition");
 
 type NodeAction = { readonly type: ProcessFault | "wipe" | "skew" | "twin" } | Extract<Action, { type: "fire" }>;
 
-/** It heals only faults in progress, because a scenario can heal only those that it has. */
+/**
+ * Returns the faults for each action, and injects none. A scenario can heal only faults that it has, so this checks
+ * first.
+ */
 export class LiveFaults {
   readonly #world: World;
 
@@ -101,6 +114,7 @@ export class LiveFaults {
     return [heal("pause"), ...paused.filter((other) => other !== node).map(pause)];
   }
 
+  /** Whether a fault of this name or kind is in progress. `struck` lists the endpoints that it affects. */
   #isActive(name: string): boolean {
     return this.#world.schedules.struck(name).length > 0;
   }

@@ -16,6 +16,7 @@ export function groupsOf(clusters: readonly LiveCluster[], applied: readonly Act
 /** Numbers the connected components of the slots. Faults that block single links do not count. */
 function componentsOf({ world, prepared: { slots } }: LiveCluster): number[] {
   const isPartitioned = (from: number, to: number): boolean => {
+    // `cutBy` identifies the fault that cuts the link, and `positions` gives its place in the scenario's list.
     const fault = world.config.faults[world.schedules.positions[world.network.cutBy(from, to)] ?? -1];
     return fault !== undefined && fault.kind !== "block";
   };

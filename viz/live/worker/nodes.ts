@@ -17,7 +17,7 @@ const MOST_TIMERS = 4;
 /** The timers whose expiry changes the leader. */
 const ELECTION = /election|view|pacemaker/i;
 
-/** The simulator reports a protocol function that throws, and the page has nothing to add. */
+/** Calls protocol code, and returns undefined if it throws. The simulator reports that error, so the page need not. */
 export function attempt<T>(read: () => T): T | undefined {
   try {
     return read();
@@ -26,6 +26,7 @@ export function attempt<T>(read: () => T): T | undefined {
   }
 }
 
+/** One view for each slot (a node's position on the page). `key` is the key whose value each node shows. */
 export function nodeViews(cluster: LiveCluster, key: string): NodeView[] {
   const { world, prepared } = cluster;
   const nodes = prepared.slots.map((index) => {
@@ -60,7 +61,10 @@ export function nodeViews(cluster: LiveCluster, key: string): NodeView[] {
   });
 }
 
-/** A node's role and term, and the part that they come from. A node that shows no role gets its declared one. */
+/**
+ * A node's role and term, and the part (an embedded protocol, such as the controllers' Raft) that they come from. A
+ * node that shows no role gets its declared one. The term is -1 if it shows none.
+ */
 export function standingOf(shown: Shown, node: number, { protocol, config }: World) {
   const declared = config.roles?.[node];
   // A controller takes its role from the part that it runs.
@@ -95,7 +99,7 @@ function timersOf(node: SimulatedNode, pending: ReturnType<World["pendingEvents"
 
 const entryIn = (store: any, key: string): any => (store instanceof SortedMap ? store.get(key) : store?.[key]);
 
-/** Whether the node is a replica of the key. It is, unless the protocol says otherwise. */
+/** Whether the node is a replica of the key. It is, unless the protocol's own `holds` returns false. */
 export const holds = ({ acting }: SimulatedNode, key: string): boolean =>
   attempt(() => acting?.protocol.holds?.(acting.state, key)) !== false;
 
@@ -120,7 +124,10 @@ function replicaOf({ acting }: SimulatedNode, shown: Shown, key: string, { prepa
   return { value: value in Object(entry) ? entry[value] : entry };
 }
 
-/** The values that a read would be stale with: those written before the latest acknowledged write began. */
+/**
+ * The values that a read would be stale with: those whose write completed before the latest acknowledged write began.
+ * After `write 1` and then `write 2` have succeeded, they are null and 1.
+ */
 function overwrittenValues({ scripted, calls }: LiveCluster, key: string): Set<unknown> {
   const ofKey = [...scripted, ...calls.values()].filter(({ invocation }) => invocation.key === key);
   const writes = ofKey.filter(({ invocation, completion }) => invocation.name === "write" && completion?.kind === "ok");

@@ -4,6 +4,7 @@ import { defaultOf } from "../../../sim/scenario/reading/collections.ts";
 import { formatDuration, formatDurationRange, formatRatio } from "../../../sim/scenario/values/quantities.ts";
 import type { OptionView } from "../wire.ts";
 
+/** The protocol's scalar options, after a choice of mutants if it has any. `usual` is an option's default, as text. */
 export function optionViews({ options = {}, mutants = {} }: AnyProtocol): OptionView[] {
   const views = Object.entries(options as { readonly [name: string]: Shape }).flatMap(([name, declared]) => {
     const shape = declared.type === "either" ? declared.scalar : declared;

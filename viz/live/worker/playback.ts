@@ -23,7 +23,7 @@ const MOST_EVENTS = 1_000_000;
 const isPlanned = ({ type }: WorldEvent): boolean => type === "arrival" || type === "fault" || type === "lastLook";
 
 export class Playback {
-  /** The user's first action brings it forward. */
+  /** When the scenario stops. The session moves it earlier if the user acts before that. */
   takeoverNs: number;
   readonly #world: World;
   readonly #reseeds: Luck[];
@@ -95,6 +95,7 @@ export function playedData({ data }: Prepared, world: World, invocations: readon
 /** The digest that `run` would give this scenario, or undefined if the scenario is invalid. */
 export function digestOf(data: ScenarioData, prepared: Prepared): string | undefined {
   try {
+    // `parseWith` merges these keys into the original scenario, so each original key is first unset.
     const cleared = Object.fromEntries(Object.keys(prepared.data).map((key) => [key, undefined]));
     const scenario = prepared.parseWith({ ...cleared, ...data });
     const encoder = new TraceEncoder(headerOf(scenario));

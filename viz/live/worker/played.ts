@@ -1,6 +1,7 @@
 /**
- * The steps of the story that a scenario takes in place of the user: its faults, its scripted operations, and the
- * takeover. A fault that every side has at the same time is listed once, and any other with its side.
+ * The lines ("steps") that a scenario contributes to the live page's list of what happened: its faults, its scripted
+ * operations, and the takeover, at which it stops and the user takes control. A side is one of the compared clusters.
+ * A fault that every side has at the same time is listed once, and any other with its side.
  */
 import type { Step } from "../wire.ts";
 import { callText, keyText } from "./action-text.ts";
@@ -42,6 +43,7 @@ function faultSteps({ cluster }: Side): Step[] {
 function callSteps({ cluster: { scripted, world, prepared } }: Side, sides: readonly Side[]): Step[] {
   return [...scripted.entries()].slice(-MOST_STEPS).flatMap(([position, { invocation }]): Step[] => {
     const { time: at, node, operation, name: f } = invocation;
+    // A client's `scripted` maps each step of the script to the operation that it started.
     const [step] = [...world.clientAt(node).scripted].find(([, id]) => id === operation) ?? [];
     if (step === undefined) return [];
 

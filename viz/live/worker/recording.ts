@@ -12,7 +12,7 @@ export const MOST_ACTIONS = 5000;
 const isIndexBelow = (limit: number) => (value: unknown) =>
   Number.isInteger(value) && Number(value) >= 0 && Number(value) < limit;
 const isText = (value: unknown): boolean => typeof value === "string";
-const isTime = isIndexBelow(Number.MAX_SAFE_INTEGER);
+const isNonNegativeInteger = isIndexBelow(Number.MAX_SAFE_INTEGER);
 const isKey = (value: unknown): boolean => isText(value) && value !== "";
 const optional = (isValid: (value: unknown) => boolean) => (value: unknown) => value === undefined || isValid(value);
 
@@ -23,7 +23,13 @@ function validatorsOf(sides: number): {
   const slot = isIndexBelow(MOST_NODES);
   const side = isIndexBelow(sides);
   const node = { slot };
-  const message = { side, from: isText, to: isText, message: isText, nth: (nth: number) => isTime(nth) && nth > 0 };
+  const message = {
+    side,
+    from: isText,
+    to: isText,
+    message: isText,
+    nth: (nth: number) => isNonNegativeInteger(nth) && nth > 0,
+  };
   return {
     crash: node,
     restart: node,
@@ -32,7 +38,14 @@ function validatorsOf(sides: number): {
     wipe: node,
     skew: node,
     twin: node,
-    call: { slot, f: isText, key: isKey, value: () => true, index: optional(isTime), client: optional(isText) },
+    call: {
+      slot,
+      f: isText,
+      key: isKey,
+      value: () => true,
+      index: optional(isNonNegativeInteger),
+      client: optional(isText),
+    },
     cut: { slot, peer: slot },
     reconnect: { slot, peer: slot },
     client: { client: isText, fault: (fault) => ["crash", "restart", "pause", "resume"].includes(fault) },
@@ -49,7 +62,7 @@ export function checkRecording(recording: Recording): void {
   const { setups, actions, now = 0, key } = Object(recording);
   const damaged = new LiveError("the session in this link is damaged, or comes from a newer version");
   if (!Array.isArray(setups) || !Array.isArray(actions)) throw damaged;
-  if (actions.length > MOST_ACTIONS || !isTime(now)) throw damaged;
+  if (actions.length > MOST_ACTIONS || !isNonNegativeInteger(now)) throw damaged;
   if (setups.length === 0 || setups.length > MOST_SIDES) {
     throw new LiveError(`a live session has 1 to ${MOST_SIDES} protocols, not ${setups.length}`);
   }
@@ -67,8 +80,9 @@ export function checkRecording(recording: Recording): void {
   for (const action of actions) {
     const { type, at, ...rest } = Object(action);
     const validators = validatorsByType.get(type);
-    if (validators === undefined || !isTime(at) || at <= earliest) throw damaged;
+    if (validators === undefined || !isNonNegativeInteger(at) || at <= earliest) throw damaged;
     const isValidField = (name: string): boolean => Object.hasOwn(validators, name) && validators[name]!(rest[name]);
+    // Both sets of keys are tested, which rejects missing fields as well as unknown ones.
     if (!Object.keys({ ...validators, ...rest }).every(isValidField)) throw damaged;
     earliest = at + ACTION_NS;
   }

@@ -1,7 +1,10 @@
 /**
  * A live session: up to three clusters ("sides") on one clock, which all receive the user's actions. The state at any
  * time follows from the setups and the actions, so a rewind restarts the clusters and applies the actions again.
- * The "story" is the list of actions and notable events that the page shows.
+ * The "story" is the list of actions and notable events that the page shows, and a `Step` is one of its lines.
+ *
+ * A side may continue a scenario, which plays until the "takeover": a set time, or the user's first action. A slot is a
+ * node's position in every side, and a twin is a second node with the same identity.
  */
 import type { Registry } from "../../../sim/campaign/jobs/run-job.ts";
 import {
@@ -51,6 +54,7 @@ export class LiveSession {
   #actions: readonly TimedAction[];
   /** How many of the actions have been applied. */
   #applied = 0;
+  /** The current virtual time, and the latest that the session has reached. They differ after a rewind. */
   #now = 0;
   #end = 0;
 
@@ -64,18 +68,20 @@ export class LiveSession {
     this.#sides = this.#build([]);
 
     // The sides that continue a scenario.
-    const played = this.clusters.map(({ prepared }) => prepared).filter(({ takeoverNs }) => takeoverNs !== undefined);
+    const scenarioSides = this.clusters
+      .map(({ prepared }) => prepared)
+      .filter(({ takeoverNs }) => takeoverNs !== undefined);
     this.#actions = recording.actions;
     this.#end = (recording.actions.at(-1)?.at ?? 0) + ACTION_NS;
 
     const calledKeys = recording.actions.flatMap((action) => (action.type === "call" ? [action.key] : []));
-    const playedKeys = [...new Set(played.flatMap(keysOf))].slice(0, MOST_KEYS);
-    this.#keys = [...new Set([...playedKeys, ...KEYS, ...calledKeys])];
+    const scenarioKeys = [...new Set(scenarioSides.flatMap(keysOf))].slice(0, MOST_KEYS);
+    this.#keys = [...new Set([...scenarioKeys, ...KEYS, ...calledKeys])];
     this.key = this.#keys.find((key) => key === recording.key) ?? calledKeys.at(-1) ?? this.#keys[0]!;
 
-    const openingNs = played.length === 0 ? START.stepNs : Math.min(...played.map(openingOf));
+    const openingNs = scenarioSides.length === 0 ? START.stepNs : Math.min(...scenarioSides.map(openingOf));
     this.seek(recording.now ?? openingNs);
-    if (played.length > 0 || recording.now !== undefined) return;
+    if (scenarioSides.length > 0 || recording.now !== undefined) return;
 
     const isStarting = () => this.#sides.some(({ cluster }) => lacksLeader(nodeViews(cluster, this.key)));
     while (this.#now < START.latestNs && isStarting()) this.advance(START.stepNs);
@@ -134,7 +140,10 @@ export class LiveSession {
     return next === Infinity ? searchedNs : undefined;
   }
 
-  /** Later actions are kept, and happen again as time passes. If it throws, the session stays where it was. */
+  /**
+   * Moves to a time, forwards or backwards. Later actions are kept, and happen again as time passes. If it throws, the
+   * session stays where it was.
+   */
   seek(time: number): void {
     const from = this.#now;
     const to = Math.max(ACTION_NS, Math.round(time));
@@ -155,6 +164,7 @@ export class LiveSession {
       throw new LiveError(`the session has reached its limit of ${MOST_ACTIONS} actions`);
     }
     if (action.type === "call") {
+      // A call is refused only if every cluster that has the operation rejects its argument.
       const supporting = this.clusters.filter(({ prepared }) => prepared.operations.includes(action.f));
       const misfits = supporting.map((cluster) => misfitOf(cluster, action));
       if (misfits.length > 0 && !misfits.includes(undefined)) throw new LiveError(misfits[0]);
@@ -174,6 +184,7 @@ export class LiveSession {
     this.#furthest = { now: 0, steps: [] };
   }
 
+  /** All that the page shows at the current time. */
   frame(): Frame {
     const { clusters, key } = this;
     const now = this.#now;
@@ -187,8 +198,9 @@ export class LiveSession {
     }));
     if (now >= this.#furthest.now) this.#furthest = { now, steps };
 
-    const planned = clusters.flatMap(({ prepared }) => prepared.takeoverNs ?? []);
-    const takeover = planned.length === 0 ? undefined : Math.min(...planned, (actions[0]?.at ?? Infinity) - 1);
+    const takeoverTimes = clusters.flatMap(({ prepared }) => prepared.takeoverNs ?? []);
+    const takeover =
+      takeoverTimes.length === 0 ? undefined : Math.min(...takeoverTimes, (actions[0]?.at ?? Infinity) - 1);
     const end = Math.max(this.#end, takeover ?? 0);
     const controls = clusters.map((cluster) => controlsOf(cluster, key));
     return {
@@ -249,6 +261,7 @@ export class LiveSession {
     for (; this.#applied < this.#actions.length; this.#applied += 1) {
       const next = this.#actions[this.#applied]!;
       if (next.at > to) break;
+      // The first action ends the scenario's own workload and faults, even before the planned takeover.
       for (const { playback } of this.clusters) playback.takeoverNs = Math.min(playback.takeoverNs, next.at - 1);
       for (const [side, { cluster }] of this.#sides.entries()) {
         if (!("side" in next) || next.side === side) cluster.apply(next);

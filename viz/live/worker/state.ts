@@ -1,6 +1,7 @@
 /**
  * Converts a running cluster's state into what the replay's state panel and inspector read from a trace, so that the
- * live page can reuse them. A "look" says which field, rows and node the page wants to see.
+ * live page can reuse them. A "look" says which field, rows and node the page wants to see. A "part" is a protocol
+ * embedded in another, and its fields have a prefix, as in `config/log`.
  */
 import { applyChange, diffShown, snapshotShown, type Shown as Values } from "../../../sim/trace/change.ts";
 import { leaderCaption, type Caption } from "../../displays/display.ts";
@@ -30,6 +31,7 @@ function valuesOf({ world }: LiveCluster, endpoint: number): Values {
   return values;
 }
 
+/** Each state field that any node shows, with the shape that decides how it is displayed. */
 function fieldsIn(nodes: readonly Values[]): Story["fields"] {
   return [...new Set(nodes.flatMap((values) => Object.keys(values)))].map((name) => {
     const fieldValues = nodes.map((values) => values[name]);
@@ -38,6 +40,7 @@ function fieldsIn(nodes: readonly Values[]): Story["fields"] {
   });
 }
 
+/** A node's present status, role and term, as a span that covers all time. `away` says why it is not in the cluster. */
 function spanOf({ world }: LiveCluster, values: Values, node: number): Span {
   const { isRunning, isUp, isThere, incarnation } = world.simulated(node);
   const { part, ...standing } = standingOf(values, node, world);
@@ -49,6 +52,7 @@ function spanOf({ world }: LiveCluster, values: Values, node: number): Span {
 
 /** The leader of this log with the highest term. Undefined if some log has entries from a later term than that. */
 function newestLeader(nodes: readonly Values[], field: string): Leader | undefined {
+  // `config/log` gives the prefix "config/", and `log` gives "".
   const part = field.replace(/[^/]*$/, "");
   const logs = nodes.flatMap((values, node) => {
     const log = values[field];
@@ -113,6 +117,7 @@ export function stateOf(cluster: LiveCluster, key: string, look: Look | undefine
   const hasClientState = clientValues.some((values) => Object.keys(values).length > 0);
   const overviewTabs = [...stateTabs(header), ...(hasClientState ? [CLIENTS_TAB] : [])];
   const story = { header, fields: fieldsIn(nodeValues) };
+  // `top: "parting"` scrolls a log to where the nodes' logs diverge.
   const shownLook = look ?? { field: firstTab({ story, overviewTabs }), top: "parting", rows: 0, node: undefined };
 
   // A node that has left, or has not joined yet, does not count as crashed.

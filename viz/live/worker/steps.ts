@@ -1,6 +1,7 @@
 /**
  * The story of a session: the user's actions, and what the clusters did in between, in order of time. Long sequences
- * of plain events are abridged, but violations and harm are always listed.
+ * of plain events are abridged, but violations and harm (such as a lost write) are always listed. A side is one of the
+ * compared clusters.
  */
 import { addTo } from "../../../sim/check/lists.ts";
 import type { Step, TimedAction } from "../wire.ts";
@@ -12,6 +13,7 @@ const MOST_ACTIONS = 60;
 /** The limit for each side between two actions. A rotating leader would otherwise bury the actions. */
 const MOST_EVENTS = 10;
 
+/** The lines of the story, from the actions applied so far. A line that concerns one cluster has its `side`. */
 export function stepsOf(actions: readonly TimedAction[], sides: readonly Side[]): Step[] {
   const actionSteps = actions.slice(-MOST_ACTIONS).map((action): Step => {
     const { at } = action;

@@ -1,6 +1,7 @@
 /**
  * Applies the checks' results to one side of a live session: to its operations' outcomes, its tally and its story.
- * A rejection is one violation of a consistency level.
+ * A rejection is one violation of a consistency level. Its `culprit` is the operation that revealed it, and its
+ * `guarantee` says whether the protocol guarantees that level (`given`) or, for example, allows the violation (`none`).
  */
 import { formatInstant } from "../../../sim/text/times.ts";
 import { formatValue } from "../../../sim/explain/value.ts";

@@ -2,6 +2,9 @@
  * Builds the timeline's lanes for individual clients, while a trace is indexed. A client gets a lane if it is a program
  * that shows its state, or if a fault stops any client. A lane has the client's status and label over time, and the
  * rebalances of its consumer group.
+ *
+ * The indexer calls `event`, `field` and `emit` as it reads, and `lanes` once at the end. Positions (`from`, `until`)
+ * are event numbers. Clients' endpoint numbers follow those of the nodes.
  */
 import { LEAVES, type TraceEvent, type TraceHeader } from "../../../sim/trace/event.ts";
 import type { SkimmedChange } from "../../../sim/trace/skim-changes.ts";
@@ -42,7 +45,7 @@ const MOST_LANES = 12;
 const MOST_REBALANCE_EVENTS = 2000;
 const statuses: { readonly [kind: string]: NodeStatus } = { boot: "up", resume: "up", crash: "down", pause: "paused" };
 
-/** The others do the final reads, or send an operator's commands. */
+/** False for the clients that do the final reads, and for the one that sends an operator's commands. */
 export const isOfWorkload = (client: string): boolean => !client.startsWith("final-") && client !== "operator";
 
 export class ClientLanes {
@@ -55,6 +58,7 @@ export class ClientLanes {
     this.#tracks = header.clients.map(() => ({ changes: [{ from: 0, status: "up", label: "" }] }));
   }
 
+  /** Follows a client's boots, crashes, pauses and resumes. */
   event({ kind, node, fault, reason }: TraceEvent, event: number): void {
     const track = this.#tracks[node - this.#header.nodes.length];
     const status = statuses[kind];
@@ -66,6 +70,7 @@ export class ClientLanes {
     change(track, event, { status: reason === LEAVES ? "left" : status, ...(status === "down" && { label: "" }) });
   }
 
+  /** Follows the fields of a client's state that the lane shows: `group`, `owned` and `role`. */
   field(event: number, endpoint: number, field: string, changed: SkimmedChange): void {
     const track = this.#tracks[endpoint - this.#header.nodes.length];
     if (track === undefined) return;
@@ -82,7 +87,7 @@ export class ClientLanes {
     if (isRebalance && this.#rebalanceEvents.length < MOST_REBALANCE_EVENTS) this.#rebalanceEvents.push(event);
   }
 
-  /** `eventAt` reads an event in full. */
+  /** `count` is the run's number of events, and `eventAt` reads one in full. Stopped clients get lanes first. */
   lanes(count: number, eventAt: (event: number) => TraceEvent | undefined): ClientLane[] {
     const { nodes, clients } = this.#header;
     const rebalances = this.#rebalances(count, eventAt);

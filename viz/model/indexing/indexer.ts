@@ -2,7 +2,14 @@
  * Reads a trace once, block by block, and keeps what cannot be looked up for a single moment: the time of each
  * event, the messages and operations in flight, where the nodes' fields changed, and how busy each period was. The
  * events' details and the nodes' state stay in the trace. A block's "gist" is the summary that this reads instead of
- * its events.
+ * its events. It has three levels of detail:
+ *
+ * - the time, cause and node of every event;
+ * - a few more columns for "departures" (sent messages) and for "notes" (deliveries, operations and other key events);
+ * - rare events, such as crashes, in full (`told`).
+ *
+ * A gist stores nodes plus one, so that "none" is 0. A "flight" is one message, from its send to its delivery or loss.
+ * Call `read` for each block in order, and then `finish`.
  *
  * In the replay, `viz/worker.ts` reads the trace or runs the scenario, indexes it once (`model/indexing/`) and
  * answers the page's queries. `viz/viewer.ts` redraws the `panels/` once per frame in which something changed. Both
@@ -78,6 +85,7 @@ export class Indexer implements ChangeVisitor {
   readonly count: number;
   readonly causes: Causes;
   readonly #trace: Trace;
+  /** Builds the run's `Story`: its nodes' roles over time, its faults and its failures. */
   readonly #teller: StoryTeller;
   readonly #clients: ClientLanes;
   readonly #leaders: PartitionLeaders;
@@ -117,7 +125,7 @@ export class Indexer implements ChangeVisitor {
     this.operations = new Pairs(this.count / 8);
   }
 
-  /** To be called for every block, in order. `from`: an outline that covers it, if there is one. */
+  /** To be called for every block, in order. `from` is the block's outline (a stored summary) if it has one. */
   read(block: number, from: Surveyable = this.#trace): void {
     this.#block = block;
     this.#noted = 0;
@@ -132,6 +140,10 @@ export class Indexer implements ChangeVisitor {
     this.#noteUpTo(this.#gist.count);
   }
 
+  /**
+   * Called during `read`, for each state field that an event changed. The notes before `position` are processed first,
+   * so that events and changes are seen in order.
+   */
   field(position: number, event: number, node: number, field: string, change: SkimmedChange, isLast: boolean): void {
     this.#noteUpTo(position);
     this.fields.push(this.#block, event, node, field, change);
@@ -145,8 +157,8 @@ export class Indexer implements ChangeVisitor {
   }
 
   /**
-   * Records a part's role or term. An outline merges such changes if a block has many; then the block itself is
-   * read.
+   * Records a change ("turn") of the role or term of a part, which is an embedded protocol. An outline merges such
+   * changes if a block has many; then the block itself is read.
    */
   #turnOfPart(event: number, node: number, field: string, change: SkimmedChange): void {
     const { parts } = this.#teller;
@@ -218,6 +230,7 @@ export class Indexer implements ChangeVisitor {
     }
   }
 
+  /** Begins a flight for each message that the block sends, and counts the messages by type. */
   #noteDepartures(): void {
     const {
       departures: { at, count, detail, id, peer, text },
@@ -262,6 +275,7 @@ export class Indexer implements ChangeVisitor {
     while (this.#noted < count && (at[this.#noted] as number) < position) this.#note(this.#noted++);
   }
 
+  /** Processes one note. Its `id` is a message's or an operation's, and its `detail` is the event's kind. */
   #note(row: number): void {
     const { first, node, notes, texts, told } = this.#gist;
     const at = notes.at[row] as number;
@@ -270,6 +284,7 @@ export class Indexer implements ChangeVisitor {
     const text = texts[notes.text[row] as number] as string;
     switch (eventKinds[notes.detail[row] as number]) {
       case "deliver":
+        // The last argument is the flight's `isLost`.
         return this.flights.finish(id, event, 0);
       case "invoke":
         return this.operations.begin(id, event, (node[at] as number) - 1, -1, 0);
@@ -291,14 +306,15 @@ export class Indexer implements ChangeVisitor {
         this.#activity.lose(event, (node[at] as number) - 1);
         return this.flights.finish(id, event, 1);
       default:
+        // Every other noted event is a rare one, and `told` has those in the same order.
         this.#forwardEvent(told.shift() ?? new TraceEvent(), event);
     }
   }
 
-  #forwardEvent(full: TraceEvent, event: number): void {
-    this.#teller.event(full, event);
-    this.#clients.event(full, event);
-    if (full.kind === "crash") this.#leaders.crash(event, full.node);
+  #forwardEvent(fullEvent: TraceEvent, event: number): void {
+    this.#teller.event(fullEvent, event);
+    this.#clients.event(fullEvent, event);
+    if (fullEvent.kind === "crash") this.#leaders.crash(event, fullEvent.node);
   }
 
   #complete(operation: number, event: number, outcome: Outcome): void {

@@ -1,4 +1,7 @@
-/** Follows which partitions each broker leads, by its own view. */
+/**
+ * Follows which partitions each broker leads, by its own view. The indexer calls `field` and `crash` as it reads the
+ * trace, and `spans` once at the end. `from` and `until` are event numbers.
+ */
 import { followLed } from "../../../sim/explain/figure/roles.ts";
 import type { TraceHeader } from "../../../sim/trace/event.ts";
 import type { SkimmedChange } from "../../../sim/trace/skim-changes.ts";
@@ -38,6 +41,7 @@ export class PartitionLeaders {
     this.#note(event, node);
   }
 
+  /** The spans in which a broker led any partition. `count` is the run's number of events. */
   spans(count: number): LeaderSpan[] {
     return this.#changes
       .flatMap((changes, node) =>

@@ -1,4 +1,8 @@
-/** The pieces of a trace that are read to open it: its outlines, and the blocks that have none. */
+/**
+ * Divides a trace into the pieces that are read to open it. A trace stores its events in blocks. An "outline" is a
+ * summary of consecutive blocks, which the indexer reads instead of them. A piece is one outline, or consecutive
+ * blocks that have none.
+ */
 import type { Trace } from "../../../sim/trace/decode.ts";
 import type { TraceBlock, TraceOutline } from "../../../sim/trace/event.ts";
 import type { Indexer } from "./indexer.ts";
@@ -19,6 +23,7 @@ export function piecesOf({ blocks, outlines }: Trace): Piece[] {
     const outline = outlineAt.get(block);
     const { bytes, offset } = blocks[block] as TraceBlock;
     const last = pieces.at(-1);
+    // A block without an outline extends the last piece, unless that is an outline or is large enough.
     if (outline !== undefined) pieces.push({ ...outline, outline });
     else if (last === undefined || last.outline !== undefined || last.bytes >= PORTION) {
       pieces.push({ offset, bytes, block, blocks: 1, outline });

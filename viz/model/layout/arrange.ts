@@ -2,6 +2,9 @@
  * Positions the nodes, and chooses how many labels fit below each, so that nothing overlaps. Each node gets a cell that
  * holds its disc and labels. The cells are placed on an ellipse, or in rows if there are too many, and the discs shrink
  * until they fit.
+ *
+ * A "group" (or side) is one side of a partition, and a `Section` is a zone or role within it. "Offers" are the
+ * candidate sets of labels (`Said`). A `Cut` has the settings for dividing a rectangle among groups or sections.
  */
 import { areasFor, RIM, TITLE, type Area, type Cut } from "./areas.ts";
 import { homeAngle, type Point } from "./cluster.ts";
@@ -10,6 +13,7 @@ import { ringFor } from "./ring.ts";
 
 /** The extent of a disc and its labels, measured from the disc's centre. */
 export interface Cell {
+  /** Half of the width. */
   readonly half: number;
   readonly above: number;
   readonly below: number;
@@ -59,7 +63,7 @@ const WIDE = 1.8;
 const UPRIGHT: Cut = { extraWeight: 1.5, maxAspect: 1.3 };
 const FLAT: Cut = { extraWeight: 1.5, maxAspect: 0.5 };
 const EVEN: Cut = { extraWeight: 4, maxAspect: 1.3 };
-const CUTS: readonly (readonly [ofGroups: Cut, ofSections: Cut])[] = [
+const SPLIT_SETTINGS: readonly (readonly [ofGroups: Cut, ofSections: Cut])[] = [
   [
     { extraWeight: 0.5, maxAspect: 1.3 },
     { extraWeight: 0.5, maxAspect: 1.3 },
@@ -98,7 +102,7 @@ export function arrange(
     }
   }
   // Nothing fits, so the nodes become small marks without labels.
-  const areas = areasOf(sections, bounds, CUTS[1] as (typeof CUTS)[number]) as Area[];
+  const areas = areasOf(sections, bounds, SPLIT_SETTINGS[1] as (typeof SPLIT_SETTINGS)[number]) as Area[];
   const isTooNarrow = areas.some(({ width, height }) => width < LEAST_AREA || height < LEAST_AREA);
   return isTooNarrow
     ? inRows([{ nodes: sections.flatMap(({ nodes }) => nodes), group: 0, name: "" }], [bounds])
@@ -114,7 +118,7 @@ export function placeCells(
   cell: Cell,
   shape: Shape,
 ): { readonly places: Point[]; readonly sides: Area[] } | undefined {
-  for (const cut of sections.length === 1 ? CUTS.slice(0, 1) : CUTS) {
+  for (const cut of sections.length === 1 ? SPLIT_SETTINGS.slice(0, 1) : SPLIT_SETTINGS) {
     const areas = areasOf(sections, bounds, cut, shape === "tiers" ? cell : undefined);
     const places = placesIn(sections, areas, cell, shape === "ellipse" ? onEllipse : onGrid);
     if (places !== undefined) return { places, sides: sidesOf(sections, bounds, cut[0]) };
@@ -153,8 +157,8 @@ function sidesOf(sections: readonly Section[], bounds: Area, cut: Cut): Area[] {
   const groups = groupsOf(sections);
   if (groups.length < 2) return [bounds];
   const members = groups.map((groupSections) => groupSections.flatMap(({ nodes }) => nodes));
-  const claims = members.map((nodes) => weightAndDirection(nodes, members.flat().length));
-  return areasFor(claims, bounds, GAP, cut).map((area, group) =>
+  const weights = members.map((nodes) => weightAndDirection(nodes, members.flat().length));
+  return areasFor(weights, bounds, GAP, cut).map((area, group) =>
     insideOf({ ...area, height: area.height - (groups[group]![0]!.footer ?? 0) }, ""),
   );
 }
@@ -167,7 +171,7 @@ function cellOf(radius: number, { width, height }: Said): Cell {
 function areasOf(
   sections: readonly Section[],
   bounds: Area,
-  [ofGroups, ofSections]: (typeof CUTS)[number],
+  [ofGroups, ofSections]: (typeof SPLIT_SETTINGS)[number],
   tier?: Cell,
 ): Area[] | undefined {
   const count = sections.reduce((sum, { nodes }) => sum + nodes.length, 0);
@@ -181,8 +185,8 @@ function areasOf(
     if (groupSections.length < 2) {
       shares = [area];
     } else if (tier === undefined) {
-      const claims = groupSections.map(({ nodes }) => weightAndDirection(nodes, count));
-      shares = areasFor(claims, area, SECTION_GAP, ofSections);
+      const weights = groupSections.map(({ nodes }) => weightAndDirection(nodes, count));
+      shares = areasFor(weights, area, SECTION_GAP, ofSections);
     } else {
       shares = bandsFor(groupSections, area, tier, SECTION_GAP);
     }

@@ -1,6 +1,7 @@
 /** Groups messages by source and destination, when there are too many to draw individually. */
 import type { Point } from "./cluster.ts";
 
+/** One message: its sender's and receiver's endpoint numbers, its type, and whether it is lost. */
 export interface Way {
   readonly from: number;
   readonly to: number;
@@ -22,21 +23,22 @@ export interface Bundle {
 const BUNDLES_UP_TO = 40;
 
 /** The bundles, largest first. `places` has each endpoint's position, starting with the `nodes` nodes. */
-export function bundlesOf(ways: readonly Way[], places: readonly Point[], nodes: number): Bundle[] {
-  const each = bundled(ways, (endpoint) => endpoint, places);
-  if (each.length <= BUNDLES_UP_TO) return each;
-  const finer = bundled(ways, regionsOf(places, nodes, 3), places);
-  return finer.length <= BUNDLES_UP_TO ? finer : bundled(ways, regionsOf(places, nodes, 2), places);
+export function bundlesOf(messages: readonly Way[], places: readonly Point[], nodes: number): Bundle[] {
+  const byEndpoint = bundled(messages, (endpoint) => endpoint, places);
+  if (byEndpoint.length <= BUNDLES_UP_TO) return byEndpoint;
+  // Try a grid of 3 by 3 regions, and then one of 2 by 2.
+  const byRegion = bundled(messages, regionsOf(places, nodes, 3), places);
+  return byRegion.length <= BUNDLES_UP_TO ? byRegion : bundled(messages, regionsOf(places, nodes, 2), places);
 }
 
-function bundled(ways: readonly Way[], regionOf: (endpoint: number) => number, places: readonly Point[]): Bundle[] {
+function bundled(messages: readonly Way[], regionOf: (endpoint: number) => number, places: readonly Point[]): Bundle[] {
   const middles = middlesOf(regionOf, places);
   const found = new Map<string, Way[]>();
-  for (const way of ways) {
-    if (places[way.from] === undefined || places[way.to] === undefined) continue;
-    const pair = `${regionOf(way.from)} ${regionOf(way.to)}`;
+  for (const message of messages) {
+    if (places[message.from] === undefined || places[message.to] === undefined) continue;
+    const pair = `${regionOf(message.from)} ${regionOf(message.to)}`;
     if (!found.has(pair)) found.set(pair, []);
-    found.get(pair)!.push(way);
+    found.get(pair)!.push(message);
   }
   const bundles = [...found.values()].map((members): Bundle => {
     const first = members[0] as Way;
@@ -52,13 +54,14 @@ function bundled(ways: readonly Way[], regionOf: (endpoint: number) => number, p
   return bundles.sort((a, b) => b.count - a.count);
 }
 
-function commonest(ways: readonly Way[]): Way {
+function commonest(messages: readonly Way[]): Way {
   const counts = new Map<string, number>();
-  for (const { type } of ways) counts.set(type, (counts.get(type) ?? 0) + 1);
+  for (const { type } of messages) counts.set(type, (counts.get(type) ?? 0) + 1);
   const [type] = [...counts].sort((a, b) => b[1] - a[1])[0] as [string, number];
-  return ways.find((way) => way.type === type) as Way;
+  return messages.find((message) => message.type === type) as Way;
 }
 
+/** Each region's centre: the mean position of its endpoints. */
 function middlesOf(regionOf: (endpoint: number) => number, places: readonly Point[]): Map<number, Point> {
   const sums = new Map<number, { x: number; y: number; count: number }>();
   places.forEach(({ x, y }, endpoint) => {

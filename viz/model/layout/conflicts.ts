@@ -61,7 +61,10 @@ export function conflictsWithCommitted(
   return entries.map((entry, node) => entry != null && variant[node] !== variant[first]);
 }
 
-/** By node. Without a leader's entry to compare with, no entry is preferred, and all that disagree are marked. */
+/**
+ * By node: whether its entry at this position conflicts with the leader's log. Without a leader's entry to compare
+ * with, no entry is preferred, and all are marked if any two disagree.
+ */
 export function conflictsAt(position: number, { of, top, parting }: LogRows, leader: Leader | undefined): boolean[] {
   const entries = of.map((log) => {
     if (log.type !== "log") return undefined;

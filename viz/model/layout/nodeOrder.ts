@@ -1,4 +1,7 @@
-/** The order of columns and lanes. In a large cluster, the story's nodes come first, so that they need no scrolling. */
+/**
+ * The order of the nodes' columns and lanes. In a large cluster, the nodes that the run's summary is about come first,
+ * so that they need no scrolling.
+ */
 import type { Run } from "../run.ts";
 import { isLeading } from "./roles.ts";
 
@@ -21,6 +24,7 @@ export const inNodeOrder = <Item>(run: Pick<Run, "nodeOrder">, items: readonly I
 /** The most important first: those of a violation, the leaders, those that a step names, and the targets of faults. */
 function storyNodes(run: Run): number[] {
   const { summary, troubles, faults } = run.story;
+  // The summary's main step (`focus`) comes first. Its repetition is harmless, because duplicates are dropped later.
   const steps =
     summary === undefined ? [] : [...summary.steps.slice(summary.focus, summary.focus + 1), ...summary.steps];
   const named = (names: readonly string[] = []): number[] => names.map((name) => run.nodes.indexOf(name));
@@ -33,6 +37,7 @@ function storyNodes(run: Run): number[] {
     ...faults.filter(({ did }) => did).map(({ nodes }) => nodes),
     ...steps.map(({ event }) => [run.nodeOf(event)]),
   ];
+  // A list of many nodes, such as a fault on all of them, singles out none, and is ignored.
   return lists
     .map((nodes) => nodes.filter((node) => node >= 0 && !run.isClient(node)))
     .flatMap((nodes) => (nodes.length > FEW ? [] : nodes));

@@ -13,23 +13,27 @@ const LETTER = 6.4;
 /** Keeps rounding errors from making a row too narrow. */
 const SLACK = 0.5;
 
-/** An area for each section, just large enough for its nodes. Undefined if they would overlap. */
-export function ringFor(sections: readonly Section[], whole: Area, cell: Cell): Area[] | undefined {
-  const turn = sections.length === 2 && whole.width > 3 * whole.height ? Math.PI / 2 : 0;
-  const angles = sections.map((_, at) => homeAngle(at, sections.length) - turn);
+/**
+ * An area within `bounds` for each section (zone), just large enough for its nodes. Undefined if they would
+ * overlap.
+ */
+export function ringFor(sections: readonly Section[], bounds: Area, cell: Cell): Area[] | undefined {
+  // Two zones are one above the other, unless the space is very wide.
+  const rotation = sections.length === 2 && bounds.width > 3 * bounds.height ? Math.PI / 2 : 0;
+  const angles = sections.map((_, at) => homeAngle(at, sections.length) - rotation);
   const xs = stretched(angles.map(Math.cos));
   const ys = stretched(angles.map(Math.sin));
   const areas = sections.map(({ nodes, name }, at): Area => {
     const columns = nodes.length <= 3 ? nodes.length : Math.ceil(Math.sqrt(nodes.length));
     const width = Math.max(columns * 2 * cell.half, name.length * LETTER) + 2 * RIM + SLACK;
     const height = Math.ceil(nodes.length / columns) * (cell.above + cell.below) + 2 * RIM + TITLE + SLACK;
-    const left = whole.left + xs[at]! * (whole.width - width);
-    const top = whole.top + ys[at]! * (whole.height - height);
+    const left = bounds.left + xs[at]! * (bounds.width - width);
+    const top = bounds.top + ys[at]! * (bounds.height - height);
     return { left, top, width, height };
   });
   const fits = (area: Area, at: number): boolean =>
-    area.width <= whole.width &&
-    area.height <= whole.height &&
+    area.width <= bounds.width &&
+    area.height <= bounds.height &&
     areas.slice(0, at).every((earlier) => areApart(earlier, area));
   return areas.every(fits) ? areas : undefined;
 }

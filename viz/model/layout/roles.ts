@@ -1,4 +1,8 @@
-/** The role that a node is labelled with, whether or not its protocol declares `drawn`. */
+/**
+ * The role that a node is labelled with. In order of preference, it is the role that the node's state shows, its role
+ * in a part (an embedded protocol, such as the controllers' Raft), or its declared role. A span is a stretch of events
+ * with one status, role and term.
+ */
 import { drawnIn } from "../../drawing/drawing.ts";
 import { firstAbove } from "../indexing/columns.ts";
 import type { Span, Story } from "../narrative/story.ts";

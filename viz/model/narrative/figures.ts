@@ -24,7 +24,7 @@ export interface Figure {
 const NS_PER_S = 1_000_000_000;
 /** The number of periods in the throughput series. */
 const PERIODS = 240;
-const UNITS = Object.entries({ "completed per second": "ops/s", throughput: "ops/s" });
+const BUILT_IN_UNITS = Object.entries({ "completed per second": "ops/s", throughput: "ops/s" });
 
 /** The metric that the run is about comes first, then the protocol's own. */
 export function figuresOf(run: Run): readonly Figure[] {
@@ -86,7 +86,8 @@ export function valueText({ story }: Run, { name, unit }: Figure, value: number)
   const text = formatMetric(value, unit);
   if (unit !== "count" && unit !== "number") return text;
 
-  const units = new Map([...UNITS, ...Object.entries(story.summary?.units ?? {})]);
+  const units = new Map([...BUILT_IN_UNITS, ...Object.entries(story.summary?.units ?? {})]);
+  // A statistic such as `lag.p99` has the unit of its metric, `lag`.
   const noun = units.get(name) ?? units.get(name.replace(/\.(max|min|mean|last|sum|p\d+)$/, ""));
   if (noun === undefined || noun === name) return text;
   const isSingular = value === 1 && !noun.endsWith("/s");
@@ -102,6 +103,7 @@ export function valueAt(figure: Figure, timeNs: number): number | null {
 export function partText(figure: Figure, timeNs: number, endNs: number): string {
   const { everyNs } = figure;
   const period = periodAt(figure, timeNs);
+  // Enough decimals to tell consecutive periods apart.
   const digits = Math.min(9, Math.max(0, Math.ceil(9 - Math.log10(everyNs))));
   const [from, until] = [period * everyNs, Math.min((period + 1) * everyNs, endNs)].map((ns) =>
     Number((ns / 1e9).toFixed(digits)),

@@ -1,6 +1,7 @@
 /**
  * Chooses the event and the time window at which a replay opens. A "trouble" is a violated invariant or a failed check,
- * and the summary's `focus` is the step that the run is about.
+ * and the summary's `focus` is the step that the run is about. Its `suspect` is the first step that differs from a
+ * passing version of the protocol. A fault's `did` says whether it had any effect.
  */
 import type { Summary } from "../../../sim/explain/steps/index.ts";
 import { NEVER } from "../indexing/intervals.ts";

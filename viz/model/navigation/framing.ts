@@ -8,6 +8,7 @@ import type { Run } from "../run.ts";
 
 /** The duration of a fault or a harm, or the leaderless gap of an election. Undefined for a step that is an instant. */
 export function periodOfStep(run: Run, { kind, event, timeNs }: Step): Period | undefined {
+  // A step at the run's last event is shown with the whole run.
   if (event === run.count - 1) return { fromNs: 0, untilNs: run.endNs };
 
   const { faults, result } = run.story;

@@ -1,6 +1,10 @@
 /**
  * Chooses which mechanism explains a step or an operation, and caches the results. A mechanism is the set of messages
  * that caused an event, drawn as a diagram. The page describes what it wants in a query, and the worker finds it.
+ *
+ * A step is one line of the run's summary, and a step of kind `harm` reports that clients suffered. A disruption is a
+ * period in which operations were `unserved` or `stale`, or were `served`. A query's `example` is an event that
+ * represents such a period. Its `follows` asks for a "spread" too: how a write reached the replicas.
  */
 import { FoldedAxis } from "../../../sim/explain/figure/mechanism/folds.ts";
 import type { Mechanism, MechanismQuery } from "../../../sim/explain/figure/mechanism/model.ts";
@@ -21,6 +25,7 @@ export type FindMechanism = (query: MechanismQuery) => Promise<Mechanism | undef
 const withMissed = (operation: FigureOperation): MechanismQuery["operations"] =>
   operation.stale && operation.related ? [operation, operation.related] : [operation];
 
+/** The query for one operation, whose id is the number of its invocation event. Undefined for any other id. */
 export function queryOfOperation(run: Run, id: number): MechanismQuery | undefined {
   const operation =
     id < run.count ? operationsBetween(run, id, id).find((candidate) => candidate.id === id) : undefined;
@@ -36,6 +41,7 @@ function stalestIn(run: Run, { fromNs, untilNs, ageNs }: Period & { ageNs: numbe
   );
 }
 
+/** The id of the slowest operation that was sent in the period. */
 function slowestIn(run: Run, { fromNs, untilNs }: Period): number | undefined {
   return operationsBetween(run, run.eventAt(fromNs - 1), run.eventAt(untilNs))
     .filter(({ sentNs, row }) => row >= 0 && sentNs >= fromNs && sentNs <= untilNs)
@@ -45,7 +51,14 @@ function slowestIn(run: Run, { fromNs, untilNs }: Period): number | undefined {
 export const queryOfStep = (run: Run, at: number): MechanismQuery | undefined =>
   withSpread(run, at, causesOfStep(run, at));
 
-/** For a step that sums up a period: the example of its cause, or one of its operations that shows the harm, or none. */
+/**
+ * The query for the step with index `at`, or undefined if no messages explain it. The first of these that applies wins:
+ *
+ * 1. Harm that starts an unserved period: the event of its cause, or else its slowest operation.
+ * 2. Harm that starts a period with several stale reads: the stalest read.
+ * 3. A violation, or a step that is not harm: its own event, with the operation that begins or ends there.
+ * 4. Other harm: an affected operation at that instant, or else the step's event if the protocol emitted it.
+ */
 function causesOfStep(run: Run, at: number): MechanismQuery | undefined {
   const { summary, troubles, result } = run.story;
   const step = summary?.steps[at];

@@ -1,6 +1,9 @@
 /**
  * Decides which steps also show a "spread": how a write reached, or did not reach, its replicas. That applies to a
  * write, a stale read, a replica's catch-up, and a violation of `converged`.
+ *
+ * A step is one line of the run's summary. Its `MechanismQuery` asks the worker for the messages that caused it. The
+ * query's `follows` adds the spread, and `isOnlySpread` omits those messages.
  */
 import type { CausalOperation, MechanismQuery } from "../../../sim/explain/figure/mechanism/model.ts";
 import { catchUpsOf } from "../../../sim/explain/list/catch-ups.ts";
@@ -22,6 +25,7 @@ export function withSpread(run: Run, at: number, causes: MechanismQuery | undefi
   return { event: step.event, operations: [], isOnlySpread: causes === undefined, ...causes, follows };
 }
 
+/** For the summary's main step, if the run is about a write that some replica missed. */
 function divergenceSpread({ story: { result, summary } }: Run, at: number): SpreadQuery | undefined {
   return summary?.missedWrite !== undefined && at === summary.focus ? divergenceQuery(result!.expectations) : undefined;
 }

@@ -8,6 +8,7 @@ import type { Change } from "../wire.ts";
 
 export interface Choice {
   readonly title: string;
+  /** The explanation below the title. */
   readonly below: string;
   readonly change: Change;
 }
@@ -15,8 +16,9 @@ export interface Choice {
 /** Counts the reseedings in all runs, so that each uses a new seed. */
 let reseedings = 0;
 
+/** The choice to reseed from the current time. A scenario calls a reseeding `luck`. */
 export function otherLuck({ timeNs }: Session): Choice {
-  const fromNs = after(timeNs);
+  const fromNs = justAfter(timeNs);
   const seed = reseedings + 1;
   return {
     title: "Reseed from here",
@@ -34,8 +36,9 @@ export function nextLuck(): void {
 export function troublesOfNode(run: Run, { event, selectedNode, timeNs }: Session): Choice[] {
   const node = run.nodes[selectedNode ?? run.nodeOf(event)];
   if (node === undefined) return [];
+  // A round duration near a tenth of the run.
   const lastsNs = tickStep(0, run.story.header.durationNs, 10);
-  const times = `at: ${faultTime(run, after(timeNs))}, for: ${formatTime(lastsNs)}`;
+  const times = `at: ${faultTime(run, justAfter(timeNs))}, for: ${formatTime(lastsNs)}`;
   const now = formatDuration(timeNs);
   const lasts = formatDuration(lastsNs);
   return [
@@ -78,7 +81,7 @@ const HEALED_ALONE = 3;
 /** Offers to heal all active faults, and each one separately if there are a few. */
 export function healings(run: Run, { event, timeNs }: Session): Choice[] {
   const faults = run.faultsAt(event).filter(({ did }) => did);
-  const at = faultTime(run, after(timeNs));
+  const at = faultTime(run, justAfter(timeNs));
   const now = formatDuration(timeNs);
   const [first] = faults;
   if (first === undefined) return [];
@@ -118,13 +121,16 @@ export const WITHOUT_FAULTS: Choice = {
 
 /** A change at the run's last instant would never take effect. */
 export const isTooLate = (run: Run, { timeNs }: Session): boolean =>
-  scenarioTimeNs(run, after(timeNs)) >= run.story.header.durationNs;
+  scenarioTimeNs(run, justAfter(timeNs)) >= run.story.header.durationNs;
 
-/** A late `setup` of services postpones every fault. */
+/**
+ * Converts a time of the run to the scenario's. They differ if a late `setup` of services has postponed every
+ * fault.
+ */
 const scenarioTimeNs = ({ story }: Run, timeNs: number): number =>
   Math.max(0, timeNs - (story.result?.services?.delayNs ?? 0));
 
 const faultTime = (run: Run, timeNs: number): string => formatTime(scenarioTimeNs(run, timeNs));
 
 /** A change takes effect just after the moment that is shown. */
-const after = (timeNs: number): number => Math.floor(timeNs) + 1;
+const justAfter = (timeNs: number): number => Math.floor(timeNs) + 1;

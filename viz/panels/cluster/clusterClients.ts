@@ -72,7 +72,10 @@ export class ClusterClients {
     return ROW_HEIGHT + this.#zoneHeight;
   }
 
-  /** Makes the chips, and returns each client's place. A client without a chip, such as the operator, is at `rest`. */
+  /**
+   * Makes the chips, and returns each client's position. Call it before the methods below. `cutOff` lists the clients
+   * to mark as partitioned. A client without a chip, such as the operator, is at `rest`.
+   */
   place(rows: readonly ClientRow[], cutOff: readonly number[], rest: Point): Point[] {
     const { endpoints, nodes, story } = this.#view.run;
     const places = endpoints.map(() => rest);

@@ -40,8 +40,9 @@ export class Crowd {
     });
   }
 
+  /** `places` has each node's position. The selected node and the node of the current event get a ring. */
   draw(
-    of: readonly Point[],
+    places: readonly Point[],
     radius: number,
     looks: readonly CrowdLook[],
     selected: number | undefined,
@@ -50,22 +51,23 @@ export class Crowd {
     this.#selected = selected;
     const marked = [selected, current].flatMap((node) => {
       if (node === undefined || node >= looks.length) return [];
-      return of[node] === undefined ? [] : [circle(of[node], radius + 3)];
+      return places[node] === undefined ? [] : [circle(places[node], radius + 3)];
     });
     setAttribute(this.#marked, "d", marked.join(""));
 
+    // A "kind" is a mark's CSS classes and, after the last space, its colour variable. `#pathOf` splits them again.
     const kinds = looks.map(
       ({ status, role, term, copy, isStruck }) =>
         `is-${status}${isStruck ? " is-struck" : ""} role-${role.replace(/\s/g, "-")} copy-${copy ?? ""} ${termToken(term)}`,
     );
-    if (of === this.#places && kinds.every((kind, node) => kind === this.#kinds[node])) return;
-    this.#places = of;
+    if (places === this.#places && kinds.every((kind, node) => kind === this.#kinds[node])) return;
+    this.#places = places;
     this.#kinds = kinds;
 
     const shapes = new Map<string, string[]>();
     kinds.forEach((kind, node) => {
       if (!shapes.has(kind)) shapes.set(kind, []);
-      shapes.get(kind)!.push(circle(of[node] as Point, looks[node]?.role === "leader" ? radius + 1.5 : radius));
+      shapes.get(kind)!.push(circle(places[node] as Point, looks[node]?.role === "leader" ? radius + 1.5 : radius));
     });
     for (const [kind, path] of this.#paths) if (!shapes.has(kind)) setAttribute(path, "d", "");
     for (const [kind, d] of shapes) setAttribute(this.#pathOf(kind), "d", d.join(""));

@@ -1,6 +1,7 @@
 /**
  * The nodes in the cluster's picture: labelled discs if there is room for names, and otherwise small marks with a
- * count.
+ * count. For each frame, call `look`, then lay out the cluster, and then call `draw`. In `Places`, `of` has each
+ * endpoint's position. A "figure" is the few lines below a disc that show the node's data.
  */
 import { s, setText } from "../../dom.ts";
 import { textLine } from "../../drawing/figure.ts";
@@ -49,13 +50,13 @@ export class ClusterNodes {
     this.figures.update(shown?.drawing, session.timeNs);
   }
 
-  /** `said` is the index of the set of labels that fits, or -1 if not even the names do. */
-  draw(places: Places, said: number): void {
+  /** `labelSet` is the index of the set of labels that fits, or -1 if not even the names do. */
+  draw(places: Places, labelSet: number): void {
     this.#places = places;
-    this.#labelSet = said;
+    this.#labelSet = labelSet;
 
     const { run, session } = this.#view;
-    if (said < 0) this.#drawCrowd(places);
+    if (labelSet < 0) this.#drawCrowd(places);
     else {
       const waiting = run.waitingAt(session.event);
       if (this.#marks.length === 0) {
@@ -69,7 +70,7 @@ export class ClusterNodes {
       this.#marks.forEach((_, node) => this.#drawNode(node, places, waiting[node] ?? 0));
     }
 
-    setText(this.counts, this.words.hidesRoles(said) ? this.#countsText() : "");
+    setText(this.counts, this.words.hidesRoles(labelSet) ? this.#countsText() : "");
     this.#drawCallout();
   }
 

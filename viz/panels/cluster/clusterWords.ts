@@ -94,12 +94,14 @@ export class NodeWords {
   readonly #name: { readonly width: number; readonly height: number };
   /** Smaller discs have no room for a name. */
   readonly #leastRadius: number;
+  /** The widths to reserve for the role's label, in its longest and its short form. */
   readonly #widths: {
     readonly full: number;
     readonly short: number;
     /** The width of a short role, regardless of the names. */
     readonly role: number;
   };
+  /** Whether any node of the run has a role, a log or a figure of its data to show. */
   readonly #has: { readonly role: boolean; readonly log: boolean; readonly figure: boolean };
   #labelSets: readonly LabelSet[] = [];
 
@@ -115,6 +117,7 @@ export class NodeWords {
       : { width: 0, height: 0 };
     this.#leastRadius = Math.max(11, widest(this.inDiscs, LEAST_SIZE) / 2 + 1);
 
+    // The widths are those of the roles that the nodes have for long, each sampled in the middle of its span.
     const spans = longSpans(run).map(({ node, from, until }) => run.roleAt(node, Math.floor((from + until) / 2)));
     const widthFor = (text: (span: Span) => string, least = this.#name.width): number =>
       Math.max(
@@ -139,7 +142,10 @@ export class NodeWords {
     };
   }
 
-  /** The size of each set of labels, the richest first. `figures` is the space that the nodes' figures need. */
+  /**
+   * The size of each set of labels, the richest first, and last the bare disc. `figures` is the space that the nodes'
+   * figures need. The methods below take an index into this list, so call this first.
+   */
   offersFor(figures: Rooms): Said[] {
     const { role, log, figure } = this.#has;
     const { full, short } = this.#widths;
@@ -169,7 +175,7 @@ export class NodeWords {
     }
     this.#labelSets = sets;
 
-    const said = this.#labelSets.map((set): Said => {
+    const sizes = this.#labelSets.map((set): Said => {
       let lines = set.hasName ? this.#name.height : 0;
       if (set.roleFrom >= 0) lines += LINE;
       if (set.hasProgress) lines += LINE;
@@ -180,7 +186,7 @@ export class NodeWords {
         leastRadius: set.leastRadius,
       };
     });
-    return [...said, { width: 0, height: 0, leastRadius: this.#leastRadius }];
+    return [...sizes, { width: 0, height: 0, leastRadius: this.#leastRadius }];
   }
 
   /** Whether roles are left out for lack of space, so that the picture should count them instead. */

@@ -10,8 +10,9 @@ import { h, iconButton, s } from "../../dom.ts";
 import type { Session } from "../../model/navigation/session.ts";
 import { figureIn, operationsBetween } from "./outline.ts";
 
+/** The most operations listed at once, around the selected one. */
 const PAGE = 100;
-/** Their buttons show no count, because the headline counts them by its own definitions. */
+/** The buttons of these categories show no count, because the headline counts them by its own definitions. */
 const UNCOUNTED: readonly Category["mark"][] = ["served", "stale", "discarded"];
 
 /** A stale read is of interest for its staleness, and any other operation for its latency. */

@@ -28,6 +28,7 @@ const MOST_NAMED = 100;
 const outlines = new WeakMap<Run, RunFigure>();
 const writeNotes = new WeakMap<Run, ReturnType<typeof writeNotesOf>>();
 
+/** The run's figure: the worker's if it built one, and otherwise an outline, which is cached. */
 export function figureIn(run: Run): RunFigure {
   if (!outlines.has(run)) outlines.set(run, run.story.figure ?? outlineOf(run));
   return outlines.get(run)!;
@@ -139,7 +140,10 @@ function operationAt(run: Run, at: number, isNamed: boolean): FigureOperation {
   return Object.assign(operation, { mark: markOf(operation), row: run.story.figure ? -1 : 0 });
 }
 
-/** A short range also has the operations that are not part of the workload, such as polls and final reads. */
+/**
+ * The operations that overlap a range of events. That includes those outside the workload, such as polls and final
+ * reads. If the range has too many, it returns the figure's sample of the whole run instead.
+ */
 export function operationsBetween(run: Run, firstEvent: number, lastEvent: number): readonly FigureOperation[] {
   const { operations, unsampled } = figureIn(run);
   const count = run.operations.countBegunIn(firstEvent, lastEvent);
@@ -148,6 +152,7 @@ export function operationsBetween(run: Run, firstEvent: number, lastEvent: numbe
   const found: FigureOperation[] = [];
   run.operations.visitTouching(firstEvent, lastEvent, (at) => {
     const id = run.operations.start[at]!;
+    // `unsampled` is the figure's full list, in order of id. Its records have more detail than the index.
     const known = unsampled[firstWhere(unsampled, (operation) => operation.id >= id)];
     found.push(known?.id === id ? known : operationAt(run, at, count <= MOST_NAMED));
   });

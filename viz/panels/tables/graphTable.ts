@@ -68,6 +68,7 @@ function noteOf({ vertices, cycles, omitted }: Graph, node: string | undefined):
 
 function vertexElement(vertex: PlacedVertex, stages: number, clusterSize: number): HTMLElement {
   const { id, label, status, stage, nodes, edges, column, row } = vertex;
+  // `stage` is the position of the vertex's status among the protocol's stages, or -1 if it is not one of them.
   let progress = "is-advanced";
   if (stage < 0) progress = "";
   else if (stage === stages - 1) progress = "is-final";
@@ -111,6 +112,7 @@ function arrowPath(from: PlacedVertex, to: PlacedVertex): string {
   const y1 = top(from.row) + HEIGHT / 2;
   const x2 = left(to.column) + WIDTH;
   const y2 = top(to.row) + HEIGHT / 2;
+  // An arrowhead that points left.
   const head = "m5 -3l-5 3l5 3";
 
   if (from.column === to.column + 1) return `M${x1} ${y1}C${x1 - GAP / 2} ${y1} ${x2 + GAP} ${y2} ${x2} ${y2}${head}`;

@@ -43,6 +43,7 @@ export class ListTable implements StateTable {
   update(): void {
     const { run, session } = this.#view;
     this.#suggestFilter();
+    // The index of the first row after the current event.
     const next = byEvent.right(this.#rows, session.event);
     const contents = `${next} ${this.#filter.value}`;
     if (contents === this.#rendered) return;

@@ -6,7 +6,7 @@ import type { Picture } from "./brush.ts";
 const MOST_ARROWS = 2000;
 /** This many are always drawn. */
 const FEW_ARROWS = 250;
-/** Without the details, arrows appear only once each has this many pixels. */
+/** While the user has asked for neither events nor all messages (`isCalm`), each arrow needs this many pixels. */
 const CALM_SPACING = 5;
 /** The width of a heat map cell, in pixels. */
 const CELL = 6;
@@ -33,7 +33,10 @@ export function flightsToDraw({ view, width, firstEvent, lastEvent }: Picture): 
   return total <= limit || flights.length <= limit ? flights : undefined;
 }
 
-/** A heat map of the messages that each node sends and receives. Returns false if every cell would be filled. */
+/**
+ * Paints a heat map of the messages that each node sends and receives. If more than `MOST_ARROWS` are in view, it
+ * paints nothing and returns false.
+ */
 export function paintTraffic(picture: Picture): boolean {
   const { context, lanes, view, firstEvent, lastEvent } = picture;
   const { run } = view;
@@ -56,6 +59,7 @@ export function paintTraffic(picture: Picture): boolean {
   });
 
   const most = traffic.reduce((highest, cell) => Math.max(highest, cell), 1);
+  // `share` is the fraction of the lane's height to fill, and of the busiest cell's count that gives full colour.
   const paint = (cells: Uint32Array, token: string, share: number): void => {
     context.fillStyle = picture.color(token);
     cells.forEach((messages, cell) => {

@@ -1,6 +1,7 @@
 /**
  * The timeline while it shows a selection's mechanism: the messages that caused the selected event, on a folded time
- * axis. It changes only with the selection, so it is SVG rather than a canvas.
+ * axis. If the mechanism has a `spread`, it shows how a write reached the replicas. It changes only with the selection,
+ * so it is SVG rather than a canvas. Call `draw` for a new selection, before `update` moves the playhead.
  */
 import { drawMechanism, type MechanismArea } from "../../../sim/explain/figure/mechanism/draw.ts";
 import type { Mechanism } from "../../../sim/explain/figure/mechanism/model.ts";

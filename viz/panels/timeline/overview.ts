@@ -1,4 +1,7 @@
-/** A strip of the whole run, with its faults, its harm and the range that the timeline shows. A drag scrubs. */
+/**
+ * A strip of the whole run, with its faults, operations, outages and failures, and the range that the timeline shows.
+ * Dragging on it moves the current time.
+ */
 import { box, type Colour } from "../../../sim/explain/figure/canvas.ts";
 import { Frame } from "../../../sim/explain/figure/frame.ts";
 import { categoriesOf, colourOf } from "../../../sim/explain/figure/rows.ts";
@@ -37,6 +40,7 @@ export function overviewPanel(view: View): Panel {
       drawn = undefined;
     },
     update() {
+      // The background is redrawn only after a resize, or when the marked events have changed.
       if (drawn !== find.marked) draw(surface, frame, view);
       drawn = find.marked;
       const [from = 0, to = 0] = session.window.map((position) => frame.x(session.axis.timeAt(position)));
@@ -46,6 +50,7 @@ export function overviewPanel(view: View): Panel {
   };
 }
 
+/** Paints the strip's background, which is 18 pixels high. Each `tick` call marks times in one horizontal band. */
 function draw(surface: Surface, frame: Frame, { run, find }: View): void {
   const figure = figureIn(run);
   const tick = (timesNs: readonly number[], fill: Colour, top: number, height: number): void =>

@@ -9,6 +9,10 @@ import type { Session } from "../../model/navigation/session.ts";
 import { onScrub } from "../drag.ts";
 import { Surface } from "./surface.ts";
 
+/**
+ * The mapping from time to pixels for a window of the session's axis. On an axis that is not linear in time, the frame
+ * also gets each event's position, and the `order` axis is labelled with event numbers.
+ */
 export function frameOf(
   { axis, run, window: sessionWindow }: Session,
   width: number,

@@ -1,4 +1,7 @@
-/** A failure's rows, as a hunt prints them. A row unfolds into its handlers' steps. */
+/**
+ * A failure's explanation as the rows that a hunt prints. A row sums up some of the summary's steps, and is a
+ * `<details>` element that unfolds into them.
+ */
 import { formatStepTimes } from "../../../sim/text/times.ts";
 import type { RowLine, StoryRow } from "../../../sim/explain/steps/index.ts";
 import { lineLabel } from "../../../sim/explain/steps/rows.ts";
@@ -8,7 +11,7 @@ import type { View } from "../../view.ts";
 
 export interface RowList {
   readonly element: HTMLElement;
-  /** Marks the row of a step. */
+  /** Marks the row that contains a step. With `unfolds`, it also opens that row. */
   select(step: number, unfolds: boolean): void;
 }
 
@@ -29,6 +32,7 @@ export function rowList({ session }: View, { rows = [], suspect }: RunSummary, i
     const steps = allSteps.filter((step) => step < items.length - 1);
     const tag = steps.includes(suspect?.step ?? -1) && h("strong", { class: "suspect-tag" }, "suspect");
     const click = (): void => {
+      // A click that only closes the row does not move the replay.
       if (steps.length === 0 || !fold.open) session.showEvent(event);
     };
     const heading = h(

@@ -59,6 +59,7 @@ class SourcePanel implements Panel {
     this.#stack.replaceChildren(...items);
 
     const ownFrames = frames.filter(isOwnFrame);
+    // `site` is the first of the user's frames that is not in a shared helper.
     const initialFrame = ownFrames[row?.site ?? 0] ?? ownFrames[0];
     if (initialFrame === undefined) this.#code.replaceChildren(h("p", { class: "hint" }, ...withCode(whyNoLine(row))));
     else this.#open(initialFrame, items[frames.indexOf(initialFrame)]!);

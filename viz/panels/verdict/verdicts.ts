@@ -1,7 +1,8 @@
 /**
  * The run's verdicts in the header: a chip for every check that did not simply pass, and a summary that opens the
  * details. Besides `pass`, `fail` and `unknown`, a check's status can be `harm` (a violation that the scenario expects)
- * or `absent` (an expected violation that did not occur, which counts as a failure).
+ * or `absent` (an expected violation that did not occur, which counts as a failure). A "neutral" check passed only
+ * because a metric has the value that the scenario describes, which is not good news, so it gets a plain chip.
  */
 import { countOf } from "../../../sim/text/units.ts";
 import { h, icon } from "../../dom.ts";
@@ -28,6 +29,7 @@ const classes: { readonly [Kind in Status]: string } = {
   pass: "is-pass",
 };
 
+/** The row of chips. It also notes a truncated or interrupted run, and each check that was skipped (`notAsked`). */
 export function verdicts(view: View): HTMLElement {
   const { complete, cutShort, result } = view.run.story;
   const checks = view.run.outcome.checks.toSorted((a, b) => statuses.indexOf(a.status) - statuses.indexOf(b.status));

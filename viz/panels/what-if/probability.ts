@@ -1,4 +1,8 @@
-/** For a run that failed, on request: the probability of the failure when the run is reseeded at each point in time. */
+/**
+ * For a run that failed, on request: the probability of the failure when the run is reseeded at each point in time.
+ * `Chances` runs that search. Its `found` has the measurements so far, and `failed.turns` has the events that may have
+ * decided the failure.
+ */
 import { decidedIn, decisionIn, shareOf } from "../../../sim/explain/chances.ts";
 import { countOf, formatCount, formatDuration, formatRatio } from "../../../sim/text/units.ts";
 import type { Told } from "../../../sim/explain/way.ts";

@@ -46,7 +46,7 @@ export function whatIfMenu(view: View, actions: WhatIfActions): Panel {
   let shownKey = "";
 
   /** Has the worker apply a change, and passes the result to `use`. An error is shown in `place`. */
-  const ask = async (change: Change | undefined, place: HTMLElement, use: (scenario: Runnable) => void) => {
+  const applyChange = async (change: Change | undefined, place: HTMLElement, use: (scenario: Runnable) => void) => {
     const changed = await link.changed(change);
     if (!("problem" in changed)) return use(changed);
     element.open = true;
@@ -54,13 +54,15 @@ export function whatIfMenu(view: View, actions: WhatIfActions): Panel {
   };
 
   const branch: Branch = (change, form = foot) =>
-    void ask(change, form, (scenario) => {
+    void applyChange(change, form, (scenario) => {
       if (change.type === "luck") nextLuck();
+      // The menu closes when the branch opens. It stays open to offer the files, if only the command line can run them.
       element.open = scenario.isForCommandLine === true;
       if (!element.open) return actions.branch(scenario);
-      void ask(undefined, foot, (unchanged) => showFiles(problem, scenario, unchanged, actions.saveText));
+      void applyChange(undefined, foot, (unchanged) => showFiles(problem, scenario, unchanged, actions.saveText));
     });
 
+  // `link.changed(undefined)` returns the scenario without a change.
   /** Fills the menu. If the run cannot be repeated, it says so instead of offering choices. */
   const fill = async (): Promise<void> => {
     const unchanged = await link.changed(undefined);
@@ -96,6 +98,7 @@ export function whatIfMenu(view: View, actions: WhatIfActions): Panel {
   return { element, update };
 }
 
+/** The menu's sections. `list` has the changes at the current time, and `live` the link to continue the run live. */
 function emptyParts() {
   const problem = h("p", { class: "menu-note", role: "status" });
   const saving = h("div");
@@ -170,6 +173,7 @@ function optionForm(options: readonly OptionShown[], branch: Branch): HTMLElemen
       of === undefined
         ? h("input", { value: chosen, "aria-label": path, spellcheck: "false" })
         : h("select", { "aria-label": path }, ...of.map((choice) => h("option", {}, choice)));
+    // For an option with fixed choices (`of`), one that differs from the current value is preselected.
     value.value = of?.find((choice) => choice !== chosen) ?? chosen;
     place.replaceChildren(value);
     setText(summary, `${description} Current value: ${chosen}.`.trim());

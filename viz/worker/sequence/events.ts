@@ -48,6 +48,7 @@ export class StoryEvents {
   readonly #rowEvents: number[] = [];
   readonly #medianNs: number;
 
+  /** Reads the trace up to the event `last`, unless that is too far in. */
   constructor(trace: Trace, last: number) {
     this.header = trace.header;
     this.#lookup = new EventLookup(trace);

@@ -9,6 +9,10 @@ import { clusterSequenceOf } from "./of-cluster.ts";
 import { dataSequenceOf } from "./of-data.ts";
 import { sequenceOf } from "./of-trace.ts";
 
+/**
+ * Picks the diagram for the kind of failure. `story` is set for a failed test of services, `account` for a real
+ * cluster, and the summary's `change` for an architecture. Any other failure is drawn from the trace's messages.
+ */
 export function diagramOf(trace: Trace, summary: Summary, words: Words): Diagram | undefined {
   const { story, account, steps } = summary;
   if (story !== undefined) {

@@ -57,18 +57,21 @@ function rowOfStep(step: ChangeStep, box: string, boxes: readonly string[]): Box
   }
 }
 
-/** Undefined unless the summary's steps are those of its change, with the violation among them. */
+/**
+ * Undefined unless the summary's steps are exactly those of its change, plus the violation at the index `focus`. Each
+ * step becomes one row. If there are several requests, a letter tells their rows apart.
+ */
 export function changeSequenceOf(
   { change: story, steps, focus }: Summary,
   { architecture, nodes, roles = [] }: TraceHeader,
 ): Diagram | undefined {
-  const others = steps.toSpliced(focus, 1);
-  if (architecture === undefined || story?.steps.length !== others.length) return undefined;
-  if (story.steps.some(({ event }, at) => others[at]!.event !== event)) return undefined;
+  const stepsWithoutViolation = steps.toSpliced(focus, 1);
+  if (architecture === undefined || story?.steps.length !== stepsWithoutViolation.length) return undefined;
+  if (story.steps.some(({ event }, at) => stepsWithoutViolation[at]!.event !== event)) return undefined;
 
   const { boxes } = architecture;
   const names = boxes.map(({ name }) => name);
-  const drawn = story.steps.map((step): BoxRow => {
+  const boxRows = story.steps.map((step): BoxRow => {
     // A fault on the nodes of one box is drawn on its lifeline, and any other across all of them.
     const affected: string[] = step.type === "fault" ? (Object(step.data).nodes ?? []) : [step.node];
     const box = boxes.find(
@@ -79,12 +82,12 @@ export function changeSequenceOf(
     const hasLetter = story.requests > 1 && row.type !== "fold" && step.type !== "fault";
     return hasLetter ? { ...row, label: `${letterOf(step.request)}: ${row.label}` } : row;
   });
-  drawn.splice(focus, 0, { type: "note", from: "", to: "", label: "violated" });
+  boxRows.splice(focus, 0, { type: "note", from: "", to: "", label: "violated" });
 
-  const used = [...new Set([CLIENT, ...drawn.flatMap(({ from, to }) => [from, to])])].filter(Boolean);
+  const used = [...new Set([CLIENT, ...boxRows.flatMap(({ from, to }) => [from, to])])].filter(Boolean);
   // Idle boxes are shown if there is room, because a lost change never reaches the boxes that matter most.
   const withIdle = [...new Set([...used, ...names])];
-  const rows = drawn.map((row, step) => ({
+  const rows = boxRows.map((row, step) => ({
     change: "",
     ...row,
     event: steps[step]!.event,

@@ -1,4 +1,8 @@
-/** A real cluster's failure as a sequence diagram of its clients and instances, with only the messages that carried its values. */
+/**
+ * A real cluster's failure as a sequence diagram of its clients and instances, with only the messages that carried its
+ * values. The `account` is that failure's explanation: the calls, messages and faults that matter, in order. A row's
+ * ends are names, and "" means a row across all lifelines.
+ */
 import type { ClusterAccount, ClusterStep } from "../../../sim/explain/cluster/account.ts";
 import { arrivalText, outcomeText, requestText, stepLabel } from "../../../sim/explain/cluster/words.ts";
 import type { Step } from "../../../sim/explain/steps/index.ts";
@@ -9,13 +13,16 @@ type Row = RowBetween<string>;
 /** In a larger cluster, only the instances that take part have a lifeline. */
 const FEW_NODES = 3;
 
-/** Steps can share an event, and keep their order then. */
+/**
+ * Gives each row the index of its step in the summary, or -1. If several steps share an event, the nth of them gets the
+ * nth row of that event.
+ */
 function numbered(rows: readonly Row[], steps: readonly Step[]): Row[] {
-  const positions = steps.map(({ event, timeNs }, position) => {
+  const rowOfStep = steps.map(({ event, timeNs }, position) => {
     const isSame = (other: Step | Row): boolean => other.event === event && other.timeNs === timeNs;
     return rows.filter(isSame)[steps.slice(0, position).filter(isSame).length];
   });
-  return rows.map((row) => ({ ...row, step: positions.lastIndexOf(row) }));
+  return rows.map((row) => ({ ...row, step: rowOfStep.lastIndexOf(row) }));
 }
 
 export function clusterSequenceOf(account: ClusterAccount, steps: readonly Step[] = []): Diagram {

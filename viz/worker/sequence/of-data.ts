@@ -1,6 +1,7 @@
 /**
  * A service's failure as a sequence diagram. Each request (a "lane" of the story) has a lifeline, and so has each
- * server or file system that holds the data which the requests share.
+ * server or file system that holds the data which the requests share. An "exchange" is one step of a request on such
+ * a server or file. A row's `from` and `to` are indexes of lifelines, and -1 means a row across all of them.
  */
 import { NO_LINE } from "../../../sim/explain/data/report.ts";
 import { heaviest, shownSteps, type DataStep, type DataStory } from "../../../sim/explain/data/story.ts";
@@ -75,6 +76,7 @@ function rowOf(step: DataStep, { lanes, steps }: DataStory, columns: Columns): S
   let type: SequenceRow["type"] = "message";
   if (step.type === "fault") type = "fault";
   else if (isLost) type = "lost";
+  // Column 0 is a request's, so `!target` means that the step has no server.
   else if (lane === undefined || !target) type = "note";
 
   const text = step.type === "exchange" && from >= 0 ? step.text : action;
@@ -94,16 +96,19 @@ function rowOf(step: DataStep, { lanes, steps }: DataStory, columns: Columns): S
   };
 }
 
-/** `failure` is the last of the summary's steps. */
+/**
+ * The diagram of the story's most important steps. `failure` is the last of the summary's steps, and ends the
+ * diagram.
+ */
 export function dataSequenceOf(story: DataStory, failure?: Step, waits: readonly LockWait[] = []): Diagram {
-  const numbered = shownSteps(story);
-  const heavy = heaviest(story.steps, MOST_ROWS);
+  const summarySteps = shownSteps(story);
+  const importantSteps = heaviest(story.steps, MOST_ROWS);
   // A sync or a wait for a lock has a low weight, but the writes cannot be understood without them.
-  const steps = story.steps.filter((step) => heavy.includes(step) || isOnFile(step));
+  const steps = story.steps.filter((step) => importantSteps.includes(step) || isOnFile(step));
   const columns = new Columns(story, steps);
   const sequence = steps.map((step): SequenceRow => ({
     ...rowOf(step, { ...story, steps }, columns),
-    step: numbered.indexOf(step),
+    step: summarySteps.indexOf(step),
   }));
   // A wait for a lock gets a row if it happened during one of the steps that are shown.
   for (const { event, timeNs, client, server, statement, lock, blockedBy } of waits) {
@@ -123,7 +128,16 @@ export function dataSequenceOf(story: DataStory, failure?: Step, waits: readonly
 
   if (failure !== undefined) {
     const { event, timeNs, text: label } = failure;
-    const last = { event, timeNs, from: -1, to: -1, label, change: "", stack: story.assertion, step: numbered.length };
+    const last = {
+      event,
+      timeNs,
+      from: -1,
+      to: -1,
+      label,
+      change: "",
+      stack: story.assertion,
+      step: summarySteps.length,
+    };
     sequence.push({ type: "note", ...last });
   }
   return { sequence, lifelines: columns.lifelines };

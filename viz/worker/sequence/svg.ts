@@ -10,6 +10,10 @@ import type { Story } from "../../model/narrative/story.ts";
 
 type Diagram = Pick<Story, "sequence" | "lifelines">;
 
+/**
+ * Draws the rows from top to bottom, at `canvas.y`. A row's `from` and `to` are indexes of lifelines (the participants'
+ * vertical lines), or -1 for a row across all of them.
+ */
 export function sequenceSvg(
   figure: RunFigure,
   { sequence = [], lifelines = [] }: Diagram,
@@ -23,10 +27,12 @@ export function sequenceSvg(
   const column = (frame.right - left) / lifelines.length;
   const xOf = (at: number): number => Math.round(at < 0 ? (left + frame.right) / 2 : left + (at + 0.5) * column);
 
+  // Moves down, and extends every lifeline by the same height.
   const advance = (height: number): void => {
     canvas.path(lifelines.map((_, at) => `M${xOf(at)} ${canvas.y}v${height}`).join(""), { stroke: "line-2" });
     canvas.y += height;
   };
+  // Writes wrapped, centred text, on a background that hides the lifelines behind it.
   const write = (text: string, middle: number, room: number, colour: Colour): void => {
     for (const line of linesOf(brief(text), Math.min(frame.right - left, room))) {
       const half = textWidth(line) / 2;
@@ -50,6 +56,7 @@ export function sequenceSvg(
     if (type !== "fold") canvas.text(times[at]!, MARGIN, canvas.y + 6, { colour: "ink-2" });
     if (numberedStep) drawStepNumber(canvas, step, numberedStep, left - 12, canvas.y + 6);
     write(label || " ", middle, room, type === "fold" ? "ink-2" : colour);
+    // The arrow ends in a cross if the message was lost, and otherwise in an arrowhead.
     const head = type === "lost" ? "m-3-3l6 6m0-6l-6 6" : `m${tip}-3l${-tip} 3l${tip} 3`;
     if (from !== to) canvas.path(`M${xOf(from)} ${canvas.y + 3}H${xOf(to)}${head}`, { stroke: colour });
     if (from !== to) advance(7);

@@ -43,7 +43,10 @@ export function describeStepChanges(changes: readonly StepChange[]): string {
 const versionedValue = (entry: unknown): unknown =>
   (Object.keys(Object(entry)).length <= 3 ? Object(entry).value : undefined) ?? entry;
 
-/** `role = leader, term = 2`. Plain values come first, because they are short. */
+/**
+ * An event's first few changes of state: `role = leader, term = 2`. Roles, terms and votes come first, then plain
+ * values.
+ */
 export function describeChange(header: TraceHeader, change: Change = {}): string {
   const parts = Object.entries(change).flatMap(([field, fieldChange]): string[] => {
     const shown = (name: string, value: unknown): string =>
@@ -62,9 +65,12 @@ export function describeChange(header: TraceHeader, change: Change = {}): string
     if (leading.some((name) => part.startsWith(name))) return 0;
     return /[[{]/.test(part) ? 2 : 1;
   };
-  return parts
-    .filter((part) => !part.includes("{"))
-    .sort((a, b) => rank(a) - rank(b))
-    .slice(0, MOST_CHANGES)
-    .join(", ");
+  return (
+    parts
+      // A value that is a record is too long to show.
+      .filter((part) => !part.includes("{"))
+      .sort((a, b) => rank(a) - rank(b))
+      .slice(0, MOST_CHANGES)
+      .join(", ")
+  );
 }
