@@ -1,7 +1,7 @@
 /**
- * The library's `assess`, which injects each kind of fault into a system and reports the effect in one row each. It
- * turns its subject into a scenario, as the command does, plans the sweeps, and runs them in the caller's thread. It
- * writes no files.
+ * The library's `assess`. It injects each kind of fault into a system, and returns a table with one row for each:
+ * what was lost, and how long the outage lasted. Like the command, it turns its subject into a scenario and plans
+ * the runs. Unlike the command, it runs them in the caller's thread, and writes no files.
  */
 import { protocols } from "../protocols/index.ts";
 import { assessOn, type Assessor } from "./app/assess/assess.ts";
@@ -63,11 +63,13 @@ const ASSESS_OPTIONS: OptionNames<AssessOptions> = {
   files: true,
 };
 
+/** The limit of events for each run. */
 const MOST_EVENTS = 20_000_000;
 
 /**
- * The subject as a scenario's text. A string is tried as a protocol's name, a bundled scenario's name, and YAML.
- * `named` holds the user's protocols that the text refers to. Only a generated scenario has a `derivation`.
+ * The subject as a scenario's text. A string is tried as a protocol's name, a bundled scenario's name, and YAML. In
+ * the result, `named` has the user's protocols that the text refers to. `derivation` says how the scenario was
+ * generated, if it came from configuration files or a protocol's name.
  */
 function textOf(
   subject: AssessSubject,
@@ -114,14 +116,20 @@ export async function assess(subject: AssessSubject, options: AssessOptions = {}
     ...Object.entries(options.set ?? {}).map(([path, value]) => ({ path, value })),
     ...Object.entries(options.expect ?? {}).map(([name, value]) => ({ path: `expect.${name}`, value: String(value) })),
   ];
-  const { text, named, model, derivation, texts: read } = textOf(subject, overrides, options.files ?? {});
-  const given = typeof subject === "string" || isProtocol(subject) ? {} : subject;
-  const texts = { ...options.files, ...read };
+  const {
+    text,
+    named: namedProtocols,
+    model,
+    derivation,
+    texts: subjectFiles,
+  } = textOf(subject, overrides, options.files ?? {});
+  const subjectObject = typeof subject === "string" || isProtocol(subject) ? {} : subject;
+  const texts = { ...options.files, ...subjectFiles };
 
   const userProtocols = Object.fromEntries(
-    Object.entries<AnyProtocol>(named).map(([name, protocol]) => [name, prepared(protocol)]),
+    Object.entries<AnyProtocol>(namedProtocols).map(([name, protocol]) => [name, prepared(protocol)]),
   );
-  const registry = registryWith(userProtocols, model, (given as Partial<ScenarioObject>).invariants);
+  const registry = registryWith(userProtocols, model, (subjectObject as Partial<ScenarioObject>).invariants);
   const source = { text, file: "scenario", protocols: registry, files: (name: string) => texts[name] };
   const settings = { file: "scenario", runs, mostEvents: MOST_EVENTS };
   const planned = planFor(loadText(source, { overrides, seed }), registry, settings, derivation?.layout);
@@ -138,10 +146,12 @@ export async function assess(subject: AssessSubject, options: AssessOptions = {}
     return outcomes;
   };
 
-  const open = (names: readonly string[]) => ({
+  const filesNamed = (names: readonly string[]) => ({
     texts: Object.fromEntries(Object.entries(texts).filter(([name]) => names.includes(name))),
     read: source.files,
   });
-  const storage = derivation ? undefined : storageNamedIn(text, overrides, planned.scenario.protocol, open);
+  // A generated scenario has its storage in `derivation`. Any other may name files that show which volumes are
+  // used.
+  const storage = derivation ? undefined : storageNamedIn(text, overrides, planned.scenario.protocol, filesNamed);
   return assessOn(planned, { guard, triesRemedies: remedies, sweep }, derivation, storage);
 }

@@ -3,8 +3,12 @@
  * A batch carries its position in the sender's outbox. The receiver buffers a batch that arrives early, and
  * acknowledges how many writes it has without a gap. A batch without writes is a heartbeat.
  *
- * The outbox holds the node's own writes, numbered from 1. A received write waits in `hidden` until `reveal` makes it
- * visible. The `ceiling` is a durable upper bound on the times in heartbeats, from which the clock restarts.
+ * - `outbox` holds the node's own writes, numbered from 1. A batch's `from` counts the writes before it.
+ * - A received write waits in `hidden` until its dependencies are here. `reveal` then makes it visible.
+ * - `heard` has the latest timestamp received from each site. With stable time (`usesStableTime`), those timestamps
+ *   decide what may be revealed, which is why heartbeats are needed.
+ * - `ceiling` is a durable upper bound on the timestamps sent in heartbeats. After a restart, the clock resumes
+ *   there.
  */
 import { ms, type NodeId } from "../../sim/protocol.ts";
 import { usesStableTime } from "./options.ts";
@@ -36,7 +40,10 @@ export function sendFrom({ outbox }: State, replica: NodeId, from: number, ctx: 
   if (last !== undefined) ctx.send(replica, { type: "Replicate", from, updates, time: last.time });
 }
 
-/** A heartbeat promises that no later write has an earlier timestamp, even after a restart with a clock that is behind. */
+/**
+ * A heartbeat guarantees that no later write has an earlier timestamp. The ceiling keeps that true after a restart,
+ * even if the clock is then behind.
+ */
 export function onHeartbeat(state: State, ctx: Context): void {
   ctx.setTimer("heartbeat", ctx.options.heartbeatInterval);
   state.clock = Math.max(state.clock, ctx.now);
@@ -50,7 +57,7 @@ export function onHeartbeat(state: State, ctx: Context): void {
   }
 }
 
-/** Resends what was sent before the last check and is still unacknowledged. */
+/** Resends unacknowledged writes, if they were already sent when this timer last fired (`sentBefore`). */
 export function onRetry(state: State, ctx: Context): void {
   ctx.setTimer("retry", ctx.options.retryAfter);
   for (const replica of state.replicas) {
@@ -65,8 +72,8 @@ export function onRetry(state: State, ctx: Context): void {
 
 export function onReplicate(state: State, batch: Of<"Replicate">, replica: NodeId, ctx: Context): void {
   const site = siteOf(replica);
-  const count = (): number => state.received[site] ?? 0;
-  const countBefore = count();
+  const receivedCount = (): number => state.received[site] ?? 0;
+  const countBefore = receivedCount();
 
   state.clock = Math.max(state.clock, batch.time);
   const isEarly = batch.from > countBefore && batch.updates.length > 0;
@@ -75,7 +82,7 @@ export function onReplicate(state: State, batch: Of<"Replicate">, replica: NodeI
 
   const arrived = acceptBatch(state, site, batch);
   // This batch may have closed the gap before batches that arrived early.
-  for (let at = countBefore; at <= count(); at += 1) {
+  for (let at = countBefore; at <= receivedCount(); at += 1) {
     const next = state.early.get(`${site}/${at}`);
     if (next === undefined) continue;
     state.early = state.early.delete(`${site}/${at}`);
@@ -91,14 +98,14 @@ export function onReplicate(state: State, batch: Of<"Replicate">, replica: NodeI
   if (batch.updates.length > 0) {
     ctx.send(replica, {
       type: "Received",
-      count: count(),
+      count: receivedCount(),
       wantsMore: arrived.length > 0 && batch.updates.length === MAX_BATCH,
     });
   }
   if (usesStableTime(ctx.options)) updateStable(state, ctx);
 }
 
-/** Returns the writes that are new. */
+/** Adds the batch's new writes to `hidden`, and returns them. The batch may repeat writes that were received before. */
 function acceptBatch(state: State, site: string, { from, updates, time }: Of<"Replicate">) {
   const count = state.received[site] ?? 0;
   const arrived = updates.slice(Math.max(0, count - from));

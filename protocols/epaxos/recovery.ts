@@ -1,13 +1,17 @@
 /**
  * Recovery (Figure 5): any node finishes a stalled instance, with the value that may have committed or a no-op.
+ * Line numbers are those of EPaxos* (see index.ts). A recovery's round goes through these steps:
  *
- * If no node of its quorum has accepted a value, the command may still have committed on the fast path. Its support
- * is the number of nodes that voted for the proposal unchanged. With enough support, the quorum validates it by
- * reporting rivals: conflicting commands such that neither depends on the other. Recovery may have to wait for those.
+ * 1. `recover`: ask a quorum for its votes. If one has accepted a value, that value is used, as in Paxos.
+ * 2. `validate`: otherwise the command may still have committed on the fast path. Its *support* is the number of
+ *    nodes that voted for the proposal unchanged. That must reach `overlap`, the least number of nodes that a fast
+ *    and a slow quorum share. The quorum then reports *rivals*: conflicting commands such that neither depends on
+ *    the other.
+ * 3. `wait`: if there are uncommitted rivals, wait until they are decided.
+ * 4. `accept`: commit the proposal or a no-op on the slow path.
  *
- * A recovery's round goes through the steps `recover`, then possibly `validate` and `wait`, and ends with `accept`.
- * `overlap` is the least number of nodes that a fast and a slow quorum share. A round's `late` is a value that follows
- * from a RecoverOK which arrived after the quorum was complete. Line numbers are those of EPaxos* (see index.ts).
+ * A round's `late` is a value that follows from a RecoverOK which arrived after the quorum was complete. `stalled`
+ * is the queue of instances to recover, and `recovering` lists those in progress.
  */
 import { equal } from "../../sim/protocol.ts";
 import type { NodeId } from "../../sim/protocol.ts";
@@ -43,13 +47,13 @@ function recoverStalled(state: State, ctx: EPaxosCtx): void {
   }
 }
 
-/** Lines 43–45. Of five nodes, the second has the ballots 2, 7, 12, … */
+/** Lines 43–45. Each node has its own ballots: of five nodes, the second has 2, 7, 12, … It takes its next one. */
 function startRecovery(state: State, ctx: EPaxosCtx, id: Id): void {
   const promised = instanceOf(state, id).ballot;
   const candidate = promised - (promised % ctx.nodes.length) + ctx.nodes.indexOf(ctx.self) + 1;
   const ballot = candidate > promised ? candidate : candidate + ctx.nodes.length;
   ctx.emit("recovery.started", { instance: id, ballot });
-  const vote = promise(state, id, ballot, ctx);
+  const vote = joinBallot(state, id, ballot, ctx);
   startRound(state, id, { step: "recover", replies: {} }, ctx);
   onRecoverOK(state, vote, ctx.self, ctx);
 }
@@ -57,12 +61,13 @@ function startRecovery(state: State, ctx: EPaxosCtx, id: Id): void {
 /** Lines 46–49. */
 export function onRecover(state: State, { id, ballot }: Recover, from: NodeId, ctx: EPaxosCtx): void {
   if (ballot < instanceOf(state, id).ballot) return;
-  const vote = promise(state, id, ballot, ctx);
+  const vote = joinBallot(state, id, ballot, ctx);
   ctx.persist();
   ctx.send(from, vote);
 }
 
-function promise(state: State, id: Id, ballot: number, ctx: EPaxosCtx): RecoverOK {
+/** Promises to ignore lower ballots, and returns this node's vote on the instance. */
+function joinBallot(state: State, id: Id, ballot: number, ctx: EPaxosCtx): RecoverOK {
   const instance = instanceOf(state, id);
   if (ballot > instance.ballot) update(state, id, { ballot }, ctx);
   return { type: "RecoverOK", id, ...instance, ballot, acceptedBallot: ctx.rules.ballotOfVote(instance) };
@@ -127,12 +132,15 @@ export function rivalsOf(state: State, id: Id, { command, deps }: Proposal): Riv
     const instance = instanceOf(state, other);
     const isCommitted = instance.phase === "committed";
     const value = isCommitted ? instance : (instance.proposal ?? NO_OP);
-    return other !== id && omits(value, id) && conflict(command, value.command) ? [{ id: other, isCommitted }] : [];
+    return other !== id && lacksDependency(value, id) && conflict(command, value.command)
+      ? [{ id: other, isCommitted }]
+      : [];
   });
 }
 
 /** Whether the value is a command that does not depend on the instance `id`. */
-const omits = (value: Decision, id: Id): value is Proposal => value.command !== null && !includes(value.deps, id);
+const lacksDependency = (value: Decision, id: Id): value is Proposal =>
+  value.command !== null && !includes(value.deps, id);
 
 /** Lines 61–68. */
 export function onValidateOK(state: State, m: ValidateOK, from: NodeId, ctx: EPaxosCtx): void {
@@ -146,9 +154,11 @@ export function onValidateOK(state: State, m: ValidateOK, from: NodeId, ctx: EPa
   const rivals = Object.values(replies).flat();
   ctx.sometimes(rivals.length === 0 ? "validation.passed" : "validation.conflicted");
   if (rivals.length === 0) return startAccept(state, m.id, round.proposal, ctx);
-  // With the least support, a fast quorum had to include every node outside ours. A rival's coordinator was not in it.
-  const lacksVote = support === quorums(ctx).overlap && rivals.some(({ id }) => !quorum.includes(coordinatorOf(id)));
-  if (lacksVote || rivals.some(({ isCommitted }) => isCommitted)) return startAccept(state, m.id, NO_OP, ctx);
+  // With the least support, the fast path needed the vote of every node outside our quorum. A rival's coordinator
+  // is one of those, and would not have voted for the proposal unchanged.
+  const cannotHaveBeenFast =
+    support === quorums(ctx).overlap && rivals.some(({ id }) => !quorum.includes(coordinatorOf(id)));
+  if (cannotHaveBeenFast || rivals.some(({ isCommitted }) => isCommitted)) return startAccept(state, m.id, NO_OP, ctx);
 
   ctx.sometimes("recovery.waited");
   for (const { id } of rivals) discover(state, upTo(id), ctx);
@@ -185,7 +195,7 @@ function resumeWaiting(state: State, ctx: EPaxosCtx): void {
 function valueAfterWaiting(state: State, id: Id, { replies, proposal, late }: Validation): Decision | null {
   const rivals = Object.values(replies).flat();
   const committed = rivals.map((rival) => instanceOf(state, rival.id)).filter(({ phase }) => phase === "committed");
-  if (committed.some((rival) => omits(rival, id))) return NO_OP;
+  if (committed.some((rival) => lacksDependency(rival, id))) return NO_OP;
   if (committed.length === rivals.length) return proposal;
   return rivals.some((rival) => state.wellSupported.has(rival.id)) ? NO_OP : late;
 }

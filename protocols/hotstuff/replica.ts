@@ -2,8 +2,11 @@
  * Proposals and certificates as they arrive, and the fetching of the blocks that they refer to.
  *
  * A quorum certificate (`qc`) proves that a quorum voted for a block, and `block.justify` is that of a block's parent.
- * A timeout certificate (`tc`) starts a term. An orphan is a proposal whose parent is not stored yet. A fetch asks for
- * a certified block and its ancestors `above` a height, which arrive in pages of `maxBlocks`, lowest first.
+ * A timeout certificate (`tc`) starts a term. `highQC` and `highTC` are the latest of each that this replica knows.
+ * `update` applies a QC to the replica's state, which may lock and commit blocks (`safety.ts`).
+ *
+ * An orphan is a proposal whose parent is not stored yet. A fetch asks for a certified block and its ancestors
+ * `above` a height, which arrive in pages of `maxBlocks`, lowest first.
  */
 import type { NodeId } from "../../sim/protocol.ts";
 import { isAfter, type Block, type QuorumCertificate } from "./blocks.ts";
@@ -13,20 +16,20 @@ import { enterTerm, sendNewView, takeOverIfPreferred } from "./pacemaker.ts";
 import { update, vote } from "./safety.ts";
 import { branchOf, lastCommitted, store, termOf, type State } from "./state.ts";
 
-/** Without the proposals that arrive during a fetch, a replica would never catch up with a busy leader. */
+/** How many orphans are kept. If those that arrive during a fetch were dropped, a replica might never catch up. */
 const MAX_ORPHANS = 32;
 
 export function onPropose(state: State, { block, tc }: Propose, from: NodeId, ctx: HotStuffCtx): void {
   if (from !== leaderOf(block.term, ctx)) return;
   enterTerm(state, tc, ctx);
-  learn(state, block.justify, from, ctx);
+  learnCertificate(state, block.justify, from, ctx);
   const others = state.orphans.filter(({ id }) => id !== block.id).slice(1 - MAX_ORPHANS);
   state.orphans = [...others, block].toSorted((a, b) => a.height - b.height);
   processProposals(state, ctx);
   takeOverIfPreferred(state, ctx);
 }
 
-/** Votes on the proposals whose parents are stored. */
+/** Stores the orphans whose parents have arrived, and votes for those of the current term. */
 function processProposals(state: State, ctx: HotStuffCtx): void {
   const orphans: Block[] = [];
   for (const block of state.orphans) {
@@ -51,7 +54,7 @@ function attach(state: State, block: Block, ctx: HotStuffCtx): boolean {
 
 export function onNewView(state: State, m: NewView, from: NodeId, ctx: HotStuffCtx): void {
   enterTerm(state, m.tc, ctx);
-  learn(state, m.qc, from, ctx);
+  learnCertificate(state, m.qc, from, ctx);
   if (state.role === "candidate" && m.tc.term === state.highTC.term) {
     state.signers = ctx.rules.addSigner(state.signers, from);
   }
@@ -59,15 +62,16 @@ export function onNewView(state: State, m: NewView, from: NodeId, ctx: HotStuffC
 
 export function onStatus(state: State, m: Status, from: NodeId, ctx: HotStuffCtx): void {
   enterTerm(state, m.tc, ctx);
-  learn(state, m.qc, from, ctx);
+  learnCertificate(state, m.qc, from, ctx);
   if (from === leaderOf(termOf(state), ctx) && (m.needsNewView || isAfter(state.highQC, m.qc))) sendNewView(state, ctx);
   takeOverIfPreferred(state, ctx);
 }
 
 /** Applies a certificate, or fetches its block first. One fetch runs at a time. */
-function learn(state: State, qc: QuorumCertificate, from: NodeId, ctx: HotStuffCtx): void {
+function learnCertificate(state: State, qc: QuorumCertificate, from: NodeId, ctx: HotStuffCtx): void {
   if (state.blocks.has(qc.block)) return update(state, qc, ctx);
-  if (!isAfter(qc, lastCommitted(state))) return; // Its branch has lost.
+  // A block that is not after the last commit, and not stored, is on a branch that can no longer be committed.
+  if (!isAfter(qc, lastCommitted(state))) return;
   if (state.fetching === null) fetchFrom(from, state, { qc, above: state.committed.length }, ctx);
   else if (isAfter(qc, state.fetching.qc)) state.fetching = { ...state.fetching, qc };
 }
@@ -101,12 +105,14 @@ export function onFetch(state: State, { block, above }: Fetch, from: NodeId, ctx
 }
 
 export function onBlocks(state: State, m: Blocks, from: NodeId, ctx: HotStuffCtx): void {
+  // Ignore a page that is not the one awaited.
   if (m.above !== state.fetching?.above) return;
   ctx.sometimes("blocks.fetched");
-  const last = m.blocks.every((block) => attach(state, block, ctx)) ? m.blocks.at(-1) : undefined;
+  const lastAttached = m.blocks.every((block) => attach(state, block, ctx)) ? m.blocks.at(-1) : undefined;
   processProposals(state, ctx);
   if (state.fetching === null) return;
-  // If they did not attach, the earlier pages were of another branch. The timer then starts again from the commit.
-  if (last === undefined) state.fetching = { ...state.fetching, above: state.committed.length };
-  else fetchFrom(from, state, { ...state.fetching, above: last.height }, ctx);
+  // A page that does not attach belongs to another branch than the earlier ones. The timer then restarts the fetch
+  // from the last commit.
+  if (lastAttached === undefined) state.fetching = { ...state.fetching, above: state.committed.length };
+  else fetchFrom(from, state, { ...state.fetching, above: lastAttached.height }, ctx);
 }

@@ -4,7 +4,8 @@
  * lost once the group has passed its place in the log, or the log has been truncated there.
  *
  * This observer turns the run's events into one outcome per group and record, for the metrics `work.records.*`. Work in
- * a transaction is tentative until that commits. `at.source` is the number of the client that emitted an event.
+ * a transaction is tentative until that commits. `at.source` is the number of the client that emitted an event, and
+ * `at.emit` reports an outcome for the item "group key value".
  */
 import type { SucceededOperation, Work, WorkObservation, WorkObserver } from "../../sim/protocol.ts";
 import { placeInLog } from "./batch.ts";
@@ -17,12 +18,13 @@ interface Processed {
   readonly partition: string;
   readonly offsets: readonly number[];
   /** The offsets of records that the consumer could not decode. */
+  /** The consumer's position after these records. */
   readonly skipped?: readonly number[];
   readonly next: number;
   readonly tentative?: true;
 }
 
-/** `consumer` is the `source` of its event. */
+/** `consumer` is the number of the client that processed the records. */
 type ConsumersWork = Processed & { readonly consumer: number };
 
 interface Place {
@@ -46,12 +48,14 @@ interface Group {
 
 interface Memory {
   readonly partitions: number;
+  /** False under acks=0, where a producer does not learn the offsets of its records. */
   readonly hasOffsets: boolean;
   /** Under acks=0, by producer and partition: the records in the order of their sends. */
   readonly sent: Map<string, string[]>;
-  /** New partitions move keys, so the order of sends no longer predicts the order of processing. */
+  /** Whether partitions were added. That moves keys, so the order of sends no longer predicts that of processing. */
   hasGrown: boolean;
   readonly groups: Map<string, Group>;
+  /** The newest leader epoch of each partition. */
   readonly epochs: Map<string, number>;
   /** By consumer, partition and offset: the records that it has polled and not yet processed. */
   readonly polled: Map<string, string>;
@@ -60,9 +64,9 @@ interface Memory {
 
 const recordOf = (key: string, value: unknown): string => `${key} ${JSON.stringify(value)}`;
 
-/** Decodes an offset from the history. If the topic had grown, it also encodes the number of partitions (`among`). */
-function placeOf(memory: Memory, key: string, inHistory: number): Place {
-  const { among, offset } = placeInLog(inHistory);
+/** Decodes an offset in an operation's result. If partitions were added, it also encodes their number (`among`). */
+function placeOf(memory: Memory, key: string, encodedOffset: number): Place {
+  const { among, offset } = placeInLog(encodedOffset);
   memory.hasGrown ||= among !== undefined && among !== memory.partitions;
   const partition = partitionOf(key, among ?? memory.partitions);
   return { partition, offset, leaderEpoch: memory.epochs.get(partition) ?? 0 };
@@ -84,17 +88,18 @@ function onSent(memory: Memory, { key, value, result }: SucceededOperation, at: 
   }
 }
 
+/** Remembers which record a consumer got at each offset, because `records.processed` has only the offsets. */
 function onPolled(memory: Memory, { result }: SucceededOperation, at: WorkObservation): void {
   const [[, byKey]] = result as unknown as [["poll", Table<readonly [number, unknown][]>]];
   for (const [key, records] of Object.entries(byKey)) {
-    for (const [inHistory, value] of records) {
-      const { partition, offset } = placeOf(memory, key, inHistory);
+    for (const [encodedOffset, value] of records) {
+      const { partition, offset } = placeOf(memory, key, encodedOffset);
       memory.polled.set(`${at.source} ${partition} ${offset}`, recordOf(key, value));
     }
   }
 }
 
-function advance({ groups }: Memory, group: string, partition: string, offset: number): void {
+function advanceFrontier({ groups }: Memory, group: string, partition: string, offset: number): void {
   const frontier = groups.get(group)?.frontier;
   frontier?.set(partition, Math.max(offset, frontier.get(partition) ?? 0));
 }
@@ -106,7 +111,7 @@ function completeEach(memory: Memory, committed: readonly ConsumersWork[], at: W
 /** Counts a consumer's polled records as processed, or as undecodable, and reports duplicates. */
 function complete(memory: Memory, work: ConsumersWork, at: WorkObservation): void {
   const { consumer, group: name, partition, offsets, skipped = [], next } = work;
-  advance(memory, name, partition, next);
+  advanceFrontier(memory, name, partition, next);
 
   const group = memory.groups.get(name);
   for (const offset of [...offsets, ...skipped]) {
@@ -138,7 +143,7 @@ function dropPassed({ groups }: Memory, at: WorkObservation): void {
   }
 }
 
-/** A record without an offset is behind the group's position once a later one of its stream has been processed. */
+/** Under acks=0, a pending record is lost if the group processed a later one from the same producer and partition. */
 function dropOvertaken({ groups, sent, hasGrown }: Memory, at: WorkObservation): void {
   if (hasGrown) return;
   for (const [name, { pending, processed }] of groups) {
@@ -200,10 +205,10 @@ const observer: WorkObserver<Memory, Options> = {
     "log.truncated": dropTruncated,
     "partition.resumed"(memory, resumed, at) {
       completeEach(memory, transactions.onResumed(memory.tentative, resumed), at);
-      advance(memory, resumed.group, resumed.partition, resumed.offset);
+      advanceFrontier(memory, resumed.group, resumed.partition, resumed.offset);
     },
     "offset.reset"(memory, { group, partition, from, to }, at) {
-      advance(memory, group, partition, to);
+      advanceFrontier(memory, group, partition, to);
       if (to >= from) return;
       // The log has lost its end, so the offsets after `to` will hold new records.
       dropPassed(memory, at);

@@ -1,17 +1,18 @@
 /**
- * For the functions that find a cluster in Compose files and manifests. `serversBy` picks a system's servers from the
- * containers, by the signs that a preset gives it. A job is a container that only sets up or uses the cluster.
+ * Helpers for the presets (models of real products) that find a cluster in Compose files and Kubernetes manifests.
+ * `serversBy` picks a product's servers from the containers, by the signs that the preset gives it. A job is a
+ * container that only sets up or uses the cluster.
  */
 import type { DeployedContainer, FileEntry, Shape } from "../../sim/protocol.ts";
 import { lowerCase } from "./files.ts";
 
 interface ServerSigns {
-  /** Matches the last part of an image's name, or a word of the folder or the name of a service that is built. */
+  /** Matches the product's name: in an image's name, in a Dockerfile's name or folder, or in a container's name. */
   readonly image: RegExp;
-  /** In a command: the server's program, and those of its clients. */
+  /** These match a container's command: `program` if it starts the server, and `tools` if it starts a client tool. */
   readonly program: RegExp;
   readonly tools: RegExp;
-  /** A variable that only a server has. */
+  /** The name of an environment variable that only a server has. */
   readonly variable?: RegExp;
   /** The name of a file that only a server mounts. */
   readonly file?: RegExp;
@@ -20,6 +21,7 @@ interface ServerSigns {
 /** Words in a container's name that suggest a job. */
 const JOB =
   /init|setup|create|seeder|migrat|backup|restore|load|export|proxy|client|(^|[-_])(cli|ui|fix|test|tools?)($|[-_])/i;
+/** The end of a name that only tells members apart, such as `-replica-2`. */
 const MEMBER_SUFFIX = /([-_]?(master|primary|slave|replica|secondary|node|seed|\d+))+$/;
 
 /** The part of an image's name that only says how it is packaged, as in `docker-etcd`. */
@@ -27,15 +29,15 @@ const PACKAGING = /^(docker|openshift|kubernetes|k8s|alpine)-|-(docker|openshift
 
 const TEMPLATE = /\.(tpl|tmpl|template|j2)$/;
 /** Words in a path that do not say which program is built. */
-const NEUTRAL =
+const GENERIC_WORDS =
   /^(docker(file)?|images?|build|node|server|db|pg|postgres(ql)?|cluster|ha|master|primary|slave|replica|secondary|)$/;
 
-/** The words of its Dockerfile's name, or else of that file's folder. */
+/** The telling words of its Dockerfile's name, or else of its folder: ["patroni"] for `patroni/Dockerfile`. */
 function buildWords({ build = "" }: DeployedContainer): string[] {
   const wordsOf = (name = ""): string[] =>
     lowerCase(name)
       .split(/[^a-z]+/)
-      .filter((word) => !NEUTRAL.test(word));
+      .filter((word) => !GENERIC_WORDS.test(word));
   const [file, folder] = build.split("/").toReversed();
   return wordsOf(file).length > 0 ? wordsOf(file) : wordsOf(folder);
 }
@@ -55,13 +57,13 @@ export const serversBy =
       Object.keys(container.environment).some((key) => variable?.test(key));
     const hasFile = ({ mounts = [] }: DeployedContainer): boolean =>
       mounts.some((name) => file?.test(name.replace(TEMPLATE, "")));
-    const isBuilt = (container: DeployedContainer): boolean => {
+    const buildsServer = (container: DeployedContainer): boolean => {
       const words = buildWords(container);
       return words.length > 0 && words.every((word) => image.test(word));
     };
 
     const configuredStems = containers.filter(hasVariable).map(stemOf);
-    const built = containers.filter(isBuilt);
+    const serverBuilds = containers.filter(buildsServer);
 
     return containers.filter((container) => {
       if (program.test(container.command)) return true;
@@ -69,10 +71,10 @@ export const serversBy =
 
       const isConfigured = hasVariable(container) || hasFile(container);
       const isJob = JOB.test(container.name);
-      if (isBuilt(container) && (container.command === "" || !isJob)) {
+      if (buildsServer(container) && (container.command === "" || !isJob)) {
         if (isConfigured) return true;
         // If another container of the same build mounts a configuration, this one is only a template.
-        return !built.some((other) => other.build === container.build && hasFile(other));
+        return !serverBuilds.some((other) => other.build === container.build && hasFile(other));
       }
 
       if (isJob) return false;
@@ -82,7 +84,7 @@ export const serversBy =
         return image.test(imageName.replace(PACKAGING, ""));
       }
 
-      const buildsOtherProgram = built.length > 0 && buildWords(container).length > 0;
+      const buildsOtherProgram = serverBuilds.length > 0 && buildWords(container).length > 0;
       if (buildsOtherProgram) return false;
 
       // Only the name is left. If variables configure other servers, it must also resemble one of theirs.
@@ -91,7 +93,7 @@ export const serversBy =
     });
   };
 
-/** The length of etcd's `initial-cluster`, in which a member has one item for each of its URLs. */
+/** The number of members in etcd's `initial-cluster`, such as `a=url1,a=url2,b=url3` (2). Undefined for a template. */
 export function etcdMembersIn(list: string): number | undefined {
   const items = list.split(",").filter((item) => item.trim() !== "");
   const hasTemplateLogic = /\{%|\{\{-? *range/.test(list);
@@ -136,7 +138,10 @@ export const firstSave: Shape = {
   summary: "When a new server first saves its data, as an older one would have done. 0 means at the usual time.",
 };
 
-/** The text of a note, if the files state several cluster names. Names that contain a variable are ignored. */
+/**
+ * A note if the files state several cluster names, or else false. Names with a variable, such as `${NAME}`, are
+ * ignored.
+ */
 export function severalClusters(noun: string, names: readonly string[]): string | false {
   const stated = [...new Set(names)].filter((name) => name !== "" && !/[${]/.test(name));
   if (stated.length < 2) return false;

@@ -13,8 +13,12 @@ import { becomePrimary } from "./primary.ts";
 import { adoptTerm, resetElectionTimer } from "./roles.ts";
 import type { Context, Of, State } from "./state.ts";
 
-/** The first member of the highest priority calls an election at once, as after `rs.initiate()`. */
+/**
+ * In a new replica set, the first member of the highest priority calls an election at once, as after
+ * `rs.initiate()`.
+ */
 export function onStart(state: State, ctx: Context): void {
+  // The documents and indexes are rebuilt from the oplog.
   reindex(state);
   const isInitiating = state.term === 0 && ctx.self === electable(ctx)[0];
   if (isInitiating || ctx.peers.length === 0) onElectionTimeout(state, ctx);
@@ -26,13 +30,16 @@ export function onElectionTimeout(state: State, ctx: Context): void {
   if (!mayCampaign(state, ctx)) return;
   resetElectionTimer(ctx);
   state.role = "secondary";
-  requestVotes(state, true, ctx);
+  requestVotes(state, /* isDryRun */ true, ctx);
 }
 
 const mayCampaign = ({ role, isStopping }: State, ctx: Context): boolean =>
   role !== "primary" && !isStopping && priorityOf(ctx.self, ctx) > 0;
 
-/** The dry run fails while this member is behind the voters. The primary's next message then schedules another. */
+/**
+ * The takeover timer has fired: this member campaigns if its priority is still higher than the primary's. If its
+ * oplog is behind the voters', the dry run fails, and the primary's next message schedules another takeover.
+ */
 export function onTakeover(state: State, ctx: Context): void {
   state.isTakeoverScheduled = false;
   const { primary } = state;
@@ -65,6 +72,7 @@ const protectsPrimary = ({ isArbiter, primary }: State, candidate: NodeId, ctx: 
 
 export function onRequestVotes(state: State, request: Of<"RequestVotes">, candidate: NodeId, ctx: Context): void {
   const { term, isDryRun } = request;
+  // A dry run names the term that the candidate would enter. The candidate's actual term is one lower.
   adoptTerm(state, isDryRun ? term - 1 : term, ctx);
 
   const mayVote = isDryRun ? term > state.term : term === state.term && (state.votedFor ?? candidate) === candidate;
@@ -80,6 +88,7 @@ export function onRequestVotes(state: State, request: Of<"RequestVotes">, candid
 
 export function onVote(state: State, vote: Of<"Vote">, voter: NodeId, ctx: Context): void {
   adoptTerm(state, vote.term, ctx);
+  // Ignore a vote from an earlier round. A dry run is for the next term, and a real election for the current one.
   const isCurrent = vote.isDryRun === state.isDryRun && vote.forTerm === state.term + Number(vote.isDryRun);
   if (!vote.isGranted || !isCurrent) return;
   const isCampaigning = state.votes.length > 0;
@@ -100,5 +109,5 @@ function callElection(state: State, ctx: Context): void {
   Object.assign(state, { role: "candidate", votedFor: ctx.self });
   ctx.persist();
   ctx.emit("election.started", { term: state.term });
-  requestVotes(state, false, ctx);
+  requestVotes(state, /* isDryRun */ false, ctx);
 }

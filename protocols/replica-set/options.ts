@@ -20,6 +20,7 @@ export interface Options {
   readonly priorities?: { readonly [member: string]: number };
 }
 
+/** `weakens` marks an option whose other values may give up a guarantee, so generated scenarios keep its default. */
 export const options: OptionShapes<Options> = {
   w: {
     type: "choice",
@@ -96,6 +97,7 @@ export const options: OptionShapes<Options> = {
   },
 };
 
+/** Other accepted names, mostly those of MongoDB's drivers and configuration, with the option that each sets. */
 export const aliases = {
   writeConcern: "w",
   journal: "j",
@@ -110,14 +112,17 @@ export const aliases = {
   priority: "priorities",
 };
 
-type Refuse = (option: string, message: string, hint: string) => void;
+type ReportError = (option: string, message: string, hint: string) => void;
 
-function checkMembers(members: { readonly nodes: readonly string[]; readonly options: Options }, refuse: Refuse): void {
+function checkMembers(
+  members: { readonly nodes: readonly string[]; readonly options: Options },
+  reportError: ReportError,
+): void {
   const { options: chosen } = members;
   const named = { arbiters: Object.keys(chosen.arbiters ?? {}), priorities: Object.keys(chosen.priorities ?? {}) };
   for (const [option, names] of Object.entries(named)) {
     for (const name of names.filter((member) => !members.nodes.includes(member))) {
-      refuse(
+      reportError(
         option,
         `\`${option}\` names ${name}, which is not a member`,
         `the members are ${members.nodes.join(", ")}`,
@@ -127,10 +132,10 @@ function checkMembers(members: { readonly nodes: readonly string[]; readonly opt
   for (const name of named.priorities.filter(
     (member) => isArbiter(member, members) && chosen.priorities![member]! > 0,
   )) {
-    refuse("priorities", `the arbiter ${name} cannot have a priority`, "remove it from `priorities`");
+    reportError("priorities", `the arbiter ${name} cannot have a priority`, "remove it from `priorities`");
   }
   if (electable(members).length === 0) {
-    refuse(
+    reportError(
       chosen.priorities === undefined ? "arbiters" : "priorities",
       "no member can become the primary",
       "one member must store data and have a priority above 0",
@@ -140,32 +145,40 @@ function checkMembers(members: { readonly nodes: readonly string[]; readonly opt
 
 export function validate(chosen: Options, { nodes }: Cluster): OptionProblem[] {
   const problems: OptionProblem[] = [];
-  const refuse: Refuse = (option, message, hint) => {
+  const reportError: ReportError = (option, message, hint) => {
     problems.push({ option, severity: "error", message, hint });
   };
   const members = { nodes: nodes.map(({ name }) => name), options: chosen };
-  checkMembers(members, refuse);
+  checkMembers(members, reportError);
 
-  const replicas = dataBearing(members).length;
-  if (Number(chosen.w) > replicas) {
-    refuse(
+  const dataMemberCount = dataBearing(members).length;
+  if (Number(chosen.w) > dataMemberCount) {
+    reportError(
       "w",
-      `\`w: ${chosen.w}\` needs more members than the ${replicas} ${replicas < nodes.length ? "that store data" : "of this replica set"}`,
+      `\`w: ${chosen.w}\` needs more members than the ${dataMemberCount} ${dataMemberCount < nodes.length ? "that store data" : "of this replica set"}`,
       "use `w: majority`",
     );
   }
   if (chosen.readConcern === "linearizable" && chosen.readPreference !== "primary") {
-    refuse("readPreference", "only the primary serves `readConcern: linearizable`", "use `readPreference: primary`");
+    reportError(
+      "readPreference",
+      "only the primary serves `readConcern: linearizable`",
+      "use `readPreference: primary`",
+    );
   }
   if (chosen.readConcern === "linearizable" && chosen.causalConsistency) {
-    refuse(
+    reportError(
       "causalConsistency",
       "a causally consistent session cannot use `readConcern: linearizable`",
       "remove one of them",
     );
   }
-  if (chosen.readPreference === "secondary" && replicas === 1) {
-    refuse("readPreference", "a replica set with one member has no secondary to read from", "use `secondaryPreferred`");
+  if (chosen.readPreference === "secondary" && dataMemberCount === 1) {
+    reportError(
+      "readPreference",
+      "a replica set with one member has no secondary to read from",
+      "use `secondaryPreferred`",
+    );
   }
   if (chosen.heartbeatInterval >= chosen.electionTimeout) {
     problems.push({
@@ -178,7 +191,10 @@ export function validate(chosen: Options, { nodes }: Cluster): OptionProblem[] {
   return problems;
 }
 
-/** The table in MongoDB's manual, under "Causal Consistency and Read and Write Concerns". */
+/**
+ * The guarantees that these options add (`true`) or remove (`undefined`). They follow the table in MongoDB's
+ * manual, under "Causal Consistency and Read and Write Concerns".
+ */
 export function guaranteesWith({ w, readConcern, causalConsistency }: Options) {
   const hasDurableWrites = w === "majority";
   const hasCausalReads = causalConsistency && readConcern === "majority";

@@ -1,6 +1,10 @@
 /**
  * The steps of Viewstamped Replication in words, for the viewer. A handler's sentence says what the node did with its
  * input, and `consequences` adds what followed.
+ *
+ * Each function gets a step: the node's state `before` and `after` the handler, and helpers. `sent(type)` is the
+ * message of that type that it sent, if any, and `to(type)` names its receivers. A falsy result means that there is
+ * no sentence.
  */
 import type { Handled, NodeId, Request, Sentence, Sentences } from "../../sim/protocol.ts";
 import type { Message } from "./messages.ts";
@@ -11,14 +15,14 @@ type ViewStep = Handled<State, Message>;
 const operationRange = (first: number, last: number): string =>
   first === last ? `operation ${last}` : `operations ${first} to ${last}`;
 
-/** For a message that the node did not act on in the usual way. */
+/** The sentence for a message that made the node ask for missing state, or that it ignored for a known reason. */
 function whyNotActedOn(
   { self, before, after, isIgnored, sent }: ViewStep,
   { type, view }: Message,
   from: NodeId,
 ): Sentence {
   if (sent("GetState")) return `${self} learns from ${from}'s ${type} that it has fallen behind.`;
-  // Even a Commit that is ignored updates the pacing of logs.
+  // A Commit that changes nothing still updates the node's bookkeeping, so `isIgnored` misses it.
   const isUnused = isIgnored || (type === "Commit" && after.commit === before.commit && !sent("PrepareOk"));
   if (!isUnused) return undefined;
 
@@ -30,6 +34,7 @@ function whyNotActedOn(
   return undefined;
 }
 
+/** For the messages that carry log entries. `early` holds those that arrived before their predecessors. */
 function logChange(step: ViewStep, m: Message, from: NodeId): Sentence {
   const { self, before, after } = step;
   if (m.type !== "Prepare" && after.lastNormalView > before.lastNormalView) {
@@ -55,16 +60,16 @@ function onRequest({ self, before, after, reply }: ViewStep, { client, f }: Requ
 }
 
 function consequences({ before, after, to }: ViewStep): Sentence[] {
-  const hasEntered = after.view !== before.view || after.status !== before.status;
-  const kept = after.log.commonPrefix(before.log);
+  const hasChangedViewOrStatus = after.view !== before.view || after.status !== before.status;
+  const commonLength = after.log.commonPrefix(before.log);
   const types = ["Prepare", "PrepareOk", "DoViewChange", "StartView", "GetState"] as const;
 
   return [
-    hasEntered && after.status === "view-change" && `It starts a change to view ${after.view}.`,
-    hasEntered &&
+    hasChangedViewOrStatus && after.status === "view-change" && `It starts a change to view ${after.view}.`,
+    hasChangedViewOrStatus &&
       after.status === "normal" &&
       `It becomes ${after.isPrimary ? "the primary" : "a backup"} of view ${after.view}.`,
-    kept < before.log.length && `It removes ${operationRange(kept + 1, before.log.length)}.`,
+    commonLength < before.log.length && `It removes ${operationRange(commonLength + 1, before.log.length)}.`,
     after.commit > before.commit &&
       `It ${after.isPrimary ? "commits" : "executes"} ${operationRange(before.commit + 1, after.commit)}.`,
     ...types.map((type) => to(type) && `It sends ${type} to ${to(type)}.`),
@@ -126,5 +131,6 @@ export const sentences: Sentences<State, Message> = {
   onStart: ({ self, to }) =>
     to("Recovery") && `${self} has lost its log, which was in memory only, and sends Recovery to ${to("Recovery")}.`,
   consequences,
+  // Marks the replies that count towards a quorum, for diagrams.
   grants: ({ type }) => type === "PrepareOk" || undefined,
 };

@@ -1,7 +1,13 @@
 /**
- * The engine's events and metrics. One observer sees the server's durable events and the services' effects together.
- * An execution is a workflow across its runs. An effect is one successful piece of work in a service, whether or not
- * the server learns of it. An effect is "kept" if its workflow closed without completing, and nothing undid it.
+ * The workflow engine's events and metrics. One observer sees the server's events and the services' events
+ * together, and derives further events (`at.emit`), which the metrics count. `at.source` is the node that emitted
+ * an event.
+ *
+ * - An *execution* is a workflow across all its runs. A *redrive* restarts it from the dead-letter queue.
+ * - An *effect* is one successful piece of work in a service, such as a charge, whether or not the server learns of
+ *   it.
+ * - A *compensation* is the step that undoes an effect, such as a refund. `undoOf(step)` is its name.
+ * - An effect is *kept* (uncompensated) if its workflow closed without completing, and nothing undid it.
  */
 import type { EventMetric, Observation, Observer } from "../../sim/protocol.ts";
 import type { Outcome } from "./history.ts";
@@ -36,15 +42,15 @@ interface Work {
   readonly undoable: boolean;
 }
 
-function executionOf({ executions }: Memory, number: number): Execution {
-  const execution = executions.get(number) ?? {
+function executionOf({ executions }: Memory, executionId: number): Execution {
+  const execution = executions.get(executionId) ?? {
     effects: new Map(),
     toUndo: [],
     isAbandoned: false,
     outcome: null,
     kept: [],
   };
-  executions.set(number, execution);
+  executions.set(executionId, execution);
   return execution;
 }
 
@@ -57,14 +63,17 @@ function onWorkEnded({ working }: Memory, work: Work, at: Observation): void {
   if (nodes.length === 0) working.delete(workKey(work));
 }
 
-/** Counts the effects that a failed workflow leaves in place. A redrive or a running compensation may still undo them. */
-function countKept(memory: Memory, number: number, at: Observation, isRunOver = false): void {
-  const execution = executionOf(memory, number);
+/**
+ * Counts the effects that a failed workflow leaves in place. Until the run is over, it waits if a redrive or a
+ * running compensation may still undo them.
+ */
+function countKept(memory: Memory, executionId: number, at: Observation, isRunOver = false): void {
+  const execution = executionOf(memory, executionId);
   const { outcome, toUndo, kept } = execution;
   if (outcome === null || outcome === "completed" || (outcome === "dead-lettered" && !isRunOver)) return;
 
   const mayBeUndone = ({ step, iteration }: Execution["toUndo"][number]): boolean =>
-    !isRunOver && memory.working.has(workKey({ execution: number, iteration, step: undoOf(step) }));
+    !isRunOver && memory.working.has(workKey({ execution: executionId, iteration, step: undoOf(step) }));
   execution.toUndo = toUndo.filter(mayBeUndone);
   for (const { step } of toUndo.filter((effect) => !mayBeUndone(effect))) {
     kept.push(step);
@@ -79,11 +88,11 @@ function onEffect(memory: Memory, work: Work, at: Observation): void {
   const execution = executionOf(memory, work.execution);
   const { effects, isAbandoned } = execution;
 
-  const inPlace = execution.toUndo.filter((effect) => effect.iteration === iteration);
+  const notYetUndone = execution.toUndo.filter((effect) => effect.iteration === iteration);
   // A compensation undoes one effect, so one of two charges stays. An idempotent step has at most one.
-  const undone = inPlace.findIndex((effect) => undoOf(effect.step) === step);
-  const isRepeat = idempotent && (inPlace.some((effect) => effect.step === step) || execution.kept.includes(step));
-  execution.toUndo = inPlace.filter((_, position) => position !== undone);
+  const undone = notYetUndone.findIndex((effect) => undoOf(effect.step) === step);
+  const isRepeat = idempotent && (notYetUndone.some((effect) => effect.step === step) || execution.kept.includes(step));
+  execution.toUndo = notYetUndone.filter((_, position) => position !== undone);
   if (work.undoable && !isRepeat) execution.toUndo.push({ step, iteration });
   countKept(memory, work.execution, at);
 
@@ -99,8 +108,11 @@ function onEffect(memory: Memory, work: Work, at: Observation): void {
 
 type Handler = (memory: Memory, fields: any, at: Observation) => void;
 
-/** Passes over an event that the server repeats after a crash. */
-const once =
+/**
+ * The server may report an event again after a crash. `entry`, its position in the journal, shows that it is a
+ * repeat.
+ */
+const ignoringRepeats =
   (handler: Handler): Handler =>
   (memory, fields, at) => {
     if (fields.entry <= memory.counted) return;
@@ -108,22 +120,22 @@ const once =
     handler(memory, fields, at);
   };
 
-const counting = (event: string): Handler => once((_, fields, at) => at.emit(event, fields));
+const counting = (event: string): Handler => ignoringRepeats((_, fields, at) => at.emit(event, fields));
 
 const observer: Observer<Memory> = {
   begin: () => ({ counted: -1, executions: new Map(), working: new Map() }),
   onEvent: {
-    "workflow.started": once((memory, fields, at) => {
+    "workflow.started": ignoringRepeats((memory, fields, at) => {
       if (fields.reason === "continued") return;
       Object.assign(executionOf(memory, fields.execution), { isAbandoned: false, outcome: null });
       at.emit("execution.opened", fields);
       at.emit(fields.reason === "redriven" ? "execution.redriven" : "execution.started");
       if (fields.tick !== undefined) at.emit("tick.started");
     }),
-    "workflow.cancel-requested": once((memory, { execution }) => {
+    "workflow.cancel-requested": ignoringRepeats((memory, { execution }) => {
       executionOf(memory, execution).isAbandoned = true;
     }),
-    "workflow.closed": once((memory, fields, at) => {
+    "workflow.closed": ignoringRepeats((memory, fields, at) => {
       at.emit(`execution.${fields.outcome}`);
       if (fields.outcome === "continued") return;
       executionOf(memory, fields.execution).isAbandoned ||= fields.outcome !== "completed";
@@ -147,7 +159,7 @@ const observer: Observer<Memory> = {
     "work.aborted": onWorkEnded,
   },
   onEnd(memory, at) {
-    for (const number of memory.executions.keys()) countKept(memory, number, at, true);
+    for (const executionId of memory.executions.keys()) countKept(memory, executionId, at, /* isRunOver */ true);
   },
   onCrash({ working }, { source }) {
     for (const [key, nodes] of working) {
@@ -167,7 +179,7 @@ const derived = (event: string, summary: string, more: Partial<EventMetric> = {}
 });
 const ended = (outcome: Outcome, summary: string, more?: Partial<EventMetric>): EventMetric =>
   derived(`execution.${outcome}`, summary, more);
-const level = (field: string, summary: string): EventMetric => ({
+const gaugeOf = (field: string, summary: string): EventMetric => ({
   event: "workflows.measured",
   field,
   kind: "gauge",
@@ -208,10 +220,10 @@ export const metrics: { readonly [name: string]: EventMetric } = {
   "workflows.timedOut": ended("timed-out", "Workflows that reached `executionTimeout`, without compensation.", harm),
   "workflows.continued": ended("continued", "Times that a workflow continued as new."),
   "workflows.stalls": derived("execution.stuck", "Times that a workflow became stuck.", tolerated),
-  "workflows.stuck": level("stuck", "Open workflows that fail to replay, or have made no progress for `stuckAfter`."),
-  "workflows.open": level("open", "Open workflows."),
-  deadLetters: level("deadLetters", "Workflows in the dead-letter queue."),
-  backlog: level("backlog", "Tasks that wait for a worker."),
+  "workflows.stuck": gaugeOf("stuck", "Open workflows that fail to replay, or have made no progress for `stuckAfter`."),
+  "workflows.open": gaugeOf("open", "Open workflows."),
+  deadLetters: gaugeOf("deadLetters", "Workflows in the dead-letter queue."),
+  backlog: gaugeOf("backlog", "Tasks that wait for a worker."),
   "backlog.age": {
     event: "backlog.measured",
     field: "age",
@@ -279,8 +291,8 @@ export const metrics: { readonly [name: string]: EventMetric } = {
 };
 
 /**
- * Returns a sentence for the report, if workflows were stuck at the end. A workflow that fails to replay is stuck long
- * before it is overdue.
+ * A sentence for the report, if workflows were stuck at the end. A workflow that fails to replay is known to be
+ * stuck at once, long before its age would make it count as overdue.
  */
 export function unfinished(values: { readonly [name: string]: number | null | undefined }): string | undefined {
   const started = values["workflows.started.count"] ?? 0;

@@ -2,8 +2,10 @@
  * `eventually`: a user's rules about the stores' final contents. A rule makes no simulated call. It reads the stores
  * with `get` and `scan`, and calls `check(holds, message, ...keys)`. Each rule becomes an end-of-run invariant.
  *
- * A check is about the keys that it names, or else those read since the previous check. It is skipped if one of the
- * keys that it names or got has a write without a response, since that write may or may not have taken effect.
+ * A failed check reports the keys passed to it. Without any, it reports those read since the previous check.
+ *
+ * A write that never got a response may or may not have taken effect. A check is therefore skipped if such a write
+ * affects a key that was passed to it, or that the rule read with `get` since the previous check.
  */
 import type { Breach, Invariant, View } from "../protocol.ts";
 import { outside } from "../protocol/parts.ts";
@@ -36,15 +38,16 @@ interface Scan {
 const MAX_SCANNED = 4;
 
 /**
- * The keys to report for a check that followed only scans: the first rows that one scan of a prefix has and another
- * lacks. If there are none, all rows of a small result.
+ * The keys to report for a failed check that had only scans before it. If the rule scanned one prefix twice, for
+ * example in two stores, they are the first keys that one result has and another lacks. Otherwise they are all
+ * scanned keys, if those are few.
  */
 function suspectKeys(scans: readonly Scan[]): string[] {
-  const lacking = scans.flatMap(({ prefix, keys }) => {
-    const peers = scans.filter((other) => other.prefix === prefix).map((other) => new Set(other.keys));
-    return keys.filter((key) => peers.some((peer) => !peer.has(key)));
+  const differingKeys = scans.flatMap(({ prefix, keys }) => {
+    const samePrefixScans = scans.filter((other) => other.prefix === prefix).map((other) => new Set(other.keys));
+    return keys.filter((key) => samePrefixScans.some((peer) => !peer.has(key)));
   });
-  if (lacking.length > 0) return lacking.slice(0, MAX_SCANNED);
+  if (differingKeys.length > 0) return differingKeys.slice(0, MAX_SCANNED);
 
   const scanned = [...new Set(scans.flatMap(({ keys }) => keys))];
   return scanned.length <= MAX_SCANNED ? scanned : [];
@@ -86,6 +89,7 @@ class Evaluation {
   /** The read-only view of a store that the rule gets. */
   #open(use: Use, writes: Writes, view: View<any>): FinalStore {
     const values = valuesOf(use, writes, view);
+    // `writes.open` has the key of each write that is still waiting for its response.
     for (const key of writes.open.values()) this.#uncertain.add(key);
 
     const valueOf = (key: string) => ownCopy(values.get(key)?.value ?? null);
@@ -139,10 +143,11 @@ class Evaluation {
 }
 
 /** Reports the first failed check, if there is one. */
-function breachOf({ failures: [first, ...rest], checks }: Evaluation) {
+function violationOf({ failures: [first, ...rest], checks }: Evaluation) {
   if (first === undefined) return undefined;
   const message =
     rest.length === 0 ? first.message : `${first.message} (${rest.length + 1} of ${checks} checks failed)`;
+  // The report traces the history of these keys.
   const followed: FollowedChanges = { key: first.keys[0] ?? "", keys: first.keys, causes: [] };
   return { ...({ message, nodes: [] } satisfies Breach), followed };
 }
@@ -151,7 +156,8 @@ function breachOf({ failures: [first, ...rest], checks }: Evaluation) {
 export function ruleChecks({ uses, rules }: Wiring): (readonly [Invariant, EndCheck])[] {
   const stores = filterTable(uses, (_, { model }) => model.store !== undefined);
 
-  // A user's store does not expose its contents, so they are reconstructed from its replies.
+  // A custom store has no `contents` function. Its contents are reconstructed from its replies, in the invariant's
+  // memory.
   const customStores = Object.values(stores).filter(({ model }) => model.store!.contents === undefined);
   const customStoreWatcher: Partial<Invariant<any, Table<Writes>>> = {
     onEvent: Object.fromEntries(
@@ -174,7 +180,7 @@ export function ruleChecks({ uses, rules }: Wiring): (readonly [Invariant, EndCh
       name,
       summary: "A rule about the stores' final contents.",
       begin: () => mapTable(stores, noWrites),
-      onEnd: (writes, view) => breachOf(new Evaluation().run(rule, stores, writes, view)),
+      onEnd: (writes, view) => violationOf(new Evaluation().run(rule, stores, writes, view)),
     };
 
     function examine(writes: Table<Writes>, view: View<any>): Evaluation {
@@ -183,7 +189,7 @@ export function ruleChecks({ uses, rules }: Wiring): (readonly [Invariant, EndCh
         return evaluation.run(rule, stores, writes, view);
       } catch (error) {
         if (isForbidden(error)) throw error;
-        // The invariant reports it as a failed check.
+        // The rule threw. The invariant reports that as a failure, so it counts as one more check.
         evaluation.checks += 1;
         return evaluation;
       }

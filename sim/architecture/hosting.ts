@@ -1,9 +1,12 @@
 /**
- * Turns a model, such as a database or a broker, into parts of the architecture: one for the model, and one for each
- * of its own parts. A *use* is a model under the name that the architecture gave it.
+ * Embeds a model, such as a database or a broker, in an architecture (a system of services and the models they
+ * call). A *use* is a model under the name that the architecture gave it, such as `db`. A *part* is a protocol
+ * nested in another. Each use becomes one part of the architecture, and each of the model's own parts becomes
+ * another.
  *
- * The model was written as a standalone protocol. Its handlers therefore get a `HostedContext` instead of the node's
- * context, a service's call reaches it as a request, and its invariants see only its own nodes.
+ * The model was written as a standalone protocol, so it is adapted in three ways. Its handlers get a
+ * `HostedContext` instead of the node's context, a service's call reaches it as a client's request, and its
+ * invariants see only its own nodes.
  */
 import {
   SortedMap,
@@ -25,7 +28,7 @@ import { FORWARDED, HostedContext, isWriteCall, nestedName } from "./hosted-cont
 import { filterTable, mapTable, packetOf, SESSION, type Call, type HostCtx, type Table } from "./messages.ts";
 import type { Use } from "./wiring.ts";
 
-/** The field that the host adds to the model's state: the calls that have arrived since this boot. */
+/** An extra field in the model's state: the calls that have arrived since this boot, to detect duplicates. */
 const RECEIVED = "(received)";
 
 function withoutReceived(state: Table<unknown>): Table<unknown> {
@@ -93,11 +96,13 @@ function handlersOf(use: Use, isFollowed: boolean): Pick<AnyProtocol, "boot" | "
   });
 
   const onCall = (state: any, { request }: Call, _: NodeId, ctx: HostCtx): void => {
-    const received = state[RECEIVED].set(packetOf(request), true);
-    if (received === state[RECEIVED]) return; // A duplicate packet.
-    state[RECEIVED] = received;
+    const withThisPacket = state[RECEIVED].set(packetOf(request), true);
+    // `set` returns the same map if the key was there already.
+    if (withThisPacket === state[RECEIVED]) return; // A duplicate packet.
+    state[RECEIVED] = withThisPacket;
 
-    // The checks reconstruct a user's store from its replies, so they must know of writes that get none.
+    // A custom store has no `contents` function, so the end-of-run checks reconstruct its contents from its
+    // replies. This event tells them about writes that never get a reply.
     const tracksWrites = isFollowed && store?.contents === undefined;
     if (tracksWrites && isWriteCall(request)) {
       ctx.emit("call.received", { key: request.key, operation: request.operation });
@@ -150,6 +155,7 @@ function answerOrRelay(protocol: AnyProtocol, state: unknown, answer: Answer, ct
 
 /** Everything of the model's protocol except its handlers, without what belongs to its parts. */
 function declarationsOf({ name, model, roles }: Use): Omit<AnyProtocol, "boot" | "onMessage" | "onRequest"> {
+  // `fixed` has the options that the architecture sets, and the user cannot.
   const { protocol, fixed = {} } = model;
   const { parts = {}, rules, durable, recovery, validate, invariants = [] } = protocol;
   const withoutParts = <Item>(table: Table<Item> = {}): Table<Item> => fieldsOf(table, parts);
@@ -177,15 +183,18 @@ function declarationsOf({ name, model, roles }: Use): Omit<AnyProtocol, "boot" |
     words: withoutParts<any>(protocol.words),
     timeline: withoutParts(protocol.timeline),
     commands: withoutParts(protocol.commands),
-    metrics: withObserversOutside(name, metrics),
+    metrics: withPrefixedObservers(name, metrics),
     invariants: invariants
       .filter((invariant) => insideOf(parts, invariant.name) === undefined)
       .map(restrictToModelNodes),
   };
 }
 
-/** Adapts the metrics' observers, which know the model's event names, to the names prefixed with the use. */
-function withObserversOutside(use: string, metrics: Table<EventMetric>): Table<EventMetric> {
+/**
+ * An observer derives metrics from events, and knows them by the model's names. In the architecture, event names
+ * start with the use's name, which `outside(use, event)` adds.
+ */
+function withPrefixedObservers(use: string, metrics: Table<EventMetric>): Table<EventMetric> {
   const prefixed = (at: Observation): Observation => ({
     timeNs: at.timeNs,
     source: at.source,
@@ -222,7 +231,8 @@ function modelViewOf(view: View<any>): View<any> {
   if (known !== undefined) return known;
 
   const modelView = { ...view, nodes: view.nodes.filter((node) => view.shown(node) !== undefined) };
-  // The view is cached only when every node has booted and is up.
+  // A node that has not booted yet (incarnation 0) or is down may show its state later, so the list is not cached
+  // then.
   const areAllUp = view.nodes.every((node) => view.incarnation(node) > 0 && view.isUp(node));
   if (areAllUp) modelViews.set(view, modelView);
   return modelView;

@@ -7,7 +7,9 @@
  * `answers`.
  *
  * - A `Judge` checks operations against one consistency level.
- * - A `Judged` is a verdict with the model that gave it. Its `unbegun` is that model without an initial state.
+ * - A `Judged` is a verdict with the model that gave it. `judgeBegun` gives a model its initial state, which may be
+ *   `UNKNOWN`, and then checks it. `unbegun` is the model before that.
+ * - A *part* is one independent object of the history, such as one key.
  * - The *culprit* is the last operation of a counterexample: the one whose result cannot be explained.
  * - *Versions* are what the protocol reports about the order of writes. A *black box* check ignores them.
  */
@@ -62,11 +64,13 @@ export function checkObjects(recorded: readonly Operation[], model: Model, optio
     );
   }
   mustFit(recorded, (operation) => misfitOf(operation, model), options.lines);
+  // A history in which no operation completed says nothing.
   if (!isAnswered(recorded, model.name)) return unanswered({ consistency, model: model.name }, recorded);
 
   const versioned = options.isBlackBox ? withoutVersions(recorded) : withUsableVersions(recorded, false);
   // A null result becomes the model's empty value, such as the empty set.
   const operations = asFound(versioned, model);
+  // Sets have a check of their own for common anomalies, which comes before the general search.
   const anomaly = model === set ? setAnomaly(operations, model, consistency) : undefined;
   if (anomaly !== undefined) return anomaly;
 
@@ -74,24 +78,28 @@ export function checkObjects(recorded: readonly Operation[], model: Model, optio
   const shouldMinimize = options.minimal === true;
   let judged = judgeEachMeaning(operations, model, settings);
   if (shouldMinimize) judged = minimized(judged, operations, settings);
-  const { verdict: found, model: interpreted } = reviewInitialState(
+  const { verdict: reviewed, model: interpreted } = reviewInitialState(
     judged,
     operations,
     model,
     settings,
     shouldMinimize,
   );
-  const verdict = found.verdict === "fail" ? withTypeHint(found, operations, interpreted) : found;
-  // `lattice` asks for the strongest levels that hold and the weakest that do not.
+  const verdict = reviewed.verdict === "fail" ? withTypeHint(reviewed, operations, interpreted) : reviewed;
+  // The option `lattice` also asks for the strongest levels that hold and the weakest that do not (`placeObjects`).
   if (options.lattice !== true || !hasRealTime) return verdict;
 
   // The implications between levels hold only for what clients saw, so versions are ignored.
   const blackBox = withoutVersions(operations);
+  // `basis` is set if the verdict rests on more than what clients saw.
   const blackBoxVerdict = verdict.basis === undefined ? verdict : judge(blackBox, interpreted, budget);
   return { ...verdict, ...placeObjects(blackBoxVerdict, blackBox, interpreted) };
 }
 
-/** Adds a hint if a value that was read differs from a written one only in its type, which suggests a harness bug. */
+/**
+ * Adds a hint if a value that was read differs from a written one only in type, as "1" from 1. That is a harness
+ * bug.
+ */
 function withTypeHint(verdict: Verdict, operations: readonly Operation[], model: Model): Verdict {
   const culprit = operations.find(({ index }) => index === verdict.failure?.operations.at(-1));
   if (culprit === undefined) return verdict;
@@ -148,12 +156,13 @@ function judgeEachMeaning(
 function minimized(judged: Judged, operations: readonly Operation[], settings: CheckSettings): Judged {
   const { consistency, judge, budget, initial } = settings;
   const { verdict, model, unbegun } = judged;
-  // Such a verdict comes from the rules for replicated types, and keeps its own counterexample.
+  // This verdict comes from the rules for CRDTs and not from a search, and keeps its own counterexample.
   if (verdict.algorithm === BY_VISIBILITY) return judged;
 
   // A verdict that rests on versions keeps them while it is minimized. Any other is minimized without them.
   const candidates = verdict.basis === VERSIONS ? operations : withoutVersions(operations);
-  // Fix the final reads first, because removing one would make an earlier read the session's last.
+  // An eventual level checks each session's last read. Select those first, or removing one would promote an earlier
+  // read.
   if (isEventual(consistency)) {
     const settled = settledOf(candidates, model, consistency);
     return {
@@ -191,23 +200,29 @@ function reviewInitialState(
   const isInitialStateAssumed = settings.initial === undefined && !isSimulated;
   if (verdict.verdict !== "fail" || !isInitialStateAssumed || model.beginnings === undefined) return judged;
 
-  const unknown = { ...settings, initial: UNKNOWN };
+  const withUnknownInitial = { ...settings, initial: UNKNOWN };
   // If the counterexample fails from every initial state, it stands.
-  const counterexample = judgeEachMeaning(counterexampleHistory(verdict, operations), model, unknown);
+  const counterexample = judgeEachMeaning(counterexampleHistory(verdict, operations), model, withUnknownInitial);
   if (counterexample.verdict.verdict === "fail") return judged;
 
-  const whole = judgeEachMeaning(operations, model, unknown);
-  // For a counter, two results that contradict each other are better evidence than one that contradicts an initial 0.
-  // For other objects, the original evidence is better: a value that no client wrote.
-  if (whole.verdict.verdict === "fail" && verdict.answers !== undefined) {
-    return withoutInitialState(shouldMinimize ? minimized(whole, operations, unknown) : whole, judged);
+  const wholeHistory = judgeEachMeaning(operations, model, withUnknownInitial);
+  // The whole history fails from every initial state, but with another counterexample. For a counter (`answers` is
+  // set), that one is better: two results that contradict each other, and not one that contradicts an assumed 0.
+  // For other objects, the original is better: a value that no client wrote.
+  if (wholeHistory.verdict.verdict === "fail" && verdict.answers !== undefined) {
+    return withoutInitialState(
+      shouldMinimize ? minimized(wholeHistory, operations, withUnknownInitial) : wholeHistory,
+      judged,
+    );
   }
-  if (whole.verdict.verdict !== "pass") return judged;
+  if (wholeHistory.verdict.verdict !== "pass") return judged;
 
   // The history passes from another initial state, so the hint names that state.
   const culprit = operations.find(({ index }) => index === verdict.failure?.operations.at(-1));
-  const began = whole.verdict.initial?.find(({ part }) => culprit !== undefined && part === model.part(culprit));
-  return { ...judged, verdict: { ...verdict, hint: hintFor(began ?? {}) } };
+  const initialOfPart = wholeHistory.verdict.initial?.find(
+    ({ part }) => culprit !== undefined && part === model.part(culprit),
+  );
+  return { ...judged, verdict: { ...verdict, hint: hintFor(initialOfPart ?? {}) } };
 }
 
 /** Drops the initial state from a verdict that fails from every one. */

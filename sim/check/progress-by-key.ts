@@ -1,14 +1,15 @@
 /**
- * Progress of each key. Operations on the other keys must not hide one that is blocked permanently.
+ * Checks that each key makes progress after the faults. Successes on other keys must not hide one that is blocked.
  *
- * A key is waiting from an invocation until the next response on that key. Any operation may time out, so a series of
- * timeouts is evidence only if it is improbable: `n` timeouts in a row have the probability `p ** n`, where `p` is the
- * share of operations that time out. Multiplied by the number of keys, that must be below `MAX_FALSE_ALARMS`.
+ * A key is *waiting* from an invocation until the next response on that key. The *limit* (`withinNs`) is the time
+ * within which an operation should succeed again.
  *
- * For example, if 10% of all operations time out and 5 keys are waiting, 3 timeouts in a row give 5 × 0.001, which is
- * too likely. Four give 0.0005, which counts as blocked. `blocked` tests each key alone, and `blockedTogether` pools
- * keys that had too few attempts each. `withinNs` is "the limit": the time within which an operation should succeed
- * again.
+ * Any operation may time out, so a series of timeouts is evidence only if it is improbable. If a share `p` of all
+ * operations time out, `n` in a row have the probability `p ** n`. Multiplied by the number of waiting keys, that
+ * must be below `MAX_FALSE_ALARMS`. With p = 10% and 5 keys, 3 timeouts give 0.005, which is too likely, and 4 give
+ * 0.0005.
+ *
+ * `blocked` tests each key alone. `blockedTogether` pools the keys that had too few attempts each.
  */
 import type { TraceEvent } from "../trace/event.ts";
 import { MAX_FALSE_ALARMS, MIN_ATTEMPTS } from "./progress-stalls.ts";
@@ -36,7 +37,7 @@ export interface BlockedKeys {
   readonly first: BlockedKey;
   readonly keys: number;
   readonly timeouts: number;
-  /** Whether so many of them timed out again after the limit that independent timeouts do not explain it. */
+  /** True if the repeated timeouts are too many to be chance. False if the keys are only suspicious. */
   readonly isProven: boolean;
 }
 
@@ -44,15 +45,15 @@ export interface BlockedKeys {
 const MANY_KEYS = 10;
 const LARGE_SHARE = 0.25;
 
-/** Takes only the operations that started after the last fault. */
+/** Give it only the operations that started after the last fault. */
 export class ProgressByKey {
   readonly #waiting = new Map<string, BlockedKey>();
   readonly #pending = new Map<number, Omit<Timeout, "key">>();
   /** The timeouts on waiting keys, in the order in which they occurred. */
   #log: Timeout[] = [];
-  /** When the last attempt started that timed out on a key that responded later. */
+  /** The start of the latest attempt whose timeout was temporary: its key responded afterwards. */
   #recoveredNs = -1;
-  /** When the last attempt started that got a response. Later timeouts say nothing about particular keys. */
+  /** The start of the latest attempt that got a response. After it everything timed out, which singles out no key. */
   #respondedNs = -1;
   #attempts = 0;
   #ended = 0;
@@ -117,33 +118,33 @@ export class ProgressByKey {
     );
     return suspects.find(({ timeouts }) => {
       // The share of timeouts among all other operations, smoothed so that it is neither 0 nor 1.
-      const usualShare = (this.#timeouts - timeouts + 1) / (this.#ended - timeouts + 2);
+      const otherTimeoutShare = (this.#timeouts - timeouts + 1) / (this.#ended - timeouts + 2);
       let expectedFalseAlarms = this.#waiting.size;
-      for (let attempt = 0; attempt < timeouts; attempt += 1) expectedFalseAlarms *= usualShare;
+      for (let attempt = 0; attempt < timeouts; attempt += 1) expectedFalseAlarms *= otherTimeoutShare;
       return expectedFalseAlarms < MAX_FALSE_ALARMS;
     });
   }
 
   /**
-   * Pools the keys' attempts that started after the deadline and after the last timeout that was temporary. Returns
-   * undefined unless they prove or strongly suggest that keys are blocked.
+   * Pools the timeouts of all waiting keys. Only attempts count that started more than the limit after `sinceNs`,
+   * and after the last temporary timeout. Undefined unless they prove, or strongly suggest, that keys are blocked.
    */
   blockedTogether(sinceNs: number, withinNs: number): BlockedKeys | undefined {
     const deadlineNs = sinceNs + withinNs;
     const fromNs = Math.max(deadlineNs, this.#recoveredNs);
-    const late = this.#log
+    const lateTimeouts = this.#log
       .filter(({ startNs }) => startNs > fromNs && startNs <= this.#respondedNs)
       .sort((a, b) => a.attempt - b.attempt);
-    const keys = new Set(late.map(({ key }) => key));
-    const [first] = late;
+    const keys = new Set(lateTimeouts.map(({ key }) => key));
+    const [first] = lateTimeouts;
     if (first === undefined || keys.size < MIN_ATTEMPTS) return undefined;
 
     // The share of timeouts among the attempts from the first late timeout to the last, smoothed as in `blocked`.
-    const attemptCount = late.at(-1)!.attempt - first.attempt + 1;
-    const timeoutShare = (late.length + 1) / (attemptCount + 2);
+    const attemptCount = lateTimeouts.at(-1)!.attempt - first.attempt + 1;
+    const timeoutShare = (lateTimeouts.length + 1) / (attemptCount + 2);
 
     // A repeat is a timeout on a key that had already been waiting for longer than the limit.
-    const repeats = late.filter(
+    const repeats = lateTimeouts.filter(
       ({ key, startNs }) => key.fromNs > this.#recoveredNs && startNs - key.fromNs > withinNs,
     );
     const repeatedKeys = new Set(repeats.map(({ key }) => key));
@@ -152,6 +153,6 @@ export class ProgressByKey {
 
     const isSuspicious = this.#recoveredNs <= deadlineNs && keys.size >= MANY_KEYS && timeoutShare >= LARGE_SHARE;
     if (!isProven && !isSuspicious) return undefined;
-    return { first: (repeats[0] ?? first).key, keys: keys.size, timeouts: late.length, isProven };
+    return { first: (repeats[0] ?? first).key, keys: keys.size, timeouts: lateTimeouts.length, isProven };
   }
 }

@@ -13,12 +13,12 @@ import { fieldText } from "./value.ts";
 // Messages of invariants, assertions and exceptions
 
 /** Where an error was thrown, `(my-protocol.ts:12)`. A shrunk scenario's module has another name. */
-const PLACE = / \([^()\s]+:\d+\)$/;
+const SOURCE_LOCATION = / \([^()\s]+:\d+\)$/;
 
 /** A message with `#` in place of each number, each name with a digit, and each list of those. */
 export function templateOf(message: string): string {
   return message
-    .replace(PLACE, "")
+    .replace(SOURCE_LOCATION, "")
     .replace(/\b[A-Za-z-]*\d[\w.-]*\b/g, "#")
     .replace(/#(,? (and )?#)+/g, "#");
 }
@@ -37,7 +37,7 @@ function isRandomId(word: string): boolean {
 
 /** The template of an exception's message, which often names a connection or a document. */
 export const exceptionTemplateOf = (message: string): string =>
-  templateOf(message.replace(PLACE, "").replace(/[\w+/-]{8,}=*/g, (word) => (isRandomId(word) ? "#" : word)));
+  templateOf(message.replace(SOURCE_LOCATION, "").replace(/[\w+/-]{8,}=*/g, (word) => (isRandomId(word) ? "#" : word)));
 
 /** The template's first clause. Later ones give details, which change while a scenario shrinks. */
 export function gistOf(message: string): string {
@@ -48,9 +48,12 @@ export function gistOf(message: string): string {
 /** Two numbers that pytest, `node:assert`, vitest or Chai compared. */
 const COMPARISON = /(?<![\w.-])(-?\d+(?:\.\d+)?) (?:[!=]==?|to be|to (?:deeply )?equal) \+?(-?\d+(?:\.\d+)?)(?![\w-])/;
 const BARE_NUMBER = /(?<!\S)\d+(?![\w-])/g;
-/** vitest writes the first two in place of a long value, and pytest spells out 1. */
-const NO_WORDS = new Set(["Array", "Object", "one"]);
-/** With the dots beside it, if it was truncated. */
+/**
+ * vitest prints "Array" or "Object" in place of a long value, and pytest prints "one" for 1. They are values, not
+ * words.
+ */
+const IGNORED_WORDS = new Set(["Array", "Object", "one"]);
+/** A word, with any adjacent ellipsis, so that a truncated word can be recognized and ignored. */
 const WORD = /(?:\.{3}|…)?[\p{L}\p{N}][\p{L}\p{N}_-]*(?:\.{3}|…)?/gu;
 const MAX_WORDS = 100;
 
@@ -61,7 +64,8 @@ function directionOf(message: string): string | undefined {
   const [, left, right] = COMPARISON.exec(message) ?? [];
   if (left !== undefined) return Number(left) > Number(right) ? ">" : "<";
 
-  // Beside another number, a count may be a total that shrinks with the run, as in "4 rows, expected 5".
+  // "3 charges" counts only if it is the message's only number. In "4 rows, expected 5", the 4 says nothing about
+  // duplicates. "2 times" always counts.
   const counted = message.match(BARE_NUMBER)?.length === 1 ? /(?<!\S)(\d+) [a-z]{3,}s\b/ : /(?<!\S)(\d+) times\b/;
   const count = Number(counted.exec(message)?.[1]);
   if (count > 1) return ">";
@@ -74,7 +78,7 @@ export function wordsOfMessage(message: string): WordCounts {
   const counts = new Map(direction === undefined ? [] : [[direction, 1]]);
   for (const text of message.match(WORD) ?? []) {
     const word = text.slice(0, 40).replace(/(?<=..)s$/, "");
-    if (!/[\p{N}.…]/u.test(text) && !NO_WORDS.has(text)) counts.set(word, (counts.get(word) ?? 0) + 1);
+    if (!/[\p{N}.…]/u.test(text) && !IGNORED_WORDS.has(text)) counts.set(word, (counts.get(word) ?? 0) + 1);
   }
   return [...counts].slice(0, MAX_WORDS);
 }
@@ -86,7 +90,11 @@ function isReplacedIn(before: WordCounts, after: WordCounts): boolean {
   return before.some(([word]) => !later.has(word)) && after.some(([word, count]) => count > (earlier.get(word) ?? 0));
 }
 
-/** Whether two messages differ in substance. A smaller run only drops details or shows elided ones, and replaces no word. */
+/**
+ * Whether two messages describe different failures. They do if one replaces a word of the other, as "order is
+ * missing" and "order is cancelled". Only dropping or adding words is no difference, because shrinking a run does
+ * that too.
+ */
 export const isOtherWording = (counts: WordCounts, other: WordCounts): boolean =>
   isReplacedIn(counts, other) || isReplacedIn(other, counts);
 
@@ -138,8 +146,9 @@ const ACTORS = new Set(["node", "member", "worker", "leader", "primary", "follow
 
 /**
  * An event as a phrase, from its declared meaning. With "A node declares `member` dead.", n3's event reads
- * `n3 declares n1 dead`. `unused` has the fields that the phrase lacks. If the meaning's later sentences name some
- * fields, it has only those, and one identifier.
+ * `n3 declares n1 dead`. `unused` has the fields that the caller should show besides the phrase. If the meaning's
+ * later sentences mention fields, those are the important ones, so `unused` has only them and at most one
+ * identifier.
  */
 export function phraseOfMeaning(
   name: string,
@@ -151,14 +160,14 @@ export function phraseOfMeaning(
   if (meaning === undefined) return { text: `${emitter}: ${name.replace(/[./]/g, " ")}`, unused: fields };
 
   // Fill in the fields that the first sentence quotes.
-  const [, firstSentenceText = "", notes = ""] = /^(.*?)(?:\.(\s.*)?)?$/s.exec(meaning) ?? [];
+  const [, firstSentenceText = "", laterSentences = ""] = /^(.*?)(?:\.(\s.*)?)?$/s.exec(meaning) ?? [];
   const used = new Set<string>();
   const filled = firstSentenceText.replace(/`(\w+)`/g, (_, field: string) => {
     used.add(field);
     return fields.find(([fieldName]) => fieldName === field)?.[1] ?? field;
   });
 
-  // "A job" is the one that the event names, so it becomes that field's value.
+  // Replace "a job" by the specific job, if the event has a field `job` with an identifier such as `job-7`.
   const sentence = filled.replace(/\ban? (\w+ed )?(\w+)/gi, (words, adjective = "", noun: string) => {
     const isFieldOfNoun = (field: string): boolean =>
       field === noun || (field === "name" && name.startsWith(`${noun}.`));
@@ -170,15 +179,15 @@ export function phraseOfMeaning(
   });
 
   const remaining = fields.filter(([field, text]) => !used.has(field) && text !== emitter && text !== "null");
-  const isNoted = ([field]: Field): boolean => notes.split(/\W+/).includes(field);
-  // `notes` are the meaning's later sentences. An identifier is a value such as `job-7`.
+  const isNoted = ([field]: Field): boolean => laterSentences.split(/\W+/).includes(field);
+  // An identifier is a value such as `job-7`.
   const noted = remaining.filter(isNoted);
   const identifiers = remaining.filter((field) => !noted.includes(field) && /^[a-z]\S*\d/i.test(field[1]));
   const unused = fields.some(isNoted) ? [...identifiers.slice(0, 1), ...noted] : remaining;
 
   // Choose the subject.
   const [, noun = "", predicate = ""] = /^(?:An?|The) ([\p{L}-]+)((?:'s)? .*)$/su.exec(sentence) ?? [];
-  // "A node leads" has no object. If a field names another node, that one is meant, and not the emitter.
+  // In a sentence without an object, such as "A node leads", a field that names another node gives the subject.
   const hasObject = /\b(another|an?|the|its|one)\b|`/.test(firstSentenceText.slice(2));
   const otherNode = hasObject ? undefined : remaining.find(([, text]) => isNode(text));
   if (noun === "node" && otherNode !== undefined) {
@@ -221,7 +230,7 @@ type CrashReason =
   | { readonly type: "plain" | "exit" | "sync" | "error" }
   | { readonly type: "effects"; readonly applied: number; readonly of: number };
 
-/** The `reason` of a crash event. That of an `exit` can follow the node's name as it is. */
+/** Parses the `reason` of a crash event. For an `exit`, the text reads on from a node's name: "exited with code 1". */
 export function crashReasonOf(reason: string): CrashReason {
   const [, applied, of] = /^amid effects, (\d+) of (\d+) applied$/.exec(reason) ?? [];
   if (applied !== undefined) return { type: "effects", applied: Number(applied), of: Number(of) };

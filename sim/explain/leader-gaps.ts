@@ -1,6 +1,8 @@
 /**
  * Wording for why no leader was elected. A gap is a period without a working leader. It consists of phases, each with
  * one cause: no quorum, no candidate, elections without a winner, or a reason that the protocol declares.
+ *
+ * For example: "n1 went down. The first candidate, n2, waited for its “election” timer. Then n2 took over."
  */
 import type { GapPhase, LeaderGap } from "../metrics/leader-gap.ts";
 import { lengthOf, overlapOf } from "../metrics/outages/outage.ts";
@@ -25,6 +27,7 @@ type Period = Pick<LeaderGap, "fromNs" | "untilNs">;
 const longestFirst = <Item extends Period>(periods: readonly Item[]): Item[] =>
   periods.toSorted((a, b) => lengthOf(b) - lengthOf(a));
 
+/** `part` names the component of the system that has this leader. It is "" for the protocol's own leader. */
 const leaderOf = ({ part }: LeaderGap): string => (part === "" ? "leader" : `leader of ${part}`);
 
 /** The few longest gaps, in order of time. */
@@ -61,17 +64,18 @@ export function gapText(gap: LeaderGap): string {
 }
 
 /**
- * Why operations waited during a period, if a gap of at least `leastNs` covers most of it. Without `hasDetails`, it
- * returns a text only if the protocol declares the reason.
+ * Explains why operations waited during `period`. Undefined unless a gap of the protocol's own leader covers more
+ * than half of the period, and lasts at least `minGapNs`. The cause is taken from the phase that overlaps the
+ * period most. A brief report (`hasDetails` is false) gets a text only if the protocol declares that cause.
  */
 export function gapReason(
   gaps: readonly LeaderGap[],
   period: Period,
-  leastNs: number,
+  minGapNs: number,
   hasDetails = true,
 ): string | undefined {
   const gap = gaps.find((candidate) => candidate.part === "" && 2 * overlapOf(candidate, period) > lengthOf(period));
-  if (gap === undefined || lengthOf(gap) < leastNs) return undefined;
+  if (gap === undefined || lengthOf(gap) < minGapNs) return undefined;
 
   const [phase] = gap.phases.toSorted((a, b) => overlapOf(b, period) - overlapOf(a, period));
   if (!hasDetails && phase?.cause.type !== "declared") return undefined;
@@ -101,7 +105,10 @@ function causeText({ cause }: GapPhase): string {
   }
 }
 
-/** The causes that the surrounding steps do not show, which excludes waits for a candidate. Full sentences, or "". */
+/**
+ * What prevented an election, as a detail for one step of an explanation: a missing quorum, split or denied votes,
+ * or a declared reason. Waiting for a candidate is left out. Returns full sentences, or "".
+ */
 export const gapObstacles = (gap: LeaderGap): string =>
   gap.phases
     .filter((phase) => phase.cause.type !== "noCandidate" && lengthOf(phase) >= MIN_SHARE * lengthOf(gap))

@@ -1,7 +1,10 @@
 /**
- * Finds the *gaps* of the completed searches: a timer that never fired, no message that arrived, or no two operations
- * that overlapped. A search with a gap has checked too little, so its verdict is unknown. If the user's own settings
- * cause the gap, it passes with a warning.
+ * Finds the *gaps* of an exhaustive search: a timer that never fired, no message that arrived, or no two operations
+ * that were in progress at the same time. A search with a gap has checked too little, so its verdict is unknown. If
+ * the user's own settings cause the gap, it passes with a warning.
+ *
+ * The search is limited by *bounds*, such as `timeouts: 2`, and may be repeated with different ones. Each of
+ * `searches` is one such pass, and its `reached` says what occurred in any of its states.
  */
 import { listOf } from "../explain/index.ts";
 import type { Bounds } from "../protocol.ts";
@@ -18,7 +21,9 @@ export interface Gap {
 
 export function gapsOf(setup: Setup, searches: readonly RoundSummary[]): Gap[] {
   const timers = unfiredTimers(setup, searches);
-  return [timers, noMessages(setup, searches, timers), noOverlap(setup, searches)].filter((gap) => gap !== undefined);
+  return [timers, noMessages(setup, searches, timers), noConcurrentOperations(setup, searches)].filter(
+    (gap) => gap !== undefined,
+  );
 }
 
 /** Whether the bound was set explicitly: by a flag, in the scenario or in the protocol's own declaration. */
@@ -32,8 +37,8 @@ const highest = (searches: readonly RoundSummary[], bound: keyof Bounds): number
 
 function unfiredTimers(setup: Setup, searches: readonly RoundSummary[]): Gap | undefined {
   const fired = searches.flatMap(({ reached }) => reached.timersFired);
-  const heldBack = new Set(searches.flatMap(({ reached }) => reached.timersHeld));
-  const unfired = [...heldBack].filter((name) => !fired.includes(name));
+  const blockedByBounds = new Set(searches.flatMap(({ reached }) => reached.timersHeld));
+  const unfired = [...blockedByBounds].filter((name) => !fired.includes(name));
   if (unfired.length === 0) return undefined;
 
   const names = listOf(unfired.map((name) => `\`${name}\``));
@@ -44,6 +49,7 @@ function unfiredTimers(setup: Setup, searches: readonly RoundSummary[]): Gap | u
   };
 }
 
+/** `timers` is the gap of unfired timers. If the user chose that, it also explains why no message was sent. */
 function noMessages(setup: Setup, searches: readonly RoundSummary[], timers: Gap | undefined): Gap | undefined {
   const { protocol, nodeCount } = setup.topology;
   const programs = [protocol, programOf(protocol), ...Object.values(protocol.parts ?? {})];
@@ -60,18 +66,18 @@ function noMessages(setup: Setup, searches: readonly RoundSummary[], timers: Gap
 const servesOperations = ({ topology: { protocol }, workload }: Setup): boolean =>
   workload.clients > 0 || Object.keys(protocol.onRequest).length > 0;
 
-function noOverlap(setup: Setup, searches: readonly RoundSummary[]): Gap | undefined {
+function noConcurrentOperations(setup: Setup, searches: readonly RoundSummary[]): Gap | undefined {
   if (!servesOperations(setup) || searches.some(({ reached }) => reached.concurrency > 1)) return undefined;
 
   const { clients, script } = setup.workload;
   const isSerial = clients < 2 || script !== undefined;
-  const isTooFew = highest(searches, "operations") < 2;
+  const hasTooFewOperations = highest(searches, "operations") < 2;
 
   let advice = "";
   if (isSerial) advice = "; that takes two clients";
-  else if (isTooFew) advice = "; try --operations 2";
+  else if (hasTooFewOperations) advice = "; try --operations 2";
   return {
     text: `no two operations overlapped within these bounds, so races between clients were not checked${advice}`,
-    isChosen: isSerial || (isTooFew && isStated(setup, "operations")),
+    isChosen: isSerial || (hasTooFewOperations && isStated(setup, "operations")),
   };
 }

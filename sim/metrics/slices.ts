@@ -1,4 +1,8 @@
-/** Slices: the operations of some clients, or of a period. `latency.p50@europe` is a metric of the slice `europe`. */
+/**
+ * A slice is a subset of a run's operations: those of some clients, or of a period. For example,
+ * `latency.p50@europe` is the median latency in the slice `europe`. `SliceFigures` accumulates the metrics of one
+ * slice.
+ */
 import type { LowerBounds, Sample } from "./bounds.ts";
 import { Latency, latencyInfo } from "./latency.ts";
 import { ratio, type MetricMoment, type MetricValues } from "./metric.ts";
@@ -13,9 +17,9 @@ export interface Slice {
   readonly name: string;
   /** Set if the scenario does not declare this slice, because it comes from a region of the clients. */
   readonly region?: string;
-  /** By endpoint. Default: all. */
+  /** The clients' endpoint numbers. Default: all. */
   readonly clients?: readonly number[] | undefined;
-  /** The times of invocation, without the end. Default: everything after the warm-up. */
+  /** When its operations were invoked. The end is exclusive. Default: everything after the warm-up. */
   readonly between?: Span;
   /** Set instead of `between` if the faults decide the times. */
   readonly period?: Period;
@@ -26,6 +30,7 @@ export interface SliceResult extends Span, Pick<Slice, "name" | "region"> {
   readonly clients?: readonly string[];
 }
 
+/** The pattern of a name with a slice, `metric@slice`. */
 export const SLICED_METRIC = "^[^@()]+@[^@()]+$";
 
 export function splitSlice(name: string): { readonly metric: string; readonly slice?: string } {
@@ -34,6 +39,7 @@ export function splitSlice(name: string): { readonly metric: string; readonly sl
   return at < 0 || name.includes("(") ? { metric: name } : { metric: name.slice(0, at), slice: name.slice(at + 1) };
 }
 
+/** Whether a metric may be used with a slice. */
 export const isSliceable = (metric: string): boolean =>
   /^(availability|operations\.(invoked|perSecond)|latency\.(p\d+|max|mean))$/.test(metric) ||
   Object.hasOwn(stalenessMetrics, withStatistic(metric, "p99")) ||
@@ -44,18 +50,19 @@ export class SliceFigures {
   readonly slice: Slice;
   invoked = 0;
   completed = 0;
-  /** The operations that were pending at the end: how many completed after it, and how many are left out. */
+  /** Operations that were pending at the end of the run, and completed afterwards. */
   completedLate = 0;
+  /** Operations that were pending at the end without having hung. Availability ignores them. */
   inFlight = 0;
   /** The completed operations that a fault blocked until its end. They count against availability. */
   blocked = 0;
   /** The operations that completed within the slice's window, whenever they were invoked. */
   served = 0;
-  /** Those that were pending when its period started. */
+  /** The operations that were pending when the slice's period started. */
   inherited = 0;
   latency = new Latency();
   staleness = new Staleness();
-  /** The rows of the reads behind `staleness`. Kept only for a counter, whose ages may be bounds. */
+  /** The log rows of the reads that `staleness` counts. Kept only for counters, whose staleness may be just a bound. */
   reads: number[] | undefined;
   firstFailure: MetricMoment | undefined;
   readonly #clients: ReadonlySet<number> | undefined;
@@ -70,26 +77,28 @@ export class SliceFigures {
   }
 
   /**
-   * Counts the operation at position `row` of the log. `interrupted`: by id, the operations that were pending at the
-   * end of the run and whose later outcome is not known.
+   * Counts one operation. The log stores operations by column, and `row` is this one's index. `interrupted` has, by
+   * id, the operations that were pending at the end of the run and whose later outcome is not known.
    */
   add(log: FateLog, row: number, nowNs: number, interrupted: ReadonlyMap<number, "hung" | "inFlight">): void {
     this.invoked += 1;
     const name = log.names[row]!;
     this.latency.invoke(name);
     const event = log.endEvents[row]!;
-    const timeNs = Math.min(nowNs, log.endsNs[row]!);
+    const endNs = Math.min(nowNs, log.endsNs[row]!);
     if (log.isCompleted(row)) {
       if (log.late.has(row)) this.completedLate += 1;
       else this.completed += 1;
-      this.latency.answer(name, log.latencyOf(row), event, timeNs);
+      this.latency.answer(name, log.latencyOf(row), event, endNs);
+      // `lag` is how far a read was behind the latest write. Other operations have none.
       const lag = log.isFresh(row) ? FRESH : log.lags.get(row);
-      if (lag !== undefined) this.staleness.add(lag, event, timeNs);
+      if (lag !== undefined) this.staleness.add(lag, event, endNs);
       if (lag !== undefined) this.reads?.push(row);
     } else if (event >= 0) {
-      if (event < (this.firstFailure?.event ?? Infinity)) this.firstFailure = { event, timeNs };
+      if (event < (this.firstFailure?.event ?? Infinity)) this.firstFailure = { event, timeNs: endNs };
       const state = interrupted.get(log.ids[row]!);
       if (state === "inFlight") this.inFlight += 1;
+      // Its true latency is unknown, but at least as long as it waited.
       if (state === "hung" || log.endings[row] === "unknown") {
         this.latency.abandon({ name, waitedNs: log.latencyOf(row), event: log.ids[row]!, timeNs: log.startsNs[row]! });
       }
@@ -112,8 +121,9 @@ export class SliceFigures {
     percentiles?: readonly string[],
   ): void {
     values["availability"] = this.availability;
-    const served = keptUp && (this.slice.between ?? this.slice.period) === undefined ? this.completed : this.served;
-    values["operations.perSecond"] = ratio(served, (untilNs - fromNs) / 1e9);
+    const throughputCount =
+      keptUp && (this.slice.between ?? this.slice.period) === undefined ? this.completed : this.served;
+    values["operations.perSecond"] = ratio(throughputCount, (untilNs - fromNs) / 1e9);
     this.latency.report(values, bounds, percentiles);
   }
 

@@ -1,14 +1,17 @@
 /**
- * A trace is stored in *blocks* of events. A block's *annotations* record how nodes' state changed, and its *outline*
- * is a smaller summary that can be read instead. A *turn* is a change of a role or a term, and a *print* is a
- * fingerprint of a log entry.
+ * Writes and reads an abridged form of the state changes in one block of a trace.
  *
- * Abridges a block's changes and violations for its outline. Roles, terms and fields with few changes are kept in full.
- * In a busier field, consecutive changes are merged into the first. A busy log keeps its changes, with fingerprints in
- * place of entries. Every field still ends the block with its true value.
+ * A trace is stored in *blocks* of events. A block's *annotations* record every change of a node's state, and its
+ * *outline* is a smaller summary that a reader can use instead. In the outline:
+ * - roles and terms (whose changes are called *turns*), and fields with few changes, are kept in full;
+ * - in a busier field, consecutive changes are merged into the first. A counter that goes from 1 to 100 gets one
+ *   change;
+ * - a busy log keeps its changes, but with a *print* (a 32-bit fingerprint) in place of each entry.
  *
- * Each item starts with the number of events since the previous item, and a byte for its form. A field's change
- * continues with how far back its event is, the node, the field's name, and the change.
+ * Every field still ends the block with its true value.
+ *
+ * Each encoded item starts with the number of events since the previous item, and a byte for its form. A field's
+ * change continues with how far back its event is, the node, the field's name, and the change.
  */
 import { readFieldChange, writeFieldChange } from "./annotations.ts";
 import { type ArrayChange, changeInPlace } from "./change.ts";
@@ -28,7 +31,7 @@ const PRINTS = 2;
 const VIOLATION = 3;
 /** This flag is added to the form if more fields of the same change follow. */
 const MORE = 4;
-/** The same form as PRINTS, but preceded by the log's base. */
+/** PRINTS for a compacted log, preceded by its base: the number of entries that were compacted away. */
 const COMPACTED_PRINTS = 8;
 
 interface FieldItem {
@@ -96,24 +99,25 @@ class Collector implements ChangeVisitor {
 
 /** Merges or fingerprints the changes of one field of one node. */
 function shorten(items: readonly FieldItem[]): void {
-  let kept: FieldItem | undefined;
+  let mergeTarget: FieldItem | undefined;
   for (const item of items) {
     if (item.change.type === "log") item.form = item.change.base ? COMPACTED_PRINTS : PRINTS;
     else item.form = MERGED;
 
-    const combined = kept && merged(kept.change, item.change);
-    if (kept === undefined || combined === undefined) kept = item;
+    const combined = mergeTarget && merged(mergeTarget.change, item.change);
+    if (mergeTarget === undefined || combined === undefined) mergeTarget = item;
     else {
-      kept.change = combined;
-      kept.changes += 1;
+      mergeTarget.change = combined;
+      mergeTarget.changes += 1;
       item.changes = 0;
     }
   }
 }
 
 /**
- * Merges two changes, possibly by mutating the first. Undefined if that would hide that the field was a record or a
- * log.
+ * Merges two consecutive changes, possibly by mutating the first. A "set" replaces the value, a "record" sets and
+ * removes (`gone`) keys, and an "array" replaces the entries after `from`. Undefined for logs, for changes of
+ * different types, and if only one of two new values is a record.
  */
 function merged(first: SkimmedChange, next: SkimmedChange): SkimmedChange | undefined {
   if (first.type === "set" && next.type === "set") {
@@ -205,9 +209,9 @@ function readPrints(reader: ByteReader, base: number): SkimmedChange {
   return { type: "log", from, base, prints };
 }
 
-function readMerged(from: ByteReader, names: NameReader): SkimmedChange {
-  const standsFor = from.varint();
-  const change = readFieldChange(from, names);
+function readMerged(reader: ByteReader, names: NameReader): SkimmedChange {
+  const standsFor = reader.varint();
+  const change = readFieldChange(reader, names);
   if (change.type === "log") throw new MalformedError("a merged change contains a log");
   if (change.type === "array") return { ...change, standsFor };
   return change.type === "set"

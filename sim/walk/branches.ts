@@ -1,15 +1,18 @@
 /**
- * Extends a saved state by a few rounds; that extension is a *branch*. A round is one *trigger* (a timer, an operation,
- * a command, a crash or the release of a held message), followed by the deliveries that it causes. A round may be
- * confined to a *group* of nodes: messages that enter or leave the group are *held*, which means left in flight.
+ * Extends a saved state of a random search by a few rounds. That extension is a *branch*: `tree.ts` restores the
+ * state and calls `extend`.
  *
- * A branch is far shorter than a walk from the start, so it cannot waste rounds. This class learns which triggers
- * change nothing, such as a request to a follower, and mostly avoids them.
+ * - A *round* is one *trigger* (a timer, an operation, a command, a crash or the release of a held message),
+ *   followed by the deliveries that it causes. For example: n1's election timer fires, and the votes are exchanged.
+ * - A round may be confined to a *group* of nodes, as if they were partitioned. Messages that enter or leave the
+ *   group are *held*, which means left in flight.
+ * - `walk.play` makes one move. Its `like` is the pending input to take, and `picks` its forced random choices
+ *   (none here). `walk.sent` collects the messages sent, and `heardAt` is the step in which a node last received
+ *   one.
  *
- * `tree.ts` restores a state and calls `extend`. A node's *mode* is a hash of the words in its state, such as its
- * role, so the class can learn that a timer matters on a leader and not on a follower. `walk.sent` holds the
- * messages of the last step, a move's `like` is the pending input that it selects, and `heardAt` is the step in
- * which a node last received a message.
+ * A branch is short, so it cannot waste rounds. This class learns which triggers change nothing, such as a request
+ * to a follower, and mostly avoids them. It learns that for each *mode* of a node: a hash of the words in its
+ * state, such as its role.
  */
 import type { Dice } from "../scenario/random/dice.ts";
 import type { Pending } from "./agenda.ts";
@@ -22,11 +25,11 @@ import type { Walk } from "./walk.ts";
 
 const MAX_DELIVERIES = 50;
 const MAX_STEPS = 100;
-/** A branch ends after so many impossible triggers. One without an effect counts as three. */
+/** A branch ends after this many wasted attempts. An impossible trigger counts 1, and a round without an effect 3. */
 const MAX_IDLE = 30;
 const MAX_READS = 2;
 const SHARE = {
-  /** The share of branches that leave their rounds to `Rounds`. */
+  /** The share of branches that use the plain scheduler, `Rounds`, instead of this class. */
   ordinary: 0.25,
   /** The share of branches that have no groups. */
   open: 0.6,
@@ -34,7 +37,7 @@ const SHARE = {
   resumed: 0.4,
   /** The probability of trying a trigger that has recently had no effect. */
   futile: 0.05,
-  /** The probability of firing a timer whose key is not the one that changed last. */
+  /** The probability of firing a keyed timer whose key is not in `#subjects`. */
   otherKey: 0.2,
   /** The probability that a broadcast first reaches the nodes that have gone longest without a message. */
   leastInformed: 0.4,
@@ -58,9 +61,9 @@ interface DeliveryStyle {
 }
 
 /** Delivers everything within the group, without stopping early. */
-const PROMPT: DeliveryStyle = { isOpen: false, isDepthFirst: true, holdShare: 0, stopShare: 0 };
+const DELIVER_ALL: DeliveryStyle = { isOpen: false, isDepthFirst: true, holdShare: 0, stopShare: 0 };
 
-/** Returns the endpoint at which the round begins, unless it is not possible. */
+/** Plays one trigger, and returns the endpoint at which the round begins. Undefined if it is impossible or skipped. */
 type Trigger = () => number | undefined;
 
 export class Branches {
@@ -74,7 +77,7 @@ export class Branches {
   readonly #effectRates = new Map<number, number>();
   /** The key in `#effectRates` of the trigger that was considered last. */
   #lastTried = 0;
-  /** The keys or instances that the saved state's last receiver changed last. */
+  /** The keys or instances that the last move before the branch was about. Timers for these are preferred. */
   #subjects: readonly string[] = [];
   /** Messages between these hosts and the others are held. */
   #group: readonly number[] | undefined;
@@ -126,7 +129,7 @@ export class Branches {
     return "like" in last ? last.like.to : undefined;
   }
 
-  /** Only a round that changes a state or completes an operation successfully counts. */
+  /** Takes rounds until `rounds` of them have had an effect: a changed state, or a successful operation. */
   #takeRounds(rounds: number, style: DeliveryStyle): void {
     const walk = this.#walk;
     const regroups = this.#dice.pick([false, true, true]);
@@ -138,14 +141,14 @@ export class Branches {
       const before = effectCount();
       walk.sent = [];
       this.#lastTried = 0;
-      const starter = this.#dice.weigh(this.#triggers)();
-      if (starter === undefined) {
+      const startEndpoint = this.#dice.weigh(this.#triggers)();
+      if (startEndpoint === undefined) {
         idle += 1;
         continue;
       }
 
       if (regroups) this.#group = undefined;
-      this.#deliver(starter, style);
+      this.#deliver(startEndpoint, style);
 
       const hasEffect = effectCount() > before;
       const rate = this.#effectRates.get(this.#lastTried) ?? 1;
@@ -163,23 +166,23 @@ export class Branches {
     for (let left = MAX_READS; left > 0 && this.#dice.chance(SHARE.read); left -= 1) {
       walk.sent = [];
       this.#group = undefined;
-      const starter = this.#invoke("read");
-      if (starter !== undefined) this.#deliver(starter, PROMPT);
+      const startEndpoint = this.#invoke("read");
+      if (startEndpoint !== undefined) this.#deliver(startEndpoint, DELIVER_ALL);
     }
   }
 
-  #groupAround(starter: number, { isOpen }: DeliveryStyle): readonly number[] {
+  #groupAround(startEndpoint: number, { isOpen }: DeliveryStyle): readonly number[] {
     // An empty group has no boundary, so it holds no message.
-    return isOpen ? [] : groupOf(this.#walk, starter, (node) => this.#walk.hosts[node]!.heardAt, this.#dice);
+    return isOpen ? [] : groupOf(this.#walk, startEndpoint, (node) => this.#walk.hosts[node]!.heardAt, this.#dice);
   }
 
   /** Delivers what the trigger has sent, and what those deliveries send in turn. */
-  #deliver(starter: number, style: DeliveryStyle): void {
+  #deliver(startEndpoint: number, style: DeliveryStyle): void {
     const walk = this.#walk;
     const dice = this.#dice;
     const { isDepthFirst, stopShare } = style;
     const queue: Pending[] = [];
-    this.#group ??= this.#groupAround(starter, style);
+    this.#group ??= this.#groupAround(startEndpoint, style);
 
     for (let left = MAX_DELIVERIES; left > 0 && !walk.isOver; left -= 1) {
       const [first, second] = walk.sent;
@@ -188,11 +191,11 @@ export class Branches {
       if (second !== undefined && dice.chance(3 * stopShare)) this.#group = this.#groupAround(second.from, style);
       if (first !== undefined) this.#enqueue(queue, style);
 
-      const like = isDepthFirst ? queue.pop() : queue.shift();
-      if (like === undefined || dice.chance(stopShare)) return;
-      const type = dice.chance(this.#duplicateShare) && walk.canDuplicate(like) ? "duplicate" : "take";
+      const pending = isDepthFirst ? queue.pop() : queue.shift();
+      if (pending === undefined || dice.chance(stopShare)) return;
+      const type = dice.chance(this.#duplicateShare) && walk.canDuplicate(pending) ? "duplicate" : "take";
       // On an ordered link, the move delivers the oldest message, whichever it names.
-      if (like.isWaiting || walk.setup.isOrdered.nodes) walk.play({ type, like, picks: [] });
+      if (pending.isWaiting || walk.setup.isOrdered.nodes) walk.play({ type, like: pending, picks: [] });
     }
   }
 
@@ -220,7 +223,10 @@ export class Branches {
     this.#walk.sent = [];
   }
 
-  /** Decides at random, by the trigger's recent rate of effect on nodes in this node's mode. */
+  /**
+   * Tries a trigger with about the probability that it recently had an effect, on nodes in the same mode as this
+   * one.
+   */
   #shouldTry(name: string, node: number): boolean {
     this.#lastTried = mix(hashOf(name), this.#differences.seen[node]?.mode ?? 1);
     return this.#dice.chance(SHARE.futile + (this.#effectRates.get(this.#lastTried) ?? 1));
@@ -235,18 +241,18 @@ export class Branches {
     if (walk.agenda.timers.length === 0) return undefined;
     const { name, key } = this.#dice.pick(walk.agenda.timers);
     const sameTimers = walk.agenda.timers.filter((timer) => timer.name === name && timer.key === key);
-    const like = timerAmong(sameTimers, this.#dice);
+    const pending = timerAmong(sameTimers, this.#dice);
 
-    const isOfPlainClient = like.to >= walk.hosts.length;
-    const isOfOtherKey = like.key !== "" && like.request === undefined && !this.#subjects.includes(like.key);
+    const isClientWithoutProgram = pending.to >= walk.hosts.length;
+    const isOfOtherKey = pending.key !== "" && pending.request === undefined && !this.#subjects.includes(pending.key);
     let share = 1;
-    if (isOfPlainClient) share = SHARE.futile;
+    if (isClientWithoutProgram) share = SHARE.futile;
     else if (isOfOtherKey) share = SHARE.otherKey;
     if (!this.#dice.chance(share)) return undefined;
-    if (!walk.canFire(like) || !this.#shouldTry(like.name, like.to)) return undefined;
+    if (!walk.canFire(pending) || !this.#shouldTry(pending.name, pending.to)) return undefined;
 
-    walk.play({ type: "take", like, picks: [] });
-    return like.to;
+    walk.play({ type: "take", like: pending, picks: [] });
+    return pending.to;
   }
 
   /** `wanted` is the preferred operation, for the final reads, which may exceed the usual limit. */
@@ -292,7 +298,7 @@ export class Branches {
     const dice = this.#dice;
     if (walk.agenda.inFlight.length === 0) return undefined;
 
-    // The messages of one broadcast have nearly the same serial.
+    // `serial` numbers the inputs in order, so the messages of one broadcast are less than a cluster's size apart.
     const sentWith = ({ from, serial }: Pending): Pending[] =>
       walk.agenda.inFlight.filter(
         (other) => other.from === from && Math.abs(other.serial - serial) < walk.members.length,
@@ -300,12 +306,12 @@ export class Branches {
     const randomMessage = dice.pick(walk.agenda.inFlight);
     const latestOfSender = walk.agenda.inFlight.findLast(({ from }) => from === randomMessage.from)!;
     const recentMessage = dice.pick(sentWith(latestOfSender));
-    const like = dice.pick([randomMessage, recentMessage]);
-    if (!this.#shouldTry(like.name, like.to)) return undefined;
+    const pending = dice.pick([randomMessage, recentMessage]);
+    if (!this.#shouldTry(pending.name, pending.to)) return undefined;
 
-    walk.play({ type: "take", like, isLate: walk.style.isTimed && dice.chance(SHARE.late), picks: [] });
-    if (dice.pick([true, false])) walk.sent.push(...sentWith(like).filter(({ name }) => name === like.name));
+    walk.play({ type: "take", like: pending, isLate: walk.style.isTimed && dice.chance(SHARE.late), picks: [] });
+    if (dice.pick([true, false])) walk.sent.push(...sentWith(pending).filter(({ name }) => name === pending.name));
     this.#group = undefined;
-    return dice.pick([like.to, like.from]);
+    return dice.pick([pending.to, pending.from]);
   }
 }

@@ -1,13 +1,16 @@
 /**
- * Walks that branch from saved states, guided by novelty as in width-based planning. An *atom* is one way in which a
- * node differs from another (see `relations.ts`), and a *feature* is a set of up to three atoms that occur together.
+ * A guided random search. A *walk* is a sequence of *moves*, such as deliveries and timeouts. Instead of starting
+ * each walk from the boot, this search branches from saved states that showed something new (as in width-based
+ * planning).
  *
- * Each feature keeps a *checkpoint*: the shortest walk that has reached it. A new branch continues a checkpoint,
- * preferring features that are rare and have conflicts, and checkpoints that are short and have seldom been tried.
+ * - An *atom* is one way in which a node differs from another, such as "has a higher term" (see `relations.ts`).
+ *   The node is ahead, behind, or in conflict.
+ * - A *feature* is a set of up to three atoms that occur together, such as "a higher term, but a shorter log".
+ *   Features are kept for two scopes: a pair of nodes, and the whole cluster.
+ * - Each feature keeps a *checkpoint*: a short walk that has reached it. Later branches can start right there.
  *
- * For example, the first walk in which one node has a higher term but a shorter log than another reaches a new
- * feature. Later branches can start right there, without having to find that situation again. All branches reuse
- * one `Walk`, which `branch` restores and then extends by a few rounds (`branches.ts`).
+ * A new branch prefers features that are rare and have conflicts, and checkpoints that are short and seldom tried.
+ * All branches reuse one `Walk`, which `branch` restores and then extends by a few rounds (`branches.ts`).
  */
 import type { Dice } from "../scenario/random/dice.ts";
 import type { Pending } from "./agenda.ts";
@@ -39,25 +42,31 @@ interface Checkpoint {
 interface Feature {
   checkpoint: Checkpoint;
   readonly weight: number;
-  /** How many branches have reached it, and the last of them. */
+  /** How many branches have reached it, and the number of the last one that did. */
   hits: number;
   branch: number;
 }
 
 /** The most atoms in a feature. */
-const WIDTH = 3;
-/** With more atoms, only pairs of them count, and only of the first few. */
+const MAX_FEATURE_ATOMS = 3;
+/** Triples are formed only from up to 10 atoms. With more, features are at most pairs, among the first 30. */
 const MAX_ATOMS = { triples: 10, pairs: 30 };
 /**
- * A feature's weight. The index counts 2 for each conflict, and 1 for being ahead in one respect and behind in
- * another.
+ * A feature's weight, by how interesting it is. The index counts 2 for each conflict (at most two), and 1 if a node
+ * is ahead in one respect and behind in another.
  */
 const WEIGHTS = [1, 3.5, 12, 42, 144];
 /** A branch starts at the best of this many random features. */
-const TOURNAMENT = 16;
-/** Features ignore the messages in flight, so only new walks from the start vary the early ones. */
+const TOURNAMENT_SIZE = 16;
+/**
+ * The share of branches that start at the boot. Features ignore messages in flight, so only these vary the early
+ * ones.
+ */
 const ROOT_SHARE = 0.2;
-/** A branch that passes a feature counts as this share of one that starts there. */
+/**
+ * A feature gets costlier to choose by 1 for each branch that started there, and by this for each that passed
+ * through.
+ */
 const PASSING_COST = 0.3;
 /** A delivery adds 1 to the length of a walk, and any other move this much. */
 const TRIGGER_LENGTH = 3;
@@ -87,7 +96,7 @@ class Features {
     if (known !== undefined) return known;
 
     const features: Feature[] = [];
-    const width = atoms.length > MAX_ATOMS.triples ? 2 : WIDTH;
+    const width = atoms.length > MAX_ATOMS.triples ? 2 : MAX_FEATURE_ATOMS;
     const subset: number[] = [];
     const usableAtoms = Math.min(atoms.length, MAX_ATOMS.pairs);
     // Adds the feature of `subset`, and of each extension of it by atoms from position `from` on.
@@ -144,7 +153,10 @@ export class Tree {
     this.#start = this.#root;
   }
 
-  /** Makes `walk` a new branch. Returns how many of its steps, and of the events in its history, are not new. */
+  /**
+   * Restores a checkpoint, and extends `walk` from there. Returns the walk's step count and history length from
+   * before the new work, so that the caller does not count those again.
+   */
   branch(): { readonly steps: number; readonly events: number } {
     const { walk } = this;
     const checkpoint = this.#choose();
@@ -188,7 +200,7 @@ export class Tree {
 
     let best = this.#root;
     let leastCost = Infinity;
-    for (let left = TOURNAMENT; left > 0; left -= 1) {
+    for (let left = TOURNAMENT_SIZE; left > 0; left -= 1) {
       const { checkpoint, hits, weight } = dice.pick(features);
       const cost = ((1 + PASSING_COST * hits + checkpoint.tries) * checkpoint.length) / weight;
       if (cost >= leastCost) continue;
@@ -200,6 +212,7 @@ export class Tree {
 
   /** Counts the features that the move has reached, and makes the walk so far their checkpoint if it is better. */
   #onMove(move: Move): void {
+    // A move with `like` takes a pending input.
     const isDelivery = "like" in move && move.like.kind === "message";
     this.#length += isDelivery ? 1 : TRIGGER_LENGTH;
     if (this.#reached.length === 0) return;
@@ -213,7 +226,8 @@ export class Tree {
         feature.branch = this.#branch;
         feature.hits += 1;
 
-        // A checkpoint that has often been continued in vain gives way to a longer one.
+        // A shorter walk replaces the checkpoint. Each try of the old one counts as extra length, so it is replaced
+        // in time.
         const keepsCheckpoint = feature.hits > 1 && feature.checkpoint.length + feature.checkpoint.tries <= length;
         if (keepsCheckpoint) continue;
         checkpoint ??= { parent: this.#start, moves, count: moves.length, length, saved: undefined, tries: 0 };

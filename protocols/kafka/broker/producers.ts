@@ -1,8 +1,11 @@
 /**
  * What a leader derives from its log about producers: epochs, sequence numbers and open transactions (KIP-98).
- * For each partition, `producers` has each producer's epoch and latest batches, by which it recognizes a retry.
- * `unstable` lists the transactions whose marker is not committed, and `aborted` the offsets of aborted batches.
- * A marker is the batch that ends a transaction in a partition. `markerAt` is its offset, or null while that is open.
+ *
+ * A marker is the batch that commits or aborts a transaction in a partition. For each partition:
+ * - `producers` has each producer's epoch and latest batches, by which the leader recognizes a retry;
+ * - `unstable` lists the transactions that are open, or whose marker is not yet below the high watermark.
+ *   `markerAt` is the marker's offset, or null while the transaction is open;
+ * - `aborted` has the offsets of aborted batches.
  */
 import { SortedMap } from "../../../sim/protocol.ts";
 import type { Batch, Marker, Producer } from "../batch.ts";
@@ -10,6 +13,7 @@ import { DEDUPLICATED_BATCHES } from "../options.ts";
 import type { Node, ProducerState, State } from "../state.ts";
 import { withItem } from "../topics.ts";
 
+/** Rebuilds all of this from the partition's log. */
 export function loadProducers(state: State, partition: string, ctx: Node): void {
   state.producers[partition] = {};
   state.unstable[partition] = [];
@@ -18,8 +22,13 @@ export function loadProducers(state: State, partition: string, ctx: Node): void 
   advanceLastStableOffset(state, partition);
 }
 
+/** How many of a producer's batches are remembered. It is called through `ctx.rules`, where a mutant can replace it. */
 export const deduplicatedBatches = (): number => DEDUPLICATED_BATCHES;
 
+/**
+ * Updates the state for one batch of the log. `transaction` is 0 outside one, and `sequence` is -1 without
+ * idempotence.
+ */
 export function trackBatch(state: State, partition: string, batch: Batch, ctx: Node): void {
   const { producer, marker, offset, records } = batch;
   if (marker !== undefined) return trackMarker(state, partition, marker, offset);
@@ -64,7 +73,7 @@ function trackMarker(state: State, partition: string, { id, epoch, outcome }: Ma
   }
 }
 
-/** The first offset of the oldest transaction whose marker is not committed, or else the high watermark. */
+/** Sets the last stable offset: the first offset of the oldest unstable transaction, and at most the high watermark. */
 export function advanceLastStableOffset(state: State, partition: string): void {
   const highWatermark = state.highWatermarks[partition]!;
   const before = state.unstable[partition]!;
@@ -77,11 +86,14 @@ export function advanceLastStableOffset(state: State, partition: string): void {
 export const isFencedProducer = (known: ProducerState | undefined, { epoch }: Producer): boolean =>
   known !== undefined && epoch < known.epoch;
 
-/** The next transaction runs in the marker's epoch, so writing a repeated marker would end that one. */
+/**
+ * Whether this marker was written already. Writing it twice would be harmful: the producer's next transaction runs
+ * in the marker's epoch, and the duplicate would end that transaction.
+ */
 export const hasMarker = (known: ProducerState | undefined, { epoch }: Marker): boolean =>
   known !== undefined && epoch <= known.epoch;
 
-/** The offset of an earlier copy of the batch, or whether its sequence number is the next one. */
+/** "next" if the batch has the expected sequence number, the original's offset if it is a duplicate, and else "gap". */
 export function checkSequence(
   known: ProducerState | undefined,
   { epoch, sequence }: Producer,

@@ -2,6 +2,10 @@
  * Safety of replication, with the names from the TLA+ specification of KIP-966. The ISR is a partition's in-sync
  * replicas, and the ELR the replicas outside it that may still be elected. Completeness checks only the last committed
  * batch, and log matching covers the batches before it.
+ *
+ * `view.shown(node)` is a node's visible state. A controller shows the `image`, its versioned metadata of all
+ * brokers and partitions. An `incarnation` identifies one start of a broker. A `Breach` is a violation's message
+ * and nodes.
  */
 import type { Breach, Invariant, NodeId, View } from "../../../sim/protocol.ts";
 import { endOf, positionOf, type Batch } from "../batch.ts";
@@ -9,34 +13,42 @@ import { logIn, type Shown } from "../state.ts";
 import { EMPTY_IMAGE, type Image, type MutableTable, type PartitionInfo } from "../topics.ts";
 import { onCommit, type Committed } from "./committed.ts";
 
-/** A leader writes each offset once in its epoch. */
-const isSame = (a: Batch | undefined, b: Batch): boolean => a === b || (a?.offset === b.offset && a.epoch === b.epoch);
+/** A leader writes each offset once in its epoch, so the offset and the epoch identify a batch. */
+const isSameBatch = (a: Batch | undefined, b: Batch): boolean =>
+  a === b || (a?.offset === b.offset && a.epoch === b.epoch);
 
-interface Holders {
+interface CompletenessMemory {
+  /** The newest metadata that any controller has shown. */
   image: Image;
   /** By partition: the last committed batch, and its position in the log. */
   readonly last: MutableTable<{ readonly batch: Batch; readonly position: number }>;
 }
 
 /** The broker's role in words, or undefined if the invariant does not apply to it. */
-type Describe = (info: PartitionInfo, broker: NodeId) => string | undefined;
+type RoleOf = (info: PartitionInfo, broker: NodeId) => string | undefined;
 
 /**
- * Returns a breach if a broker with the described role lacks the partition's last committed batch. A broker that is
- * down, or has restarted and not registered again, cannot act in its old role.
+ * A breach if a broker for which `roleOf` returns a role lacks the partition's last committed batch. A broker is
+ * skipped if it is down, or has restarted and not registered again (the incarnations differ): it cannot act in its
+ * old role.
  */
-function findIncomplete(memory: Holders, partition: string, describe: Describe, view: View<Shown>): Breach | undefined {
+function findIncomplete(
+  memory: CompletenessMemory,
+  partition: string,
+  roleOf: RoleOf,
+  view: View<Shown>,
+): Breach | undefined {
   const last = memory.last[partition];
   const info = memory.image.partitions[partition];
   if (last === undefined || info === undefined) return undefined;
 
   for (const broker of info.replicas) {
-    const role = describe(info, broker);
+    const role = roleOf(info, broker);
     if (role === undefined || !view.isUp(broker)) continue;
     const shown = view.shown(broker)!;
     const log = logIn(shown, partition);
     if (log === undefined || shown.incarnation !== memory.image.brokers[broker]?.incarnation) continue;
-    if (isSame(log.at(last.position), last.batch)) continue;
+    if (isSameBatch(log.at(last.position), last.batch)) continue;
 
     const end = shown.ends[partition]!;
     const committed = endOf(last.batch);
@@ -49,11 +61,11 @@ function findIncomplete(memory: Holders, partition: string, describe: Describe, 
   return undefined;
 }
 
-/** Builds the invariant that every broker for which `describe` returns a role has all committed records. */
-function completeness(name: string, summary: string, describe: Describe): Invariant<Shown, Holders> {
-  const checkAll = (memory: Holders, view: View<Shown>): Breach | undefined =>
+/** Builds the invariant that every broker for which `roleOf` returns a role has all committed records. */
+function completeness(name: string, summary: string, roleOf: RoleOf): Invariant<Shown, CompletenessMemory> {
+  const checkAll = (memory: CompletenessMemory, view: View<Shown>): Breach | undefined =>
     Object.keys(memory.last)
-      .map((partition) => findIncomplete(memory, partition, describe, view))
+      .map((partition) => findIncomplete(memory, partition, roleOf, view))
       .find((breach) => breach !== undefined);
   return {
     name,
@@ -71,14 +83,14 @@ function completeness(name: string, summary: string, describe: Describe): Invari
       }
 
       let breach = shown.partitions === view.before(node)?.partitions ? undefined : checkAll(memory, view);
-      // Only a partition's leader shows its last stable offset.
+      // This loops over the partitions that the node leads, because only a leader shows a last stable offset.
       for (const partition in shown.lastStableOffsets) {
         const highWatermark = shown.highWatermarks[partition]!;
         if (highWatermark <= endOf(memory.last[partition]?.batch)) continue;
         const log = logIn(shown, partition)!;
         const position = positionOf(log, highWatermark - 1);
         memory.last[partition] = { batch: log.at(position)!, position };
-        breach ??= findIncomplete(memory, partition, describe, view);
+        breach ??= findIncomplete(memory, partition, roleOf, view);
       }
       return breach;
     },
@@ -101,14 +113,14 @@ export const candidateCompleteness = completeness(
   },
 );
 
-interface Matching {
+interface MatchingMemory {
   /** By partition: the first batch that was seen below a high watermark at each position, and on which broker. */
   readonly committed: MutableTable<{ readonly batch: Batch; readonly broker: NodeId }[]>;
   /** By broker and partition: the high watermark up to which its log was compared. */
   readonly compared: MutableTable<MutableTable<number>>;
 }
 
-export const logMatching: Invariant<Shown, Matching> = {
+export const logMatching: Invariant<Shown, MatchingMemory> = {
   name: "log matching",
   summary: "Replicas have the same records below their high watermarks.",
   fields: ["highWatermarks"],
@@ -130,7 +142,7 @@ export const logMatching: Invariant<Shown, Matching> = {
         const batch = log.at(at)!;
         committed[at] ??= Object.freeze({ batch, broker });
         const first = committed[at]!;
-        if (isSame(first.batch, batch)) continue;
+        if (isSameBatch(first.batch, batch)) continue;
         const message = `offset ${first.batch.offset} of ${partition} was committed in leader epoch ${first.batch.epoch} on ${first.broker}, but ${broker} has a batch of epoch ${batch.epoch} there below its high watermark`;
         return { message, nodes: [...new Set([first.broker, broker])] };
       }
@@ -146,6 +158,7 @@ export const fetchFencing: Invariant<Shown, null> = {
   begin: () => null,
   onChange(_, leader, view) {
     const { partitions, fetchEpochs, lastStableOffsets } = view.shown(leader)!;
+    // The partitions that it leads.
     for (const partition in lastStableOffsets) {
       const { leaderEpoch } = partitions[partition]!;
       const stale = Object.entries(fetchEpochs[partition] ?? {}).find(([, epoch]) => epoch !== leaderEpoch);

@@ -1,13 +1,20 @@
 /**
  * The safety properties of orders. The first node is the orchestrator, and each other node is a service with one step
  * of every order. A step is "done" while it is in effect, and "undone" once it is compensated.
+ *
+ * `shown(node)` is a node's current state, and `before(node)` its state before the latest change. `steps` maps an
+ * order to the state of that service's step. The orchestrator's `sagas` has each order's phase.
  */
 import type { Invariant, MapChange, NodeId, View } from "../../../sim/protocol.ts";
 import type { State, Step } from "./state.ts";
 
+/** Each node's incarnation (its number of boots) at its last change. */
 type Incarnations = { [node: NodeId]: number };
 
-/** The changes to a service's steps. A restart is skipped, because it discards unsaved changes. */
+/**
+ * The latest changes to a service's steps. None after a restart, where lost unsaved changes would look like new
+ * ones.
+ */
 function changesAt(
   incarnations: Incarnations,
   node: NodeId,
@@ -42,13 +49,13 @@ const inReverse: Invariant<State, Incarnations> = {
   begin: () => ({}),
   onChange(incarnations, node, view) {
     const next = view.nodes[view.nodes.indexOf(node) + 1];
-    const later = next === undefined ? undefined : view.shown(next)?.steps;
-    const early = changesAt(incarnations, node, view).find(
-      ({ key, after }) => after === "undone" && later?.get(key) === "done",
+    const nextServiceSteps = next === undefined ? undefined : view.shown(next)?.steps;
+    const prematureUndo = changesAt(incarnations, node, view).find(
+      ({ key, after }) => after === "undone" && nextServiceSteps?.get(key) === "done",
     );
     return (
-      early && {
-        message: `${node} compensated its step of order ${early.key} while the later step on ${next} was still in effect`,
+      prematureUndo && {
+        message: `${node} compensated its step of order ${prematureUndo.key} while the later step on ${next} was still in effect`,
         nodes: [node, next as string],
       }
     );
@@ -74,7 +81,7 @@ const allOrNothing: Invariant<State> = {
   },
 };
 
-/** By order: whether its success was reported to the client. */
+/** Its memory has, for each order that got a reply, whether that reply was a success. */
 const outcomesAreFinal: Invariant<State, Map<number, boolean>> = {
   name: "a reported outcome is final",
   summary:
@@ -90,6 +97,7 @@ const outcomesAreFinal: Invariant<State, Map<number, boolean>> = {
     const problemOf = (order: number): string | undefined => {
       const phase = sagas?.get(order)?.phase;
       if (phase !== "done" && phase !== "undone") return phase === undefined ? "was forgotten" : "never finished";
+      // The client was told of success for an undone order, or of failure for a completed one.
       if (reported.get(order) === (phase === "undone")) {
         return `is ${phase}, but its client received the opposite outcome`;
       }

@@ -1,11 +1,13 @@
 /**
- * Where Patroni reads each setting, as its config.py and global_config.py do. The dynamic configuration is shared
- * through the DCS, and a member's own (local) file has it only under `bootstrap.dcs`. A known setting in the wrong
- * section is reported as ignored, with the place where it belongs.
+ * Interprets a user's Patroni and PostgreSQL configuration files, as Patroni's config.py and global_config.py do.
  *
- * `interpret` gets each entry of a user's file, and returns its meanings, or none if it is irrelevant. An entry's
- * `syntax` is "key" in YAML, and `beside(name)` looks up another setting of the same document. The DCS is Patroni's
- * configuration store, such as etcd.
+ * Patroni has two configurations. The dynamic one is shared by all members through the DCS (a store such as etcd).
+ * The local one is a member's patroni.yml, which has dynamic settings only under `bootstrap.dcs`. A known setting
+ * in the wrong section, such as `ttl` at the top of a local file, is reported as ignored, with the place where it
+ * belongs.
+ *
+ * `interpret` gets each entry of a file, and returns its meanings, or none if it is irrelevant. An entry's `syntax`
+ * is "key" in YAML, and `beside(name)` looks up another setting of the same document.
  */
 import type { FileEntry, FileMeaning, PresetFiles, RealSetting } from "../../../sim/protocol.ts";
 import { asListed, asSettings, firstWord, lowerCase, sizeOf } from "../../presets/index.ts";
@@ -21,7 +23,7 @@ const SECTION = /^(bootstrap|dcs|postgresql|parameters|tags|etcd3?|consul|zookee
 const LOCAL_KEYS = ["scope", "name", "restapi.listen", "postgresql.data_dir", "postgresql.listen"];
 /** A file with one of these is a postgresql.conf. */
 const SERVER_KEYS = ["listen_addresses", "max_connections", "shared_buffers", "wal_level", "hot_standby"];
-/** What operators and Helm charts put around Patroni's configuration. */
+/** The prefix that operators and Helm charts add to a key, such as `spec.patroni.dynamicConfiguration.`. */
 const WRAPPER = /^(.*\.(?=bootstrap\.dcs\.)|(spec\.)?(patroni\.)?(dynamicConfiguration\.)?)/;
 
 /** The names that Crunchy Data's operator uses. */
@@ -30,7 +32,10 @@ const RENAMED = new Map([
   ["syncPeriodSeconds", "loop_wait"],
 ]);
 
-/** A setting under its bare name, without the sections around it. Of a URL, only `connect_timeout` is read. */
+/**
+ * Strips the sections from a setting's name: `bootstrap.dcs.ttl` becomes `ttl`. If the value is a connection URL,
+ * only its `connect_timeout` is read.
+ */
 export function expand(written: string, value: string): RealSetting[] {
   if (/^(jdbc:)?postgres(ql)?:\/\//.test(value)) {
     return [...value.matchAll(/[?&](connect_timeout)=(\d+)/g)].map(([, name, time]) => [name!, time!]);
@@ -50,7 +55,10 @@ export function memberTag(path: string, text: string): FileMeaning | undefined {
   return TAG.test(name) ? { type: "member", name, text } : undefined;
 }
 
-/** The sections in which a setting is valid, and the one to advise. */
+/**
+ * A pattern for the sections in which a setting is valid, and the section to recommend. Undefined for an unknown
+ * name.
+ */
 function sectionsOf(name: string, isLocal: boolean): readonly [valid: RegExp, advised: string] | undefined {
   if (DYNAMIC.test(name)) return isLocal ? [/^bootstrap\.dcs$/, "bootstrap.dcs"] : [/^((bootstrap\.)?dcs)?$/, ""];
   if (IN_POSTGRESQL_SECTION.test(name)) return [/^((bootstrap\.)?dcs\.)?postgresql$/, "postgresql"];
@@ -59,7 +67,7 @@ function sectionsOf(name: string, isLocal: boolean): readonly [valid: RegExp, ad
   return [/^((bootstrap\.)?dcs\.)?postgresql\.(parameters|recovery_conf)$/, "postgresql.parameters"];
 }
 
-/** A setting's keys in the dynamic configuration. */
+/** A setting's path in the dynamic configuration: ["postgresql", "use_pg_rewind"] for `use_pg_rewind`. */
 export function keysOf(name: string): string[] {
   const [, advised] = sectionsOf(name, false)!;
   return [...advised.split(".").filter(Boolean), name];
@@ -69,6 +77,7 @@ export function keysOf(name: string): string[] {
 function interpretKey({ name: written, keys, text, beside }: FileEntry): FileMeaning[] {
   if (written === "spec.numberOfInstances" || written === "replicaCount") return [sizeOf(text)];
   if (/^spec\.instances\.\d+\.replicas$/.test(written)) {
+    // The count covers the whole cluster only if there is no second set of instances.
     return [{ type: "size", count: Number(text), isComplete: beside("spec.instances.1.name") === undefined }];
   }
   if (written === "name") return [{ type: "identity", isStandby: false }];
@@ -83,19 +92,23 @@ function interpretKey({ name: written, keys, text, beside }: FileEntry): FileMea
   const [valid, advised] = sectionsOf(name, isLocal) ?? [];
   if (valid === undefined) return asSettings(expand(path, text));
 
+  // A flat key such as `bootstrap.dcs.ttl: 30` has the right path, but Patroni expects nested mappings.
   const pathKeys = keys?.slice(-path.split(".").length);
   const isDotted = pathKeys?.some((key) => key.includes(".") && path.includes(key));
   if (isDotted && valid.test(section) && (isLocal || keys![0] === "bootstrap")) {
     return [{ type: "ignored", name, remedy: "Patroni does not split a key at its dots, so nest the keys" }];
   }
 
-  // The member's own `postgresql` section overrides the dynamic one.
+  // The setting is in a valid section. A member's local `postgresql` section ranks higher, to override the dynamic
+  // one.
   if (valid.test(section)) {
     const rank = Number(isLocal && section.startsWith("postgresql"));
     return asSettings([[name, text]], rank);
   }
 
+  // A bare name outside a local file comes from the user's own list of settings, which needs no sections.
   if (written === name && !isLocal && !TAG.test(name)) return asListed([[name, text]]);
+  // A section that Patroni does not have belongs to some other program.
   if (section !== "" && !SECTION.test(section)) return [];
 
   const dynamicPlace = isLocal ? `\`${advised}\`` : "the dynamic configuration";
@@ -105,7 +118,7 @@ function interpretKey({ name: written, keys, text, beside }: FileEntry): FileMea
   return [{ type: "ignored", name, remedy }];
 }
 
-/** Anything but a key is for PostgreSQL or for libpq. */
+/** An entry that is no YAML key, such as a line, a flag or an environment variable, is for PostgreSQL or libpq. */
 function interpret(entry: FileEntry): FileMeaning[] {
   const { syntax, text, file = "", beside } = entry;
   if (syntax === "key") return interpretKey(entry);
@@ -117,6 +130,7 @@ function interpret(entry: FileEntry): FileMeaning[] {
   if (syntax === "line" && /^include(_if_exists|_dir)?$/.test(name)) return [{ type: "include", path: text }];
   if (name === "PGCONNECT_TIMEOUT") return asSettings([["connect_timeout", text]]);
 
+  // One of Patroni's own settings. It has no effect in a postgresql.conf, but counts in a user's list of settings.
   if (DYNAMIC.test(name) || IN_POSTGRESQL_SECTION.test(name)) {
     if (syntax !== "line" || entry.isEmbedded) return [];
     const remedy = "it is no parameter of PostgreSQL, so put it in patroni.yml";

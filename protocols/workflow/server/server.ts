@@ -2,8 +2,9 @@
  * The server's handlers. Each changes runs, commits, and only then responds. A long poll is modelled in two steps: the
  * server offers tasks to the workers (TasksAvailable), and a worker takes some with a Poll.
  *
- * A run is one history of a workflow. A workflow task asks a worker to replay that history and return new commands,
- * and has the id 0. An activity task is one attempt at a step's work. A worker's `slots` are how many more it can take.
+ * A run is one execution of a workflow, with its history. A workflow task asks a worker to replay that history and
+ * return new commands, and has the id 0. An activity task is one attempt at a step's work. A worker's `slots` are
+ * how many more activities it can take. `journal` has the events of all histories.
  */
 import { SortedMap, type ClientId, type NodeId, type Request } from "../../../sim/protocol.ts";
 import { slower } from "../plan.ts";
@@ -33,11 +34,12 @@ function commit(state: State, ctx: Context): void {
   notify(state, ctx);
 }
 
+/** Offers the ready tasks to every worker, and sets a timer to repeat the offer. */
 function notify(state: State, ctx: Context): void {
   if (!hasTasks(state)) return;
   ctx.setTimer("notify", state.resendAfter);
   const { workers } = state;
-  // The first to poll gets the task, so no worker may always be notified first.
+  // The first worker to poll gets the task, so the order of the offers starts at a random worker.
   const first = workers.length > 1 ? workers.indexOf(ctx.pick(workers)) : 0;
   for (const worker of [...workers.slice(first), ...workers.slice(0, first)]) offerTasks(state, worker, ctx);
 }
@@ -47,8 +49,9 @@ function offerTasks({ readyWorkflows }: State, worker: NodeId, ctx: Context): vo
 }
 
 /**
- * How many of the ready activities a poll gets: the oldest, and each other one with a probability of one in the number
- * of workers. In Temporal a poll gets one task, so the workers' polls take turns.
+ * How many ready activities one poll gets, up to `slots`. In Temporal a poll gets one task, so the workers share a
+ * backlog about evenly. To model that, a poll gets the oldest, and each further one with probability 1 / workers.
+ * If there are enough for every worker to fill that many slots, it gets `slots`.
  */
 function shareOf({ workers, readyActivities }: State, slots: number, ctx: Context): number {
   if (workers.length < 2 || readyActivities.size >= slots * workers.length) {
@@ -99,8 +102,9 @@ export function onCommand(state: State, request: Request, ctx: Context): void {
 export function onPoll(state: State, { poll, slots }: Of<"Poll">, worker: NodeId, ctx: Context): void {
   // A worker that joins is not among the initial nodes.
   if (!state.workers.includes(worker)) state.workers = [...state.workers, worker];
-  const last = state.polls[worker];
-  if (last !== undefined && poll <= last.poll) return ctx.send(worker, last);
+  const lastResponse = state.polls[worker];
+  // A repeated poll gets the same response again, since the first one may have been lost.
+  if (lastResponse !== undefined && poll <= lastResponse.poll) return ctx.send(worker, lastResponse);
 
   const tasks: Assignment[] = [];
   for (let count = 0; count < MAX_WORKFLOW_TASKS && state.readyWorkflows.size > 0; count += 1) {
@@ -110,8 +114,8 @@ export function onPoll(state: State, { poll, slots }: Of<"Poll">, worker: NodeId
   }
   const share = shareOf(state, slots, ctx);
   for (let count = 0; count < share && state.readyActivities.size > 0; count += 1) {
-    const { run: number, id } = state.readyActivities.first()![1];
-    changeRun(state, number, ctx, (run) => {
+    const { run: runNumber, id } = state.readyActivities.first()![1];
+    changeRun(state, runNumber, ctx, (run) => {
       tasks.push(startActivity(state, run, activityOf(run, id)!, worker, ctx));
     });
   }
@@ -124,7 +128,7 @@ export function onPoll(state: State, { poll, slots }: Of<"Poll">, worker: NodeId
   const response = { type: "Tasks", poll, tasks } as const;
   state.polls[worker] = response;
   ctx.send(worker, response);
-  // The other workers may be down or full.
+  // This worker has free slots, and the others may be down or full, so offer it the remaining activities.
   if (share < slots && state.readyActivities.size > 0) offerTasks(state, worker, ctx);
 }
 
@@ -135,6 +139,7 @@ export function onRespond(state: State, { report }: Of<"Respond">, worker: NodeI
   ctx.send(worker, { type: "Responded", key: keyOf(report), hasTasks: hasTasks(state) });
 }
 
+/** An activity's heartbeat. `token` identifies its run, its id and its attempt. A stale or cancelled one is stopped. */
 export function onHeartbeat(state: State, { token }: Of<"Heartbeat">, worker: NodeId, ctx: Context): void {
   let mayContinue = false;
   changeRun(state, token.run, ctx, (run) => {
@@ -147,6 +152,7 @@ export function onHeartbeat(state: State, { token }: Of<"Heartbeat">, worker: No
   if (!mayContinue) ctx.send(worker, { type: "StopActivity", key: keyOf(token) });
 }
 
+/** Each run has one timer, for its earliest deadline. `key` is the run's number. */
 export function onRunTimer(state: State, ctx: Context, key: string): void {
   changeRun(state, Number(key), ctx, (run) => {
     while (run.outcome === null) {

@@ -2,6 +2,10 @@
  * Workflow tasks: a worker replays the history and returns commands, which the server commits in one step. Only a
  * task's first attempt is written to the history as it happens. A later attempt is added when it succeeds.
  * Events that arrive during a task wait in `run.buffer`, and `flush` moves them into the history when it ends.
+ *
+ * A `Run` is one execution of a workflow, and its `history` has positions in the server's `journal`. `task.attempt`
+ * counts the retries of one task, from 1. `task.number` counts all task starts of the run, and the worker echoes it
+ * as `report.attempt`, so that a stale report is ignored.
  */
 import { seconds } from "../../../sim/protocol.ts";
 import type { Command, Event } from "../history.ts";
@@ -13,6 +17,7 @@ const MAX_RETRY_DELAY = seconds(600);
 
 const TASK_START: readonly Event[] = [{ type: "WorkflowTaskScheduled" }, { type: "WorkflowTaskStarted" }];
 
+/** Marks the run's task as started, and returns what the worker needs to execute it. */
 export function startWorkflowTask(state: State, run: Run, ctx: Context): Assignment {
   const task = run.task as WorkflowTask;
   run.tasksStarted += 1;
@@ -31,18 +36,21 @@ export function startWorkflowTask(state: State, run: Run, ctx: Context): Assignm
   };
 }
 
-/** The first retry is immediate. Later ones wait, starting from the task timeout and doubling. */
+/**
+ * Ends a failed or timed-out task, and schedules its retry. The first retry is immediate, as is one after a
+ * timeout. After further failures, the delay starts at the task timeout and doubles.
+ */
 export function failWorkflowTask(state: State, run: Run, event: Event, ctx: Context): void {
   const { attempt, number } = run.task as WorkflowTask;
   if (attempt === 1) append(state, run, event, ctx);
-  // New events make it a new task, which is recorded in the history.
+  // If events arrived meanwhile, the retry counts as a new task, and is recorded in the history.
   run.task = null;
   if (flush(state, run, ctx)) return scheduleTask(state, run, ctx);
 
-  const waits = attempt > 1 && event.type === "WorkflowTaskFailed";
+  const backsOff = attempt > 1 && event.type === "WorkflowTaskFailed";
   const doublings = Math.min(attempt - 2, 20);
-  const delay = waits ? Math.min(MAX_RETRY_DELAY, ctx.options.workflowTaskTimeout * (1 << doublings)) : 0;
-  run.task = { status: waits ? "backoff" : "ready", attempt: attempt + 1, at: ctx.now + delay, number };
+  const delay = backsOff ? Math.min(MAX_RETRY_DELAY, ctx.options.workflowTaskTimeout * (1 << doublings)) : 0;
+  run.task = { status: backsOff ? "backoff" : "ready", attempt: attempt + 1, at: ctx.now + delay, number };
 }
 
 export function onWorkflowReport(state: State, run: Run, report: Report, ctx: Context): void {
@@ -55,10 +63,11 @@ export function onWorkflowReport(state: State, run: Run, report: Report, ctx: Co
   }
   if (report.result !== "commands") return;
 
-  const closes = report.commands.some(({ outcome }) => outcome !== undefined);
-  if (closes) run.buffer = ctx.rules.bufferAtClose(run.buffer);
-  // The code has not seen the buffered events, which may change its mind.
-  if (closes && run.buffer.length > 0) {
+  const closesRun = report.commands.some(({ outcome }) => outcome !== undefined);
+  if (closesRun) run.buffer = ctx.rules.bufferAtClose(run.buffer);
+  // The workflow's code has not seen the buffered events, and might not close the run if it had. So it must run
+  // again.
+  if (closesRun && run.buffer.length > 0) {
     return failWorkflowTask(state, run, { type: "WorkflowTaskFailed", reason: "UnhandledCommand" }, ctx);
   }
 
@@ -73,7 +82,7 @@ function execute(state: State, run: Run, command: Command, ctx: Context): void {
   const { type, id = 0, step = "", duration = 0 } = command;
   if (command.outcome !== undefined) {
     run.task = null;
-    run.buffer = []; // Only the results of activities that this very task has cancelled.
+    run.buffer = []; // It can only have the results of activities that this same task has cancelled.
     return closeRun(state, run, command, ctx);
   }
 
@@ -86,7 +95,7 @@ function execute(state: State, run: Run, command: Command, ctx: Context): void {
   run.buffer = run.buffer.filter((event) => event.type !== "TimerFired" || event.id !== id);
 }
 
-/** A running attempt learns of it only from the reply to a heartbeat. */
+/** An activity that has not started is cancelled at once. A running one learns of it from the reply to a heartbeat. */
 function requestCancel(state: State, run: Run, id: number, ctx: Context): void {
   const activity = activityOf(run, id);
   if (activity?.status === "started") update(run, activity, { isCancelRequested: true });

@@ -1,7 +1,11 @@
 /**
- * `explain`: from a scenario or a trace to its post-mortem. It reads the run's evidence, finds the problem (`trouble`),
- * and then reruns the scenario in two ways: with one change each time (`remedies`), and reseeded from several points in
- * time (`chances`).
+ * The `explain` command: writes a post-mortem for a scenario or a trace. It works in four steps:
+ *
+ * 1. Collect the evidence: the run's result and trace.
+ * 2. Find the problem (a `Trouble`), such as a violated invariant or an outage.
+ * 3. Look for `remedies`: rerun the scenario with one change each time, to see which changes avoid the problem.
+ * 4. Estimate `chances`: rerun it with new seeds from several points in time, to see when the problem became
+ *    likely.
  */
 import type { VerdictKind } from "../../check/verdict.ts";
 import type { Chance } from "../../explain/chances.ts";
@@ -58,7 +62,8 @@ interface Tried {
 
 /**
  * The first argument names a trace or a scenario, and `load` loads its scenario. Throws an error for the user if
- * there is nothing to explain. Only its first run boots real programs.
+ * there is nothing to explain. Reruns of real programs start from snapshots. If one diverges, everything is
+ * repeated without.
  */
 export const explain: typeof explainOnce = (...given) => repeatIfDivergedAsync(() => explainOnce(...given));
 
@@ -68,7 +73,7 @@ async function explainOnce(
   settings: ExplainSettings,
   caller: Caller,
 ): Promise<Explained | "interrupted"> {
-  // The first run is always the explained one.
+  // The faults of the first simulation, which is the run being explained. Later ones may have changed faults.
   let faults: Trials["faults"] | undefined;
   const run: Simulate = async (loaded, options) => {
     const outcome = await simulate(loaded, { ...options, programs: EXPLAINING }, settings.budget, caller);
@@ -77,6 +82,7 @@ async function explainOnce(
   };
 
   const announce = announcer(settings.onFound);
+  // Called as soon as the run has a verdict, so that the user sees the problem before the trace is read.
   const onJudged = (result: Evidence["result"], scenario: LoadedScenario): void =>
     announce(troubleOf(result, NO_WAITS), { result, scenario });
   const recorded = await evidenceOf(subject, load, { ...settings, onJudged }, run);
@@ -84,8 +90,8 @@ async function explainOnce(
 
   try {
     const { result, waits } = recorded;
-    const trouble = troubleOf(result, waits);
-    announce(trouble, recorded);
+    const problem = troubleOf(result, waits);
+    announce(problem, recorded);
 
     // A string in place of the scenario says why it cannot be rerun.
     let loaded: Evidence["scenario"] | undefined = recorded.scenario;
@@ -96,13 +102,13 @@ async function explainOnce(
     const evidence = { ...recorded, scenario: loaded };
 
     const tried =
-      trouble === undefined
+      problem === undefined
         ? { remedies: { tried: [] }, chances: [] }
-        : await tryChangesWithProgress(trouble, evidence, settings, run, faults ?? []);
+        : await tryChangesWithProgress(problem, evidence, settings, run, faults ?? []);
     if (tried === "interrupted") return tried;
 
     const rerun = typeof loaded !== "string" ? new Rerun(rerunnable(loaded, run), faults!) : undefined;
-    const postMortem = await postMortemOf(evidence, trouble, tried.remedies, tried.chances, rerun);
+    const postMortem = await postMortemOf(evidence, problem, tried.remedies, tried.chances, rerun);
     const debug = debugOfferOf(typeof loaded === "string" ? undefined : loaded.scenario.deployment, result);
     return rerun?.isInterrupted === true ? "interrupted" : { postMortem, verdict: result.verdict, debug };
   } finally {
@@ -110,16 +116,16 @@ async function explainOnce(
   }
 }
 
-/** Outages are known only once the trace has been read. They are the problem only if there is no other. */
+/** For the early announcement, when outages are not known yet. An outage is the problem only if there is no other. */
 const NO_WAITS = { first: undefined, outages: [] };
 
 /** Returns a function that reports the first problem it is called with, and ignores later ones. */
 function announcer(onFound: ExplainSettings["onFound"]) {
   let isAnnounced = false;
-  return (trouble: Trouble | undefined, evidence: Pick<Evidence, "result" | "scenario">): void => {
-    if (isAnnounced || trouble === undefined) return;
+  return (problem: Trouble | undefined, evidence: Pick<Evidence, "result" | "scenario">): void => {
+    if (isAnnounced || problem === undefined) return;
     isAnnounced = true;
-    onFound?.(openingOf(trouble, evidence));
+    onFound?.(openingOf(problem, evidence));
   };
 }
 
@@ -130,10 +136,10 @@ async function scenarioIfReproducible(
   run: Simulate,
 ): Promise<Evidence["scenario"] | undefined> {
   try {
-    const again = (await run(loaded, { purpose: "control" })).result;
-    if (again.interrupted === true) return undefined;
-    requireWithinBudget(again);
-    return isSameRun(result, again) ? loaded : `${CODE_CHANGED}, so this is the recorded run`;
+    const rerunResult = (await run(loaded, { purpose: "control" })).result;
+    if (rerunResult.interrupted === true) return undefined;
+    requireWithinBudget(rerunResult);
+    return isSameRun(result, rerunResult) ? loaded : `${CODE_CHANGED}, so this is the recorded run`;
   } catch (error) {
     if (error instanceof InputError) return cannotRerun(error); // For example, its server is not installed here.
     throw error;
@@ -141,7 +147,7 @@ async function scenarioIfReproducible(
 }
 
 async function tryChangesWithProgress(
-  trouble: Trouble,
+  problem: Trouble,
   evidence: Evidence,
   { runs, chances = 0, onTrial }: ExplainSettings,
   run: Simulate,
@@ -156,7 +162,7 @@ async function tryChangesWithProgress(
     onTrial?.(count);
   };
   try {
-    const trials = { trouble, before, faults, loaded: rerunnable(loaded, run), onRun };
+    const trials = { trouble: problem, before, faults, loaded: rerunnable(loaded, run), onRun };
     return await tryChanges(trials, evidence, { runs, chances });
   } finally {
     if (count > 0) onTrial?.(undefined);
@@ -168,12 +174,12 @@ async function tryChanges(
   evidence: Evidence,
   { runs, chances = 0 }: Effort,
 ): Promise<Tried | "interrupted"> {
-  const { trouble, loaded } = trials;
+  const { trouble: problem, loaded } = trials;
   const remedies = runs === 0 ? { tried: [], note: "--runs is 0" } : await remediesFor(trials, runs);
   if (remedies === "interrupted") return remedies;
 
   // An explicit schedule has no randomness, so reseeding would change nothing.
   const reseeds = chances !== 0 && loaded.scenario.world.schedule === undefined;
-  const found = reseeds ? await findChances(trials, chances, turnsBefore(trouble, evidence)) : [];
+  const found = reseeds ? await findChances(trials, chances, turnsBefore(problem, evidence)) : [];
   return found === "interrupted" ? found : { remedies, chances: found };
 }

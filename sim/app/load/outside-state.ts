@@ -1,7 +1,10 @@
 /**
  * Detects a protocol that keeps state in module-level variables. All nodes share those, and they survive crashes, so
- * the run proves nothing. A trial run gives each boot of a node its own copy of the module, as a real process has. If
- * that changes the digest, the variables matter. Constants and caches do not change it.
+ * the run proves nothing.
+ *
+ * First, `variablesIn` scans the source for such variables. If it finds any, the scenario is run twice: with one
+ * copy of the module, and with a fresh copy for each boot of a node, as real processes have. If the digests (hashes
+ * of the runs' events) differ, the variables matter. Constants and caches make no difference.
  */
 import { watchdog } from "../../campaign/workers/watchdog.ts";
 import { formatCount, listOf } from "../../explain/index.ts";
@@ -34,43 +37,45 @@ const FAULTS = [
   { every: "400ms..600ms", for: "200ms..350ms", isolate: "random" },
 ];
 
-/** By the module's files, because a hunt loads its scenario again for each failure. */
-const checked = new Map<string, string | undefined>();
+/** Cached results, because a hunt loads its scenario again for each failure. */
+const warningsByFiles = new Map<string, string | undefined>();
 
 /**
- * A warning if the nodes depend on such variables. `renew` loads the module's protocol again. `say` announces the
- * trial runs, which happen only if the source changes a module-level variable.
+ * Returns a warning if the nodes depend on module-level variables. `loadFreshCopy` evaluates the module again, and
+ * returns its protocol. `say` announces the trial runs.
  */
 export async function outsideState(
   scenario: Scenario,
   files: readonly SourceFile[],
-  renew: () => AnyProtocol,
+  loadFreshCopy: () => AnyProtocol,
   say: (text: string) => void = (text) => void process.stderr.write(`${text}\n`),
 ): Promise<string | undefined> {
   const names = files.flatMap(variablesIn);
   if (names.length === 0 || scenario.mutant !== undefined) return undefined;
   const key = JSON.stringify(files);
-  if (checked.has(key)) return checked.get(key);
+  if (warningsByFiles.has(key)) return warningsByFiles.get(key);
   say(
     `note: checking whether the nodes share state through ${listOf(names)}: at most ${MOST_RUNS} trial runs of ${formatCount(STEPS)} steps`,
   );
-  const warning = isShared(scenario, renew)
+  const warning = isShared(scenario, loadFreshCopy)
     ? `${listOf(names)} ${names.length === 1 ? "is" : "are"} kept outside of the protocol's state: all nodes share module-level variables, and a crash does not reset them. Put it into what \`boot\` returns, and list it in \`durable\` if it must survive a crash.`
     : undefined;
-  checked.set(key, warning);
+  warningsByFiles.set(key, warning);
   return warning;
 }
 
-function isShared(scenario: Scenario, renew: () => AnyProtocol): boolean {
+function isShared(scenario: Scenario, loadFreshCopy: () => AnyProtocol): boolean {
   const differs = (trial: Scenario): boolean =>
-    digestOf({ ...trial, protocol: renew() }) !== digestOf({ ...trial, protocol: withSeparateModules(renew) });
+    digestOf({ ...trial, protocol: loadFreshCopy() }) !==
+    digestOf({ ...trial, protocol: withSeparateModules(loadFreshCopy) });
+  // The watchdog aborts the runs after `MOST_MS`, even inside a handler.
   const guard = watchdog(MOST_MS, () => {
     restoreMachine();
     throw new Error("the trial runs took too long");
   });
   try {
     return guard(
-      () => differs(scenario) || differs(underFaults(scenario, renew())),
+      () => differs(scenario) || differs(underFaults(scenario, loadFreshCopy())),
       () => "",
     );
   } catch {
@@ -109,8 +114,8 @@ function digestOf(scenario: Scenario): string {
 }
 
 /** The protocol with a module of its own for each boot of a node. */
-function withSeparateModules(renew: () => AnyProtocol): AnyProtocol {
-  const shared = renew();
+function withSeparateModules(loadFreshCopy: () => AnyProtocol): AnyProtocol {
+  const shared = loadFreshCopy();
   const byNode = new Map<string, AnyProtocol>();
   const protocolOf = (ctx: Ctx): AnyProtocol => byNode.get(ctx.self) ?? shared;
   // Each handler is routed to its node's copy of the module. `ctxPosition` is the index of `ctx` among its arguments.
@@ -133,7 +138,7 @@ function withSeparateModules(renew: () => AnyProtocol): AnyProtocol {
   return {
     ...shared,
     boot(ctx) {
-      const fresh = renew();
+      const fresh = loadFreshCopy();
       byNode.set(ctx.self, fresh);
       return fresh.boot(ctx) as object;
     },
@@ -150,7 +155,7 @@ function withSeparateModules(renew: () => AnyProtocol): AnyProtocol {
 
 /**
  * Matches what follows the name of a primitive constant: ` = 5;`, `: string = "a"` or ` = ms(50)`. Such a constant
- * cannot change, whatever happens to a parameter of the same name.
+ * cannot change, so a later match of its name must be some other variable, such as a parameter.
  */
 const IS_PRIMITIVE =
   /^\s*(?::\s*\w+\s*)?=\s*(?:-?\d[\w.]*|"[^"\n]*"|'[^'\n]*'|true|false|(?:us|ms|seconds)\([\d._]+\))\s*(?:;|\n|$)/;
@@ -166,12 +171,12 @@ export function variablesIn({ name: file, text }: SourceFile): string[] {
     // `=`, `++`, `--` or a compound assignment such as `+=`, but not `==` or `=>`.
     const assignment = "(?:=(?![=>])|\\+\\+|--|[-+*/%|&^?]{1,2}=)";
     // `votes = …`, other than in the declaration.
-    const isReplaced =
+    const isReassigned =
       kind !== "const" && new RegExp(`(?<![.\\w$])${escaped}\\s*${assignment}`).test(rest.replace(/^[^=\n]*=/, ""));
     // `votes.add(…)`, `votes[id] = …` or `votes.count += 1`.
-    const isChanged = new RegExp(
+    const isMutated = new RegExp(
       `(?<![.\\w$])${escaped}(?:\\.(?:set|add|delete|clear|push|pop|shift|unshift|splice|sort)\\(|(?:\\[[^\\]]*\\]|\\.[\\w$]+)+\\s*${assignment})`,
     ).test(text);
-    return isReplaced || isChanged ? [`${name} (${file}:${text.slice(0, index).split("\n").length})`] : [];
+    return isReassigned || isMutated ? [`${name} (${file}:${text.slice(0, index).split("\n").length})`] : [];
   });
 }

@@ -1,6 +1,7 @@
 /**
- * Finds the module that defines a protocol, because a printed counterexample has the protocol's name but not its path.
- * It searches the text of a folder's modules and of their relative imports, and runs none of them.
+ * Finds the module that defines a user's protocol. A scenario that a failed test printed has `protocol: my-raft`,
+ * but not the module's path. This searches the text of a folder's modules and their relative imports, and runs none
+ * of them.
  */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
@@ -66,6 +67,7 @@ function moduleDefining(name: string, folder: string): string | undefined {
     const definitions = text.match(DEFINITION)?.length ?? 0;
     const quotesName = ['"', "'", "`"].some((quote) => text.includes(quote + name + quote));
     if (definitions === 0 || !quotesName) return [];
+    // `isAlone`: the file can be loaded as the protocol's module, because it defines only one and is not a test.
     return { file: specifierOf(path, folder), isAlone: definitions === 1 && !TEST_FILE.test(path) };
   });
 
@@ -91,7 +93,7 @@ export function moduleFor(name: string, text: string, folder: string): string | 
   return specifierOf(resolve(dirname(test), found), folder);
 }
 
-/** `assertProperty` names its test only in the failure of a protocol that is not bundled. */
+/** Whether a scenario's text names its test. `assertProperty` writes that only for a user's own protocol. */
 export const isOfOwnProtocol = (text: string): boolean => TEST_LINE.test(text);
 
 export interface Neighbour {
@@ -100,20 +102,24 @@ export interface Neighbour {
   readonly text: string;
 }
 
-/** The folder's modules that give something this name. Only loading them shows whether that is a protocol. */
+/**
+ * The folder's modules that contain `name: "NAME"` and mention Splitbrain, each with the modules that import it.
+ * Only loading one shows whether it defines a protocol.
+ */
 export function modulesNaming(name: string, folder: string): (Neighbour & { readonly importers: Neighbour[] })[] {
-  const naming = new RegExp(`name["']?\\s*[:=]\\s*["'\`]${name}["'\`]`, "i");
+  const namePattern = new RegExp(`name["']?\\s*[:=]\\s*["'\`]${name}["'\`]`, "i");
   const modules = [...(readableModulesFrom(folder) ?? [])]
     .filter(([path]) => !TEST_FILE.test(path))
     .map(([path, text]) => ({ path, text, module: specifierOf(path, folder) }));
   return modules
-    .filter(({ text }) => naming.test(text) && text.includes("splitbrain"))
+    .filter(({ text }) => namePattern.test(text) && text.includes("splitbrain"))
     .map((neighbour) => ({
       ...neighbour,
       importers: modules.filter(({ path, text }) => importsOf(path, text).includes(neighbour.path)),
     }));
 }
 
+/** The path as a relative import from `folder`, such as `./a/b.ts`. */
 function specifierOf(path: string, folder: string): string {
   const file = relative(folder, path).split(sep).join("/");
   return file.startsWith("../") ? file : `./${file}`;

@@ -1,7 +1,10 @@
 /**
- * Compares a row of an assessment before and after a remedy. Each figure is a range over the seeds, and a difference
- * within that spread does not count. Every `compare` function is negative if its first argument is better (smaller),
- * positive if it is worse, and 0 if there is no clear difference.
+ * Compares one row of an assessment (the effect of one kind of fault) before and after a remedy (a change of
+ * settings).
+ *
+ * Each figure is a `Range` over the seeds, `[least, most]`, and a difference within that spread does not count.
+ * Every `compare` function is negative if its first argument is better (smaller), positive if it is worse, and 0 if
+ * there is no clear difference. `isGuaranteed` means that the protocol guarantees the absence of that harm.
  */
 import { MIN_OUTAGE_NS } from "../../metrics/outages/outage.ts";
 import { compareFigures } from "../../record/difference.ts";
@@ -16,13 +19,16 @@ export interface RowChange {
   readonly isGain: boolean;
 }
 
-/** Negative if the first is clearly smaller, positive if it is clearly greater. `resolution`: the least difference. */
+/** `resolution` is the smallest difference that counts. */
 function compareRanges(a: Range, b: Range, resolution: number): number {
   const figureOf = ([least, most]: Range) => ({ type: "range" as const, least, most, resolution });
   return compareFigures(figureOf(a), figureOf(b));
 }
 
-/** This many writes can be in flight at a fault with one seed, and none with another. */
+/**
+ * A difference of this many writes may be chance: they can be in flight at the fault with one seed, and not
+ * another.
+ */
 const FEW_WRITES = 4;
 
 /** A loss that only some seeds have may be absent by chance, so the ranges must not overlap. */
@@ -31,7 +37,10 @@ function compareCounts(a: Range, b: Range): number {
   return areDisjoint ? compareRanges(a, b, FEW_WRITES) : 0;
 }
 
-/** The age of a stale read depends on the random keys, so all that counts is whether every seed has stale reads. */
+/**
+ * The age of stale reads varies with the random keys. So a row is better only if it has none, and the other has
+ * some.
+ */
 function compareStaleness({ stale: a }: AssessedRow, { stale: b }: AssessedRow, noiseNs: number): number {
   const isBetter = (candidate: typeof a, other: typeof a): boolean => {
     if (candidate.isGuaranteed) return other.ageNs[1] > 0;
@@ -62,13 +71,15 @@ function compareOutages(a: AssessedOutage | null, b: AssessedOutage | null, nois
 function compareLosses({ lost: a, runs }: AssessedRow, { lost: b }: AssessedRow): number {
   if (a === null || b === null) return 0;
 
-  // A systematic loss occurs with every seed. With only one or two runs, it must also have lasted for some time.
+  // A loss is systematic if it occurs with every seed. With only one or two seeds, the lost writes must also span
+  // some time.
   const isSystematic = ({ count, spanNs = [0, 0] }: typeof a): boolean =>
     count[0] > 0 && (runs > 2 || spanNs[0] > MIN_OUTAGE_NS);
   const avoidsLoss = (loss: typeof a, other: typeof a): boolean =>
     loss.isGuaranteed || (loss.count[1] === 0 && isSystematic(other));
   if (avoidsLoss(a, b) || avoidsLoss(b, a)) return Math.sign(a.count[1] - b.count[1]);
 
+  // A loss is worse if it includes the run's first writes, and if it goes on until the repair.
   const extentOf = (loss: typeof a): number => Number(loss.isFromStart) + Number(loss.isUntilRepair);
   const bothAlwaysLose = a.count[0] > 0 && b.count[0] > 0;
   const extentDifference = bothAlwaysLose ? extentOf(a) - extentOf(b) : 0;

@@ -1,13 +1,18 @@
 /**
  * The "Not tested" part of the report of a search that found nothing: the checks, timers and cluster sizes that it
- * left out. A gap is a check that was skipped, or whose deadline was extended. It is total if no run made the check as
- * declared. Additional runs are those that a hunt makes besides each seed's usual one, such as walks.
+ * left out. A hunt prints `gapRows`, and a property in a test prints `propertyGaps`.
  *
- * - A gap is idle if nothing triggered the invariant's hook, and lesser if the verdict line does not mention it.
- * - `isOwn` marks a check that the user declared, as opposed to one of a bundled protocol.
- * - An `Untested` row has a `detail` for the full report, and `items` for the short one.
+ * A gap is a check that was skipped, or whose deadline was extended, with the reason and the number of runs. For
+ * example: `progress` was skipped in 12 runs, because a fault never ended. A gap can be:
+ * - total: no run made the check as declared;
+ * - idle: the invariant's event or hook never occurred;
+ * - lesser: too minor for the verdict line;
+ * - selective: only some runs skipped the check, which may be just those that would have failed;
+ * - `isOwn`: the user declared the check, and not a protocol that is bundled with Splitbrain;
+ * - `additional`: it concerns the extra runs that a hunt makes besides each seed's usual one, such as walks.
  *
- * A hunt prints `gapRows`, and a property in a test prints `propertyGaps`.
+ * An `Untested` row has a `detail` for the full report, and `items` for the short one. `plan.module` is set for a
+ * user's own protocol.
  */
 import { checkLabel, timerText, whyText, type GapReason } from "../../explain/remarks/checks.ts";
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
@@ -28,7 +33,10 @@ import { isLiveness } from "./generated.ts";
 /** The default of `nodes`. Many protocols are not meant for fewer. */
 const USUAL_NODES = 3;
 
-/** The largest cluster that was too small to hunt, if the hunt chose the sizes. */
+/**
+ * The largest cluster size that the hunt skipped as too small, and why. Undefined if none, or if the user set
+ * `nodes`.
+ */
 function skippedSize(plan: CampaignPlan) {
   const { leastNodes = 1, belowLeast } = plan.swarm?.profile ?? {};
   return belowLeast === undefined || "nodes" in statedIn(plan) ? undefined : { nodes: leastNodes - 1, why: belowLeast };
@@ -64,7 +72,8 @@ function timerRows(plan: CampaignPlan, { swarm }: AnyProtocol, report: HuntRepor
   const longest =
     longestFaultNs === 0 ? "no outage ended" : `the longest outage lasted ${formatDuration(longestFaultNs)}`;
 
-  // A bundled protocol has many options that a scenario never uses.
+  // A bundled protocol has many timer options that a scenario never uses, so the short report names only those that
+  // the hunt could not vary (`isHeld`).
   const named = longerTimers.filter(
     ({ name, isOption }) => !isOption || plan.module !== undefined || isHeld(plan, name),
   );
@@ -74,8 +83,11 @@ function timerRows(plan: CampaignPlan, { swarm }: AnyProtocol, report: HuntRepor
   ];
 }
 
-/** Unlike the allowances for a generated network or load, these apply to any run with the same settings. */
-const RELAXED: readonly GapReason[] = ["slowOption", "declared", "stated"];
+/**
+ * Reasons for an extended deadline that apply to every run with these settings, whatever its generated network or
+ * load.
+ */
+const EXTENDED_BY_SETTINGS: readonly GapReason[] = ["slowOption", "declared", "stated"];
 
 /** A bundled protocol has invariants for features that most scenarios do not use. */
 const isUnusedFeature = (gap: CountedGap): boolean => isIdle(gap) && gap.isOwn !== true;
@@ -86,30 +98,33 @@ const lacksInheritedEvent = (gap: CountedGap): boolean => isUnusedFeature(gap) &
 /** The gaps of every run that the verdict line leaves out. */
 export const lesserGaps = (report: PooledGaps, isBundled: boolean): CountedGap[] => [
   ...neverChecked(report).filter((gap) => isLesser(gap) && !isUnusedFeature(gap)),
-  ...(report.checkGaps ?? []).filter(({ reason, isTotal }) => isTotal && RELAXED.includes(reason)),
+  ...(report.checkGaps ?? []).filter(({ reason, isTotal }) => isTotal && EXTENDED_BY_SETTINGS.includes(reason)),
   ...(isBundled ? [] : neverChecked(report).filter(lacksInheritedEvent)),
 ];
 
 const MAX_NAMED_GAPS = 3;
 
-/** One sentence for a sweep or a property, or none. `where` has the whole list. */
+/** The "Not tested" sentence of a sweep or a property. If `where` names a place with the full list, it is truncated. */
 export function notTestedText(gaps: readonly string[], where?: string, most = MAX_NAMED_GAPS): string | undefined {
   const omitted = where === undefined ? 0 : gaps.length - most;
   const shown = omitted > 0 ? [...gaps.slice(0, most), `${omitted} more in ${where}`] : gaps;
   return gaps.length === 0 ? undefined : `Not tested: ${shown.join("; ")}.`;
 }
 
-/** What a property prints besides its remarks. A test's `expect` is meant to replace a bundled protocol's guarantees. */
+/**
+ * The gaps that a property prints. For a bundled protocol, it omits those that the test chose, for example by
+ * replacing the guarantees with its own `expect`.
+ */
 export function propertyGaps(
   plan: CampaignPlan,
   protocol: AnyProtocol,
   report: HuntReport,
   isBundled: boolean,
 ): string[] {
-  const isChosen = ({ reason }: CountedGap): boolean =>
+  const isDeliberate = ({ reason }: CountedGap): boolean =>
     ["expect", "invariantsOff", "stated", "declared"].includes(reason);
   const checks = lesserGaps(report, isBundled);
-  if (isBundled) return checks.filter((gap) => !isChosen(gap)).map(untestedText);
+  if (isBundled) return checks.filter((gap) => !isDeliberate(gap)).map(untestedText);
 
   const isPartlyExempt = (gap: CountedGap): boolean =>
     gap.reason === "exempt" && !gap.isTotal && gap.additional === undefined;
@@ -165,7 +180,7 @@ export function gapText(gap: CountedGap): string {
   return `extended the deadline of ${name} ${extensionText(gap)}`;
 }
 
-/** These take the check out of particular runs, which may be just those that would fail. */
+/** The reasons that make a gap selective. */
 const SELECTIVE: readonly GapReason[] = [
   "removal",
   "failedAfterCommands",
@@ -184,6 +199,7 @@ function isSelective(gap: CountedGap): boolean {
   return SELECTIVE.includes(reason) || (isOwn === true && reason === "withdrawn");
 }
 
+/** Reasons for gaps that additional runs have on purpose, because their faults are lasting or severe. */
 const BY_DESIGN: readonly GapReason[] = ["tolerance", "permanentFault", "longWait"];
 
 /**
@@ -199,8 +215,12 @@ function isMissedByAdditional(gap: CountedGap): boolean {
   return isTotalOfKind || [...SELECTIVE, "withdrawn", "exempt"].includes(reason);
 }
 
-/** Whether the short report shows the gap. It lists the checks that were never made separately. */
+/**
+ * Whether the short report shows the gap. Checks that no run made are not included, because they have their own
+ * list.
+ */
 function isNotable(gap: CountedGap, { covered }: HuntReport): boolean {
+  // Discarded runs are notable only if they outnumber the runs of that kind that were made.
   if (gap.reason === "discarded") return runsWith(covered, { kind: "additional", name: gap.name }) < gap.runs;
   if (effectOf(gap) === "extended") return gap.isTotal && (gap.reason !== "stated" || gap.isOwn === true);
   return isSelective(gap);

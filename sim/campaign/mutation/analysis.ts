@@ -13,13 +13,13 @@ import { reach } from "./switchboard.ts";
 export interface MutationJob extends Job {
   /** How many mutations the instrumented protocol has. */
   readonly mutations: number;
-  /** Undefined runs the original. */
+  /** The index of the mutation to switch on. Undefined runs the original. */
   readonly active?: number;
   readonly mostEvents?: number;
 }
 
 export interface MutationOutcome extends Outcome {
-  /** See `Switchboard.reached`. Both fields are missing if the worker died. */
+  /** One digit for each mutation: not executed, executed, or infected. Missing, like `cpuMs`, if the worker died. */
   readonly reached?: string;
   readonly cpuMs?: number;
 }
@@ -39,7 +39,7 @@ export interface Catch {
   readonly by: string;
   readonly message: string;
   readonly seed: number;
-  /** The runs, events and CPU time that a hunt of the mutant takes up to here, including the runs that were skipped. */
+  /** What a separate hunt of this mutant would have cost until this run, counting the uninfected runs skipped here. */
   readonly afterRuns: number;
   readonly afterEvents: number;
   readonly afterCpuMs: number;
@@ -69,8 +69,8 @@ const EVENT_FACTOR = 10;
 const EVENT_ALLOWANCE = 50_000;
 
 /**
- * A mutant is caught if it turns this many passes into unknown results, and they are most of its runs. A hunt would
- * report that.
+ * A mutant also counts as caught if at least this many of its runs, and more than half, end as "unknown" where the
+ * original passed. A user would notice that in a hunt's report.
  */
 const LOST_VERDICTS = 3;
 
@@ -120,7 +120,7 @@ type RunJob = (job: Omit<MutationJob, "index" | "mutations">) => Promise<Mutatio
  */
 async function inParallel<Result>(
   count: number,
-  width: number,
+  concurrency: number,
   task: (index: number) => Promise<Result | undefined>,
   onDone: (done: number) => void,
 ): Promise<Result[]> {
@@ -137,7 +137,7 @@ async function inParallel<Result>(
       onDone(++done);
     }
   };
-  await Promise.all(Array.from({ length: width }, work));
+  await Promise.all(Array.from({ length: concurrency }, work));
   return results.slice(0, end);
 }
 
@@ -148,7 +148,7 @@ async function huntMutant(
   mostRuns: number,
   run: RunJob,
 ): Promise<MutantVerdict | undefined> {
-  // `reached` has one digit for each mutation: whether the run executed it, or was also infected by it.
+  // The usable runs of the original in which this mutation got at least as far as `level`: executed, or infected.
   const reaching = (level: number): MutationOutcome[] =>
     baseline.filter((original) => isUsable(original) && Number(original.reached?.[id]) >= level);
   const infected = reaching(reach.infected);
@@ -172,8 +172,8 @@ async function huntMutant(
     if (outcome.digest !== original.digest) counts.divergedRuns += 1;
     if (outcome.kind === "unknown" && original.kind === "pass") lostVerdicts += 1;
 
-    const hidesVerdicts = lostVerdicts >= LOST_VERDICTS && 2 * lostVerdicts > counts.runs;
-    if (isUsable(outcome) && !hidesVerdicts) continue;
+    const losesTooManyVerdicts = lostVerdicts >= LOST_VERDICTS && 2 * lostVerdicts > counts.runs;
+    if (isUsable(outcome) && !losesTooManyVerdicts) continue;
     return { status: "caught", ...counts, caught: catchOf(outcome, baseline.slice(0, baseline.indexOf(original))) };
   }
   return { status: counts.executedRuns === 0 ? "not-executed" : "survived", ...counts };
@@ -182,12 +182,12 @@ async function huntMutant(
 function catchOf(outcome: MutationOutcome, earlier: readonly MutationOutcome[]): Catch {
   const [failure] = outcome.failures;
   const runs = [...earlier, outcome];
-  let withoutFailure = "timeout";
-  if (outcome.kind === "error") withoutFailure = "error";
-  else if (outcome.kind === "unknown") withoutFailure = "no verdict";
+  let fallbackName = "timeout";
+  if (outcome.kind === "error") fallbackName = "error";
+  else if (outcome.kind === "unknown") fallbackName = "no verdict";
 
   return {
-    by: failure?.name ?? withoutFailure,
+    by: failure?.name ?? fallbackName,
     message: failure?.message ?? outcome.message ?? "",
     seed: outcome.seed,
     afterRuns: runs.length,

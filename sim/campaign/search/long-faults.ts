@@ -1,15 +1,16 @@
 /**
- * The searches whose faults are sized to a long timer that the seed's own run set:
+ * Extra runs of a hunt, for timers that are longer than the usual faults. A 60 s lease never expires in a 2 s
+ * partition, so the code behind it would go untested. Each search looks at the timers that the seed's own run set:
  *
- * - `slowStart` repeats the seed on the timescale of a protocol that serves only after a long timer;
- * - `failover` takes away a preset's primary for longer than a failover;
- * - `longFaults` outlasts a long timer, and then the timers that its expiry starts;
- * - `ownScale` repeats the seed at the scale of a protocol whose periods are all long.
+ * - `slowStart` repeats the seed with longer times, if the protocol serves clients only after a long timer;
+ * - `failover` takes away the primary of a preset (a model of a real system) for longer than a failover takes;
+ * - `longFaults` makes a fault outlast a long timer, and then the timers that its expiry starts;
+ * - `ownScale` repeats the seed with longer times, if all of the protocol's periods are long.
  *
- * Each is a row of `table.ts`. It gets the seed's outcome so far, and returns that with its own runs folded in.
- * `watched` is what the seed's own run showed: its scenario, and the timers that it set and fired. A timescale is
- * the unit of a generated run's times, and `scaledToMs` replaces the usual one. A preset is a model of a real
- * system.
+ * Each is a row of `table.ts`. It gets the seed's outcome so far (`soFar`), and returns that with its own runs
+ * merged in (`fold`). `watched` has the scenario of the seed's own run, and the timers that it set and fired. A
+ * *timescale* is the unit of a generated run's times, and `scaledToMs` replaces the usual one. `Forms` generates a
+ * scenario in its quick form, with shorter deadlines, or in full.
  */
 import type { ProtocolTimer } from "../../explain/remarks/checks.ts";
 import { NS_PER_MS } from "../../kernel/time.ts";
@@ -34,7 +35,7 @@ type WatchedRuns = SeedRuns & WatchedJob;
 const MAX_OVERRUN = 4;
 /** The most timers that one outage lets expire, each of which starts the next. */
 const MAX_CHAIN = 3;
-/** Background events of one node in one timescale, above which a run consists mostly of heartbeats. */
+/** With more background events than this per node and timescale, a run consists mostly of heartbeats. */
 const MOSTLY_IDLE = 300;
 
 const isExcluded = ({ scenario }: Watched): boolean =>
@@ -58,7 +59,7 @@ const longSearch = (
 const attemptLong = (runs: WatchedRuns, forms: Forms, events = Infinity): Searched | undefined =>
   attempt(runs.under(forLongOutage(runs.plan, runs.watched.scenario)), forms, { mostEvents: MAX_OVERRUN * events });
 
-/** An earlier release may have recorded a violation under long faults as a warning, and that verdict stays. */
+/** If an earlier release recorded this job as a pass, a violation here is only a warning, so that the verdict stays. */
 const foldLong = ({ job }: SeedRuns, soFar: Searched, run: Searched | undefined, longFault: ProtocolTimer): Searched =>
   fold(soFar, run, {
     name: "longFaults",
@@ -81,7 +82,7 @@ function withSlowStart(runs: WatchedRuns, soFar: Searched): Searched {
   // The report attributes these runs to the timer that is closest to the new timescale.
   const distance = ({ delayNs }: ProtocolTimer): number => Math.abs(delayNs / NS_PER_MS - start.scaledToMs!);
   const timer = runs.watched.timers.toSorted((a, b) => distance(a) - distance(b))[0]!;
-  // Without `watched`, the seed has no further long faults.
+  // Clearing `watched` makes the later searches of this file skip the seed.
   const foldAsLast = (base: Searched, last: Searched) => ({ ...foldLong(runs, base, last, timer), watched: undefined });
 
   const run = runScaled({});
@@ -91,8 +92,8 @@ function withSlowStart(runs: WatchedRuns, soFar: Searched): Searched {
 
   // The scaled run passed, so it becomes the seed's own run.
   const base = { ...replacedBy(soFar, run), scaledToMs: start.scaledToMs, slowStart: start };
-  const broken = !runs.job.recorded && breaksLinks(runs) ? runScaled({ additional: "brokenLinks" }) : undefined;
-  return broken === undefined ? base : foldAsLast(base, broken);
+  const brokenLinksRun = !runs.job.recorded && breaksLinks(runs) ? runScaled({ additional: "brokenLinks" }) : undefined;
+  return brokenLinksRun === undefined ? base : foldAsLast(base, brokenLinksRun);
 }
 
 export const failover = longSearch((runs, soFar) => {
@@ -104,16 +105,16 @@ export const failover = longSearch((runs, soFar) => {
 
 export const longFaults = longSearch((runs, soFar) => {
   const scaledToMs = soFar.slowStart ? undefined : idleTimescaleMs(runs.watched);
-  const choice = new LongRuns(runs, soFar.events, soFar.slowStart);
+  const longRuns = new LongRuns(runs, soFar.events, soFar.slowStart);
 
   let outcome = scaledToMs === undefined ? soFar : { ...soFar, scaledToMs };
-  let longRun = choice.first();
+  let longRun = longRuns.first();
   for (let count = 0; longRun !== undefined && count < MAX_CHAIN; count += 1) {
     const run = attemptLong(runs, longRun.scenario, longRun.events);
     if (run === undefined) break;
-    const started = run.watched && run.kind === "pass" ? choice.startedBy(longRun, run.watched) : [];
+    const started = run.watched && run.kind === "pass" ? longRuns.startedBy(longRun, run.watched) : [];
     outcome = foldLong(runs, outcome, { ...run, timers: [...(run.timers ?? []), ...started] }, longRun.timer);
-    longRun = choice.after(longRun, started);
+    longRun = longRuns.after(longRun, started);
   }
   return outcome;
 });
@@ -125,7 +126,10 @@ function idleTimescaleMs({ scenario: { generated, world }, backgroundEvents }: W
   return backgroundEvents > MOSTLY_IDLE * world.nodes.length * timescales ? generated.timescaleMs : undefined;
 }
 
-/** Beyond the events of the seed's own run. A short timer that only faults start, such as a retry, could add far more. */
+/**
+ * The estimated cost beyond the seed's own run. It caps the run, since a short retry timer could add far more
+ * events.
+ */
 const OWN_SCALE_EVENTS = 2_500;
 
 /** The usual timescale has a ceiling. If a protocol's periods are all above it, the seed is rerun at their scale. */
@@ -143,7 +147,10 @@ export const ownScale = longSearch((runs, soFar) => {
   return foldLong(runs, soFar, attemptLong(runs, forms, OWN_SCALE_EVENTS + soFar.events), timer);
 });
 
-/** The longest timer near the shortest period. Undefined if that period is a heartbeat, or the timescale covers all. */
+/**
+ * The timer to scale the run to: the longest one within `MAX_DELAY_RATIO` of the protocol's shortest period.
+ * Undefined if that period is as short as a heartbeat, or no such timer is long compared with the timescale.
+ */
 function slowPeriodOf({ scenario, timers, fired }: Watched, timescaleMs: number): ProtocolTimer | undefined {
   const isLong = ({ delayNs }: ProtocolTimer): boolean => delayNs > 2 * timescaleMs * NS_PER_MS;
   // A timer is periodic if its firings cover at least half of the run.

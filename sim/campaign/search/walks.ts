@@ -1,10 +1,11 @@
 /**
- * Walks as a part of a hunt. They are taken in slices: batches of walks with a budget of steps. The job's position
- * in the hunt decides the kind of a slice, and the seed decides what is random in it.
+ * Adds walks to a hunt. A walk is a short random schedule of deliveries, timeouts and faults, run outside the
+ * simulator (see `sim/walk`). Each job of the hunt takes one *slice*: a batch of walks with a budget of steps. The
+ * job's position in the hunt decides the kind of slice, and the seed decides what is random in it.
  *
- * A walk is a short random schedule of deliveries, timeouts and faults, run outside the simulator (see `sim/walk`).
- * The simulator then repeats a walk's failure. The scenario for that is "timed" if it has real times, and "untimed"
- * if it is an explicit schedule of steps. "Stated" settings are those that the user wrote.
+ * The simulator then has to reproduce a walk's failure, from a scenario that is either "timed" (it has real times)
+ * or "untimed" (an explicit schedule of steps). "Stated" settings are those that the user wrote. `soFar` is the
+ * job's outcome from the searches before this one, and a remark is a note for the report.
  */
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import type { WalkObstacle } from "../../explain/remarks/walks.ts";
@@ -22,7 +23,7 @@ import { actedIn, withCounts } from "./fold.ts";
 import { budgetedSlices, CLOSING, closingSlices, positionOf, sliceAt, stepsOfSlice } from "./schedule.ts";
 import type { Search, Searched, SeedRuns } from "./search.ts";
 
-/** Only one slice in this many remarks on why there are no walks. A shorter hunt would have had few anyway. */
+/** If a slice has no walks, only every 16th says why. A shorter hunt would have had few walks anyway. */
 const REMARK_EVERY = 16;
 
 /** A walk keeps these settings. It would ignore any other. */
@@ -46,6 +47,7 @@ export const unkeptSetting = (stated: Fields): string | undefined =>
 /** Why this protocol or scenario cannot be walked, if it cannot. */
 function obstacleOf({ protocol, stated }: Generation): WalkObstacle | undefined {
   const setting = unkeptSetting(stated);
+  // Walks delay messages at will, so they do not suit a protocol that excludes a fault that delays them.
   const fault = DELAYS.find((kind) => protocol.swarm?.without?.includes(kind));
   if (isAsyncNode(protocol)) return { type: "guest" };
   if (protocol.model === "bank" || programOf(protocol)?.generator !== undefined) return { type: "arguments" };
@@ -53,7 +55,7 @@ function obstacleOf({ protocol, stated }: Generation): WalkObstacle | undefined 
   return setting === undefined ? undefined : { type: "setting", setting };
 }
 
-/** One slice of walks, or the reason why there is none. A CRDT has its bare search instead. */
+/** Runs one slice, or returns a remark on why it cannot. A CRDT has a search of its own (`bareSearch`) instead. */
 export function walkSlice(
   slice: number,
   means: WalkMeans,
@@ -86,16 +88,16 @@ function withSlice(soFar: Searched, { walked, remarks }: ReturnType<typeof walkS
   if (walked === undefined) return withRemarks;
 
   const { walks: walksBefore = 0, walkSteps = 0 } = soFar.operations ?? {};
-  const counted = {
+  const withWalkCounts = {
     ...withCounts(withRemarks, { walks: walksBefore + walked.walks, walkSteps: walkSteps + walked.steps }),
     additionalChecks: [...(soFar.additionalChecks ?? []), ...walked.checks],
   };
 
   const { found } = walked;
-  if (found === undefined) return counted;
+  if (found === undefined) return withWalkCounts;
   const { outcome } = found;
   return {
-    ...counted,
+    ...withWalkCounts,
     ...actedIn(soFar, outcome),
     kind: "fail",
     digest: outcome.digest,
@@ -103,7 +105,7 @@ function withSlice(soFar: Searched, { walked, remarks }: ReturnType<typeof walkS
   };
 }
 
-/** The distance between the job's seed and its position. It is 0 in a hunt from seed 1. */
+/** The distance between the job's seed and its position, so that hunts from different seeds take different walks. */
 const seedOffset = (job: Job): number => Math.abs(job.seed - positionOf(job));
 
 function walkMeans({ job, protocols, means, run }: SeedRuns, plan: CampaignPlan, scaledToMs?: number): WalkMeans {
@@ -132,8 +134,8 @@ export const walks: Search = {
 };
 
 /**
- * The walks after a property's last run. Each slice chooses again among the cluster sizes and the options that the
- * property lists.
+ * Extra walks after the last run of a property (a hunt inside a test): first some fixed slices, and then more until
+ * the budget `walkSteps` is spent. Each slice chooses again among the property's cluster sizes and options.
  */
 export const closingWalks: Search = {
   applies: walks.applies,
@@ -142,10 +144,11 @@ export const closingWalks: Search = {
     if (property?.runs !== positionOf(runs.job)) return soFar;
 
     let outcome = soFar;
+    // Runs one slice, and returns the steps to charge to the budget.
     const walk = (slice: number, steps: number): number => {
       const sliceResult = walkSlice(slice, walkMeans(runs, property.planOf(slice + seedOffset(runs.job))), steps);
       outcome = withSlice(outcome, sliceResult);
-      // A slice without walks counts too, so that any budget ends.
+      // A slice without walks is charged in full, so that the loop below ends.
       return Math.max(steps, sliceResult.walked?.steps ?? 0);
     };
 

@@ -2,9 +2,12 @@
  * The outline of a generated run: a warm-up, a window with faults, and an ending. In the ending the clients either
  * stop or keep going to show that the cluster recovers, and they may make final reads.
  *
- * A timescale is about how long the protocol takes to react to a fault. A `factor` is a setting that varies between
- * runs, with repeated values being more likely, and `choose(factor)` is this run's value. `stated` holds the user's
- * settings, and `plan` those that the protocol asks for. `run-kinds.ts` describes the kinds of run.
+ * - A *timescale* is about how long the protocol takes to react to a fault.
+ * - A `factor` is a setting that varies between runs, and `choose(factor)` is this run's value. A repeated value is
+ *   more likely.
+ * - `stated` holds the user's settings, and `plan` those that the protocol asks for.
+ * - `kind`, such as "churn" or "outlasting", is the kind of run (see `run-kinds.ts`). `context.liveness` is set for
+ *   a run that tests progress under a lasting condition, and `context.additional` for an extra run of a seed.
  */
 import type { FaultWindow, RunContext } from "./context.ts";
 import { clientCount, type Fields } from "./data.ts";
@@ -22,7 +25,7 @@ export interface Outline {
 
 /** In timescales: enough for a first election and some completed operations. */
 export const WARM_UP = 2;
-/** In timescales. On a slow link, the log then takes about as long to send as a timeout lasts. */
+/** In timescales: the wait before the faults of a run with little bandwidth, so that the log has grown long. */
 const LOG_GROWTH = 20;
 /** If the faults must end early, the warm-up takes at most this share of the time until then. */
 export const MAX_WARM_UP_SHARE = 0.7;
@@ -56,21 +59,22 @@ function faultPhaseMs(context: RunContext): number {
   return timescaleMs * choose(faultPhaseOf(kind)) * (kind === "phased" ? 1.5 : 1);
 }
 
-/** Chooses the run's ending and its window for faults. `length` multiplies the length of that window. */
-export function outlineOf(context: RunContext, workload: Fields | undefined, length = 1): Outline {
+/** Chooses the run's ending and its window for faults. `windowScale` multiplies the length of that window. */
+export function outlineOf(context: RunContext, workload: Fields | undefined, windowScale = 1): Outline {
   const { choose, stated, plan, faults, timescaleMs } = context;
   const canRecover = workload?.["retry"] !== false;
   const choosesRecovery = canRecover && context.kind !== "tiny" && choose(ENDING) !== "stop and read";
   const recovers = choosesRecovery || context.liveness !== undefined || "progress" in (stated.expect ?? {});
   const ending = { recovers, readsAtEnd: !recovers || choose(ENDING) !== "recover" };
 
-  // A run with stages of load has its window over all of them.
+  // If the load comes in stages, the window covers all of them.
   if (context.load !== undefined) {
     const loadEndMs = context.load.reduce((sumMs, [lengthMs]) => sumMs + lengthMs, 0);
     return { ending, window: { fromMs: 0, untilMs: Math.ceil(loadEndMs) } };
   }
 
-  // Without clients, a protocol may decide during the warm-up, and then fall silent. An action may need that time.
+  // Without clients, a protocol may finish its work during the warm-up, and faults would then hit an idle cluster.
+  // The warm-up stays if the protocol declares actions, which may need a cluster that is ready.
   const startsAtOnce =
     context.additional === "focused" &&
     clientCount(workload) === 0 &&
@@ -84,7 +88,7 @@ export function outlineOf(context: RunContext, workload: Fields | undefined, len
   const startMs = Math.max(fromMs, plan.faultsFromMs ?? 0, growthMs);
   const untilMs = Math.min(
     statedEndMs ?? Infinity,
-    startMs + Math.ceil(faultPhaseMs(context) * length),
+    startMs + Math.ceil(faultPhaseMs(context) * windowScale),
     plan.faultsEndMs ?? Infinity,
   );
   return { ending, window: { fromMs: Math.min(startMs, Math.floor(untilMs * MAX_WARM_UP_SHARE)), untilMs } };

@@ -3,8 +3,12 @@
  * kind and topic) are merged and counted, first within a cell and then across cells. Each becomes one sentence, such
  * as "Only a lower bound is known for latency.p99 in 3 of 20 runs".
  *
- * A cell is one combination of the sweep's settings. A slice is a metric for a part of the run or of its
- * operations, written with `@`. "Harm" is a remark about damage, such as lost writes, that no expectation covers.
+ * - A *cell* is one combination of the sweep's settings.
+ * - A *slice* is a metric for a part of the run or of its operations, such as `latency.p99@europe`.
+ * - A run's *qualifiers* say which metrics are only lower bounds, which have caveats, and which checks were
+ *   skipped.
+ * - A *remark* is any other note on a run. Its severity "harm" means damage, such as lost writes, that no
+ *   expectation covers.
  */
 import { countOf, formatCount, listOf } from "../../explain/index.ts";
 import { bySeriousness, remarkKey } from "../../explain/remarks/remark.ts";
@@ -22,14 +26,14 @@ import { groupBy } from "../../data/group-by.ts";
 
 export interface Note {
   /**
-   * `outdated`: an earlier release stored the run without qualifiers. `redefined`: it defined the metrics
-   * otherwise.
+   * "outdated": an earlier release recorded the run, without qualifiers. "redefined": another release recorded it,
+   * and may have defined the metrics differently.
    */
   readonly kind: "warning" | "lowerBound" | "caveat" | "skipped" | "aborted" | "outdated" | "redefined";
   /** The metrics or skipped checks that it is about, if any. */
   readonly metrics: readonly string[];
   readonly runs: number;
-  /** The first of those runs, and what it said. */
+  /** The seed of the first of those runs, and its text. */
   readonly seed: number;
   readonly text: string;
 }
@@ -37,7 +41,7 @@ export interface Note {
 /** By key. Notes with the same key are merged. */
 export type Notes = Map<string, Note>;
 
-/** A run that reached the event limit has a message, even if it failed before that. */
+/** Whether the run ended early. A failed run has a `message` only if it went on to reach the event limit. */
 export const isAborted = ({ kind, message }: Outcome): boolean =>
   kind === "endless" || kind === "died" || kind === "error" || (kind === "fail" && message !== undefined);
 
@@ -76,7 +80,7 @@ export function notesOf(outcome: Outcome): Notes {
 const familyOf = (metric: string): string => metric.split(/[.@]/)[0]!.replace("unavailable", "availability");
 
 /** Harm needs no warning if the sweep measures it. Faults that did not happen have a warning of their own. */
-const isShown = (harm: string, measured: readonly string[]): boolean =>
+const needsNoWarning = (harm: string, measured: readonly string[]): boolean =>
   harm === "faults" || measured.some((metric) => familyOf(metric) === familyOf(harm));
 
 /** A warning for each remark, except for harm that the table already shows. */
@@ -84,14 +88,14 @@ export function remarkNotes(remarks: readonly RemarkOfRuns[], measured: readonly
   const notes: Notes = new Map();
   for (const remark of remarks) {
     const { severity, subject, runs, seed } = remark;
-    if (severity === "harm" && isShown(subject, measured)) continue;
+    if (severity === "harm" && needsNoWarning(subject, measured)) continue;
     const text = severity === "harm" ? uncheckedText([{ name: subject, text: remark.text }]) : remark.text;
     notes.set(remarkKey(remark), { kind: "warning", metrics: [], runs, seed, text });
   }
   return notes;
 }
 
-/** A note's metrics are slices of one metric. */
+/** How a sentence names a note's metrics, which are all one metric or its slices. */
 function subjectOf(metrics: readonly string[]): string {
   const { metric } = splitSlice(metrics[0]!);
   if (metrics.length === 1) return metrics[0]!;
@@ -100,7 +104,7 @@ function subjectOf(metrics: readonly string[]): string {
 
 export interface NoteText {
   readonly text: string;
-  /** It is no warning: it is background, or a caveat for a metric that the user did not ask for. */
+  /** Whether it is only background and no warning, such as a caveat for a metric that the user did not ask for. */
   readonly isRoutine: boolean;
 }
 
@@ -119,14 +123,14 @@ export function sweepNotes(plan: SweepPlan, cells: readonly SweptCell[], mostRem
   const remarks = [...new Set(ranked.map(remarkKey))].flatMap((key) => merged.get(key) ?? []);
 
   const total = cells.reduce((sum, cell) => sum + cell.runs, 0);
-  // If another release recorded every run, the figures do not mix definitions.
-  const isUnmixed = ({ kind, runs }: Note): boolean => kind === "redefined" && runs === total;
+  // The warning about mixed definitions is pointless if another release recorded every run.
+  const isRedefinedInAll = ({ kind, runs }: Note): boolean => kind === "redefined" && runs === total;
   const shown = shownMetrics(plan, cells);
   // A lower bound needs no note if the table does not show its metric.
   const isHidden = ({ kind, metrics }: Note): boolean =>
     kind === "lowerBound" && !metrics.some((metric) => shown.includes(metric));
   const figureNotes = [...merged.values()].filter(
-    (note) => note.kind !== "warning" && !isUnmixed(note) && !isHidden(note),
+    (note) => note.kind !== "warning" && !isRedefinedInAll(note) && !isHidden(note),
   );
 
   const labelOf = ({ settings }: SweptCell): string =>
@@ -161,10 +165,10 @@ export function sweepNotes(plan: SweepPlan, cells: readonly SweptCell[], mostRem
 
 /** Names the cells whose runs had the same digests with every seed. */
 function identicalNotes(cells: readonly SweptCell[], labelOf: (cell: SweptCell) => string): string[] {
-  const recorded = cells.filter(
+  const withDigests = cells.filter(
     ({ runs, samples }) => runs > 0 && samples.outcomes.every(({ digest }) => digest !== ""),
   );
-  const byRuns = groupBy(recorded, ({ samples }) => samples.outcomes.map(({ digest }) => digest).join());
+  const byRuns = groupBy(withDigests, ({ samples }) => samples.outcomes.map(({ digest }) => digest).join());
   const [first, ...others] = [...byRuns.values()].filter(({ length }) => length > 1);
   if (first === undefined) return [];
 

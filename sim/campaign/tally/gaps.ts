@@ -1,12 +1,15 @@
 /**
- * Counts the gaps of a campaign's runs: the checks that they dropped or relaxed, and the timers that no fault
- * outlasted. A gap is "total" if no run made the check as declared. Additional runs have a separate tally for each
- * kind. A "lesser" gap is left out of the verdict line.
+ * Counts the *gaps* of a campaign's runs: the checks that they dropped or relaxed, and the timers that no fault
+ * outlasted. For example, if 5 of 100 runs drop `progress` because a fault never ends, there is one gap with
+ * `runs: 5`.
  *
- * A gap's reason has one of three effects: the check was "dropped", its deadline was "extended", or it is only a
- * "note". For example, if 5 of 100 runs drop `progress` because a fault never ends, the report has one gap with
- * `runs: 5` that is not total. Additional runs are those that a hunt makes besides each seed's own, such as walks.
- * A gap with a `hook` concerns only that part of its check.
+ * - A gap's reason has one of three effects: the check was "dropped", its deadline was "extended", or it is a
+ *   "note".
+ * - A gap is *total* if no run made the check as declared, and *lesser* if it is too minor for the verdict line.
+ * - A gap with a `hook` concerns only that part of its check, such as an invariant's `onEnd`.
+ * - `isOwn` means that the user declared the check, and not a protocol that is bundled with Splitbrain.
+ * - *Additional* runs are those that a hunt makes besides each seed's own, such as walks. Each kind has its own
+ *   tally.
  */
 import { knownLevel } from "../../check/known-levels.ts";
 import { implies } from "../../check/lattice.ts";
@@ -29,7 +32,7 @@ export interface CountedGap extends CheckGap {
   readonly isTotal: boolean;
   /** Set if `runs` counts additional runs of this kind, such as `longFaults` or `walks`. */
   readonly additional?: string | undefined;
-  /** None of those made the check. */
+  /** None of the additional runs of that kind made the check. */
   readonly isTotalOfKind?: boolean | undefined;
 }
 
@@ -44,8 +47,8 @@ export interface PooledGaps {
 export const effectOf = ({ reason }: CheckGap) => gapReasons[reason].effect;
 
 /**
- * A service's timers share names such as `setTimeout`, so they count as one only within the same power of two of
- * seconds.
+ * Identifies a timer. A real service's timers (those with a `source`) share names such as `setTimeout`, so their
+ * key also has the delay's order of magnitude: 4 s and 7 s count as one timer, and 9 s as another.
  */
 const timerKey = ({ name, source, service = "", delayNs }: ProtocolTimer): string =>
   source === undefined ? name : `${name} ${service} ${Math.clz32(delayNs / seconds(1))}`;
@@ -116,11 +119,11 @@ export class GapTally {
   /** The gaps of the additional runs, without those that the seeds' usual runs have too. */
   #additionalGaps(seedGaps: readonly CountedGap[]): CountedGap[] {
     const isKnown = (gap: CountedGap): boolean => {
-      const same = seedGaps.filter(
+      const similarGaps = seedGaps.filter(
         (seedGap) => checkLabel(seedGap) === checkLabel(gap) && effectOf(seedGap) === effectOf(gap),
       );
-      if (effectOf(gap) === "dropped" && gap.isTotal) return same.some((seedGap) => seedGap.isTotal);
-      return same.some((seedGap) => whyText(seedGap) === whyText(gap));
+      if (effectOf(gap) === "dropped" && gap.isTotal) return similarGaps.some((seedGap) => seedGap.isTotal);
+      return similarGaps.some((seedGap) => whyText(seedGap) === whyText(gap));
     };
     return [...this.#additional.keys()].sort().flatMap((additional) =>
       this.#additional
@@ -138,8 +141,10 @@ export class GapTally {
 
     const dropping = this.#droppingRuns.get(checkLabel(gap));
     if (dropping === this.#runs) return true;
+    // A part of a check was never made if every run that made the check dropped that part.
     if (gap.hook !== undefined && !gap.isInvariant) return dropping === this.#evaluated.get(gap.name);
-    // Every run has every invariant, but `swarm.guarantees` may add a guarantee to only some of them.
+    // An invariant is in every run, so it is total only by the test above. A guarantee may be in only some runs
+    // (`swarm.guarantees`), so it is total if none of them checked it.
     const { name, isInvariant } = gap;
     // A stronger consistency level covers a weaker one.
     const covers = (evaluated: string): boolean => {
@@ -154,7 +159,7 @@ export class GapTally {
 export const isIdle = ({ reason }: CheckGap): boolean => reason === "noEvent" || reason === "noCall";
 
 /** A scenario about a bundled protocol usually studies one of its guarantees, and leaves out the others on purpose. */
-const CHOSEN: readonly GapReason[] = ["options", "expect", "invariantsOff"];
+const DELIBERATE: readonly GapReason[] = ["options", "expect", "invariantsOff"];
 /** These drop no guarantee of the system itself, or only under other options or faults. */
 const ALWAYS_LESSER: readonly GapReason[] = [
   "writtenLimit",
@@ -165,13 +170,13 @@ const ALWAYS_LESSER: readonly GapReason[] = [
   "byzantine",
   "scriptOver",
 ];
-/** These occur in some runs of every hunt, so another reason says more. */
+/** These occur in some runs of every hunt, so any other reason is more informative. */
 const BY_CHANCE: readonly GapReason[] = ["clientsStop", "noRetries", "undecided", "aborted", "tolerance"];
 
 /** Whether it stays out of the verdict line, even if every run has it. */
 export function isLesser(gap: CheckGap): boolean {
   if (gap.hook !== undefined || ALWAYS_LESSER.includes(gap.reason)) return true;
-  return gap.isOwn !== true && (CHOSEN.includes(gap.reason) || isIdle(gap));
+  return gap.isOwn !== true && (DELIBERATE.includes(gap.reason) || isIdle(gap));
 }
 
 /** Each check that no run made, with its main reason. */
@@ -179,7 +184,7 @@ export function neverChecked({ checkGaps = [] }: PooledGaps): CountedGap[] {
   // The lowest rank is the most informative reason.
   const rank = (gap: CheckGap): number => {
     if (isLesser(gap)) return 3;
-    if (CHOSEN.includes(gap.reason)) return 2;
+    if (DELIBERATE.includes(gap.reason)) return 2;
     return BY_CHANCE.includes(gap.reason) ? 1 : 0;
   };
   return (

@@ -6,10 +6,12 @@
  * A Jepsen consumer's poll has the key "", and returns the next batch from the partitions that the consumer owns.
  *
  * A poll is a final read of a partition if both hold:
- * 1. the harness marked it as final, or it started after the last acknowledged send was invoked;
+ * 1. the harness marked it as final, or it started after the last acknowledged send was invoked (for a plain poll,
+ *    its client's whole session must have started after that);
  * 2. it reached the end of that partition (see `#finalReads`).
  *
- * `invoked` and `returned` are positions in the history, and the outcome `info` means no response.
+ * `invoked` and `returned` are positions in the history, and the outcome `info` means no response. A partition's
+ * `polled` lists every message that a poll returned. `Whole` is an integer type for offsets.
  */
 import { groupBy } from "../../data/group-by.ts";
 import type { Operation } from "../history.ts";
@@ -36,13 +38,16 @@ export class FinalPolls {
       operations.findLast((operation) => operation.outcome === "ok" && sentBy(operation).length > 0)?.invoked ?? -1;
     // In reverse, so that each client's first operation is the entry that stays.
     const sessionStarts = new Map(operations.toReversed().map(({ client, invoked }) => [client, invoked]));
-    // A session that is still running the workload may have asked a replica that lags.
-    const isLate = (poll: Operation): boolean => {
+    // A plain poll counts only in a new session. One that ran the workload may still be talking to a replica that
+    // lags.
+    const isAfterLastSend = (poll: Operation): boolean => {
       const startedAt = isPlain(poll) ? (sessionStarts.get(poll.client) ?? -1) : poll.invoked;
       return startedAt > lastSend;
     };
 
-    const polls = pollsOf(operations).filter(({ operation }) => operation.notes?.isFinal === true || isLate(operation));
+    const polls = pollsOf(operations).filter(
+      ({ operation }) => operation.notes?.isFinal === true || isAfterLastSend(operation),
+    );
     this.#polls = groupBy(polls, ({ operation }) => operation.key);
     this.#isPlain = isPlain;
   }
@@ -70,19 +75,22 @@ export class FinalPolls {
   /**
    * The polls that reached the end of a partition, in order of invocation.
    *
-   * A poll may return a limited batch, so it has reached the end only if it is empty and no later poll finds anything
-   * new. If polls return the whole log, it is enough that polling again returned, or would have returned, nothing new.
+   * Usually a poll returns a limited batch. It has then reached the end if it is empty or marked as final, and no
+   * later poll finds anything new.
+   *
+   * If polls return the whole log, a non-empty one counts too: if every batch starts at the same offset, or if it
+   * ends where the same client's previous batch did.
    */
   #finalReads({ key, polled }: Partition, batches: Batches, isWholeLog: boolean): Operation[] {
     // By offset: when a poll first returned it. `lastDiscovery` is the last time that any poll found something new.
     const firstSightings = new Map(polled.toReversed().map(({ offset, operation }) => [offset, operation.returned]));
     const lastDiscovery = [...firstSightings.values()].reduce((latest, returned) => Math.max(latest, returned), -1);
-    const hasOneStart = new Set([...batches.values()].map(({ first }) => first)).size === 1;
+    const allStartAtSameOffset = new Set([...batches.values()].map(({ first }) => first)).size === 1;
 
     const isAtEnd = (poll: Operation): boolean => {
       const batch = batches.get(poll);
       const isEmpty = batch === undefined;
-      if (isWholeLog && this.#isPlain(poll)) return isEmpty || hasOneStart || batch.last === batch.reached;
+      if (isWholeLog && this.#isPlain(poll)) return isEmpty || allStartAtSameOffset || batch.last === batch.reached;
       if (poll.returned < lastDiscovery) return false;
       return isEmpty || poll.notes?.isFinal === true;
     };
@@ -100,7 +108,11 @@ interface Poll {
   readonly covers: (key: string) => boolean;
 }
 
-/** A subscriber may not own a partition, so it covers only those that its polls have named since it subscribed. */
+/**
+ * The successful polls, each with the partitions that it covers. After `assign`, those are the assigned ones. After
+ * `subscribe`, the broker chooses them, so only the partitions that the consumer's polls have named since then
+ * count.
+ */
 function pollsOf(operations: readonly Operation[]): Poll[] {
   const hasAssignments = operations.some(({ f }) => f === "assign" || f === "subscribe");
   // By process and partition: the index of the first poll that covers it.

@@ -1,6 +1,9 @@
 /**
- * Counts the acknowledged messages that a run lost. The evidence is the polls of a final reader (a client named
- * `final-…`) or else the brokers' logs. The counting functions also add the lost sends to `lostSends`, if it is given.
+ * Counts the acknowledged messages that a run lost, for a message log such as Kafka. The evidence is either the
+ * polls of a final reader (a client named `final-…`, which reads after the workload), or the brokers' logs. Both
+ * counting functions return null if they cannot tell, and add the lost sends to `lostSends`, if it is given.
+ *
+ * `inSteps` converts a plain send or poll to the list of steps that `sentBy` and `polledBy` read.
  */
 import type { Operation } from "../history.ts";
 import { valueText } from "../models/model.ts";
@@ -14,7 +17,10 @@ interface KeyedValue {
 
 const messageId = ({ key, value }: KeyedValue): string => `${key} ${valueText(value)}`;
 
-/** Counts by the final reader's polls. Null unless one of them covered all logs and came back empty. */
+/**
+ * Counts the messages that the final reader never got. That needs proof that it reached the end: an empty poll of
+ * all logs (the key ""). Only sends that were acknowledged before that poll count.
+ */
 export function lostMessages(operations: readonly Operation[], lostSends?: Set<Operation>): number | null {
   const finalPolls = operations.filter(
     ({ f, client, outcome }) => f === "poll" && outcome === "ok" && client.startsWith("final-"),
@@ -25,17 +31,19 @@ export function lostMessages(operations: readonly Operation[], lostSends?: Set<O
   const found = new Set<string>();
   for (const poll of finalPolls) for (const message of polledBy(inSteps(poll))) found.add(messageId(message));
 
-  const due = operations.filter(({ outcome, returned }) => outcome === "ok" && returned < emptyPoll.invoked);
+  const acknowledgedBefore = operations.filter(
+    ({ outcome, returned }) => outcome === "ok" && returned < emptyPoll.invoked,
+  );
   // An operation appears once for each of its lost messages.
   const lost: Operation[] = [];
-  for (const operation of due) {
+  for (const operation of acknowledgedBefore) {
     for (const message of sentBy(inSteps(operation))) if (!found.has(messageId(message))) lost.push(operation);
   }
   for (const send of lost) lostSends?.add(send);
   return lost.length;
 }
 
-/** Counts the acknowledged messages that are in no broker's log. Null without logs, or unless all have offsets. */
+/** Counts the acknowledged messages that are in no broker's log. It needs the logs, and an offset for every send. */
 export function unloggedMessages(
   operations: readonly Operation[],
   logs: readonly (readonly KeyedValue[])[] | undefined,
@@ -43,8 +51,8 @@ export function unloggedMessages(
 ): number | null {
   const sends = operations.filter(({ f, outcome }) => f === "send" && outcome === "ok");
   // With acks=0 a send has no offset, and its record may still be in flight.
-  const isStored = ({ output }: Operation): boolean => typeof output === "number" && output >= 0;
-  if (logs === undefined || sends.length === 0 || !sends.every(isStored)) return null;
+  const hasOffset = ({ output }: Operation): boolean => typeof output === "number" && output >= 0;
+  if (logs === undefined || sends.length === 0 || !sends.every(hasOffset)) return null;
 
   const found = new Set(logs.flat().map(messageId));
   const lost = sends.filter(({ key, input }) => !found.has(messageId({ key, value: input })));

@@ -1,10 +1,11 @@
 /**
- * Supports a log whose initial state is a number of unknown entries. Only those that were read matter, so the offsets
- * are renumbered without the others. With 1,000 initial entries of which only offset 7 was read, offset 7 becomes 0,
- * and the first append, at offset 1,000, gets offset 1.
+ * Checks of a log that was not empty when the history began. `entriesAtFirst` infers how many entries it may have
+ * had. `withSoMany` then renumbers the offsets without the initial entries that no read saw, since those do not
+ * matter. With 1,000 initial entries of which only offset 7 was read, offset 7 becomes 0, and the first append, at
+ * 1,000, becomes 1.
  *
- * A `read` whose input is null returns the whole log, and any other returns the entry at that offset. `part` is the
- * operations on one log. A `Whole` is an integer of any size.
+ * A `read` whose input is null returns the whole log, and any other returns the entry at that offset. A `Whole` is
+ * an integer of any size, and `plus` and `negative` are its arithmetic.
  */
 import type { Operation } from "../history.ts";
 import { isWhole, negative, plus, type Whole } from "../whole.ts";
@@ -19,8 +20,8 @@ export interface Renumbered {
 }
 
 /** Renumbers the operations on a log that starts with `initialLength` entries. */
-export function withSoMany(initialLength: Whole, part: readonly Operation[]): Renumbered {
-  const reads = part.filter(({ f, outcome }) => f === "read" && outcome === "ok");
+export function withSoMany(initialLength: Whole, operations: readonly Operation[]): Renumbered {
+  const reads = operations.filter(({ f, outcome }) => f === "read" && outcome === "ok");
   const fullReads = reads.filter(({ input }) => input === null).map(({ output }) => output as readonly unknown[]);
 
   // By initial offset: the entry that a read found there, or null if reads found nothing.
@@ -34,25 +35,26 @@ export function withSoMany(initialLength: Whole, part: readonly Operation[]): Re
     for (let offset = 0; offset <= list.length; offset++) recordEntry(offset, list[offset] ?? null);
   }
 
-  const kept = [...seen.keys()].sort((a, b) => (a < b ? -1 : 1));
-  const newOffsets = new Map(kept.map((offset, newOffset) => [offset, newOffset]));
-  const shifted = (offset: Whole): Whole => plus(plus(offset, negative(initialLength)), kept.length);
-  const numbered = (offset: Whole): Whole => newOffsets.get(offset) ?? shifted(offset);
-  const shortened = (list: readonly unknown[]): readonly unknown[] => [
-    ...kept.filter((offset) => offset < list.length).map((offset) => list[Number(offset)]),
+  const keptOffsets = [...seen.keys()].sort((a, b) => (a < b ? -1 : 1));
+  const newOffsets = new Map(keptOffsets.map((offset, newOffset) => [offset, newOffset]));
+  const afterInitialEntries = (offset: Whole): Whole => plus(plus(offset, negative(initialLength)), keptOffsets.length);
+  const newOffsetOf = (offset: Whole): Whole => newOffsets.get(offset) ?? afterInitialEntries(offset);
+  const withoutUnread = (list: readonly unknown[]): readonly unknown[] => [
+    ...keptOffsets.filter((offset) => offset < list.length).map((offset) => list[Number(offset)]),
     ...list.slice(Number(initialLength)),
   ];
 
   return {
-    // An entry that was never seen gets a placeholder that equals no value.
-    entries: kept.map((offset) => seen.get(offset) ?? { unseen: offset }),
+    // An initial entry that reads found empty gets a placeholder that equals no value, so those reads fail the
+    // check.
+    entries: keptOffsets.map((offset) => seen.get(offset) ?? { unseen: offset }),
     operation(operation) {
       const { f, input, output, outcome } = operation;
-      if (f === "read" && input !== null) return { ...operation, input: numbered(input as Whole) };
+      if (f === "read" && input !== null) return { ...operation, input: newOffsetOf(input as Whole) };
       if (outcome !== "ok") return operation;
-      if (f === "read") return { ...operation, output: shortened(output as readonly unknown[]) };
+      if (f === "read") return { ...operation, output: withoutUnread(output as readonly unknown[]) };
       const returnsPosition = f === "length" || tellsOffset(operation);
-      return returnsPosition ? { ...operation, output: shifted(output as Whole) } : operation;
+      return returnsPosition ? { ...operation, output: afterInitialEntries(output as Whole) } : operation;
     },
   };
 }
@@ -63,16 +65,18 @@ export function tellsOffset({ f, input, output }: Pick<Operation, "f" | "input" 
 }
 
 /**
- * The possible initial lengths, inferred as for a counter that each append increments. It assumes that no initial entry
- * is appended again. `isAll` in the result says whether the candidates are exhaustive.
+ * The possible initial lengths of one log. The length is treated as a counter that each append increments: if the
+ * first append lands at offset 5, it began at 5. It assumes that no initial entry is appended again.
+ *
+ * `isTimed` means that real-time order counts. `isAll` in the result says whether the candidates are exhaustive.
  */
-export function entriesAtFirst(part: readonly Operation[], isTimed: boolean): Beginnings {
-  const appends = byInput(part, "append");
+export function entriesAtFirst(operations: readonly Operation[], isTimed: boolean): Beginnings {
+  const appends = byInput(operations, "append");
   // By value: the offset at which a read found it, if only one append can have put it there.
   const appendOffsets = new Map<string, Whole>();
   let minLength: Whole = 0;
   let isAll = true;
-  for (const operation of part) {
+  for (const operation of operations) {
     const { f, input, output, outcome } = operation;
     const isReadAtOffset = f === "read" && outcome === "ok" && input !== null;
     if (!isReadAtOffset || (output ?? null) === null) continue;
@@ -87,9 +91,9 @@ export function entriesAtFirst(part: readonly Operation[], isTimed: boolean): Be
   }
 
   const countOf = (operation: Operation): Count => countIn(operation, appendOffsets);
-  if (part.every((operation) => countOf(operation).found === undefined)) return { values: [minLength], isAll };
+  if (operations.every((operation) => countOf(operation).found === undefined)) return { values: [minLength], isAll };
 
-  const starts = startsOf(part, countOf, isTimed);
+  const starts = startsOf(operations, countOf, isTimed);
   const values = starts.values.filter((start) => (start as Whole) >= minLength);
   return { values: values.length > 0 ? values : [minLength], isAll: starts.isAll };
 }

@@ -1,7 +1,9 @@
 /**
  * Infers a container's unknown initial contents: the values that were removed or seen, but never inserted. If a queue
- * returns 7 before any enqueue of 7 can have happened, it started with a 7. `isAll` in the result says whether the
- * candidates are exhaustive.
+ * returns 7 before any enqueue of 7 can have happened, it started with a 7.
+ *
+ * The result lists candidates for the initial contents, and `isAll` says whether that list is exhaustive. `isTimed`
+ * means that the real-time order of operations counts, as it does for linearizability.
  */
 import { before } from "../fast/begun.ts";
 import type { FastWay } from "../fast/way.ts";
@@ -19,15 +21,19 @@ export interface Container {
   readonly isOrdered: boolean;
 }
 
-/** The possible initial contents. It assumes that no client inserts a value that is still there from the start. */
+/**
+ * `operations` are those on one container. It assumes that no client inserts a value that is still there from the
+ * start.
+ */
 export function thereAtFirst(
-  part: readonly Operation[],
+  operations: readonly Operation[],
   { put, fast, isOrdered }: Container,
   isTimed: boolean,
 ): Beginnings {
-  const initialValues = initialValuesIn(part, put, isTimed);
+  const initialValues = initialValuesIn(operations, put, isTimed);
   const values = initialValues.flatMap(({ value, removals, peeks }) => {
-    // A peek that follows every removal saw one more copy.
+    // Each removal took one initial copy of the value. A peek after all the removals proves that there was one
+    // more.
     const hasExtraCopy = peeks.some((peek) => removals.every((removal) => !mayPrecede(peek, removal, isTimed)));
     return Array<unknown>(removals.length + (hasExtraCopy ? 1 : 0)).fill(value);
   });
@@ -36,18 +42,19 @@ export function thereAtFirst(
   if (values.length < 2 || !isOrdered) return { values: [values], isAll: isCountExact };
 
   // Concurrent removals do not reveal the initial order, so any order that explains the history will do.
-  // `before` makes up inserts that ended before the history began. With `false` they are concurrent, so the fast
-  // checker chooses their order.
-  const puts = before(
+  // `before` makes up inserts that ended before the history began. Its last argument, `false`, makes them
+  // concurrent with each other, so the fast checker is free to choose their order.
+  const inserts = before(
     values.map((input) => ({ f: put, input })),
-    part[0]!.key,
+    operations[0]!.key,
     false,
   );
-  const outcome = fast.judge([...puts, ...part]);
+  const outcome = fast.judge([...inserts, ...operations]);
   if (outcome.verdict === "pass") {
-    const initialPuts = outcome.order().filter((operation) => puts.includes(operation));
-    return { values: [initialPuts.map(({ input }) => input)], isAll: true };
+    const initialInserts = outcome.order().filter((operation) => inserts.includes(operation));
+    return { values: [initialInserts.map(({ input }) => input)], isAll: true };
   }
+  // The fast checker has ruled out every order, so any one will do to show the failure.
   if (outcome.verdict === "fail" && isTimed) return { values: [values], isAll: isCountExact };
   return values.length > MAX_PERMUTED
     ? { values: [values], isAll: false }
@@ -63,15 +70,15 @@ interface InitialValue {
   readonly peeks: Operation[];
 }
 
-function initialValuesIn(part: readonly Operation[], put: string, isTimed: boolean): readonly InitialValue[] {
-  const puts = byInput(part, put);
+function initialValuesIn(operations: readonly Operation[], put: string, isTimed: boolean): readonly InitialValue[] {
+  const inserts = byInput(operations, put);
   const found = new Map<string, InitialValue>();
-  const byCompletion = part.toSorted((a, b) => (a.returned === b.returned ? 0 : a.returned - b.returned));
+  const byCompletion = operations.toSorted((a, b) => (a.returned === b.returned ? 0 : a.returned - b.returned));
   for (const operation of byCompletion) {
     const { f, output, outcome } = operation;
     if (f === put || outcome !== "ok" || (output ?? null) === null) continue;
     const text = valueText(output);
-    const mayHaveBeenInserted = puts.get(text)?.some((insert) => mayPrecede(insert, operation, isTimed)) === true;
+    const mayHaveBeenInserted = inserts.get(text)?.some((insert) => mayPrecede(insert, operation, isTimed)) === true;
     if (mayHaveBeenInserted) continue;
 
     const initial = found.get(text) ?? { value: output, removals: [], peeks: [] };

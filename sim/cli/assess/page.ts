@@ -2,9 +2,9 @@
  * The HTML page of an assessment: a table with a row for each fault, and a column for each kind of harm and for each
  * remedy that helped. A row links to its replay, in a viewer that is written beside the page.
  *
- * A remedy is a change of settings that is tried on the same faults. A guarded row decides the exit code. A row's
- * figures are ranges `[least, most]` over its runs. `markup` is a template tag that escapes its values, and leaves
- * out `false`.
+ * A remedy is a change of settings that is tried on the same faults. The exit code depends only on the rows with
+ * `isGuarded`, so only those show a verdict. A row's figures are ranges `[least, most]` over its runs, so `[1]` is
+ * the worst. `markup` is a template tag that escapes its values, and leaves out `false`.
  */
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
@@ -61,7 +61,14 @@ function linkerFor(viewer: string | undefined): Linker {
 const withCode = (text: string): Content =>
   text.split("`").map((part, index) => (index % 2 ? markup`<code>${part}</code>` : part));
 
-/** A sort key: first a failed guard, then whether the fault is modelled, the extent of the loss, and the outage. */
+/**
+ * A sort key, whose numbers are compared in order. Higher is more severe:
+ * 1. a guarded row has failed;
+ * 2. the fault is modelled;
+ * 3. writes are lost from the start of the run, or since the last save, and then how many;
+ * 4. how the outage ends: by itself, at the repair, or never;
+ * 5. the longest time without a successful write.
+ */
 function severityOf({ isGuarded, verdict, notModelled, lost, writes, recovery }: AssessedRow): number[] {
   const hasFailed = Number(isGuarded && verdict === "fail");
   const loss = [Number(lost?.isFromStart ?? 0), Number(lost?.sinceSaveNs !== undefined), lost?.count[1] ?? 0];
@@ -123,6 +130,7 @@ function remedyOf(remedy: AssessedRemedy, assessment: Assessment, index: number)
 
 function factsOf(assessment: Assessment): Content {
   const items = words.factRows(assessment).map(([name, mark, value], index) => {
+    // `readAt` is where the fact was read from. A fact without it is only assumed.
     const chip = markup`<span class="chip${!assessment.facts![index]!.readAt && " is-unknown"}">${mark}</span>`;
     return markup`<dt class="dim">${name}</dt><dd>${chip}</dd><dd>${value}</dd>`;
   });
@@ -140,11 +148,13 @@ export function pageOf(assessment: Assessment, viewer: string | undefined): stri
     assessment.remedies.filter(words.hasGain).map((remedy, index) => remedyOf(remedy, assessment, index)),
     paragraphs([words.withoutGainText(assessment) ?? []].flat()),
   ];
-  const compares = viewer && " A change in the table opens the worst runs without and with the remedy, side by side.";
+  const comparisonNote =
+    viewer && " A change in the table opens the worst runs without and with the remedy, side by side.";
 
   const { verdict, clusterScenario } = assessment;
-  const isQualified = !words.isClean(assessment) || assessment.rows.some(({ lost }) => lost?.count[1]);
-  const tone = verdict === "pass" && isQualified ? "unknown" : verdict;
+  const hasReservations = !words.isClean(assessment) || assessment.rows.some(({ lost }) => lost?.count[1]);
+  // A pass with reservations, such as lost writes, gets the colour of "unknown".
+  const tone = verdict === "pass" && hasReservations ? "unknown" : verdict;
   const markdown = new Html(words.markdownOf(assessment).replaceAll("&", "&amp;").replaceAll("<", "&lt;"));
 
   const body = markup`<h1>${words.titleOf(assessment)}</h1>${factsOf(assessment)}
@@ -155,7 +165,7 @@ ${tableOf(assessment, link)}
 <textarea id="markdown" aria-label="The table as Markdown" rows="8" cols="40" readonly hidden>${markdown}</textarea>
 ${paragraphs(words.rowNotes(assessment))}${paragraphs([words.GUARDED, ...words.legendOf(assessment)], "dim")}
 ${section("Violations", findings)}
-${section("Remedies", remedies, `Each was tried by itself, and an empty cell means no clear change.${compares ?? ""}`)}
+${section("Remedies", remedies, `Each was tried by itself, and an empty cell means no clear change.${comparisonNote ?? ""}`)}
 ${section("Notes", paragraphs(assessment.remarks.map((remark) => words.remarkText(assessment, remark))))}
 ${section("This cluster as a scenario", clusterScenario && markup`<pre>${clusterScenario}</pre>`)}
 <script>${new Html(COPY)}</script>`;

@@ -1,6 +1,10 @@
 /**
- * `splitbrain describe`: the reference for anything that has a name. It looks for a protocol module or an entry of the
- * catalogue, then for a protocol's command, and last for a topic of the manual.
+ * `splitbrain describe`: the reference for anything that has a name. It tries, in this order: a user's protocol
+ * module or an entry of the catalogue (the index of all protocols, options, faults and so on), a protocol's
+ * command, and a topic of the manual.
+ *
+ * "Topic" has two meanings here. The argument `topic` selects a section or item of a protocol, as in `describe raft
+ * options`. A `Topic` is a short answer with a link to a page of the manual.
  */
 import type { Command } from "../command.ts";
 import { options } from "../command.ts";
@@ -64,10 +68,10 @@ export const describeCommand: Command = {
     }
 
     if (found.matches.length === 0) {
-      const advice = kind === undefined ? findTopic(name) : undefined;
-      if (advice === undefined) throw unknownName(entries, name, kind);
-      const json = { version: 1, name, matches: [], summary: advice.summary, page: advice.page };
-      terminal.print(args.flag("json") ? JSON.stringify(json, null, 2) : formatTopic(advice, terminal));
+      const manualTopic = kind === undefined ? findTopic(name) : undefined;
+      if (manualTopic === undefined) throw unknownName(entries, name, kind);
+      const json = { version: 1, name, matches: [], summary: manualTopic.summary, page: manualTopic.page };
+      terminal.print(args.flag("json") ? JSON.stringify(json, null, 2) : formatTopic(manualTopic, terminal));
       return exitCodes.pass;
     }
 
@@ -75,6 +79,7 @@ export const describeCommand: Command = {
     const matches = selected === undefined ? found.matches : [selected];
     const { formatEntry, formatIndex, formatSections, formatSummary } = await import("../describe/print.ts");
     const format = (entry: Entry): string => {
+      // If a protocol matches, it is summarized, and any other match gets only one line.
       if (args.flag("long") || ofKind(matches, "protocol").length === 0) return formatEntry(entry, terminal);
       if (entry.kind !== "protocol") return formatIndex([entry], terminal);
       return formatSummary(entry, isModule ? name : entry.name, terminal);
@@ -101,7 +106,7 @@ function nameAndTopic(
   return isKnownPhrase ? [phrase] : [name, topic];
 }
 
-/** A scenario writes a protocol's command as it does a fault. Each entry is reduced to the items of that name. */
+/** The protocols that have a command of this name, each reduced to the items of that name. */
 const protocolsWithCommand = (entries: readonly Entry[], name: string): ProtocolEntry[] =>
   ofKind(entries, "protocol")
     .filter(({ commands }) => commands.some((command) => normalized(command.name) === normalized(name)))
@@ -119,11 +124,11 @@ const formatTopic = ({ summary, page }: Topic, { columns }: Terminal): string =>
 
 /** The one protocol that a name refers to, directly or as a real system. */
 function protocolOf(name: string, { matches }: Found): ProtocolEntry {
-  const modelled = ofKind(matches, "system").flatMap(({ protocols }) => protocols.map((model) => model.name));
+  const modellingProtocols = ofKind(matches, "system").flatMap(({ protocols }) => protocols.map((model) => model.name));
   const protocols =
-    modelled.length === 0
+    modellingProtocols.length === 0
       ? ofKind(matches, "protocol")
-      : ofKind(readCatalogue().entries, "protocol").filter((entry) => modelled.includes(entry.name));
+      : ofKind(readCatalogue().entries, "protocol").filter((entry) => modellingProtocols.includes(entry.name));
 
   const [protocol, ...others] = protocols;
   if (protocol === undefined) {
@@ -199,6 +204,7 @@ async function moduleEntry(name: string, topic: string | undefined): Promise<Ent
   const { protocol } = await loadProtocolModule({ name, folder: process.cwd(), complain });
   if (topic !== "state") return protocolEntry(protocol);
 
+  // A user's state has no declared type in the catalogue, so its fields are observed in a short run.
   const { observedState } = await import("../describe/observed-state.ts");
   return { ...protocolEntry(protocol), state: observedState(protocol) };
 }

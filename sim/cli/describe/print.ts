@@ -1,6 +1,7 @@
 /**
- * Prints entries of the reference in a terminal. An entry is a heading followed by blocks: tables of labelled facts, and
- * titled sections. An empty block is "", and is left out.
+ * Prints the output of `splitbrain describe`. An *entry* is the reference for one thing, such as a protocol, a
+ * fault or a metric. It is printed as a heading followed by blocks: tables of labelled facts, and titled sections.
+ * An empty block is "", and is left out.
  */
 import { flowText } from "../../scenario/reading/written.ts";
 import { faultFacts } from "../../reference/fault-reference.ts";
@@ -24,7 +25,7 @@ type Style = Pick<Terminal, "columns" | "paint">;
 const MOST_EXAMPLES = 5;
 /** A protocol's reference is summarized if it has more lines than this. */
 const SCREEN_LINES = 40;
-/** The width of the labels in a summary, and of the count that ends a row. */
+/** In a summary: the width reserved for a row's label, and for the "and 12 more" at its end. */
 const LABEL_COLUMNS = 16;
 const COUNT_COLUMNS = 28;
 
@@ -42,11 +43,12 @@ export function formatSummary(entry: ProtocolEntry, name: string, style: Style):
   // Each section gets about two lines.
   const room = 2 * (style.columns - LABEL_COLUMNS) - COUNT_COLUMNS;
   const rows = sections.flatMap((title) => {
+    // A real system's name for an option is an alias if a scenario may write it, and otherwise only a counterpart.
     const aliases = (isAccepted: boolean): string => firstNames(Object.keys(aliasesIn(entry, isAccepted)), room);
     if (title === "aliases") {
       return [
-        [title, aliases(true)],
-        ["counterparts", aliases(false)],
+        [title, aliases(/* isAccepted */ true)],
+        ["counterparts", aliases(/* isAccepted */ false)],
       ];
     }
     if (title === "guarantees") return [[title, pairs(entry.guarantees).join(", ")]];
@@ -69,7 +71,7 @@ export function formatSummary(entry: ProtocolEntry, name: string, style: Style):
   ]);
 }
 
-/** The sections alone, for an entry that `selectTopic` has reduced. */
+/** Prints an entry without its heading. `selectTopic` has reduced the entry to what the user asked about. */
 export const formatSections = (entry: ProtocolEntry, style: Style): string =>
   joinBlocks(protocolSections(entry, style));
 
@@ -178,7 +180,7 @@ function protocolSections(entry: ProtocolEntry, style: Style): string[] {
   ];
 }
 
-/** Without a declared `type`, the fields were observed in a short run. */
+/** The fields of a node's state. If the protocol declares no `type` for it, they were observed in a short run. */
 function stateSections({ type, fields, records }: StateType, style: Style): string[] {
   const fieldSection = (title: string, members: readonly StateField[]): string =>
     settingSection(
@@ -245,6 +247,7 @@ function scenarioBody(
   ];
 }
 
+/** Each entry as `key: value`, in YAML's flow style. */
 const pairs = (record: object): string[] => Object.entries(record).map(([key, value]) => `${key}: ${flowText(value)}`);
 const withoutBackticks = (type: string): string => type.replaceAll("`", "");
 

@@ -27,7 +27,11 @@ import { UsageError } from "../exit.ts";
 import type { FigureOptions } from "./figure-options.ts";
 import { isAsyncNode } from "../../guests/common/guest.ts";
 
-/** How one write spread among the replicas: the write that explains a violated `converged`, or else a run's only write. */
+/**
+ * A diagram of how one write propagated among the replicas, to go below the figure. It shows the write that
+ * explains a failed `converged` check, or else the run's only write. Undefined if there is neither, or the run was
+ * on real hosts.
+ */
 function mainSpread(trace: Trace, scenario: Scenario, result: RunResult, figure: RunFigure): Mechanism | undefined {
   const writes = figure.unsampled.filter(({ name }) => name !== "read");
   const onlyWrite = writes.length === 1 ? ({ type: "write", event: writes[0]!.endEvent } as const) : undefined;
@@ -47,14 +51,15 @@ export function* figureChunks(trace: Trace, scenario: Scenario | undefined, opti
   const result = (upgradedResult(trace.footer.result) ?? undefined) as RunResult | undefined;
   const counterexample = (level: string): number[] => counterexampleIn(trace, level);
 
-  // A story is the list of steps that explain a failure.
-  // A sequence diagram needs the failure's story. If the trace lacks it, a rerun finds it.
-  const stored = trace.footer.story as FailureStory | undefined;
+  // A sequence diagram needs the failure's story, which is the list of steps that explain it. If the trace has
+  // none, or the run postponed that analysis (`isDeferred`), the scenario is rerun.
+  const storedStory = trace.footer.story as FailureStory | undefined;
   const showsFailureStory = options.isSequence && result?.services === undefined;
-  const needsRerun = showsFailureStory && (stored === undefined || stored.isDeferred);
+  const needsRerun = showsFailureStory && (storedStory === undefined || storedStory.isDeferred);
   const canRerun = scenario !== undefined && result !== undefined && !isAsyncNode(scenario.protocol);
   const explanation = needsRerun && canRerun ? deferredStory(scenario, result) : undefined;
 
+  // Functions that look up facts in the history of writes. They repeat the run if that is needed.
   const finders = scenario && result && findersFor(scenario, trace, result);
   const summary =
     result && trace.footer.complete

@@ -3,9 +3,12 @@
  * Text that is too long is shortened by naming fewer items, as in "faults (crash, pause and 3 more)".
  *
  * `briefReport` puts together the verdict, what was simulated, "Checked", "Partly checked", "Not tested" and the
- * summary. Walks are short random schedules, and additional runs are those besides each seed's own. `acted` counts
- * how often a mutant's code took effect. For services, a statement is a database statement, which a fault may
- * interrupt.
+ * summary. A *gap* is one entry of the last two.
+ *
+ * - Walks are short random schedules, and additional runs are those besides each seed's usual one.
+ * - The bare search tests a CRDT's updates and merges without a network.
+ * - `acted` counts how often a mutant's code took effect.
+ * - `protocol === SERVICES` marks a test of real services. A fault may interrupt one of their database statements.
  */
 import { neverChecked } from "../../campaign/tally/gaps.ts";
 import type { Operations } from "../../campaign/jobs/job.ts";
@@ -19,7 +22,7 @@ import type { HuntResult } from "../../app/hunt/result.ts";
 import { cpuText } from "../../platform/cpu-time.node.ts";
 
 const MAX_LINES = 10;
-/** Warnings are never cut, and do not take the last lines of "Not tested". */
+/** "Not tested" gets at least this many lines, even if the text above it has used up `MAX_LINES`. */
 const MIN_UNTESTED_LINES = 3;
 const MAX_PARTLY_LINES = 3;
 
@@ -72,7 +75,7 @@ export const additionalRunsIn = ({ searches = {} }: Pick<HuntResult, "searches">
 /** What the test of `services`, the bare search of a CRDT, or the other searches examined. */
 export function testEvidence(operations: Partial<Operations> = {}, additionalRuns = 0): string[] {
   const { invoked = 0, assertions = 0, faultsDuringCalls, bareUpdates, bareMerges = 0, walks } = operations;
-  const taken = [
+  const extraRuns = [
     ...(walks === undefined ? [] : [countOf(walks, "walk")]),
     ...(additionalRuns === 0 ? [] : [countOf(additionalRuns, "additional run")]),
   ];
@@ -84,7 +87,7 @@ export function testEvidence(operations: Partial<Operations> = {}, additionalRun
   }
   if (hasCalls) sentences.push(`${countOf(faultsDuringCalls, "fault")} coincided with a call.`);
   if (assertions !== 0) sentences.push(`${countOf(assertions, "assertion")} held.`);
-  if (taken.length > 0) sentences.push(`Took ${taken.join(" and ")}.`);
+  if (extraRuns.length > 0) sentences.push(`Took ${extraRuns.join(" and ")}.`);
   return sentences;
 }
 
@@ -98,8 +101,9 @@ export function checkedText({ expected = [], checked, runs, remarks = [], checkG
     return `${name} (in ${formatCount(count)} of ${countOf(runs, "run")}; the rest had no fault, or could not show a recovery)`;
   };
 
-  const vacuous = neverChecked({ checkGaps }).filter(({ isInvariant, hook }) => !isInvariant && hook === undefined);
-  const names = expected.filter((name) => !vacuous.some((gap) => gap.name === name));
+  // A check that was expected, but that no run actually made, must not be listed as checked.
+  const neverMade = neverChecked({ checkGaps }).filter(({ isInvariant, hook }) => !isInvariant && hook === undefined);
+  const names = expected.filter((name) => !neverMade.some((gap) => gap.name === name));
   return names.map((name) => withRuns(name, checked?.[name])).join(", ");
 }
 
@@ -144,7 +148,10 @@ function listedGap(noun: string, items: readonly string[]): UntestedText[] {
 const countedGap = (noun: string, count: number, qualifier: string): UntestedText[] =>
   count === 0 ? [] : [() => `${countOf(count, noun)} ${qualifier}`];
 
-/** Generated runs check only what the protocol declares. */
+/**
+ * Which of "consistency" and "progress" the protocol declares no guarantee for. Generated runs then do not check
+ * it.
+ */
 function undeclaredGuarantees({ protocol, checked, operations }: HuntResult, skipped: readonly string[]): string[] {
   if (operations?.bareUpdates !== undefined) return [];
   if (checked === undefined || protocol === SERVICES || (operations?.invoked ?? 0) === 0) return [];
@@ -154,15 +161,19 @@ function undeclaredGuarantees({ protocol, checked, operations }: HuntResult, ski
   return [...(hasSafety ? [] : ["consistency"]), ...(known.includes("progress") ? [] : ["progress"])];
 }
 
-/** The names of a module's own conditions mean something to its author. Those of a bundled protocol do not. */
+/**
+ * The `sometimes` conditions that no run reached. Those that the user wrote, in a module or in the scenario, are
+ * named. A bundled protocol's names mean nothing to the user, so they are only counted.
+ */
 function unreachedGaps({ protocol, neverReached, sometimesNeverReached = [] }: HuntResult): UntestedText[] {
+  // A user's protocol is given by its path.
   const isUserModule = /[./]/.test(protocol);
   const named = isUserModule ? neverReached : sometimesNeverReached;
   const others = neverReached.filter((name) => !named.includes(name)).length;
   return [...listedGap("unreached condition", named), ...countedGap("rare condition", others, "that no run reached")];
 }
 
-/** The statements that no fault interrupted before their effect, or none after it. */
+/** Each statement should be interrupted both `before` and `after` it takes effect. This lists those that were not. */
 function uninterruptedStatements({ statements = [] }: HuntResult): string[] {
   return statements.flatMap(({ service, statement, before, after }) => {
     if (before > 0 && after > 0) return [];
@@ -180,7 +191,7 @@ function gapsOf(result: HuntResult): UntestedText[] {
     untested.find(({ dimension }) => dimension === wanted)?.items ?? [];
   const skipped = [...new Set([...notAsked.map(({ name }) => name), ...leftOut, ...itemsOf("guarantees")])];
 
-  // Checks and timers are named even if there is no room.
+  // Up to three skipped checks are named even if there is no room. The timers also ignore `maxNamed`.
   const leastNamed = Math.min(skipped.length, 3);
   const skippedGaps = listedGap("skipped check", skipped).map(
     (gap): UntestedText =>

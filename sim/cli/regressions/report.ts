@@ -2,6 +2,9 @@
  * The report of `splitbrain regressions`. A kept failure is a scenario that once failed, and that `keep` saved as a
  * test. Its first attempt is the file as it is. The others are variations, with another seed and with shifted
  * faults, which test whether the bug is fixed or has only moved.
+ *
+ * A *remark* is a note on a run besides its verdict, such as "this invariant examined nothing". A serious one is a
+ * reservation, which qualifies a pass.
  */
 import type { Finding } from "../../campaign/jobs/job.ts";
 import { RunTally, type RemarkOfRuns } from "../../campaign/tally/tally.ts";
@@ -17,7 +20,7 @@ import { programName, shellQuoted } from "../../platform/program.ts";
 
 export interface Attempt {
   readonly seed: number;
-  /** How much later its faults started than those of the kept file. */
+  /** How much later its faults started than those of the kept file. Negative if earlier. */
   readonly shiftNs: number;
   readonly verdict: VerdictKind;
   /** Why it did not pass. */
@@ -55,32 +58,34 @@ function remarksIn({ attempts }: Kept): RemarkOfRuns[] {
   const runs = attempts.map((attempt) => ({ ...attempt, kind: attempt.verdict }));
   const counted = new RunTally(runs).remarks;
 
-  // Variations do not report what an invariant examined, so they refute no doubt about the file as it was kept.
+  // The tally may drop a remark that other runs do not share. Variations do not report what an invariant examined,
+  // so their silence proves nothing, and the first attempt's remarks are all kept.
   const known = new Set(counted.map(remarkKey));
-  const doubts = new RunTally(runs.slice(0, 1)).remarks.filter((remark) => !known.has(remarkKey(remark)));
-  return [...counted, ...doubts];
+  const originalOnly = new RunTally(runs.slice(0, 1)).remarks.filter((remark) => !known.has(remarkKey(remark)));
+  return [...counted, ...originalOnly];
 }
 
 const VERDICT_MARKS = { pass: "✓", fail: "✗", unknown: "?" };
 
-function triedText(others: readonly Attempt[]): string {
-  const passed = others.filter(({ verdict }) => verdict === "pass");
-  if (others.length === 0) return "It passes as it was kept. No variation was tried.";
+/** The sentence for a kept failure that passes. */
+function triedText(variations: readonly Attempt[]): string {
+  const passed = variations.filter(({ verdict }) => verdict === "pass");
+  if (variations.length === 0) return "It passes as it was kept. No variation was tried.";
   const mostNs = Math.max(0, ...passed.map(({ shiftNs }) => Math.abs(shiftNs)));
   const moved = mostNs === 0 ? "" : `, and faults moved by up to ${formatDuration(mostNs)}`;
-  const undecided = others.length - passed.length;
+  const undecided = variations.length - passed.length;
   const rest = undecided === 0 ? "" : ` ${countOf(undecided, "variation")} had no verdict.`;
   return `It passes as it was kept, and with ${countOf(passed.length, "other seed")}${moved}.${rest}`;
 }
 
 function sentencesOf(kept: Kept): string[] {
   const { verdict, attempts } = kept;
-  const [first, ...others] = attempts as [Attempt, ...Attempt[]];
+  const [first, ...variations] = attempts as [Attempt, ...Attempt[]];
   const reservation = reservationOf(remarksIn(kept));
-  if (verdict === "pass") return [triedText(others), ...(reservation ? [`But ${reservation}`] : [])];
-  if (verdict === "unknown" || others.length === 0) return [first.detail ?? ""];
+  if (verdict === "pass") return [triedText(variations), ...(reservation ? [`But ${reservation}`] : [])];
+  if (verdict === "unknown" || variations.length === 0) return [first.detail ?? ""];
   // The attempts end at the first variation that fails.
-  const { seed, shiftNs, detail = "" } = others.at(-1) as Attempt;
+  const { seed, shiftNs, detail = "" } = variations.at(-1) as Attempt;
   const moved = ` and its faults ${formatDuration(Math.abs(shiftNs))} ${shiftNs < 0 ? "earlier" : "later"}`;
   return [`It does not fail as it was kept, but fails with seed ${seed}${shiftNs === 0 ? "" : moved}.`, detail];
 }
@@ -104,7 +109,7 @@ export function summaryLine(failures: readonly Kept[]): string {
   const total = countOf(failures.length, "kept failure");
   if (failed !== 0) return `FAIL: ${failed} of ${total} occurred again`;
   if (unknown !== 0) return `UNKNOWN: ${unknown} of ${total} had no verdict`;
-  const qualified = failures.filter((kept) => remarksIn(kept).some(isInVerdictLine)).length;
+  const withReservations = failures.filter((kept) => remarksIn(kept).some(isInVerdictLine)).length;
   const runs = countOf(failures.flatMap(({ attempts }) => attempts).length, "run");
-  return `PASS${qualified === 0 ? "" : `, but ${qualified} qualified`}: no failure in ${runs} of ${total}`;
+  return `PASS${withReservations === 0 ? "" : `, but ${withReservations} qualified`}: no failure in ${runs} of ${total}`;
 }

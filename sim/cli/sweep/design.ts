@@ -1,7 +1,10 @@
 /**
- * The terminal report of a search for a design: the answer, and one ranked table. A row is one design. `objective`
- * is what ranks them, and `against` is a second figure. A row's `standing` is its group, such as best, behind or
- * missed.
+ * The terminal report of a design search, which compares candidate configurations: the answer, and one ranked
+ * table.
+ *
+ * A row is one design. `objective` is the metric that ranks them, and `against` is a second metric shown beside it.
+ * `survive` is set if the designs are also tested under failures. A row's `standing` is its group, such as "best",
+ * "tied" (with the best), "behind", or "missed" (it missed a constraint).
  */
 import type { DesignSweep } from "../../campaign/design/design.ts";
 import { LEADING_CELLS } from "../../campaign/design/race.ts";
@@ -21,6 +24,7 @@ const ROWS_PER_GROUP = 5;
 /** A wider label goes in the last column, which wraps. */
 const WIDEST_LABEL = 30;
 
+/** The scenario's question (`asks`), if it has one, then the answer in bold, then the details. */
 export function answerSection(plan: DesignSweep, ranking: Ranking, { paint, columns }: Style): string {
   const [answer = "", ...details] = answerOf(plan, ranking);
   const lines = [plan.design.asks ?? "", answer, details.join(" ")].map((text) => wrap(text, columns));
@@ -30,6 +34,7 @@ export function answerSection(plan: DesignSweep, ranking: Ranking, { paint, colu
 /** A long table keeps its leading rows, and the first few of each standing. The rows are sorted by standing. */
 function shownRows({ rows }: Ranking): readonly RankedCell[] {
   if (rows.length <= MOST_ROWS) return rows;
+  // A row is among the first of its group if the row `ROWS_PER_GROUP` above it belongs to another.
   return rows.filter(({ standing }, at) => at < LEADING_CELLS || rows[at - ROWS_PER_GROUP]!.standing !== standing);
 }
 
@@ -51,17 +56,17 @@ export function rankingSection(plan: DesignSweep, ranking: Ranking, { paint, col
     [true, "seeds", ({ runs }) => formatCount(runs.length)],
   ];
 
-  const used = tableColumns.filter(([isShown]) => isShown);
-  const titles = [...used.map(([, title]) => title), hasShortLabels ? "result" : "design and result"];
+  const visibleColumns = tableColumns.filter(([isShown]) => isShown);
+  const titles = [...visibleColumns.map(([, title]) => title), hasShortLabels ? "result" : "design and result"];
   const rows = shown.map((row) => [
-    ...used.map(([, , text]) => text(row)),
+    ...visibleColumns.map(([, , text]) => text(row)),
     `${hasShortLabels ? "" : `${row.label}: `}${reasonOf(plan, ranking, row)}`,
   ]);
 
   const [heading = "", ...lines] = fitRows([titles, ...rows], columns);
   const hidden = ranking.rows.length - shown.length;
-  const rest = hidden > 0 ? [`The page and the JSON result rank ${countOf(hidden, "more design")}.`] : [];
-  const method = wrap([...rest, ...methodOf(plan, ranking)].join(" "), columns - 2, "  ");
+  const omissionNote = hidden > 0 ? [`The page and the JSON result rank ${countOf(hidden, "more design")}.`] : [];
+  const method = wrap([...omissionNote, ...methodOf(plan, ranking)].join(" "), columns - 2, "  ");
   return [paint.bold(paint.cyan("Ranking")), paint.dim(heading), ...lines, `  ${paint.dim(method)}`].join("\n");
 }
 

@@ -1,7 +1,10 @@
 /**
  * Rebuilds a sweep's report from its journal alone. Nothing is run, so the journal of any release opens.
- * A cell is one combination of the swept values. Run number `round * cells.length + cell` is that cell's run with the
- * round's seed.
+ * The journal is the file in which a sweep records the outcome of each run. A cell is one combination of the swept
+ * values, and a round runs every cell with one seed, so a run's number is `round * cells.length + cell`.
+ *
+ * A design search (`design`) is a sweep whose cells are candidate configurations. It runs several `variants` of
+ * each cell and seed, such as the healthy cluster and the loss of some nodes.
  */
 import { join } from "node:path";
 import { Tally } from "../../campaign/hunt/tally.ts";
@@ -38,7 +41,7 @@ export function reportStoredSweep({ name, journal }: FoundShard, settings: Setti
   const isInterrupted = !journal.isEnded || journal.damaged.length > 0;
   const campaign = { report: reportOf(journal, planned.sweep), isInterrupted, elapsedMs: journal.elapsedMs };
 
-  // The sweep's own files also have its comparison with a reference, so they are not overwritten.
+  // The suffix keeps the original sweep's files, which also have a comparison with a reference that these lack.
   const base = join(folder, `${stemOf(name)}-seed${journal.header.firstSeed}.recorded`);
   prepareFolder(folder, { isShared: planned.protocol !== SERVICES });
   const files = { table: `${base}.csv`, result: `${base}.json`, ...writeFigure(planned, campaign.report, base) };
@@ -73,13 +76,14 @@ function sweepSubject({ header, outcomes }: Journal): SweepSubject {
   const optional = isEveryMetricOptional ? measure : [];
 
   const seeds = Math.ceil(runs / cells.length / (design?.variants ?? 1));
-  // A search may have been resumed with more seeds. The first ones select a design, and the last ones are fresh.
+  // A search selects the best design with its first seeds, and confirms it with fresh ones. It may have been
+  // resumed with more seeds than the header says, so the number of the former is derived from the recorded runs.
   const selectsDesign = design?.chooses && cells.length > 1;
-  const selecting = selectsDesign ? Math.min(seeds - LEAST_FRESH_SEEDS, seeds >> 1) : seeds;
-  const repeat = Math.max(header.repeat ?? 0, selecting);
+  const selectionSeeds = selectsDesign ? Math.min(seeds - LEAST_FRESH_SEEDS, seeds >> 1) : seeds;
+  const repeat = Math.max(header.repeat ?? 0, selectionSeeds);
 
-  const added = header.plan.alsoMeasure?.map(metricOf);
-  const sweep = { cells, repeat, firstSeed: header.firstSeed, measure, optional, added, design };
+  const extraMetrics = header.plan.alsoMeasure?.map(metricOf);
+  const sweep = { cells, repeat, firstSeed: header.firstSeed, measure, optional, added: extraMetrics, design };
   const protocol = protocolsOf(cells, header);
   return { scenario: subjectOf(header), sweep, protocol, reference: undefined, published: undefined, guarantees: [] };
 }

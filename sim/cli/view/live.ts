@@ -1,6 +1,7 @@
 /**
  * Prepares `view --live`, in which a cluster runs in the browser. The command's argument names protocols, modules or a
- * scenario. Their setups go into the page's URL fragment, and the user's modules are served to the page.
+ * scenario, and several are shown side by side. Each becomes a `Setup`: the part of a scenario that a live cluster
+ * uses. The setups go into the page's URL fragment, and the user's modules are served to the page.
  */
 import { existsSync, statSync } from "node:fs";
 import { protocols } from "../../../protocols/index.ts";
@@ -40,7 +41,7 @@ export async function liveOf(args: Args, inputs = new Inputs()): Promise<Live> {
 /** Updates `live.served` after each save. A save with an error keeps the earlier modules. */
 export async function reloadOnSave(live: Live, args: Args, terminal: Terminal, stop: AbortSignal): Promise<void> {
   while ((await nextChange(live.inputs, stop)) !== undefined) {
-    // Watch the same files again, from their present state.
+    // Keep watching the same files, even if loading fails before it reaches them.
     const inputs = new Inputs();
     for (const path of live.inputs.paths) {
       if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) inputs.add(path);
@@ -52,6 +53,7 @@ export async function reloadOnSave(live: Live, args: Args, terminal: Terminal, s
       live.served = served;
       if (fragment !== live.fragment) terminal.say("The scenario's settings have changed. Restart to use them.");
     } catch (error) {
+      // Also watch the folders, because the fix may be to create a missing file.
       inputs.addFolders();
       const problem =
         error instanceof InputError ? formatDiagnostics(error.diagnostics, { color: false }) : String(error);
@@ -67,18 +69,19 @@ async function loadAll(args: Args) {
     throw new UsageError(`--${incompatible} cannot be used with --live`, "It needs a finished run.");
   }
 
-  const what = args.text("what") ?? "raft";
-  const names = existsSync(what) ? [what] : what.split(",").map((name) => name.trim());
+  const subject = args.text("what") ?? "raft";
+  const names = existsSync(subject) ? [subject] : subject.split(",").map((name) => name.trim());
   if (names.length > MOST_SIDES) {
     throw new UsageError(`--live shows at most ${MOST_SIDES} protocols, not ${names.length}`);
   }
 
-  // `setupIn` drops the keys that a live cluster does not use.
+  // `setupIn` drops the keys that a live cluster does not use. So a key is ignored if a probe with only it comes
+  // out empty.
   const isIgnored = (path: string): boolean => Object.keys(setupIn({ [path.split(".")[0]!]: 0 })).length === 0;
-  const unused = loadOptionsOf(args).overrides.find(({ path }) => isIgnored(path));
-  if (unused !== undefined) {
+  const ignoredOverride = loadOptionsOf(args).overrides.find(({ path }) => isIgnored(path));
+  if (ignoredOverride !== undefined) {
     throw new UsageError(
-      `--set ${unused.path} has no effect with --live`,
+      `--set ${ignoredOverride.path} has no effect with --live`,
       "You start the operations and the faults yourself.",
     );
   }
@@ -125,7 +128,7 @@ function setupOf({ scenario, registry }: LoadedScenario, isAlone: boolean): Setu
   }
 
   const nodes = isAlone ? scenario.protocol.live?.nodes : undefined;
-  // As written, because a live cluster has its own default network.
+  // Use the scenario as the user wrote it, without defaults, because a live cluster has its own default network.
   const setup = setupIn({ ...(nodes !== undefined && { nodes }), ...readData(scenario.written ?? scenario.source) });
   try {
     prepare(setup, registry);

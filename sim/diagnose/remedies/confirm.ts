@@ -1,6 +1,10 @@
 /**
- * Confirms a remedy on other seeds. Any change shifts a run's timing, so one passing run shows little; and passing
- * seeds show nothing unless the unchanged scenario fails on them.
+ * Confirms a remedy (a change to the scenario that avoids its failure) with other seeds. Any change shifts a run's
+ * timing, so one passing run may be luck. A seed that passes with the change is evidence only if it fails without
+ * it.
+ *
+ * The outcome of a run with the change is "gone" (the failure did not occur), "less" (it was milder), "remains", or
+ * "unknown". `trials` has the original scenario and its failure (`trouble`).
  */
 import { cameAgain, type Remains } from "../../campaign/hunt/trouble.ts";
 import { countOf } from "../../explain/index.ts";
@@ -9,7 +13,7 @@ import { tryUnchanged, tryWithSeed } from "./reseeded.ts";
 import type { Effect, Trials } from "./trial.ts";
 
 const LEAST_SEEDS = 20;
-/** If a change made no difference, the probability that so many failures all occur without it is below 1%. */
+/** If the change had no effect, 7 failures would all land on the unchanged side with probability 1/128, below 1%. */
 const LEAST_FAILURES = 7;
 
 export const CONFIRMATION = `A change is confirmed by ${LEAST_SEEDS} or more seeds, at least ${LEAST_FAILURES} of which fail without it`;
@@ -22,7 +26,7 @@ export interface Candidate {
   readonly cost?: string;
   /** How to make the change safely. */
   readonly advice?: string;
-  /** With the explained run's seed. */
+  /** What became of the failure with this change, and the explained run's own seed. */
   readonly remains: Effect;
 }
 
@@ -40,7 +44,7 @@ export interface Remedy {
   readonly seeds: number;
   /** With how many of those the unchanged scenario fails. */
   readonly failingSeeds: number;
-  /** If an outage is explained: the length of the outages with the change, over that without it, for the run's seed. */
+  /** If the problem is an outage: its length with the change divided by its length without, for the run's own seed. */
   readonly outageRatio?: number;
 }
 
@@ -55,8 +59,9 @@ export function effectOf({ outcome, outageRatio = 1, seeds }: Remedy): Remedy["o
 }
 
 /**
- * Tries each candidate that prevented the failure with more seeds, until it fails or is confirmed. Returns a remedy for
- * every candidate. `runs` is the budget: each seed takes one run for each such candidate, and one without any change.
+ * Reruns each candidate that prevented the failure with more seeds, until the failure returns or the candidate is
+ * confirmed. Returns a remedy for every candidate. `runs` is the budget: each seed takes one run for each such
+ * candidate, and one of the unchanged scenario.
  */
 export async function confirm(
   candidates: readonly Candidate[],
@@ -79,13 +84,13 @@ export async function confirm(
   );
 
   const original = trials.loaded.scenario;
-  let unsettled = candidates.filter(({ remains }) => remains.outcome === "gone");
-  for (let seed = 1, runsLeft = runs; unsettled.length > 0 && runsLeft > unsettled.length; seed += 1) {
+  let stillTesting = candidates.filter(({ remains }) => remains.outcome === "gone");
+  for (let seed = 1, runsLeft = runs; stillTesting.length > 0 && runsLeft > stillTesting.length; seed += 1) {
     if (seed === original.world.seed) continue;
-    runsLeft -= unsettled.length + 1;
+    runsLeft -= stillTesting.length + 1;
     const unchanged = await tryUnchanged(seed, trials);
     if (unchanged === "interrupted") return unchanged;
-    for (const candidate of unsettled) {
+    for (const candidate of stillTesting) {
       const remains = await tryWithSeed(candidate.scenario, seed, trials);
       if (remains === "interrupted") return remains;
       remedies.set(
@@ -93,7 +98,7 @@ export async function confirm(
         withSeedCounted(remedies.get(candidate) as Remedy, seed, remains, cameAgain(unchanged) === true),
       );
     }
-    unsettled = unsettled.filter((candidate) => {
+    stillTesting = stillTesting.filter((candidate) => {
       const remedy = remedies.get(candidate)!;
       return remedy.outcome === "gone" && !isConfirmed(remedy);
     });

@@ -1,7 +1,10 @@
 /**
- * Wording for the steps that explain a real cluster's failure (its "account", from `account.ts`): as lines of a report,
- * and as the steps of `explain` and the replay. An operation reads `c1 → n2 (leader): write k1 = 3 ⇒ ok`. Its `f` is
- * its name, or "call" for a call of the test's `client` function.
+ * Wording for the timeline that explains a failure of a cluster of real processes. `account.ts` selects its steps,
+ * and calls the result an account. This file turns them into lines of a report, and into steps of `explain` and the
+ * replay.
+ *
+ * An operation reads `c1 → n2 (leader): write k1 = 3 ⇒ ok`. Its `f` is its name, or "call" for a call of the test's
+ * `client` function.
  */
 import { hasEffect } from "../../faults/kinds.ts";
 import { describeLostFiles } from "../disks.ts";
@@ -17,7 +20,7 @@ import type { PeerMessage } from "./peer-messages.ts";
 
 const MAX_REASON = 80;
 
-/** `write k1 = 3`, or `iteration 5 with “order-5”`. */
+/** `write k1 = 3`, or `iteration 5 with “order-5”`. `mention` is a value that the call sent and the failure names. */
 export function requestText({ f, key, input, iteration, mention }: CallStep): string {
   if (f !== "call") return describeCall(f, key, input);
 
@@ -25,12 +28,14 @@ export function requestText({ f, key, input, iteration, mention }: CallStep): st
   return mention === undefined ? call : `${call} with “${mention}”`;
 }
 
+/** The text after `⇒`. As in Jepsen, the outcome "info" means that the operation may or may not have taken effect. */
 export function outcomeText({ f, key, input, output, outcome, reason = "", acknowledgedNs }: CallStep): string {
   const why = shorten(reason.replace(/[\s\p{Cc}]+/gu, " "), MAX_REASON);
   if (outcome === "pending") return "still in progress";
   if (outcome === "info") return `outcome unknown (${why})`;
   if (outcome === "fail") return f === "call" ? `throws ${why}` : `fails: ${why}`;
 
+  // This is set if the written value appears in another step before the write is acknowledged.
   if (acknowledgedNs !== undefined) return `ok at ${formatInstant(acknowledgedNs)}`;
   if (f === "txn") return describeCall(f, key, output, true).replace("txn:", "commits");
 
@@ -67,9 +72,10 @@ function stateText(step: StateStep): string {
     return `${node} discards its ${count === 1 ? `entry ${index}` : `entries ${index} to ${index + count - 1}`}`;
   }
 
+  // The remaining type is "divergence".
   const { index, term, other } = step;
-  const theirs = other.term === term ? "a different one of that term" : `one of term ${other.term}`;
-  return `logs diverge at index ${index}: ${node} stores an entry of term ${term}, and ${other.node} has ${theirs}`;
+  const otherEntry = other.term === term ? "a different one of that term" : `one of term ${other.term}`;
+  return `logs diverge at index ${index}: ${node} stores an entry of term ${term}, and ${other.node} has ${otherEntry}`;
 }
 
 export function stepText(step: ClusterStep, { nodes }: ClusterAccount): string {
@@ -83,8 +89,8 @@ export function stepText(step: ClusterStep, { nodes }: ClusterAccount): string {
 
   if (step.type === "fault") {
     const { name, data, timeNs, untilNs = timeNs } = step;
-    const length = `${hasEffect(name, "shutdown") ? "; down" : ","} for ${formatDuration(untilNs - timeNs)}`;
-    return describeFault(name, data, nodes) + (untilNs > timeNs ? length : "");
+    const durationText = `${hasEffect(name, "shutdown") ? "; down" : ","} for ${formatDuration(untilNs - timeNs)}`;
+    return describeFault(name, data, nodes) + (untilNs > timeNs ? durationText : "");
   }
   if (step.type === "loss") return `${step.node} loses ${describeLostFiles(step.files)}`;
   if (step.type === "message") return `${step.node} → ${step.to}: ${messageText(step)} ⇒ ${arrivalText(step)}`;
@@ -124,7 +130,10 @@ export function accountLines(account: ClusterAccount): string[] {
 
 const KINDS: { readonly [type in ClusterStep["type"]]?: Step["kind"] } = { fault: "fault", faultEnd: "recovery" };
 
-/** The account as numbered steps. `failure` becomes a step of kind `harm`, unless an operation's step has its event. */
+/**
+ * The account as numbered steps, of which one is marked as the failure (`kind: "harm"`). If the failure happened at
+ * an operation's event, that operation is marked. Otherwise `failure` is inserted as a step of its own.
+ */
 export function stepsOfAccount(account: ClusterAccount, failure: Step): Steps {
   const accountSteps = account.steps.map((step): Step => {
     const { type, event, timeNs } = step;

@@ -1,11 +1,13 @@
 /**
- * The user's code around a story's most important steps, as lines of text. An excerpt is a piece of source that the
- * run stored. Passages of the excerpts are added in order of importance, each only if it still fits within the limit
- * of lines.
+ * Prints the user's source code around the most important steps of a failed test of services.
  *
- * A story is the explanation of a failed test of services (`story.ts`), and a lane is one request or job in it. An own
- * frame is a stack frame in the user's code, and a step's `helpers` counts the innermost ones in shared helper
- * functions.
+ * - The *story* (`story.ts`) is the list of steps that explain the failure. A *lane* is one request or job in it,
+ *   and an "exchange" is a step that sends a request to a server or a file.
+ * - An *own frame* is a stack frame in the user's code. A step's `helpers` counts its innermost frames that are in
+ *   shared helper functions, which are skipped.
+ * - An *excerpt* is a piece of source that the run stored, and a *passage* is a range of its lines.
+ *
+ * Passages are added in order of importance, each only if it still fits within `MAX_LINES`.
  */
 import { shorten } from "../../text/shorten.ts";
 import { isOwnFrame, type OwnFrame } from "./source.ts";
@@ -20,7 +22,7 @@ const MAX_SCRIPTS = 2;
 /** The most lines between a read and the next step that count as one decision. */
 const MAX_DECISION = 8;
 /** The most lines of a block that are shown after a read. */
-const MAX_REST = 10;
+const MAX_BLOCK_LINES = 10;
 const WIDTH = 116;
 
 interface Row {
@@ -55,7 +57,10 @@ interface Passage {
 const around = (frames: readonly OwnFrame[], context = CONTEXT): Passage[] =>
   frames.map(({ excerpt, line }) => ({ excerpt, from: line - context, to: line + context, sites: [line] }));
 
-/** The lines between a read and its lane's next step, in the function that leads to both: there the program decides. */
+/**
+ * The lines from a read to the next step of the same request, if both are close together in one function. That is
+ * where the program acts on what it read, as in `row = await get(id); if (!row) await insert(id)`.
+ */
 function decisionAfter(read: DataStep, steps: readonly DataStep[]): Passage[] {
   const next = steps.slice(steps.indexOf(read) + 1).find(({ lane }) => lane === read.lane);
   const [readStack = [], nextStack = []] = [read, next].map((step) => step?.stack?.filter(isOwnFrame).toReversed());
@@ -74,14 +79,15 @@ function decisionAfter(read: DataStep, steps: readonly DataStep[]): Passage[] {
 
 const indentOf = (text: string): number => text.length - text.trimStart().length;
 
-/** Where no step follows a read nearby, the rest of its block shows what becomes of the data. */
+/** The lines from a read to the end of its block, judged by indentation. They show what becomes of the data. */
 function restOfBlock({ excerpt, line }: OwnFrame, { excerpts }: DataStory): Passage {
   const { firstLine = line, lines = [] } = excerpts?.[excerpt ?? -1] ?? {};
-  const [frameLine = "", ...later] = lines.slice(line - firstLine, line - firstLine + 1 + MAX_REST);
+  const [frameLine = "", ...later] = lines.slice(line - firstLine, line - firstLine + 1 + MAX_BLOCK_LINES);
   const end = later.findIndex((text) => text.trim() !== "" && indentOf(text) < indentOf(frameLine));
   return { excerpt, from: line, to: line + (end < 0 ? later.length : end), sites: [line] };
 }
 
+/** An `fsync` that has no special `role` in the story. */
 const isSync = (step: DataStep): boolean =>
   step.type === "exchange" && step.protocol === "file" && step.text.startsWith("fsync ") && !step.role;
 

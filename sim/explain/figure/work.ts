@@ -1,8 +1,9 @@
 /**
- * Items of work, such as jobs, as marks of the figure. Each has an account: labelled sentences on when it was
- * accepted, how it ended, and when it was done again.
+ * Prepares items of work, such as jobs, for a run's figure. Each is presented as a `FigureOperation`, so that it is
+ * drawn like a client's operation. Its `mark` is the symbol for its outcome, and its `account` has labelled
+ * sentences on when it was accepted, how it ended, and when it was done again.
  *
- * An item is presented as a `FigureOperation`, so that it is drawn like one. `record.watch` tracks the items' statuses.
+ * `record.watch` tracks each item's status. An item is late if it completed, but took longer than `limitNs`.
  */
 import type { WorkItems, WorkMoment } from "../../metrics/work/items.ts";
 import { formatInstant } from "../../text/times.ts";
@@ -12,8 +13,8 @@ import type { FigureFacts, FigureOperation, Mark } from "./model.ts";
 const MARKS = { completed: "served", failed: "failed", canceled: "refused", lost: "lost" } as const;
 
 /**
- * The items get ids from `firstId` on, which follows the ids of all operations. Undefined if there are no items, they
- * come in batches, or their watch reports a problem.
+ * The items get ids from `firstId` on, after those of all operations. Undefined if they cannot be drawn one by one:
+ * there are none, they are counted in batches, or the protocol's events about them do not add up.
  */
 export function workOf(
   record: WorkItems,
@@ -22,7 +23,7 @@ export function workOf(
   runEndNs: number,
 ): FigureFacts["work"] {
   const { noun, limitNs } = record.watch.late();
-  const where = ({ timeNs, endpoint }: WorkMoment): string =>
+  const timeAndPlace = ({ timeNs, endpoint }: WorkMoment): string =>
     `at ${formatInstant(timeNs)}${endpoint < 0 ? "" : ` on ${endpoints[endpoint]}`}`;
 
   const items = record.items.map(({ key, accepted, ended, duplicates }, index): FigureOperation => {
@@ -34,7 +35,8 @@ export function workOf(
     let outcome: string;
     if (ended) {
       mark = MARKS[ended.outcome];
-      const when = ended.event === accepted.event ? "by then" : `${where(ended)}, after ${wait}`;
+      // An item may end in the event that accepts it, if it was done before its acknowledgement.
+      const when = ended.event === accepted.event ? "by then" : `${timeAndPlace(ended)}, after ${wait}`;
       outcome = `${ended.words} ${when}`;
     } else if (record.watch.statusOf(key) === "open") {
       mark = "pending";
@@ -51,9 +53,9 @@ export function workOf(
       ...{ name: noun, key, text: `${noun} ${key}`, client: "", fate: ended ? "served" : "inFlight", attempts: [] },
       mark,
       account: [
-        ["Accepted", where(accepted)],
+        ["Accepted", timeAndPlace(accepted)],
         ["Outcome", outcome],
-        ["Again", duplicates.slice(0, 6).map(where).join(", ")],
+        ["Again", duplicates.slice(0, 6).map(timeAndPlace).join(", ")],
       ],
     };
   });

@@ -1,9 +1,11 @@
 /**
- * Folds a repeating fault in a run's list: its first occurrence is described in full, and one line sums up the others.
- * A series is a run of occurrences that do not overlap, between two starts or ends of any other fault.
+ * Shortens a run's timeline if a fault repeats. Its first occurrence is described in full, and the entries of the
+ * others are "folded" into one line: "the crash occurs 5 more times until 30 s, with 5 leader changes".
  *
- * The list is the run's timeline, and a `Moment` is one of its entries. A disruption is a period with one kind of harm
- * to clients, such as unserved operations or stale reads. An occurrence's `did` says whether it had an effect.
+ * - A `Moment` is one entry of the timeline.
+ * - An *occurrence* is one period of a fault. Its `did` says whether it had an effect.
+ * - A *series* is consecutive occurrences that do not overlap, during which no other fault starts or ends.
+ * - A *disruption* is a period with one kind of harm to clients, such as unserved operations or stale reads.
  */
 import { groupBy } from "../../data/group-by.ts";
 import { HARMS, type Disruption, type HarmCounts } from "../../metrics/disruptions/disruption.ts";
@@ -41,7 +43,7 @@ export function withoutRepeats(moments: readonly Moment[], facts: SeriesFacts): 
   for (const occurrences of groupBy(ended, (fault) => `${fault.name} ${keyOf(fault)}`).values()) {
     if (occurrences.length < LEAST_OCCURRENCES) continue;
 
-    // Another fault's harm must keep its own lines, so only the occurrences between two of its changes are added up.
+    // Harm from another fault must keep its own lines, so a series ends wherever another fault starts or ends.
     const otherFaults = facts.faults.filter((fault) => !occurrences.includes(fault));
     const changesNs = otherFaults.flatMap((fault) => [fault.fromNs, fault.untilNs ?? 0]);
     const nextChangeNs = ({ fromNs }: Occurrence): number => Math.min(...changesNs.filter((ns) => ns >= fromNs));
@@ -67,16 +69,17 @@ function splitAtNewEffects(
   facts: SeriesFacts,
 ): Occurrence[][] {
   const groups: Occurrence[][] = [];
-  // The keys are `kind effect`, or a disruption's type. A fault that did no harm (`served`) is nothing new.
+  // What has happened so far: an entry's `kind effect`, or a disruption's type. "served" means no harm, so it is
+  // never new.
   const seen = new Set(["served", "outage served"]);
   for (const [index, occurrence] of series.entries()) {
     const isInPeriod = (ns: number): boolean => ns >= occurrence.fromNs && ns < (series[index + 1]?.fromNs ?? endNs);
-    const known = seen.size;
+    const sizeBefore = seen.size;
     for (const { timeNs, kind, effect, isDetail } of moments) {
       if (isInPeriod(timeNs) && !isDetail) seen.add(`${kind} ${effect}`);
     }
     for (const { fromNs, type } of facts.disruptions!) if (isInPeriod(fromNs)) seen.add(type);
-    if (index === 0 || seen.size > known) groups.push([]);
+    if (index === 0 || seen.size > sizeBefore) groups.push([]);
     groups.at(-1)!.push(occurrence);
   }
   return groups;
@@ -91,7 +94,7 @@ function withSeries(
 ): Moment[] {
   const { name, fault, fromNs, isCutLink } = repeats[0]!;
   const lastNs = repeats.at(-1)!.untilNs!;
-  // The last occurrence is followed for as long as the pause between the first two.
+  // The effects of the last occurrence may outlast it. Include as much time after it as lay between the first two.
   const untilNs = Math.min(changeNs, lastNs + fromNs - first!.untilNs!);
   const isInside = (ns: number): boolean => ns >= fromNs && ns < untilNs;
   const isFolded = ({ timeNs, kind, effect }: Moment): boolean =>
@@ -100,7 +103,8 @@ function withSeries(
 
   const elections = folded.reduce((sum, { effect, count = 1 }) => sum + (effect === "election" ? count : 0), 0);
   const nodes = [...new Set(repeats.flatMap((repeat) => repeat.nodes ?? []))].sort();
-  const moves = repeats.some((repeat) => String(repeat.nodes) !== String(first!.nodes)) && nodes.length <= MOST_NODES;
+  const hitsOtherNodes =
+    repeats.some((repeat) => String(repeat.nodes) !== String(first!.nodes)) && nodes.length <= MOST_NODES;
   const subject = name === fault ? `the ${faultNoun(fault, isCutLink)}` : `“${name}”`;
   const harms = harmTexts(
     facts.disruptions!.filter((disruption) => isInside(disruption.fromNs)),
@@ -108,7 +112,7 @@ function withSeries(
   );
 
   let text = `${subject} occurs ${countOf(repeats.length, "more time")} until ${formatInstant(lastNs)}`;
-  if (moves) text += ` (on ${listOf(nodes)})`;
+  if (hitsOtherNodes) text += ` (on ${listOf(nodes)})`;
   if (elections > 0) text += `, with ${countOf(elections, "leader change")}`;
   if (harms.length > 0) text += `: ${harms.join("; ")}`;
 
@@ -153,6 +157,7 @@ function unservedTexts(disruptions: readonly Disruption[], facts: SeriesFacts): 
     event: 0,
   };
 
+  // Outages of only some operations or of one client are not mentioned.
   const [longest] = unserved
     .flatMap(({ outages }) => outages.filter(({ scope }) => scope !== "some" && scope !== "client"))
     .sort((a, b) => b.longestNs - a.longestNs);
@@ -167,15 +172,15 @@ function harmTexts(disruptions: readonly Disruption[], facts: SeriesFacts): stri
   const age = staleAgeText(Math.max(0, ...stale.map(({ ageNs }) => ageNs)), isBound);
   const medianNs = Math.max(...ofType(disruptions, "slower").flatMap(({ medians }) => medians.map(({ ns }) => ns)));
   const late = ofType(disruptions, "work").filter(({ needs }) => needs?.length !== 0);
-  const are = (count: number, noun: string, state: string) =>
+  const countClause = (count: number, noun: string, state: string) =>
     count > 0 && `${countOf(count, noun)} ${byCount(count, "is", "are")} ${state}`;
 
   return [
-    are(sumOf(ofType(disruptions, "lost"), "count"), "acknowledged write", "later lost"),
+    countClause(sumOf(ofType(disruptions, "lost"), "count"), "acknowledged write", "later lost"),
     ...unservedTexts(disruptions, facts),
     medianNs > 0 && `a median latency reaches ${formatDuration(medianNs)}`,
-    are(sumOf(stale, "stale"), "read", `stale, ${age}`),
-    are(sumOf(ofType(disruptions, "refused"), "refused"), "operation", "refused"),
+    countClause(sumOf(stale, "stale"), "read", `stale, ${age}`),
+    countClause(sumOf(ofType(disruptions, "refused"), "refused"), "operation", "refused"),
     ...Array.from(groupBy(late, ({ noun }) => noun).values(), (sameNoun) =>
       disruptionText({ ...sameNoun[0]!, count: sumOf(sameNoun, "count"), slowestNs: slowestOf(sameNoun) }, facts),
     ),

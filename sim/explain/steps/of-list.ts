@@ -1,9 +1,13 @@
 /**
- * Turns a run's list, its general timeline, into the steps that the replay, figures and `explain` show. An entry of
- * the list is a `Moment`. One with `isAtTime` belongs to a time rather than to an event.
+ * Turns a run's *list*, its general timeline of faults, elections and outages, into the steps that the replay,
+ * figures and `explain` show.
+ *
+ * An entry of the list is a `Moment`. One with `isAtTime` belongs to a time and not to an event, one with
+ * `isDetail` is of minor interest, and the effect "served" means that clients were not harmed. A step of kind
+ * "harm" marks a problem.
  *
  * `Sources` has the run's result (in `facts`), its events, and the `survey` that one pass over the trace collected. A
- * gap is a period without a leader.
+ * *gap* is a period without a leader.
  */
 import type { LeaderGap } from "../../metrics/leader-gap.ts";
 import { withinPart } from "../../record/leaders.ts";
@@ -24,21 +28,25 @@ export interface Listed {
   step: Step;
 }
 
-/** `upTo`: the event of a failure. The list then ends there, and keeps its last steps if it has too many. */
+/**
+ * `upTo` is the event of a failure, if any. The steps then end there, and if there are too many, the latest are
+ * kept.
+ */
 export function listedSteps(list: StepList, sources: Sources, upTo = Infinity): Listed[] {
   const { survey } = sources;
   const untilNs = survey.times[upTo] ?? Infinity;
   const isInRange = ({ timeNs, isAtTime, kind }: Moment): boolean => {
     if (kind === "violation") return upTo === Infinity;
-    // The failure's own instant counts: a node reports what it found on disk just after the boot that violates an invariant.
+    // Later events of the failure's instant count too. For example, a boot violates an invariant, and the node then
+    // reports what it found on its disk.
     return isAtTime ? timeNs < untilNs : timeNs <= untilNs;
   };
   const shown = list.moments.filter(({ effect, isDetail }) => effect !== "served" || !isDetail);
-  const earlier = shown.filter(isInRange);
+  const inRange = shown.filter(isInRange);
 
   // The phases of a script replace the steps of its faults.
   const phases = phaseSteps(survey, upTo);
-  const candidates = phases === undefined ? earlier : earlier.filter(({ kind }) => kind !== "fault");
+  const candidates = phases === undefined ? inRange : inRange.filter(({ kind }) => kind !== "fault");
   const { moments, leftOut } = withinLimit(
     upTo === Infinity ? candidates : candidates.toReversed(),
     MOST_MOMENTS,
@@ -64,10 +72,10 @@ function addDetail(entry: Listed, line: string): void {
 
 /** Adds why no leader was elected to the gap's first election, or else to its first step. */
 function explainGap(listed: readonly Listed[], gap: LeaderGap, { events }: Sources): void {
-  const within = listed.filter(({ step }) => step.timeNs >= gap.fromNs && step.timeNs <= gap.untilNs);
+  const duringGap = listed.filter(({ step }) => step.timeNs >= gap.fromNs && step.timeNs <= gap.untilNs);
   const isElection = ({ step }: Listed): boolean =>
     withinPart(events.at(step.event)?.name ?? "") === "election.started";
-  const target = within.find(isElection) ?? within[0];
+  const target = duringGap.find(isElection) ?? duringGap[0];
   if (target !== undefined) addDetail(target, gapObstacles(gap));
 }
 
@@ -89,7 +97,7 @@ function stepOf(moment: Moment, { survey, events, facts }: Sources): Step {
   };
 }
 
-/** The step for one conflict. It has no count, because the report divides these writes into several kinds. */
+/** A step for one example of a write that conflicted with a concurrent one. The report has the counts. */
 export function conflictSteps({ facts, survey, events }: Sources): Step[] {
   const conflict = facts.findConflict?.() ?? firstDiscarded(facts.result, survey);
   if (conflict === undefined) return [];
@@ -101,7 +109,7 @@ export function conflictSteps({ facts, survey, events }: Sources): Step[] {
   }));
 }
 
-/** The fallback for a run that cannot be repeated. It prefers a conflict after the first fault began. */
+/** Used if the run cannot be repeated to find a conflict: a discarded write, preferably after the first fault began. */
 function firstDiscarded({ fates, faults }: ListedResult, { times }: Sources["survey"]): RunConflict | undefined {
   const faultNs = faults[0]?.fromNs ?? 0;
   const first = fates?.discarded?.find(({ id }) => times[id]! >= faultNs) ?? fates?.discarded?.[0];
@@ -118,8 +126,8 @@ function kindOf({ kind, effect, severity }: Moment, areWritesKept: boolean): Ste
 }
 
 /**
- * The step that the run is about. From the first fault on: the first harm, or else change of leader, or else the
- * last.
+ * The step that the run is about. From the first fault on, that is the first harm, or else the first change of
+ * leader, or else the last notable event.
  */
 export function focusOf(listed: readonly Listed[]): Step | undefined {
   const faultNs = listed.find(({ step }) => step.kind === "fault")?.step.timeNs ?? 0;

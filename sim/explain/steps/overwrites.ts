@@ -1,6 +1,7 @@
 /**
- * Finds where a replica dropped an acknowledged write because a peer sent it another value, if a later read lacks
- * that write. Only the writes and reads of a counterexample are considered.
+ * Explains a read that lacks an acknowledged write, if a replica dropped that write because a peer sent it another
+ * value: "n2 overwrites k1 = 1 with 2 from n3, which discards c1's write of 1". Only the writes and reads of a
+ * counterexample are considered.
  */
 import type { Annotation, TraceEvent, TraceHeader, TraceSink } from "../../trace/event.ts";
 import { endpointName, isClient } from "../names.ts";
@@ -25,7 +26,11 @@ interface Overwrite {
 const contains = (stored: unknown, value: unknown): boolean =>
   isSameValue(stored, value) || (Array.isArray(stored) && stored.some((element) => isSameValue(element, value)));
 
-/** Follows the keys of a counterexample in the fields that the protocol declares as `drawn.replicas`. */
+/**
+ * Pass it the whole trace, and then call `steps`. It watches the state fields that hold the replicas' data, which
+ * the protocol names in `drawn.replicas` (its declaration for figures). An annotation reports a change of a node's
+ * state.
+ */
 export class Overwrites implements TraceSink {
   readonly #header: TraceHeader;
   readonly #fields: readonly unknown[];
@@ -41,7 +46,7 @@ export class Overwrites implements TraceSink {
   /** The latest delivery of a message from another node. */
   #delivery: { readonly event: number; readonly timeNs: number; readonly peer: number } | undefined;
 
-  /** `invocations`: those of the counterexample. */
+  /** `invocations` are the `invoke` events of the counterexample's operations. */
   constructor(header: TraceHeader, invocations: readonly TraceEvent[]) {
     const { field = [], value } = Object(header.drawn?.["replicas"]);
     this.#header = header;
@@ -57,7 +62,8 @@ export class Overwrites implements TraceSink {
 
     const explains = ({ write, after }: Overwrite): boolean => {
       if (write.key !== key || contains(data, write.data)) return false;
-      // Any register is overwritten in time. That explains a read only if the read returns the new value.
+      // Every write to a register is overwritten sooner or later, so that counts only if the read returns the new
+      // value.
       return write.name !== "write" || isSameValue(after, data);
     };
     this.#found = this.#overwrites.findLast(explains) ?? this.#found;
@@ -68,6 +74,7 @@ export class Overwrites implements TraceSink {
     const { event, node, change } = annotation;
     for (const [field, fieldChange] of Object.entries(change)) {
       if (!this.#fields.includes(field) || fieldChange.type === "log" || fieldChange.type === "array") continue;
+      // A "record" change lists the keys that it `set`. Otherwise the field was replaced by `value`.
       const entries = Object(fieldChange.type === "record" ? fieldChange.set : fieldChange.value);
       for (const key of new Set(this.#writes.map((write) => write.key))) {
         if (Object.hasOwn(entries, key)) this.#store(event, node, field, key, entries[key]);
@@ -80,8 +87,8 @@ export class Overwrites implements TraceSink {
     const { event, timeNs, node, peer, write, before, after } = this.#found;
     const [replica, source, client] = [node, peer, write.node].map((endpoint) => endpointName(endpoint, this.#header));
     const change = `${write.key} = ${formatValue(before, 40)} with ${formatValue(after, 40)}`;
-    const lost = `${client}'s ${write.name} of ${formatValue(write.data, 40)}`;
-    const text = `${replica} overwrites ${change} from ${source}, which discards ${lost}`;
+    const lostWrite = `${client}'s ${write.name} of ${formatValue(write.data, 40)}`;
+    const text = `${replica} overwrites ${change} from ${source}, which discards ${lostWrite}`;
     return [{ event, timeNs, kind: "event", text, mentions: mentionsOf(write) }];
   }
 

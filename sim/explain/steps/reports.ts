@@ -1,9 +1,10 @@
 /**
- * The steps that come from what nodes reported: protocol events, log lines, and the statements that servers executed.
+ * Steps of an explanation that come from what nodes reported: protocol events, log lines, and database statements.
  *
- * A report with an empty name is a line of text. An identifier is a word such as `order-17`, and its history is the
- * reports that mention it.
- * A report with an `origin` was derived from that event by an observer, and one with a `receiver` is an HTTP message.
+ * A `Report` is an emitted event, or a line of text if its name is "". One with a `receiver` is an HTTP message.
+ * One with an `origin` was not emitted by a node, but derived from that original event by an observer.
+ *
+ * An *identifier* is a word such as `order-17`, and its *history* is the reports that mention it.
  */
 import { mentionsIn, tokensOf, withConsequence } from "../free-text.ts";
 import { describeEmitted } from "../meaning.ts";
@@ -14,9 +15,9 @@ import { mentionsOf } from "./calls.ts";
 import type { RunFacts, Step } from "./step.ts";
 import type { Report, Survey } from "./survey.ts";
 
-/** Events that get no step here: the list has a better sentence for them, or they only sample a number. */
+/** Events that get no step here: the run's timeline has a better sentence for them, or they only sample a number. */
 const ROUTINE_EVENTS = /(^|\/)(election\.won|primary\.promoted|test\.\w+)$|\/entry\.committed$|\.(measured|sampled)$/;
-/** An identifier that occurs more often is taken for a key or a partition, and its history is not followed. */
+/** An identifier that occurs more often is probably a key or a partition, whose history would explain nothing. */
 const MOST_MENTIONS = 60;
 
 export class Reports {
@@ -55,7 +56,7 @@ export class Reports {
     });
   }
 
-  /** Earlier reports that mention an identifier of a failure, such as `order 1-0`. */
+  /** Steps for the reports up to the event `upTo` that mention an identifier among `names`, the words of a failure. */
   mentioning(names: readonly string[], upTo: number): Step[] {
     const earlier = this.#survey.reports.filter(({ event, name }) => event <= upTo && !ROUTINE_EVENTS.test(name));
     const histories = this.#identifiersIn(names).map((identifier) =>
@@ -77,7 +78,7 @@ export class Reports {
     const mentioning = rows.filter((row) =>
       tokensOf(`${row.statement} ${row.reply}`).some((token) => identifiers.includes(token)),
     );
-    const lastRows = withTablesRead(mentioning.length > 1 ? mentioning : rows).slice(-5);
+    const lastRows = onTablesThatAreRead(mentioning.length > 1 ? mentioning : rows).slice(-5);
     const statementSteps = lastRows.map(({ event, timeNs, type, between, text }): Step => {
       const prefix = type === "event" ? "" : `${between}: `;
       return { event, timeNs, kind: "event", text: prefix + shortened(text) };
@@ -85,7 +86,10 @@ export class Reports {
     return [...lineSteps, ...statementSteps];
   }
 
-  /** Whether a report is worth a step: it is not a periodic measurement, or an observer's bookkeeping. */
+  /**
+   * Whether a report is worth a step. Measurements are not, and a derived event is only if a metric counts it as
+   * harm.
+   */
   #isNotable({ name, origin }: Report): boolean {
     const metrics = Object.values(this.#facts.metrics.declared ?? {}).filter(({ event }) => event === name);
     if (ROUTINE_EVENTS.test(name) || metrics.some(({ kind, gauge }) => kind === "gauge" || gauge !== undefined)) {
@@ -121,7 +125,10 @@ export class Reports {
     return typeof value === "string" && /^\S*\d\S*$/.test(value) && !this.#endpoints.has(value);
   }
 
-  /** Words with a digit that are no number, time, source line or node. */
+  /**
+   * The identifiers among these words. A number, a duration, a source line such as `a.ts:3` and a node's name are
+   * none.
+   */
   #identifiersIn(names: readonly string[]): string[] {
     const isPlain = (token: string): boolean => /^[\d.,]+([mµun]?s|%)?$|\.[cm]?[jt]s:/.test(token);
     return names.filter((token) => !isPlain(token) && this.#isIdentifier("", token));
@@ -140,11 +147,16 @@ export class Reports {
     if (name === "") return `${nodeName} logs “${shortened(data as string)}”`;
     if (origin !== undefined && !Object.hasOwn(meanings, name)) return withConsequence(this.#describe(origin), name);
 
-    const timed = Object.values(metrics.declared ?? {}).filter(
+    const durationMetrics = Object.values(metrics.declared ?? {}).filter(
       (metric) => metric.event === name && metric.unit === "duration",
     );
     const more = outcome === undefined || "outcome" in Object(data) ? [] : [`outcome ${outcome}`];
-    return describeEmitted(report, header, { meanings, timeline, durations: timed.map(({ field }) => field), more });
+    return describeEmitted(report, header, {
+      meanings,
+      timeline,
+      durations: durationMetrics.map(({ field }) => field),
+      more,
+    });
   }
 }
 
@@ -160,8 +172,11 @@ const isLogLine = ({ name, receiver }: Report): boolean => name === "" && receiv
 const tableOf = (row: StatementRow): string | undefined => /\b(?:from|update|into) (\S+)/i.exec(row.statement)?.[1];
 const isSelect = ({ type, statement }: StatementRow): boolean => type === "request" && /^select/i.test(statement);
 
-/** A race needs a read, so this keeps the statements on tables that are read, unless that leaves only selects. */
-function withTablesRead(rows: readonly StatementRow[]): readonly StatementRow[] {
+/**
+ * Keeps the statements on tables that some `select` reads, because a race needs a read. If only selects would
+ * remain, it keeps all statements.
+ */
+function onTablesThatAreRead(rows: readonly StatementRow[]): readonly StatementRow[] {
   const read = new Set(rows.filter(isSelect).map(tableOf));
   const kept = rows.filter((row) => read.has(tableOf(row)));
   return kept.every(isSelect) ? rows : kept;

@@ -1,15 +1,18 @@
 /**
- * Evaluates the invariants. An invariant's *memory* is what it keeps between steps, such as the leader of each term.
- * Memories are part of the explored state: each distinct one has an id, and a *combination* is the number of a list
- * with one id per invariant. Each evaluation is memoised by the memory and by what the step showed.
+ * Evaluates the invariants for the exhaustive search, and caches the results.
  *
- * A new evaluation is repeated under other conditions, to detect an invariant that depends on something that the
- * search does not model: the identity of objects, data outside its memory, or whether a node is down.
+ * An invariant's *memory* is what it keeps between steps, such as the leader of each term. Memories are part of the
+ * explored state, so each distinct one is interned and has an id. A *combination* is an id for all of them
+ * together: it stands for a list with one memory id per invariant.
  *
- * The search calls `observedOf` once for each distinct step of a process (a node or a client program), and `after`
- * each time it takes that step. What a process "shows" is the view of its state that invariants get. A dependence
- * that is detected goes into `doubts`, which can make the verdict unknown. The audit later repeats evaluations with
- * another copy of the protocol.
+ * A process is a node or a client program, and `endpoint` is its index. What it *shows* is the view of its state
+ * that invariants get, and its `incarnation` counts its boots. The search calls `observedOf` once for each distinct
+ * step of a process, and `after` each time it takes that step.
+ *
+ * Caching is sound only if an invariant depends on nothing but its memory and what processes show. So each new
+ * evaluation is repeated under other conditions, to detect a dependence on the identity of objects (`a === b`), on
+ * a node being down, or on outside data. The first two are noted in `doubts`, which can make the verdict unknown,
+ * and the last is an error. The audit later repeats evaluations with another copy of the protocol.
  */
 import type { Invariant } from "../../protocol.ts";
 import { copyMemory } from "../../runtime/invariants/memory.ts";
@@ -27,9 +30,9 @@ export interface Observed {
   readonly endpoint: number;
   readonly incarnation: number;
   readonly observations: readonly Observation[];
-  /** From the memories of all invariants before the step to those after it. */
+  /** The cache for this step: from the combination before it to the combination after it. */
   readonly results: Map<number, number>;
-  /** The same for a single invariant, from one `Memory.id` to another. */
+  /** The same for one invariant, by memory id. If it reads other processes, a string key adds what those show. */
   readonly byMemory: Map<number | string, number>;
 }
 
@@ -51,7 +54,7 @@ interface Memory {
 
 /** In place of a combination or a memory's id: an invariant was violated. */
 export const VIOLATED = -1;
-/** The result also depends on what other processes show, so it is memoised together with that. */
+/** In `byMemory`, in place of a result: the invariant reads other processes, so look it up under the string key. */
 const READS_OTHERS = -2;
 
 const nameOf = ({ name }: Invariant): string => `the memory of “${name}”`;
@@ -76,7 +79,7 @@ export class Monitor {
     this.#setup = setup;
     this.#tables = tables;
     const { founders } = setup.topology;
-    const begun = setup.invariants.map((invariant, index) =>
+    const initialMemories = setup.invariants.map((invariant, index) =>
       declared(nameOf(invariant), () => {
         const memory = invariant.begin?.(founders);
         // What two calls of `begin` share is a constant of the module.
@@ -84,7 +87,7 @@ export class Monitor {
         return this.#memoryOf(index, memory);
       }),
     );
-    this.initial = this.#combine(begun.map(({ id }) => id));
+    this.initial = this.#combine(initialMemories.map(({ id }) => id));
   }
 
   /** Interns what a step showed. Undefined if there is nothing for an invariant to check. */
@@ -173,16 +176,20 @@ export class Monitor {
 
     // In the search, a crashed node restarts at once. Would the result differ if the nodes it asked about were down?
     const { askedIsUp } = first;
+    // `askedIsUp` lists the nodes for which the invariant called `isUp`. They are tried one at a time, and then
+    // together.
     if (askedIsUp.some((node) => resultUnder({ down: [node] }) !== result)) this.#tables.doubts.downtime ??= subject;
     if (askedIsUp.length > 1 && resultUnder({ down: askedIsUp }) !== result) this.#tables.doubts.downtime ??= subject;
 
-    // A search that speculates follows the result that the simulator might have, and not only this one.
+    // If object identity changes the result, a speculating search follows the alternative, which the simulator may
+    // have.
     return this.#tables.speculates ? alternative : result;
   }
 
   /**
-   * Repeats the evaluation with equal objects kept apart, and then with the module's constants in their place. Returns
-   * the first result that differs, or else `result`.
+   * Detects a dependence on object identity. Interning makes equal values one object, which they need not be in the
+   * simulator. So the evaluation is repeated with equal values as separate objects, and then with the protocol
+   * module's own constants in place of equal values. Returns the first result that differs, or else `result`.
    */
   #alternativeResult(subject: string, result: number, resultUnder: (conditions: Conditions) => number): number {
     const { constants, doubts } = this.#tables;

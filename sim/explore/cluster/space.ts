@@ -1,24 +1,25 @@
 /**
- * The state space that the explorer searches: `expand` lists every step that a cluster can take from one state.
+ * The state space of the exhaustive search: `expand` lists every step that a cluster can take from one state.
  *
- * The bounds, such as two timeouts and one crash, are a budget in the state, from which such a step subtracts its
- * cost. A process is a node or a client program. A step is silent if no other process, invariant or client can
- * notice it. `layout.ts` has the positions of a state's words.
+ * A *process* is a node or a client program, and an *endpoint* is its index. A state is a short list of numbers
+ * (`layout.ts` has their positions). Most are ids of interned values: the clients' history, the invariants'
+ * memories, each process's state (a `Local`), and each message in flight. One is the *budget*: what is left of the
+ * bounds, such as two timeouts and one crash. A timeout or a crash subtracts its cost from that.
+ *
+ * `expand` looks up each step's outcomes in a table. Only for a new pair of process state and input does
+ * `StepHost.run` call the handler. `Stepper` later replays a counterexample in the simulator.
  *
  * Partial-order reduction leaves out three kinds of path. Each has an equivalent path that is no longer, so the verdict
  * and the length of the shortest counterexample stay the same:
  *
  * - A drop on an unordered link: the message can simply stay in flight.
  * - A step that changes nothing but the budget or the messages in flight, for the same reason.
- * - Steps of other processes right after a silent step. A silent step commutes with all of them, so it can be postponed
- *   until just before its process's next step (Lipton, "Reduction", CACM 1975).
+ * - Steps of other processes right after a *silent* step, which is one that no other process, invariant or client
+ *   can notice. It commutes with their steps, so it can be postponed until just before its process's next step
+ *   (Lipton, "Reduction", CACM 1975).
  *
- * A search for stuck states takes all three: a message that stays in flight, or a postponed step, can rescue a state.
- *
- * A state is a short list of numbers: one for each node's state, each message in flight, the history and the
- * invariants' memories. `ClusterSpace.expand` looks up each step in a table. Only for a new pair of node state and
- * input does `StepHost.run` restore a `Runtime` and call the handler. `Stepper` later follows the counterexample in the
- * simulator.
+ * A search for stuck states (`setup.stuck`) looks for states from which the cluster cannot make progress. It does
+ * not use this reduction, because a message that stays in flight, or a postponed step, could still allow progress.
  */
 import type { Bounds } from "../../protocol.ts";
 import type { StateSpace, Successors } from "../search/search.ts";
@@ -71,13 +72,16 @@ export class ClusterSpace implements StateSpace<Move> {
   readonly succeeded = new Set<string>();
   /** The most operations in progress in one state. */
   mostPending = 0;
-  /** The names of the timers that the bounds held back, of those that fired, and of the protocol's messages that arrived. */
+  /**
+   * For the coverage report: the timers that the budget kept from firing, those that fired, and the delivered
+   * messages.
+   */
   readonly timersHeld = new Set<string>();
   readonly timersFired = new Set<string>();
   readonly arrived = new Set<string>();
-  /** A bit for each level that some history has satisfied. */
+  /** A bit for each consistency level that some history has satisfied. */
   satisfied = 0;
-  /** The bits of the `costs` that were due when nothing was left of their bound. */
+  /** The bounds that the search ran into: the union of the `costs` that some state could not afford. */
   exhausted = 0;
   readonly #cluster: Cluster;
   readonly #operations: number;
@@ -98,9 +102,9 @@ export class ClusterSpace implements StateSpace<Move> {
     this.#cluster.processes.byId[this.#state[FIRST_PROCESS + endpoint] as number] as Local;
 
   constructor(cluster: Cluster, bounds: Bounds, reducesOrders: boolean) {
-    const unbooted = Array.from({ length: cluster.setup.processes }, (_, endpoint) => endpoint);
+    const unbootedStates = Array.from({ length: cluster.setup.processes }, (_, endpoint) => endpoint);
     // In the order of `layout.ts`. History 0 is the empty one, and the first operation has the number 0.
-    this.initial = Int32Array.of(budgetOf(bounds), cluster.monitor.initial, 0, 0, NO_FOCUS, ...unbooted);
+    this.initial = Int32Array.of(budgetOf(bounds), cluster.monitor.initial, 0, 0, NO_FOCUS, ...unbootedStates);
     this.#cluster = cluster;
     this.#operations = bounds.operations;
     this.#reduces = reducesOrders && cluster.setup.stuck === undefined;
@@ -121,7 +125,8 @@ export class ClusterSpace implements StateSpace<Move> {
     this.#successors = successors;
     const { processes } = this.#cluster.setup;
 
-    // The processes boot in order, before anything else happens. Until then, a state's number is its endpoint.
+    // The processes boot in order, before anything else happens. An unbooted process's state id equals its
+    // endpoint.
     for (let endpoint = 0; endpoint < processes; endpoint += 1) {
       if (state[FIRST_PROCESS + endpoint] === endpoint) return this.#expandProcess(endpoint);
     }
@@ -202,7 +207,10 @@ export class ClusterSpace implements StateSpace<Move> {
     }
   }
 
-  /** `removed`: the position of the message, unless it stays in flight. */
+  /**
+   * `removed` is the message's position in the state. It is `NO_MESSAGE` for a duplicate, which leaves it in
+   * flight.
+   */
   #deliver(message: Message, cost: number, removed: number): void {
     if (message.body.type === "message") this.arrived.add(message.name);
     if (message.to < this.#cluster.setup.processes) return this.#step(message.to, message, cost, removed, undefined);
@@ -243,7 +251,7 @@ export class ClusterSpace implements StateSpace<Move> {
     this.#finish({ cost, message: undefined, invocation, outcome: undefined });
   }
 
-  /** Runs an input on a process, once for each combination of picks. */
+  /** Runs an input on a process. There is one successor for each combination of the handler's random choices. */
   #step(endpoint: number, input: LocalInput, cost: number, removed: number, invocation: Invocation | undefined): void {
     const { processes, monitor, histories } = this.#cluster;
     const message = input.type === "message" ? input : undefined;
@@ -272,7 +280,7 @@ export class ClusterSpace implements StateSpace<Move> {
       next[FIRST_PROCESS + endpoint] = outcome.next.id;
       if (reduces && outcome.isSilent && !outcome.isNoOp) next[FOCUS] = endpoint;
 
-      // A message that a node sends to itself never leaves its memory.
+      // A message that a node sends to itself is only in its memory, so a crash loses it.
       if (input.type === "crash") this.#removeMessages(({ from, to }) => from === endpoint && to === endpoint);
       for (const sent of outcome.sends) if (!sent.isIgnored) this.#post(sent);
       if (this.#obsolete !== undefined) this.#removeObsolete(endpoint, this.#obsolete);
@@ -329,7 +337,7 @@ export class ClusterSpace implements StateSpace<Move> {
     this.#nextLength = length;
   }
 
-  /** Removes the obsolete messages among those to and from the process that has just changed. */
+  /** Removes the messages to or from the changed process that the protocol declares obsolete (`explore.isObsolete`). */
   #removeObsolete(endpoint: number, obsolete: ObsoleteMessages): void {
     const { messages, processes } = this.#cluster;
     const next = this.#next;

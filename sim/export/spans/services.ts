@@ -1,7 +1,10 @@
 /**
- * Names the spans of real services' traffic, after OpenTelemetry's semantic conventions. A *segment* is the bytes that
- * one send of the trace carries. Its span is named after the requests in it, such as `SELECT`. If it delivers a
- * broker's messages to a consumer (a `Handover`), there is also a `process` span, linked to the publishers' traces.
+ * Describes the network traffic of real services as OpenTelemetry spans, following its semantic conventions.
+ *
+ * A *segment* is the bytes of one send event. Decoding it gives a `transmission`, which lists the requests that the
+ * segment completes (`started`) and those whose replies it completes (`answered`). The segment's span is named
+ * after its first request, such as `SELECT`. If it delivers a broker's messages to a consumer (a `Handover`), there
+ * is also a `process` span, linked to the OpenTelemetry traces that published them.
  */
 import { serviceOf, Traffic } from "../../explain/services/traffic.ts";
 import type { TraceEvent, TraceHeader } from "../../trace/event.ts";
@@ -21,7 +24,10 @@ export interface Handover {
   /** The root spans of the traces that published them. */
   readonly publishers: readonly number[];
   readonly isRedelivery: boolean;
-  /** Whether the consumer has acknowledged them all, or the broker has delivered one again. */
+  /**
+   * Call it after the last event. "processed" if all were acknowledged, and "redelivered" if one was delivered
+   * again.
+   */
   readonly outcome: () => "processed" | "redelivered" | undefined;
 }
 
@@ -51,7 +57,7 @@ function attributesOf(
   };
 }
 
-/** Pass every event of the trace to `event`, in order. The other methods describe the event that was passed last. */
+/** Pass every event of the run to `event`, in order. The other methods describe the event that was passed last. */
 export class ServiceSpans {
   readonly #header: TraceHeader;
   readonly #traffic: Traffic;
@@ -80,7 +86,8 @@ export class ServiceSpans {
     if (transmission === undefined || requests[0] === undefined) return undefined;
 
     const { protocol } = transmission.conversation;
-    // Other HTTP spans keep the name of their segment's type.
+    // Most HTTP requests get no name here, and their spans are named after the segment's type. The exception is a
+    // request that was decoded further, which is marked by a `formerStatement`.
     if (protocol === "http" && requests[0].formerStatement === undefined) return undefined;
 
     const statement = requests[0].statement as string;
@@ -95,9 +102,9 @@ export class ServiceSpans {
     const operations = readable.flatMap(({ isRequest, started, answered }) =>
       isRequest ? [] : [...started, ...answered],
     );
-    const carrier = operations.find(({ deliveries = [] }) => deliveries.length > 0);
+    const deliveringOperation = operations.find(({ deliveries = [] }) => deliveries.length > 0);
     const isService = node < this.#header.nodes.length;
-    if (carrier === undefined || !isService) return undefined;
+    if (deliveringOperation === undefined || !isService) return undefined;
 
     const deliveries = operations.flatMap((operation) => operation.deliveries ?? []);
     const histories = deliveries.flatMap((delivery) => conversations.messages.historyOf(delivery) ?? []);
@@ -107,19 +114,22 @@ export class ServiceSpans {
     const queue = firstDelivery.queue ?? "";
     const attempt = histories.reduce((most, history) => Math.max(most, history.attempt), 1);
     const isBatch = histories.length > 1;
-    const otherSystem = carrier.protocol === "http" ? "aws_sqs" : carrier.protocol;
+    // A delivery over HTTP is labelled as SQS.
+    const fallbackSystem = deliveringOperation.protocol === "http" ? "aws_sqs" : deliveringOperation.protocol;
     const attributes: Attributes = {
-      "messaging.system": BROKERS[carrier.protocol] ?? otherSystem,
+      "messaging.system": BROKERS[deliveringOperation.protocol] ?? fallbackSystem,
       "messaging.operation.type": "process",
       "messaging.destination.name": queue,
       "messaging.consumer.group.name": firstDelivery.group ?? serviceOf(node, this.#header),
       ...(isBatch && { "messaging.batch.message_count": histories.length }),
       ...(!isBatch && firstDelivery.id !== undefined && { "messaging.message.id": firstDelivery.id }),
       "splitbrain.delivery": attempt,
-      "splitbrain.message": attributeOf(carrier.isPushed === true ? carrier.text : describeReply(carrier)),
+      "splitbrain.message": attributeOf(
+        deliveringOperation.isPushed === true ? deliveringOperation.text : describeReply(deliveringOperation),
+      ),
     };
 
-    // Evaluated later, since the ledger keeps updating `consumption`.
+    // A function, because `consumption` changes when later events acknowledge or redeliver the message.
     const outcome: Handover["outcome"] = () => {
       if (histories.some((history) => history.consumption.deliveries > history.attempt)) return "redelivered";
       return histories.every((history) => history.consumption.acknowledgedNs !== undefined) ? "processed" : undefined;

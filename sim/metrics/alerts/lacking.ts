@@ -10,7 +10,10 @@ import type { Lacking } from "./blind.ts";
 import { selects, type Matcher } from "./promql/ast.ts";
 import type { Recording } from "./recording.ts";
 
-/** By metric that may appear only at its first event: the labels whose values come from events. */
+/**
+ * The metrics that the protocol or the exporter declares. Such a metric may have no series until its first event,
+ * so it is never lacking. Each maps to its labels whose values come from the events.
+ */
 function eventLabels({ declared, exporter }: SeriesSource): Map<string, readonly string[]> {
   const ofProtocol = [...declaredFamilies(declared)].map(([{ by = [] }, family]) => ({
     family,
@@ -35,7 +38,7 @@ export function lackingIn(source: SeriesSource, recordings: readonly Recording[]
       .flatMap(({ scraped }) => (name === undefined ? [...scraped.values()] : (scraped.get(name) ?? [])))
       .flatMap((byKey) => [...byKey.values()]);
 
-  return ({ name, matchers: written }) => {
+  return ({ name, matchers: allMatchers }) => {
     // Rule evaluation produces this series, so it is never scraped.
     if (name === "ALERTS") return undefined;
 
@@ -44,12 +47,13 @@ export function lackingIn(source: SeriesSource, recordings: readonly Recording[]
     if (wasNeverScraped) return labelsFromEvents.has(name) ? undefined : name;
 
     // A label whose values come from events could still get any value, so its matchers are ignored.
-    const openLabels = labelsFromEvents.get(name ?? "") ?? [];
-    const matchers = written.filter(({ label }) => !openLabels.includes(label));
+    const eventDrivenLabels = labelsFromEvents.get(name ?? "") ?? [];
+    const matchers = allMatchers.filter(({ label }) => !eventDrivenLabels.includes(label));
     if (series.some((labels) => selects({ matchers }, labels))) return undefined;
 
     // Name the matchers that fail by themselves. If only their combination fails, name them all.
     const failing = matchers.filter((matcher) => !series.some((labels) => selects({ matchers: [matcher] }, labels)));
+    // `NAME` is the label `__name__`, which is not repeated if the selector starts with the metric's name.
     const shown = failing.length > 0 ? failing : matchers.filter(({ label }) => label !== NAME || name === undefined);
     return `${name ?? ""}${textOf(shown)}`;
   };

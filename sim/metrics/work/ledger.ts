@@ -5,8 +5,8 @@
  * - ended: it failed, was canceled or was lost. It may still complete late, and a failed item may be retried;
  * - completed: it is counted, and its key is forgotten.
  *
- * An *ending* is one way to end without completing, such as "dead-lettered", with its count. Percentiles are per mille,
- * so 100 is the 10th.
+ * An *ending* is one way to end without completing, such as "dead-lettered", with its count. The protocol's `Work`
+ * declaration names the events that complete and end items. Percentiles are per mille, so 100 is the 10th.
  */
 import { seconds } from "../../kernel/time.ts";
 import type { Work } from "../../protocol/work.ts";
@@ -17,14 +17,15 @@ import { ABNORMAL } from "../fates/fates.ts";
 interface Item {
   /** A batch under one key counts as several items. */
   readonly count: number;
+  /** When it was accepted. */
   readonly sinceNs: number;
 }
 
-/** A busy system always has items in progress. */
+/** Without a declared deadline, a younger item is never overdue: a busy system always has some in progress. */
 const MIN_OVERDUE_NS = seconds(1);
 /** Under a fault, the work is stalled if nothing has completed for this many median completion times. */
 const STALL_MEDIANS = 10;
-/** Stands for the event of items that the protocol no longer holds. */
+/** A pseudo-event, which ends the items that disappeared from the protocol without any event (see `reconcile`). */
 const VANISHED = "";
 
 export class Ledger {
@@ -64,7 +65,7 @@ export class Ledger {
     return event === this.#work.completed || this.#endings.has(event);
   }
 
-  /** Returns whether the item is new. A repeated event does not restart it. */
+  /** Opens an item. Returns false if it is open already, or is the retry of a failed item. Neither is counted again. */
   accept(key: string, item: Item): boolean {
     if (this.#open.has(key)) return false;
 
@@ -135,13 +136,20 @@ export class Ledger {
     this.#endings.set(event, { ...ending, count: ending.count + change });
   }
 
-  /** The items that completed late. By default that is after both `lateNs` and `ABNORMAL` times the 10th percentile. */
+  /**
+   * The items that completed, but took longer than `limitNs`. By default, the limit is `ABNORMAL` times the 10th
+   * percentile of the completion times, and at least `#lateNs`.
+   */
   late(limitNs = Math.max(this.#lateNs, ABNORMAL * (this.#completionTimes.percentile(100) ?? 0))) {
     const items = this.#slow.filter(({ sinceNs, doneNs }) => doneNs - sinceNs > limitNs);
     return { noun: this.#work.noun, verb: this.#work.verb ?? "completed", limitNs, items, promptNs: this.#promptNs };
   }
 
-  /** `withinNs`: the declared deadline of an item. Without one, the completion times decide what is overdue. */
+  /**
+   * The counts at the end of the run. An open item is `overdue` if it is older than twice the slowest completion,
+   * and `waiting` if it is older than twice the 10th percentile. Both limits are at least `MIN_OVERDUE_NS`. A
+   * declared deadline, `withinNs`, replaces both.
+   */
   balance(endNs: number, withinNs: number | undefined, isFaultActive: boolean): WorkBalance {
     const open = [...this.#open.values()];
     const countOlderThan = (ageNs: number): number =>

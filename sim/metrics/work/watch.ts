@@ -1,12 +1,13 @@
 /**
- * Feeds a run's events to the ledger of one kind of work. It also runs in lean runs, which have no metrics.
+ * Feeds a run's events to the ledger of one kind of work. *Work* is a set of items, such as jobs, that a protocol
+ * accepts and should complete. The `Ledger` tracks each item by its key, and its `balance` counts them by outcome.
+ * This is also used in runs that compute no other metrics.
  *
- * Work is declared in one of two ways. Either the protocol emits the events that accept and end items, or an observer
- * (`derivedBy`) derives them from other events and from client operations. A declaration that throws, or whose events
- * do not match, is reported as `problem`.
+ * The protocol declares its work in one of two ways:
+ * - it emits the events that accept and end items itself, such as `job.accepted` and `job.done`;
+ * - an *observer* (`derivedBy`) derives such events from other events and from client operations.
  *
- * *Work* is a set of items, such as jobs, that a protocol accepts and should complete. The `Ledger` tracks each item by
- * its key, and its `balance` is the count of items by how they ended. "Observer" here always means `derivedBy`.
+ * A declaration that throws, or whose events do not match, is reported as `problem`.
  */
 import type { Value } from "../../protocol.ts";
 import type { Work, WorkObservation } from "../../protocol/work.ts";
@@ -26,7 +27,7 @@ interface UnsyncedAcceptance {
 type EventPosition = Pick<TraceEvent, "id" | "time" | "node">;
 
 export class WorkWatch implements TraceSink {
-  /** Whether it needs routine events such as disk syncs, which only durable work does. */
+  /** Tells the trace to deliver routine events too, such as disk syncs. Only durable work needs them. */
   readonly takesRoutine: boolean;
   /** Called when an item is accepted, ends or is duplicated. */
   onItem?: (name: string, key: string, at: { event: number; timeNs: number; endpoint: number }, count: number) => void;
@@ -74,14 +75,14 @@ export class WorkWatch implements TraceSink {
       case "emit":
         return this.#onEmit(event);
       case "synced":
-        // A sync covers what the node had saved when it started.
+        // The sync covers the items that this node accepted up to the event that started it (`cause`).
         if (this.#unsynced.length > 0) {
           this.#unsynced = this.#unsynced.filter((item) => item.node !== event.node || item.event > event.cause);
         }
         return;
       case "crash":
         for (const { key, node } of this.#unsynced) {
-          // A crash's name says what it lost, so one named "nothing" keeps the unsynced items.
+          // A crash event's name says which unsynced writes it lost. With "nothing", the acceptances survive.
           if (node === event.node && event.name !== "nothing") this.#ledger.retract(key);
         }
         this.#unsynced = this.#unsynced.filter(({ node }) => node !== event.node);
@@ -137,9 +138,9 @@ export class WorkWatch implements TraceSink {
     const isAboutItem = event.name === accepted || isWatchedDuplicate || this.#ledger.ends(event.name);
     if (!isAboutItem) return;
 
-    const id = fieldOf(event, key);
-    if (id === undefined) this.#problem ??= `the event ${event.name} has no field \`${key}\``;
-    else this.#record(event, event.name, typeof id === "object" ? JSON.stringify(id) : String(id));
+    const itemKey = fieldOf(event, key);
+    if (itemKey === undefined) this.#problem ??= `the event ${event.name} has no field \`${key}\``;
+    else this.#record(event, event.name, typeof itemKey === "object" ? JSON.stringify(itemKey) : String(itemKey));
   }
 
   /** Passes each successful operation to the observer, with the argument of its invocation. */
@@ -162,17 +163,21 @@ export class WorkWatch implements TraceSink {
     }
   }
 
-  /** After the run: ends the items whose writes are gone, whatever the observer had inferred about them. */
+  /**
+   * Call it after the run. `lossOf` takes a write's `invoke` event, and says how and when the write was lost, if it
+   * was. The item that came from such a write then ends as lost, replacing any loss that the observer had inferred.
+   */
   endLost(lossOf: (id: number) => WriteLoss | undefined): void {
-    for (const [key, id] of this.#writes) {
-      const { how, atNs } = lossOf(id) ?? {};
-      const name = this.#work.derivedBy!.lostWrite![how === "rollback" ? "rolledBack" : "erased"];
+    for (const [key, invokeEvent] of this.#writes) {
+      const { how, atNs } = lossOf(invokeEvent) ?? {};
+      const lossEvent = this.#work.derivedBy!.lostWrite![how === "rollback" ? "rolledBack" : "erased"];
       const isLost = atNs !== undefined || how === "abandoned";
-      if (!isLost || !this.#ledger.ends(name)) continue;
+      if (!isLost || !this.#ledger.ends(lossEvent)) continue;
       if (this.#endOfRun === undefined) continue;
 
       const time = atNs ?? this.#endOfRun.time;
-      this.#record(this.#erasures.get(time) ?? { ...this.#endOfRun, time }, name, key);
+      // Attribute the loss to the crash or rollback at that time, if there was one.
+      this.#record(this.#erasures.get(time) ?? { ...this.#endOfRun, time }, lossEvent, key);
     }
   }
 
@@ -212,7 +217,8 @@ export class WorkWatch implements TraceSink {
 
     const emit: WorkObservation["emit"] = (name, key, batch) => {
       const { accepted, lost = {}, derivedBy } = this.#work;
-      // Track the write behind each item for `endLost`, until an event other than a loss ends the item.
+      // Remember which write an item came from, for `endLost`. Any later event about it, other than a loss, forgets
+      // that.
       const isAcceptedByWrite = name === accepted && invokeEvent !== undefined;
       if (isAcceptedByWrite && derivedBy!.lostWrite) this.#writes.set(String(key), invokeEvent);
       else if (!Object.hasOwn(lost, name)) this.#writes.delete(String(key));

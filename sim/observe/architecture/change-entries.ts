@@ -1,8 +1,9 @@
 /**
- * The recorded steps of an architecture's request, and the choice of those that the report of a violation shows.
- * A task is one execution of a handler, and makes calls. An entry is one step: a call, or another fact such as a crash.
- * The followed keys (`keys`) are the keys that the violation is about. `kept` is a request's recorded entries, in
- * order, and `lineOf` identifies the line of source code that made a call.
+ * Chooses which steps of a request to show in the report of a violation in an architecture (services and stores).
+ *
+ * A task is one execution of a service's handler, and a call is a request that it makes, such as a read from a
+ * store. An entry is one step: a call, or another fact such as a crash. `keys` are the store keys that the
+ * violation is about. `lineOf` identifies the line of source code that made a call.
  */
 import type { ChangeFact } from "../../explain/changes.ts";
 import type { CallEnded, CallStarted, HandlerReceived } from "../../trace/architecture.ts";
@@ -27,7 +28,7 @@ export type Entry = { readonly atNs: number; readonly event: number; readonly no
 
 export type CallEntry = Extract<Entry, { call: Call }>;
 
-/** A longer request, such as a job that handles many rows, is reduced to its steps about the followed keys. */
+/** A request with more steps, such as a job that handles many rows, is reduced to its steps about `keys`. */
 const SHOWN_STEPS = 24;
 const SHOWN_ROWS = 3;
 const WRITES = ["write", "delete", "add", "next", "batch"];
@@ -37,14 +38,14 @@ export const isWrite = ({ started }: Call): boolean => WRITES.includes(started.m
 export const keysOf = ({ key, items }: CallStarted): string[] => items?.map((item) => item.key) ?? [key];
 
 /** Whether a step may involve one of `keys`. A scan may, and so may a step without a key. */
-function concerns(entry: Entry, keys: readonly string[]): boolean {
+function mayInvolve(entry: Entry, keys: readonly string[]): boolean {
   if ("fact" in entry) return !("key" in entry.fact) || keys.includes(entry.fact.key);
   const { started } = entry.call;
   if (started.key === "" || started.method === "scan") return true;
   return keysOf(started).some((key) => keys.includes(key));
 }
 
-/** Whether the handler learned something from it: a value, a rejection or an error. */
+/** Whether the call told its handler something: a value, a rejection or an error. A read of null counts too. */
 function hasResult({ started, ended }: Call): boolean {
   if (ended === undefined) return false;
   const { type, value } = ended.reply;
@@ -54,8 +55,11 @@ function hasResult({ started, ended }: Call): boolean {
 /**
  * The results on which a call may depend: those in its own iteration of a loop, and those from outside any loop, such
  * as a setting that was read once. A call is taken to be in a loop if its task made another call from the same line.
+ *
+ * For example, after `read(limit)`, a loop calls `read(a)`, `write(a)`, `read(b)` and `write(b)`. The inputs of
+ * `write(b)` are `read(limit)` and `read(b)`.
  */
-function inputsOf({ call }: CallEntry, kept: readonly Entry[], lineOf: (call: Call) => string): Entry[] {
+function inputsOf({ call }: CallEntry, entries: readonly Entry[], lineOf: (call: Call) => string): Entry[] {
   const { calls } = call.task;
   const earlier = calls.slice(0, calls.indexOf(call));
   const position = earlier.length;
@@ -72,26 +76,31 @@ function inputsOf({ call }: CallEntry, kept: readonly Entry[], lineOf: (call: Ca
 
   const inScope = earlier.filter((_, index) => index >= iterationStart || !isInLoop(index));
   const inputs = new Set(inScope.filter(hasResult));
-  return kept.filter((entry) => isCall(entry) && inputs.has(entry.call));
+  return entries.filter((entry) => isCall(entry) && inputs.has(entry.call));
 }
 
 /** All steps of a short request. Of a long one, those about the keys and the results that led to them. */
-export function shownOf(kept: readonly Entry[], keys: readonly string[], lineOf: (call: Call) => string): Set<Entry> {
-  if (kept.length <= SHOWN_STEPS) return new Set(kept);
+export function shownOf(
+  entries: readonly Entry[],
+  keys: readonly string[],
+  lineOf: (call: Call) => string,
+): Set<Entry> {
+  if (entries.length <= SHOWN_STEPS) return new Set(entries);
 
-  const relevant = kept.filter((entry, index) => index === 0 || concerns(entry, keys));
-  // If only the first step is relevant, fall back on all steps. The first and the last of them are shown.
-  const candidates = relevant.length > 1 ? relevant : kept;
+  const relevant = entries.filter((entry, index) => index === 0 || mayInvolve(entry, keys));
+  // If only the first step is relevant, fall back on all steps. Of too many, the first 12 and the last 12 are
+  // shown.
+  const candidates = relevant.length > 1 ? relevant : entries;
   const shown = [...candidates.slice(0, SHOWN_STEPS / 2), ...candidates.slice(-SHOWN_STEPS / 2)];
 
   const needsInputs = ({ call: { started } }: CallEntry): boolean =>
     started.target === "assert" || keysOf(started).some((key) => keys.includes(key));
   const callsToExplain = shown.filter(isCall).filter(needsInputs);
-  const inputs = new Set(callsToExplain.flatMap((entry) => inputsOf(entry, kept, lineOf)));
+  const inputs = new Set(callsToExplain.flatMap((entry) => inputsOf(entry, entries, lineOf)));
   return new Set([...shown, ...[...inputs].slice(-SHOWN_STEPS)]);
 }
 
-/** A long scan's result is reduced to the rows of the followed keys. */
+/** A long scan's result is reduced to the rows with one of `keys`, or else to its first rows. */
 export function shownRows<Row extends { key?: string }>(rows: readonly Row[], keys: readonly string[]): readonly Row[] {
   if (rows.length <= SHOWN_ROWS) return rows;
   const named = rows.filter((row) => keys.includes(row?.key as string));

@@ -5,6 +5,7 @@
  * - its `replicated` always returns the same value, so `converged` cannot fail.
  *
  * `replicated` is the protocol's function that returns the state on which replicas should agree. A *part* is a protocol
+ * The author can silence a warning by listing its name in `knownUntested`.
  * that another one is composed of.
  */
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
@@ -17,7 +18,7 @@ import type { Keeper } from "../../world/observe/copies.ts";
 import type { Run } from "../../run/run.ts";
 import type { Observer } from "../../run/observer.ts";
 
-/** Whether the protocol lists the check in `knownUntested`. A user's module may use that field for something else. */
+/** Whether the protocol lists the check in `knownUntested`. The field is ignored unless it is an array. */
 const isKnownUntested = ({ knownUntested }: AnyProtocol, name: string): boolean =>
   Array.isArray(knownUntested) && knownUntested.includes(name);
 
@@ -28,7 +29,8 @@ function replacedInvariants(protocol: AnyProtocol): Remark[] {
   const invariants = protocol.invariants ?? [];
   if (base === undefined || base.invariants === invariants || isKnownUntested(protocol, "inherited")) return ofParts;
 
-  // A part's invariant has another name in each of the part's instances.
+  // An invariant is renamed for each instance of a part, so it is also matched by its original declaration
+  // (`declared`).
   const kept = new Set(invariants.flatMap((invariant) => [invariant.name, recordOf(invariant).declared]));
   const isKept = (invariant: Invariant): boolean => kept.has(invariant.name) || kept.has(recordOf(invariant).declared);
   const names = base.invariants
@@ -52,12 +54,13 @@ function partsWithCustomReplicated({ scenario: { protocol, expect }, options }: 
   });
 }
 
+/** Samples `replicated` at each node's messages and timers, until it has returned two different values. */
 export function observeUntestedChecks(run: Run): Observer | undefined {
   const { protocol, invariants, world: config } = run.scenario;
-  const replaced = invariants === "on" ? replacedInvariants(protocol) : [];
+  const invariantRemarks = invariants === "on" ? replacedInvariants(protocol) : [];
   /** The parts whose `replicated` has not changed yet, each with the first value that any node returned. */
-  const constant = new Map<string, unknown>(partsWithCustomReplicated(run).map((part) => [part, undefined]));
-  if (constant.size === 0) return replaced.length === 0 ? undefined : { remarks: () => replaced };
+  const constantSoFar = new Map<string, unknown>(partsWithCustomReplicated(run).map((part) => [part, undefined]));
+  if (constantSoFar.size === 0) return invariantRemarks.length === 0 ? undefined : { remarks: () => invariantRemarks };
 
   let hasStarted = false;
 
@@ -66,15 +69,15 @@ export function observeUntestedChecks(run: Run): Observer | undefined {
     // `acting` is the node's protocol with its state, and is undefined while the node is down.
     const acting: (Keeper & { part?(part: string): Keeper | undefined }) | undefined =
       run.world.processOf(node)?.acting;
-    for (const [part, first] of constant) {
+    for (const [part, first] of constantSoFar) {
       try {
-        const keeper = part === "" ? acting : acting?.part?.(part);
-        const value = keeper?.replicated();
+        const owner = part === "" ? acting : acting?.part?.(part);
+        const value = owner?.replicated();
         if (value === undefined) continue;
-        if (first === undefined) constant.set(part, copyState({ value }).value);
-        else if (!equal(first, value)) constant.delete(part);
+        if (first === undefined) constantSoFar.set(part, copyState({ value }).value);
+        else if (!equal(first, value)) constantSoFar.delete(part);
       } catch {
-        constant.delete(part); // `converged` reports the exception.
+        constantSoFar.delete(part); // `converged` reports the exception.
       }
     }
   };
@@ -86,7 +89,7 @@ export function observeUntestedChecks(run: Run): Observer | undefined {
     sinks: [
       {
         event({ kind, node }) {
-          if (constant.size === 0 || !hasStarted) return;
+          if (constantSoFar.size === 0 || !hasStarted) return;
           if (isInput(kind) && node < config.nodes.length) sample(node);
         },
       },
@@ -96,8 +99,8 @@ export function observeUntestedChecks(run: Run): Observer | undefined {
     },
     end: sampleAll,
     remarks: () => [
-      ...replaced,
-      ...[...constant].flatMap(([part, first]) => (first === undefined ? [] : remark("checks.constant", part))),
+      ...invariantRemarks,
+      ...[...constantSoFar].flatMap(([part, first]) => (first === undefined ? [] : remark("checks.constant", part))),
     ],
   };
 }

@@ -7,9 +7,11 @@
  *   occur.
  * - A scenario's fault may repeat. Each *occurrence* is a `FaultSpan`.
  * - A *control* is a rerun without one fault. The *healthy* run is a rerun without any.
- * - In an open loop, operations arrive at the same times in every rerun, so each has a *twin* there.
+ * - In an open loop (a workload with a fixed rate), operations start at the same times in every rerun. An
+ *   operation's *twin* is the one that started at the same time in a rerun.
  * - An operation is *relieved* if its twin completed with clearly less harm.
- * - A *row* is the position of an operation in a run's `FateLog`.
+ * - A *row* is the position of an operation in a run's `FateLog`, its log of operations. The log's `lags` says how
+ *   stale each stale read was.
  *
  * For example, n2 crashes at 5 s, n1 is partitioned at 10 s, and writes then time out. If the same writes succeed in
  * the control without the crash, and also in the one without the partition, the disruption needs both.
@@ -76,9 +78,9 @@ export function withControls(
 
   const comparesReads = occurrencesByFault.length > 0 && scenario.world.workload.script === undefined;
   const hasLateWork = unattributed.some(({ type }) => type === "work");
-  const mayBeUsual = hasLateWork || (comparesReads && logOf(run).lags.size > 0);
-  const needsHealthyRun = mayBeUsual && run.events <= MOST_EVENTS;
-  // Measuring conflicts makes it follow the copies of writes, as the run itself did.
+  const mayOccurWithoutFaults = hasLateWork || (comparesReads && logOf(run).lags.size > 0);
+  const needsHealthyRun = mayOccurWithoutFaults && run.events <= MOST_EVENTS;
+  // Measuring `writes.discarded` makes the rerun track which replicas have each write, as the run itself did.
   const healthy = needsHealthyRun ? runWithout(run.faults.all, ["writes.discarded"]) : undefined;
 
   // A caller without `options.control` gets no reruns, but must see the same disruptions. So reruns only add facts to a
@@ -95,14 +97,17 @@ export function withControls(
   return { disruptions, healthy };
 }
 
-/** The reads that are stale without faults, of those that were sent from the first of these rows to the last. */
+/** The number and the greatest age of the healthy run's stale reads, in the period in which these rows were sent. */
 function staleAmongTwins(healthy: FateLog, log: FateLog, rows: readonly number[]) {
   const twins = healthy.rowsBetween(log.startsNs[rows[0]!]!, log.startsNs[rows.at(-1)!]! + 1);
   const agesNs = twins.flatMap((row) => healthy.lags.get(row)?.ns ?? []);
   return { count: agesNs.length, ageNs: agesNs.reduce((most, ns) => Math.max(most, ns), 0) };
 }
 
-/** Whether the reads' ages add up to clearly more than without faults, and the reads are also more numerous or older. */
+/**
+ * Whether the disruption's reads are clearly staler than in the healthy run. Either one read is far older than any
+ * there, or their ages add up to far more, and they are also more numerous or older.
+ */
 function isStalerThan(healthy: FateLog, log: FateLog, { disruption, rows }: Disrupted, { faults }: Run): boolean {
   // The period of comparison starts at the last start or end of a fault before the first stale read.
   const sentNs = log.startsNs[rows[0]!]!;
@@ -110,13 +115,13 @@ function isStalerThan(healthy: FateLog, log: FateLog, { disruption, rows }: Disr
   const twins = healthy.rowsBetween(changesNs.length === 0 ? sentNs : Math.max(...changesNs), disruption.untilNs);
 
   const agesNs = rows.map((row) => log.lags.get(row)!.ns);
-  const usual = twins.flatMap((row) => healthy.lags.get(row)?.ns ?? []);
-  const oldestNs = [...healthy.lags.values()].reduce((most, { ns }) => Math.max(most, ns), 0);
+  const healthyAgesNs = twins.flatMap((row) => healthy.lags.get(row)?.ns ?? []);
+  const oldestHealthyNs = [...healthy.lags.values()].reduce((most, { ns }) => Math.max(most, ns), 0);
 
   // The report quotes the greatest age, so that must be about the same too.
-  if (usual.length > 0 && agesNs.some((ns) => ns > STALER_RATIO * oldestNs)) return true;
-  if (sum(agesNs) <= STALER_RATIO * sum(usual)) return false;
-  return agesNs.length >= usual.length + MIN_EXTRA_STALE_READS || agesNs.some((ns) => ns > oldestNs);
+  if (healthyAgesNs.length > 0 && agesNs.some((ns) => ns > STALER_RATIO * oldestHealthyNs)) return true;
+  if (sum(agesNs) <= STALER_RATIO * sum(healthyAgesNs)) return false;
+  return agesNs.length >= healthyAgesNs.length + MIN_EXTRA_STALE_READS || agesNs.some((ns) => ns > oldestHealthyNs);
 }
 
 /**
@@ -194,12 +199,16 @@ function withBlame(
   });
 }
 
-/** The index of each fault's latest occurrence at `startNs`, unless it was over before another of them began. */
+/**
+ * The occurrences to name for a disruption that starts at `startNs`: each needed fault's latest one. An occurrence
+ * that was over before another of them began is left out.
+ */
 function blamedOccurrences(faults: readonly (readonly FaultSpan[])[], startNs: number): number[] {
   const latest = faults.flatMap((spans) => spans.findLast(({ fromNs }) => fromNs <= startNs) ?? spans[0]!);
   // A fault that was over may only have moved the leader to the node that the next one hit.
   const lastNs = Math.max(...latest.map(({ fromNs }) => fromNs));
-  // Under random loss, it may only have changed which packets are lost. One control cannot rule that out.
+  // If a fault that affects messages is still active, one that is over may only have changed which messages are
+  // hit.
   const isLossy = latest.some(({ kind, untilNs }) => hasEffect(kind, "messages") && untilNs > startNs);
   const sinceNs = isLossy ? Math.max(lastNs, startNs) : lastNs;
   return latest.filter(({ untilNs }) => untilNs >= sinceNs).map(({ index }) => index);
@@ -212,19 +221,19 @@ function hasLessHarm({ disruption: { type }, rows }: Disrupted, log: FateLog, co
   const failureNs = rows.reduce((most, row) => Math.max(most, log.waitOf(row)), 1);
 
   // A failure costs as much as the disruption's longest wait. A wait below its shortest completed one costs nothing.
-  const costOf = (fates: FateLog, row: number): number => {
-    if (type === "stale") return fates.lags.get(row)?.ns ?? 0;
-    if (type === "refused") return Number(fates.endings[row] === "refused");
-    if (!fates.isCompleted(row)) return failureNs;
-    return fates.waitOf(row) >= (waitsNs[0] ?? Infinity) ? fates.waitOf(row) : 0;
+  const costOf = (anyLog: FateLog, row: number): number => {
+    if (type === "stale") return anyLog.lags.get(row)?.ns ?? 0;
+    if (type === "refused") return Number(anyLog.endings[row] === "refused");
+    if (!anyLog.isCompleted(row)) return failureNs;
+    return anyLog.waitOf(row) >= (waitsNs[0] ?? Infinity) ? anyLog.waitOf(row) : 0;
   };
 
-  const totalOf = (fates: FateLog): number =>
-    fates.rowsBetween(startsNs[0]!, startsNs.at(-1)! + 1).reduce((sum, row) => sum + costOf(fates, row), 0);
+  const totalOf = (anyLog: FateLog): number =>
+    anyLog.rowsBetween(startsNs[0]!, startsNs.at(-1)! + 1).reduce((sum, row) => sum + costOf(anyLog, row), 0);
   return 2 * totalOf(control) <= totalOf(log);
 }
 
-/** Blames no fault for late work, unless the work of that period is clearly less late without faults. */
+/** Sets `needs` to [], which blames no fault, unless the period's work is clearly less late in the healthy run. */
 function withUsualLateness(work: Extract<Disruption, { type: "work" }>, run: Run, healthy: Run): Disruption {
   const watches = run.observer(observeWork).sinks;
   const index = watches.findIndex((watch) => watch.late().noun === work.noun);
@@ -240,10 +249,9 @@ function withUsualLateness(work: Extract<Disruption, { type: "work" }>, run: Run
   return compareFigures(latenessOf(healthy), latenessOf(run)) < 0 ? work : { ...work, needs: [] };
 }
 
-// `rowsBetween` excludes its end, so one more nanosecond selects exactly that instant.
-
 /** The control's operation that started at the same time, preferably from the same client. */
 function twinOf(log: FateLog, row: number, control: FateLog): number | undefined {
+  // `rowsBetween` excludes its end, so one more nanosecond selects exactly that instant.
   const simultaneous = control.rowsBetween(log.startsNs[row]!, log.startsNs[row]! + 1);
   return simultaneous.find((twin) => control.clients[twin] === log.clients[row]) ?? simultaneous[0];
 }

@@ -1,10 +1,10 @@
 /**
- * Follows which nodes were down or paused and which faults were active. Absences come from the events, because a node
- * may also crash without a fault. Other conditions come from the record of faults. `cluster-state.ts` chooses among them.
+ * Records the circumstances of a run, for phrases of the report such as "while n1 (the leader) was down". Each is a
+ * *condition*: an *absence* (a period in which a node was down or paused), or an active fault. `cluster-state.ts`
+ * chooses which ones to mention.
  *
- * A *condition* is one such circumstance, for a phrase of the report such as "while n1 (the leader) was down". An
- * *absence* is a period in which a node was down or paused. A node's *title* is its role at that time, such as
- * "leader".
+ * Absences come from the events, because a node may also crash without a fault. A node's *title* is its role when
+ * the fault began, such as "leader".
  */
 import { MOST_NAMED, type ClusterState, type Condition } from "../../explain/facts/state.ts";
 import { isLeading } from "../../record/leaders.ts";
@@ -19,6 +19,7 @@ import type { Run } from "../../run/run.ts";
 import { commonState, type ConditionSpan } from "./cluster-state.ts";
 
 export class Conditions implements TraceSink {
+  // These two tell the trace that this sink needs neither state changes nor routine events.
   readonly takesAnnotations = false;
   readonly takesRoutine = false;
   readonly #run: Run;
@@ -43,7 +44,7 @@ export class Conditions implements TraceSink {
         break;
       case "crash":
       case "pause":
-        // A paused node may crash. One that leaves the cluster is not missing from it.
+        // A paused node may crash, which ends the pause. A node that leaves the cluster for good is not absent.
         this.#endAbsence(event);
         if (event.reason !== LEAVES) this.#beginAbsence(event);
         break;
@@ -59,7 +60,10 @@ export class Conditions implements TraceSink {
     });
   }
 
-  /** The conditions that these periods have in common (see `commonState`), as a field to spread into a fact. */
+  /**
+   * The conditions that these periods have in common, as a field to spread into a fact. `commonState` has the
+   * details.
+   */
   stateOf(periods: readonly Span[], needed?: readonly number[], start?: Span): { state?: ClusterState } {
     const spans = [...this.#absences];
     for (const fault of this.#run.faults.effective) {
@@ -73,7 +77,7 @@ export class Conditions implements TraceSink {
   }
 
   #beginAbsence({ kind, node, time, fault }: TraceEvent): void {
-    // A node whose `onStart` throws crashes while the world is still being constructed.
+    // The name comes from the scenario if possible: `run.world` does not exist yet when a node's `onStart` throws.
     const name = this.#run.scenario.world.nodes[node] ?? this.#run.world.nameOf(node);
     const condition = this.#condition(kind === "crash" ? "down" : "paused", [name], fault);
     const absence = { condition, fault, fromNs: time, untilNs: Infinity };
@@ -108,7 +112,10 @@ export class Conditions implements TraceSink {
     return Object.fromEntries(titles);
   }
 
-  /** A report counts a long list as so many nodes, so such a list loses its clients. */
+  /**
+   * The report shortens a long list to "7 nodes", which must not count clients. So a long list keeps only its
+   * nodes.
+   */
   #countable(endpoints: readonly string[]): readonly string[] {
     const { nodes } = this.#run.scenario.world;
     return endpoints.length > MOST_NAMED ? endpoints.filter((name) => nodes.includes(name)) : endpoints;
@@ -138,7 +145,7 @@ export class Conditions implements TraceSink {
 
     const cutsInTwo = kind === "isolate" || (kind === "partition" && bySize.length === 2);
     if (!cutsInTwo) {
-      // Of a fault with several sides, none is the affected one.
+      // If a fault has several sides, no side is "the affected nodes", so none is named.
       return this.#condition(kind, bySize.length > 1 ? [] : smallSide, id);
     }
 
@@ -149,7 +156,10 @@ export class Conditions implements TraceSink {
   }
 }
 
-/** A fault that stops or pauses a node is left out, because that node has an absence. */
+/**
+ * Whether a fault is a condition. An instant one or a command is not, nor one that stops, pauses, adds or removes a
+ * node.
+ */
 function isLastingCondition({ kind, data, fromNs, untilNs }: FaultSpan): boolean {
   if (untilNs === fromNs || data["command"] !== undefined) return false;
   return !hasEffect(kind, "shutdown", "freeze", "membership");

@@ -3,7 +3,8 @@
  * the alerts against the outages that clients saw, and measures the SLO.
  *
  * Give `sinks` to the run. After it, call `baseline`, which repeats the run without faults, and pass that to `finish`.
- * A rule is *blind* if the run lacks series that it reads.
+ * `Recording` stores the scraped series that the rules read. `Impact` measures what clients saw: outages and bad
+ * operations. A rule is *blind* if one of its selectors matches no series of the run.
  */
 import { describeOutage } from "../../explain/alerts.ts";
 import { formatInstant } from "../../explain/index.ts";
@@ -31,8 +32,9 @@ import { withoutFaults } from "../../run/rerun.ts";
 import type { Run } from "../../run/run.ts";
 import type { Repeat } from "../../run/observer.ts";
 
+/** Nanoseconds per millisecond. */
 const MS = 1_000_000;
-/** Bounds the baseline, in case only a fault ended a livelock. */
+/** The least step limit of the baseline run. It needs a limit, because a livelock may never end without the faults. */
 const MOST_RERUN_STEPS = 10_000_000;
 
 export type Baseline = MonitoredRun["control"];
@@ -56,7 +58,7 @@ export function seriesSourceOf({ world, protocol, monitoring }: Scenario): Serie
 export interface Monitored {
   readonly result: { readonly alerts?: AlertGrades; readonly slo?: SloResult };
   readonly values: MetricValues;
-  /** The alerts' metrics with the outages of the warm-up, if it had any. */
+  /** The same alert metrics, but also counting the outages during the warm-up. Undefined if there were none. */
   readonly withWarmup?: MetricValues | undefined;
   readonly remarks: readonly Remark[];
 }
@@ -84,7 +86,7 @@ export class Monitor {
   }
 
   /** Call it once, when the run has ended. `outages` includes those of the warm-up. */
-  finish(endNs: number, faults: readonly FaultResult[], outages: readonly Outage[], control: Baseline): Monitored {
+  finish(endNs: number, faults: readonly FaultResult[], outages: readonly Outage[], baseline: Baseline): Monitored {
     const slo = this.#slo(endNs);
     if (this.#config.rules === undefined) {
       return { result: { ...(slo && { slo }) }, values: slo ? sloValues(slo) : {}, remarks: [] };
@@ -99,10 +101,11 @@ export class Monitor {
       faults: spansOf(faults, endNs),
       outages: this.#impact.outages(outages),
       recording: this.#recording,
-      control,
+      control: baseline,
     });
 
-    // An outage in the warm-up needs no alert, but an alert on it is no false alarm.
+    // The grading above included the warm-up's outages, so that an alert on one is no false alarm. They need no
+    // alert, though, so they are removed now.
     const earliestEndNs = this.#warmupEndNs() + this.#config.minOutageNs;
     const isGraded = (outage: GradedOutage): boolean => outage.untilNs >= earliestEndNs;
     const alerts = { ...grades, outages: grades.outages.filter(isGraded) };
@@ -135,16 +138,16 @@ export class Monitor {
     const faultFree = { ...withoutFaults(scenario), ...unchecked, monitoring, warmupNs: undefined };
 
     const steps = Math.max(MOST_RERUN_STEPS, 4 * run.events);
-    const { result } = repeat(faultFree, { sinks: [recording.sink] }, (other) => other.advance(steps, run.world.now));
+    const { result } = repeat(faultFree, { sinks: [recording.sink] }, (rerun) => rerun.advance(steps, run.world.now));
     return { recording, outages: result.alerts?.outages ?? [] };
   }
 
-  /** A warning for the first selector whose metric exists, but never with its labels. */
+  /** Warns about the first selector of a blind rule whose metric exists, but with other labels than it asks for. */
   #unmatched({ blind = [] }: AlertGrades): Remark[] {
     const warnings = blind.flatMap(({ name, lacks }) =>
-      lacks.flatMap((lack) => {
+      lacks.flatMap((selectorText) => {
         // `up{job="x"}` becomes `up`.
-        const metric = lack.replace(/\{.*/s, "");
+        const metric = selectorText.replace(/\{.*/s, "");
         const [example] = this.#recording.scraped.get(metric)?.values() ?? [];
         if (example === undefined) return [];
         const text = `no series of ${metric} has the labels that the rule ${name} selects; they look like ${seriesKey(example)}, and monitoring.labels can set a target's labels`;
@@ -185,12 +188,13 @@ function spansOf(faults: readonly FaultResult[], endNs: number): MonitoredRun["f
     const lastNs = untilNs ?? fromNs;
     const isInstant = lastNs === fromNs;
     const isRepair = kind === "heal" || kind === "join" || (kind === "restart" && isInstant);
+    // `did` is false for a fault that had no effect.
     if (!did || command !== undefined || isRepair) return [];
 
     return {
       fault,
       fromNs,
-      // An alert on a clock's offset may fire at any time after its jump.
+      // An instant fault whose effect stays, such as a clock jump, may cause an alert at any later time.
       untilNs: stays(kind) && isInstant ? endNs : lastNs,
       affectsDisk: kind.startsWith("disk") || hasEffect(kind, "diskFailure", "diskDamage"),
     };

@@ -1,6 +1,7 @@
 /**
- * Reports the real system's configuration that a run simulates. A finding is something noticed while reading its files,
- * such as a setting that is ignored. Each becomes a remark.
+ * Reports the real system's configuration that a run simulates. A *finding* is something noticed while reading the
+ * user's configuration files, such as a setting that is ignored. Findings become *remarks*, the notes and warnings
+ * in a report. A remark is identified by a key such as "settings.ignored", which selects its wording.
  */
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import type { Configuration } from "../../result/configuration.ts";
@@ -10,7 +11,7 @@ import type { Run } from "../../run/run.ts";
 import type { Observer } from "../../run/observer.ts";
 import { isBefore } from "../../scenario/versions/release.ts";
 
-/** `findingRemarks` combines the `unread` and the `fixed` findings, so these get no remark here. */
+/** The remark for one finding. The types `unread` and `fixed` get none here, because `findingRemarks` combines them. */
 function remarkOn(finding: SettingsFinding): Remark | [] {
   if (finding.type === "ignored") return remark("settings.ignored", finding.name, finding);
   if (finding.type === "include") return remark("settings.include", finding.name, finding);
@@ -20,16 +21,20 @@ function remarkOn(finding: SettingsFinding): Remark | [] {
   if (finding.type === "member") return remark("settings.member", `${finding.node}.${finding.name}`, finding);
   if (finding.type === "unread" || finding.type === "fixed") return [];
 
-  // What remains is a finding about the size of the cluster.
+  // What remains is a cluster size in the files that differs from the simulated one. It is a surprise if the files
+  // list every member (`isComplete`), and the scenario did not choose the size (`isStated`).
   const isSurprise = finding.isComplete && !finding.isStated;
   return remark(isSurprise ? "settings.otherSize" : "settings.size", finding.name, finding);
 }
 
-/** Zones that a user may have meant as racks: nothing else in the scenario treats them as data centres. */
+/**
+ * A remark if each zone became a data centre of its own, although nothing suggests that: the user may have meant
+ * racks.
+ */
 function zoneRemarks({ racks = [], settings }: Configuration, { world }: Scenario): Remark[] {
   const isEachRackADataCentre = racks.length > 1 && racks.every(({ dataCentre, rack }) => dataCentre === rack);
-  const hasFactors = settings.some(({ option }) => option.startsWith("replication."));
-  if (!isEachRackADataCentre || hasFactors || world.network.regions !== undefined) return [];
+  const hasReplicationPerDataCentre = settings.some(({ option }) => option.startsWith("replication."));
+  if (!isEachRackADataCentre || hasReplicationPerDataCentre || world.network.regions !== undefined) return [];
   return [remark("settings.zones", "", { zones: racks.map(({ rack }) => rack) })];
 }
 
@@ -42,7 +47,7 @@ function correctionRemarks({ protocolName, writtenBy, world }: Scenario): Remark
   return mayBeOld && CORRECTED_PRESETS.includes(protocolName) ? [remark("preset.corrected", protocolName)] : [];
 }
 
-/** The settings whose values are below the real system's minimum. */
+/** A remark for each setting that the real system would raise to its minimum. */
 function raisedRemarks({ protocol, world }: Scenario): Remark[] {
   return Object.entries(protocol.preset?.settings.minimums ?? {}).flatMap(([name, least]) => {
     const value = Number(Object(world.options)[name]);
@@ -54,7 +59,7 @@ function raisedRemarks({ protocol, world }: Scenario): Remark[] {
 export function findingRemarks(given: readonly SettingsFinding[]): Remark[] {
   const findings = distinct(given);
   const unread = findings.filter((finding) => finding.type === "unread");
-  const ofFiles = [...new Set(unread.map(({ file }) => file))].map((file) => {
+  const unreadRemarks = [...new Set(unread.map(({ file }) => file))].map((file) => {
     const names = unread.filter((finding) => finding.file === file).map(({ name, line }) => ({ name, line }));
     return remark("settings.unread", file, { names });
   });
@@ -62,12 +67,12 @@ export function findingRemarks(given: readonly SettingsFinding[]): Remark[] {
   const fixed = findings.filter((finding) => finding.type === "fixed");
   return [
     ...(fixed.length > 0 ? [remark("settings.fixed", "", { settings: fixed })] : []),
-    ...ofFiles,
+    ...unreadRemarks,
     ...findings.flatMap(remarkOn),
   ];
 }
 
-/** A campaign's workers get the scenario without its files, so the campaign adds these itself. */
+/** The remarks about the user's files. A campaign calls this itself, because its workers do not get the files. */
 export const settingsRemarks = (scenario: Scenario): Remark[] => [
   ...findingRemarks(scenario.configuration?.findings ?? []),
   ...raisedRemarks(scenario),

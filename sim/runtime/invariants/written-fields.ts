@@ -1,9 +1,9 @@
 /**
- * Finds the fields that an invariant reads, by matching patterns in its source text. A value that has no proxy, such
- * as a number, cannot report them at run time.
+ * Finds the fields that an invariant reads, by matching patterns in its source text. At run time, proxies report
+ * the reads of objects. A primitive has no proxy, so `node.leader.term` on a string would silently give undefined.
  *
  * Each field is recorded under its owner. In `node.leader.term`, `leader` owns `term`. In `node.values[key].sum`, and
- * in a loop over `node.values`, the entries of `values` own `sum`.
+ * in a loop over `node.values`, the entries of `values` own `sum`. In a path, `ANY` stands for any key or index.
  */
 import { ANY, type Path } from "../../data/readable/path.ts";
 
@@ -18,7 +18,10 @@ const codeOf = (source: string): string =>
     return isComment ? " " : "0";
   });
 
-/** `.k1.value`, `["k1"]?.value` or `get("k1").value`. A call is left out, because a missing method throws. */
+/**
+ * A field of a field: `.k1.value`, `["k1"]?.value` or `get("k1").value`. Calls are left out: a missing method
+ * throws.
+ */
 const FIELD_OF_FIELD = /(?<!\.)[."']([\w$]+)(?=(?:["'][\])])?\??\.([A-Za-z_$][\w$]*)\b(?!\())/g;
 /** `values[key].value`, `values.get(key).value` or `log.last().term`. */
 const FIELD_OF_ENTRY =
@@ -42,10 +45,7 @@ const OPAQUE_LOOPS = [
   new RegExp(String.raw`for\s*\((?:const|let)\s*${ENTRY}\s*of\s+[\w$.]+\([^()]*\)\)`, "g"),
 ];
 
-/**
- * The fields that are written in an invariant's source text, as `node.term` is. It does not mean fields that it
- * assigns.
- */
+/** The fields that an invariant's source text mentions. "Written" means written in the source, and not assigned. */
 export class WrittenFields {
   /** By a field's name, or by `name,…` for its entries. */
   readonly #fields = new Map<string, Set<string>>();
@@ -61,8 +61,10 @@ export class WrittenFields {
     const loops = loopsIn(code, LOOPS);
     for (const { owner, fields } of loops) for (const field of fields) this.#add(`${owner},${ANY}`, field);
 
-    const opaque = loopsIn(code, OPAQUE_LOOPS).filter(({ start }) => !loops.some((loop) => loop.start === start));
-    this.ofUnknownEntries = opaque.flatMap(({ fields }) => fields);
+    const loopsOverUnknown = loopsIn(code, OPAQUE_LOOPS).filter(
+      ({ start }) => !loops.some((loop) => loop.start === start),
+    );
+    this.ofUnknownEntries = loopsOverUnknown.flatMap(({ fields }) => fields);
   }
 
   #add(owner: string, field: string): void {
@@ -77,7 +79,10 @@ export class WrittenFields {
   }
 }
 
-/** `start` is that of the loop's body, and `fields` are those that it reads of an entry. */
+/**
+ * The loops that match a pattern. `start` is the position of the body, and `fields` are those that it reads of an
+ * entry.
+ */
 function loopsIn(
   code: string,
   patterns: readonly RegExp[],

@@ -1,6 +1,7 @@
 /**
- * Reads `alerts`, `monitoring` and `slo`. An invalid setting is an error. A valid rule that cannot work in this run
- * gets only a warning: it is unsupported, uses an unknown metric, or needs more time or samples than the run has.
+ * Reads a scenario's Prometheus alerting rules (`alerts`), their settings (`monitoring`) and its `slo`. An invalid
+ * setting is an error. A valid rule that cannot work in this run gets only a warning: it is unsupported, uses an
+ * unknown metric, or needs more time or samples than the run has.
  */
 import type { MonitoringConfig, Slo } from "../../metrics/alerts/config.ts";
 import { selectorsIn } from "../../metrics/alerts/promql/ast.ts";
@@ -19,7 +20,7 @@ import { readDuration, readRules, readTexts } from "./rules.ts";
 /** Nanoseconds in a millisecond. */
 const MS = 1_000_000;
 const DEFAULT_WINDOW_MS = 30 * 86_400_000;
-/** The selected samples of every scrape stay in memory. */
+/** A limit, because every scrape's samples that some rule selects stay in memory. */
 const MAX_SCRAPES = 100_000;
 const MAX_NAMED = 3;
 
@@ -38,6 +39,7 @@ export function readMonitoring(
   }
 
   const parsed = withoutIgnored(readRules(reader, scrapeIntervalNs / MS), file, reader);
+  // A usable rule has an `expr`. An unsupported one is skipped, and has a `reason` instead.
   const rules = parsed?.filter((rule) => "expr" in rule);
   const skipped = parsed?.filter((rule) => "reason" in rule) ?? [];
 
@@ -117,7 +119,10 @@ function readSlo({ slo }: ScenarioFile, reader: Reader): Slo | undefined {
   return { objective: slo.objective, windowNs: windowMs * MS, latencyNs: slo.latency, freshness };
 }
 
-/** Not an error, because a real rule file also watches things that are not simulated. */
+/**
+ * Warns about metrics that the run lacks. It is no error, because a real rule file also watches what is not
+ * simulated.
+ */
 function unknownMetricWarnings(
   rules: readonly Rule[],
   skipped: readonly SkippedRule[],
@@ -125,8 +130,9 @@ function unknownMetricWarnings(
   exporter: string | undefined,
 ): string[] {
   const families = [...allFamilies(protocol.metrics), ...(exporters[exporter ?? ""]?.families ?? [])];
-  const recorded = [...rules, ...skipped].filter(({ type }) => type === "record").map(({ name }) => name);
-  const known = [...families.flatMap(sampleNames), ...recorded, "ALERTS"];
+  const recordingRuleNames = [...rules, ...skipped].filter(({ type }) => type === "record").map(({ name }) => name);
+  // Prometheus itself generates the series `ALERTS`.
+  const known = [...families.flatMap(sampleNames), ...recordingRuleNames, "ALERTS"];
 
   const used = rules.flatMap(({ expr }) => selectorsIn(expr).flatMap(({ name }) => name ?? []));
   const unknown = [...new Set(used)].filter((name) => !known.includes(name));
@@ -149,19 +155,19 @@ function timingWarnings(rules: readonly Rule[], scrapeIntervalNs: number, durati
   ];
   const warnings: string[] = [];
 
-  const tooSlow = namesWhere(({ forMs }) => forMs * MS > durationNs);
-  if (tooSlow.length > 0) {
+  const withLongFor = namesWhere(({ forMs }) => forMs * MS > durationNs);
+  if (withLongFor.length > 0) {
     warnings.push(
-      `the \`for\` of ${abridgedList(tooSlow)} is longer than the run's ${formatDuration(durationNs)}, so ${tooSlow.length === 1 ? "it" : "they"} can only become pending`,
+      `the \`for\` of ${abridgedList(withLongFor)} is longer than the run's ${formatDuration(durationNs)}, so ${withLongFor.length === 1 ? "it" : "they"} can only become pending`,
     );
   }
 
-  const tooNarrow = namesWhere(({ expr }) =>
+  const withShortRange = namesWhere(({ expr }) =>
     selectorsIn(expr).some(({ rangeMs = Infinity }) => rangeMs * MS < scrapeIntervalNs),
   );
-  if (tooNarrow.length > 0) {
+  if (withShortRange.length > 0) {
     warnings.push(
-      `a range in ${abridgedList(tooNarrow)} is shorter than the scrape interval of ${formatDuration(scrapeIntervalNs)}, so it never holds two samples`,
+      `a range in ${abridgedList(withShortRange)} is shorter than the scrape interval of ${formatDuration(scrapeIntervalNs)}, so it never holds two samples`,
     );
   }
   return warnings;

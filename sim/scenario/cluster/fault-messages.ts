@@ -12,7 +12,7 @@ import { misspelt, someOf } from "../reading/diagnostics.ts";
 import type { Reader } from "../reading/reader.ts";
 import { quote } from "../values/quantities.ts";
 
-/** The names of a protocol's messages, requests and replies. Undefined if a guest's code chooses them. */
+/** The names of a protocol's messages, requests and replies. Undefined if it accepts any, as a hosted program does. */
 export function messageNamesOf(protocol: AnyProtocol): string[] | undefined {
   if (acceptsAnyMessage(protocol)) return undefined;
   const clientMessages = isProgram(protocol.client) ? Object.keys(protocol.client.onMessage ?? {}) : [];
@@ -22,19 +22,20 @@ export function messageNamesOf(protocol: AnyProtocol): string[] | undefined {
 }
 
 function checkTimer(timer: string | undefined, path: string, protocol: AnyProtocol, reader: Reader): void {
-  // The timer of a part is named `config/election`.
+  // A name with a slash, such as `config/election`, is the timer of a nested protocol, and is not checked.
   if (timer === undefined || timer.includes("/") || acceptsAnyMessage(protocol)) return;
 
+  // A node may run another version of the protocol, which may have other timers.
   const versions = [protocol, ...Object.values(protocol.versions ?? {})];
   const known = versions.flatMap((version) => Object.keys(version.onTimer ?? {}));
   if (known.includes(timer)) return;
 
-  const why = misspelt(`the protocol ${protocol.name} has no timer ${quote(timer)}`, timer, known);
+  const message = misspelt(`the protocol ${protocol.name} has no timer ${quote(timer)}`, timer, known);
   const hint = `its timers are ${someOf(known, "and", undefined, timer)}`;
-  reader.report(reader.spotOf(path), why, known.length > 0 ? hint : undefined);
+  reader.report(reader.spotOf(path), message, known.length > 0 ? hint : undefined);
 }
 
-/** With a misspelt type the fault would do nothing, and the run would pass without it. */
+/** A misspelt name must be an error. Otherwise the fault would do nothing, and the run would pass without it. */
 export function checkFaultMessages(file: ScenarioFile, protocol: AnyProtocol, reader: Reader): void {
   const { faults = [], network } = file;
   let known: readonly string[] | undefined;
@@ -51,6 +52,8 @@ export function checkFaultMessages(file: ScenarioFile, protocol: AnyProtocol, re
 
   for (const [position, item] of faults.entries()) {
     const when = item?.common["when"];
+    // A `when` names either one of the protocol's events or a message. The pattern's second group is the message's
+    // type.
     if (typeof when === "string" && !Object.hasOwn(protocol.events ?? {}, when)) {
       checkMessage(MESSAGE_TRIGGER.exec(when)?.[2], `faults.${position}.when`);
     }

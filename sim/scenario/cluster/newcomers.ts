@@ -1,6 +1,9 @@
 /**
  * Nodes that join during a run. `{ at: 5s, join: n6 }` introduces one, and the rest of the file can then name it.
  * Such a newcomer takes its zone and its role from the start of its name.
+ *
+ * A *spot* is a place in the YAML. `reader.zones` and `file.roleOf` have the zone and the role of each node, in
+ * order.
  */
 import { isSeq } from "yaml";
 import type { AnyProtocol } from "../../protocol.ts";
@@ -12,7 +15,7 @@ import type { ShapeOf } from "../reading/shape.ts";
 import { found, textOf, type Spot } from "../reading/spot.ts";
 import { isNumberedClient, joinsOf, newClientHint } from "./joins.ts";
 
-/** Reads one name or a list of names, such as `n6` or `[n6, n7]`. */
+/** Reads one name or a list of names, such as `n6` or `[n6, n7]`. Undefined after an error. */
 export function readNewcomers(_shape: ShapeOf<"newcomers">, spot: Spot, reader: Reader): string[] | undefined {
   const spots = isSeq(spot.node) ? spot.node.items.map((item, position) => reader.below(spot, item, position)) : [spot];
   if (spots.length === 0) return reader.report(spot, "expected the names of new nodes, found an empty list");
@@ -20,6 +23,7 @@ export function readNewcomers(_shape: ShapeOf<"newcomers">, spot: Spot, reader: 
   const names = spots.map((nameSpot) => {
     const name = textOf(nameSpot);
     if (name === undefined) return reader.report(nameSpot, `expected the name of a new node, found ${found(nameSpot)}`);
+    // In a schedule, a client such as `c4` may join too.
     if (isNumberedClient(name) && spot.where.startsWith("schedule")) return name;
     const problem = nameProblem(name, []);
     return problem === undefined ? name : reader.report(nameSpot, problem);
@@ -30,7 +34,7 @@ export function readNewcomers(_shape: ShapeOf<"newcomers">, spot: Spot, reader: 
 /** The file with the joining nodes listed after the initial ones. Reports each name that cannot join. */
 export function withNewcomers(file: ScenarioFile, reader: Reader): ScenarioFile {
   const { nodes } = file;
-  // A service's `count` includes the instances that join.
+  // In a test of services (`deployment`), a service's `count` already includes the instances that join.
   if (nodes === undefined || file.deployment !== undefined) return file;
 
   const joining = new Set<string>();
@@ -77,6 +81,7 @@ function longestPrefixOf(name: string, prefixes: readonly string[]): string {
 
 /** Reports each upgrade to a version that the protocol does not have. */
 export function checkUpgrades(file: ScenarioFile, { name, versions = {} }: AnyProtocol, reader: Reader): void {
+  // Version 1 is the protocol itself.
   const known = [1, ...Object.keys(versions).map(Number)];
   for (const [position, item] of (file.faults ?? []).entries()) {
     const to = item?.kind === "upgrade" ? (item.params["to"] as number | undefined) : undefined;

@@ -1,6 +1,9 @@
 /**
  * Calls the `validate` hooks of a protocol and its parts, and reports their problems at the right place in the
  * scenario. A hook sees the final options: with the defaults of presets, and after the protocol's `withRegions`.
+ *
+ * A *part* is a protocol nested in another, with its options under its name. `reader.at(path)` is defined if the
+ * user wrote that key.
  */
 import { isMap } from "yaml";
 import { us } from "../../kernel/time.ts";
@@ -19,8 +22,8 @@ import { found } from "../reading/spot.ts";
 type Options = { readonly [name: string]: unknown };
 
 /**
- * Applies the defaults that follow from other options, also in parts. Here a *preset* belongs to one value of a choice
- * option, and gives defaults for the options that the scenario does not set.
+ * Fills in the defaults that depend on other options, also in parts. A choice option may declare `presets`: for
+ * each of its values, a function that gives defaults for other options. What the user wrote always wins.
  */
 export function withPresets(protocol: AnyProtocol, written: Options, reader: Reader, path = "options"): Options {
   const isSet = (option: string): boolean => reader.at(`${path}.${option}`) !== undefined;
@@ -38,8 +41,8 @@ export function withPresets(protocol: AnyProtocol, written: Options, reader: Rea
 }
 
 /**
- * The options as the protocol's `withRegions` adapts them to these regions. One that throws, or does not return
- * options, is taken to be an unrelated helper of the definition, and is ignored with a warning.
+ * The options after the protocol's `withRegions` hook has adapted them to these regions. If the hook throws, or
+ * returns something else, it is probably an unrelated function with that name. It is then ignored with a warning.
  */
 export function optionsIn(
   regions: readonly string[] | undefined,
@@ -67,12 +70,13 @@ export function checkOptions(file: ScenarioFile, protocol: AnyProtocol, reader: 
   // A hook may rely on its options' types, so it is not called while any of them failed to parse.
   if (file.nodes === undefined || !isComplete(file.options)) return;
   const { mutant: _mutant, ...options } = file.options ?? {};
-  // A custom protocol may use a duration for something other than a timer.
+  // Only a bundled protocol is checked for tiny durations. A custom one may use them for something other than a
+  // timer.
   if (isBundled && reportNanoseconds(optionsShape(protocol), options, "options", reader)) return;
 
   const { workload, clientNames: clients = [] } = file;
-  const keys = workload?.script === undefined && workload?.clients !== 0 ? workload?.keys?.count : undefined;
-  const setup = { isSet: (option: string) => reader.at(`options.${option}`) !== undefined, keys, clients };
+  const keyCount = workload?.script === undefined && workload?.clients !== 0 ? workload?.keys?.count : undefined;
+  const setup = { isSet: (option: string) => reader.at(`options.${option}`) !== undefined, keys: keyCount, clients };
   const regions = regionsConfig(file, reader)?.names;
   const finalOptions = optionsIn(regions, protocol, withPresets(protocol, options, reader), reader.warnings);
   const problems = optionProblems(protocol, finalOptions, clusterOf(file, reader, regions), setup);
@@ -110,7 +114,7 @@ function reportNanoseconds(shape: FileShape, value: unknown, path: string, reade
     return longest > 0 && longest < us(1);
   };
   if (!isTiny(value)) return false;
-  // A minimum of 1 only says that the duration is positive.
+  // A minimum of 1 ns only says that the duration is positive, and not that nanoseconds make sense.
   const hasTinyMinimum = isTiny(shape.min) && shape.min !== 1;
   const takesNanoseconds = shape.signed === true || isTiny(shape.default) || hasTinyMinimum;
   if (takesNanoseconds) return false;
@@ -193,7 +197,10 @@ interface Nodes {
   readonly twins?: readonly string[] | undefined;
 }
 
-/** `nodes` lists the initial nodes, then those that join, then the twins. `newcomers` counts the last two groups. */
+/**
+ * The cluster as a hook sees it. `nodes` lists the initial nodes, then those that join, then the twins (Byzantine
+ * copies of nodes). `newcomers` counts the last two groups. The twins are left out.
+ */
 function clusterOf(
   { nodes = [], roleOf, newcomers = 0, twins = [] }: Nodes,
   { zones }: Pick<WorldConfig, "zones">,
@@ -218,7 +225,7 @@ function clusterOfPart(protocol: AnyProtocol, part: string, { nodes, joining }: 
   };
 }
 
-/** `options.N.eu`, then `options.N`. */
+/** The option's path, and then those of its parents: `options.N.eu` and `options.N` for `N.eu`. */
 function enclosingPaths(option: string): string[] {
   const segments = option.split(".");
   return segments.map((_, dropped) => ["options", ...segments.slice(0, segments.length - dropped)].join("."));

@@ -1,10 +1,12 @@
 /**
- * Suggestions for an unknown key that is not a misspelling. A lead names the key that the user probably wants, with
- * a hint. The unknown key may be another word for it (`leadByWord`), or the right key in the wrong section
- * (`leadByPlace`).
+ * Suggestions for an unknown key of a scenario that is not a misspelling. A suggestion is called a *lead*: the key
+ * that the user probably wants, with a hint. There are two main cases:
  *
- * For example, a top-level `loss` leads to `network.loss`. A *section* is the map that holds a key, and "" is the top
- * level. A *shape* describes what a key accepts, and a *spot* is a place in the YAML.
+ * - `leadByWord`: the user wrote another word for the key, or `brokers: 3` for `roles: { broker: 3 }`.
+ * - `leadByPlace`: the key is in the wrong section, such as a top-level `loss` for `network.loss`.
+ *
+ * A *section* is the map that holds a key, and "" is the top level. A *shape* describes what a key accepts, and
+ * `root` is the shape of the whole scenario. A *spot* is a place in the YAML.
  */
 import { isMap } from "yaml";
 import { fullMetricName } from "../../metrics/short-names.ts";
@@ -50,10 +52,17 @@ function writtenAt({ node }: Spot): string | undefined {
 }
 
 /**
- * The lead to `path` from the section `from`, or undefined if the scenario has no such key. Its example shows `value`,
- * or a generated one. `written` is the unknown key's value, which is shown instead if it is one of the key's choices.
+ * Suggests the key at `path` for an unknown key in the section `writtenIn`. Undefined if no key has that path. The
+ * hint's example value is `written` (the user's value) if that is one of the key's choices, or else `value`, or
+ * else a generated one.
  */
-function leadTo(path: string, from: string, root: FieldsShape, value?: string, written?: string): Lead | undefined {
+function leadTo(
+  path: string,
+  writtenIn: string,
+  root: FieldsShape,
+  value?: string,
+  written?: string,
+): Lead | undefined {
   const { section, key } = splitPath(path);
   const sectionShape = section === "" ? root : fieldOf(root, section);
   const shape = fieldOf(sectionShape, section === "expect" ? fullMetricName(key) : key);
@@ -62,14 +71,14 @@ function leadTo(path: string, from: string, root: FieldsShape, value?: string, w
   const isChoice =
     (shape.type === "mutant" || shape.type === "choice") && shape.of.some((choice) => choice === written);
   const entry = `${key}: ${isChoice ? written : (value ?? exampleOf(shape))}`;
-  if (section === from) return { key, isRename: true, hint: `for example ${entry}` };
+  if (section === writtenIn) return { key, isRename: true, hint: `for example ${entry}` };
   return { key: path, hint: `at the top level, write ${section === "" ? entry : `${section}: { ${entry} }`}` };
 }
 
 /** Metrics put the noun first, so `reads.stale` is as likely a guess as `staleReads`. */
 const sortedWords = (name: string): string => wordsOf(name).sort().join(" ");
 
-/** For a name that is another word for a key. `section` is where it was written, and `root` is the scenario's shape. */
+/** Suggests the key for which `name` is another word. `USUAL_WORDS` has rows of path, other words and example value. */
 export function leadByWord(name: string, section: string, root: FieldsShape, value: Spot): Lead | undefined {
   const timing = section === "faults" ? FAULT_WORDS.get(name) : undefined;
   if (timing !== undefined) {
@@ -90,6 +99,7 @@ export function leadByWord(name: string, section: string, root: FieldsShape, val
   if (kindLead !== undefined || row === undefined) return kindLead;
 
   const [path, , example] = row;
+  // Counts by zone, as in `{ eu: 2, us: 1 }`, are valid for `nodes` too, so the hint repeats them.
   const counts = path === "nodes" && isCountByZone(value) ? writtenAt(value) : undefined;
   return leadTo(path, section, root, counts ?? example, writtenAt(value));
 }
@@ -153,11 +163,15 @@ export function commandFor(section: string, protocolName: string | undefined): s
   const [key = "", inner] = section.split(/[.[]/);
   if (key === "options") return protocolName && `splitbrain describe ${protocolName} options`;
   if (key === "faults") return "splitbrain list faults --long";
+  // These two nested sections have a description of their own.
   const isDescribed = /^(workload\.retry|network\.links)\b/.test(section);
   return key === "" ? undefined : `splitbrain describe ${isDescribed ? `${key}.${inner}` : key}`;
 }
 
-/** The hint for an unknown key: related keys, unless there is a lead, and then all keys or where to find them. */
+/**
+ * The general hint for an unknown key: related keys, and then the valid keys or a command that lists them. If there
+ * is a lead already, it only lists the valid keys, and only if they are few.
+ */
 export function keysHint(
   name: string,
   section: string,
@@ -202,7 +216,7 @@ export function describeKey({ fields }: FieldsShape, key = ""): string | undefin
   return shape && `${summary ?? ""} For example ${key}: ${valuesOf(shape)}`.trim();
 }
 
-/** What an option's choices mean. An unsafe choice, such as local reads in Raft, may exist as a mutant. */
+/** The hint for an invalid value of an option. An unsafe value, such as local reads in Raft, may exist as a mutant. */
 export function choiceHint({ summary }: FileShape, spot: Spot, root: FieldsShape | undefined): string | undefined {
   const mutants = fieldOf(fieldOf(root, "options"), "mutant");
   // The mutants that share a word with the value, and of those the first that shares one with the option's name.

@@ -1,7 +1,8 @@
 /**
- * A slip is a common typing error that the parser does not recognize: a missing space after a colon, an invisible
- * character, or quotes and dashes from a word processor. If a line has an error and a slip, the slip is reported
- * instead, because its message says how to fix the line.
+ * A slip is a common typing error in a scenario: a missing space after a colon, an invisible character, or quotes
+ * and dashes from a word processor. The error that it causes is often confusing: `nodes:5` reads as one unknown
+ * word. If an error's position overlaps a slip, the slip is reported instead, because its message says how to fix
+ * the line.
  */
 import type { Diagnostic } from "./diagnostics.ts";
 import type { Source } from "./document.ts";
@@ -83,6 +84,7 @@ const valueSlips: readonly Slip[] = [
     hint: ([, from, to, unit]) => `write \`${from}${unit}..${to}${unit}\``,
   },
   {
+    // `1,5ms`. With three digits after it, as in `1,500ms`, the comma could also separate thousands.
     pattern: new RegExp(`(?<![\\w.,])([-−]?\\d+),(\\d+)\\s*(${UNIT})`),
     message: () => "use a decimal point, not a comma",
     hint: ([, whole, digits, unit]) =>
@@ -91,11 +93,13 @@ const valueSlips: readonly Slip[] = [
         : `write \`${whole}.${digits}${unit}\``,
   },
   {
+    // `1,000`
     pattern: /(?<![\w.,])\d{1,3}(?:,\d{3})+(?![\w.,])/,
     message: () => "write the number without commas",
     hint: ([digits]) => `write \`${digits.replaceAll(",", "")}\``,
   },
   {
+    // `5 %`, `100 / s`
     pattern: new RegExp(`${NUMBER}(?:\\s+%|\\s+/\\s*(?:ms|s|m|h)\\b|/\\s+(?:ms|s|m|h)\\b)`),
     message: () => "remove the space between the number and its unit",
     hint: ([text]) => `write \`${text.replace(/\s/g, "")}\``,
@@ -147,13 +151,16 @@ function slipsIn(line: string, slips: readonly Slip[]): FoundSlip[] {
 const overlaps = (slip: FoundSlip, column: number, length: number): boolean =>
   column < slip.column + slip.length && slip.column < column + length;
 
-/** The slips in a diagnostic's line. A flag such as `--set` has only values, and other files are not searched. */
+/**
+ * The slips in a diagnostic's line (`excerpt`). For a flag such as `--set`, `file` is the flag, and only values
+ * count.
+ */
 function slipsAt({ file, excerpt = "" }: Diagnostic, source: Source): FoundSlip[] {
   const isScenario = file === source.file;
   if (!(isScenario || file.startsWith("--")) || excerpt.length > MAX_LINE_LENGTH) return [];
 
-  const inSyntax = isScenario ? slipsIn(withoutQuoted(excerpt), lineSlips) : [];
-  return [...inSyntax, ...slipsIn(excerpt.replace(/\s#.*/, ""), valueSlips)];
+  const syntaxSlips = isScenario ? slipsIn(withoutQuoted(excerpt), lineSlips) : [];
+  return [...syntaxSlips, ...slipsIn(excerpt.replace(/\s#.*/, ""), valueSlips)];
 }
 
 /** Replaces each diagnostic that overlaps a slip with that slip. A slip is reported once. */
@@ -183,8 +190,8 @@ const MAX_SLIPS = 10;
 const MAX_LINES = 5000;
 
 /**
- * Diagnoses a text that is not YAML, or not a map: known typing errors, and the parser's messages for the other lines.
- * The parser may report an error several lines after its cause.
+ * The errors for a text that is not valid YAML, or not a map. It searches every line for slips, because the parser
+ * may report an error several lines after its cause. The parser's errors are kept, except for those near a slip.
  */
 export function slipsOrElse(source: Source, parserErrors: readonly Diagnostic[]): Diagnostic[] {
   const slips: Diagnostic[] = [];

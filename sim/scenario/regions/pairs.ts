@@ -1,6 +1,9 @@
 /**
- * Pairs of zones, and which of them `network.zones` covers. A key of that map joins two zones or regions with a
- * hyphen, as in `eu-us: 40ms`. Those are its sides.
+ * Which pairs of zones have a latency in `network.zones`. A key of that map joins two zones or regions with a
+ * hyphen, as in `eu-us: 40ms`. Those two are its sides.
+ *
+ * A region is a prefix of a zone's name: the zone `eu-a` is within the region `eu`. Because names contain hyphens
+ * too, `sidesOf` returns every way to split a key into two known names.
  */
 import { isWithin } from "../../world/network/link.ts";
 import { sidesOf, withRegions } from "../cluster/zones.ts";
@@ -23,7 +26,8 @@ export const occupiedZones = ({ workload }: ScenarioFile, reader: Reader): strin
 export function hasLatency({ network }: ScenarioFile, zones: readonly string[]): (a: string, b: string) => boolean {
   const known = withRegions(zones);
   const latencyPairs = Object.entries(network?.zones ?? {})
-    // A value with a `type` is a latency by itself. An undefined one was invalid, and has been reported.
+    // An entry is a bare latency (it has a `type`), or link settings that may include one. An undefined entry was
+    // invalid and has been reported, so it counts too.
     .filter(([, link]) => link === undefined || "type" in link || link.latency !== undefined)
     .flatMap(([key]) => sidesOf(key, known));
 
@@ -41,9 +45,11 @@ export function pairsText(pairs: readonly Pair[]): string {
 }
 
 /**
- * The zones that `network.zones` names although nothing is placed there. They are allowed so that one map serves every
- * placement of a sweep. To rule out a misspelt name, such a zone and the zones with nodes must have a latency for
- * each pair.
+ * The zones that `network.zones` names, although no node or client is placed there. They are allowed so that one
+ * map serves every placement of a sweep.
+ *
+ * A misspelt zone would look the same, so a name counts only if its latencies are complete. With nodes in `eu` and
+ * `us`, the empty zone `ap` needs `eu-ap` and `us-ap`, as well as `eu-us`.
  */
 export function emptyZones(file: ScenarioFile, reader: Reader): string[] {
   const zones = occupiedZones(file, reader);
@@ -51,7 +57,7 @@ export function emptyZones(file: ScenarioFile, reader: Reader): string[] {
   const unmatchedKeys = Object.keys(file.network?.zones ?? {}).filter((key) => sidesOf(key, known).length === 0);
   if (unmatchedKeys.length === 0) return [];
 
-  const ofNodes = zones.filter((zone) => reader.zones.includes(zone));
+  const nodeZones = zones.filter((zone) => reader.zones.includes(zone));
   const longestFirst = known.toSorted((a, b) => b.length - a.length);
   // If one side of a key is a known zone, the other side may be an empty one.
   const candidates = unmatchedKeys.flatMap((key) => {
@@ -61,7 +67,7 @@ export function emptyZones(file: ScenarioFile, reader: Reader): string[] {
   });
 
   return [...new Set(candidates)].filter((name) => {
-    const isStated = hasLatency(file, [...zones, name]);
-    return pairsAmong([...ofNodes, name]).every((pair) => isStated(...pair));
+    const hasStatedLatency = hasLatency(file, [...zones, name]);
+    return pairsAmong([...nodeZones, name]).every((pair) => hasStatedLatency(...pair));
   });
 }

@@ -2,6 +2,9 @@
  * Finds the services that form the cluster, and the list of peers that each instance is given. The cluster is the set
  * of instances that the test's `operations` and `leader` are about. It can be one service with a `count`, or several
  * services that run the same program.
+ *
+ * A service is an entry under `services`, and an instance is one of its running copies. `deployment.requests` is
+ * set if the operations are given as request templates.
  */
 import type { ScenarioFile } from "../file.ts";
 import { misspelt } from "../reading/diagnostics.ts";
@@ -20,8 +23,8 @@ const commandOf = ({ spec, container }: ServiceConfig): string =>
     .replace(/^(\w+=\S*\s+)+/, "");
 
 /**
- * Identifies a service's program. It ignores flags and digits, in which replicas differ, as `node1.py` and `node2.py`
- * do.
+ * A key that is equal for services that run the same program. Replicas often differ in flags and digits, so those
+ * are ignored: `python node1.py --id 1` and `python node2.py --id 2` have the same key.
  */
 function programOf(service: ServiceConfig): string {
   const { kind, container } = service;
@@ -29,7 +32,7 @@ function programOf(service: ServiceConfig): string {
   return JSON.stringify([kind, source, commandOf(service).split(/\s-/)[0]?.replace(/\d/g, "")]);
 }
 
-/** The services that run the same program, if exactly one program runs in several. */
+/** If exactly one program is run by several services, returns those services. Otherwise returns none. */
 function replicasIn(services: readonly ServiceConfig[]): readonly ServiceConfig[] {
   const repeated = services.filter((service) =>
     services.some((other) => other !== service && programOf(other) === programOf(service)),
@@ -50,10 +53,12 @@ export function meantBy({ deployment, workload }: ScenarioFile): readonly Servic
   }
   if (services.length === 1) return services;
 
+  // Redis Sentinels have several instances too, but they only monitor the cluster.
   const replicated = services.filter((service) => service.instances.length > 1 && !isSentinel(service));
   if (deployment?.requests === undefined) return replicated;
 
   // With request templates, separate services that run the same program count as replicas too.
+  // `isServer` means a built-in kind of server, such as Redis.
   const userPrograms = services.filter((service) => !service.isJob && !isServer(service));
   if (replicated.length === 0) return replicasIn(userPrograms);
   const replicatedPrograms = replicated.map(programOf);
@@ -63,8 +68,8 @@ export function meantBy({ deployment, workload }: ScenarioFile): readonly Servic
 }
 
 /**
- * Whether these services are clearly one cluster. Beside a service with a `count`, one with other flags can be a
- * primary or a proxy, so the scenario must then say which it means.
+ * Whether these services are clearly one cluster. If `kv` has `count: 2`, and another service runs the same program
+ * with other flags, that one could be a primary or a proxy. The scenario must then set `workload.service`.
  */
 function isOneCluster(candidates: readonly ServiceConfig[], { deployment }: ScenarioFile): boolean {
   if (candidates.length === 1 || candidates.every((service) => service.instances.length === 1)) return true;
@@ -76,10 +81,10 @@ function isOneCluster(candidates: readonly ServiceConfig[], { deployment }: Scen
 /** The cluster's instances. Reports an error, and returns none, if the cluster is unknown or ambiguous. */
 export function instancesOf(file: ScenarioFile, reader: Reader): readonly string[] {
   const candidates = meantBy(file);
-  const given = file.workload?.service;
+  const statedServices = file.workload?.service;
   const names = file.deployment?.services.map((service) => service.name) ?? [];
-  const unknown = [given ?? []].flat().find((name) => !names.includes(name));
-  const isClear = given !== undefined || isOneCluster(candidates, file);
+  const unknown = [statedServices ?? []].flat().find((name) => !names.includes(name));
+  const isClear = statedServices !== undefined || isOneCluster(candidates, file);
   if (unknown === undefined && candidates.length > 0 && isClear) {
     return candidates.flatMap(({ instances }) => instances);
   }
@@ -109,30 +114,33 @@ export function requirePorts(
   path: string,
   reader: Reader,
 ) {
-  const lacking = services.find(({ instances, ports }) => peers.includes(instances[0]!) && ports?.[0] === undefined);
-  if (lacking !== undefined) {
+  const serviceWithoutPorts = services.find(
+    ({ instances, ports }) => peers.includes(instances[0]!) && ports?.[0] === undefined,
+  );
+  if (serviceWithoutPorts !== undefined) {
     reader.report(
       reader.spotOf(path),
-      `\`{port}\` is the first of a service's \`ports\`, and ${lacking.name} has none`,
+      `\`{port}\` is the first of a service's \`ports\`, and ${serviceWithoutPorts.name} has none`,
     );
   }
 }
 
 /**
  * The services with their `peers` resolved. In a scenario, that key is the format of one peer, such as `{node}:7000`.
- * The services of one cluster are each other's peers, and those that omit the key use the first one given.
+ * If the cluster consists of several services, each gets all of the cluster's instances as peers. One that has no
+ * `peers` key then uses the first format that another member gives.
  */
 export function withPeers(file: ScenarioFile, cluster: readonly string[], reader: Reader): ServiceConfig[] {
   const services = file.deployment?.services ?? [];
   const members = services.filter(({ instances }) => cluster.includes(instances[0]!));
   const formatOf = ({ name }: ServiceConfig): string | undefined => file.services?.[name]?.peers;
   return services.map((service) => {
-    const isShared = members.length > 1 && members.includes(service);
-    const instances = isShared ? cluster : service.instances;
+    const spansServices = members.length > 1 && members.includes(service);
+    const instances = spansServices ? cluster : service.instances;
     const ownFormat = formatOf(service);
-    const sharedFormat = isShared ? members.map(formatOf).find((candidate) => candidate !== undefined) : undefined;
+    const sharedFormat = spansServices ? members.map(formatOf).find((candidate) => candidate !== undefined) : undefined;
     const format = ownFormat ?? sharedFormat;
-    if (format === undefined) return isShared ? { ...service, peers: { instances } } : service;
+    if (format === undefined) return spansServices ? { ...service, peers: { instances } } : service;
 
     const path = `services.${service.name}.peers`;
     const formatted = instances.map((node) => fillIn(format, placeholdersOf(node, instances, services)));

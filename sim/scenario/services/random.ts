@@ -1,11 +1,16 @@
 /**
- * Adapts a schedule of random faults to services. It removes the targets that cannot have a fault, and adds three
- * sorts of fault: a blocked link between the clients and a node, faults at the code's fault points, and faults at one
- * step of a request. The order of the calls to `dice` decides which schedule a seed generates.
+ * Adapts a list of generated random faults to real services. `forServices` removes the targets that are exempt from
+ * a fault, and adds three sorts of fault:
  *
- * A *fault point* is a place where a service calls `faultPoint(name)`. The target `emitter` is the instance whose event
- * triggers the fault. `scene.reach` is set if the scenario limits the targets, and then no faults are added.
- * `settings.moments` allows event-triggered faults. A value that a list repeats is picked more often.
+ * - a blocked link between the clients and a node;
+ * - faults at *fault points*, the places where a service's code calls `faultPoint(name)`;
+ * - faults at one step of a service's request, such as a kill just after it has sent a database statement.
+ *
+ * The last two are event-triggered, which `settings.moments` must allow. Their target `emitter` means the instance
+ * whose event triggered them. `scene` describes the cluster. If the scenario limits the targets (`scene.reach`),
+ * nothing is added.
+ *
+ * The order of the calls to `dice` decides what a seed generates. A value that a list repeats is picked more often.
  */
 import { hasEffect } from "../../faults/kinds.ts";
 import { ms, NS_PER_MS } from "../../kernel/time.ts";
@@ -42,7 +47,7 @@ const STATEMENT_COUNTS = [2, 4, 4, 8, 8, 16, 32];
 const DELAYS_MS = [250, 250, 700, 1_300, 2_500];
 const DOWNTIMES_MS = [20, 20, 300];
 
-/** The ways to interrupt a request. The first two act before it takes effect, and the others after. */
+/** The ways to interrupt a request. The first two keep it from taking effect, and the others do not. */
 const interruptions: readonly { readonly step: RequestStep; readonly kind: string }[] = [
   { step: "sending", kind: "kill" },
   { step: "sent", kind: "block" },
@@ -53,7 +58,10 @@ const interruptions: readonly { readonly step: RequestStep; readonly kind: strin
 const MAX_FAULT_POINTS = 3;
 const MIN_LENGTH_MS = 20;
 
-/** TCP hides duplicates and corruption, and the patterns of `bridge` and `ring` are about quorums. */
+/**
+ * Left out: duplicates and corruption, which TCP hides, and the partitions `bridge` and `ring`, which target
+ * quorums.
+ */
 const usualKinds = ["kill", "stop", "crash", "pause", "partition", "isolate", "block", "slow", "flaky", "clog", "skew"];
 const diskKinds = ["diskSlow", "diskStall", "diskFull"];
 
@@ -66,15 +74,18 @@ export const sparesReliable = (fault: string): boolean =>
   hasEffect(fault, "shutdown", "diskFailure", "diskDamage", "clock", "membership", "byzantine");
 
 /** Whether the service is exempt from this kind of fault, because it is `reliable` or its kind does not model it. */
-function omits({ kind, isReliable }: ServiceConfig, fault: string): boolean {
+function isExemptFrom({ kind, isReliable }: ServiceConfig, fault: string): boolean {
   return (isReliable && sparesReliable(fault)) || serviceKinds[kind]?.omits?.includes(fault) === true;
 }
 
 /** The kinds that a hunt aims at a cluster. */
 export const clusterKinds = (service: ServiceConfig): string[] =>
-  [...usualKinds, "bridge", "ring", "diskSlow", "diskStall"].filter((kind) => !omits(service, kind));
+  [...usualKinds, "bridge", "ring", "diskSlow", "diskStall"].filter((kind) => !isExemptFrom(service, kind));
 
-/** The nodes that a generated selector means. */
+/**
+ * Resolves a selector such as `majority` to random node names. Any other name, such as `leader`, is returned as it
+ * is.
+ */
 export function namesOf(selector: unknown, nodes: readonly string[], dice: Dice): readonly string[] {
   if (Array.isArray(selector)) return selector.flatMap((member) => namesOf(member, nodes, dice));
   // oxlint-disable-next-line id-denylist -- the selector's name in a scenario
@@ -84,29 +95,32 @@ export function namesOf(selector: unknown, nodes: readonly string[], dice: Dice)
 }
 
 /** The fault without the targets that are exempt from it. The list is empty if no target remains. */
-function withoutOmitted(fault: DrawnFault, { services, cluster = [] }: ServicesScene, dice: Dice): DrawnFault[] {
-  const kind = Object.keys(fault).find((key) => services.some((service) => omits(service, key)));
+function withoutExemptTargets(fault: DrawnFault, { services, cluster = [] }: ServicesScene, dice: Dice): DrawnFault[] {
+  const kind = Object.keys(fault).find((key) => services.some((service) => isExemptFrom(service, key)));
   if (kind === undefined) return [fault];
 
+  // A fault is `{ crash: selector }`, `{ slow: { nodes: selector, … } }`, or a link such as
+  // `{ block: { from, to } }`.
   const value = fault[kind] as { readonly nodes?: unknown };
   const hasNodes = typeof value === "object" && "nodes" in value;
   const isLinkFault = typeof value === "object" && !hasNodes && !Array.isArray(value);
   if (isLinkFault) return [fault];
 
-  const spared = services.filter((service) => omits(service, kind)).flatMap(({ instances }) => instances);
+  const exemptTargets = services.filter((service) => isExemptFrom(service, kind)).flatMap(({ instances }) => instances);
   const clusters = services.filter(({ instances }) => instances.length > 1);
   const reliable = services.flatMap(({ isReliable, instances }) => (isReliable ? instances : []));
-  const sparesCluster = cluster.some((instance) => reliable.includes(instance) && spared.includes(instance));
-  const sparesEveryCluster = clusters.length > 0 && clusters.every((service) => omits(service, kind));
-  // These selectors are resolved during the run, and could then select an exempt instance.
-  if (sparesCluster || sparesEveryCluster) spared.push("leader", "follower");
+  const sparesCluster = cluster.some((instance) => reliable.includes(instance) && exemptTargets.includes(instance));
+  const sparesEveryCluster = clusters.length > 0 && clusters.every((service) => isExemptFrom(service, kind));
+  // `leader` and `follower` are resolved only during the run, and could then select an exempt instance.
+  if (sparesCluster || sparesEveryCluster) exemptTargets.push("leader", "follower");
 
   const nodes = services.flatMap(({ instances }) => instances);
   // `random(2)` is resolved now, so that a reliable instance can be removed from it.
-  const spelledOut = (name: string) => (name === "random(2)" && reliable.length > 0 ? dice.some(nodes, 2) : name);
+  const resolveRandomPair = (name: string) =>
+    name === "random(2)" && reliable.length > 0 ? dice.some(nodes, 2) : name;
   const remaining = namesOf(hasNodes ? value.nodes : value, nodes, dice)
-    .flatMap(spelledOut)
-    .filter((name) => !spared.includes(name));
+    .flatMap(resolveRandomPair)
+    .filter((name) => !exemptTargets.includes(name));
   if (remaining.length === 0) return [];
 
   const selector = remaining.length === 1 ? remaining[0] : remaining;
@@ -165,8 +179,9 @@ function faultPointFaults([from, until]: Window, kinds: readonly string[], scene
 }
 
 /**
- * Faults at the nth distinct statement from some time on, so that a rare statement is as likely as a frequent one.
- * At every second start there may also be a kill during a recovery: at one of the first writes after a restart.
+ * Faults that interrupt a service's requests. The window is divided into evenly spaced start times. After each, a
+ * fault hits the nth *distinct* statement, so that a rare statement is as likely as a frequent one. After every
+ * second start, there may also be a kill during a recovery: at one of the first three writes after a restart.
  */
 function requestFaults([from, until]: Window, kinds: readonly string[], scene: Scene, dice: Dice): DrawnFault[] {
   const usable = interruptions.filter(({ kind }) => kinds.includes(kind));
@@ -216,7 +231,9 @@ export function forServices(faults: DrawnFault[], settings: RandomSettings, scen
     ...clientLinkFaults(window, kinds, scene, dice),
     ...(settings.moments ? faultPointFaults(window, kinds, scene, dice) : []),
   ];
-  const kept = faults.filter((fault) => !stopsClock(fault)).flatMap((fault) => withoutOmitted(fault, services, dice));
+  const kept = faults
+    .filter((fault) => !stopsClock(fault))
+    .flatMap((fault) => withoutExemptTargets(fault, services, dice));
   if (settings.moments) added.push(...requestFaults(window, kinds, scene, dice));
   return [...kept, ...added.map((fault) => (settings.name === undefined ? fault : { name: settings.name, ...fault }))];
 }

@@ -2,6 +2,8 @@
  * Expands and validates a built-in server with `replicas`, `sentinels` or `cluster`. For example, the Redis service
  * `cache` with 1 replica and 3 Sentinels has the instances `cache-1` and `cache-2`, and a second service,
  * `cache-sentinel`, with three instances.
+ *
+ * `cluster` is the number of shards of a Redis Cluster, and `replicas` the number of replicas of each primary.
  */
 import type { Selector } from "../../world/config.ts";
 import type { ScenarioFile } from "../file.ts";
@@ -18,16 +20,16 @@ const numbered = (name: string, count: number): string[] =>
 /** Reports the keys that contradict each other, or that need `replicas`. */
 function checkKeys({ name, kind, instances }: ServiceConfig, spec: Spec, reader: Reader): void {
   const { replicas = 0, sentinels = 0, cluster, replicaLag, failoverAfter } = spec;
-  const refuse = (key: string, message: string, hint?: string): void =>
+  const reportAt = (key: string, message: string, hint?: string): void =>
     reader.report(reader.spotOf(`services.${name}.${key}`), message, hint);
 
   const key = cluster === undefined ? "replicas" : "cluster";
   const isReplicated = replicas > 0 || cluster !== undefined;
   if (isReplicated && instances.length > 1) {
-    refuse("count", `\`count\` and \`${key}\` cannot be used together`, "`count` makes independent servers");
+    reportAt("count", `\`count\` and \`${key}\` cannot be used together`, "`count` makes independent servers");
   }
   if (isReplicated && replicaLag !== undefined) {
-    refuse(
+    reportAt(
       `${kind}.replicaLag`,
       `\`replicaLag\` and \`${key}\` cannot be used together`,
       "to make real replicas lag, use a `slow` fault",
@@ -35,10 +37,14 @@ function checkKeys({ name, kind, instances }: ServiceConfig, spec: Spec, reader:
   }
 
   if (sentinels > 0 && cluster !== undefined) {
-    refuse(`${kind}.sentinels`, "`sentinels` and `cluster` cannot be used together", "a cluster fails over by itself");
-  } else if (sentinels > 0 && replicas === 0) refuse(`${kind}.sentinels`, "`sentinels` requires `replicas`");
+    reportAt(
+      `${kind}.sentinels`,
+      "`sentinels` and `cluster` cannot be used together",
+      "a cluster fails over by itself",
+    );
+  } else if (sentinels > 0 && replicas === 0) reportAt(`${kind}.sentinels`, "`sentinels` requires `replicas`");
   if (failoverAfter !== undefined && replicas === 0) {
-    refuse(`${kind}.failoverAfter`, "`failoverAfter` requires `replicas`");
+    reportAt(`${kind}.failoverAfter`, "`failoverAfter` requires `replicas`");
   }
 }
 
@@ -64,6 +70,10 @@ export function withReplicas(service: ServiceConfig, reader: Reader): ServiceCon
   return [servers, { ...servers, name: `${name}-sentinel`, instances: replication.sentinels, hosts: [] }];
 }
 
+/**
+ * Both services share one `replication`, which has the servers' name. Only the Sentinels' service is named
+ * otherwise.
+ */
 export const isSentinel = ({ name, replication }: ServiceConfig): boolean =>
   replication !== undefined && replication.name !== name;
 
@@ -80,7 +90,10 @@ export function hostNamesOf(service: ServiceConfig): string[] {
 export const startsFromOneCopy = (service: ServiceConfig): boolean =>
   hasPrimary(service) && service.replication?.shards === undefined;
 
-/** The single server on which jobs prepare that data. It must not wait for replicas. */
+/**
+ * A standalone version of a replicated service, on which setup jobs prepare the data that all instances start from.
+ * Its settings keep writes from waiting for replicas, since it has none.
+ */
 export function withoutReplicas(service: ServiceConfig): ServiceConfig {
   const { replication: _, ...rest } = service;
   const standalone = service.kind === "postgres" ? { synchronous_commit: "local" } : { "min-replicas-to-write": "0" };

@@ -1,6 +1,7 @@
 /**
- * Detects a table's number format: `1.5` or `1,5`, `1,234.5`, `1.234,5` or `1 234,5`. A table must use one format.
- * `1,234` alone is ambiguous, so the decimal mark is taken from the numbers that can be read in only one way.
+ * Detects the number format of a CSV table: `1.5` or `1,5`, and `1,234.5`, `1.234,5` or `1 234,5`. A table must use
+ * one format. `1,234` alone is ambiguous, so the decimal mark is taken from numbers that have one reading, such as
+ * `1,5`.
  */
 import type { Cell, Separator } from "./csv.ts";
 
@@ -9,7 +10,7 @@ export type Decimal = "." | ",";
 /** Matches a thousands separator other than a dot or a comma, as in `1 234` and `1'234`. */
 const GAP = "['’\\u0020\\u00a0\\u2009\\u202f](?=\\d{3}(?!\\d))";
 const GAPS = new RegExp(GAP, "g");
-/** A sign, digits with their marks, and a mark at the end. An exponent or a unit may follow. */
+/** Captures a sign, the digits with their marks, and a trailing mark as in `5.`. An exponent or a unit may follow. */
 const NUMBER = new RegExp(`^([-+−]?)(\\d+(?:${GAP}\\d+)*(?:[.,]\\d+)*|[.,]\\d+)([.,]?)`);
 
 /** The decimal mark, or else a cell that is ambiguous or contradicts earlier ones. */
@@ -56,6 +57,7 @@ function markIn(digits: string): { readonly decimal: Decimal; readonly isSure: b
   const [before = "", after = "", more] = digits.split(last);
   // A mark that occurs twice separates thousands.
   if (more !== undefined) return { decimal: last === "." ? "," : ".", isSure: true };
+  // `1,234` could, but `1234,567`, `1,23` and `0,234` could not.
   const couldSeparateThousands = after.length === 3 && before.length <= 3 && !/^0?$/.test(before);
   return { decimal: last, isSure: !couldSeparateThousands };
 }
@@ -66,17 +68,18 @@ function guessDecimal(
   separator: Separator,
   hasInteger: boolean,
 ): Found {
-  const [point] = ambiguous["."];
-  const [comma] = ambiguous[","];
+  const [ambiguousDot] = ambiguous["."];
+  const [ambiguousComma] = ambiguous[","];
   const doubt = (cell: Cell): Found => ({
     doubtful: cell,
     why: `\`${cell.text}\` is ambiguous: it could be ${cell.text.replace(/[.,]/, "")} or ${cell.text.replace(",", ".")}`,
   });
 
-  if (point !== undefined && comma !== undefined) return doubt(point);
+  if (ambiguousDot !== undefined && ambiguousComma !== undefined) return doubt(ambiguousDot);
   // A file that separates its cells by semicolons usually does so because it has decimal commas.
-  if (comma !== undefined) return separator === ";" ? { decimal: "," } : doubt(comma);
-  return point !== undefined && separator === ";" && hasInteger ? doubt(point) : { decimal: "." };
+  if (ambiguousComma !== undefined) return separator === ";" ? { decimal: "," } : doubt(ambiguousComma);
+  // In such a file, `1.234` beside plain integers could be a thousand. Anywhere else, a dot is a decimal point.
+  return ambiguousDot !== undefined && separator === ";" && hasInteger ? doubt(ambiguousDot) : { decimal: "." };
 }
 
 /** Rewrites a leading number with a decimal point and no thousands separators. Any other text is unchanged. */

@@ -1,11 +1,12 @@
 /**
- * The faults of a degraded liveness run, which last until its end. As many nodes go down as `swarm.tolerates` allows,
- * one after another, and the clients may be unable to reach some more. A temporary fault or a command around each
- * failure disturbs the failover.
+ * Generates faults that never end, for a "degraded" liveness run, which checks that the remaining nodes still make
+ * progress. In a five-node Raft cluster, for example, two nodes crash for good, one after the other.
  *
- * The run checks that the remaining nodes still make progress. A timescale is about how long the protocol takes to
- * react to a fault. `allows` says whether this run may use a kind of fault, and `stated` holds the user's own
- * settings.
+ * `swarm.tolerates` says how many nodes may go `down`, and how many more may be `unreachable` for the clients.
+ * Around each failure there may be a temporary fault or a command, to disturb the failover.
+ *
+ * A timescale is about how long the protocol takes to react to a fault. `allows` says whether this run may use a
+ * kind of fault, `stated` holds the user's own settings, and `dice` is the seeded random generator.
  */
 import type { Dice } from "../../../scenario/random/dice.ts";
 import type { FaultWindow, RunContext } from "../context.ts";
@@ -22,13 +23,16 @@ const LEADER_SHARE = 0.6;
 const EARLY_SHARE = 0.2;
 /** The share of runs in which the clients cannot reach some further nodes. */
 const UNREACHABLE_SHARE = 0.7;
-/** The probability that a failure comes with a temporary fault, and that it comes with a command instead. */
+/** The probabilities that a failure comes with a temporary fault, and with a command. The command is tried first. */
 const DISTURBED_SHARE = 0.8;
 const COMMANDED_SHARE = 0.5;
 /** In timescales: the time before each failure. */
 const GAPS = [0.05, 1, 2, 3];
 
-/** A client that chooses nodes at random could miss the deadline by sending every request to one that is down. */
+/**
+ * Makes the clients of a degraded run try the nodes in turn, unless the user configured their retries. A client
+ * that chooses at random could miss the deadline by sending every request to a node that is down.
+ */
 export function withRotatingClients({ liveness, stated, exact = [] }: RunContext, data: SwarmData): SwarmData {
   const retry = data.workload?.["retry"];
   const isStated = exact.includes("workload") || stated.workload?.["retry"] !== undefined;
@@ -42,13 +46,16 @@ export function permanentFaults(context: RunContext, data: SwarmData, window: Fa
   if (context.liveness?.isDegraded !== true) return [];
 
   const { down, unreachable } = toleranceOf(protocol, context);
-  // A stated `converged` would fail with a paused or isolated node.
+  // The ways to go down. "crash" is repeated to make it more likely. If the user wrote an `expect`, only crashes
+  // are used, because a `converged` in it would fail with a paused or isolated node.
   const kinds = ["crash", "crash", ...("expect" in stated ? [] : OUTAGES)].filter(
     (kind) => !swarm.without?.includes(kind),
   );
 
+  // A `heal` among the temporary faults would also end a permanent fault that began before it.
   const isEarly = dice.chance(EARLY_SHARE) && data.faults?.some((item) => "heal" in item) !== true;
   let atMs = isEarly ? 0 : window.untilMs + (window.restMs ?? 0) + 1;
+  // In this variant of the run, links fail permanently.
   if (context.additional === "brokenLinks") return brokenLinks(context, down, atMs, dice);
   const nodes = dice.shuffle(context.nodes);
   const clients = Array.from({ length: clientCount(data.workload) }, (_, index) => `c${index + 1}`);
@@ -63,15 +70,17 @@ export function permanentFaults(context: RunContext, data: SwarmData, window: Fa
   for (const node of kinds.length > 0 ? nodes.slice(0, down) : []) {
     atMs += timescaleMs * dice.pick(GAPS);
     const victim = profile.hasLeader && dice.chance(LEADER_SHARE) ? "leader" : node;
-    const others =
+    // The nodes that the disturbance affects: those that the clients cannot reach, or else a random subset of the
+    // rest.
+    const otherNodes =
       unreachableNodes.length > 0 ? unreachableNodes : dice.some(nodes.slice(down), dice.whole(1, nodes.length - down));
-    const possibleDisturbances = disturbances(victim, others, atMs, timescaleMs, dice).filter((item) =>
+    const possibleDisturbances = disturbances(victim, otherNodes, atMs, timescaleMs, dice).filter((item) =>
       featuresOfFault(item).every(allows),
     );
 
     const mayCommand = commands.length > 0 && atMs > timescaleMs;
     if (mayCommand && dice.chance(COMMANDED_SHARE)) {
-      items.push(...lastCommand(context, data, { commands, victim, others, atMs }, dice));
+      items.push(...lastCommand(context, data, { commands, victim, others: otherNodes, atMs }, dice));
     } else if (possibleDisturbances.length > 0 && dice.chance(DISTURBED_SHARE)) {
       items.push(dice.pick(possibleDisturbances));
     }
@@ -101,8 +110,8 @@ function lastCommand(context: RunContext, data: SwarmData, outage: Outage, dice:
 }
 
 /**
- * Temporary faults around the victim's failure, to choose one from. The quorum now needs every other node, so each
- * must catch up, and repeat whatever was lost.
+ * The candidates for a temporary fault around the victim's failure. Once the victim is down, a quorum may need
+ * every remaining node, so a node that missed messages has to catch up.
  */
 function disturbances(
   victim: string,
@@ -111,14 +120,14 @@ function disturbances(
   timescaleMs: number,
   dice: Dice,
 ): Fields[] {
-  const before = { at: time(atMs - timescaleMs / 2), for: time(timescaleMs) };
-  const after = { at: time(atMs), for: time(timescaleMs * dice.pick([2, 4])) };
+  const aroundFailure = { at: time(atMs - timescaleMs / 2), for: time(timescaleMs) };
+  const afterFailure = { at: time(atMs), for: time(timescaleMs * dice.pick([2, 4])) };
   return [
-    { ...before, block: { from: victim, to: others } },
-    { ...before, block: { from: others, to: victim } },
-    { ...after, block: { from: others, to: "all" } },
-    { ...after, block: { from: "all", to: others } },
-    { ...after, flaky: { nodes: "all", loss: "50%" } },
-    { ...after, restart: others[0] },
+    { ...aroundFailure, block: { from: victim, to: others } },
+    { ...aroundFailure, block: { from: others, to: victim } },
+    { ...afterFailure, block: { from: others, to: "all" } },
+    { ...afterFailure, block: { from: "all", to: others } },
+    { ...afterFailure, flaky: { nodes: "all", loss: "50%" } },
+    { ...afterFailure, restart: others[0] },
   ];
 }

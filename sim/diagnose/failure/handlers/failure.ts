@@ -1,9 +1,9 @@
 /**
- * Reruns a failing run, and records the handlers' calls in a window before its failure. The limits count events, so
- * they hold on any machine.
+ * Reruns a failing run, and records each handler call in a window before the failure, for the analysis of its
+ * causes. Positions and limits count trace events and not wall time, so the result is the same on every machine.
  *
- * `Subject` is the failed check: a `violation` of an invariant, a consistency `level`, or another expectation. A stall
- * is a failure in which the run stops making progress.
+ * `Subject` is the failed check. Its `kind` is "violation" for an invariant, "level" for a consistency level such
+ * as linearizability, and "check" for other expectations. A stall is a failed `progress` check.
  */
 import type { Subject } from "../../../explain/steps/index.ts";
 import type { Run } from "../../../run/run.ts";
@@ -16,11 +16,12 @@ import { answeredBy, operationsOf, type Failure } from "./start.ts";
 import { ViolationReads } from "./violation-reads.ts";
 import { isTable } from "./entries.ts";
 
-/** The calls of so many events before the failure are recorded. The rerun ends as many after it. */
+/** Calls are recorded for at most this many events before the failure. The rerun stops this many events after it. */
 const WINDOW = 20_000;
-/** Recording a call copies its node's state, so a large state shortens the window: to this many values in all. */
+/** The most values to copy in all. Recording a call copies its node's state, so a large state shortens the window. */
 const MOST_COPIED = 8_000_000;
 
+/** Whether the check failed at the end of the run. Consistency levels and schedule assertions fail at an event. */
 const isAtEndOf = (result: RunResult, { kind, name }: Subject): boolean =>
   kind === "violation" ? result.violations[0]!.atNs === result.virtualTimeNs : kind !== "level" && name !== "schedule";
 
@@ -34,22 +35,22 @@ export function recordFailure(run: Run, result: RunResult, subject: Subject, gua
   const { protocol } = scenario;
   const window = windowOf(world);
   const stallStart = stallStartOf(subject);
-  // A stall gets the calls on both sides of its start.
+  // For a stall, the window is centred on the stall's start.
   const reported = Math.min(reportedIn(result, subject), (stallStart ?? Infinity) + Math.ceil(window / 2));
   // Notes what the violated invariant reads.
   const invariant = new ViolationReads(subject);
   const chunks: Uint8Array[] = [];
 
   // A later operation of the counterexample may complete after the reported one.
-  const last = subject.kind === "level" ? reported + window / 10 : reported;
-  const again = record(
+  const lastWanted = subject.kind === "level" ? reported + window / 10 : reported;
+  const recording = record(
     { ...scenario, protocol: invariant.instrument(protocol), expect: [], promised: undefined },
     {
       from: Math.floor(reported - window),
       until: reported + WINDOW,
       maxSteps: world.steps() + 1,
       guard,
-      wants: (event) => event <= last,
+      wants: (event) => event <= lastWanted,
       run: {
         purpose: "report",
         returnsHistory: false,
@@ -59,19 +60,20 @@ export function recordFailure(run: Run, result: RunResult, subject: Subject, gua
     },
   );
 
+  // The second argument is the number of decoded blocks to cache.
   const events = new EventLookup(traceOf(chunks), 16);
   const { atNs } = result.violations[0] ?? result.expectations.find(({ name }) => name === subject.name) ?? {};
   // A rerun that stopped early has no final digest, so the time of the failure's event is compared instead.
-  const reachedEnd = again.result.events < reported + WINDOW;
+  const reachedEnd = recording.result.events < reported + WINDOW;
   const isSameRun = reachedEnd
-    ? again.result.digest === result.digest
+    ? recording.result.digest === result.digest
     : events.at(stallStart ?? reported)?.time === atNs;
   if (!isSameRun) return undefined;
 
-  const operations = subject.kind === "violation" ? [] : operationsOf(subject, again.calls, events);
+  const operations = subject.kind === "violation" ? [] : operationsOf(subject, recording.calls, events);
   const isRelevant = (call: Call): boolean =>
     call.event <= reported || answeredBy(call).some((operation) => operations.includes(operation));
-  const calls = again.calls.slice(0, again.calls.findLastIndex(isRelevant) + 1);
+  const calls = recording.calls.slice(0, recording.calls.findLastIndex(isRelevant) + 1);
   const isAtEnd = isAtEndOf(result, subject);
   const rerun = { scenario, steps: world.steps(), isPartial: reported > window, guard };
   const assertion = world.stepper?.failedAssertions[0];
@@ -84,7 +86,7 @@ export function windowOf(world: Run["world"]): number {
   return Math.min(WINDOW, Math.ceil(MOST_COPIED / size));
 }
 
-/** How many values a copy has. A `Log` or a `SortedMap` is shared. */
+/** The number of values that copying `value` creates. A `Log` or a `SortedMap` is not copied, and counts as one. */
 function sizeOf(value: unknown): number {
   if (!Array.isArray(value) && !isTable(value)) return 1;
   return Object.values(value).reduce<number>((sum, inner) => sum + sizeOf(inner), 1);

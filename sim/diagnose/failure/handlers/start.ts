@@ -1,16 +1,20 @@
 /**
- * Marks the calls at which the slice (`slice.ts`) starts: those behind what the failed check read. To mark a call is to
- * add it to the slice with `need`, either whole or for some of its writes. The check decides where to look:
+ * The first step of finding a failure's causes: choose the handler calls to start from.
  *
- * - an invariant: the call in which it failed, and the writers of the fields and the memory that it read;
+ * A *call* is one recorded run of a handler, and a *write* is its change of one entry of the state. The *slice*
+ * (`slice.ts`) is the set of calls that the failure depends on, found by following causes backwards from the calls
+ * that this file *marks*. `slice.need(call)` marks one: either all that it did (`isWhole`), or only some of its
+ * `writes`.
+ *
+ * What is marked depends on the failed check (`Subject`):
+ * - an invariant: the call in which it failed, and the writers of the fields and the memory that it read. Its
+ *   *memory* is what it keeps between events, such as the leader of each term;
  * - a schedule's assertion: the last change of the asserted field;
  * - a consistency level: the calls that handled the counterexample's operations;
  * - convergence: also the writers of the entries in which the replicas differ.
  *
- * A call is one recorded run of a handler, and a write is its change of one entry of the state. The slice is the set of
- * calls that the failure depends on, found by following causes backwards from the marked ones. `Subject` is the failed
- * check. An invariant's memory is what it keeps between events. A stall is a run that stops making progress, and a turn
- * is one call of a loop that keeps running, such as a timer's.
+ * A *stall* is a failed `progress` check. A *turn* is one call of a loop that keeps running, such as a timer's. A
+ * field of a nested protocol (a *part*) has a prefixed name, which `outside` builds and `insideOf` splits.
  */
 import type { Subject, ViolatedState } from "../../../explain/steps/index.ts";
 import { equal, type AnyProtocol } from "../../../protocol.ts";
@@ -51,7 +55,7 @@ export interface Failure {
   readonly guard: Guard | undefined;
 }
 
-/** The most writers of an invariant's memory to mark. A check that scans it reads the conflicting entry last. */
+/** How many of the last-read writers of an invariant's memory to mark. A scan of it stops at the conflicting entry. */
 const MOST_SOURCES = 6;
 /**
  * How many recent changes are marked, in one entry's history or in a field whose entries the violation does not name.
@@ -61,11 +65,11 @@ const LAST_CHANGES = 8;
 export interface Start {
   /** The fields that the check read. */
   readonly read: readonly ViolatedState[];
-  /** At most two calls that conflict. */
+  /** At most two calls that conflict, such as the two that made n1 and n2 leaders of the same term. */
   readonly sides: readonly Call[];
   /** The call in which an invariant failed. */
   readonly last?: Call | undefined;
-  /** The calls that wrote what the invariant remembered, the most likely first. */
+  /** The calls that wrote the entries of its memory that the invariant read, the likeliest cause first. */
   readonly remembered?: readonly Call[];
   /** The last changes of what the replicas differ in, or of what a schedule asserts. */
   readonly written?: readonly Written[];
@@ -80,7 +84,7 @@ export function markStart(failure: Failure, slice: Slice): Start {
   if (name === "schedule" && failure.assertion) return markAssertion(failure.assertion, failure.calls, slice);
 
   markOperations(failure, slice);
-  // A late answer shows the recovery, and not the stall.
+  // In a stall, a reply that eventually came shows the recovery and not the cause, so no call is singled out.
   if (stallStartOf(failure.subject) !== undefined) return { read: [], sides: [] };
 
   const writers: Written[] = [];
@@ -129,9 +133,12 @@ const isNamedBy = ({ subject, calls }: Failure, { segments }: Write): boolean =>
     ({ name, isKey }) => isKey && subject.mentions?.names.includes(name) && !calls[0]!.nodes.includes(name),
   );
 
-/** Marks the last writers of the fields that were read. Returns the other nodes' writers of what `last` wrote. */
+/**
+ * Marks the last writers of the fields that the invariant read. `last` is the call in which it failed. Returns the
+ * calls of other nodes that last wrote the same entries as `last`, such as the same log index.
+ */
 function markFields(failure: Failure, read: readonly ViolatedState[], last: Call | undefined, slice: Slice): Call[] {
-  const isShared = (write: Write): boolean =>
+  const isAlsoWrittenByLast = (write: Write): boolean =>
     last?.writes.some((lastWrite) => pathOf(lastWrite) === pathOf(write)) === true;
   const otherWriters = read.flatMap(({ node, field }) => {
     const inside = insideOf(failure.protocol.parts, field);
@@ -139,7 +146,7 @@ function markFields(failure: Failure, read: readonly ViolatedState[], last: Call
       .historiesOf(`${node}/${inside?.part ?? ""}`, inside?.name ?? field)
       .map((history) => history.at(-1)!);
     const named = latest.filter(({ write }) => isNamedBy(failure, write));
-    const shared = latest.filter(({ call, write }) => call.node !== last?.node && isShared(write));
+    const shared = latest.filter(({ call, write }) => call.node !== last?.node && isAlsoWrittenByLast(write));
     const relevant = named.length > 0 ? named : latest.slice(-LAST_CHANGES);
     for (const { call, write } of [...relevant, ...shared]) slice.need(call).writes.add(write);
     return shared.map(({ call }) => call);
@@ -157,20 +164,22 @@ function markViolation(failure: Failure, slice: Slice): Start {
   const markEvent = (id: number): Call[] => {
     const didSomething = (call: Call): boolean =>
       call.thrown !== undefined || call.writes.length + outputsOf(call).length > 0;
-    const acting = slice.callsBehind(id).filter((call, position) => position === 0 || didSomething(call));
-    for (const call of acting) slice.need(call).isWhole = true;
-    const writer = acting.findLast(
+    const activeCalls = slice.callsBehind(id).filter((call, position) => position === 0 || didSomething(call));
+    for (const call of activeCalls) slice.need(call).isWhole = true;
+    const writer = activeCalls.findLast(
       (call) => call.thrown !== undefined || read.some((state) => changesField(call, state)),
     );
-    return writer === undefined ? acting.slice(-1) : [writer];
+    return writer === undefined ? activeCalls.slice(-1) : [writer];
   };
 
   const [last] = isAtEnd ? [] : markEvent(event);
   // Collect the candidates for the call that conflicts with `last`. The best ones come last.
+  // `deciding` has the events that last changed the fields that were read. `overwritten` has those that set what
+  // the invariant read of the node's previous state.
   const fieldWriters = [...invariant.deciding.flatMap(markEvent), ...markFields(failure, read, last, slice)];
   const remembered = memorySources(failure).flatMap(markEvent);
-  const isAlone = [...fieldWriters, ...remembered].every((call) => call === last);
-  if (isAlone) remembered.push(...invariant.overwritten.flatMap(markEvent));
+  const hasOnlyLast = [...fieldWriters, ...remembered].every((call) => call === last);
+  if (hasOnlyLast) remembered.push(...invariant.overwritten.flatMap(markEvent));
   const others = [...fieldWriters, ...remembered].filter((call) => call !== last);
 
   // Each node that the violation names gets at least one call. It may have none yet, because `inspect` may show a field
@@ -228,8 +237,8 @@ export const refusedBy = (call: Call): number[] =>
     .map(([request]) => request?.operation ?? request);
 
 /**
- * The counterexample's operations, preceded by the write whose value the reported one returned. A write that failed is
- * preferred.
+ * The counterexample's operations, preceded by the write whose value the offending read returned. If a write that
+ * was reported as failed matches, that one is chosen.
  */
 export function operationsOf(
   { invocations = [], event = -1 }: Subject,
@@ -238,7 +247,8 @@ export function operationsOf(
 ): number[] {
   const listed = (invocations.length > 0 ? invocations : [event]).map((id) => events.at(id)?.operation ?? -1);
   const { key, data = null } = events.at(event) ?? {};
-  // The keys and values in the result. The negative depth lets the search go 4 levels deeper than usual.
+  // The strings and numbers ("tokens") in the read's result. A starting depth of -4 searches 4 levels deeper than
+  // usual.
   const returned = addTokens(data, new Set(), -4);
 
   const refused = new Set(calls.flatMap(refusedBy));
@@ -264,6 +274,7 @@ function markOperations(failure: Failure, slice: Slice): void {
     (hook === "onRequest" || hook === "onOperation") && operations.includes(input[0].operation);
   const requests = calls.filter(isRequest);
   const updates = requests.map(({ input }) => input[0]).filter(({ value }) => value != null);
+  // Whether a write stores the value of one of those updates under its key.
   const stores = (write: Write): boolean =>
     updates.some(({ key, value }) => {
       const stored = [deltaOf(write).added].flat().map((item) => (isTable(item) ? item["value"] : item));
@@ -304,8 +315,9 @@ function markDivergence({ protocol, calls }: Failure, slice: Slice, writers: Wri
 }
 
 /**
- * The entries in which two replicas' data differs. It leaves out a field that `replicated` only consults, such as a
- * role: exchanging that between the two states changes neither result.
+ * The entries in which two replicas' data differs. The protocol's `replicated` extracts that data from a state. It
+ * may also read fields that are not data, such as the role. Those are recognized by swapping the field between the
+ * two states: if neither result changes, the field is left out.
  */
 function replicatedDifferences(code: AnyProtocol, other: State, state: State): Write[] {
   const [theirs, ours] = [other, state].map((state) => code.replicated?.(state));

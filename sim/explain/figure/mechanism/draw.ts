@@ -1,11 +1,13 @@
 /**
- * Draws a mechanism (the messages, syncs and timers that led to a step) on its folded axis. The replay and a saved
- * figure both use this. From the top: steps and durations, operations, the names of the rounds, and a lane for each
- * node or client.
+ * Draws a sequence diagram of the messages, disk syncs and timers that led to one step of an explanation. That
+ * selection is called a mechanism. Both the replay and saved figures use this drawing. From the top, it has: steps
+ * and durations, operations, the names of the rounds, and a horizontal lane for each node or client.
  *
- * The folded axis compresses long waits (`folds.ts`). A round is a batch of requests of one type, with their replies.
- * The path is the chain of causes, and a message with the role `round` is only context. A span is a period in which a
- * node had one role or value. A fault's `look` has its label (`words`) and the lanes that it is drawn on (`at`).
+ * - The time axis is folded, which means that long waits are compressed (`folds.ts`).
+ * - A round is a batch of requests of one type, with their replies.
+ * - The path is the chain of messages that caused the step. A message with the role `round` is only context.
+ * - A span is a period in which a node had one role or value. It is drawn as a bar on the node's lane.
+ * - A fault's `look` has its label (`words`) and the lanes that it is drawn on (`at`).
  */
 import { fitted, termColour, Canvas } from "../canvas.ts";
 import { Frame, MARGIN } from "../frame.ts";
@@ -21,12 +23,12 @@ import type { Mechanism, SyncWait } from "./model.ts";
 import { mechanismText } from "./words.ts";
 
 /** The height of the axis and the row of operations. */
-/** The limits of a lane's height, in pixels. */
 export const HEADER_HEIGHT = 59;
+/** The limits of a lane's height, in pixels. */
 const LANE = { least: 15, most: 64 };
 /** In a larger cluster, only the path's nodes have their own lanes. */
 const MOST_LANES = 10;
-/** In pixels. A shorter sync explains nothing. */
+/** A sync that would be narrower than this many pixels is not drawn. */
 const LEAST_SYNC = 5;
 const FAULT_TEXT = { colour: "fault", isBold: true } as const;
 
@@ -40,8 +42,9 @@ export interface MechanismArea {
 }
 
 /**
- * The lanes: the first client, the nodes, and then the other clients. A node has no lane if no node with its role
- * takes part, and no fault in view affects it.
+ * The lanes: the first client, the nodes, and then the other clients. A node is omitted if no node of its role
+ * takes part and no visible fault affects it, such as the controllers when only brokers exchange messages. If there
+ * are more endpoints than `maxLanes`, the least important ones share one lane.
  */
 function lanesOf(figure: RunFigure, mechanism: Mechanism, range: Period, maxLanes: number): Lane[] {
   const { messages, timers, operations } = mechanism;
@@ -49,7 +52,7 @@ function lanesOf(figure: RunFigure, mechanism: Mechanism, range: Period, maxLane
   const clients = [
     ...new Set([...endsOf(messages), ...operations.map(({ client }) => client), ...timers.map(({ node }) => node)]),
   ].filter((name) => !figure.nodes.includes(name));
-  // These are the last to share a lane.
+  // These endpoints get a lane of their own first.
   const mainEndpoints = [
     ...clients,
     ...timers.map(({ node }) => node),
@@ -63,11 +66,11 @@ function lanesOf(figure: RunFigure, mechanism: Mechanism, range: Period, maxLane
   const nodes = figure.nodes.filter((node) => roles.size === 0 || roles.has(roleOf(node)) || faulted.includes(node));
 
   const endpoints = [...clients.slice(0, 1), ...nodes, ...clients.slice(1)];
-  const count = nodes.length > MOST_LANES ? Math.min(maxLanes, new Set(mainEndpoints).size + 1) : maxLanes;
-  return sharedLanes(endpoints, mainEndpoints, count).map((shared) => laneOf(figure, shared));
+  const laneCount = nodes.length > MOST_LANES ? Math.min(maxLanes, new Set(mainEndpoints).size + 1) : maxLanes;
+  return sharedLanes(endpoints, mainEndpoints, laneCount).map((shared) => laneOf(figure, shared));
 }
 
-/** Returns what a click can select. */
+/** Draws at `canvas.y`, and moves that below the diagram. Returns the positions of the clickable elements. */
 export function drawMechanism(canvas: Canvas, figure: RunFigure, mechanism: Mechanism, area: MechanismArea) {
   const { left, right, height, gap = 0, nameOf = String } = area;
   const top = canvas.y;
@@ -127,7 +130,7 @@ function drawLane(sheet: LaneSheet, figure: RunFigure, { nodes, spans, label }: 
   const isShared = nodes.length > 1;
   const isNode = !isShared && figure.nodes.includes(nodes[0]!);
   const faults = frame.within(figure.faults).filter(({ look }) => look?.at.some((name) => nodes.includes(name)));
-  const shown = isShared ? [] : frame.within(spans).filter((span) => span.label !== "");
+  const labelledSpans = isShared ? [] : frame.within(spans).filter((span) => span.label !== "");
 
   canvas.text(fitted(label, frame.left - MARGIN - 8, 13), MARGIN, y, {
     size: 12,
@@ -142,8 +145,9 @@ function drawLane(sheet: LaneSheet, figure: RunFigure, { nodes, spans, label }: 
     canvas.path(outline, { stroke: "fault", dash: [3, 4] });
   }
 
+  // The spans in drawing order, which is the order of the types in `BARS`. A later one covers an earlier one.
   const layers = Object.keys(BARS).flatMap((type) =>
-    withJoinedValues(frame, shown).filter((span) => span.type === type),
+    withJoinedValues(frame, labelledSpans).filter((span) => span.type === type),
   );
   for (const span of layers) {
     const [from, to] = frame.extent(span);
@@ -157,15 +161,15 @@ function drawLane(sheet: LaneSheet, figure: RunFigure, { nodes, spans, label }: 
   return () => {
     writeSpanLabels(sheet, layers, y);
     for (const { look, untilNs } of faults) {
-      const count = isShared ? `${look!.at.filter((name) => nodes.includes(name)).length} of them ` : "";
+      const countPrefix = isShared ? `${look!.at.filter((name) => nodes.includes(name)).length} of them ` : "";
       const onSeparateLane = laneHeight < 40 ? [y] : [y - bar - 4, y + bar + 4];
       const ys = isShared ? [y + 12] : onSeparateLane;
-      writeBetween(sheet, count + look!.words, [frame.x(untilNs) - 3, frame.left], ys, FAULT_TEXT);
+      writeBetween(sheet, countPrefix + look!.words, [frame.x(untilNs) - 3, frame.left], ys, FAULT_TEXT);
     }
   };
 }
 
-/** A label ends where a later layer covers its bar. */
+/** Writes the first of each span's alternative labels that fits. It must end before a later span covers the bar. */
 function writeSpanLabels(sheet: LaneSheet, layers: Lane["spans"], y: number): void {
   const { frame } = sheet;
   for (const [index, span] of layers.entries()) {

@@ -7,6 +7,11 @@
  *
  * The roles are `path`, `heard` (it set the timer that fired), `missing` (it was awaited and did not arrive in time)
  * and `round` (context, such as the rest of a broadcast). The result, a `Mechanism`, is drawn as a sequence diagram.
+ *
+ * In a `CausalEvent`, `node` is where it happened, and a send's `peer` is the receiver. `trace.endOf(send)` is the
+ * delivery or the drop. A hop is one link of the path, such as a message in flight or a sync. `found` is the
+ * diagnosis of the wait that the anchor ended, such as a timeout or a split vote. It has the timer that fired, the
+ * messages that were missing, and in `rounds`, the handlers that started elections.
  */
 import { awaited, fateOf, hopsOf, mainMissing, MOST_MESSAGES, pathTo, type Missing } from "../../causes/causes.ts";
 import type { CausalEvent, CausalTrace } from "../../causes/trace.ts";
@@ -15,9 +20,13 @@ import { FEW_MISSING } from "./model.ts";
 import type { CausalMessage, CausalOperation, Mechanism, MechanismQuery, SyncWait, TimerWait } from "./model.ts";
 import { isLong } from "./words.ts";
 
+/** A longer path is truncated to this many messages, those nearest to the anchor. */
 const MOST_HOPS = 8;
 
-/** Whether the message with this send grants or denies a request, if the protocol declares that. */
+/**
+ * Whether the message sent at event `send` grants a request, such as a vote. Undefined if the protocol does not
+ * say.
+ */
 type GrantOf = (send: number) => boolean | undefined;
 
 /**
@@ -26,6 +35,7 @@ type GrantOf = (send: number) => boolean | undefined;
  */
 export function mechanismOf(trace: CausalTrace, query: MechanismQuery, grantOf: GrantOf): Mechanism | undefined {
   const [operation, missed] = query.operations;
+  // For a step that summarizes a period, `example` is the one operation or election to draw.
   const anchor = trace.at(query.example ?? query.event);
   if (anchor === undefined) return undefined;
 
@@ -79,7 +89,7 @@ class Selection {
   constructor(trace: CausalTrace, found: FoundCause | undefined) {
     this.#trace = trace;
     this.#found = found;
-    if (found?.timer !== undefined) this.#addTimer(found.timer, true);
+    if (found?.timer !== undefined) this.#addTimer(found.timer, /* isWait */ true);
   }
 
   /** Adds the path to an event at a node, and the timer that started the path, if one did. */
@@ -104,7 +114,7 @@ class Selection {
     for (const [index, handler] of handlers.entries()) {
       const role = index > 0 && this.#found?.cause.type === "lateElection" ? "round" : "path";
       const event = this.#trace.at(handler);
-      if (event?.kind === "timer") this.#addTimer(event, false);
+      if (event?.kind === "timer") this.#addTimer(event, /* isWait */ false);
       for (const request of this.#sentBy(handler)) {
         const isDropped = this.#trace.endOf(request)?.kind === "drop";
         if (!isDropped || !this.#found?.rounds) this.#addExchange(role, request);
@@ -124,7 +134,7 @@ class Selection {
     for (const event of this.syncs.keys()) if (event > end) this.syncs.delete(event);
   }
 
-  /** Adds an operation's path, its attempts, and what each receiver sent at once, even if it was not waited for. */
+  /** Adds an operation's path, each attempt of its client, and the messages that the receiving handlers sent. */
   addOperation({ id, endEvent, fate }: CausalOperation): void {
     const invoke = this.#trace.at(id);
     if (invoke === undefined) return;
@@ -140,7 +150,10 @@ class Selection {
     }
   }
 
-  /** Adds the requests whose replies were still waiting for a sync when the wait ended, at most one for each node. */
+  /**
+   * `waiter` waited for replies between the events `start` and `until`. If a reply was still held back by a disk
+   * sync at the end, adds that sync and the request. At most one is added for each node.
+   */
   #addHeld(start: number, until: number, waiter: number): void {
     for (const send of awaited(this.#trace, start, until, waiter).held) {
       const node = this.#trace.nameOf(send.node);
@@ -149,11 +162,14 @@ class Selection {
       if (isCovered) continue;
 
       this.#add("path", this.#sendBefore(send.cause));
-      this.#addSync(this.#trace.at(send.cause)!, send.time, true);
+      this.#addSync(this.#trace.at(send.cause)!, send.time, /* isAwaited */ true);
     }
   }
 
-  /** Adds the write that a read missed, and the messages that did not get from its server to the reader's in time. */
+  /**
+   * Explains a stale read. Adds the path of the write that it missed, and the messages from the write's server to
+   * the read's server that had not arrived when the read was handled.
+   */
   addAbsence(read: CausalOperation, write: CausalOperation): void {
     const invoke = this.#trace.at(write.id);
     const acknowledgement = this.#sendBefore(write.endEvent);
@@ -164,6 +180,8 @@ class Selection {
       .sendsBetween(write.id, reply.id, acknowledgement.node, reply.node)
       .filter((send) => fateOf(this.#trace, send, reply.cause) !== undefined);
     const ofWrite = undelivered.filter(({ operation }) => operation === invoke.operation);
+    // Later messages that belong to no operation (`operation < 0`) count too. If the write sent none, any later one
+    // does.
     const background = undelivered.filter(
       ({ id, operation }) => id > acknowledgement.cause && (ofWrite.length === 0 || operation < 0),
     );
@@ -172,7 +190,7 @@ class Selection {
     this.#addPath(write.endEvent, invoke);
   }
 
-  /** Adds the messages that the wait lacked, and if they are few, what led to them. `start` began the wait. */
+  /** Adds the awaited messages that did not arrive in time. If they are few, also adds their causes back to `start`. */
   addMissing(start: number): void {
     const missing = this.#found?.missing ?? [];
     const areFew = missing.length <= FEW_MISSING;
@@ -188,7 +206,7 @@ class Selection {
       if (chain.at(-1)?.id !== start) continue;
       for (const event of chain.slice(0, -1)) {
         if (event.kind === "send") this.#add("path", event);
-        else if (event.kind === "timer") this.#addTimer(event, false);
+        else if (event.kind === "timer") this.#addTimer(event, /* isWait */ false);
       }
     }
   }
@@ -199,11 +217,13 @@ class Selection {
     const unanswered = new Set<CausalEvent>();
     const entries = [...this.#sends.values()].sort((a, b) => a.send.id - b.send.id);
     const names = [...new Set(entries.map(({ send }) => send.name))];
-    const slow = this.#found?.cause.type === "slow" ? this.#found.cause.hops : [];
+    const hopCauses = this.#found?.cause.type === "slow" ? this.#found.cause.hops : [];
 
     return entries.map(({ send, role, fate }) => {
       const end = trace.endOf(send) ?? send;
       // A request may look like a reply, as when AppendEntries goes back to the node that forwarded a write.
+      // So a message is taken for a request if its name begins another's, as AppendEntries begins
+      // AppendEntriesReply.
       const isRequest = names.some((name) => name !== send.name && name.startsWith(send.name));
       const mayAnswer = !isRequest && (role !== "missing" || fate === "late");
       const request = mayAnswer ? [...unanswered].findLast((candidate) => this.#answers(send, candidate)) : undefined;
@@ -222,7 +242,7 @@ class Selection {
         untilNs: end.time,
         fate: end === send ? "inFlight" : endFate,
         absence: fate,
-        slow: slow[hopIndex],
+        slow: hopCauses[hopIndex],
         replyTo: request?.id,
         grants: grantOf(send.id),
       };
@@ -244,15 +264,15 @@ class Selection {
   #addPath(last: number, invoke?: CausalEvent): CausalEvent | undefined {
     const path = pathTo(this.#trace, last, undefined, invoke && (({ id }) => id <= invoke.id));
     const hops = hopsOf(path.filter(({ id }) => id >= (invoke?.id ?? 0)));
-    const flights = hops.filter(({ isMessage }) => isMessage);
-    const slow = this.#found?.hops?.filter(({ isMessage }) => isMessage) ?? [];
-    const sends = [...flights.slice(0, MOST_HOPS), ...slow].map(({ from }) => from);
-    const isTruncated = flights.length > MOST_HOPS;
+    const messageHops = hops.filter(({ isMessage }) => isMessage);
+    const slowHops = this.#found?.hops?.filter(({ isMessage }) => isMessage) ?? [];
+    const sends = [...messageHops.slice(0, MOST_HOPS), ...slowHops].map(({ from }) => from);
+    const isTruncated = messageHops.length > MOST_HOPS;
     for (const send of sends) this.#add("path", send);
 
     for (const { from, to } of hops) {
-      const isBeyondLimit = isTruncated && to.id < flights[MOST_HOPS]!.to.id;
-      if (to.kind === "synced" && !isBeyondLimit) this.#addSync(from, to.time, true);
+      const isBeyondLimit = isTruncated && to.id < messageHops[MOST_HOPS]!.to.id;
+      if (to.kind === "synced" && !isBeyondLimit) this.#addSync(from, to.time, /* isAwaited */ true);
     }
 
     // Add the rest of each broadcast, unless there are slow messages, which would be hard to see among them.
@@ -297,7 +317,7 @@ class Selection {
     }
   }
 
-  /** `isWait`: it is drawn from the event that set it. */
+  /** With `isWait`, the timer is drawn as a period from when it was set. Otherwise only its firing is drawn. */
   #addTimer({ id, node, name, cause, time }: CausalEvent, isWait: boolean): void {
     const fromNs = isWait ? (this.#trace.at(cause)?.time ?? time) : time;
     if (!this.timers.has(id)) {

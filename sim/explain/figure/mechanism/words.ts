@@ -1,11 +1,16 @@
 /**
- * The names of a mechanism's rounds, and its summary in sentences. A round is a run of consecutive requests of one
- * type, with their replies. Missing messages form separate rounds.
+ * The text for a *mechanism*: the messages, syncs and timers that led to one event (`select.ts`). This file labels
+ * its rounds for the diagram, and summarizes it in sentences. A *round* is consecutive requests of one type, with
+ * their replies. Missing messages form separate rounds.
  *
- * A mechanism is the messages, syncs and timers that led to one event (`select.ts`). A message's `role` is `path` if it
- * is in the chain of causes, `heard` if it set the timer that fired, `missing` if it was awaited and did not arrive in
- * time, and `round` if it is only context. Its `events` are the ids of its send and its end, and `replyTo` is the id of
- * its request's send. `operations` has the explained operation, and for a stale read then the write that it missed.
+ * A message has:
+ * - `role`: "path" if it is in the chain of causes, "heard" if it set the timer that fired, "missing" if it was
+ *   awaited and did not arrive in time, and "round" if it is only context;
+ * - `events`: the ids of its send and of its delivery or drop. Ids grow with time;
+ * - `replyTo`: the id of its request's send, if it is a reply;
+ * - `fate`: whether it was delivered or dropped. `absence` says why a missing one had not arrived.
+ *
+ * `operations` has the explained operation. For a stale read, the write that it missed follows.
  */
 import { floorsFor, lengthOf } from "../../../metrics/outages/outage.ts";
 import { byCount, countOf, formatDuration } from "../../../text/units.ts";
@@ -15,10 +20,10 @@ import { groupsBy } from "../groups.ts";
 import type { Period } from "../model.ts";
 import { FEW_MISSING, type CausalMessage, type CausalOperation, type Mechanism } from "./model.ts";
 
-/** More rounds are joined by name. */
+/** With more rounds than this, all requests of one type become one round. */
 const MOST_ROUNDS = 6;
 const MOST_NAMED = 5;
-/** An operation is never slow in less, unless its timeout is short. */
+/** A wait shorter than this is not called slow. It is the default threshold for an outage. */
 const LONG_NS = floorsFor(undefined).totalNs;
 
 export interface MessageRound extends Period {
@@ -30,15 +35,15 @@ export interface MessageRound extends Period {
 
 /** The mechanism's rounds, each with its label and period. */
 export function roundsOf(mechanism: Mechanism): MessageRound[] {
-  // The round after one that timed out is only context.
+  // In a late election, the messages of later attempts are only context, and get no label.
   const isLateElection = mechanism.cause?.type === "lateElection";
   const messages = mechanism.messages.filter(({ role }) => !isLateElection || role !== "round");
 
-  // A slow message has its name on its arrow.
-  const named = messages.filter(({ slow }) => !isLong(slow));
-  const requests = named.filter(({ replyTo, role }) => replyTo === undefined && role !== "heard");
+  // A slow message gets a label on its own arrow, so it belongs to no round.
+  const unmarked = messages.filter(({ slow }) => !isLong(slow));
+  const requests = unmarked.filter(({ replyTo, role }) => replyTo === undefined && role !== "heard");
   return groupRequests(requests, mechanism.timers).map((round) => {
-    const replies = named.filter(({ replyTo }) => round.some(({ events }) => events[0] === replyTo));
+    const replies = unmarked.filter(({ replyTo }) => round.some(({ events }) => events[0] === replyTo));
     return describeRound(round, replies, mechanism);
   });
 }
@@ -48,16 +53,17 @@ function groupRequests(requests: readonly CausalMessage[], timers: Mechanism["ti
   const keyOf = ({ role, name }: CausalMessage): string => `${role === "missing"} ${name}`;
   const rounds: CausalMessage[][] = [];
   for (const request of requests) {
-    // A missing message may join the last missing round of its type, and any other only the last that is not missing.
+    // The round that this request may join: for a missing one, the last missing round of its type. For any other,
+    // the last round that is not missing.
     const isMissing = request.role === "missing";
-    const open = rounds.findLast(([first]) =>
+    const latestRound = rounds.findLast(([first]) =>
       isMissing ? keyOf(first!) === keyOf(request) : first!.role !== "missing",
     );
 
     // A timer starts another attempt.
-    const previousNs = open?.at(-1)!.fromNs ?? 0;
+    const previousNs = latestRound?.at(-1)!.fromNs ?? 0;
     const isRetry = isMissing && timers.some(({ untilNs }) => untilNs > previousNs && untilNs <= request.fromNs);
-    if (open?.[0]!.name === request.name && !isRetry) open.push(request);
+    if (latestRound?.[0]!.name === request.name && !isRetry) latestRound.push(request);
     else rounds.push([request]);
   }
   return rounds.length > MOST_ROUNDS ? groupsBy(requests, keyOf).map(([, sameType]) => sameType) : rounds;
@@ -72,7 +78,7 @@ function describeRound(
   const { name, role, fromNs, absence } = requests[0]!;
   const isDropped = requests.every(({ fate }) => fate === "dropped");
   const isMissing = role === "missing" || isDropped;
-  // An operation has only the messages of some attempts, and others may have been lost in between.
+  // If the cause is of type "missing", only some attempts' messages were selected, so a count could be too low.
   const isCounted = isMissing && requests.length > 1 && cause?.type !== "missing";
 
   let text = name;
@@ -97,7 +103,7 @@ function describeRound(
 export const isLong = (hop: CausalMessage["slow"]): boolean =>
   hop !== undefined && (hop.isRetransmitted || hop.ns >= LONG_NS);
 
-/** How its one operation ended, without a full stop. */
+/** How the explained operation ended, without a full stop. Undefined for a stale read, or if there is no operation. */
 export const operationText = ({ operations: [operation, missed] }: Mechanism): string | undefined =>
   operation && !missed ? `${operation.client}'s ${operation.text} ${outcomeText(operation)}` : undefined;
 
@@ -172,7 +178,7 @@ function denialsText({ messages, event, example = event, cause }: Mechanism): st
   return sentences.filter(Boolean).join(" ") || undefined;
 }
 
-/** Says which nodes granted the request that the path ends with, counting the replies that had arrived by then. */
+/** Such as "n2 and n3 granted n1's RequestVote", if the path ends with a grant. Later replies are not counted. */
 function grantsText({ messages, event }: Mechanism): string | undefined {
   const last = messages.findLast(({ role }) => role === "path");
   const request = messages.find(({ events }) => events[0] === last?.replyTo);

@@ -1,10 +1,10 @@
 /**
  * The JMX metrics of Kafka's brokers and controllers, under the names and labels that Strimzi gives them. Log, volume
- * and JVM metrics are not modelled. A server that shows `partitions` is a broker, and one that shows an `image` of the
- * cluster's metadata is a controller.
+ * and JVM metrics are not modelled.
  *
- * The ISR is a partition's set of in-sync replicas. The scraper calls `event` during the run, and `collect` before each
- * scrape.
+ * A server's `shown` is its visible state. A broker has `partitions` in it, and a controller an `image` of the
+ * cluster's metadata. The ISR is a partition's set of in-sync replicas. A *family* is one metric, and a *target* is
+ * one scraped endpoint. The scraper calls `event` during the run, and `collect` before each scrape.
  */
 import type { TraceEvent } from "../../../trace/event.ts";
 import type { OwnLabels, Target } from "../target.ts";
@@ -67,7 +67,8 @@ class KafkaCollector implements Collector {
     if (name === "leader.unclean") this.#servers[node]?.target.of(families.unclean).add(1);
     if (name === "follower.lagged") this.#lagging.add(partition);
 
-    // A controller also shrinks an ISR when it fences a broker, and no leader counts that.
+    // A shrink counts only if the leader asked for it. The controller also shrinks an ISR when it fences a broker,
+    // and Kafka's metric does not count that.
     const isShrink = name === "isr.shrunk" && this.#lagging.delete(partition);
     if (!isShrink && name !== "isr.expanded") return;
 
@@ -103,11 +104,11 @@ class KafkaCollector implements Collector {
       [families.underMinIsr, families.isUnderMinIsr, ({ inSync }: Row) => inSync < this.#minIsr],
       [families.atMinIsr, families.isAtMinIsr, ({ inSync }: Row) => inSync === this.#minIsr],
     ] as const;
-    for (const [totalFamily, partitionFamily, holds] of conditions) {
-      target.of(totalFamily).set(count(rows, (row) => row.isLeader && holds(row)));
+    for (const [totalFamily, partitionFamily, applies] of conditions) {
+      target.of(totalFamily).set(count(rows, (row) => row.isLeader && applies(row)));
       target.replace(
         partitionFamily,
-        rows.map((row) => [row.labels, Number(row.isLeader && holds(row))]),
+        rows.map((row) => [row.labels, Number(row.isLeader && applies(row))]),
       );
     }
     for (const field of ["inSync", "replicas"] as const) {
@@ -134,6 +135,7 @@ function collectController({ target, shown }: Server, image: Image): void {
   target.of(families.imbalance).set(count(partitions, ({ leader, replicas }) => leader !== replicas[0]));
   target.of(families.activeBrokers).set(count(brokers, ({ fenced }) => !fenced));
   target.of(families.fencedBrokers).set(count(brokers, ({ fenced }) => fenced));
+  // Creates the counter at 0.
   target.of(families.unclean);
 }
 

@@ -9,16 +9,18 @@ import type { ExpectationResult } from "../../../result/result.ts";
 import type { Expectation } from "../../../scenario/scenario.ts";
 
 /** The kinds of metrics that can show that clients were not served. */
-const OF_SERVICE: readonly unknown[] = ["operations", "availability", "outage"];
-/** Fewer attempts can all fall into one failover. */
+const SERVICE_METRIC_KINDS: readonly unknown[] = ["operations", "availability", "outage"];
+/** A kind of operation counts as unserved only after this many attempts. Fewer could all fall into one failover. */
 const MIN_ATTEMPTS = 5;
 
 /** An expectation with its result. */
 type Judged = readonly [expectation: Expectation, result: ExpectationResult];
 
 /**
- * The verdict on a run in which no operation completed, or none of one kind: unknown, unless one of its expectations asks
- * for just that, or has found the failure that it expected. Undefined if every kind completed.
+ * Returns an "unknown" result if no operation completed, or if one kind never did, such as every `write`. Returns
+ * undefined if clients were served, or if the scenario expects that they are not (see `expectsNoService`).
+ *
+ * `tallies` has the counts for each kind of operation, and `judged` the results of the scenario's own expectations.
  */
 export function judgeAnswers(
   values: MetricValues,
@@ -34,15 +36,19 @@ export function judgeAnswers(
   const isAboutClients = hasDefaultExpectations || judged.some(([{ type }]) => type !== "invariants");
   const [unserved] = neverCompleted(tallies).filter(([, { invoked }]) => isAboutClients && invoked >= MIN_ATTEMPTS);
   // `weigh` passes only if something completed and no kind is missing (`gap`).
-  const { verdict } = weigh(false, { count: completed, noun: "operation", gap: unserved && neverText(unserved) });
+  const { verdict } = weigh(/* isViolated */ false, {
+    count: completed,
+    noun: "operation",
+    gap: unserved && neverText(unserved),
+  });
   if (verdict === "pass" || judged.some((entry) => expectsNoService(entry, completed))) return undefined;
 
   // `N${….slice(1)}` capitalizes "no …".
-  const what =
+  const summary =
     unserved === undefined || completed === 0
       ? whatClientsGot(count("invoked"), count("fail"), [...tallies.values()])
       : `N${neverText(unserved).slice(1)}.`;
-  return { name: "answers", verdict, detail: `${what} The run does not show that the protocol works.` };
+  return { name: "answers", verdict, detail: `${summary} The run does not show that the protocol works.` };
 }
 
 const neverCompleted = (tallies: ReadonlyMap<string, Tally>): [string, Tally][] =>
@@ -51,7 +57,11 @@ const neverCompleted = (tallies: ReadonlyMap<string, Tally>): [string, Tally][] 
 const neverText = ([f, { invoked }]: [string, Tally]): string =>
   `no \`${f}\` completed, in ${countOf(invoked, "attempt")}`;
 
-/** Whether a passing expectation asks for just this lack of service, or expects a failure. */
+/**
+ * Whether this expectation passed, and shows that the lack of service is intended. Examples are
+ * `linearizable: false` and `operations.ok: "== 0"`. `harm` is set if the expectation demands a bad outcome, and
+ * that outcome occurred.
+ */
 function expectsNoService([expectation, { verdict, harm }]: Judged, completed: number): boolean {
   if (verdict !== "pass") return false;
   // `holds: false` means that the scenario expects the check to fail.
@@ -61,7 +71,7 @@ function expectsNoService([expectation, { verdict, harm }]: Judged, completed: n
   const isExactCount = comparison === "==" && /^operations\.(ok|invoked)$/.test(metric);
   // "Both or neither of two operations succeed" is written as `!= 1`.
   const allowsNone = comparison === "!=" && metric === "operations.ok" && completed === 0;
-  return OF_SERVICE.includes(metricInfo(metric)?.kind) && (harm === true || isExactCount || allowsNone);
+  return SERVICE_METRIC_KINDS.includes(metricInfo(metric)?.kind) && (harm === true || isExactCount || allowsNone);
 }
 
 function whatClientsGot(invoked: number, failed: number, tallies: readonly Tally[]): string {
@@ -69,12 +79,12 @@ function whatClientsGot(invoked: number, failed: number, tallies: readonly Tally
   const timedOut = tallies.reduce((sum, tally) => sum + tally.timedOut, 0);
   const unknown = tallies.reduce((sum, tally) => sum + tally.unknown, 0);
   const pending = invoked - failed - timedOut - unknown;
-  const part = (count: number, text: string): string[] => (count > 0 ? [`${formatCount(count)} ${text}`] : []);
+  const countText = (count: number, text: string): string[] => (count > 0 ? [`${formatCount(count)} ${text}`] : []);
   const parts = [
-    ...part(failed, "failed"),
-    ...part(timedOut, "timed out"),
-    ...part(unknown, "had an unknown outcome"),
-    ...part(pending, `${byCount(pending, "was", "were")} pending at the end`),
+    ...countText(failed, "failed"),
+    ...countText(timedOut, "timed out"),
+    ...countText(unknown, "had an unknown outcome"),
+    ...countText(pending, `${byCount(pending, "was", "were")} pending at the end`),
   ];
   return `No operation completed: of ${countOf(invoked, "operation")}, ${listOf(parts)}.`;
 }
