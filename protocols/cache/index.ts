@@ -1,6 +1,7 @@
 /**
- * A cache like Memcached: each key lives in the memory of one node, until it expires or is evicted. Only architectures
- * use it. Leases follow Nishtala et al., “Scaling Memcache at Facebook”, NSDI 2013, §3.2.1.
+ * A cache like Memcached: each key lives in the memory of one node, until it expires or is evicted. It is used only
+ * as a store in architectures (designs of services and stores). Leases follow Nishtala et al., “Scaling Memcache at
+ * Facebook”, NSDI 2013, §3.2.1.
  *
  * A lease is a token that a client gets with `lease` and passes with its next write of the key. Any write, delete or
  * new lease in between invalidates it, so a slow client cannot fill the cache with a stale value.
@@ -11,11 +12,11 @@ import { decideUpdate, type Update } from "../../sim/protocol/parts/conditional-
 import { invariants, NO_LEASE } from "./invariants.ts";
 
 interface Entry {
-  /** Null after a delete that had conditions to remember. */
+  /** Null after a delete, if the entry is kept for `newest` or `applied`. */
   readonly value: Value;
   /** The version of the last write with `ifNewer`. */
   readonly newest: number | null;
-  /** The `once` keys of the writes that were applied. */
+  /** The idempotency keys (`once`) of the writes that were applied. */
   readonly applied: readonly string[];
 }
 
@@ -42,6 +43,7 @@ interface State {
   held: SortedMap<string, number>;
 }
 
+/** The decisions that the mutants below replace. Handlers call them through `ctx.rules`. */
 const rules = {
   holdsLease: (state: State, key: string, lease: number): boolean => lease === state.leases.get(key),
   cancelLease(state: State, key: string): void {
@@ -60,6 +62,7 @@ export function ownerOfKey(key: string, nodes: readonly NodeId[]): NodeId {
   return nodes[hash % nodes.length]!;
 }
 
+/** Makes the key the most recently used. Clock values start at 1, so deleting 0 does nothing. */
 function touch(state: State, key: string): void {
   state.clock += 1;
   state.byUse = state.byUse.delete(state.usedAt.get(key) ?? 0).set(state.clock, key);
@@ -98,7 +101,10 @@ function onRead(state: State, request: Request, ctx: Context): void {
   ctx.reply(request, { type: "ok", value });
 }
 
-/** Grants a lease. Its token is the operation's number, unique in the run, so one from before a restart is invalid. */
+/**
+ * Grants a lease, unless the current one is younger than `leaseHold`. Its token is the operation's number, which is
+ * unique in the run, so a token from before a restart is never valid again.
+ */
 function onLease(state: State, request: Request, ctx: Context): void {
   const { key, operation } = request;
   const isHeld = state.held.has(key) && state.held.get(key) === state.leases.get(key);

@@ -1,6 +1,9 @@
 /**
  * The invariants of chain replication (§3). They run after every change of a node, so most of them compare only the
  * part of its history that changed.
+ *
+ * `begin` creates an invariant's memory for the run. `view.shown(node)` is a node's current state, and
+ * `view.before(node)` its state before the change.
  */
 import type { Breach, Invariant, Log, NodeId, View } from "../../sim/protocol.ts";
 import type { Update } from "./index.ts";
@@ -49,6 +52,7 @@ const updatePropagation: Invariant<Shown> = {
     for (const [before, after] of [incomingLink, outgoingLink]) {
       const predecessor = before && view.shown(before);
       const successor = after && view.shown(after);
+      // Only neighbours in the same configuration are compared.
       if (!predecessor || !successor || predecessor.epoch !== successor.epoch) continue;
 
       const { length } = successor.history;
@@ -65,7 +69,10 @@ const updatePropagation: Invariant<Shown> = {
   },
 };
 
-/** `answered` lists, in order, the updates that may have been acknowledged. */
+/**
+ * The memory: `answered` has the ids, in order, of the updates that reached the tail and so may have been
+ * acknowledged. `epoch` is the highest that any server has had.
+ */
 const nothingLost: Invariant<Shown, { answered: number[]; epoch: number }> = {
   name: "what is answered is everywhere",
   summary: "Every caught-up server in the current chain has every acknowledged update.",
@@ -74,7 +81,8 @@ const nothingLost: Invariant<Shown, { answered: number[]; epoch: number }> = {
     const current = view.shown(node)!;
     if (current.role === "controller") return undefined;
 
-    // A tail that crashes before it has saved some updates has not acknowledged them.
+    // `stable` falls when a tail crashes before it has saved some updates. It never acknowledged those, so they are
+    // forgotten, unless another server counts them as stable.
     if (current.stable < (view.before(node)?.stable ?? 0)) {
       const highestStable = Math.max(...view.nodes.map((server) => view.shown(server)?.stable ?? 0));
       memory.answered.length = Math.min(memory.answered.length, highestStable);
@@ -86,7 +94,8 @@ const nothingLost: Invariant<Shown, { answered: number[]; epoch: number }> = {
     }
     memory.epoch = Math.max(memory.epoch, current.epoch);
 
-    // If more updates are acknowledged, the other servers of the chain must have the newest of them too.
+    // The changed node is checked from where its history changed. If the list of acknowledged updates grew, the other
+    // servers of the chain are checked too, but only for the newest update.
     const from = changedFrom(node, view);
     const servers = hasAdvanced ? current.chain : [node];
     return servers
@@ -98,6 +107,7 @@ const nothingLost: Invariant<Shown, { answered: number[]; epoch: number }> = {
   },
 };
 
+/** Checks `answered` from position `from`. A server that is in an old epoch, or still joining, may lack updates. */
 function findMissingUpdate(
   { answered, epoch }: { readonly answered: readonly number[]; readonly epoch: number },
   node: NodeId,
@@ -146,6 +156,7 @@ const appliedOnce: Invariant<Shown, { [node: NodeId]: Map<number, number> }> = {
     for (let at = changedFrom(node, view); at < history.length; at += 1) {
       const { id } = history.at(at)!;
       const earlier = positions.get(id) ?? at;
+      // The history may have been rewritten since, so the earlier position must still have this update.
       if (earlier < at && history.at(earlier)?.id === id) {
         return { message: `${node} applied update ${id} twice, at positions ${earlier} and ${at}`, nodes: [node] };
       }

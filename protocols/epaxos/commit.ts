@@ -3,9 +3,13 @@
  * The coordinator proposes a command with its dependencies in a PreAccept, and each node votes by adding the conflicts
  * that it knows. On the slow path, an Accept round fixes the union of the votes.
  *
- * An instance is one slot of consensus, such as `n2.7`. Ballot 0 is its coordinator's, and higher ones are recoveries.
- * A submission is a command that this node proposes, and `first` the instance of its first attempt. A null command is
- * a no-op. Figures and line numbers are those of EPaxos*, which index.ts cites.
+ * An *instance* is one slot of consensus, such as `n2.7`. Ballot 0 is its coordinator's, and higher ones are
+ * recoveries. A null command is a no-op. A *submission* is a command that this node proposes, and `first` is the
+ * instance of its first attempt. `state.forgotten` has the instances that a coordinator may have sent and then lost
+ * in a crash.
+ *
+ * `ctx.rules` calls the functions of the same names here, unless a mutant replaces them. Figures and line numbers are
+ * those of EPaxos*, which index.ts cites.
  */
 import { equal } from "../../sim/protocol.ts";
 import type { NodeId, Request } from "../../sim/protocol.ts";
@@ -29,6 +33,7 @@ export function onRequest(state: State, request: Request, ctx: EPaxosCtx): void 
   submitCollected(state, ctx);
 }
 
+/** Proposes the collected requests as one command, if a batch is ready. */
 function submitCollected(state: State, ctx: EPaxosCtx): void {
   const command = takeBatch(state, state.proposing > 0, ctx.options);
   if (command === undefined) return;
@@ -47,6 +52,7 @@ function submit(state: State, submission: Submission, ctx: EPaxosCtx): void {
   state.proposing += 1;
   state.submissions = state.submissions.set(id, submission);
   update(state, id, { phase: "preaccepted", command, deps, proposal: { command, deps } }, ctx);
+  // `reserve` returns whether the PreAccept may leave before the instance is on disk.
   startRound(state, id, { step: "preaccept", replies: {} }, ctx, reserve(state, id, ctx));
   onPreAcceptOK(state, { type: "PreAcceptOK", id, deps }, ctx.self, ctx);
 }
@@ -81,6 +87,7 @@ export function onPreAcceptOK(state: State, { id, deps }: PreAcceptOK, from: Nod
   const isUnanimous = votes.every((vote) => equal(vote, instanceOf(state, id).deps));
   if (!isUnanimous) takeSlowPath(state, ctx, id);
   else if (ctx.rules.isFastQuorum(votes.length, ctx)) decide(state, id, "fast", ctx);
+  // A slow quorum agrees so far. Wait a little for the rest of the fast quorum.
   else if (votes.length === slow) ctx.setTimer("fastPath", ctx.options.fastPathTimeout, id);
 }
 
@@ -131,7 +138,8 @@ function decide(state: State, id: Id, path: Path, ctx: EPaxosCtx): void {
   update(state, id, { phase: "committed" }, ctx);
   showPath(state, id, path);
 
-  // Recovery discards a command if its coordinator does not remember a fast commit.
+  // A fast commit must be on disk before it is announced: recovery discards a command whose coordinator does not
+  // remember committing it.
   if (path === "fast") ctx.persist();
   if (path === "recovered") ctx.emit("recovery.completed", { instance: id, ballot, isNoOp: command === null });
   for (const peer of ctx.peers) ctx.send(peer, { type: "Commit", id, command, deps });
@@ -145,7 +153,10 @@ export function onCommit(state: State, { id, command, deps }: Commit, _from: Nod
   afterCommit(state, id, "recovered", ctx);
 }
 
-/** `path` matters only on the coordinator, which proposes its command again if recovery has chosen a no-op. */
+/**
+ * If this node submitted the instance, reports its outcome. If recovery chose a no-op instead of the command, it is
+ * proposed once more. `path` is used only for that report.
+ */
 function afterCommit(state: State, id: Id, path: Path, ctx: EPaxosCtx): void {
   const submission = state.submissions.get(id);
   if (submission !== undefined) {
@@ -156,7 +167,7 @@ function afterCommit(state: State, id: Id, path: Path, ctx: EPaxosCtx): void {
     } else if (first === id) {
       submit(state, submission, ctx);
     } else {
-      // Only once: the client retries too, and unlimited proposals would sustain an overload.
+      // Give up after the second attempt. The client retries too, and unlimited proposals would sustain an overload.
       ctx.emit("command.abandoned", { command: first });
       redirect(state, commandsIn(command), ctx);
     }

@@ -19,7 +19,7 @@ const MAX_BACKOFF = 3;
 const backoff = ({ ballot }: Instance, { nodes }: EPaxosCtx): number =>
   Math.min(MAX_BACKOFF, 1 + Math.ceil(ballot / nodes.length));
 
-/** Changes an instance. That is progress, so its recovery is postponed. */
+/** Changes an instance. A change is progress, so the instance's recovery timer starts again. */
 export function update(state: State, id: Id, change: Partial<Instance>, ctx: EPaxosCtx): void {
   const before = instanceOf(state, id);
   const instance = { ...before, ...change };
@@ -28,6 +28,8 @@ export function update(state: State, id: Id, change: Partial<Instance>, ctx: EPa
   if (state.stalled.includes(id)) state.stalled = state.stalled.filter((other) => other !== id);
   if (instance.phase === "committed" || instance.ballot > before.ballot) endRound(state, id, ctx);
   if (instance.command === null) {
+    // A null command is a no-op. The instance no longer carries the clients' commands, so retries that were waiting
+    // for it are redirected, unless this node submitted it.
     const discarded = releaseCarrier(state, id, before.command);
     if (!state.submissions.has(id)) redirect(state, discarded, ctx);
   }
@@ -52,12 +54,13 @@ export function track(state: State, id: Id, ctx: EPaxosCtx): void {
   const payload = command ?? proposal?.command;
   if (payload !== undefined) state.byKey = withCommand(state.byKey, id, payload);
   if (command !== null) noteCarrier(state, id, command);
+  // `pending` has the committed instances that are not executed yet. Null: execution has not been tried.
   if (phase === "committed") state.pending = state.pending.set(id, null);
   discover(state, union(deps, upTo(id)), ctx);
   showVertex(state, id, phase);
 }
 
-/** These instances exist, so execution may come to wait for them. */
+/** Opens each instance in `existing` that is new to this node, and starts its recovery timer: execution may need it. */
 export function discover(state: State, existing: Deps, ctx: EPaxosCtx): void {
   for (const id of difference(existing, state.known)) {
     if (instanceOf(state, id).phase === "committed") continue;
@@ -83,14 +86,20 @@ export function unlessCommitted<M extends { readonly id: Id }>(
   };
 }
 
-/** Starts a round. The node's own vote may count at once, because it is on disk before the round's outcome leaves. */
+/**
+ * Starts a round. The node's own vote may count at once, because it is on disk before the round's outcome is sent.
+ * `background` is passed to `ctx.persist`.
+ */
 export function startRound(state: State, id: Id, round: Round, ctx: EPaxosCtx, background = false): void {
   state.rounds = state.rounds.set(id, round);
   ctx.persist({ background });
   transmit(state, ctx, id);
 }
 
-/** Sends the round's request to the nodes that have not replied. A waiting round has no replies to collect. */
+/**
+ * Sends the round's request to the nodes that have not replied, and sets the timer that repeats this. A recovery in
+ * the step `wait` collects no replies, so it sends `Waiting` to every peer.
+ */
 export function transmit(state: State, ctx: EPaxosCtx, id: Id): void {
   const round = state.rounds.get(id)!;
   const message = requestOf(id, round, instanceOf(state, id));

@@ -1,7 +1,11 @@
 /**
  * The steps of EPaxos in words, for the viewer. A step is one handled input, with the node's state `before` and `after`
  * it. A handler's sentence says what the node did with the input, and `consequences` adds what followed. A falsy
- * sentence is left out. `sent(type)` is a message that the step sent, and `to(type)` lists the recipients.
+ * sentence is left out. `sent(type)` is a message that the step sent, and `to(type)` lists the recipients. `isIgnored`
+ * means that it changed and sent nothing.
+ *
+ * An instance is one slot of consensus. A round is one request about it with the replies so far, and `round.step` is
+ * the round's phase, such as `accept`.
  */
 import { equal, type Handled, type NodeId, type Sentence, type Sentences } from "../../sim/protocol.ts";
 import { describeDeps, type Deps, type Id } from "./dependencies.ts";
@@ -9,7 +13,7 @@ import type { Message } from "./messages.ts";
 import { instanceOf, type State } from "./state.ts";
 
 type EPaxosStep = Handled<State, Message>;
-type About = { readonly type: string; readonly id: Id; readonly ballot?: number };
+type InstanceMessage = { readonly type: string; readonly id: Id; readonly ballot?: number };
 
 /** The reply that each step of a round collects. A waiting recovery collects none. */
 const REPLIES = {
@@ -26,7 +30,7 @@ const dependencies = (deps: Deps): string =>
 /** Explains why a request got no vote. */
 function refusal(
   { self, before, sent, isIgnored }: EPaxosStep,
-  { type, id, ballot = 0 }: About,
+  { type, id, ballot = 0 }: InstanceMessage,
   from: NodeId,
 ): Sentence {
   const instance = instanceOf(before, id);
@@ -40,7 +44,12 @@ function refusal(
   );
 }
 
-function describeReply({ self, before, after, list }: EPaxosStep, { type, id }: About, from: NodeId): Sentence {
+/** Says that a reply came too late to matter, or lists the nodes whose replies the round now has. */
+function describeReply(
+  { self, before, after, list }: EPaxosStep,
+  { type, id }: InstanceMessage,
+  from: NodeId,
+): Sentence {
   const round = before.rounds.get(id);
   if (instanceOf(before, id).phase === "committed") {
     return `${self} no longer needs the reply of ${from}, because ${id} is already committed.`;
@@ -56,6 +65,7 @@ function describeRounds({ before, after, emitted, sent }: EPaxosStep): Sentence[
     const { deps, command, ballot } = instanceOf(after, id);
     if (previous?.step === current?.step) return undefined;
     if (current === undefined) {
+      // The round has ended. Only a recovery uses a ballot above 0.
       let path = "on the slow path";
       if (ballot > 0) path = "by recovery";
       else if (previous?.step === "preaccept") path = "on the fast path";
@@ -65,6 +75,7 @@ function describeRounds({ before, after, emitted, sent }: EPaxosStep): Sentence[
     if (current.step === "preaccept") return `It proposes ${id} with ${dependencies(deps)}.`;
     if (current.step === "validate") return `It checks whether ${id} can have committed on the fast path.`;
     if (current.step === "wait") return `It waits for the commands that conflict with ${id}.`;
+    // The start of a recovery has its sentence in `consequences`. What remains after this line is an accept round.
     if (current.step === "recover") return undefined;
     if (emitted("slow-path.started").length > 0 && ballot === 0) {
       return `It takes the slow path for ${id} with ${dependencies(deps)}.`;
@@ -79,6 +90,7 @@ function consequences(step: EPaxosStep): Sentence[] {
     .changes(before.instances)
     .filter((change) => change.after?.phase === "committed" && change.before?.phase !== "committed")
     .map(({ key }) => key);
+  // `pending` has the committed instances that are not executed. No-ops (a null command) are not mentioned.
   const executed = [...before.pending.keys(), ...committed].filter(
     (id) => !after.pending.has(id) && instanceOf(after, id).command !== null,
   );

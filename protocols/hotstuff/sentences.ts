@@ -1,6 +1,10 @@
 /**
  * HotStuff's steps in words, for the viewer. A handler's sentence says what the node did with its input, and
  * `consequences` adds what followed. A sentence that is false, empty or undefined is left out.
+ *
+ * A step is one handled input, with the node's state `before` and `after` it. `sent(type)` is the first such message
+ * that it sent, `to(type)` names the recipients or is "", and `reached(name)` says whether it called `ctx.sometimes`
+ * with that name. A QC is a quorum certificate, and a block's `justify` is the QC of its parent.
  */
 import type { Handled, NodeId, Sentence, Sentences } from "../../sim/protocol.ts";
 import { isAfter } from "./blocks.ts";
@@ -10,6 +14,7 @@ import { termOf, type State } from "./state.ts";
 
 type HotStuffStep = Handled<State, Message>;
 
+/** Says that the node voted for the proposal, or gives the first reason why it did not. */
 function propose({ self, before, after, sent, reached }: HotStuffStep, { block }: Propose, from: NodeId): Sentence {
   const proposal = `${from}'s block ${block.id}`;
   const vote = sent("Vote");
@@ -80,5 +85,6 @@ export const sentences: Sentences<State, Message> = {
     },
   },
   consequences,
+  // A Vote grants the request that it answers. No message denies one.
   grants: ({ type }) => type === "Vote" || undefined,
 };

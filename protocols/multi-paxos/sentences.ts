@@ -1,6 +1,10 @@
 /**
  * The steps of Multi-Paxos in words, for the viewer. A handler's sentence says what the node did with its input, and
- * `consequences` adds what followed.
+ * `consequences` adds what followed. A falsy sentence is left out. Sections refer to Lamport's "Paxos Made Simple".
+ *
+ * A step is one handled input, with the node's state `before` and `after` it. `sent(type)` is the first such message
+ * that it sent, `to(type)` names the recipients or is "", and `reached(name)` says whether it called `ctx.sometimes`
+ * with that name.
  */
 import type { Handled, NodeId, Request, Sentence, Sentences } from "../../sim/protocol.ts";
 import type { Message } from "./messages.ts";
@@ -42,6 +46,7 @@ function onRequest({ self, before, after, reply }: PaxosStep, { client, f }: Req
 }
 
 function consequences({ before, after, emitted, reached, to }: PaxosStep): Sentence[] {
+  // The first slot that this step can have proposed. A new leader starts after the chosen slots.
   const firstNewSlot = (before.role === "leader" ? before.lastProposed : after.log.length) + 1;
   return [
     to("Prepare") && `It starts ballot ${after.promised}, and sends Prepare to ${to("Prepare")} (phase 1a).`,
@@ -70,6 +75,7 @@ export const sentences: Sentences<State, Message> = {
         : rejection(step, m, from),
     Accepted(step, { slot, ballot }, from) {
       const earlier = step.before.inFlight.get(slot)?.votes;
+      // A slot leaves `inFlight` when this vote completes its quorum, so the votes are then reconstructed.
       const votes = step.after.inFlight.get(slot)?.votes ?? [...(earlier ?? []), from];
       if (earlier === undefined || votes.length === earlier.length) return whyUncounted(step, ballot, from);
       return `${step.self} records that ${step.list(votes)} accepted slot ${slot}.`;
@@ -98,6 +104,7 @@ export const sentences: Sentences<State, Message> = {
     !isIgnored &&
     `${self} completes a disk sync, and counts its own ${before.role === "candidate" ? "promise" : "acceptance"}.`,
   consequences,
+  // Whether a reply grants or denies its request. Undefined for other messages.
   grants({ type }) {
     if (type === "Reject") return false;
     return type === "PrepareReply" || type === "Accepted" ? true : undefined;

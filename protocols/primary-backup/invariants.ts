@@ -1,10 +1,13 @@
 /**
- * The safety properties of primary-backup. An epoch is one configuration, with at most one primary. The properties of
- * failovers remember the replies to clients, and look for them in the log of each newly promoted database.
+ * The safety properties of primary-backup. An epoch is one configuration, with at most one primary. The two invariants
+ * about failovers record the replies to clients, and look for them in the log of each newly promoted database.
  *
- * In a node's shown state, `safe` is the primary's number of committed entries. `lossless` is true on a primary whose
- * replication mode guarantees that a failover loses nothing. `applied` is present only on a backup that serves reads.
- * The comment on an invariant with a table as its memory describes that table.
+ * `begin` creates an invariant's memory for the run. `shown(node)` is a node's current state, and `before(node)` its
+ * state before the change. In that state:
+ *
+ * - `safe` is the primary's number of committed entries;
+ * - `lossless` is true on a primary whose replication mode guarantees that a failover loses nothing;
+ * - `applied` is present only on a backup that serves reads.
  */
 import { equal, type Invariant, type NodeId, type Value, type View } from "../../sim/protocol.ts";
 import { epochBefore } from "./log.ts";
@@ -67,13 +70,14 @@ const failoverKeepsWrites: Invariant<Shown, (Observation & { readonly id: number
   },
 };
 
-/** A read returns a prefix of the key's rows, so it is enough to remember its last row. */
+/** Each write adds a row to its key, and a read returns a prefix of those rows. So recording its last row is enough. */
 const failoverKeepsReads: Invariant<Shown, (Observation & { readonly index: number; readonly row: Value })[]> = {
   name: "no dirty reads",
   summary:
     "A promoted database has every row that a primary returned in an earlier epoch. Not checked with asynchronous or semi-synchronous replication.",
   begin: () => [],
   onReply(reads, node, { f, key }, reply, view) {
+    // Reads from a backup are exempt: they may return uncommitted rows.
     if (f !== "read" || reply.type !== "ok" || view.shown(node)?.applied !== undefined) return undefined;
 
     // A key-value read returns only the last row, and the number of rows as its version.
@@ -105,7 +109,7 @@ function changedFrom(node: NodeId, { shown, before }: View<Shown>): number {
   return previous === undefined ? 0 : (shown(node) as Shown).log.commonPrefix(previous);
 }
 
-/** Why these copies of an entry are too few for the replication mode, if they are. */
+/** If the nodes in `copies` are too few for the replication mode, names what is required, such as "a backup". */
 function shortfall({ replication, config, databases = 0 }: Shown, copies: readonly NodeId[]): string | undefined {
   if (replication === "majority") {
     return 2 * copies.length > databases ? undefined : `a majority of the ${databases} databases`;
@@ -118,7 +122,10 @@ function shortfall({ replication, config, databases = 0 }: Shown, copies: readon
   return needsBackup && copies.length < 2 ? "a backup" : undefined;
 }
 
-/** By database and epoch: the longest log ending in that epoch that it has had. Its disk may have been replaced since. */
+/**
+ * The memory has, by database and epoch, the length of the longest log ending in that epoch that the database has had.
+ * Its current log is not enough, because its disk may have been replaced since it stored the entry.
+ */
 const commitsAreReplicated: Invariant<Shown, { [node: NodeId]: { [epoch: number]: number } }> = {
   name: "commits are replicated",
   summary: "The primary commits an entry only after the databases that `replication` requires have stored it.",
@@ -149,7 +156,7 @@ const commitsAreReplicated: Invariant<Shown, { [node: NodeId]: { [epoch: number]
   },
 };
 
-/** By database and write: where the write was last seen in the log. */
+/** The memory has, by database and write id, the position at which the write was last seen in the log. */
 const appliedOnce: Invariant<Shown, { [node: NodeId]: Map<number, number> }> = {
   name: "each write is applied once",
   summary: "A retried write appears only once in a database's log.",
@@ -177,7 +184,10 @@ const appliedOnce: Invariant<Shown, { [node: NodeId]: Map<number, number> }> = {
   },
 };
 
-/** By epoch and position: the entry, and the epoch of the entry before it. Raft's Log Matching, by induction. */
+/**
+ * Raft's Log Matching, by induction. The memory has, by epoch and position, the first entry seen there and the epoch of
+ * the entry before it (`after`).
+ */
 export const logMatching: Invariant<
   Shown,
   Map<string, { readonly entry: Entry; readonly after: number; readonly node: NodeId }>
@@ -188,7 +198,8 @@ export const logMatching: Invariant<
   begin: () => new Map(),
   onChange(known, node, view) {
     const { log, role } = view.shown(node) as Shown;
-    // A primary can lose the end of its log in a crash, but only before it has sent it.
+    // A primary can lose the end of its log in a crash, but only before it has sent it. So it may replace its own
+    // entry.
     for (let at = changedFrom(node, view); at < log.length; at += 1) {
       const seen = { entry: log.at(at)!, after: epochBefore(log, at), node };
       const place = `${seen.entry.epoch}/${at}`;
@@ -218,7 +229,7 @@ const appliesWhatItHas: Invariant<Shown, null> = {
       return { message: `${node} has applied ${applied} entries, but stores only ${log.length}`, nodes: [node] };
     }
 
-    // A restart begins at 0.
+    // `applied` may fall only to where the log was rolled back, or to 0 at a restart.
     const kept = Math.min(view.before(node)?.applied ?? 0, changedFrom(node, view));
     if (applied === 0 || applied >= kept) return undefined;
     return { message: `${node} went back from ${kept} applied entries to ${applied}`, nodes: [node] };

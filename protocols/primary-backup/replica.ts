@@ -2,9 +2,14 @@
  * Read replicas. A backup stores an entry, applies it after `applyLag`, and serves reads from what it has applied. As in
  * PostgreSQL and MySQL it does not wait for the entry to commit, so it can return a row that a failover rolls back.
  *
- * A position is an epoch and a log length. A client's token has the latest position that its session has seen, and the
- * time of its last write. A read is `parked` while it waits for that position. `unapplied` maps a log length to whether
- * its lag is over. A restarted backup `isRecovering`, and redirects reads, until it has applied entries again.
+ * - A *position* is an epoch and a log length.
+ * - A *token* is a client's session state, which it sends with each request: the latest position that it has seen,
+ *   and the time of its last write. With `staleReads: wait-for-position`, a read is `parked` until the backup has
+ *   applied that position. With `primary-after-write`, a read soon after a write is redirected to the primary.
+ * - `matched` is how many entries the backup has in common with the primary, and `applied` how many reads can see.
+ *   `unapplied` maps each log length in between to whether its `applyLag` is over.
+ * - A restarted backup `isRecovering`, and redirects reads, until it has applied entries again.
+ * - `ctx.rules` has the rules that mutants replace.
  */
 import { sample, SortedMap, type Reply, type Request, type Value } from "../../sim/protocol.ts";
 import { scan, type ScanRange } from "../../sim/protocol/parts/scan.ts";
@@ -20,7 +25,7 @@ export const positionAt = ({ log }: State, length: number): Position => ({ epoch
 export const isAtLeast = (position: Position, other: Position): boolean =>
   position.epoch > other.epoch || (position.epoch === other.epoch && position.length >= other.length);
 
-/** Replies can overtake each other, so the session keeps the later of each. */
+/** Updates a client's token from a reply. Replies can be reordered, so it keeps the later position and write time. */
 export function mergeToken(token: Value, _: Request, reply: Reply): Value {
   if (reply.type !== "ok" || reply.token === undefined) return token;
   const known = token as Token | null;
@@ -78,6 +83,7 @@ function mayRead(state: State, request: Request, ctx: Context): boolean {
   return !waitsForPosition(ctx) || token === null || ctx.rules.hasReached(state, token);
 }
 
+/** Replies to a read. `wait` is how long it was parked, for the metrics. */
 function serve(state: State, request: Request, wait: number, ctx: Context): void {
   ctx.emit("replica.read", { wait });
   ctx.reply(request, readReply(state, request, state.applied, ctx));
@@ -91,7 +97,7 @@ export function onPositionTimeout(state: State, ctx: Context, id: string): void 
   ctx.reply(parked.request, toPrimary(state));
 }
 
-/** A backup that has restarted counts what it had stored before as applied. */
+/** The applied length that a backup reports. While it recovers, that is `inherited`: what it had stored before. */
 export function appliedReport({ applied, inherited, isRecovering }: State, { options }: Context): { applied?: number } {
   if (!hasReplicas(options) || options.applyLag === undefined) return {};
   return { applied: isRecovering ? inherited : applied };
@@ -107,7 +113,10 @@ export function scheduleApply(state: State, ctx: Context): void {
   ctx.setTimer("apply", sample(ctx, applyLag), `${state.config.epoch}/${state.matched}`);
 }
 
-/** Entries are applied in log order, so one with a long lag holds back those behind it. */
+/**
+ * The `apply` timer, whose key is `epoch/length`. Entries are applied in log order, so one with a long lag delays those
+ * behind it.
+ */
 export function onApply(state: State, ctx: Context, key: string): void {
   const [epoch, due = 0] = key.split("/").map(Number);
   if (epoch !== state.config.epoch) return;
@@ -131,7 +140,7 @@ function applyUpTo(state: State, length: number, ctx: Context): void {
   }
 }
 
-/** In a new epoch nothing is known to match. A former primary has applied what it had committed. */
+/** Starts a new epoch: pending applies are dropped. A former primary counts its committed entries as applied. */
 export function resetReplica(state: State): void {
   state.applied = Math.max(state.applied, state.committed);
   state.unapplied = SortedMap.of();

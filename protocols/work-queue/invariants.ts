@@ -3,8 +3,12 @@
  * the store, which also has the dead-letter queue. A lease's `ended` is 0 while it is active, and its token is both
  * its receipt handle and its fencing token.
  *
- * To settle a job is to remove it from the queue, as completed or as dead (`isDead`). A redrive moves a dead job back.
- * The store's `effects` are the jobs' results, and its `fences` the highest tokens that it has seen.
+ * To *settle* a job is to remove it from the queue, as completed or as dead-lettered (`isDead`). A *redrive* moves a
+ * dead-lettered job back. The store's `effects` are the jobs' results, and its `fences` the highest tokens that it has
+ * seen, by job or, in a FIFO queue, by key.
+ *
+ * A node's *incarnation* changes when it restarts. `map.changes(earlier)` lists the entries that differ, each with its
+ * `before` and `after`, which are undefined for an added and a deleted entry.
  */
 import type { Breach, Invariant, NodeId, View } from "../../sim/protocol.ts";
 import { fenceOf, firstOf, inFlight, keyOf } from "./rules.ts";
@@ -13,8 +17,11 @@ import type { State } from "./state.ts";
 /** Returns a message if a state change is wrong. `other` is the store's state for the queue, and the reverse. */
 type Check = (current: State, before: State, other: State | undefined) => string | undefined;
 
-/** Checks each state change of the queue or of the store. A restart is skipped, because it discards unsaved changes. */
-function invariant(
+/**
+ * Builds an invariant that checks each state change of the queue or of the store. The change at a restart is skipped,
+ * because a restart discards unsaved changes. The memory has each node's last incarnation.
+ */
+function changeInvariant(
   role: "queue" | "store",
   name: string,
   summary: string,
@@ -42,7 +49,7 @@ function invariant(
   };
 }
 
-const exclusiveLease = invariant(
+const exclusiveLease = changeInvariant(
   "queue",
   "one worker at a time",
   "A job is not leased to another worker until its current lease has expired or been released.",
@@ -58,7 +65,7 @@ const exclusiveLease = invariant(
   },
 );
 
-const latestReceipt = invariant(
+const latestReceipt = changeInvariant(
   "queue",
   "only its holder settles a job",
   "Only the most recent receipt handle can delete a job.",
@@ -73,7 +80,7 @@ const latestReceipt = invariant(
   },
 );
 
-const noLostJob = invariant(
+const noLostJob = changeInvariant(
   "queue",
   "no job vanishes",
   "A job leaves the queue only when it has completed or the dead-letter queue has stored it.",
@@ -89,12 +96,13 @@ const noLostJob = invariant(
 
 /** Whether the queue has dead-lettered the job with this token and has not taken it back. */
 function isDeadLettered(queue: State, name: string, token: number): boolean {
+  // `deadLettering` has the jobs that the dead-letter queue has not acknowledged yet.
   if (queue.deadLettering.includes(name)) return queue.leases[name]?.token === token;
   const settlement = queue.settled.get(name);
   return settlement?.isDead === true && settlement.token === token;
 }
 
-const noLostRedrive = invariant(
+const noLostRedrive = changeInvariant(
   "store",
   "a redrive loses no job",
   "A job leaves the dead-letter queue only after the queue has taken it back.",
@@ -109,7 +117,7 @@ const noLostRedrive = invariant(
   },
 );
 
-const attemptLimit = invariant(
+const attemptLimit = changeInvariant(
   "queue",
   "every job has its chances",
   "A job is dead-lettered after exactly `limit` unsuccessful attempts.",
@@ -121,7 +129,7 @@ const attemptLimit = invariant(
   },
 );
 
-const fifoOrder = invariant(
+const fifoOrder = changeInvariant(
   "queue",
   "jobs of a key in their order",
   "In a FIFO queue, a job is delivered only if it is the oldest of its key and no other job of that key is in flight.",
@@ -139,8 +147,8 @@ const fifoOrder = invariant(
 );
 
 /**
- * Without heartbeats and fencing, a worker may start a job whose lease has already ended. It never held that lease, so
- * its write is an ordinary duplicate delivery. `unleased` has those tokens.
+ * Without heartbeats and fencing, a worker may start a job whose lease has already ended. Its write is then an ordinary
+ * duplicate delivery, and is exempt. `unleased` has the tokens of such leases, and `boot` is the store's incarnation.
  */
 const noStaleWrite: Invariant<State, { boot: number; unleased: Set<number> }> = {
   name: "old leases write nothing",
@@ -170,8 +178,8 @@ const noStaleWrite: Invariant<State, { boot: number; unleased: Set<number> }> = 
 type Pair = { readonly queue: State; readonly store: State };
 
 /**
- * Checks jobs against both nodes: a job when it is settled, and every job after a restart, which must not lose what the
- * other node relies on.
+ * Builds an invariant that checks a job against both nodes' states. It checks a job when it is settled, and all jobs
+ * after a restart, because the restarted node may have lost something that the other relies on.
  */
 function jobInvariant(
   name: string,
@@ -230,7 +238,7 @@ const oneJobPerSend: Invariant<State> = {
   },
 };
 
-const tokensIncrease = invariant(
+const tokensIncrease = changeInvariant(
   "queue",
   "fencing tokens increase",
   "A new lease has a higher token than the job's previous lease, and than any that the store has seen for the job.",
@@ -238,6 +246,8 @@ const tokensIncrease = invariant(
     if (current.lastToken === before.lastToken && current.leases === before.leases) return undefined;
     for (const [name, { token, receive }] of Object.entries(current.leases)) {
       const previous = before.leases[name];
+      // An ended lease that reappears with the same token for another receive request is a new lease with a reused
+      // token.
       const isSameLease = previous?.token === token && (previous.receive === receive || previous.ended === 0);
       if (isSameLease) continue;
 
@@ -248,7 +258,7 @@ const tokensIncrease = invariant(
   },
 );
 
-const attemptsAreCounted = invariant(
+const attemptsAreCounted = changeInvariant(
   "queue",
   "each attempt counts once",
   "A lease uses up one of the job's attempts when it is renewed or fails, and never more than one.",
@@ -261,6 +271,7 @@ const attemptsAreCounted = invariant(
 
       const isSameLease = previous?.token === token;
       const wasRenewed = isSameLease && ended === 0 && until !== previous.until;
+      // A failure changes the job's backoff.
       const hasFailed = job.backoff !== earlier.backoff;
       const wasAlreadyCounted = isSameLease && previous.isCounted;
       const mustCount = isCounted || wasRenewed || hasFailed;

@@ -1,10 +1,12 @@
 /**
  * The queue: it stores jobs, tracks their leases, and retries or dead-letters the jobs that workers do not complete.
- * A lease is SQS's visibility timeout, and its token the receipt handle. A job without attempts left stays in
- * `deadLettering`, and is sent to the dead-letter queue (Bury) at every sweep until that acknowledges it.
  *
- * A lease's `ended` is 0 while it is active. A worker extends it with Renew, and reports the job's outcome with Settle.
- * Over tells the worker that its lease has ended. A redrive returns a job from the dead-letter queue.
+ * - A lease is SQS's visibility timeout, and its token the receipt handle. Its `ended` is 0 while it is active.
+ * - A worker extends its lease with `Renew`, and reports the job's outcome with `Settle`: `done`, `failed`, or
+ *   `returned` if it gives the job back untried. `Over` tells a worker that its lease has ended.
+ * - A job without attempts left stays in `deadLettering`. Every sweep sends it to the dead-letter queue (`Bury`) until
+ *   that acknowledges it (`Buried`). A redrive returns a job from there.
+ * - `ctx.rules` has the decisions that mutants replace.
  */
 import { ms, seconds } from "../../sim/protocol.ts";
 import { headsOf } from "./heads.ts";
@@ -15,7 +17,7 @@ import { storeOf, type Job, type Lease, type Node, type Of, type Receipt, type S
 export const SWEEP_INTERVAL = ms(50);
 const MAX_BACKOFF = seconds(900);
 
-const unattempted = ({ options }: Node): Pick<Job, "attemptsLeft" | "visibleAt" | "backoff"> => ({
+const freshAttempts = ({ options }: Node): Pick<Job, "attemptsLeft" | "visibleAt" | "backoff"> => ({
   attemptsLeft: options.limit,
   visibleAt: null,
   backoff: options.backoff,
@@ -26,7 +28,7 @@ export function onEnqueue(state: State, { id, key, value, schema }: Of<"Enqueue"
     state.lastJob += 1;
     const name = nameOf(key, state.lastJob);
     state.accepted = state.accepted.set(id, name);
-    state.jobs = state.jobs.set(name, { value, schema, enqueuedAt: ctx.now, ...unattempted(ctx) });
+    state.jobs = state.jobs.set(name, { value, schema, enqueuedAt: ctx.now, ...freshAttempts(ctx) });
     ctx.emit("job.accepted", { name });
   }
   ctx.persist(); // Before the acknowledgement: an acknowledged job must survive a crash.
@@ -43,11 +45,13 @@ function confirmDelivery(state: State, { name, token }: Receipt, ctx: Node): voi
 }
 
 export function onRenew(state: State, { name, token }: Of<"Renew">, from: string, ctx: Node): void {
-  // A worker without heartbeats only confirms its delivery. That neither extends its lease nor shows that it has ended.
+  // A worker without heartbeats sends one `Renew`, only to confirm its delivery. That does not extend its lease, and
+  // gets no `Over` if the lease has ended.
   const isHeartbeat = ctx.rules.renews(ctx.options) || state.deliveries.get(name)?.includes(token) === true;
   confirmDelivery(state, { name, token }, ctx);
   if (!ctx.rules.isHolder(state.leases[name], token)) {
     if (isHeartbeat) ctx.send(from, { type: "Over", name, token });
+    // For the invariant on stale writes, which exempts a job that started after its lease had ended.
     else if (!ctx.options.fencing) ctx.emit("sb_job.unleased", { name, token });
     return;
   }
@@ -87,6 +91,7 @@ function release(state: State, name: string, hasFailed: boolean, ctx: Node): voi
   endLease(state, name, job.backoff, ctx);
 }
 
+/** Takes a job out of the queue, and records whether it was dead-lettered (`isDead`) or completed. */
 function remove(state: State, name: string, token: number, isDead: boolean): void {
   state.settled = state.settled.set(name, { token, isDead });
   state.jobs = state.jobs.delete(name);
@@ -114,6 +119,7 @@ function sendToDeadLetterQueue(state: State, name: string, ctx: Node): void {
   if (!ctx.rules.awaitsDeadLetterAck()) remove(state, name, token, true);
 }
 
+/** The dead-letter queue has stored the job. The token tells this move from an earlier one, before a redrive. */
 function finishDeadLettering(state: State, { name, token }: Receipt, ctx: Node): void {
   if (!state.deadLettering.includes(name)) return;
   const current = state.leases[name]!.token;
@@ -133,7 +139,7 @@ export function onRedrive(state: State, { name, token, job }: Of<"Redrive">, fro
   const settled = state.settled.get(name);
   if (settled?.isDead === true && settled.token === token) {
     state.settled = state.settled.delete(name);
-    state.jobs = state.jobs.set(name, { ...job, ...unattempted(ctx) });
+    state.jobs = state.jobs.set(name, { ...job, ...freshAttempts(ctx) });
   }
 
   ctx.persist();

@@ -5,11 +5,13 @@
  * the path of the first attempt, while two calls in a loop have different ones. So a path done twice is a repeat.
  *
  * A client's retry is a new *attempt*, identified by its `cause`. It has the same paths too, but counts only by its
- * For example, a client retries `order` after a timeout. If both attempts add 5 to a balance, the second is counted.
- * If both write `status = "paid"`, it is not.
- * net effect: clients may repeat a read or an idempotent write, or take and release a lock again.
+ * net effect: clients may repeat a read or an idempotent write, or take and release a lock again. For example, a client
+ * retries `order` after a timeout. If both attempts add 5 to a balance, the second is counted. If both write
+ * `status = "paid"`, it is not.
  *
- * A *task* is one execution of a handler. A *copy* is a store that `follows` another, which is its source.
+ * A *task* is one execution of a handler. A *copy* is a store that `follows` another, which is its source. A *sink* is
+ * a handler that a service calls and that calls nothing itself. It stands for an external system, such as a mailer, so
+ * running it is itself an effect. A repeat is counted by emitting an event through `at`.
  */
 import { equal, type EventMetric, type Observation, type Observer, type Value } from "../protocol.ts";
 import { outside } from "../protocol/parts.ts";
@@ -23,7 +25,7 @@ interface RunningHandler {
   readonly path: number;
   readonly cause: number;
   readonly node: number;
-  /** It represents an external system, such as a mailer: a service called it, and it has called nothing. */
+  /** True until it makes a call, if a service called it for a request other than a read. */
   readonly isSink: boolean;
   /** Its calls so far, by target and key. */
   readonly made: readonly string[];
@@ -96,7 +98,7 @@ function countNetEffect(memory: Memory, cause: number, at: Observation): void {
   if (lasting.some(({ isCopy }) => !isCopy)) memory.harmful.add(cause);
   const isHarmful = memory.harmful.has(cause);
 
-  // `follows` counts a copy's other repeats. If its source was changed again, the copy must be too.
+  // A copy's repeats count only if the source had none. If the source was changed again, the copy has to follow.
   for (const { store, repeats } of lasting.filter(({ isCopy }) => !isCopy || !isHarmful)) {
     for (let count = 0; count < repeats; count += 1) at.emit(`${store}.repeated`);
   }
@@ -120,8 +122,8 @@ function onReceived(memory: Memory, received: HandlerReceived, at: Observation):
   const path = pathOf(memory, `${origin} ${service}.${handler}`);
 
   if (parent === null && (handler === "read" || handler === "get")) memory.reads.add(cause);
-  const isSink = parent !== null && !memory.reads.has(cause);
-  memory.tasks.set(task, { service, path, cause, node: at.source, isSink, made: [] });
+  const mayBeSink = parent !== null && !memory.reads.has(cause);
+  memory.tasks.set(task, { service, path, cause, node: at.source, isSink: mayBeSink, made: [] });
   attemptOf(memory, cause).runningHandlers += 1;
 }
 
@@ -145,12 +147,13 @@ function onCall(memory: Memory, { task, call, target, method, key, items }: Call
 
   // A batch's first key may be a new one in each attempt.
   const name = `${target}.${method} ${items ? "" : key}`;
+  // Equal calls of one handler are numbered, so that a loop's second call is not taken for a repeat of its first.
   const occurrence = running.made.filter((made) => made === name).length;
   memory.tasks.set(task, { ...running, isSink: false, made: [...running.made, name] });
   memory.calls.set(call, pathOf(memory, `${running.path} ${occurrence} ${name}`));
 }
 
-/** Another handler repeats a write if it writes the same, as the worker of a retry queue does. */
+/** Whether a different handler has made this same write for the same request, as the worker of a retry queue may. */
 function isByAnotherHandler({ writers }: Memory, store: string, { cause, key, value, amount, by }: Written): boolean {
   const effect = JSON.stringify([cause, store, key, value, amount]);
   if (!writers.has(effect)) writers.set(effect, by);
@@ -160,6 +163,7 @@ function isByAnotherHandler({ writers }: Memory, store: string, { cause, key, va
 /** A repeat within one attempt counts at once. A repeat of another attempt's write waits for the net effect. */
 function onWrite(memory: Memory, store: string, write: Written, isCopy: boolean, at: Observation): void {
   const { call, cause, key } = write;
+  // Only counted calls have a path.
   if (!memory.calls.has(call)) return;
 
   const storeKey = `${store}/${key}`;
@@ -178,10 +182,14 @@ function onWrite(memory: Memory, store: string, write: Written, isCopy: boolean,
   if (earlier === "other" && !equal(before, after)) change.repeats += 1;
   else if (repeatsAnotherHandler || repeatsThisAttempt) at.emit(`${store}.repeated`);
 
+  // The write landed after the attempt's last handler had ended, so nothing else will count it.
   if (runningHandlers === 0) countNetEffect(memory, cause, at);
 }
 
-/** Only a bundled store has `contents`. In a user's store, `scan` and `next` may mean anything. */
+/**
+ * The methods whose repeats do no harm. Only a bundled store has `contents`. In a user's store, `scan` and `next` may
+ * mean anything.
+ */
 function uncountedMethods(store: Use["model"]["store"]): string[] {
   if (!store) return [];
   return store.contents ? ["read", "scan", "next"] : ["read"];
@@ -190,6 +198,7 @@ function uncountedMethods(store: Use["model"]["store"]): string[] {
 /** The metrics `STORE.repeated` for each store that is not a copy, and `handlers.repeated`. */
 export function repeatMetrics({ uses, sources }: Wiring): Table<EventMetric> {
   const stores = Object.keys(uses).filter((name) => uses[name]!.model.store);
+  // `sources` maps each copy to its source. Copies get no metric here, and writes to a cache copy are not even tracked.
   const counted = stores.filter((name) => !(name in sources));
   const watched = stores.filter((name) => !(name in sources && uses[name]!.model.store!.isCache));
 

@@ -25,6 +25,7 @@ export interface Attempts {
 
 /** A kind counts as abandoned only if its earlier share of the operations predicts at least this many attempts. */
 const MIN_EXPECTED = 10;
+/** Fewer attempts than this are too few to call a kind abandoned, or delayed because all of them failed. */
 const MIN_ATTEMPTS = 3;
 /** An operation that has waited less may be merely in flight. */
 export const LONG_WAIT_NS = 1_000_000_000;
@@ -85,18 +86,21 @@ export class ProgressByKind {
 
   /** The first of `kinds` that was common before the last fault and absent after it, like polls with no consumer. */
   abandoned(kinds: readonly string[]): string | undefined {
-    const after = [...this.#attempts.values()].reduce((sum, { count }) => sum + count, 0);
-    const before = [...this.#totals.values()].reduce((sum, count) => sum + count, 0) - after;
+    const attemptsAfter = [...this.#attempts.values()].reduce((sum, { count }) => sum + count, 0);
+    const attemptsBefore = [...this.#totals.values()].reduce((sum, count) => sum + count, 0) - attemptsAfter;
 
     for (const [f, count] of this.#totals) {
       if (!kinds.includes(f) || this.#attempts.has(f)) continue;
-      const expected = (count / before) * after;
+      const expected = (count / attemptsBefore) * attemptsAfter;
       if (count >= MIN_ATTEMPTS && expected >= MIN_EXPECTED) return f;
     }
     return undefined;
   }
 
-  /** The kinds that the last fault held up. A rare operation that is simply attempted late is not among them. */
+  /**
+   * The kinds that the last fault delayed. The wait counts from a kind's first attempt, so a rare operation that is
+   * first attempted late, and then completes quickly, is not among them.
+   */
   delayed(endNs: number): Attempts[] {
     return [...this.#attempts.values()].filter(({ firstNs, completedNs, failedNs, failedAfterRecovery, count }) => {
       const isIncomplete = completedNs < 0;
@@ -118,7 +122,10 @@ export class ProgressByKind {
     return [...this.#attempts.values()].find((attempts) => this.#isStalled(attempts, withinNs, endNs));
   }
 
-  /** A rare operation that fails once during the recovery and is not tried again in time is no evidence of a stall. */
+  /**
+   * Whether a kind made no progress within `withinNs`. A single early failure is not enough. For example, a rare
+   * compare-and-set that worked earlier, fails once during the recovery, and is not tried again, has not stalled.
+   */
   #isStalled(
     { f, firstNs, completedNs, failedNs, failedAfterRecovery }: Attempts,
     withinNs: number,
@@ -128,9 +135,11 @@ export class ProgressByKind {
     const hasFailed = failedNs >= 0;
     // A late completion is excused only if an attempt failed before it was due, and none failed later.
     if (completedNs >= 0) return completedNs > dueNs && (!hasFailed || failedNs > dueNs);
+    // The attempts are still in flight: a stall if the run lasted until they were due.
     if (!hasFailed) return dueNs <= endNs;
 
-    // Attempts failed, and none has completed since the last fault.
+    // Attempts failed, and none has completed since the last fault. That is a stall if one failed after the deadline,
+    // if one failed although other kinds worked again, or if this kind never worked.
     const deadlineNs = this.#sinceNs + withinNs;
     if (deadlineNs > endNs) return false;
     return failedNs >= deadlineNs || failedAfterRecovery || !this.#everCompleted.has(f);

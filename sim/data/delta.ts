@@ -16,7 +16,9 @@ type Key = string | number;
 
 export type Delta =
   | readonly ["set", value: unknown]
-  /** Keep the first `kept` items, and append the others. A compacted log also has its base. */
+  /**
+   * Keep the first `kept` items, and append the others. `base` is the first position that a compacted log still has.
+   */
   | readonly ["log" | "array", kept: number, appended: readonly unknown[], base?: number]
   | readonly ["map" | "record", changed: readonly (readonly [Key, Delta])[], deleted: readonly Key[]];
 
@@ -42,7 +44,10 @@ export class DeltaTracker {
   }
 }
 
-/** A state's own arrays and records are modified in place, so they are copied. */
+/**
+ * Handlers modify a state's top-level arrays and records in place, so those are copied. A record whose changes are
+ * tracked arrives as an immutable `RecordVersion`, and becomes a plain record.
+ */
 function snapshotOf(value: unknown): unknown {
   if (value instanceof RecordVersion) return value.toJSON();
   if (Array.isArray(value)) return value.slice();
@@ -77,7 +82,7 @@ function diffArrays(before: readonly unknown[], after: readonly unknown[]): Delt
 }
 
 function diffMaps(before: SortedMap<Key, unknown>, after: SortedMap<Key, unknown>, depth: number): Delta | undefined {
-  // The key type can change only by way of an empty map, which the delta would skip.
+  // A map's keys are all strings or all numbers. If their type differs, or only one map is empty, it is replaced.
   if (typeof before.first()?.[0] !== typeof after.first()?.[0]) return ["set", after];
 
   const changed: [Key, Delta][] = [];
@@ -93,13 +98,16 @@ function diffMaps(before: SortedMap<Key, unknown>, after: SortedMap<Key, unknown
   return changed.length + deleted.length === 0 ? undefined : ["map", changed, deleted];
 }
 
-/** A key that moved is deleted and set again, because protocols iterate over records in insertion order. */
+/**
+ * A key that moved is deleted and set again, because protocols iterate over records in insertion order. From
+ * `{ a, b, c }` to `{ a, c, b }`, `a` stays, and `b` and `c` are deleted and then set in their new order.
+ */
 function diffRecords(before: Fields, after: Fields, depth: number): Delta | undefined {
-  const remaining = Object.keys(before).filter((key) => Object.hasOwn(after, key));
+  const survivingKeys = Object.keys(before).filter((key) => Object.hasOwn(after, key));
   const keys = Object.keys(after);
-  let inPlace = 0;
-  while (inPlace < remaining.length && remaining[inPlace] === keys[inPlace]) inPlace += 1;
-  const kept = new Set(keys.slice(0, inPlace));
+  let unmovedCount = 0;
+  while (unmovedCount < survivingKeys.length && survivingKeys[unmovedCount] === keys[unmovedCount]) unmovedCount += 1;
+  const kept = new Set(keys.slice(0, unmovedCount));
 
   const deleted = Object.keys(before).filter((key) => !kept.has(key));
   const changed = keys.flatMap((key): [Key, Delta][] => {
@@ -110,7 +118,10 @@ function diffRecords(before: Fields, after: Fields, depth: number): Delta | unde
   return changed.length + deleted.length === 0 ? undefined : ["record", changed, deleted];
 }
 
-/** Returns the new value, which shares what did not change. `share` may replace each new log entry by an equal one. */
+/**
+ * Returns the new value, which shares what did not change with `before`. `share` is applied to each appended log entry,
+ * and may return an equal entry that already exists.
+ */
 export function applyDelta(before: unknown, delta: Delta, share = (entry: unknown): unknown => entry): unknown {
   switch (delta[0]) {
     case "set":

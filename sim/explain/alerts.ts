@@ -1,6 +1,10 @@
 /**
- * Wording for graded alerts, shared by the report, the post-mortem and the replay. An outage is graded by whether an
- * alert caught it, and an alert by whether it was a false alarm.
+ * Wording for alerts, shared by the report, the post-mortem and the replay. The user's Prometheus alerting rules are
+ * evaluated during a run. Each outage is then *graded* by whether an alert caught it, and each alert by whether it
+ * was a false alarm.
+ *
+ * A rule is *pending* while its condition holds but its `for` has not passed. It is *blind* if it cannot fire in this
+ * run, for example because it reads a metric that the run lacks.
  */
 import type { AlertGrades, BlindRule, Detection, FiredAlert, GradedOutage } from "../metrics/alerts/grade.ts";
 import type { Symptom } from "../metrics/alerts/impact.ts";
@@ -16,10 +20,11 @@ const SYMPTOMS: { readonly [Name in Symptom]: string } = {
 /** Labels that identify the scraped target, which adds nothing to a `node` label. */
 const TARGET_LABELS = ["instance", "namespace", "pod", "kubernetes_pod_name", "strimzi_io_name"];
 
-/** `NodeDown{node="n1"}`. The labels that only repeat the node are left out. */
+/** `NodeDown{node="n1"}`. It leaves out `job`, and the labels that only repeat the node. */
 export function alertName({ name, labels }: FiredAlert): string {
-  const isRepeated = (label: string): boolean => label === "job" || ("node" in labels && TARGET_LABELS.includes(label));
-  const shown = Object.entries(labels).filter(([label]) => !isRepeated(label));
+  const isRedundant = (label: string): boolean =>
+    label === "job" || ("node" in labels && TARGET_LABELS.includes(label));
+  const shown = Object.entries(labels).filter(([label]) => !isRedundant(label));
   if (shown.length === 0) return name;
 
   const pairs = shown.map(([label, value]) => `${label}=${JSON.stringify(value)}`);
@@ -37,10 +42,12 @@ export function describeDetection(detection: Detection | null): string {
 /** `outage of 4 s (operations failed): no alert fired` */
 export function describeOutage(outage: GradedOutage): string {
   const { fromNs, untilNs, symptoms, detection, pending, unrelated, onRecovery, unknown } = outage;
+  // "No operation succeeded" is left out if there is a more specific symptom.
   const shown = symptoms.filter((symptom) => symptoms.length === 1 || symptom !== "unavailable");
   const title = `outage of ${formatDuration(untilNs - fromNs)} (${shown.map((symptom) => SYMPTOMS[symptom]).join("; ")})`;
 
   let grade = describeDetection(detection);
+  // An alert that fired for one of these reasons did not catch the outage.
   if (onRecovery !== undefined) grade = `${onRecovery} fired only because the system recovered`;
   else if (unrelated !== undefined) grade = `${unrelated} would have fired without this fault too`;
 
@@ -71,6 +78,7 @@ export const describeBlind = ({ lacks, unsupported }: BlindRule): string => unsu
 export function describeAlert(alert: FiredAlert): string {
   const { firedNs, resolvedNs, isFalseAlarm, firesWithoutFaults, summary } = alert;
   const length = resolvedNs === null ? "until the end" : `for ${formatDuration(resolvedNs - firedNs)}`;
+  // The rule's summary, on one line and without control characters.
   const note = summary === undefined ? "" : `: ${summary.replace(/[\s\p{Cc}]+/gu, " ").trim()}`;
   const falseAlarmNote = firesWithoutFaults === true ? ", with or without the faults" : ", without an outage";
   const why = isFalseAlarm ? falseAlarmNote : "";

@@ -3,6 +3,8 @@
  *
  * Its "story" lists what happened to one key: the handlers and calls that the requests for it led to. If several
  * requests took part, each has a letter, which starts its lines: `A: api calls db.write(k1, 5) [shop.ts:12]`.
+ *
+ * A `request` field is the request's position in the story, so 0 is A. A `tick` is a run of a periodic handler.
  */
 import type { CallEnded, CallStarted, HandlerReceived } from "../trace/architecture.ts";
 import { formatInstant } from "../text/times.ts";
@@ -22,7 +24,7 @@ export interface SeenWrite {
   readonly isDelete: boolean;
   /** Earlier writes stored the same value, and a stale read may have returned one of those. */
   readonly isLastOfSeveral?: true;
-  /** Unset if the story has no room for its request. */
+  /** Unset if the writer's request was left out of the story. The text then names its node. */
   readonly request?: number;
 }
 
@@ -32,7 +34,10 @@ export type ChangeFact =
   | ({
       readonly type: "call";
       readonly ended?: Omit<CallEnded, "call"> & { readonly afterNs: number; readonly otherRows?: number };
-      /** For a read, or for each row of a scan, unless the value is an initial one or concurrent writes fit. */
+      /**
+       * The write that a read saw, or one for each row of a scan. A value has none if it is an initial one, or if
+       * several concurrent writes could have produced it.
+       */
       readonly saw?: readonly SeenWrite[];
     } & Called)
   | { readonly type: "tick"; readonly handler: string }
@@ -41,7 +46,7 @@ export type ChangeFact =
   | { readonly type: "threw"; readonly handler: string; readonly error: string }
   | { readonly type: "responded" }
   | { readonly type: "crashed"; readonly handler: string }
-  /** It belongs to no request. `nodes` are the cluster's, and `forNs` is set if it has ended. */
+  /** A fault belongs to no request. `nodes` are all the cluster's nodes, and `forNs` its length if it has ended. */
   | {
       readonly type: "fault";
       readonly fault: string;
@@ -60,7 +65,7 @@ export type ChangeStep = ChangeFact & {
   readonly request: number;
   /** The line of a call: `shop.ts:12`. */
   readonly place?: string | undefined;
-  /** Its request is shown only by the writes that the others read. */
+  /** This step's request appears only through its writes that other requests read. Its other steps are omitted. */
   readonly isOnlyWrite?: boolean;
 };
 
@@ -104,7 +109,7 @@ export function callText({ target, method, key, value, conditions, items }: Call
 
 type CallStep = Extract<ChangeStep, { type: "call" }>;
 
-/** Which writes a read saw: ` (written by A at 2s)`. The reading request's writes are left out. */
+/** Which writes a read saw: ` (written by A at 2s)`. Writes of the reader's own request are left out. */
 function seenText({ saw = [], method, request: reader }: CallStep): string {
   const parts = saw
     .filter(({ request }) => request !== reader)
@@ -148,6 +153,7 @@ export function changeStepText(step: ChangeStep): string {
     case "retried":
       return `${node} retries its call to ${step.target}`;
     case "written":
+      // A write without a value is an `add`, and one of null is a delete.
       if (step.value === undefined) return `${step.store} adds to ${step.key}`;
       return `${step.store} ${step.value === null ? "deletes" : "stores"} ${entry(step.key, step.value)}`;
     case "threw":

@@ -25,6 +25,7 @@ import { overloadText } from "./overload.ts";
 import { listOf } from "./value.ts";
 import type { FateRules } from "../metrics/fates/record.ts";
 
+/** One fault of the run. `fault` is its kind, and `name` is the user's name for it, or else the kind again. */
 interface Fault {
   readonly name: string;
   readonly fault: string;
@@ -131,7 +132,7 @@ function rowsOf(impact: OperationImpact, columns: readonly Phase[], isNarrow: bo
     return `${share}, ${formatDuration(latency.p50Ns)}${tail}`;
   };
 
-  // The shares of the successes that were stale reads or refusals, if any were.
+  // A row each for the share of successes that were stale reads, and that were refusals, if there were any.
   const details = (["stale", "refused"] as const).filter((detail) => columns.some((phase) => impact[phase][detail]));
   const detailRows = details.map((detail) => {
     const cells = columns.map((phase) => {
@@ -174,8 +175,9 @@ const hasWrites = ({ operations }: FaultImpact): boolean => operations.some(({ o
 const longestOutageOf = ({ outages }: FaultImpact) => outages.toSorted((a, b) => lengthOf(b) - lengthOf(a))[0];
 
 /**
- * The figures without a conclusion: without a control run, randomness may explain a difference, or hide one.
- * `hasStaleStep`: the timeline already has a step for the group's stale reads.
+ * `98 of 100 operations succeeded, the slowest in 2s (before: 40ms)`. It draws no conclusion, because without a
+ * fault-free run to compare with, a difference may be random. `hasStaleStep`: the report's timeline already counts the
+ * group's stale reads.
  */
 function figuresText({ operations }: FaultImpact, hasStaleStep: boolean): string {
   const phase = operations.some(({ during }) => during.operations > 0) ? "during" : "after";
@@ -216,6 +218,7 @@ function noOutageText(group: FaultImpact, hasStaleStep: boolean): string {
   if (failoverWaitNs !== undefined) return `a request waited ${formatDuration(failoverWaitNs)} for a failover`;
 
   const harms: string[] = [];
+  // `blocked` operations succeeded only after the fault, so they are not failures.
   if (operations.some(({ during }) => during.succeeded + during.blocked < during.operations)) harms.push("failures");
   if (operations.some(({ during, before }) => during.refused > before.refused)) harms.push("refusals");
 
@@ -249,7 +252,9 @@ function onsetText(atNs: number, { fromNs, untilNs, outages }: FaultImpact): str
   return outages.every((outage) => outage.fromNs > untilNs) ? `no outage during the fault; ${later}` : later;
 }
 
-/** Describes the longest outage. If it continued under a later fault, its figures cover both, and are left out. */
+/**
+ * Describes the longest outage. If it continued under the next fault, its length is left out: it covers both faults.
+ */
 function longestText(outage: Outage, group: FaultImpact, { impact, facts }: ImpactFacts): string {
   const onset = onsetText(outage.fromNs, group);
   const next = impact?.groups.find(({ fromNs }) => fromNs > group.fromNs && fromNs < outage.untilNs);
@@ -376,6 +381,7 @@ function catchUpText(group: FaultImpact, facts: ImpactFacts): string {
   }
 
   // At least one replica had not caught up when the run ended.
+  // A replica with `behind` of 0 had stored every write when the fault ended, but may not show them all to readers.
   const unfinished = catchUp.filter(({ afterNs }) => afterNs === null);
   const lagging = unfinished.filter(({ behind }) => behind > 0 || facts.fates?.copies === undefined);
   if (lagging.length === 0) {
@@ -386,7 +392,7 @@ function catchUpText(group: FaultImpact, facts: ImpactFacts): string {
   if (lagging.some(({ isCutOff }) => isCutOff)) return `${names} could not catch up while the earlier fault lasted`;
 
   const when = `when the run ended, ${formatDuration(facts.virtualTimeNs - untilNs)} after the fault`;
-  // Replicas that have all lost a write may agree, and have no replica to catch up with.
+  // If every replica lacks a write, none can supply it, so "had not caught up" would mislead.
   if (lag.unit === "write" && lagging.length === catchUp.length) return `${names} lacked an acknowledged write ${when}`;
   return `${names} had not caught up ${when}`;
 }
@@ -412,7 +418,7 @@ export function worstFirst(groups: readonly FaultImpact[]): FaultImpact[] {
     return operations.reduce((sum, { during, after }) => sum + harmedIn(during) + harmedIn(after), 1);
   };
 
-  // A fault that never ends shares in the harm of all later ones.
+  // A group whose fault never ends is also charged with the harm of the later groups that have it in the background.
   const totalHarm = (group: FaultImpact): number =>
     groups
       .filter((other) => other === group || other.background?.some((fault) => group.faults.includes(fault)))

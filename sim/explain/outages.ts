@@ -1,9 +1,10 @@
 /**
  * Wording for outages, shared by the report, the post-mortem and the replay.
  *
- * An outage's scope says what was not served: every operation, writes, reads, some clients, or a share of the
- * operations. It is uniform if its symptom lasted throughout, and is otherwise called a disruption. A silence is a
- * time in which no operation succeeded.
+ * An outage's `scope` says what was not served: `all` operations, `writes`, `reads`, those of a `client`, or `some`
+ * share of them. Its symptom is the phrase for that, such as "no write succeeds". An outage is *uniform* if the symptom
+ * lasted throughout, and the text otherwise calls it a disruption. `silenceNs` is the longest time within a partial
+ * outage in which no operation at all succeeded.
  *
  * A fact is a finding in the report's summary, whose first sentence is the headline. `longestNs` is the longest stretch
  * of an outage in which its symptom lasted without a break.
@@ -16,7 +17,7 @@ import { listOf } from "./value.ts";
 
 type Tense = "present" | "past";
 
-/** The report's fact about an outage of this scope, if it overlaps a period. Such a fact states the run's longest. */
+/** The summary's fact about the run's longest outage of this scope, if that outage overlaps `period`. */
 export function outageFactIn(
   period: Pick<Outage, "fromNs" | "untilNs">,
   scope: Outage["scope"],
@@ -66,7 +67,7 @@ export function outageSymptom(
   return `no ${noun} ${isPast ? "succeeded" : "succeeds"}`;
 }
 
-/** Whether its symptom lasted throughout. */
+/** Whether the symptom lasted without a break for at least 95% of the outage. */
 const isUniform = (outage: Outage): boolean => outage.longestNs >= 0.95 * lengthOf(outage);
 
 /** `no write succeeded after 2.000s`, for an outage that never ended. */
@@ -74,6 +75,7 @@ export function openOutageText(outage: Outage): string {
   const symptom = outageSymptom(outage, "past");
   const start = formatInstant(outage.fromNs);
 
+  // The last few operations succeeded, but too few to show a recovery.
   if (outage.servedLast !== undefined) {
     return `${symptom} for ${formatDuration(outage.longestNs)} after ${start}${endingText(outage)}`;
   }
@@ -96,7 +98,7 @@ export function outageText(outage: Outage, tense: Tense = "present"): string {
   return `disruption of ${length}${ending}: ${symptom} for ${duration}${place}${silence}`;
 }
 
-/** `no write succeeds for 2m`. It leaves out the lesser harm around that time. */
+/** `no write succeeds for 2m`: only the longest stretch of the symptom, without the disruption's total length. */
 export function silenceText(outage: Outage): string {
   const longest = formatDuration(outage.longestNs);
   const length = isUniform(outage) && (outage.clients ?? 1) === 1 ? longest : `up to ${longest} at a time`;
@@ -138,7 +140,7 @@ function placeText({ place }: Outage): string {
   return ` (${prefixes[type]} ${listOf(shown)})`;
 }
 
-/** Full sentences. Undefined unless one reason holds for most of the outage. */
+/** The outage's reason, in full sentences. Undefined unless one reason applies to more than half of the outage. */
 const reasonText = ({ reason }: Outage): string | undefined =>
   reason !== undefined && reason.share > MIN_REASON_SHARE ? reason.text : undefined;
 
@@ -148,6 +150,7 @@ export function explainedOutageText(outage: Outage): string {
   return reason === undefined ? outageText(outage) : `${outageText(outage)}. ${reason.replace(/\.$/, "")}`;
 }
 
+/** The first argument, a metric's name as in `relapseText`, is not used. */
 export const delaysText = (_: string, { downNs, workloadNs }: { downNs: number; workloadNs: number }): string =>
   `operations were delayed for ${formatDuration(downNs)} of a ${formatDuration(workloadNs)} workload`;
 

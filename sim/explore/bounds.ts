@@ -46,9 +46,11 @@ export class BoundsPlan {
   #lastRaise: keyof Bounds | undefined;
 
   constructor({ scenario, workload, topology, stuck }: Setup) {
-    // Declared bounds count on the reductions, most of which a search for stuck states cannot use.
+    // `stuck` is set in a search for stuck states. It ignores declared bounds: they are sized for the state-space
+    // reductions, most of which that search cannot use.
     const declaration = stuck === undefined ? scenario.protocol.explore?.bounds : undefined;
     const declared = [declaration || []].flat().map((bounds) => checkedBounds(bounds, scenario.protocolName));
+    // A scripted workload fixes the number of operations.
     const scripted = workload.script && { operations: Math.min(MAX_BOUND, workload.script.length) };
     const stated = boundNames.flatMap((name) =>
       scenario.explore?.[name] === undefined ? [] : [[name, scenario.explore[name]] as const],
@@ -75,8 +77,12 @@ export class BoundsPlan {
   }
 
   /**
-   * The last raise was too large, so that bound is not raised again. Many bugs need one more operation or timeout but no
-   * fault, so this returns the same bounds without faults, if they are worth a search of their own.
+   * Called when the search of `bounds` grew too large. The bound that was raised last is not raised again.
+   *
+   * Many bugs need one more operation or timeout, but no fault. So if one of those was raised, this returns smaller
+   * bounds to try instead: 2 operations, 2 timeouts and 1 crash become 2 operations and 2 timeouts. After a raise of
+   * operations the timeouts go too, unless `operationsNeedTimeouts`. Undefined if nothing other than drops would be
+   * removed.
    */
   giveUp(bounds: Bounds, operationsNeedTimeouts: boolean): Bounds | undefined {
     const raised = this.#lastRaise;

@@ -28,6 +28,7 @@ export function scheduleOf(setup: Setup, moves: readonly Move[]): Fields[] {
     if (move.down !== undefined) return [{ down: setup.topology.nameOf(move.down) }];
     const step = message === undefined ? localStep(setup, move) : messageStep(setup, message, move.cost, inFlight);
 
+    // Keep `inFlight` in sending order: a client's request, and then whatever the handler sent.
     if (invocation?.input.type === "message") inFlight.push(invocation.input);
     if (outcome?.input.type === "crash") {
       // A crash loses the messages that the node has sent to itself.
@@ -49,6 +50,7 @@ function messageStep({ topology }: Setup, message: Message, cost: number, inFlig
   const { name, link, from, to } = message;
   const nth = inFlight.filter((other) => other.link === link && other.name === name).indexOf(message) + 1;
 
+  // A move's cost is what it takes from the search's budget, which also identifies a drop or a duplicate.
   let kind = "deliver";
   if (cost === costs.drops) kind = "drop";
   else if (cost === costs.duplicates) kind = "duplicate";
@@ -76,16 +78,25 @@ function localStep({ topology }: Setup, { invocation, outcome }: Move): Fields {
 
 /** The text of a scenario that follows the schedule, and expects the properties that the search checked. */
 export function counterexampleText({ scenario, workload, levels, stuck }: Setup, schedule: readonly Fields[]): string {
-  const { protocol, model, invariants, options, nodes, roles, workload: stated = {} } = readData(scenario.source);
+  const {
+    protocol,
+    model,
+    invariants,
+    options,
+    nodes,
+    roles,
+    workload: writtenWorkload = {},
+  } = readData(scenario.source);
   // A script becomes a mix of the same operations, which decides the model of the history.
   const scripted = workload.script?.map(({ f }) => [f, 1] as const);
   const clients = {
-    clients: workload.members === undefined ? workload.clients : stated["clients"],
-    operations: scripted === undefined ? stated["operations"] : Object.fromEntries(scripted),
-    txn: stated["txn"],
+    clients: workload.members === undefined ? workload.clients : writtenWorkload["clients"],
+    operations: scripted === undefined ? writtenWorkload["operations"] : Object.fromEntries(scripted),
+    txn: writtenWorkload["txn"],
+    // `keptTransport` keeps only the transport of a link's settings.
     network: keptTransport(scenario.protocol, workload.network, scenario.world.network),
   };
-  const declared = scenario.protocol.explore?.options;
+  const searchOptions = scenario.protocol.explore?.options;
   const stepCount = schedule.length + Number(schedule.at(-1)?.["finish"] ?? 0);
   const hasOperations = schedule.some((step) => "invoke" in step);
 
@@ -95,7 +106,7 @@ export function counterexampleText({ scenario, workload, levels, stuck }: Setup,
     protocol,
     model,
     invariants,
-    options: declared === undefined ? options : { ...(options as Fields), ...declared },
+    options: searchOptions === undefined ? options : { ...(options as Fields), ...searchOptions },
     nodes,
     roles,
     network: keptTransport(scenario.protocol, scenario.world.network),
@@ -107,6 +118,7 @@ export function counterexampleText({ scenario, workload, levels, stuck }: Setup,
       // An empty history has no verdict, which would keep the scenario from passing once the bug is fixed.
       ...(hasOperations && Object.fromEntries(levels.map((level) => [level, true]))),
     },
+    // `expect` above lists every check, so the protocol's own guarantees are not added.
     ...NO_GUARANTEES,
   });
 }

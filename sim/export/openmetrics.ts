@@ -1,8 +1,8 @@
 /**
  * A run's time series as OpenMetrics text, which `promtool tsdb create-blocks-from openmetrics` loads into Prometheus.
  *
- * The trace is replayed through a scraper. An *instrument* is one metric with one set of labels, and may have several
- * series, as a histogram does. Its *track* is its samples over the whole run.
+ * The trace is replayed through a scraper. A *family* is a metric's name and type. An *instrument* is one family with
+ * one set of labels, and may have several series, as a histogram does. Its *track* is its samples over the whole run.
  */
 import { DEFAULT_SCRAPE_INTERVAL_NS } from "../metrics/alerts/config.ts";
 import type { Family } from "../metrics/series/families.ts";
@@ -42,8 +42,8 @@ interface Track {
 type ScrapeReplay = (listener: ScrapeListener) => void;
 
 /**
- * The format wants each series in one piece, but a trace is ordered by time. So a run with more samples than fit in
- * memory is read again for each batch of series.
+ * Yields the text in chunks, and returns its counts. The format wants each series in one piece, but a trace is ordered
+ * by time. So a run with more samples than fit in memory is read again for each batch of series.
  */
 export function* openMetrics(
   trace: Trace,
@@ -127,10 +127,12 @@ function groundTruthOf({ faults = [], alerts }: Partial<RunResult>): (timeNs: nu
     });
 }
 
-/** A restart replaces an instrument by another with the same key. */
+/** Identifies a track. A node's restart creates new instruments, which continue the tracks with the same keys. */
 const keyOf = ({ series }: Instrument): string => seriesKey(series[0]!);
 
-/** Lists the tracks, family by family. They have their samples if all of them fit in memory. */
+/**
+ * Lists the tracks, sorted by family. With `isComplete`, all samples fit in memory and the tracks already have them.
+ */
 function listTracks(replay: ScrapeReplay, mostSamples: number): { tracks: Track[]; isComplete: boolean } {
   const tracks = new Map<string, Track>();
   let size = 0;
@@ -184,7 +186,8 @@ function headerOf({ name, type, help }: Family): string {
 /** Yields a track's lines in chunks. Returns the number of samples. */
 function* linesOf({ instrument, rows }: Track, startMs: number): Generator<string, number> {
   const keys = instrument.series.map(seriesKey);
-  // A start time is virtual, and the samples are dated from `startMs`.
+  // The value of an `isInstant` metric is a virtual time, such as a process's start, so it is shifted to the wall
+  // clock.
   const offset = instrument.family.isInstant ? startMs / 1000 : 0;
 
   let chunk = "";
@@ -199,7 +202,10 @@ function* linesOf({ instrument, rows }: Track, startMs: number): Generator<strin
   return (rows.length / (keys.length + 1)) * keys.length;
 }
 
-/** Prometheus multiplies the seconds by 1000 and truncates, which would move 1.001 to the millisecond before. */
+/**
+ * A timestamp in seconds. Prometheus multiplies it by 1000 and truncates, which in floating point turns 1.001 into
+ * 1000 ms. Such a value gets an extra tenth of a millisecond.
+ */
 function timestampOf(ms: number): string {
   const seconds = ms / 1000;
   return Math.trunc(seconds * 1000) === ms ? String(seconds) : ((ms + 0.1) / 1000).toFixed(4);

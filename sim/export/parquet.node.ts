@@ -125,12 +125,14 @@ const operationColumns = (names: Names, startMs: number, ids: Ids): Columns<Pair
 /** Writes three files into an existing folder. It yields after each block, so that the caller can be interrupted. */
 export function* parquet(trace: Trace, { startMs }: ExportOptions, folder: string): Generator<void, Counts> {
   const { header } = trace;
+  // Generates the `trace_id` column from the run's digest.
   const ids = new Ids(trace.footer.digest);
   const events = new Table(join(folder, "events.parquet"), eventColumns(header, startMs));
   const messages = new Table(join(folder, "messages.parquet"), messageColumns(header, startMs));
   const operations = new Table(join(folder, "operations.parquet"), operationColumns(header, startMs, ids));
 
-  // A message or an operation that is evicted from these, or is left at the end, gets a row without a last event.
+  // These hold each send or invocation until its last event arrives. Their size is limited, and the callback gets
+  // the entries that are evicted or cleared at the end. Those get a row with the outcome `unfinished`.
   const inFlight = new InFlight<TraceEvent>((first) => messages.add({ first }));
   const pendingOperations = new Recent<number, TraceEvent>((first) => operations.add({ first }));
   const addPair = (table: Table<Pair>, first: TraceEvent | undefined, last: TraceEvent): void => {
@@ -140,6 +142,7 @@ export function* parquet(trace: Trace, { startMs }: ExportOptions, folder: strin
     const { kind, message, of, operation } = event;
     events.add(event);
     if (kind === "send") inFlight.sent(event, { ...event, data: null });
+    // A duplicate gets a row of its own: the original's send with a new message id. `of` is the original's id.
     if (kind === "duplicate") inFlight.duplicated(event, (original) => ({ ...original, message, of }));
     if (kind === "deliver" || kind === "drop") addPair(messages, inFlight.take(message), event);
     if (kind === "invoke") pendingOperations.set(operation, { ...event });

@@ -1,9 +1,11 @@
 /**
- * A trace is stored in *blocks* of events, and a block's *outline* is a smaller summary that can be read instead.
- * A gist summarizes a block's events for an overview of the run. It is built from the block (`take`), or read from its
- * outline (`read`).
- * It has three levels of detail: the time, cause and node of every event; a few more columns for sent messages
- * (departures) and for other events that matter (notes); and the rare events, such as crashes, in full.
+ * A gist summarizes one block of a trace's events, for an overview of the run. It is built from the block's events
+ * (`take`), or read from the block's *outline*, the smaller summary that is stored with it (`write`, `read`).
+ *
+ * It has three levels of detail:
+ * - the time, cause and node of every event;
+ * - a few more columns for sent messages (`departures`) and for the other events in `notedKinds` (`notes`);
+ * - the rare events in `reportedKinds`, such as crashes, in full (`told`).
  *
  * Nodes and peers are stored plus one, so that -1, which means none, becomes 0.
  */
@@ -61,7 +63,10 @@ class Selection {
     this.detail[row] = detail;
   }
 
-  /** Writes the columns. Indexes and ids are zigzag-encoded as their distance from the previous value plus one. */
+  /**
+   * Writes the columns. `at` and `id` mostly rise by one, so each is stored as `value - previous - 1`: 5, 6, 8 becomes
+   * 5, 0, 1. Zigzag encoding then makes negative differences positive.
+   */
   write(out: ByteWriter): void {
     const values = new Float64Array(this.count);
     out.varint(this.count);
@@ -108,8 +113,8 @@ export class Gist {
   readonly ago = new Int32Array(BLOCK_EVENTS);
   readonly node = new Int32Array(BLOCK_EVENTS);
   /**
-   * The sent and duplicated messages. `text` is the type. `detail` is how many events later the message is delivered,
-   * or 0 if it is not or a note records that.
+   * The sent and duplicated messages. `text` is the message's type. `detail` is how many events later it is delivered,
+   * once `pairDeliveries` has moved that delivery here, and otherwise 0.
    */
   readonly departures = new Selection();
   /**
@@ -159,8 +164,9 @@ export class Gist {
   }
 
   /**
-   * Moves deliveries from the notes to their departures. The last one between two endpoints stays in the notes, because
-   * it shows when one last heard from the other.
+   * Saves space: replaces each delivery's row in `notes` by a number in the `detail` of its departure, if that is in
+   * this block. The last delivery on each link stays in `notes`, because it shows when the receiver last heard from the
+   * sender.
    */
   pairDeliveries(): void {
     const { departures, notes } = this;
@@ -195,7 +201,7 @@ export class Gist {
 
   write(out: ByteWriter): void {
     for (const column of [this.gap, this.ago, this.node]) pack(new Float64Array(column.subarray(0, this.count)), out);
-    // Most texts of a block are keys, which nothing here refers to.
+    // Texts that no row refers to, mostly keys, are written as "", which keeps the indexes of the others.
     const texts = this.texts.map(() => "");
     for (const selection of [this.departures, this.notes]) {
       selection.write(out);

@@ -3,8 +3,12 @@
  * Replica.scala. The high watermark is the lowest log end in the ISR, and the records below it are committed. A fetch
  * shows a follower's log end. The leader only proposes changes of the ISR, one at a time, and the controller decides.
  *
- * `ends` has the end of each local log. `settledEnds` is how much of it the leader counts for the high watermark, which
- * lags while an append waits for its flush. `deferred` holds the messages that wait for an offset to be committed.
+ * - `ends` has the end of each local log. `settledEnds` is how much of it the leader counts for the high watermark,
+ *   which lags while an append waits for its flush.
+ * - `leading` has the partitions that this broker leads, each with its leader epoch and its pending ISR `proposal`.
+ * - `deferred` holds the messages that wait for an offset to be committed.
+ * - `image` is the broker's copy of the cluster metadata.
+ * - `ctx.rules` calls the functions of the same names here, unless a mutant replaces them.
  */
 import type { NodeId, Value } from "../../../sim/protocol.ts";
 import type { Batch, Contents, Proposal } from "../batch.ts";
@@ -27,6 +31,7 @@ export function appendAsLeader(state: State, partition: string, contents: Conten
   return batch;
 }
 
+/** A disk sync has completed. `token` is what `appendAsLeader` passed to `sync`, or null for any other sync. */
 export function onFlushed(state: State, token: Value, ctx: Node): void {
   if (token === null) return;
   const { partition, epoch, end } = token as { partition: string; epoch: number; end: number };
@@ -49,14 +54,20 @@ export function whenCommitted(
   else state.deferred[partition] = [...(state.deferred[partition] ?? []), { offset, to, message }];
 }
 
-/** The ISR with its proposed members. The controller may already have added one, and could then elect it. */
+/**
+ * The ISR together with the members that the leader has proposed. The controller may already have added one, and could
+ * then elect it, so it must have every committed record too.
+ */
 export function maximalIsr(state: State, partition: string): readonly NodeId[] {
   const { isr } = state.partitions[partition]!;
   const { proposal } = state.leading[partition]!;
   return proposal === null ? isr : [...isr, ...Object.keys(proposal.isr)];
 }
 
-/** Nothing commits below the minimum ISR, so replicas that leave it then keep every committed record (KIP-966). */
+/**
+ * Nothing commits while the ISR is below its minimum size. A replica that leaves such an ISR therefore still has every
+ * committed record (KIP-966).
+ */
 export const mayCommit = (state: State, partition: string, ctx: Node): boolean =>
   state.partitions[partition]!.isr.length >= minIsr(partition, ctx.options);
 
@@ -78,22 +89,25 @@ export function advanceHighWatermark(state: State, partition: string, ctx: Node)
   state.deferred[partition] = deferred.filter(({ offset }) => offset > highWatermark);
 }
 
-/** Followers may have truncated their logs since an earlier leader epoch. */
+/** Forgets the followers' log ends, because they may have truncated their logs since an earlier leader epoch. */
 export function resetProgress(state: State, partition: string): void {
   state.progress[partition] = {};
   state.fetchEpochs[partition] = {};
 }
 
-/** A follower that reaches the log end of its previous fetch was caught up at the time of that fetch. */
+/**
+ * When the follower was last caught up. Under steady writes it may never reach the current log end. So if it has
+ * reached what was the log end at its previous fetch, it counts as caught up at the time of that fetch.
+ */
 function caughtUpAt(
   before: Progress | undefined,
   offset: number,
   leaderEnd: number,
-  since: number,
+  leaderSince: number,
   now: number,
 ): number {
   if (offset >= leaderEnd) return now;
-  if (before === undefined) return since;
+  if (before === undefined) return leaderSince;
   return offset >= before.leaderEnd ? Math.max(before.caughtUpAt, before.fetchedAt) : before.caughtUpAt;
 }
 
@@ -126,13 +140,17 @@ export function recordFetch(
   if (offset > state.highWatermarks[partition]!) advanceHighWatermark(state, partition, ctx);
 }
 
-/** A new leader's high watermark may be stale, so everything that it inherited may be committed. */
+/**
+ * Whether a follower with this log end may join the ISR. A new leader's high watermark may be stale, so the follower
+ * also needs all that the leader had when its epoch began (`startOffset`), any of which may be committed.
+ */
 export const hasCaughtUp = (state: State, partition: string, end: number): boolean =>
   end >= state.highWatermarks[partition]! && end >= state.leading[partition]!.startOffset;
 
 function maybeExpandIsr(state: State, partition: string, follower: NodeId, progress: Progress, ctx: Node): void {
   const { isr } = state.partitions[partition]!;
   if (isr.includes(follower) || state.leading[partition]!.proposal !== null) return;
+  // The follower must be registered, not fenced, and not have restarted since this fetch.
   const registration = state.image.brokers[follower];
   if (registration?.fenced !== false || registration.epoch !== progress.brokerEpoch) return;
   if (ctx.rules.hasCaughtUp(state, partition, progress.end)) proposeIsr(state, partition, [...isr, follower], ctx);

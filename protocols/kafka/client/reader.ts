@@ -1,6 +1,10 @@
 /**
- * The final reads: a client without a group replays every partition from its start until it has drained the log.
- * It reads in rounds, and is done after two rounds have found every partition at its end with no new records between.
+ * The final reads: a client without a consumer group reads every partition from its start, to see what survived.
+ *
+ * It reads in rounds. When a round finds every partition at its end, it invokes one last poll and starts another round.
+ * If that finds nothing new, the poll completes as empty, which tells the checker that the log is drained. Otherwise
+ * the poll fails, and reading continues.
+ *
  * An offset of -1 makes the broker start at the earliest record. A response's `readable` is the end that a consumer may
  * read, which is before `logEnd` while records are uncommitted or, with read_committed, a transaction is open.
  */
@@ -13,7 +17,8 @@ import { recordPoll } from "./outcome.ts";
 import { decode } from "./schemas.ts";
 import { newConnection, type Client, type Connection } from "./state.ts";
 
-const ROUND = ms(50);
+/** The pause after a round that drained every partition. Any other round lasts for twice the replicas' fetch wait. */
+const NEXT_ROUND_DELAY = ms(50);
 
 interface Reader extends Connection {
   offsets: MutableTable<number>;
@@ -23,7 +28,7 @@ interface Reader extends Connection {
   /** The poll that will show that nothing is left, once another round has confirmed it. */
   lastPoll: Operation | null;
   isDone: boolean;
-  /** By partition and offset: the rounds for which an overdue transaction has blocked it there. */
+  /** By partition and offset: for how many rounds an open transaction that is past its timeout has blocked it there. */
   blocked: MutableTable<number>;
 }
 
@@ -53,6 +58,7 @@ function fetch(state: Reader, partition: string, ctx: Client): void {
 
 function onMetadata(state: Reader, response: Of<"MetadataResponse">, _: NodeId, ctx: Client): void {
   if (state.isDone) return;
+  // `applyMetadata` returns the partitions whose leader changed. Their ends must be confirmed again.
   for (const partition of applyMetadata(state, response, ctx)) {
     state.drained = state.drained.filter((other) => other !== partition);
     if (isInput(partition)) state.offsets[partition] ??= -1;
@@ -68,16 +74,20 @@ function onFetchResponse(state: Reader, response: Of<"FetchResponse">, broker: N
     if (data.overdue !== undefined && data.next < data.logEnd) noteBlocked(state, partition, data, ctx);
 
     const isAtEnd = data.next === data.logEnd;
+    // A response to an earlier round's fetch does not prove that the partition is still at its end.
     const isFromEarlierRound = response.id < state.firstId;
     if (data.next < data.readable || (isAtEnd && isFromEarlierRound)) fetch(state, partition, ctx);
     else if (isAtEnd && !state.drained.includes(partition)) state.drained.push(partition);
-    if (isDrained(state)) ctx.setTimer("read", ROUND);
+    if (isDrained(state)) ctx.setTimer("read", NEXT_ROUND_DELAY);
   }
 }
 
 const isDrained = ({ drained, offsets }: Reader): boolean => drained.length === Object.keys(offsets).length;
 
-/** A transaction hangs if it outlasts a failover of its coordinator, a cleanup, and some retries of its markers. */
+/**
+ * Reports a hanging transaction once it has blocked the reader for longer than Kafka could need to abort it: a failover
+ * of its coordinator, a cleanup interval, and five rounds for retries of its markers.
+ */
 function noteBlocked(state: Reader, partition: string, { next, overdue }: FetchedData, ctx: Client): void {
   const { brokerSessionTimeout, transactionCleanupInterval } = ctx.options;
   const place = `${partition} ${next}`;

@@ -1,10 +1,12 @@
 /**
- * Starting, changing and closing a run. A change, its tasks and its next wake-up are stored together. The journal has
- * the events of all runs, and a run's history lists the positions of those that its code replays. Events that arrive
- * during a workflow task wait in the run's buffer.
+ * Starts, changes and closes the runs of workflows, as Temporal's server does. A change to a run, the tasks that it
+ * queues and its next wake-up are stored together.
  *
- * An execution is a workflow across its runs. A `carry` is the progress that continue-as-new or a redrive from the
- * dead-letter queue passes to the next run. A workflow task is a worker's replay of the history.
+ * - The *journal* has the events of all runs. A run's *history* lists the journal positions of those that its code
+ *   replays.
+ * - A *workflow task* is a worker's replay of the history. Events that arrive during one wait in the run's `buffer`.
+ * - An *execution* is a workflow across its runs. A `carry` is the progress that continue-as-new, or a redrive from the
+ *   dead-letter queue, passes to the next run.
  */
 import { isResult, type Carry, type Event } from "../history.ts";
 import type { Context, Run, State } from "../state.ts";
@@ -20,6 +22,7 @@ export function record(
   state.journal = state.journal.append({ ...event, run, execution, workflow, at: ctx.now });
 }
 
+/** Adds to the journal and to the run's history. A completed workflow task counts as progress. */
 export function append(state: State, run: Run, event: Event, ctx: Context): void {
   run.history = [...run.history, state.journal.length];
   record(state, run, event, ctx);
@@ -35,7 +38,10 @@ export function markStuck(state: State, run: Run, reason: string, ctx: Context):
   run.isStuck = true;
 }
 
-/** An event from outside the workflow's code. It must not come between a workflow task's start and its commands. */
+/**
+ * Adds an event from outside the workflow's code, such as an activity's result. It must not come between a workflow
+ * task's start and its commands, so it is buffered while one runs.
+ */
 export function deliver(state: State, run: Run, event: Event, ctx: Context): void {
   run.arrivals += 1;
   const numbered = { ...event, arrival: run.arrivals };
@@ -43,7 +49,7 @@ export function deliver(state: State, run: Run, event: Event, ctx: Context): voi
   else append(state, run, numbered, ctx);
 }
 
-/** Returns whether any event was buffered. Activity results go last, as in Temporal. */
+/** Moves the buffer to the history, with activity results last as in Temporal. Returns whether it had any event. */
 export function flush(state: State, run: Run, ctx: Context): boolean {
   const { buffer } = run;
   run.buffer = [];
@@ -94,10 +100,13 @@ export function startRun(state: State, { workflow, execution, deadline, ...event
   state.latest = state.latest.set(workflow, { run: number, outcome: null });
   append(state, run, { type: "WorkflowExecutionStarted", ...event }, ctx);
   scheduleTask(state, run, ctx);
-  store(state, undefined, run, ctx);
+  saveRun(state, undefined, run, ctx);
 }
 
-/** `event` has the outcome. A forced close fails a running workflow task, so that what was buffered is kept. */
+/**
+ * Closes the run with `event.outcome`. A running workflow task is failed first, so that the buffered events can enter
+ * the history. With a `carry`, the execution continues in a new run, or else goes to the dead-letter queue.
+ */
 export function closeRun(state: State, run: Run, event: Event, ctx: Context): void {
   const { outcome = "completed", carry } = event;
   const { execution, workflow, deadline } = run;
@@ -118,9 +127,10 @@ export function closeRun(state: State, run: Run, event: Event, ctx: Context): vo
 export function changeRun(state: State, number: number | undefined, ctx: Context, change: (run: Run) => void): void {
   const before = number === undefined ? undefined : state.runs.get(number);
   if (before === undefined) return;
+  // Time spent sleeping, or in an activity's first attempt, does not count as a lack of progress.
   const run = { ...before, progressAt: isWaitingNormally(before) ? ctx.now : before.progressAt };
   change(run);
-  store(state, before, run, ctx);
+  saveRun(state, before, run, ctx);
 }
 
 export const openRunOf = ({ latest }: State, workflow: string): number | undefined =>
@@ -130,7 +140,7 @@ export const openRunOf = ({ latest }: State, workflow: string): number | undefin
 const queueKey = (at: number, run: number, id: number): string =>
   `${String(Math.floor(at / 1000) + 1e14).padStart(15, "0")}/${String(run).padStart(8, "0")}/${String(id).padStart(4, "0")}`;
 
-/** Adds a run's tasks to the queues, or removes them. */
+/** Adds a run's ready tasks to the task queues and counts it if it is stuck. With `isAdded` false, undoes both. */
 export function index(state: State, run: Run, isAdded: boolean): void {
   if (run.isStuck) state.stuck += isAdded ? 1 : -1;
   if (run.task?.status === "ready") {
@@ -149,7 +159,8 @@ export function index(state: State, run: Run, isAdded: boolean): void {
 const readyTasks = (run: Run | undefined) =>
   [run?.task, ...(run?.activities ?? [])].filter((task) => task?.status === "ready");
 
-function store(state: State, before: Run | undefined, run: Run, ctx: Context): void {
+/** Replaces the stored run `before`, with its queued tasks and its timer. A closed run is removed. */
+function saveRun(state: State, before: Run | undefined, run: Run, ctx: Context): void {
   if (before !== undefined) index(state, before, false);
   if (run.outcome !== null) {
     state.runs = state.runs.delete(run.run);

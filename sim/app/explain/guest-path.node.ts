@@ -1,7 +1,10 @@
 /**
- * The causal path of async nodes and services ("guests"). Their handlers are the simulator's, and mean nothing to their
- * author, so a rerun finds the `file:line` in the user's code (the "site") behind each message and file operation. The
- * path also gains the file operations that crashes undid and, for services, the last send before a crash or a pause.
+ * Adds source lines to the causal path of a failure (the events that led to it) in "guests": async nodes and services.
+ *
+ * A guest's messages are sent by the simulator's handlers, whose names mean nothing to the user. So the run is repeated
+ * with a `GuestProbe`, which records the `file:line` in the user's code (the "site") behind each message and file
+ * operation. The path also gains the file operations that crashes undid and, for services, the last send before a
+ * crash or a pause.
  */
 import { dirname, resolve } from "node:path";
 import type { Trouble } from "../../campaign/hunt/trouble.ts";
@@ -15,6 +18,7 @@ import type { Rerun } from "../../diagnose/rerun.ts";
 import type { SourceLine } from "../../explain/steps/index.ts";
 import type { LoadedScenario } from "../load/loaded.ts";
 
+/** A step of the path (`Told`: an event's id and time, with a sentence), and its source line if that is known. */
 export type GuestStep = Told & Partial<SourceLine> & { readonly stack?: readonly SourceLine[] };
 
 /** The limits on each kind of step. The last ones before the failure are shown. */
@@ -22,9 +26,10 @@ const MAX_CRASHES = 2;
 const MAX_UNDONE = 3;
 const MAX_INTERRUPTED = 2;
 
+/** Returns `steps` with their sites, and the added steps, in event order. The second argument locates the failure. */
 export async function guestPath(
   steps: readonly Told[],
-  { atNs = Infinity, event: end = Infinity }: Trouble,
+  { atNs = Infinity, event: failureEvent = Infinity }: Trouble,
   evidence: Evidence & { readonly scenario: LoadedScenario },
   rerun: Rerun,
 ): Promise<GuestStep[]> {
@@ -40,18 +45,19 @@ export async function guestPath(
     const source = { file: displayPath(resolve(folder, file)), line: Number(line) };
     return { ...step, ...source, stack: [source] };
   };
+  // A delivery or a drop has the site of its send.
   const siteOf = (id: number): string | undefined => {
     const event = events.at(id);
     const followsSend = event?.kind === "deliver" || event?.kind === "drop";
     return probe.sites.get(followsSend ? event.cause : id);
   };
 
-  const interrupted = deployment === undefined ? [] : interruptedWork(end, probe, evidence);
+  const interrupted = deployment === undefined ? [] : interruptedWork(failureEvent, probe, evidence);
   const stepsByEvent = new Map(
     [...interrupted, ...steps].map((step) => [step.event, withSource(step, siteOf(step.event))]),
   );
 
-  const undone = probe.undone.filter(({ crash }) => crash <= end).slice(-MAX_CRASHES);
+  const undone = probe.undone.filter(({ crash }) => crash <= failureEvent).slice(-MAX_CRASHES);
   const losses = undone.flatMap((undoneByCrash) =>
     lossSteps(undoneByCrash, evidence).map(([step, site]) => withSource(step, site)),
   );
@@ -61,26 +67,26 @@ export async function guestPath(
 /** A step and its site for each of the last file operations that a crash undid. */
 function lossSteps({ crash, node, operations }: Undone, { events, header }: Evidence): [Told, string | undefined][] {
   const timeNs = events.at(crash)?.time ?? 0;
-  // A large write is one entry for each page.
+  // A large write has one entry for each page, so equal entries are merged.
   const distinct = [
     ...new Map(operations.map((operation) => [`${operation.text} ${operation.site}`, operation])).values(),
   ];
   const omitted = distinct.length - MAX_UNDONE;
   return distinct.slice(-MAX_UNDONE).map(({ text, site, entry: { op } }, at) => {
-    const cause = op === "write" || op === "truncate" ? "the file" : "its folder";
+    const unsynced = op === "write" || op === "truncate" ? "the file" : "its folder";
     const more = at === 0 && omitted > 0 ? `, and ${formatCount(omitted)} earlier ones` : "";
-    const step = `the crash of ${endpointName(node, header)} undoes ${text}, because ${cause} was not synced${more}`;
+    const step = `the crash of ${endpointName(node, header)} undoes ${text}, because ${unsynced} was not synced${more}`;
     return [{ event: crash, timeNs, text: step }, site];
   });
 }
 
 /** The last request or response that the user's code sent before each of the last kills, crashes and pauses. */
-function interruptedWork(end: number, { sites }: GuestProbe, evidence: Evidence): Told[] {
+function interruptedWork(failureEvent: number, { sites }: GuestProbe, evidence: Evidence): Told[] {
   const { events } = evidence;
   const lastSends = new Map<number, number>();
   const sendsAndFaults: number[][] = [];
   const onEvent = ({ id, kind, node }: TraceEvent): void => {
-    if (id > end) return;
+    if (id > failureEvent) return;
     const isInterruption = kind === "crash" || kind === "pause";
     if (sites.has(id)) lastSends.set(node, id);
     else if (isInterruption && lastSends.has(node)) sendsAndFaults.push([lastSends.get(node)!, id]);

@@ -1,6 +1,10 @@
 /**
  * The timeline of a post-mortem: the fault, the first symptom, the fault's detection, the reaction (a new leader), the
  * fault's end, and the recovery. A phase that did not occur is left out.
+ *
+ * `trouble` is the run's problem, such as a violation or a long wait. `evidence` has the run's trace and result, and
+ * its `moments` are the notable events, such as elections. `rerun` repeats the run without the fault, to test whether
+ * the fault caused an event.
  */
 import { describeEvent, describeFault, formatDuration } from "../../explain/index.ts";
 import type { FaultResult } from "../../result/result.ts";
@@ -54,6 +58,7 @@ function faultPhases(fault: FaultResult, { events, header, result, faults }: Evi
   const { fromNs, untilNs, recoveryNs, unavailableNs } = fault;
   const span = faults[result.faults.indexOf(fault)]!;
   const startEvent = events.at(span.event);
+  // `fault.fault` is the kind. `name` differs from it only if the user named the fault.
   const label = fault.name === fault.fault ? "" : `${fault.name}: `;
   const phases: Phase[] = [
     {
@@ -95,15 +100,16 @@ async function responsePhases(fault: FaultResult, evidence: Evidence, rerun: Rer
     phases.push({ phase: "detection", timeNs: detection.time, event: detection.id, text });
   }
 
-  // Elections in parts are ignored, because they may be unrelated to the faulty nodes.
-  const earliestNs = Math.min(phases[0]?.timeNs ?? Infinity, untilNs ?? Infinity);
+  // The reaction is the first election after the detection, or after the fault's end if that is earlier. Elections
+  // within a part of a composed protocol are ignored, because they may be unrelated to the faulty nodes.
+  const reactionFromNs = Math.min(phases[0]?.timeNs ?? Infinity, untilNs ?? Infinity);
   const reaction = moments.find(
-    ({ kind, part, timeNs }) => kind === "leader" && part === undefined && timeNs >= earliestNs,
+    ({ kind, part, timeNs }) => kind === "leader" && part === undefined && timeNs >= reactionFromNs,
   );
   if (reaction === undefined) return phases;
 
   const elected = events.at(reaction.event) as TraceEvent;
-  // If only a node's role shows the election, its event is an ordinary message, which a rerun cannot attribute.
+  // If the protocol emits no event for the election, a rerun cannot test its cause. It then counts if a detection does.
   const isCaused = elected.kind === "emit" ? await isCausedBy(elected, fault, evidence, rerun) : phases.length > 0;
   if (isCaused) phases.push({ phase: "reaction", timeNs: reaction.timeNs, event: reaction.event, text: reaction.text });
   return phases;
@@ -129,6 +135,6 @@ function findEventAt(
   return undefined;
 }
 
-/** What went wrong. Whether the scenario expected it does not matter in a post-mortem. */
+/** What went wrong. For a consistency level, `finding` is the message without saying that the scenario expects it. */
 export const symptomOf = ({ kind, message, finding = message }: Trouble): string =>
   kind === "level" ? finding : message;

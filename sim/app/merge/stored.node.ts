@@ -1,7 +1,10 @@
 /**
- * Reads a hunt back from its journal, or from the journals of its shards. Its report needs only those. Writing its
- * failures' files needs a plan, and a build that repeats the recorded runs, so journals that may be from another build
- * are checked by a rerun.
+ * Reads a finished hunt back from its *journal*, the file that records each run's outcome. A hunt that was split across
+ * machines has one journal for each *shard*.
+ *
+ * The report needs only the journals. Writing the failures' files means running them again, which needs the hunt's plan
+ * and a build of Splitbrain that repeats the recorded runs. So a journal that may be from another build is first
+ * checked by a rerun.
  */
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
@@ -29,7 +32,7 @@ import { recordedResult, type HuntResult } from "../hunt/result.ts";
 interface Rerun {
   /** Undefined if the scenario cannot be loaded. */
   readonly planned?: PlannedHunt;
-  /** Also set if the scenario loads but its commands may not run, because it names the secrets to mask. */
+  /** Set even if the scenario's commands may not run, because it is needed to know which secrets to mask. */
   readonly scenario?: Scenario | undefined;
   /** Why this build does not repeat the recorded runs; undefined if it does. */
   readonly obstacle?: string | undefined;
@@ -41,7 +44,10 @@ export type StoredHunt = Rerun & {
   readonly merged?: MergedShards;
 };
 
-/** Throws a JournalError if they are not the shards of one hunt. */
+/**
+ * Merges the shards of one hunt, and throws a JournalError if they are not that. `allowsCommands`: the stored scenario
+ * may run programs.
+ */
 export async function openShards(
   found: readonly FoundShard[],
   folder: string,
@@ -50,7 +56,7 @@ export async function openShards(
   const merged = mergeShards(found);
   const { header } = merged;
 
-  // One journal for each build. Those of other builds are checked by a rerun.
+  // One journal for each build, which `shard.state` and `programState()` identify. Other builds' need a rerun.
   const journalsByBuild = new Map(found.map(({ journal }) => [journal.header.shard?.state, journal]));
   const ofOtherBuilds = [...journalsByBuild].flatMap(([build, journal]) => (build === programState() ? [] : [journal]));
   const rerun = await tryRerun(header, () => planOfShards(merged), ofOtherBuilds, allowsCommands);
@@ -84,6 +90,7 @@ export async function openWholeHunt({ name, journal }: FoundShard, allowsCommand
   }
   const report = withWritten(tally.report(), journal.asWritten);
 
+  // The build of a whole journal is not compared with this one, so it is always treated as another's.
   const campaign = { report, ended: endOf(journal), elapsedMs, journal: name, hasForeignRuns: true };
   const rerun = await tryRerun(header, () => planOfWhole(header, stemOf(name)), [journal], allowsCommands);
   return { ...rerun, header, campaign };
@@ -117,18 +124,18 @@ async function tryRerun(
   return { planned, scenario: planned.scenario, obstacle };
 }
 
-/** Unlike a shard, a whole journal only names the user's modules, so they are loaded from their files. */
+/** A shard embeds the user's modules. A whole journal only names them, so they are loaded from their files. */
 async function planOfWhole(header: JournalHeader, slug: string): Promise<PlannedHunt> {
   const { text, file, module: storedModule } = header.plan;
   const folder = resolve(existsSync(file) ? dirname(file) : ".");
-  const complain = (message: string) => ({ file, line: 1, column: 1, message });
+  const diagnosticOf = (message: string) => ({ file, line: 1, column: 1, message });
 
   const { loadProtocolModule } = await import("../load/module.node.ts");
   const loadScenario = () =>
     loadSource({ text, file, folder, slug }, { seed: header.firstSeed, mutant: undefined, overrides: [] });
   // For services, the module comes from loading the scenario.
   const openModule = async (name: string) =>
-    name === SERVICES ? (await loadScenario()).module : loadProtocolModule({ name, folder, complain });
+    name === SERVICES ? (await loadScenario()).module : loadProtocolModule({ name, folder, complain: diagnosticOf });
 
   // Each is loaded only if the hunt had one.
   const module = storedModule && (await openModule(storedModule.name))?.bundled;

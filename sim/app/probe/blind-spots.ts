@@ -8,7 +8,9 @@
  * - `unlisted`: its `fields` omits a field whose change would have shown a violation.
  *
  * An invariant's `fields` lists the state fields whose changes trigger it. The evidence comes from `Trials`, which
- * has a pool for each field that the invariant read: the values that it had in the recorded runs.
+ * calls the invariant on recorded states after damaging them on purpose. It has a *pool* for each field that the
+ * invariant read: the values that the field had in the recorded runs. `isPresent`: some state had the field.
+ * `isTested`: the invariant checked whether it exists. `hasChanged`: its value changed.
  */
 import type { BlindSpot } from "../../explain/remarks/untested-checks.ts";
 import type { Invariant, View } from "../../protocol.ts";
@@ -23,7 +25,10 @@ import type { Trials } from "./trials.ts";
 /** A comparison of a field with a string literal (a "word"), such as `role === "primary"`. */
 const COMPARISON = /\b(\w+)\s*[!=]==?\s*["'`]([\w -]+)["'`]/g;
 
-/** A later run may clear a suspicion. One of type `word` must also be confirmed with `rejectingOnlyWith`. */
+/**
+ * The blind spots that the runs so far suggest. A later run may show one to be false. One of type `word` must also be
+ * confirmed with `rejectingOnlyWith`. `trials.hidden` is the result of `hiddenViolation`.
+ */
 export const suspectedSpots = (trials: Trials): BlindSpot[] => [
   ...absentFields(trials),
   ...absentEventFields(trials),
@@ -33,8 +38,9 @@ export const suspectedSpots = (trials: Trials): BlindSpot[] => [
 ];
 
 /**
- * The state fields that the invariant read without testing for them, although no recorded state had them. Skips an
- * invariant whose origin is `added`, because the verdict reports its missing fields.
+ * The state fields that the invariant read without testing for them, although no recorded state had them. Two kinds
+ * of invariant are skipped: one that a scenario or a test `added`, because the verdict reports its missing fields, and
+ * one for an optional feature (`onceShown`).
  */
 function absentFields({ invariant, statePools }: Trials): BlindSpot[] {
   if (recordOf(invariant).origin === "added" || invariant.onceShown !== undefined) return [];
@@ -49,8 +55,8 @@ const absentEventFields = (trials: Trials): BlindSpot[] =>
   );
 
 /**
- * The changing fields that the invariant reads, and that its `fields` omits. That is safe if they only change together
- * with a listed one.
+ * The changing fields that the invariant reads, and that its `fields` omits. Omitting one is safe only if a listed
+ * field always changes with it.
  */
 export function unlistedFields({ invariant: { fields, onChange }, statePools }: Trials): string[] {
   if (onChange === undefined || !fields?.length) return [];
@@ -91,7 +97,10 @@ function unmatchedWords({ invariant, statePools, fields }: Trials): BlindSpot[] 
   });
 }
 
-/** A run skips every change if `fields` lists only constants. A name that no node has skips nothing. */
+/**
+ * If every name in `fields` is a constant, no change triggers the invariant. A name that no node has is different: the
+ * simulator then ignores the list, and checks every change.
+ */
 function constantFilter(trials: Trials): BlindSpot[] {
   const { fields: listed, onChange } = trials.invariant;
   if (onChange === undefined || !listed?.length) return [];
@@ -105,11 +114,12 @@ function constantFilter(trials: Trials): BlindSpot[] {
 }
 
 /**
- * Builds an invariant that tests whether a missing word matters. It runs two copies of `invariant` side by side: one
- * on the real states, and one on states in which the word replaces one of the field's values. Each trial replaces the
- * next value. It reports a violation only if the second copy does and the first has not.
+ * Builds an invariant that tests whether a `word` blind spot matters. Suppose that `invariant` looks for
+ * `role === "primary"`, but the roles are "leader" and "follower". Two copies of it then run side by side: one on the
+ * real states, and one on states in which "leader" reads as "primary". The next trial renames "follower" instead.
+ * A violation is reported only if the second copy finds one and the first has not.
  *
- * So it reports nothing if the word only exempts nodes, as in `role === "arbiter" || …`.
+ * So nothing is reported if the word only exempts nodes, as in `role === "arbiter" || …`.
  */
 export function rejectingOnlyWith(invariant: Invariant, spot: Extract<BlindSpot, { type: "word" }>): Invariant {
   const { path, word, values } = spot;

@@ -1,12 +1,13 @@
 /**
- * After a pass, tests whether each of the user's invariants could have failed, on damaged copies of the runs'
- * states (`trials.ts`). It remarks on an invariant that never reports a violation, or that has a blind spot
- * (`blind-spots.ts`).
+ * After a pass, tests whether each of the user's invariants could have failed. It records some runs, and calls the
+ * invariant on copies of their states that are damaged on purpose. Each such call is a *trial* (`trials.ts`), and an
+ * invariant *rejects* a state when it reports a violation.
  *
- * An invariant "rejects" a state when it reports a violation. It is unsettled while it needs more trials.
+ * The result is a remark on each invariant that never rejects, or that has a blind spot (`blind-spots.ts`), such as a
+ * misspelled field.
  *
- * The limits count steps and trials, so the result is the same on any machine, unless the invariant does not
- * return.
+ * The limits count steps and trials, so the result is the same on any machine. The time limits only stop an invariant
+ * that does not return.
  */
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import type { BlindSpot } from "../../explain/remarks/untested-checks.ts";
@@ -39,8 +40,8 @@ export function probedChecks({ protocol, invariants, deployment }: Scenario): In
   return (protocol.invariants ?? []).filter((invariant) => isUsersCheck(invariant) && invariant.mayNeverFail !== true);
 }
 
-/** Undefined if it throws, or does not end in time. */
-function attempt<Result>(limitMs: number, action: () => Result): Result | undefined {
+/** Runs the user's code without console output. Undefined if it throws, or does not end in time. */
+function tryWithin<Result>(limitMs: number, action: () => Result): Result | undefined {
   try {
     return withoutConsole(() =>
       withTimeLimit(limitMs, action, () => {
@@ -53,39 +54,40 @@ function attempt<Result>(limitMs: number, action: () => Result): Result | undefi
   }
 }
 
-/** `scenarioAt` gives the scenario of each of the `runs` that passed. Its invariants are called many times. */
+/** `runs` is how many runs passed, and `scenarioAt` gives the scenario of each. */
 export function probeChecks(scenarioAt: (index: number) => Scenario, runs: number): Remark[] {
   const runsToRecord = Math.min(runs, MOST_RUNS);
-  const first = attempt(RECORDING_LIMIT_MS, () => scenarioAt(0));
-  let unsettled = (first === undefined ? [] : probedChecks(first)).map((invariant) => new Trials(invariant));
+  const first = tryWithin(RECORDING_LIMIT_MS, () => scenarioAt(0));
+  let undecided = (first === undefined ? [] : probedChecks(first)).map((invariant) => new Trials(invariant));
   const aborted: Trials[] = [];
 
-  for (let batch = 0; batch < BATCHES && unsettled.length > 0; batch += 1) {
-    const checks = unsettled.map(({ invariant }) => invariant);
+  for (let batch = 0; batch < BATCHES && undecided.length > 0; batch += 1) {
+    const checks = undecided.map(({ invariant }) => invariant);
     const scenario = (): Scenario => (batch === 0 ? first! : scenarioAt(batch));
     const maxSteps = Math.ceil(MOST_STEPS / runsToRecord);
     const record = () => recordCalls(scenario(), checks, maxSteps);
     const recordsRun = batch < runsToRecord;
-    const calls = recordsRun ? (attempt(RECORDING_LIMIT_MS, record) ?? []) : [];
+    const calls = recordsRun ? (tryWithin(RECORDING_LIMIT_MS, record) ?? []) : [];
 
-    for (const trials of unsettled) {
+    for (const trials of undecided) {
       const runBatch = (): true => {
         trials.add(calls);
         withoutMachine(() => trials.readEvents(calls));
         withoutMachine(() => trials.run(TRIALS_PER_BATCH));
         return true;
       };
-      const hasFinished = attempt(BATCH_LIMIT_MS, runBatch);
+      const hasFinished = tryWithin(BATCH_LIMIT_MS, runBatch);
       if (!hasFinished) aborted.push(trials);
+      // The invariant reads a changing field that its `fields` omits. Look for a violation that this has hidden.
       else if (recordsRun && unlistedFields(trials).length > 0) {
-        trials.hidden ??= attempt(RECORDING_LIMIT_MS, () => hiddenViolation(trials, scenario(), maxSteps));
+        trials.hidden ??= tryWithin(RECORDING_LIMIT_MS, () => hiddenViolation(trials, scenario(), maxSteps));
       }
     }
-    unsettled = unsettled.filter((trials) => !aborted.includes(trials) && needsMoreTrials(trials));
+    undecided = undecided.filter((trials) => !aborted.includes(trials) && needsMoreTrials(trials));
   }
 
   return [
-    ...unsettled.flatMap(remarksOn),
+    ...undecided.flatMap(remarksOn),
     ...aborted.map(({ invariant }) => remark("checks.unprobed", invariant.name)),
   ];
 }
@@ -93,7 +95,7 @@ export function probeChecks(scenarioAt: (index: number) => Scenario, runs: numbe
 const needsMoreTrials = (trials: Trials): boolean =>
   !trials.hasRejected || suspectedSpots(trials).length + unlistedFields(trials).length > 0;
 
-/** At most one. A missing field comes first, because it is the most specific cause. */
+/** At most one remark: the first confirmed blind spot, or else that the invariant cannot fail. */
 function remarksOn(trials: Trials): Remark[] {
   const { invariant, fields, hasRejected, isConclusive } = trials;
   const isConfirmed = (spot: BlindSpot): boolean => {
@@ -106,8 +108,9 @@ function remarksOn(trials: Trials): Remark[] {
     if (!hasRejected) return false;
     if (spot.type === "filter") return true;
 
+    // A `word` spot: it compares a field with a string that never occurred. Test whether that string would matter.
     const renamed = trials.with(rejectingOnlyWith(invariant, spot));
-    attempt(BATCH_LIMIT_MS, () => withoutMachine(() => renamed.run(WORD_TRIALS)));
+    tryWithin(BATCH_LIMIT_MS, () => withoutMachine(() => renamed.run(WORD_TRIALS)));
     return renamed.hasRejected;
   };
 

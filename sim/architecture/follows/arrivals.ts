@@ -5,10 +5,15 @@
  *
  * A *change* is a write of the source, and its *cause* is the client request that led to it. It has *arrived* when:
  *
- * - its own request writes the key to the copy, or rightly skips that because the copy has this value or a newer one;
- * - another request, such as a poller's, copies its value or finds the copy up to date. That also covers all earlier
- *   changes of the key;
- * - its request writes the key again, and that value arrives. A later request's write does not hide a lost event.
+ * - its own request writes the key to the copy, or skips that because the copy has this value or a newer one;
+ * - another request, such as a poller's, copies its value or finds the copy up to date. All earlier changes of the key
+ *   then count as arrived too;
+ * - its request writes the key again, and that value arrives.
+ *
+ * For example, request A writes k = 1, and its event is lost. Request B writes k = 2 and copies that. A's change stays
+ * pending, although the stores now agree: B only delivered its own change.
+ *
+ * A write either sets a `value`, or is an `add` with an `amount` and no `value`. A `Use` is one declared store.
  */
 import { equal, type Value } from "../../protocol.ts";
 import { outside } from "../../protocol/parts.ts";
@@ -54,7 +59,7 @@ export interface Arrivals {
   readonly byCause: Map<number, Change[]>;
   /** By request and key: what the copy was given before the source had written it. */
   readonly early: Map<string, Value>;
-  /** The handlers that may reach the copy, and their open reads of either store. */
+  /** By task, for handlers that may reach the copy: the successful reads of either store that the task has made. */
   readonly tasks: Map<number, { readonly cause: number; readonly callsCopy: boolean; readonly reads: Read[] }>;
   /** By call: the reads in flight. */
   readonly reads: Map<number, Read>;
@@ -107,7 +112,7 @@ function valueIn({ call, result = null }: Read, key: string): Value | undefined 
   return rows.find((row) => row.key === key)?.value ?? null;
 }
 
-/** The changes that have not arrived, except those that left the source's value as it was. */
+/** The changes that have not arrived. For each key, leading ones that did not alter the value are left out. */
 export function openChanges({ pending, rows }: Arrivals): Change[] {
   return [...pending].flatMap(([key, open]) => {
     const { changes, first } = rows.get(key)!;
@@ -155,8 +160,10 @@ export class ArrivalTracker {
   /** The event handlers that keep an `Arrivals` up to date. */
   get onEvent(): Table<(arrivals: Arrivals, fields: any, listener: ArrivalListener) => void> {
     return {
+      // `outside(store, event)` is the name under which a store's event is seen from outside: `STORE/event`.
       [outside(this.source.name, "call.written")]: (...args) => this.#onChange(...args),
       [outside(this.copy.name, "call.written")]: (...args) => this.#onCopied(...args),
+      // A conditional write that the copy rejects still reached it, so its change has arrived.
       [outside(this.copy.name, "call.rejected")]: (...args) => {
         this.#match(...args);
       },
@@ -251,6 +258,7 @@ export class ArrivalTracker {
     row.held = valueAfter(write, previousValue);
     const change = this.#match(arrivals, write, listener);
 
+    // Each time that the source applied a request's write, the copy may apply it once. Any more is a repeat.
     const requestChanges = changesOfRequest(arrivals, write);
     const unapplied = requestChanges.find(({ made, applied }) => applied < made);
     if (unapplied !== undefined) unapplied.applied += 1;
@@ -262,7 +270,9 @@ export class ArrivalTracker {
       return;
     }
 
-    // A request that never read the source may be about to write this value there.
+    // The write matches a change that is older than one the copy has applied. It is late if it belongs to that change's
+    // request, or if its request read the source and so may be copying an old read. Otherwise the equal value may be a
+    // coincidence: the request may be about to write the same value to the source.
     const mayCopyOldRead = arrivals.readers.has(write.cause) && !equal(previousValue, row.held);
     const isOld = change.cause === write.cause || mayCopyOldRead;
     const writesValue = write.value != null; // An invalidation does no harm.
@@ -331,12 +341,14 @@ export class ArrivalTracker {
   ): void {
     const { changes, first } = this.#rowOf(arrivals, key);
     const seen = changes.findLast((change) => change.id < changesBeforeRead && equal(change.result, value));
-    // An unacknowledged write leaves an unknown value, and makes all later sums unknown.
+    // If `value` cannot be placed among the changes, all changes before the read count as arrived. That happens when an
+    // unacknowledged write left a value that no change has, or when the last change is an `add`, whose sum may include
+    // such a write.
     const isKnownValue = seen !== undefined || equal(first, value);
     const isKnown = isKnownValue && changes.at(-1)?.value !== undefined;
-    const seenOrder = seen?.order ?? -1;
+    const readOrder = seen?.order ?? -1;
     const isCovered = (change: Change): boolean =>
-      change.id < changesBeforeRead && (!isKnown || change.order <= seenOrder);
+      change.id < changesBeforeRead && (!isKnown || change.order <= readOrder);
     markArrived(arrivals, key, listener, isCovered);
   }
 }

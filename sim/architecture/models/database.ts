@@ -21,7 +21,10 @@ import type { CallRequest, FeedPosition, Origin } from "../messages.ts";
 import { withFeed, type FeedChange } from "./feed.ts";
 import type { InitialRows, Model, StoredValue } from "./model.ts";
 
-/** The conditions are part of the log entry, so they are replicated and rolled back with the value. */
+/**
+ * A log entry with the request that caused it (`Origin`) and its conditions: the version of `ifNewer`, and the
+ * idempotency key of `once`. They are part of the entry, so they are replicated and rolled back with the value.
+ */
 type MarkedWrite = Write & Origin & Pick<Update, "ifNewer" | "once">;
 
 /** The newest log entry for the key that matches, whether committed or not. */
@@ -36,7 +39,7 @@ function lastWrite({ log }: State, key: string, matches: (write: MarkedWrite) =>
 /** Decides a conditional write on the primary. The reply waits until the log up to here is committed. */
 function onUpdate(state: State, request: CallRequest, ctx: Context): void {
   const { operation: id, key, cause, call: parent } = request;
-  const serves = isPrimary(state) && ctx.rules.mayServe(ctx.now, state.leaseUntil, ctx.options);
+  const isServingPrimary = isPrimary(state) && ctx.rules.mayServe(ctx.now, state.leaseUntil, ctx.options);
   const update = request.value as Update;
   // The index of the request's log entry: where it already is, or where it will be appended.
   const position = state.positions.get(id) ?? state.log.length;
@@ -46,8 +49,9 @@ function onUpdate(state: State, request: CallRequest, ctx: Context): void {
     ...(update.returning && { result: (state.log.at(position) as Write | undefined)?.value ?? null }),
   });
 
-  // The plain write redirects, or finds the entry of a request that a deposed primary had redirected.
-  if (!serves || state.positions.has(id)) return onRequest(state, requestWithPosition(), ctx);
+  // Two cases go to the protocol's own handler: this node may not serve, so it redirects; or the log already has the
+  // request, which a deposed primary appended and then redirected, so it must not be decided again.
+  if (!isServingPrimary || state.positions.has(id)) return onRequest(state, requestWithPosition(), ctx);
 
   const rows = state.rows.get(key);
   const decision = decideUpdate(update, {
@@ -70,7 +74,11 @@ function onUpdate(state: State, request: CallRequest, ctx: Context): void {
   commitAndReply(state, ctx);
 }
 
-/** After an asynchronous failover, a reader may have read entries that this log lacks. It resumes where they diverge. */
+/**
+ * The log index from which a reader of the feed continues: its cursor, if the entry before that has the epoch that the
+ * reader saw. After an asynchronous failover, the reader may have read entries that this log lacks. It then resumes at
+ * the end of that epoch in this log, or at 0 if this log gives no such point.
+ */
 function resumeAt({ log }: State, { cursor, epoch = 0 }: FeedPosition): number {
   if (epochBefore(log, cursor) === epoch) return cursor;
   const end = endOfEpoch(log, epoch);
@@ -78,12 +86,12 @@ function resumeAt({ log }: State, { cursor, epoch = 0 }: FeedPosition): number {
   return divergesAtEnd ? end : 0;
 }
 
-/** Up to `limit` committed changes after `position`. The log starts with `initial` rows, which are not changes. */
-function changesIn(state: State, position: FeedPosition, limit: number, initial: number): FeedChange[] {
+/** Up to `limit` committed changes after `position`. The log's first `initialRows` entries are not changes. */
+function changesIn(state: State, position: FeedPosition, limit: number, initialRows: number): FeedChange[] {
   const hasSeenLaterEpoch = (position.epoch ?? 0) > state.config.epoch;
   if (!isPrimary(state) || hasSeenLaterEpoch) return [];
 
-  const from = Math.max(initial, resumeAt(state, position));
+  const from = Math.max(initialRows, resumeAt(state, position));
   if (from >= state.committed) return [];
 
   const entries = state.log.slice(from, Math.min(state.committed, from + limit));
@@ -95,7 +103,7 @@ function changesIn(state: State, position: FeedPosition, limit: number, initial:
   });
 }
 
-/** The writes in the log of the newest epoch's primary, or else of a backup. An earlier primary may be deposed. */
+/** The database's contents: the writes in the most current log. A deposed primary's log may have discarded writes. */
 function* contents(nodes: readonly Shown[]): Iterable<readonly [string, StoredValue]> {
   const databases = nodes.filter(({ role }) => role !== "controller");
   // A later epoch wins, then the primary, then the longer log.

@@ -1,10 +1,17 @@
 /**
- * A generator cannot be copied, so a running handler's state is its input and the results of its calls. To continue it,
- * we run it again from the start with those results. That requires it to make the same calls each time.
+ * Runs an architecture's handlers, which are generators. A generator cannot be copied, so a running handler's state is
+ * its input and the results of its calls. To continue it, the `Replayer` runs it again from the start with those
+ * results. That requires it to make the same calls each time.
  *
  * For example, a handler that has finished `db.read` and then calls `db.write` is run from its first line, gets the
- * recorded reply to the read, and stops at the write. A *flaw* is a misuse that a replay detects, such as a missing
- * `yield*` or a call that differs from the recorded one.
+ * recorded reply to the read, and stops at the write.
+ *
+ * - A *port* is an object such as `db`, through which a handler calls a store, a service or a built-in. A handler gets
+ *   all ports as its second argument.
+ * - An `Intent` describes a call: its target, method and arguments.
+ * - A *flaw* is a misuse that a replay detects, such as a missing `yield*` or a call that differs from the recorded
+ *   one.
+ * - `ownCopy` makes a mutable deep copy, because stored values are frozen and a handler may change what it has read.
  */
 import { equal, type Reply, type Value } from "../../protocol.ts";
 import { isShortSleep } from "../../runtime/architecture.ts";
@@ -39,10 +46,10 @@ const MAX_DEPTH = 1_000;
 /** What a port's method returns. `yield*` on it yields it to the replayer, which resumes it with the reply. */
 class PortCall implements PendingCall<unknown> {
   isStarted = false;
-  /** `for (const row of db.scan(""))` starts the call too, but never yields it. */
+  /** Whether it reached the replayer. `for (const row of db.scan(""))` starts the call, but never yields it. */
   isYielded = false;
   readonly intent: Intent;
-  /** Has the handler's line in its stack. Creating one is slow, so only a repeated replay does. */
+  /** An error whose stack has the handler's line. Creating one is slow, so it is set only when a place is needed. */
   readonly place: Error | undefined;
   readonly #replayer: Replayer;
 
@@ -132,7 +139,10 @@ export class Replayer {
     }
   }
 
-  /** Calling a generator evaluates its parameters and not its body, so this finds unknown names before any run. */
+  /**
+   * Finds unknown ports before any run. Calling a generator function evaluates its parameters but not its body, so a
+   * handler that destructures `{ bd }` throws here.
+   */
   checkParameters({ handlers }: Service): void {
     for (const handler of Object.values(handlers)) {
       this.#misuse = undefined;
@@ -152,6 +162,7 @@ export class Replayer {
     finished: readonly FinishedCall[],
     depth: number,
   ): Progress {
+    // The last argument of `#replay` says whether to record each call's place in the source.
     let progress = this.#replay(service, handler, delivery, finished, false);
     const intent = progress.type === "call" ? progress.intent : undefined;
 
@@ -254,6 +265,7 @@ export class Replayer {
   ): Progress | Flaw {
     for (let step = generator.next(); ; step = generator.next(finished[position.calls++]!.reply)) {
       const call = step.value;
+      // The handler returned the call, or used `yield` on it instead of `yield*`.
       const lacksYield = call instanceof PortCall && (step.done || !call.isStarted);
       if (lacksYield) return withoutYield(call);
       if (step.done) return { type: "returned", value: plainCopy(call, "a handler's result") };

@@ -6,6 +6,9 @@
  * 2. `start` waits for the simulated processing time, `work`.
  * 3. `advance` runs the handler up to its next call, and `resume` continues it with the reply.
  * 4. `report` sends the outcome to the input's source.
+ *
+ * An `Instance` is one node of the service. A task's state is only its input and its `finished` calls, from which the
+ * `replayer` brings the handler to its next call.
  */
 import type { Reply } from "../../protocol.ts";
 import { INDEFINITE } from "../../runtime/architecture.ts";
@@ -17,7 +20,7 @@ import { onChangeHandled } from "./feed.ts";
 import type { FinishedCall } from "./replay.ts";
 import { depthOf, type Instance, type Source, type Task } from "./state.ts";
 
-/** Handles the follow-ups of one step of the instance, including those that are added meanwhile. */
+/** Handles the work that the current step has queued on the instance's agenda, including what is added meanwhile. */
 export function runAgenda(instance: Instance): void {
   for (const next of instance.agenda) {
     if (next.type === "input") accept(instance, next.handler, next.delivery, next.source);
@@ -28,19 +31,28 @@ export function runAgenda(instance: Instance): void {
 
 export function accept(instance: Instance, handler: string, delivery: Delivery, source: Source): void {
   const { state, ctx, service, options } = instance;
+  // `last` is the counter for ids.
   state.last += 1;
   const task = state.last;
   const operation = source.type === "client" && { operation: source.request.operation };
   const tick = source.type === "tick" && { isTick: true };
-  const open = state.running.size + state.queued.size + 1;
-  ctx.emit("handler.received", { service: service.name, handler, task, ...delivery, ...operation, ...tick, open });
+  const openTasks = state.running.size + state.queued.size + 1;
+  ctx.emit("handler.received", {
+    service: service.name,
+    handler,
+    task,
+    ...delivery,
+    ...operation,
+    ...tick,
+    open: openTasks,
+  });
 
   // Only a caller can be rejected. Messages, changes and ticks wait.
   const isCall = source.type === "client" || source.type === "service";
-  if (isCall && open > (options.concurrency ?? Infinity) + (options.maxWaiting ?? Infinity)) {
+  if (isCall && openTasks > (options.concurrency ?? Infinity) + (options.maxWaiting ?? Infinity)) {
     return fail(instance, task, { handler, delivery, source, finished: [] }, "overloaded");
   }
-  if (open <= (options.concurrency ?? Infinity) && state.queued.size === 0) {
+  if (openTasks <= (options.concurrency ?? Infinity) && state.queued.size === 0) {
     return start(instance, task, { handler, delivery, source, finished: [] });
   }
   state.queued = state.queued.set(task, { handler, delivery, source, finished: [] });
@@ -104,7 +116,8 @@ function report(instance: Instance, id: number, task: Task, reply: Reply): void 
   switch (source.type) {
     case "client":
       if (hasSucceeded) return ctx.reply(source.request, reply);
-      // A plain `fail` would tell the checkers that nothing happened. `attemptOnly` says so only of this attempt.
+      // A plain `fail` would tell the checkers that the operation had no effect. `INDEFINITE` makes its outcome
+      // unknown. `attemptOnly` says that this attempt had no effect, although another attempt may have.
       return ctx.reply(source.request, {
         ...reply,
         [mayHaveEffects(instance, task) ? INDEFINITE : "attemptOnly"]: true,
@@ -114,6 +127,7 @@ function report(instance: Instance, id: number, task: Task, reply: Reply): void 
       return ctx.sendAs(dotted(service.name, "reply"), source.request.caller, message);
     }
     case "broker":
+      // `settleMessage` returns false if the handler failed and the broker cannot take the message back.
       return settleMessage(instance, source, hasSucceeded) ? undefined : redeliver(instance, id, task);
     case "tick":
       return ctx.setTimer("every", service.periods[task.handler]!, task.handler);
@@ -122,14 +136,17 @@ function report(instance: Instance, id: number, task: Task, reply: Reply): void 
   }
 }
 
-/** Whether the task may have changed anything. A `scan` is known to be a read only in a bundled store. */
+/**
+ * Whether the task may have changed anything: it finished a call other than a read or a built-in. A `scan` counts as a
+ * read only in a bundled store, which is one with `contents`.
+ */
 const mayHaveEffects = ({ wiring }: Instance, { handler, finished }: Task): boolean =>
   handler !== "read" &&
   finished.some(({ intent: { target, f } }) =>
     f === "scan" ? !wiring.uses[target]?.model.store?.contents : !isBuiltIn(target) && !READS.includes(f),
   );
 
-/** Retries the input after `redeliveryDelay`. Its partition or feed waits meanwhile. */
+/** Retries the input after `redeliveryDelay`. Later inputs of its broker partition or change feed wait meanwhile. */
 function redeliver({ state, ctx, options }: Instance, id: number, task: Task): void {
   state.failed = state.failed.set(id, { ...task, finished: [] });
   ctx.setTimer("redeliver", options.redeliveryDelay, String(id));

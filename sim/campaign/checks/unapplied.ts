@@ -1,6 +1,10 @@
 /**
- * Finds the checks that a module declares but a run does not apply, and reports each as a gap. They are declared in a
- * part of a composed protocol, under a misspelled field, in a later version, or only for other values of the options.
+ * Finds the checks that a user's module declares but a run does not apply, and reports each as a *gap*. Such a check is
+ * declared in a part of a composed protocol, under a misspelled field, in a later version, or only for other values of
+ * the options.
+ *
+ * A protocol's guarantees are its `promises`, or the result of `promisesWith` if they depend on its options. "Own", as
+ * in `isOwnField`, means written by the user and not taken from a bundled protocol.
  */
 import type { CheckGap } from "../../explain/remarks/checks.ts";
 import type { AnyProtocol, Shape } from "../../protocol.ts";
@@ -26,7 +30,7 @@ export function promisedNames(protocol: AnyProtocol, options: Fields): string[] 
   }
 }
 
-/** A part's custom checks of the kinds that apply only to a top-level protocol. */
+/** The user's checks in a part that would apply only if the part ran as a protocol by itself. */
 function uncheckedInPart(part: AnyProtocol, options: Fields): string[] {
   return [
     ...(hasOwnPromises(part) || isOwnField(part, "promisesWith") ? promisedNames(part, options) : []),
@@ -40,11 +44,13 @@ export function partGaps(protocol: AnyProtocol, options: Fields, isEvaluated: Is
   if (architectureOf(protocol) !== undefined) return [];
   return Object.entries(declaredParts(protocol)).flatMap(([partName, definition]) => {
     const gaps = uncheckedInPart(definition, (options[partName] ?? {}) as Fields).flatMap((name): CheckGap[] => {
+      // If the whole protocol declares `replicated`, only that state is compared, and the part's is not.
       if (name === "converged" && protocol.replicated) return [{ name, reason: "partState" }];
       const isCovered = isEvaluated(name) || protocol.promises?.[name];
       return isCovered ? [] : [{ name, reason: "part" }];
     });
     const misplaced = misplacedGaps(definition).filter(({ name }) => !isEvaluated(name));
+    // `outside` qualifies a name with its part's.
     return [...gaps, ...misplaced].map((gap) => ({ ...gap, name: outside(partName, gap.name) }));
   });
 }
@@ -58,7 +64,10 @@ export const misplacedGaps = (protocol: AnyProtocol): CheckGap[] => [
   ...versionGaps(protocol),
 ];
 
-/** A version may spread a whole definition, so only the checks that it adds count. */
+/**
+ * The checks that only a later version declares. A version may copy a whole definition (`...protocol`), so invariants
+ * that the protocol already has are left out.
+ */
 function versionGaps({ versions = {}, invariants = [] }: AnyProtocol): CheckGap[] {
   return Object.values(versions as Record<number, Partial<AnyProtocol>>).flatMap((version) => {
     const added = [version.invariants ?? []]
@@ -81,7 +90,10 @@ function sampleValuesOf(shape: Shape): readonly (string | boolean | number)[] {
   return shape.type === "choice" ? shape.of : [];
 }
 
-/** What `promisesWith` guarantees if one boolean, choice or integer has another value. */
+/**
+ * The guarantees that `promisesWith` returns if one boolean, choice or integer option has another value. Each names
+ * that setting, as in `acks: all`.
+ */
 export function otherOptionGaps(protocol: AnyProtocol, options: Fields): CheckGap[] {
   if (!isOwnField(protocol, "promisesWith")) return [];
   return Object.entries((protocol.options ?? {}) as Record<string, Shape>).flatMap(([option, shape]) =>

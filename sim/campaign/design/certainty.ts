@@ -1,11 +1,14 @@
 /**
- * The caveats in the answer of a design search: why the winner may be less safe than its runs suggest, and which
- * designs are safer. A "zero" is a constraint such as `writes.lost: 0`, which may hold in the runs without being
- * guaranteed. A "model limit" is a remark that the protocol's model differs from the real system.
+ * Words the caveats in the answer of a design search: why the winner may be less safe than its runs suggest, and which
+ * designs are safer.
  *
- * A row is one design. A loss is a run of it without some node or region. After the ranking, the winner is hunted
- * with random faults, and a limit that fails there is "broken". If one is, the next designs (its rivals) are hunted
- * too.
+ * - A *row* of the ranking is one design, and `row.cell` is its index in `plan.cells`. The `tied` designs are as good
+ *   as the `best` on the objective. Those `behind` meet the constraints, but are worse.
+ * - A *zero* is a constraint such as `writes.lost: 0`. It may hold in the runs without being guaranteed.
+ * - A *loss* is a run of a design without some node or region. Its other runs are `healthy`.
+ * - A *broken limit* is a constraint that failed when the winner was then hunted with random faults. In that case the
+ *   next designs, its *rivals*, are hunted too. A *resistant* rival passed its hunt.
+ * - A *model limit* is unrelated to those: a remark that the protocol's model differs from the real system.
  */
 import { figure } from "../../explain/estimates.ts";
 import { countOf, formatCount, listOf } from "../../explain/index.ts";
@@ -16,10 +19,10 @@ import { brokenLimits, quoted, resistantRival } from "./hunt-findings.ts";
 import { breakingRun } from "./winner-hunt.ts";
 import { discardedIn, unguaranteedIn, type RankedCell, type Ranking } from "./ranking.ts";
 
-/** The report's notes have the others. */
+/** The most model limits that the answer lists. The report's notes have the others. */
 const MOST_LIMITS = 2;
 
-/** The designs that the answer vouches for. */
+/** The designs that the answer recommends: the best and those tied with it or, without a winner, all that qualify. */
 export const recommendedIn = ({ best, tied, rows }: Ranking): readonly RankedCell[] =>
   best ? [best, ...tied] : rows.filter(({ standing }) => standing === "qualified");
 
@@ -52,6 +55,7 @@ export function reservationOf(plan: DesignSweep, ranking: Ranking, rows: readonl
 const modelLimitsOf = ({ runs }: RankedCell): string[] =>
   runs.flatMap(({ remarks = [] }) => remarks.flatMap(({ kind, text }) => (kind === "model.limit" ? text : [])));
 
+/** The other designs that met the constraints, in order of rank. */
 const othersThanBest = ({ rows }: Ranking): RankedCell[] =>
   rows.filter(({ standing }) => standing === "tied" || standing === "behind");
 
@@ -87,7 +91,10 @@ function overloadOf(rows: readonly RankedCell[]): string | undefined {
   return row && `${whose}: its backlog of ${row.backlog} grows, so a longer run may miss the constraints`;
 }
 
-/** A short hunt misses rare faults, so an equal design may be the safer one. */
+/**
+ * Names up to three designs that were not hunted and are as good as `row` on the objective. A short hunt misses rare
+ * faults, so one of them may be safer. Empty if there are none.
+ */
 function equalDesignsText({ design }: DesignSweep, ranking: Ranking, row: RankedCell): string {
   const isEqual = (other: RankedCell): boolean =>
     Math.abs(other.objective!.value - row.objective!.value) <= design.tolerance * Math.abs(row.objective!.value);
@@ -143,7 +150,10 @@ function lostWritesOf(rows: readonly RankedCell[]): string | undefined {
   return undefined;
 }
 
-/** The lowest setting that passed is near the limit, where misses are rare. The bound is Clopper and Pearson's. */
+/**
+ * Warns that the lowest setting that passed may still fail now and then. With no failure in n seeds, the failure rate
+ * is at most 1 - 0.05^(1/n) at 95% confidence (Clopper and Pearson): 26% after 10 seeds.
+ */
 export function marginOf({ healthy, label }: RankedCell): string {
   const seeds = healthy.filter(({ kind }) => kind === "pass").length;
   const share = figure(1 - 0.05 ** (1 / seeds), "ratio");
@@ -157,8 +167,11 @@ export function assumptionsOf({ design, cells }: DesignSweep, ranking: Ranking, 
     rows.flatMap(({ cell }) => cells[cell]!.unguaranteed ?? []).filter((level) => !breakingRun(level, ranking.hunt)),
   );
   const checked = rows.flatMap(({ losses }) => losses.flatMap(({ runs }) => runs[0]?.checked ?? []));
+  // A placement of nodes in regions has a label such as `eu + us`.
   const isPlaced = cells.some(({ settings }) => (settings["nodes"] ?? settings["roles"])?.includes(" + "));
-  const limits = new Set(rows.flatMap(modelLimitsOf).filter((text) => text !== avoidableModelLimits(ranking)[0]));
+  const otherModelLimits = new Set(
+    rows.flatMap(modelLimitsOf).filter((text) => text !== avoidableModelLimits(ranking)[0]),
+  );
 
   const checksOnlyLastWrites = rows.some(
     ({ runs: [run] }) => run?.qualifiers?.checksLastWrites && run.checked?.includes("writes.lost"),
@@ -174,7 +187,7 @@ export function assumptionsOf({ design, cells }: DesignSweep, ranking: Ranking, 
       "`writes.lost` checks only each key's last write here, so a later write hides a loss. More `workload.keys` make that less likely.",
     limitsFalseAlarmsWithPauses &&
       "`falseAlarms` does not count a paused node that is declared dead. To forbid that too, limit the metric's `count`.",
-    ...[...limits].slice(0, MOST_LIMITS).map((text) => `The model has a limit here: ${text}.`),
+    ...[...otherModelLimits].slice(0, MOST_LIMITS).map((text) => `The model has a limit here: ${text}.`),
     ...[...levels].map(
       (level) => `${ranking.best ? "The winner" : "It"} passed \`${level}\` in these runs, but does not guarantee it.`,
     ),

@@ -1,8 +1,13 @@
 /**
- * Orders the nodes of a placement, so that the order of `among` never decides which region gets a special role.
+ * Decides which region gets a special role in a design search, so that the order in which the user lists the candidate
+ * regions (`among`) has no effect.
  *
- * A protocol may give its first or last node a special role, such as the primary. The placement `eu + us` then becomes
- * two cells: `eu + us, primary eu` and `eu + us, primary us`.
+ * A *placement* is a choice of regions for the nodes, and a *cell* is one design that the search runs. A protocol may
+ * give its first or last node a special role, such as the primary. The placement `eu + us` then becomes two cells:
+ * `eu + us, primary eu` and `eu + us, primary us`.
+ *
+ * A placement sets the scenario's `nodes`, as in `{ eu: 1, us: 1 }`. If it names `roles`, it sets the scenario's
+ * `roles` instead, as in `{ broker: { eu: 1, us: 1 } }`.
  */
 import type { AnyProtocol } from "../../protocol.ts";
 import type { Placement } from "../../scenario/experiment/design.ts";
@@ -19,6 +24,7 @@ export const placedPath = ({ roles }: Pick<Placement, "roles">): string => (role
 /** The special roles of the first and the last node, or undefined if the protocol declares none. */
 export function positionsOf({ protocol, world }: Scenario): Positions | undefined {
   const declared = typeof protocol.positions === "function" ? protocol.positions(world.options) : undefined;
+  // Without `positions`, the roles that the protocol declares for its diagram (`drawn`) are used.
   const { first, last } = declared ?? protocol.drawn?.roles ?? {};
   const isDeclared = (declared ?? first ?? last) !== undefined;
   return isDeclared ? { first, last } : undefined;
@@ -36,7 +42,10 @@ function regionsOf(cell: SweepCell, place: Placement): string[] {
   return Object.keys(byRegion).sort();
 }
 
-/** One order for each choice of regions for the special roles. The other regions stay in alphabetical order. */
+/**
+ * One order for each choice of regions for the special roles. The other regions stay in alphabetical order. With only a
+ * first role, [a, b, c] gives [a, b, c], [b, a, c] and [c, a, b].
+ */
 function ordersOf(regions: readonly string[], { first, last }: Positions): string[][] {
   const heads = first === undefined ? [[]] : regions.map((region) => [region]);
   return heads.flatMap((head: string[]) => {
@@ -77,7 +86,7 @@ export function orderedCells(cell: SweepCell, place: Placement, positions: Posit
   return orders.map((order) => inOrder(cell, place, order, positions));
 }
 
-/** The axes, with the placement axis listing the placements of these cells. */
+/** The sweep's axes (its varied settings), with the values of the placement axis replaced by those of these cells. */
 export function placedAxes(axes: readonly Axis[], cells: readonly SweepCell[], place: Placement): Axis[] {
   const path = placedPath(place);
   const texts = new Map(cells.map((cell) => [cell.settings[path]!, JSON.stringify(placedIn(cell, place))]));

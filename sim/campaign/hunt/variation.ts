@@ -30,6 +30,7 @@ export function variedBy({ varied = [] }: Pick<CampaignPlan, "varied">, seed: nu
 /** Adds the variations that the plan's scenario leaves open. */
 export function withVariations(plan: CampaignPlan, scenario: Scenario): CampaignPlan {
   const contents = new ScenarioDocument(plan.text, plan.file).yaml.toJS() as WrittenScenario;
+  // The checks for runs whose faults outlast the workload. They lack `progress`, because the clients have stopped.
   const checks = planChecks({ purpose: "faultsAfterWorkload", expect: contents.expect ?? {} });
   const lateFaults = faultsOutlastWorkload(contents, scenario, checks.expect);
   const varied = [...clientsUseAnyNode(contents, scenario), ...lateFaults];
@@ -44,15 +45,19 @@ interface WrittenScenario {
 
 /** Lets clients pick any node, because those that stay with the current leader never contact a deposed one. */
 function clientsUseAnyNode({ workload }: WrittenScenario, { world }: Scenario): Variation[] {
-  const isOpen = workload?.target === undefined && workload?.script === undefined && world.workload.clients > 0;
-  return isOpen && world.workload.target !== "any"
+  const leavesTargetOpen =
+    workload?.target === undefined && workload?.script === undefined && world.workload.clients > 0;
+  return leavesTargetOpen && world.workload.target !== "any"
     ? [{ share: 0.5, overrides: [{ path: "workload.target", value: "any" }] }]
     : [];
 }
 
 /**
- * Makes the random faults outlast the workload in some runs. Clients that continue after the faults, to show progress,
- * overwrite the damage. In these runs some nodes receive the last writes only after healing, or never.
+ * Makes the random faults outlast the workload in 40% of the runs. Normally clients continue after the faults, to show
+ * progress, and their writes overwrite any damage. In these runs some nodes receive the last writes only after healing,
+ * or never, which `converged` then detects.
+ *
+ * It applies only to a scenario that expects both `progress` and `converged`. `checks` replaces its `expect`.
  */
 function faultsOutlastWorkload(
   { faults, expect, workload }: WrittenScenario,
@@ -67,13 +72,13 @@ function faultsOutlastWorkload(
   const openEndedFaults = [...faults.keys()].filter((at) => isFreeStorm(faults[at]));
   const { from, until } = world.workload;
   // The faults may last until only the deadline of `converged` is left.
-  const end = world.duration - converged.within;
-  if (openEndedFaults.length === 0 || end <= from) return [];
+  const faultsEnd = world.duration - converged.within;
+  if (openEndedFaults.length === 0 || faultsEnd <= from) return [];
   const shorterWorkload =
     workload?.until === undefined && workload?.script === undefined
-      ? [{ path: "workload.until", value: formatDuration(wholeMs(end - (end - from) * OUTLASTING_SHARE)) }]
+      ? [{ path: "workload.until", value: formatDuration(wholeMs(faultsEnd - (faultsEnd - from) * OUTLASTING_SHARE)) }]
       : [];
-  const faultWindow = `[${formatDuration(from)}, ${formatDuration(Math.max(end, until))}]`;
+  const faultWindow = `[${formatDuration(from)}, ${formatDuration(Math.max(faultsEnd, until))}]`;
   return [
     {
       share: 0.4,
@@ -86,11 +91,11 @@ function faultsOutlastWorkload(
   ];
 }
 
-/** The share of the run by which the faults outlast the workload. */
+/** The last part of the period with faults that has no workload, as a share of that period. */
 const OUTLASTING_SHARE = 0.2;
 const wholeMs = (ns: number): number => Math.round(ns / NS_PER_MS) * NS_PER_MS;
 
-/** Whether a fault is a random schedule without its own time window. */
+/** Whether an item of `faults` is `random` (a "storm") and has no time window of its own. */
 export function isFreeStorm(fault: unknown): boolean {
   return typeof fault === "object" && fault !== null && "random" in fault && !("between" in fault) && !("for" in fault);
 }

@@ -1,6 +1,7 @@
 /**
- * Builds the scenario of a run with long faults: the seed's cluster and options, with faults that are sized to a long
- * timer. A hunt of a protocol (`plan.swarm`) generates the scenario again, and a hunt of a written scenario edits it.
+ * Builds the scenario of a run with long faults: the seed's cluster and options, with faults that are sized to one of
+ * the protocol's long timers. A hunt of a protocol (`plan.swarm` is set) generates the scenario again, in
+ * `regenerated`. A hunt of a scenario that the user wrote edits it, in `withOutage`.
  *
  * "Stated" settings are those that the user wrote. The quick form of a generated scenario (`isQuick`) has shorter
  * deadlines. `search/long-faults.ts` runs these scenarios, after the seed's own run has shown which timers it sets.
@@ -54,7 +55,7 @@ export function fixedTiming(plan: CampaignPlan): string | undefined {
   return timingKey ?? ("duration" in stated ? "duration" : undefined);
 }
 
-/** Undefined if the protocol rejects the scenario, or its `swarm` was not written for one like it. */
+/** Calls `loadIt`. Undefined if the protocol rejects the scenario, or its `swarm` declaration does not fit it. */
 export function ifValid<Loaded>(loadIt: () => Loaded): Loaded | undefined {
   try {
     return loadIt();
@@ -65,7 +66,7 @@ export function ifValid<Loaded>(loadIt: () => Loaded): Loaded | undefined {
   }
 }
 
-/** The settings of a generated run on which its timers depend. */
+/** What to hold fixed so that a new scenario has the same timers: the user's settings, and the seed's cluster. */
 export function setupOf({ plan, watched }: WatchedJob): SwarmData {
   const { options, nodes, roles } = watched.scenario.generated!.data;
   return { ...statedIn(plan), ...compact({ options, nodes, roles }) };
@@ -77,9 +78,9 @@ export function regenerated(
   change: Partial<Generation>,
   isQuick: boolean,
 ): PlannedScenario | undefined {
-  const sameSetup = { stated: setupOf(seedJob), defaultOptions: true };
+  const sameCluster = { stated: setupOf(seedJob), defaultOptions: true };
   return ifValid(() =>
-    swarmScenario(seedJob.plan, seedJob.job, seedJob.protocols, isQuick, { ...sameSetup, ...change }),
+    swarmScenario(seedJob.plan, seedJob.job, seedJob.protocols, isQuick, { ...sameCluster, ...change }),
   );
 }
 
@@ -88,9 +89,9 @@ export const ifAllowed = (scenario: PlannedScenario | undefined): PlannedScenari
   scenario?.generated?.allowsLongFaults ? scenario : undefined;
 
 /**
- * For a hunt of a written scenario: one outage replaces the random faults, and the run is longer by as much.
- * Undefined if no outage is allowed, or it would cost a guarantee. `leaderFault`: the outage is of this kind, and
- * affects the leader.
+ * For a hunt of a written scenario: one outage replaces the random faults, and the run grows by the outage's length.
+ * Undefined if no outage is allowed, or if the protocol would guarantee less with it than without it.
+ * `leaderFault` is a kind of fault. If it is given, the outage is that fault on the leader.
  */
 export function withOutage(
   { plan, job, protocols, watched }: WatchedJob,
@@ -100,7 +101,7 @@ export function withOutage(
 ): Scenario | undefined {
   const { protocol, source } = watched.scenario;
   const original: SwarmData = readData(source);
-  // In the source, the random faults are already generated.
+  // `source` has the faults that the seed generated. Go back to those that the user wrote, including `random`.
   const stated = { ...original, faults: statedIn(plan).faults ?? [] };
   const data =
     leaderFault === undefined

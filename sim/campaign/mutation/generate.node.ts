@@ -1,7 +1,7 @@
 /**
- * Lists the mutations of a protocol's source. Most come from Stryker, such as `<` to `<=`. We add three operators:
- * dropping a statement, changing an integer by one, and removing a field from `durable`. `scope.ts` decides which
- * code is mutated.
+ * Lists the mutations of a protocol's source, for mutation testing. Most come from the Stryker library, such as `<` to
+ * `<=`. We add three operators: dropping a statement, changing an integer by one, and removing a field from `durable`,
+ * the list of fields that survive a crash. `scope.ts` decides which code is mutated.
  *
  * All mutations are compiled into one copy of the protocol. A mutation's `switch` says how the instrumented code
  * turns it on at run time.
@@ -19,7 +19,7 @@ const USED_OPERATORS = `ArithmeticOperator AssignmentOperator BooleanLiteral Con
 const UNUSED_OPERATORS =
   "ArrayDeclaration ArrowFunction BlockStatement ObjectLiteral OptionalChaining Regex StringLiteral".split(" ");
 
-/** The effects that are also dropped from `return ctx.send(…)`. */
+/** A `return` is not dropped, but a returned call of one of these methods is, as in `return ctx.send(…)`. */
 const EFFECTS = new Set(["send", "reply", "persist", "setTimer", "cancelTimer", "ask", "complete", "forward"]);
 
 /** A file with its mutations, and the bodies of its loops, which a mutation can make endless. */
@@ -33,16 +33,16 @@ type Position = { readonly line: number; readonly column: number };
 
 const spanOf = ({ start, end }: t.Node): Span => ({ start: start ?? 0, end: end ?? 0 });
 /** A key for a span of source. Stryker counts lines from 0 and Babel from 1, which is what `firstLine` is for. */
-const placeOf = (file: string, start: Position, end: Position, firstLine: number): string =>
+const spanKey = (file: string, start: Position, end: Position, firstLine: number): string =>
   [file, start.line - firstLine, start.column, end.line - firstLine, end.column].join(":");
 
-/** Stryker's replacements, by place. Its own mutant switching is turned off; see `instrument.ts`. */
+/** Stryker's replacements, by `spanKey`. Stryker only lists them: `instrument.ts` inserts them into the code. */
 async function strykerChanges(files: readonly SourceFile[]): Promise<Map<string, Omit<Change, "switch">[]>> {
   // A logger whose every method does nothing and returns false.
   const silent = new Proxy({}, { get: () => () => false }) as ConstructorParameters<typeof Instrumenter>[0];
   // JavaScript is parsed as TypeScript too, because Stryker's JavaScript parser would load the user's Babel configuration.
   const inputs = files.map(({ text }, index) => ({ name: `${index}.ts`, content: text, mutate: true }));
-  // Excluded mutations are still listed. Stryker only does not insert them into the code.
+  // Excluding every operator stops Stryker from inserting its mutations, but it still lists them.
   const excludedMutations = [...USED_OPERATORS, ...UNUSED_OPERATORS];
   const { mutants } = await new Instrumenter(silent).instrument(inputs, {
     plugins: null,
@@ -52,7 +52,8 @@ async function strykerChanges(files: readonly SourceFile[]): Promise<Map<string,
   const changes = new Map<string, Omit<Change, "switch">[]>();
   for (const { fileName, location, mutatorName, replacement } of mutants) {
     if (!USED_OPERATORS.includes(mutatorName)) continue;
-    const place = placeOf(files[parseInt(fileName)]?.name ?? "", location.start, location.end, 0);
+    // `fileName` is the input's index, as in `3.ts`.
+    const place = spanKey(files[parseInt(fileName)]?.name ?? "", location.start, location.end, 0);
     changes.set(place, [...(changes.get(place) ?? []), { operator: mutatorName, replacement }]);
   }
   return changes;
@@ -65,7 +66,10 @@ function parseProgram(text: string): t.Program {
     .program;
 }
 
-/** The kind of switch that turns a change of Stryker's on at run time. */
+/**
+ * How to turn one of Stryker's changes on at run time. `constant` evaluates a condition and then ignores its value,
+ * `boundary` swaps only the operator, as in `<` to `<=`, and `expression` evaluates the replacement instead.
+ */
 function switchFor(node: t.Node, { operator, replacement }: Omit<Change, "switch">, text: string): Switch {
   if (operator === "ConditionalExpression") return { type: "constant" };
   if (operator !== "EqualityOperator" || !t.isBinaryExpression(node)) return { type: "expression" };
@@ -118,7 +122,7 @@ function customChanges(node: t.Node, parents: readonly t.Node[]): Change[] {
   return [{ operator: "OffByOne", replacement, switch: { type: "expression" } }];
 }
 
-/** Wrapping a link of `a?.b().c()` would change what the `?.` skips. */
+/** Such a call is not mutated: wrapping `a?.b()` in `a?.b().c()` would change what the `?.` skips. */
 const isInOptionalChain = (node: t.Node, parent: t.Node | undefined): boolean =>
   t.isOptionalCallExpression(node) && t.isOptionalMemberExpression(parent) && parent.object === node;
 
@@ -134,7 +138,7 @@ function loopsIn(program: t.Program): MutableFile["loops"] {
   return loops;
 }
 
-/** `protocols` names the protocol and its parts. */
+/** The entry point: each file with its mutations. `protocols` names the protocol and its parts. */
 export async function generateMutations(
   files: readonly SourceFile[],
   protocols: readonly string[],
@@ -158,7 +162,7 @@ export async function generateMutations(
         original: text.slice(span.start, span.end),
       };
 
-      const fromStryker = stryker.get(placeOf(name, start, end, 1)) ?? [];
+      const fromStryker = stryker.get(spanKey(name, start, end, 1)) ?? [];
       const changes = [
         ...customChanges(node, parents),
         ...fromStryker.map((change) => ({ ...change, switch: switchFor(node, change, text) })),

@@ -1,7 +1,9 @@
 /**
- * Runs for bugs that need a particular order of events. An episode is a few phases, each of some message delays or of a
- * timeout or two. Faults start and end, held messages arrive and clients act at the boundaries between phases, so these
- * coincide far more often than they would at independent times. The cluster recovers between episodes.
+ * Plans the timing of generated runs that look for bugs which need a particular order of events.
+ *
+ * An episode is a few phases, each as long as some message delays or as a timeout or two. Faults start and end, held
+ * messages arrive, and clients act at the boundaries between phases. So those events coincide far more often than they
+ * would at independent times. The cluster recovers between episodes.
  *
  * A `phased` run has several episodes. A `tiny` run has one, in which a few operations race for each key of a new cluster.
  *
@@ -24,14 +26,20 @@ import type { RunKind } from "./run-kinds.ts";
 
 export const hasEpisodes = (kind: RunKind): boolean => kind === "phased" || kind === "tiny";
 
-/** Whether the first operations on a key may decide it for good, as in single-decree consensus. A warm-up then hides all races. */
+/**
+ * Whether the first operations on a key may decide it for good, as in single-decree consensus. Operations during a
+ * warm-up would then decide every key before any race could happen.
+ */
 export const decidesOnce = (protocol: AnyProtocol): boolean =>
   protocol.model === "unique" ||
   (operationsOf(protocol).length === 1 && transactionsOf(protocol).length === 0 && !isProgram(protocol.client));
 
 /** A hop is the mean latency of a message, in milliseconds. */
 const HOP = factor("hop", [2, 2, 6]);
-/** In hops. Much shorter races abort each other, and much longer ones do not overlap. */
+/**
+ * The length of a tiny run's race, in hops. In a much shorter one operations abort each other, and in a much longer
+ * one they do not overlap.
+ */
 const RACE = factor("race", [30, 60, 60]);
 const OPERATIONS_PER_KEY = 4;
 /** The share of the phases that last long enough for timeouts to expire. */
@@ -58,27 +66,27 @@ export const hopMs = ({ choose, timescaleMs }: RunContext): number =>
 const raceMs = (context: RunContext): number => context.choose(RACE) * hopMs(context);
 
 /**
- * The boundaries of one episode. In a handover, one set of nodes is unreachable in the first phase, and another
- * next.
+ * The boundaries of one episode. A handover has two phases: one set of nodes is unreachable in the first, and another
+ * set in the second, so one quorum takes over from another.
  */
 function episodeAt(context: RunContext, startMs: number, dice: Dice): Episode {
   const { kind, choose, timescaleMs } = context;
   const short = (): number => hopMs(context) * dice.between(3, 25);
   const long = (): number => timescaleMs * dice.between(0.6, 2);
-  const any = (): number => (dice.chance(choose(LONG_SHARE)) ? long() : short());
+  const shortOrLong = (): number => (dice.chance(choose(LONG_SHARE)) ? long() : short());
   const isHandover = kind === "phased" && dice.chance(choose(HANDOVER_SHARE));
 
   let lengthsMs: number[];
   if (isHandover) lengthsMs = [dice.chance(0.7) ? long() : short(), timescaleMs * dice.between(0.4, 1.2)];
   else if (kind === "tiny") lengthsMs = [raceMs(context), raceMs(context)];
-  else lengthsMs = Array.from({ length: dice.whole(2, 4) }, any);
+  else lengthsMs = Array.from({ length: dice.whole(2, 4) }, shortOrLong);
 
   const boundariesMs = [startMs];
   for (const lengthMs of lengthsMs) boundariesMs.push((boundariesMs.at(-1) as number) + Math.floor(lengthMs));
   return { boundariesMs, isHandover };
 }
 
-/** Fills the window with episodes, and ends it with the last. */
+/** Fills the window with episodes (one in a tiny run), and shortens it to end soon after the last. */
 export function withEpisodes(context: RunContext, { fromMs, untilMs }: FaultWindow, dice: Dice): FaultWindow {
   const episodes: Episode[] = [];
   let endMs = fromMs;
@@ -106,7 +114,7 @@ function burstsOf(context: RunContext, { boundariesMs, isHandover }: Episode, ke
     return [{ atMs: boundariesMs[0] as number, hops: choose(RACE), operations: OPERATIONS_PER_KEY * keys }];
   }
   return boundariesMs.flatMap((boundaryMs, index) => {
-    // Clients write on one side and read on the other, for as long as neither may have noticed.
+    // Right after the switch of quorums, clients write on one side and read on the other, before either side notices.
     if (isHandover && index === 1) return { atMs: boundaryMs, hops: dice.pick([20, 50]), operations: 16 };
     if (!dice.chance(isHandover ? 0.5 : choose(BURST_SHARE))) return [];
     // A burst that starts early has requests in progress when the held messages arrive.

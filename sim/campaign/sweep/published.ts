@@ -1,7 +1,15 @@
 /**
- * Reads a CSV table of published figures, to show beside a sweep's. Comments such as `# title: …`, `# source: …` and
- * `# note: …` describe the table. A column whose heading is a metric's name has figures, with their units. Any other
- * column is a setting, headed by the path that the experiment varies. Each row is compared with the matching cells.
+ * Reads a CSV table of published figures, to show beside a sweep's. For example:
+ *
+ *     # title: Election times
+ *     nodes, election.time
+ *     5,     150ms
+ *
+ * The comments `# title:`, `# source:` and `# note:` describe the table. A column whose heading is a metric's name has
+ * figures, with their units. Any other column is a setting, headed by the path that the experiment varies.
+ *
+ * A `Cell` is a field of the CSV file. A `SweptCell` is one combination of the sweep's settings, with its results. It
+ * is compared with the first row whose settings it has.
  */
 import { metricInfo } from "../../metrics/index.ts";
 import { readCsv, type Cell } from "../../scenario/values/csv.ts";
@@ -48,11 +56,11 @@ export function readPublished(name: string, file: string, text: string): Publish
     comments.flatMap((comment) => new RegExp(`^${key}:\\s*(.*)$`, "is").exec(comment.text)?.[1] ?? []);
 
   const [heading, ...body] = rows;
-  const names = heading?.cells ?? [];
-  const isMetric = names.map((cell) => metricInfo(cell.text) !== undefined);
+  const headings = heading?.cells ?? [];
+  const isMetric = headings.map((cell) => metricInfo(cell.text) !== undefined);
   if (heading === undefined || !isMetric.includes(true)) {
     fail(
-      names[0] ?? { text: "", at: 0 },
+      headings[0] ?? { text: "", at: 0 },
       "the reference table names no metric: use metric names as column headings, or add a line such as `# metric: election.time`",
     );
   }
@@ -62,11 +70,11 @@ export function readPublished(name: string, file: string, text: string): Publish
     title: commentValues("title")[0] ?? name,
     source: commentValues("source")[0] ?? "",
     notes: commentValues("note"),
-    metrics: names.filter((_, at) => isMetric[at]).map((cell) => cell.text),
+    metrics: headings.filter((_, at) => isMetric[at]).map((cell) => cell.text),
     rows: body.map(({ cells }) => {
       const filled = cells
-        .slice(0, names.length)
-        .map((cell, at) => ({ cell, column: names[at]!.text, isFigure: isMetric[at]! }))
+        .slice(0, headings.length)
+        .map((cell, at) => ({ cell, column: headings[at]!.text, isFigure: isMetric[at]! }))
         .filter(({ cell }) => cell.text !== "");
       const settings = filled.filter(({ isFigure }) => !isFigure).map(({ column, cell }) => [column, cell.text]);
       const figures = filled

@@ -1,4 +1,8 @@
-/** A hunt's verdict and remarks. Runs without a failure count as a pass only if they tested something. */
+/**
+ * Derives a hunt's verdict and remarks from the totals of its runs. A hunt runs a scenario with many seeds and random
+ * faults, and a remark is a note or a warning in its report. Runs without a failure count as a pass only if they
+ * tested something.
+ */
 import type { VerdictKind } from "../../check/verdict.ts";
 import { remark, remarkKey, rowOf, type CountedRemark } from "../../explain/remarks/remark.ts";
 import { advisoryGroupOf } from "../hunt/found.ts";
@@ -16,10 +20,19 @@ export type HuntEvidence = Pick<
   "checked" | "invariantGaps" | "operations" | "outages" | "unfinished" | "faults" | "outcomes"
 >;
 
-/** What the runs lack. Each is a reason why the absence of failures means nothing. */
+/**
+ * Why the absence of failures means nothing:
+ *
+ * - `responses`: operations were invoked, but none got a response;
+ * - `work`: the protocol left its work unfinished;
+ * - `outages`: alerts were to be checked against outages, but there was none;
+ * - `invariants`: some invariant could not check what it is about;
+ * - `checks`: runs passed, but nothing was checked in them;
+ * - `faults`: no run had a fault other than `heal`.
+ */
 export type HuntGap = "responses" | "work" | "outages" | "invariants" | "checks" | "faults";
 
-/** Empty if the hunt tested something. For example, it has "faults" if no run had any fault other than `heal`. */
+/** Empty if the hunt tested something. */
 export function huntGaps(evidence: HuntEvidence): HuntGap[] {
   const { checked, invariantGaps, operations, outages, unfinished, faults, outcomes } = evidence;
   const lacks: Record<HuntGap, boolean> = {
@@ -43,8 +56,10 @@ export function huntVerdict(
 }
 
 /**
- * All remarks of a hunt's report. `given` were known before any run. The run of the scenario as written, without
- * added faults, contributes only those that the other runs lack.
+ * All remarks of a hunt's report. `given` are those that were known before any run.
+ *
+ * The scenario is also run once as written, without added faults. That run adds only remarks that are new, and never
+ * one that is reported only if it applies to every run (`needsEveryRun`).
  */
 export function huntRemarks(report: HuntReport, given: readonly CountedRemark[]): CountedRemark[] {
   const isPassing = report.failures.length === 0 && report.outcomes.pass > 0;
@@ -64,7 +79,10 @@ export function huntRemarks(report: HuntReport, given: readonly CountedRemark[])
   return [...remarks, ...writtenOnly.map((written): CountedRemark => ({ ...written, isAsWritten: true }))];
 }
 
-/** An advisory is a failure of an additional run that only qualifies the pass. */
+/**
+ * An advisory is a failure of an additional run: one with a fault that outlasts a timer (`longFault`), or with a reset
+ * of a service. It does not fail the hunt, and becomes a remark.
+ */
 const advisoryRemarks = ({ advisories = [] }: HuntReport): CountedRemark[] =>
   advisories.flatMap((advisory) => {
     const { name, message, longFault: timer, resetService, scenario: file } = advisory;
@@ -83,9 +101,9 @@ function summaryRemarks({
   partlyUnfinished,
   runs,
 }: HuntReport): CountedRemark[] {
-  // That failure's message already names the field.
+  // A failure that is an input error explains itself, so no remark is added.
   if (failures.some(({ inputError }) => inputError !== undefined)) return [];
-  // Without a failure, these gaps are the reason for an unknown verdict.
+  // A failed hunt lists its invariant gaps as remarks. Otherwise they make the verdict unknown, and are shown there.
   if (failures.length > 0) return invariantGaps.map((gap) => remark("invariant.gap", gap, gap));
 
   const isSuspicious = partlyUnfinished !== undefined && partlyUnfinished.runs > SUSPICIOUS_UNFINISHED * runs;

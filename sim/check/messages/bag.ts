@@ -4,12 +4,13 @@
  * and counted.
  *
  * An undelivered message is lost only if the queue was drained. The evidence is a later dequeue that finds the queue
- * empty. If some dequeue got no response, that evidence must come from a session that began afterwards. Many harnesses
- * do not record empty results, and are assumed to have drained the queue.
+ * empty. A dequeue without a response may hide a message until its redelivery, so after one, the evidence must come
+ * from a session that began later. Many test harnesses do not record empty results, and are assumed to have drained
+ * the queue.
  *
- * total-queue assumes that a message is redelivered if its dequeue did not complete. A dequeue that acknowledges the
- * message itself breaks that assumption, and the history marks it with `mayConsume`. Each of those can explain one
- * missing message of its queue.
+ * total-queue assumes that a message is redelivered if its dequeue did not complete. That is false for a dequeue that
+ * also acknowledges its message, which the history marks with `mayConsume`. Each such dequeue with an unknown outcome
+ * can explain one missing message of its queue.
  *
  * "Bag" is the name of this model. An operation's `key` names its queue, and the outcome `info` means no response.
  */
@@ -188,7 +189,7 @@ function firstUnexpected(messages: readonly Message[]): Operation | undefined {
   return strays.sort((a, b) => a.returned - b.returned)[0];
 }
 
-/** The last acknowledged enqueues of a value, as far as they outnumber its deliveries. */
+/** The acknowledged enqueues of a value that have no delivery. With three enqueues and one delivery, the last two. */
 function undelivered({ puts, deliveries }: Message): Operation[] {
   const acknowledged = puts.filter(({ outcome }) => outcome === "ok");
   return acknowledged.slice(Math.min(deliveries.length, acknowledged.length));
@@ -212,16 +213,18 @@ function drainOf(operations: readonly Operation[], sessionStarts: ReadonlyMap<st
   const findsNothing = (dequeue: Operation): boolean => dequeue.outcome === "ok" && !isDelivery(dequeue);
   const lastUnanswered = dequeues.findLast(({ outcome }) => outcome === "info");
 
-  // An empty result that carries a version says that messages may remain, in flight or blocked.
+  // An empty result with a `version` means only that nothing is available now: messages may be in flight or blocked.
   const showsEmpty = (dequeue: Operation): boolean => findsNothing(dequeue) && dequeue.version === undefined;
-  // A consumer without a reply may hold a message until its redelivery. A new session shows that this time has passed.
+  // A dequeue without a response may hold a message until its redelivery. A session that began after that dequeue
+  // is taken to show that the redelivery timeout has passed.
   const isConclusive = ({ client }: Operation): boolean =>
     lastUnanswered === undefined || (sessionStarts.get(client) as number) > lastUnanswered.invoked;
   const last = dequeues.findLast((dequeue) => showsEmpty(dequeue) && isConclusive(dequeue));
 
   const final = dequeues.at(-1);
-  // Only a simulated operation has the id of a trace event. An imported one has -1.
-  // Our own runs record empty results, and end on time whether or not the queue is drained.
+  // The simulator's own runs record empty results, and end on time whether or not the queue is drained, so a drain
+  // is never inferred from their lack. An imported operation has the `invokeEvent` -1, and `isOfDrain` if it came from
+  // an explicit drain.
   const isSimulated = final !== undefined && final.invokeEvent >= 0;
   const omitsEmptyResults = !isSimulated && !dequeues.some(findsNothing);
   const isAssumed = final !== undefined && (isOfDrain(final) || (omitsEmptyResults && final !== lastUnanswered));

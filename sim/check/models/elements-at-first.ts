@@ -1,7 +1,6 @@
 /**
- * Infers a set's unknown initial elements, for `--initial unknown`. `part` is the operations on one set, and `isTimed`
- * says whether real-time order applies across sessions. The result has the candidate sets in `values`, and `isAll` says
- * whether they are exhaustive.
+ * Infers a set's unknown initial elements from the operations on it, for `--initial unknown`. For example, if a read
+ * returns {a} before any `add` of a, the set must have started with a.
  */
 import type { Operation } from "../history.ts";
 import { type Beginnings, valueText } from "./model.ts";
@@ -17,11 +16,14 @@ interface ElementEvidence {
 }
 
 /**
- * The smallest and the largest possible initial set. An element that was seen before any add must be initial. One that
- * was never found absent may be. If nothing is removed, no other candidate needs to be tried.
+ * Returns the smallest and the largest possible initial set, in `values`. An element that was seen before any add
+ * must be initial. One that was never found absent may be.
+ *
+ * `isAll` says that no other candidate needs to be tried, which is so if nothing is removed. `isTimed` says whether
+ * real-time order applies across sessions.
  */
-export function elementsAtFirst(part: readonly Operation[], isTimed: boolean): Beginnings {
-  const elements = evidenceOf(part);
+export function elementsAtFirst(operations: readonly Operation[], isTimed: boolean): Beginnings {
+  const elements = evidenceOf(operations);
   const mustBeInitial = ({ adds, present }: ElementEvidence): boolean =>
     present.some((sighting) => !adds.some((add) => mayPrecede(add, sighting, isTimed)));
   const mayBeInitial = (evidence: ElementEvidence): boolean => mustBeInitial(evidence) || evidence.absent.length === 0;
@@ -34,7 +36,7 @@ export function elementsAtFirst(part: readonly Operation[], isTimed: boolean): B
   };
 }
 
-function evidenceOf(part: readonly Operation[]): ElementEvidence[] {
+function evidenceOf(operations: readonly Operation[]): ElementEvidence[] {
   const elements = new Map<string, ElementEvidence>();
   const evidenceFor = (value: unknown): ElementEvidence => {
     const text = valueText(value);
@@ -43,13 +45,13 @@ function evidenceOf(part: readonly Operation[]): ElementEvidence[] {
     return evidence;
   };
 
-  for (const operation of part) {
+  for (const operation of operations) {
     const { f, input, output, outcome } = operation;
     if (f === "read") continue;
     const evidence = evidenceFor(input);
     if (f === "add") evidence.adds.push(operation);
     if (f === "remove") evidence.isRemoved = true;
-    // An add that changed nothing shows that the element was already present.
+    // A boolean result is evidence. An `add` returns false if the element was present; other operations return true.
     if (outcome === "ok" && typeof output === "boolean") {
       const wasPresent = f === "add" ? !output : output;
       if (wasPresent) evidence.present.push(operation);
@@ -57,10 +59,11 @@ function evidenceOf(part: readonly Operation[]): ElementEvidence[] {
     }
   }
 
-  const reads = part.filter(({ f, outcome }) => f === "read" && outcome === "ok");
+  const reads = operations.filter(({ f, outcome }) => f === "read" && outcome === "ok");
   for (const read of reads) {
     for (const value of (read.output ?? []) as readonly unknown[]) evidenceFor(value).present.push(read);
   }
+  // A second pass, because an element may be named only by a later read.
   for (const read of reads) {
     const seen = new Set(((read.output ?? []) as readonly unknown[]).map(valueText));
     for (const [text, evidence] of elements) if (!seen.has(text)) evidence.absent.push(read);

@@ -1,11 +1,12 @@
 /**
  * Supports transaction histories that start from a non-empty database. The checkers assume that every key starts empty,
- * so the initial values are removed from the reads first. A list keeps its initial value as a prefix, and a register
- * until the first write.
+ * so the initial values are removed from the reads first.
  *
  * For example, if the list k starts as [1, 2], a read of [1, 2, 7] becomes [7]. If the register k starts as 5, a read
- * of 5 becomes null. A `Began` is the initial `value` of the key `part`, or of all other keys if it has no `part`.
- * A `Step` is `[f, key, value]`, where `f` is "r" for a read.
+ * of 5 becomes null.
+ *
+ * A `Began` is one initial `value`. Its `part` is the key, and one without a `part` applies to all other keys. A `Step`
+ * is `[f, key, value]`, where `f` is "r" for a read.
  */
 import type { HistoryEvent } from "../history.ts";
 import { same } from "../models/plain.ts";
@@ -16,7 +17,8 @@ import type { Step, TransactionModel } from "./transaction.ts";
 const NOT_INITIAL = "(not the initial value)";
 
 /**
- * Infers each key's initial value: the first one that was read but never written. It assumes that none is rewritten.
+ * Infers each key's initial value. For a register, it is the first value that was read but never written. For a list,
+ * it is a prefix that was never appended. This assumes that no transaction writes an initial value again.
  */
 export function foundAtFirst(history: readonly HistoryEvent[], model: TransactionModel): Began[] {
   const written = new Map<string, Set<unknown>>();
@@ -28,15 +30,17 @@ export function foundAtFirst(history: readonly HistoryEvent[], model: Transactio
     }
   }
 
-  return [...reads].flatMap(([part, found]) => {
-    const isUnwritten = (item: unknown): boolean => written.get(part)?.has(item) !== true;
+  return [...reads].flatMap(([key, readValues]) => {
+    const isUnwritten = (item: unknown): boolean => written.get(key)?.has(item) !== true;
     const value =
-      model === "list-append" ? prefixOf(found as (readonly unknown[] | null)[], isUnwritten) : found.find(isUnwritten);
-    return value === undefined || value === null ? [] : [{ part, value }];
+      model === "list-append"
+        ? prefixOf(readValues as (readonly unknown[] | null)[], isUnwritten)
+        : readValues.find(isUnwritten);
+    return value === undefined || value === null ? [] : [{ part: key, value }];
   });
 }
 
-/** The leading elements of the shortest list that no transaction appended. Undefined if there are none. */
+/** The shortest list that was read, up to its first appended element. Undefined if that leaves nothing. */
 function prefixOf(
   lists: readonly (readonly unknown[] | null)[],
   isUnwritten: (item: unknown) => boolean,

@@ -1,12 +1,15 @@
 /**
- * Verifies verdicts on read uncommitted from the steps alone. It shares no code with the checker.
+ * Checks the checker: verifies a verdict on read uncommitted from the transactions' reads and writes alone, with no
+ * code in common. The outcome is `verified`, `wrong`, or `open` if there is nothing to verify.
  *
- * An edge says that one transaction's write of a key came before another's. A pass needs a witness order that agrees
- * with every edge. A failure needs a cycle of edges or an impossible read. Transactions are identified by index.
+ * An edge says that one transaction's write of a key came before another's. A pass needs a witness, an order of the
+ * transactions that agrees with every edge. A failure needs a cycle of edges or an impossible read. Transactions are
+ * identified by index.
  *
- * `Steps` indexes the transactions' reads and writes. Its `views` are each transaction's reads of what others wrote,
- * with the writer as `source`, the values as `seen`, and a list exactly as it was read as `whole`. A writer is
- * negative if there is no single one.
+ * `Steps` indexes the reads and writes. `writer(key, value)` is the transaction that wrote a value, and is negative if
+ * there is no single one. `values(transaction, key)` is what a transaction wrote. `views` has each transaction's reads
+ * of what others wrote, with the writer as `source`, the values as `seen`, and a list exactly as it was read as
+ * `whole`.
  */
 import type { Verdict } from "../verdict.ts";
 import type { Verification } from "../verify/verify.ts";
@@ -24,7 +27,7 @@ export function verifyUncommitted(verdict: Verdict, transactions: readonly Trans
   if (verdict.verdict === "pass") return verifyOrder(steps, [...edges.values()].flat(), witness?.[0]?.order ?? []);
 
   const cycle = failure?.cycle;
-  const isShown =
+  const isInHistory =
     cycle === undefined
       ? hasImpossibleRead(steps, failure?.operations.at(-1) ?? -1)
       : cycle.every(({ from, to, key }, at) => {
@@ -33,7 +36,7 @@ export function verifyUncommitted(verdict: Verdict, transactions: readonly Trans
           return edges.get(key)?.some(([earlier, later]) => earlier === from && later === to);
         });
   const what = cycle === undefined ? "an impossible read" : "every edge of the cycle";
-  return isShown
+  return isInHistory
     ? { outcome: "verified", why: `the history contains ${what}` }
     : { outcome: "wrong", why: `the history does not contain ${what}` };
 }
@@ -76,9 +79,11 @@ function overwriteEdges(steps: Steps): Map<string, Edge[]> {
   const edges = new Map<string, Edge[]>();
   for (const [transaction, views] of steps.views.entries()) {
     for (const { key, source, seen } of views) {
-      const isInstalled = isCommitted(steps, source) && steps.values(source, key).at(-1) === seen[0];
+      const isCommittedLastWrite = isCommitted(steps, source) && steps.values(source, key).at(-1) === seen[0];
       if (!edges.has(key)) edges.set(key, []);
-      if (isInstalled && steps.values(transaction, key).length > 0) edges.get(key)?.push([source, transaction]);
+      if (isCommittedLastWrite && steps.values(transaction, key).length > 0) {
+        edges.get(key)?.push([source, transaction]);
+      }
     }
   }
   return edges;
@@ -90,7 +95,7 @@ function appendEdges(steps: Steps): Map<string, Edge[]> {
   for (const [transaction, views] of steps.views.entries()) {
     for (const { key, whole } of views) {
       const list = [...whole];
-      // The reader's own appends are not installed yet.
+      // Drop the reader's own appends at the end of the list, which were not committed when it read them.
       while (list.length > 0 && steps.writer(key, list.at(-1)) === transaction) list.pop();
       if (!reads.has(key)) reads.set(key, []);
       reads.get(key)?.push(list.filter((value) => isCommitted(steps, steps.writer(key, value))));
@@ -99,7 +104,10 @@ function appendEdges(steps: Steps): Map<string, Edge[]> {
   return new Map([...reads].map(([key, lists]) => [key, edgesOfList(steps, key, lists)]));
 }
 
-/** Orders neighbours in the longest read. If all reads agree, its last writer also precedes the appends it lacks. */
+/**
+ * The edges of one list. If the longest read is [a, b], the writer of a precedes the writer of b. If every other read
+ * is a prefix of it, the writer of b also precedes each committed append that it lacks.
+ */
 function edgesOfList(steps: Steps, key: string, lists: readonly unknown[][]): Edge[] {
   const [longest = []] = lists.toSorted((a, b) => b.length - a.length);
   const writers = longest.map((value) => steps.writer(key, value));

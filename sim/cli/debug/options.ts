@@ -1,6 +1,7 @@
 /**
- * The command line of `debug`, checked before anything runs. The tool is what gets the stopped instance: a debugger, the
- * printer of stacks, or by default a command or a shell.
+ * Validates the command line of `debug` before anything runs. `debug` stops a run at `--at`, and hands an instance of a
+ * real program to a *tool*: a debugger (`--gdb`, `--inspect`, `--debugpy`), a printer of stacks (`--stacks`), or by
+ * default the user's command or a shell.
  */
 import { didYouMean, oneOf } from "../../scenario/reading/diagnostics.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -41,16 +42,16 @@ export function debugOptionsOf(args: Args): DebugOptions {
     throw new UsageError(`--${option} applies only to ${oneOf(names)}`);
   }
 
-  const words = args.texts("command");
+  const commandWords = args.texts("command");
   const takesCommand = tool === "command" || tool === "gdb";
-  if (words.length > 0 && !takesCommand) {
-    throw new UsageError(`--${tool} takes no command, but was given '${words[0]}'`);
+  if (commandWords.length > 0 && !takesCommand) {
+    throw new UsageError(`--${tool} takes no command, but was given '${commandWords[0]}'`);
   }
-  if (words[0] === "") throw new UsageError("the command's name is empty");
+  if (commandWords[0] === "") throw new UsageError("the command's name is empty");
 
   return {
     tool,
-    words,
+    words: commandWords,
     moment: momentOf(args.text("at")),
     process: args.whole("process", 1, 2 ** 31 - 1),
     port: args.whole("port", 0, 65_535),
@@ -58,10 +59,13 @@ export function debugOptionsOf(args: Args): DebugOptions {
   };
 }
 
-/** The instances that `--on` selects, by a service's name or an instance's. Without `maySelectSeveral` it is exactly one. */
+/**
+ * The instances that `--on` selects, by a service's name or an instance's. Without `--on`, all that run a real program.
+ * Selecting several is an error unless `maySelectSeveral`.
+ */
 export function instancesOf({ deployment }: Scenario, on: string | undefined, maySelectSeveral: boolean): string[] {
-  const real = realInstances(deployment);
-  if (real.length === 0) {
+  const debuggable = realInstances(deployment);
+  if (debuggable.length === 0) {
     throw new UsageError(
       "this scenario has no real program to debug",
       "`debug` needs a service with `command`, `image` or a server. For other runs, use `splitbrain view`.",
@@ -70,17 +74,17 @@ export function instancesOf({ deployment }: Scenario, on: string | undefined, ma
 
   const service = deployment?.services.find(({ name, instances }) => name === on || instances.includes(on ?? ""));
   if (on !== undefined && service === undefined) {
-    throw new UsageError(`there is no instance '${on}'${didYouMean(on, real)}`, `Use ${oneOf(real)}.`);
+    throw new UsageError(`there is no instance '${on}'${didYouMean(on, debuggable)}`, `Use ${oneOf(debuggable)}.`);
   }
   if (service?.kind === "run") {
     throw new UsageError(
       `${on} runs on the simulated Node.js, which has no processes`,
-      `Start it with \`command\` to debug it, or use ${oneOf(real)}.`,
+      `Start it with \`command\` to debug it, or use ${oneOf(debuggable)}.`,
     );
   }
 
-  const namesOneInstance = on !== undefined && real.includes(on);
-  const selected = namesOneInstance ? [on] : [...(service?.instances ?? real)];
+  const namesOneInstance = on !== undefined && debuggable.includes(on);
+  const selected = namesOneInstance ? [on] : [...(service?.instances ?? debuggable)];
   if (selected.length === 1 || maySelectSeveral) return selected;
 
   const problem = on === undefined ? "--on is missing" : `${on} has ${selected.length} instances`;

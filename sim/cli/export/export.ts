@@ -1,6 +1,11 @@
 /**
- * Exports a run as a page, a site or a link, so that others can open it. The export contains the scenario, which the
- * viewer simulates again, or else the recorded trace. The scenario is run first, so that a broken one is not exported.
+ * Exports a run as a page, a site or a link, so that others can open it. There are two forms:
+ *
+ * - Normally the export contains the scenario, which the viewer simulates again. The scenario is run here first, so
+ *   that a broken one is not exported.
+ * - If a browser cannot reproduce the run, a page or a site contains the recorded trace instead.
+ *
+ * The argument `what` is a scenario or a trace file. A *moment* (`--at`) is where the replay opens.
  */
 import { join } from "node:path";
 import type { CarriedRun } from "../../../viz/model/navigation/carried.ts";
@@ -72,10 +77,10 @@ export async function exportRun(args: Args, terminal: Terminal): Promise<Exporte
     if (loaded.scenario.deployment !== undefined) {
       throw new UsageError("a link cannot run services", "Use --to html or --to site, which include the trace.");
     }
-    const checked = await verifyByRunning(loaded, moment, args, terminal);
-    if (checked === undefined) throw notReproduced(what, headerOf(what));
-    if (checked === "interrupted") return checked;
-    return { to, link: `${base}${linkTo(loaded, checked.run)}`, digest: checked.digest, events: checked.events };
+    const verified = await verifyByRunning(loaded, moment, args, terminal);
+    if (verified === undefined) throw notReproduced(what, headerOf(what));
+    if (verified === "interrupted") return verified;
+    return { to, link: `${base}${linkTo(loaded, verified.run)}`, digest: verified.digest, events: verified.events };
   }
 
   const { folder, file } = exportTarget(to, args);
@@ -84,9 +89,10 @@ export async function exportRun(args: Args, terminal: Terminal): Promise<Exporte
   try {
     const loaded = await runnableSubject(what, args, terminal);
     if (loaded !== undefined && !isAsyncNode(loaded.scenario.protocol)) {
-      const checked = await verifyByRunning(loaded, moment, args, terminal);
-      if (checked === "interrupted") return checked;
-      if (checked !== undefined) return write(to, pathOf(fileName(loaded)), checked);
+      const verified = await verifyByRunning(loaded, moment, args, terminal);
+      if (verified === "interrupted") return verified;
+      if (verified !== undefined) return write(to, pathOf(fileName(loaded)), verified);
+      // `what` is a trace, and its scenario now gives a different run.
       terminal.say(recordedNote(CODE_CHANGED));
     }
 
@@ -103,7 +109,10 @@ export async function exportRun(args: Args, terminal: Terminal): Promise<Exporte
 
 const recordedNote = (reason: string): string => `note: ${reason}. The page shows the recorded run.`;
 
-/** Undefined for a trace that cannot be rerun. One whose nodes are programs is embedded, so its commands do not run. */
+/**
+ * Loads the scenario to simulate. Undefined for a trace that cannot be rerun, which is then exported as it is. That
+ * includes traces of real processes or services, so the `true` below, which allows commands, never runs a trace's.
+ */
 async function runnableSubject(what: string, args: Args, terminal: Terminal): Promise<LoadedScenario | undefined> {
   if (!isTraceFile(what)) return subjectOf(args, true);
   refuseChanges(args);
@@ -131,7 +140,10 @@ function write(
   return trace === undefined ? written : { ...written, hasTrace: true };
 }
 
-/** Runs the scenario, and finds the moment at which the replay opens. Undefined if the run differs from the given trace. */
+/**
+ * Runs the scenario, and finds the moment at which the replay opens. Undefined if `what` is a trace and this run
+ * differs from it.
+ */
 async function verifyByRunning(
   loaded: LoadedScenario,
   moment: Moment | undefined,
@@ -145,13 +157,14 @@ async function verifyByRunning(
   requireWithinBudget(result);
   if (!isRunOf(what, result)) return undefined;
 
-  // The moment as a URL fragment, without its first character.
+  // The moment as a URL fragment, without the leading `#`.
   const address =
     moment === undefined ? "" : addressIn(moment, { name: what, events, durationNs: virtualTimeNs }).slice(1);
   const protocol = loaded.module === undefined ? loaded.scenario.protocolName : undefined;
   return { run: carriedRun(loaded, address), protocol, digest, events };
 }
 
+/** The ranges of the user's source code that the trace's failure stories quote, which the export will disclose. */
 function excerptsIn({ trace }: Recording): Pick<Exported, "excerpts"> {
   const failures = (trace.footer.result as RunResult | null | undefined)?.services?.failures ?? [];
   const excerpts = failures

@@ -15,6 +15,7 @@ import { durationOption, startOf } from "./start.ts";
 const listOption = (args: Args, name: string): string[] =>
   args.texts(name).flatMap((text) => text.split(",").map((item) => item.trim()));
 
+/** Returns the exit code. The log is derived from the run's trace, and printed while the trace is read. */
 export async function printLogs(args: Args, terminal: Terminal): Promise<number> {
   const startMs = startOf(args);
   const sinceNs = durationOption(args, "since") ?? 0;
@@ -24,6 +25,7 @@ export async function printLogs(args: Args, terminal: Terminal): Promise<number>
 
   const count = await withRecording(args, terminal, async (recording) => {
     const { trace } = recording;
+    // Generates trace ids from the run's digest.
     const ids = new Ids(trace.footer.digest);
     const isWanted = filterOf(args, trace, ids);
     const format = args.flag("json")
@@ -37,11 +39,12 @@ export async function printLogs(args: Args, terminal: Terminal): Promise<number>
     };
     const reader = new LogReader(trace.header, level, output);
 
-    // A debug log in text also shows the handlers' calls. If they are not available, `callLog` is the reason.
+    // A debug log in text also shows each call of a protocol's handler. `callLog` is then an object with those calls,
+    // or a string that says why they are not available.
     const showsCalls = level === "debug" && !args.flag("json");
-    const calls = showsCalls ? await import("./logged-calls.ts") : undefined;
-    const callLog = await calls?.loggedCalls(recording, args, sinceNs, untilNs);
-    const sink = typeof callLog === "object" ? calls!.withCalls(reader, callLog, output) : reader;
+    const callsModule = showsCalls ? await import("./logged-calls.ts") : undefined;
+    const callLog = await callsModule?.loggedCalls(recording, args, sinceNs, untilNs);
+    const sink = typeof callLog === "object" ? callsModule!.withCalls(reader, callLog, output) : reader;
 
     const outcome = await print(streamLines(trace, sink, lines));
     if (outcome === "interrupted") return "interrupted";
@@ -60,8 +63,9 @@ export async function printLogs(args: Args, terminal: Terminal): Promise<number>
 /** The filter of `--node` and `--operation`. An operation is given by its number, its name or its trace id. */
 function filterOf(args: Args, { header }: Trace, ids: Ids): (line: LogLine) => boolean {
   const known = [...header.nodes, ...header.clients];
-  const named = listOption(args, "node");
-  const nodes = named.map((node) => (node === "simulator" && !known.includes(node) ? SIMULATOR : node));
+  const requestedNodes = listOption(args, "node");
+  // Faults and violations are logged by the pseudo-node `SIMULATOR`. A real node called "simulator" takes precedence.
+  const nodes = requestedNodes.map((node) => (node === "simulator" && !known.includes(node) ? SIMULATOR : node));
   const unknown = nodes.find((node) => node !== SIMULATOR && !known.includes(node));
   if (unknown !== undefined) {
     throw new UsageError(`this run has no node or client '${unknown}'`, `It has ${listOf(known)}.`);
@@ -103,6 +107,7 @@ function textFormat({ header }: Trace, startMs: number | undefined, paint: Paint
 
     const source = oneLine(node === SIMULATOR ? "-" : node).padEnd(width);
     const label = colours[level](level.toUpperCase().padEnd(5));
+    // Details are aligned with the message: 8 is the level's 5 columns and three spaces.
     const detailLines = (line.details ?? [])
       .map((text) => `\n${" ".repeat(time.length + width + 8)}· ${oneLine(text)}`)
       .join("");
@@ -110,7 +115,7 @@ function textFormat({ header }: Trace, startMs: number | undefined, paint: Paint
   };
 }
 
-/** Waits for a slow reader, and stops when the reader has gone, as `head` does. */
+/** Writes to stdout with backpressure. Stops early if the pipe is closed, as by `| head`. */
 async function print(chunks: Generator<string>): Promise<unknown> {
   const stop = (): void => {
     chunks.return(undefined);

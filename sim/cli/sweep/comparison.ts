@@ -1,7 +1,10 @@
 /**
- * A sweep's one table, of cells and metrics, within the terminal's width. A cell is one combination of the swept
- * settings. The table may have a row for each cell or for each metric, with or without confidence intervals.
- * The first layout that fits is used. If none does, it is the one that takes the fewest lines when folded.
+ * Prints the table that compares the cells of a sweep, within the terminal's width (`columns`). A cell is one
+ * combination of the swept settings, such as `nodes: 5, loss: 1%`. Cells that the user has named have the single
+ * setting `CELL`.
+ *
+ * Up to four layouts are tried: a row for each cell or for each metric, with or without confidence intervals. The first
+ * that fits is used. If none does, each is *folded* (its remaining columns continue below), and the shortest is used.
  */
 import { percentileOf, shownUnitOf } from "../../campaign/sweep/names.ts";
 import { isLowerBound } from "../../campaign/sweep/summary.ts";
@@ -31,12 +34,13 @@ function labelsOf(cells: readonly SweptCell[], room: number): { readonly labels:
   const isTooWide = (value: string): boolean => width(value) > WIDEST_SETTING;
   // If one value of a setting is too wide, all of its values get letters.
   const wideSettings = paths.map(valuesOf).filter((values) => values.some(isTooWide));
-  const long = [...new Set(wideSettings.flat())];
+  const letteredValues = [...new Set(wideSettings.flat())];
 
-  const abbreviated = (value: string): string => (long.includes(value) ? letterOf(long.indexOf(value)) : value);
+  const abbreviated = (value: string): string =>
+    letteredValues.includes(value) ? letterOf(letteredValues.indexOf(value)) : value;
   const labels = [paths, ...cells.map(({ settings }) => Object.values(settings).map(abbreviated))];
   if (alignRows(labels).every((line) => width(line) <= room)) {
-    return { labels, key: long.map((value) => `${abbreviated(value)} = ${value}`) };
+    return { labels, key: letteredValues.map((value) => `${abbreviated(value)} = ${value}`) };
   }
 
   // The settings do not fit side by side, so each cell gets one letter.
@@ -51,13 +55,13 @@ function labelsOf(cells: readonly SweptCell[], room: number): { readonly labels:
 const linesOf = (rows: Rows): string[] => alignRows(rows).map((line) => `  ${line}`);
 
 /** A table that is too wide continues below, with its first `fixed` columns repeated. */
-function folded(rows: Rows, fixed: number, columns: number): string[][] {
+function folded(rows: Rows, fixedColumns: number, terminalWidth: number): string[][] {
   const upTo = (end: number): string[] => linesOf(rows.map((row) => row.slice(0, end)));
-  let end = fixed + 1;
-  while (end < rows[0]!.length && upTo(end + 1).every((line) => width(line) <= columns)) end += 1;
+  let end = fixedColumns + 1;
+  while (end < rows[0]!.length && upTo(end + 1).every((line) => width(line) <= terminalWidth)) end += 1;
 
-  const rest = rows.map((row) => [...row.slice(0, fixed), ...row.slice(end)]);
-  return [upTo(end), ...(end < rows[0]!.length ? folded(rest, fixed, columns) : [])];
+  const rest = rows.map((row) => [...row.slice(0, fixedColumns), ...row.slice(end)]);
+  return [upTo(end), ...(end < rows[0]!.length ? folded(rest, fixedColumns, terminalWidth) : [])];
 }
 
 /** The heading row becomes the first column, without the word that heads a column of cell names. */
@@ -66,8 +70,8 @@ function transposed([heading, ...body]: Rows): Rows {
 }
 
 /**
- * The table's text, or "" without figures. With `listsEqual`, metrics that are equal in every cell are listed below
- * it.
+ * The table's text, or "" if no cell measured any of the metrics in `measure`. With `listsEqual`, a metric that is
+ * equal in every cell is listed below the table instead of in it.
  */
 export function comparison(
   measure: readonly string[],
@@ -78,7 +82,7 @@ export function comparison(
   const measured = measure.filter((metric) => cells.some((cell) => cell.metrics[metric] != null));
   if (measured.length === 0) return "";
 
-  const { metrics, same } = listsEqual ? withoutEqual(measured, cells) : { metrics: measured, same: [] };
+  const { metrics, same: equalLines } = listsEqual ? withoutEqual(measured, cells) : { metrics: measured, same: [] };
   const { labels, key } = labelsOf(cells, columns - 4 - Math.max(...metrics.map((metric) => width(metric))));
   const [paths = [], ...names] = labels;
 
@@ -109,12 +113,12 @@ export function comparison(
     parts
       .map((lines) => lines.map((line, index) => (index < headings ? paint.bold(line) : line)).join("\n"))
       .join("\n\n"),
-    ...same.map((line) => paragraph(line, columns, "  ")),
+    ...equalLines.map((line) => paragraph(line, columns, "  ")),
     paint.dim(paragraph(legendOf(metrics, cells, withIntervals) + omitted, columns, "  ")),
   ].join("\n");
 }
 
-/** The metrics that read the same in every cell leave the table for one line, unless all do. */
+/** Separates the metrics whose text is the same in every cell, and words them as one line. If all are, all stay. */
 function withoutEqual(measured: readonly string[], cells: readonly SweptCell[]): { metrics: string[]; same: string[] } {
   const textsOf = (metric: string): string[] => [...new Set(cells.map((cell) => figureText(metric, cell, true)))];
   const equal = measured.filter((metric) => textsOf(metric).length === 1);
@@ -130,7 +134,10 @@ function showsInterval(summary: SweptCell["metrics"][string] | undefined): boole
   return ci95?.[0] !== ci95?.[1];
 }
 
-/** The mean or the pooled percentile, with its interval, and its number of runs if that is not all. */
+/**
+ * One entry of the table: the mean over the runs or, with `percentiles: pooled`, the percentile of all their samples.
+ * In parentheses follow its interval, and how many runs measured it if not all did.
+ */
 function figureText(metric: string, { metrics, runs }: SweptCell, hasInterval: boolean): string {
   const summary = metrics[metric];
   const unit = shownUnitOf(metric);

@@ -2,6 +2,9 @@
  * Reads files that are lines of words: redis.conf, postgresql.conf, environment files, systemd units, Dockerfiles and
  * shell scripts. The reader does not know which it has, so one line can yield several kinds of entry: a directive
  * (`appendonly yes`), flags (`--save 60 1`) and variables (`NAME=value`).
+ *
+ * A `Text` is both input and output: `text.text` is the source, `text.add` records an entry (of the syntax `line` for
+ * a directive), and `text.embed` reads a value as a nested file.
  */
 import { splitWords } from "./words.ts";
 import type { Text } from "./text.ts";
@@ -13,7 +16,7 @@ export interface Word {
   readonly to: number;
 }
 
-/** A comment, a continued line, the end of a line, or a word with its quotes. */
+/** Matches a comment, a continued line, the end of a line (group 1), or a word with its quotes (group 2). */
 const TOKEN = /(?:#|\/\/|^;).*|\\[ \t]*\n|(\n)|((?:"(?:\\[^]|[^"\\])*"|'[^']*'|\\.|[^\s\\])+)/gm;
 const FLAG = /^--?([a-z][\w.-]+)(?:=([^]*))?$/i;
 const ASSIGNMENT = /^([a-z_][\w.-]*)=([^]*)$/i;
@@ -34,6 +37,7 @@ export function readLines(text: Text): void {
     } else if (word !== undefined) {
       const from = index;
       const bare = word.replace(/(?<=.);$/, "");
+      // `splitWords` removes the quotes.
       words.push({ text: splitWords(bare)?.[0] ?? bare, from, to: from + bare.length });
       // A trailing semicolon becomes a separate word, which ends a value.
       if (bare !== word) words.push({ text: ";", from, to: from });
@@ -74,6 +78,7 @@ function readLine(text: Text, words: readonly Word[]): void {
   const following = inlineValue === undefined ? rest : [withText(first, inlineValue), ...rest];
   const end = inlineValue === undefined ? -1 : following.findIndex((word, at) => at > 0 && ASSIGNMENT.test(word.text));
   const value = valueOf(end === -1 ? following : following.slice(0, end));
+  // Drops the separator of `name = value` and `name : value`.
   text.add("line", name, value.replace(/^[=:] ?/, ""), first.from);
 
   // The inline value may be a command line, as in `command="redis-server --save 60 1"`.
@@ -93,6 +98,7 @@ function valueOf(words: readonly Word[]): string {
 /** Reads flags, variables and URIs. A flag's value is all the words up to the next flag, as in `--save 60 1`. */
 export function readArguments(text: Text, words: readonly Word[]): void {
   for (const [at, word] of words.entries()) {
+    // Counts towards the limit on the work for one file.
     text.file.budget.step();
     const [, variable, value = word.text] = ASSIGNMENT.exec(word.text) ?? [];
     const [, flag, inlineValue] = FLAG.exec(value) ?? [];
@@ -103,6 +109,7 @@ export function readArguments(text: Text, words: readonly Word[]): void {
       while (end < words.length && !/^--?[a-z]/i.test(words[end]!.text)) end += 1;
       const values = words.slice(at + 1, end);
 
+      // A flag without a value, such as `--verbose`, means true. In `--opts="--a=1 --b=2"`, only the inner flags count.
       const isSwitch = values.length === 0 || OPERATOR.test(values[0]!.text);
       const holdsMoreFlags = / --\w/.test(inlineValue ?? "");
       if (!holdsMoreFlags) text.add("flag", flag, inlineValue ?? (isSwitch ? "true" : valueOf(values)), word.from);
@@ -118,7 +125,7 @@ export function readVariable(text: Text, name: string, value: Word, at = value.f
   readValue(text, value);
 }
 
-/** A value may itself be a command, a script or a configuration. */
+/** Reads a value as a nested file if it may be one: it has whitespace, `(` or `{`, or starts with `--`. */
 function readValue(text: Text, { text: value, from, to }: Word): void {
   if (/[\s({]|^--/.test(value)) text.embed(value, from, to);
 }

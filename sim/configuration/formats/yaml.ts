@@ -1,6 +1,9 @@
 /**
  * Reads YAML and JSON. Each scalar becomes an entry named by its path. Manifests and Helm values also embed
  * environments, argument lists and whole configuration files. Those are recognized by their keys, and read too.
+ *
+ * A `Text` is both input and output: `text.add` records an entry, and `text.embed` reads a value as a nested file.
+ * `text.unit` labels the entries that are added next, to tell apart the documents and Compose services of one file.
  */
 import {
   isAlias,
@@ -41,7 +44,7 @@ function likelyCause(source: string): string {
 /** The integers of YAML 1.1 that 1.2 reads otherwise, such as `060` (48), `2_000`, `0b11` and `1:30` (90). */
 const OLD_INTEGER = /^[-+]?(0[0-7_]+|0b[01_]+|0x[\da-fA-F_]+|[1-9][\d_]*(:[0-5]?\d)*)$/;
 
-/** Words such as `yes` and `off` need no change, because a boolean option accepts them anyway. */
+/** Parses unquoted integers again by the rules of YAML 1.1. Its booleans (`yes`, `off`) are accepted anyway. */
 function useYaml11Integers(document: Document): void {
   visit(document, {
     Scalar(place, node) {
@@ -85,9 +88,9 @@ class DocumentWalk {
   }
 
   /** `at` is the offset of the node's key. */
-  visit(given: unknown, path: readonly string[], at: number, depth: number): void {
+  visit(nodeOrAlias: unknown, path: readonly string[], at: number, depth: number): void {
     const text = this.#text;
-    const node = this.#resolve(given);
+    const node = this.#resolve(nodeOrAlias);
     text.file.budget.step();
     // Each Compose service is a separate unit.
     if (path.length === 2 && path[0] === "services") text.unit = path[1]!;
@@ -108,7 +111,10 @@ class DocumentWalk {
     }
   }
 
-  /** Adds a scalar as a variable, a flag or a key, depending on its parent's key. A key's value may be read as a text. */
+  /**
+   * Adds a scalar as a variable (`env: { A: 1 }`), as a flag (`args: { save: 60 }`), or else under its path. In the
+   * last case, a value that looks like a script or a configuration is also read as a nested file.
+   */
   #leaf(node: unknown, path: readonly string[], at: number): void {
     const [key = "", parent = ""] = path.toReversed();
     const value = wordOf(node);
@@ -116,10 +122,10 @@ class DocumentWalk {
     if (ARGUMENTS_KEY.test(parent)) return this.#text.add("flag", key.replace(/^--/, ""), value.text, at);
     this.#text.add("key", path, value.text, at);
 
-    const isText = /\n.|^--/.test(value.text) || ARGUMENTS_KEY.test(key) || CONFIGURATION_KEY.test(key);
+    const mayBeNestedFile = /\n.|^--/.test(value.text) || ARGUMENTS_KEY.test(key) || CONFIGURATION_KEY.test(key);
     // A line of a Procfile is valid YAML.
     const isProcess = path.length === 1 && / --[a-z]/.test(value.text);
-    if ((isText || isProcess) && value.text !== "") this.#text.embed(value.text, value.from, value.to);
+    if ((mayBeNestedFile || isProcess) && value.text !== "") this.#text.embed(value.text, value.from, value.to);
   }
 
   /** A list of scalars is one entry, joined by commas. The items of any other list are visited by position. */
@@ -150,14 +156,17 @@ class DocumentWalk {
   }
 }
 
-/** The settings under a key of a scenario. A list of scalars is one value, joined by commas. */
+/**
+ * Flattens the settings under a key of a scenario: `{ a: { b: [1, 2] } }` becomes the name `a.b` with the text `1,2`.
+ * `prefix` goes before each name, and `resolve` follows an alias.
+ */
 export function flattened(root: unknown, prefix: string, resolve: (node: unknown) => unknown) {
   const entries: { readonly name: string; readonly text: string }[] = [];
-  const visit = (given: unknown, path: readonly string[]): void => {
-    // Aliases can multiply.
+  const visit = (nodeOrAlias: unknown, path: readonly string[]): void => {
+    // Nested aliases can expand a small document exponentially.
     if (entries.length > MOST_ENTRIES) return;
 
-    const node = resolve(given);
+    const node = resolve(nodeOrAlias);
     const add = (text: string) => entries.push({ name: path.join("."), text });
     const isLeaf = path.length > MAX_DEPTH || !(isMap(node) || isSeq(node)) || node.items.length === 0;
     if (isLeaf) add(textOf(node));

@@ -65,7 +65,7 @@ export type StateStep = Moment & { readonly node: string } & (
       }
   );
 
-/** What the instances reported of themselves before the failure. */
+/** The elections and other changes of state that the instances reported before the failure. */
 export interface ReportedCourse {
   readonly leaders: readonly (Election & { readonly position: Position })[];
   readonly steps: readonly StateStep[];
@@ -95,7 +95,7 @@ export interface ClusterAccount {
   readonly omitted?: { readonly leaders: number; readonly states: number };
 }
 
-/** What the test's process knows about a call. */
+/** By operation number, what the test's process knows about a call, such as the instance that it chose (`target`). */
 export type CallFacts = ReadonlyMap<
   number,
   {
@@ -110,8 +110,9 @@ const MAX_STEPS = 10;
 const FEW_CALLS = 5;
 /** A fault may have caused what happens this long after its end. */
 const AFTERMATH_NS = 3_000_000_000;
-/** Up to this many actions, bursts and slow links keep their weight: a shrunk run has few, and needs each of them. */
+/** With at most this many actions, load bursts and slow links, none loses weight: a shrunk run needs each of them. */
 const FEW_ACTIONS = 3;
+/** In characters of JSON. */
 const MAX_VALUE = 200;
 /**
  * How much each kind of step matters. `log` is for important changes of a log, and `repeat` for a fault that recurs
@@ -129,10 +130,10 @@ const WEIGHT = {
   distant: 10,
 };
 
-type Weighed = readonly [step: ClusterStep, weight: number];
+type WeightedStep = readonly [step: ClusterStep, weight: number];
 
 /** A result stores the account, so a long list is kept only as text. */
-const brief = (value: unknown): unknown =>
+const shortenedValue = (value: unknown): unknown =>
   JSON.stringify(value ?? null).length > MAX_VALUE ? formatValue(value) : value;
 
 /** Whether a node was the leader at an event, or had been the leader just before. */
@@ -154,7 +155,7 @@ function callStep(call: RecordedCall, facts: CallFacts, recorder: ClusterRecorde
   return {
     type: "call",
     ...{ event, timeNs, operation, client, f, key, outcome, instances },
-    ...(f !== "call" && { input: brief(input), output: brief(end?.output ?? null) }),
+    ...(f !== "call" && { input: shortenedValue(input), output: shortenedValue(end?.output ?? null) }),
     ...(end !== undefined && outcome !== "ok" && { reason: end.reason }),
     ...(role && { role }),
     ...(refusals.length > 0 && f !== "read" && { refusals }),
@@ -166,10 +167,12 @@ function callStep(call: RecordedCall, facts: CallFacts, recorder: ClusterRecorde
 const isByTest = (name: string): boolean => name === "action" || name === "load";
 
 /**
- * A hunt's run can have dozens of actions, or slow a link in many steps, which would crowd out everything else. The last
- * of each kind stands for the others. `suspect` is the instance that reported the wrong state.
+ * Lowers the weight of repeated faults. A hunt's run can have dozens of actions, or slow a link in many steps, which
+ * would crowd out everything else. Among faults with the same name, nodes and command, all but the last drop to
+ * `WEIGHT.repeat`. The last action or load burst is capped too, less so if it affected `suspect`, the instance that
+ * reported the wrong state.
  */
-function withoutRepeats(faults: readonly Weighed[], suspect: string | undefined): Weighed[] {
+function withoutRepeats(faults: readonly WeightedStep[], suspect: string | undefined): WeightedStep[] {
   const keys = faults.map(([step]) => {
     const mayRepeat = step.type === "fault" && (isByTest(step.name) || step.name === "slow");
     return mayRepeat ? JSON.stringify([step.name, step.data.nodes, step.data["run"]]) : undefined;
@@ -190,9 +193,9 @@ function faultSteps(
   calls: readonly CallStep[],
   firstNs: number,
   atNs: number,
-): Weighed[] {
+): WeightedStep[] {
   const lastNs = Math.max(0, ...calls.map((call) => call.timeNs));
-  return faults.flatMap(({ name, data, from, until }): Weighed[] => {
+  return faults.flatMap(({ name, data, from, until }): WeightedStep[] => {
     const untilNs = until?.timeNs ?? Infinity;
     const isActive = (call: CallStep): boolean => from.timeNs <= call.timeNs && call.timeNs <= untilNs;
     const affectsInstance = (call: CallStep): boolean =>
@@ -201,10 +204,11 @@ function faultSteps(
     // Among at most three faults, none counts as distant.
     const isNear = faults.length <= 3 || untilNs + AFTERMATH_NS >= firstNs;
 
+    // Heaviest first: on an operation's instance, started before the last operation, started after it, long over.
     let weight = WEIGHT.distant;
     if (isDirect) weight = WEIGHT.fault;
     else if (isNear) weight = WEIGHT.fault - (from.timeNs <= lastNs ? 10 : 15);
-    const start: Weighed = [{ type: "fault", ...from, name, data, ...(until && { untilNs }) }, weight];
+    const start: WeightedStep = [{ type: "fault", ...from, name, data, ...(until && { untilNs }) }, weight];
     if (isByTest(name) || hasEffect(name, "shutdown")) return [start];
 
     const endsBeforeFailure = until !== undefined && untilNs !== from.timeNs && untilNs <= atNs;
@@ -214,8 +218,11 @@ function faultSteps(
   });
 }
 
-/** The leader at the first operation weighs most, and then its successors. For a wrong state, the last leaders do. */
-function leaderSteps(elections: readonly Election[], firstNs: number, isOfState: boolean): Weighed[] {
+/**
+ * Weighs the elections. The leader at `firstNs` weighs most, and each successor a little less. If the failure is a
+ * wrong state, the order is also counted from the other end: the last leader weighs most.
+ */
+function leaderSteps(elections: readonly Election[], firstNs: number, isOfState: boolean): WeightedStep[] {
   const current = elections.findLastIndex(({ timeNs }) => timeNs <= firstNs);
   const weightOfEarlier = elections.length <= 3 ? WEIGHT.faultEnd : WEIGHT.distant;
   return elections.map((election, index) => {
@@ -231,7 +238,7 @@ function leadershipSteps(
   { leaders }: ReportedCourse,
   firstNs: number,
   { atNs, isOfState = false }: ClusterFailure,
-): Weighed[] {
+): WeightedStep[] {
   const elections = recorder.elections
     .filter(({ timeNs }) => timeNs <= atNs)
     .map((election) => ({
@@ -240,16 +247,17 @@ function leadershipSteps(
     }));
   const newest = elections.at(-1);
 
-  // A successor's step says more, but it may be known only after the failure. A stale leader's report has its own step.
+  // Only resignations after the last election get a step, because an election already shows that the leader changed.
+  // If instances report their state, a stale leader's resignation is already a `deposition` step.
   const resignations = recorder.resignations
     .filter(({ timeNs }) => timeNs <= atNs && timeNs > (newest?.timeNs ?? 0))
     .filter(({ node }) => node === newest?.node || leaders.length === 0)
-    .map((resignation): Weighed => [{ type: "resignation", ...resignation }, WEIGHT.call]);
+    .map((resignation): WeightedStep => [{ type: "resignation", ...resignation }, WEIGHT.call]);
   return [...resignations, ...leaderSteps(elections, firstNs, isOfState)];
 }
 
 /** Weighs the steps of reported state. For a failure that a client saw, logs and snapshots are only context. */
-function stateSteps(steps: readonly StateStep[], firstNs: number, { isOfState, name }: ClusterFailure): Weighed[] {
+function stateSteps(steps: readonly StateStep[], firstNs: number, { isOfState, name }: ClusterFailure): WeightedStep[] {
   const recent = steps.filter((step) => ("untilNs" in step ? step.untilNs : step.timeNs) + AFTERMATH_NS >= firstNs);
   const firstDivergence = recent.find(({ type }) => type === "divergence");
   return recent.map((step) => {
@@ -274,12 +282,12 @@ function stateStartNs(faults: readonly RecordedFault[], atNs: number): number {
 }
 
 /** The heaviest steps, and every change of leader from `leadersFromNs` on. */
-function chosenSteps(weighed: readonly Weighed[], leadersFromNs: number): ClusterStep[] {
+function chosenSteps(weighed: readonly WeightedStep[], leadersFromNs: number): ClusterStep[] {
   const heaviest = weighed
     .filter(([, weight]) => weight > WEIGHT.distant)
     .sort(([a, weightA], [b, weightB]) => weightB - weightA || b.event - a.event)
     .slice(0, MAX_STEPS);
-  const isLaterLeader = ([{ type, timeNs }]: Weighed): boolean => type === "leader" && timeNs >= leadersFromNs;
+  const isLaterLeader = ([{ type, timeNs }]: WeightedStep): boolean => type === "leader" && timeNs >= leadersFromNs;
   return weighed.flatMap((entry) => (heaviest.includes(entry) || isLaterLeader(entry) ? entry[0] : []));
 }
 
@@ -310,9 +318,10 @@ export function accountOf(
   const faults = [...recorder.faults.values()].filter(({ from }) => from.timeNs <= atNs);
   const firstNs = Math.min(failure.isOfState ? stateStartNs(faults, atNs) : atNs, ...calls.map(({ timeNs }) => timeNs));
   const states = reported.steps.map((step) => afterElection(step, recorder.elections));
+  // Without suspects, the context is all that the account can show of the operations, so it weighs more.
   const contextWeight = WEIGHT.call + (suspects.size === 0 ? 12 : 0);
-  const weighed: Weighed[] = [
-    ...calls.map((step): Weighed => [step, step.isSuspect ? WEIGHT.suspect : contextWeight]),
+  const weighed: WeightedStep[] = [
+    ...calls.map((step): WeightedStep => [step, step.isSuspect ? WEIGHT.suspect : contextWeight]),
     ...withoutRepeats(faultSteps(faults, calls, firstNs, atNs), failure.node),
     ...leadershipSteps(recorder, reported, firstNs, { ...failure, atNs }),
     ...stateSteps(states, firstNs, failure),
@@ -320,6 +329,7 @@ export function accountOf(
 
   // If instances report their state, there are many more leaders, so only their weights select them.
   const leadersFromNs = reported.leaders.length === 0 ? firstNs : Infinity;
+  // `withEvidence` adds the messages and file losses that explain the values read and written.
   const steps = withEvidence(chosenSteps(weighed, leadersFromNs), recorder, atNs);
 
   const countOmitted = (matches: (step: ClusterStep) => boolean): number =>

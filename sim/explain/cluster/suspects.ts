@@ -13,7 +13,7 @@ export interface ClusterFailure {
   /** The expectation that failed. */
   readonly name: string;
   readonly atNs: number;
-  /** It is in the state that instances reported, and no client may have seen it. */
+  /** The failure is in the state that the server instances reported, so no client need have seen it. */
   readonly isOfState?: boolean;
   /** The instance that reported it. */
   readonly node?: string | undefined;
@@ -26,7 +26,7 @@ export interface ClusterFailure {
   readonly operation?: number | undefined;
 }
 
-/** With each call, the word of the assertion's message that it sent, if that is why it is suspect. */
+/** The suspect calls. A call's value is the identifier from the assertion's message that it sent, if any. */
 export type Suspects = ReadonlyMap<RecordedCall, string | undefined>;
 
 /** A word that more calls than this sent identifies none of them. */
@@ -37,11 +37,14 @@ const MAX_WRITERS = 2;
 /** Escapes a text for a regular expression. */
 const escaped = (text: string): string => text.replace(/[^\w\s]/g, (sign) => (sign < "\x80" ? `\\${sign}` : sign));
 
-/** `order-7`, `1/12` and `1001`. A smaller number may be a count, so it needs the word before it, as in `order 7`. */
+/**
+ * The words of a message that may identify a request: those with a digit, such as `order-7`, `1/12` and `1001`. A
+ * number of one or two digits may be a count, so it is joined to the word before it, as in `order 7`.
+ */
 function identifiersIn(message: string): string[] {
   const words = message.slice(0, 2_000).match(/[\p{L}\d]+(?:[-_./:@][\p{L}\d]+)*/gu) ?? [];
-  const named = words.map((word, index) => (/^\d\d?$/.test(word) ? `${words[index - 1] ?? "#"} ${word}` : word));
-  return [...new Set(named.filter((word) => /\d/.test(word)))];
+  const qualified = words.map((word, index) => (/^\d\d?$/.test(word) ? `${words[index - 1] ?? "#"} ${word}` : word));
+  return [...new Set(qualified.filter((word) => /\d/.test(word)))];
 }
 
 /** The calls that sent an identifier that is in the message, each with that identifier. */
@@ -56,7 +59,10 @@ function mentioned(calls: readonly RecordedCall[], message: string): [RecordedCa
 
 const valuesOf = ({ end }: RecordedCall): unknown[] => [end?.output].flat();
 
-/** One final read for each distinct result, after the writes whose values only some of those reads returned. */
+/**
+ * The suspects when final reads disagree: one read for each distinct result, preceded by the writes of the values that
+ * only some of them returned. For [1, 2] and [1], that is the write of 2 and both reads.
+ */
 function divergence(calls: readonly RecordedCall[], finalReads: readonly RecordedCall[]): RecordedCall[] {
   const reads = [...new Map(finalReads.map((read) => [JSON.stringify(read.end?.output), read])).values()];
   const writers = reads.flatMap((read) => {
@@ -66,7 +72,7 @@ function divergence(calls: readonly RecordedCall[], finalReads: readonly Recorde
   return [...writers, ...reads];
 }
 
-/** The operation with the wrong result: the one that a checker points to, or the rarest of the final reads. */
+/** The operation with the wrong result: the one that a checker points to, or a final read with the rarest result. */
 export function culpritOf(
   calls: readonly RecordedCall[],
   { name, event, key }: ClusterFailure,
@@ -88,18 +94,18 @@ export function suspectsOf(calls: readonly RecordedCall[], failure: ClusterFailu
   const onKey = calls.filter((call) => call.key === key);
   const isPointedAt = ({ start, end }: RecordedCall): boolean =>
     name !== "converged" && event !== undefined && (start.event === event || end?.event === event);
-  const named = calls.filter(
+  const namedByFailure = calls.filter(
     (call) => call.operation === operation || invocations.includes(call.start.event) || isPointedAt(call),
   );
 
-  // A stale read's counterexample lacks the write that it returned.
+  // A stale read's counterexample does not include the write whose value the read returned, so it is added.
   const lastWriterOf = (value: unknown): RecordedCall[] =>
     onKey.filter(({ input }) => input !== null && input === value).slice(-1);
-  const sources = named.flatMap(({ f, end }) => (f === "read" ? lastWriterOf(end?.output) : []));
-  const others = name === "converged" ? divergence(onKey, finalReadsOf(calls, key)) : sources;
+  const writesRead = namedByFailure.flatMap(({ f, end }) => (f === "read" ? lastWriterOf(end?.output) : []));
+  const others = name === "converged" ? divergence(onKey, finalReadsOf(calls, key)) : writesRead;
 
-  // A mention comes last, so that it is kept for a call that is also suspect for another reason.
-  const withoutMention = [...named, ...others].map((call) => [call, undefined] as const);
+  // In the map, the later entry wins. Mentions come last, so a call that is suspect for both reasons keeps its mention.
+  const withoutMention = [...namedByFailure, ...others].map((call) => [call, undefined] as const);
   return new Map([...withoutMention, ...mentioned(calls, message)]);
 }
 

@@ -1,9 +1,11 @@
 /**
- * The steps and lanes of a service's failure in words. A lane is one request or job, named by a letter. An exchange is
- * a request to a server, with its reply.
+ * Words the steps of a failure of services, for its report.
+ *
+ * A *lane* is one request or background job, named by a letter. An *exchange* is a step in which it sends a request to
+ * a server and gets a reply. Its *fate* is what went wrong with that, if anything.
  *
  * A step's `frames` are `file:line` in the user's code, the innermost first. The first `helpers` of them are in shared
- * helper functions, and the next one is the step's site.
+ * helper functions, and the next one is the step's *site*.
  */
 import { describeLostFiles } from "../disks.ts";
 import { describeFault } from "../fault.ts";
@@ -39,6 +41,7 @@ export function replyText(reply: Reply): string {
 
   const cell = (value: string | null, column: number): string => {
     const name = columns[column];
+    // `?column?` is PostgreSQL's name for an unnamed column.
     const isUnnamed = name === undefined || name === "?column?";
     return `${isUnnamed ? "" : `${name} = `}${value ?? "NULL"}`;
   };
@@ -85,6 +88,7 @@ function faultText(step: DataStep & { type: "fault" }): string {
   const { name, nodes, data, timeNs, untilNs = timeNs, losesData, lostFiles } = step;
   const length = untilNs > timeNs && losesData === undefined ? ` for ${roughly(untilNs - timeNs)}` : "";
 
+  // `lostFiles` is undefined if it is not known which files were affected, and empty if none was.
   let loss = losesData === true ? ", and loses its memory" : "";
   if (losesData === true && lostFiles?.length !== 0) {
     loss += ` and ${lostFiles === undefined ? "all that it has not synced" : describeLostFiles(lostFiles)}`;
@@ -113,7 +117,10 @@ function stuckText({ node, timeNs, sinceNs, threads, call }: DataStep & { type: 
   return `${subject} of ${node} ${threads.count === 1 ? "waits" : "wait"}${where}`;
 }
 
-/** What was done, and what came of it. `withServer` names the receiver of a statement or command too. */
+/**
+ * A step as two texts: what was done, and what came of it. An HTTP, gRPC or TCP exchange always names its server, and a
+ * statement or command does with `withServer`. A long reply is shortened with regard to the replies of `others`.
+ */
 export function stepParts(
   step: DataStep,
   withServer = false,
@@ -134,7 +141,7 @@ export function stepParts(
 
   // The step is an exchange.
   const { protocol, server, text, reply, servedAt } = step;
-  const isNamed = /^(http|grpc|tcp)$/.test(protocol) || (withServer && protocol !== "file");
+  const namesServer = /^(http|grpc|tcp)$/.test(protocol) || (withServer && protocol !== "file");
   const remarks = [
     step.idempotencyKey !== undefined && `Idempotency-Key ${step.idempotencyKey}`,
     fateText(step),
@@ -148,7 +155,7 @@ export function stepParts(
   const replies = others.flatMap((other) => (other.type === "exchange" && other.reply ? replyText(other.reply) : []));
   const result = reply === undefined ? "" : shortenAmong(replyText(reply), replies, 70);
   const outcome = `${result && `→ ${result}`} ${remarks && `(${remarks})`}`.trim();
-  return [isNamed ? `${server}: ${text}` : text, outcome];
+  return [namesServer ? `${server}: ${text}` : text, outcome];
 }
 
 /** The write that a read saw. One that is among `shown` is named by its lane. Empty if none is known. */
@@ -165,7 +172,7 @@ export function seenText(step: DataStep, shown: readonly DataStep[]): string {
 export const withSeen = (text: string, step: DataStep, shown: readonly DataStep[]): string =>
   [text, seenText(step, shown)].filter(Boolean).join("; ");
 
-/** What precedes a step that the assertion saw. Empty for any other. */
+/** The prefix "the test reads", for a read that the test's assertion used, which has no lane. Otherwise empty. */
 export function readerOf(step: DataStep): string {
   if (step.type !== "exchange" || step.lane !== undefined) return "";
   return step.isIndirect === true ? `for the test, ${step.client} reads ` : "the test reads ";
@@ -176,7 +183,10 @@ export const siteOf = ({ frames, helpers = 0 }: DataStep): string | undefined =>
 
 const fileOf = (frame: string | undefined): string | undefined => frame?.replace(/:\d+$/, "");
 
-/** The site and a neighbour. Behind a shared helper, the site is often a small wrapper, so its caller in that file follows. */
+/**
+ * The frames to show. Without helpers, the site and its caller. With helpers, the outermost helper and the site. That
+ * site is often a small wrapper, so its caller follows if it is in the same file.
+ */
 function briefFrames(frames: readonly string[], helpers: number): readonly string[] {
   const hasCaller = helpers > 0 && fileOf(frames[helpers + 1]) === fileOf(frames[helpers]);
   const start = Math.max(0, helpers - 1);

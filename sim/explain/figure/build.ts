@@ -19,10 +19,12 @@ import { groupsBy, sideLabel, sidesIn } from "./groups.ts";
 const MOST_ROWS = 3;
 /** The maximum number of operations that are kept for one mark. Beyond that, they are sampled. */
 const MOST_KEPT = 5_000;
+/** The number of time buckets in the grid that `sampled` uses. */
 const SAMPLED_PERIODS = 400;
 /** Fewer latencies have no meaningful median. */
 const MIN_FOR_MEDIAN = 5;
 
+/** `result` adds the run's metrics and outages, and `summary` its verdict and headline. */
 export function buildFigure(
   { scenario, protocol, seed, nodes, roles }: TraceHeader,
   facts: FigureFacts,
@@ -34,8 +36,9 @@ export function buildFigure(
 
   const byId = new Map(facts.operations.map((operation) => [operation.id, operation]));
   const operations = facts.operations.map((operation): FigureOperation => {
-    const related = byId.get(operation.discarded?.winner ?? operation.stale?.missed ?? -1);
-    return { ...operation, mark: markOf(operation), row: rowOf(operation), related };
+    // The write that won the conflict, or that a stale read missed.
+    const relatedWrite = byId.get(operation.discarded?.winner ?? operation.stale?.missed ?? -1);
+    return { ...operation, mark: markOf(operation), row: rowOf(operation), related: relatedWrite };
   });
 
   const counts = countsOf(operations);
@@ -67,12 +70,16 @@ export function buildFigure(
       .toSorted((a, b) => lengthOf(b) - lengthOf(a)),
     impact: result.impact,
     unsampled: facts.isOutline ? [] : operations,
+    // The range of the logarithmic latency axis, as powers of ten of nanoseconds.
     decades: [lowestPower, Math.ceil(latencyPowers.reduce((a, b) => Math.max(a, b), lowestPower + 1))],
     values: valuesOf(facts, operations),
   };
 }
 
-/** The figure with only what was in progress during a range. Undefined if it lacks the operations to count that. */
+/**
+ * The figure with only what was in progress during a range. Undefined if its counts would be wrong: the figure is an
+ * outline, or some lost writes are not among its operations.
+ */
 export function excerptOf(figure: RunFigure, range: Period): RunFigure | undefined {
   const { work, values, unsampled, outages } = figure;
   if (figure.isOutline || figure.lostWrites > figure.counts.lost) return undefined;
@@ -102,7 +109,7 @@ function hasFinding(summary: FigureSummary): boolean {
 
 /** When the replicas caught up, if that was later than the end of the last fault. */
 function caughtUpAt({ impact }: FigureResult, { work }: FigureFacts, lostWrites: number): number | undefined {
-  // Beside lost writes or late work, "caught up" would read as reassurance.
+  // If writes were lost, or the run has background `work` that may be late, "caught up" would wrongly reassure.
   if (lostWrites > 0 || work !== undefined) return undefined;
 
   const lastGroup = impact?.groups.at(-1);
@@ -149,8 +156,9 @@ function rowsByName(names: readonly string[]): Rows {
 }
 
 /**
- * A row for each side of the longest partition: without a leader, an operation's outcome depends on the side that it
- * was sent to. Undefined if the run has a leader, a side got no operation, or an operation went to no side.
+ * A row for each side of the longest partition. In a leaderless protocol, an operation's outcome depends on the side
+ * that it was first sent to. Undefined if the run has a leader, a side got no operation, or an operation went to no
+ * side.
  */
 function rowsBySide(facts: FigureFacts): Rows | undefined {
   const { spans, operations } = facts;

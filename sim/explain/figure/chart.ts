@@ -2,7 +2,8 @@
  * The chart above the latencies. For a run with items of work, it shows how long each item waited. Otherwise it shows
  * the values that the reads of one key returned, with a line for what had been written.
  *
- * An item of work is a job or the like. `Frame` maps times to x, and `canvas.y` is where the next drawing starts.
+ * An item of work is something that the protocol processes in the background, such as a job. `Frame` maps times to x,
+ * and `canvas.y` is where the next drawing starts. A `Look` is a mark's SVG path and colours. Lengths are in pixels.
  */
 import { formatInstant } from "../../text/times.ts";
 import { formatCount } from "../../text/units.ts";
@@ -12,13 +13,13 @@ import type { KeyValues, RunFigure } from "./model.ts";
 import { drawGridLine, drawLegend, drawMarks, drawRowName, durationTick, LOOKS, type Point } from "./rows.ts";
 import { lateEndsOf } from "./work.ts";
 
-/** The marks of reads, by the side of the partition that answered them. */
-const SIDES: readonly Look[] = [
+/** How reads are drawn, by the side of the partition that served them: a dot, a square and a triangle. */
+const SIDE_LOOKS: readonly Look[] = [
   { shape: "h.01", stroke: "term-1", width: 5 },
   { shape: "m-2-2h4v4h-4z", fill: "fault" },
   { shape: "m-3 2h6l-3-5z", fill: "term-2" },
 ];
-/** With more, the times at which late work was done are not marked. */
+/** A recovery is a time at which a backlog of late work cleared. With more than this many, none is marked. */
 const MOST_RECOVERIES = 4;
 const LINE: Look = { shape: "m-4 0h8", stroke: "ink-2" };
 
@@ -61,7 +62,7 @@ function drawRecoveries(canvas: Canvas, frame: Frame, timesNs: number[], points:
 function drawScale(
   canvas: Canvas,
   frame: Frame,
-  name: string[],
+  axisName: string[],
   values: number[],
   bottom: number,
   tickText = formatCount,
@@ -71,13 +72,14 @@ function drawScale(
   const plotHeight = Math.max(10, bottom - canvas.y - 16);
   const yOf = (value: number): number => Math.round(bottom - 8 - (plotHeight * (value - low)) / (high - low || 1));
 
-  // Grid lines are at least 15 pixels apart. Adding 0 to a tick turns -0 into 0.
+  // Grid lines are at least 15 pixels apart. For huge values, a step of 1 would not advance `tick`, so the step is at
+  // least 10^-12 of the maximum. Adding 0 to a tick turns -0 into 0.
   const step = roundStep(Math.max(1, Math.abs(high) / 1e12, ((high - low) * 15) / plotHeight));
   for (let tick = Math.ceil(low / step) * step; tick <= high; tick += step) {
     drawGridLine(canvas, frame, tickText(tick + 0), yOf(tick));
   }
 
-  drawRowName(canvas, frame, name, (canvas.y + bottom) / 2);
+  drawRowName(canvas, frame, axisName, (canvas.y + bottom) / 2);
   canvas.y = bottom;
   return yOf;
 }
@@ -85,7 +87,7 @@ function drawScale(
 /** Draws the reads of one key, what had been written, and when the replicas caught up. */
 function drawValues(canvas: Canvas, frame: Frame, values: KeyValues, caughtUpNs: number | undefined, bottom: number) {
   const { key, unit, sides, written } = values;
-  const sideLooks = sides.length > 1 ? SIDES : [];
+  const sideLooks = sides.length > 1 ? SIDE_LOOKS : [];
   const legend = sides.map(({ label }, index): [Look, string] => [
     sideLooks[index] ?? LOOKS.served,
     `${key} read ${label}`,
@@ -108,6 +110,7 @@ function drawValues(canvas: Canvas, frame: Frame, values: KeyValues, caughtUpNs:
   const points = reads.map((side) =>
     side.map((read) => ({ x: frame.x(read.sentNs), y: yOf(read.value!), operation: read })),
   );
+  // At most 600 marks are drawn for each side.
   points.forEach((side, index) => drawMarks(canvas, side, 600, sideLooks[index]));
 
   if (caughtUpNs !== undefined && frame.shows(caughtUpNs)) {

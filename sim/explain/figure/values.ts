@@ -1,4 +1,8 @@
-/** What the reads of one key returned on each side of a partition, beside what had been written. */
+/**
+ * The data for a figure's chart of values: what the reads of one key returned on each side of a partition, beside what
+ * had been written. An operation is `stale` if it is a stale read, and `discarded` if it is a write that lost a
+ * conflict.
+ */
 import { groupsBy, sideLabel, sidesIn } from "./groups.ts";
 import type { FigureFacts, FigureOperation, KeyValues } from "./model.ts";
 
@@ -27,6 +31,7 @@ export function valuesOf(
     }))
     .filter((side) => side.reads.length > 0);
 
+  // The line of written values: a counter's running total, or a register's last write. A collection has none.
   const updates = withValue.filter(({ name }) => name !== "read").sort((a, b) => a.endNs - b.endNs);
   const isCounter = facts.model === "counter";
   const isSize = reads.some((read) => read.isSize);
@@ -44,10 +49,11 @@ export function valuesOf(
   };
 }
 
-/** The number that a successful operation read, wrote or added. A collection has its size. */
+/** The number to plot for a successful operation: what it read, wrote or added. For a read of a list, its length. */
 export function plottedValue(f: string, input: unknown, output: unknown): Pick<FigureOperation, "value" | "isSize"> {
   if (f === "read" && Array.isArray(output)) return { value: output.length, isSize: true };
 
+  // An increment or a decrement without an argument is by 1. The input of `cas` is `[expected, new]`.
   const amount = Number(input ?? 1);
   const value = {
     read: output,

@@ -1,10 +1,13 @@
 /**
- * How reports word a list of remarks: the most serious in the verdict line, and the others below it. With `hasKeys`,
- * the text of a harm also says what to add to `expect`.
+ * Words a report's remarks: the most serious in the verdict line, as in "PASS, but …", and the others below it.
  *
  * A remark qualifies a verdict. Three severities appear in the verdict line: `unmet` (an expectation that a hunt does
  * not enforce), `harm` (such as lost writes that nothing checks), and `reservation` (a limit on what a pass means).
- * "As written" is a hunt's one run of the scenario without random faults.
+ * `warning` and `note` go below it.
+ *
+ * `rowOf` looks up the properties of a remark's kind. `runs` is how many of a hunt's runs had the remark, and `seed`
+ * the first of them. "As written" is a hunt's one run of the scenario without random faults. With `hasKeys`, the text
+ * of a harm also says which key to add to `expect`.
  */
 import { uncheckedText } from "../unchecked.ts";
 import { countOf, formatCount } from "../../text/units.ts";
@@ -30,6 +33,7 @@ const harmsText = (harms: readonly CountedRemark[], hasKeys = true): string =>
 export function remarkText(remark: CountedRemark, hasKeys = true): string {
   const { severity, text, runs, seed, isAsWritten } = remark;
   if (severity === "harm") return harmsText([remark], hasKeys);
+  // Such a remark is reported only if every run had it, so a count would add nothing.
   if (severity === "reservation" && rowOf(remark).needsEveryRun) return text;
   if (runs === undefined) return isAsWritten ? `in the scenario as written, ${text}` : text;
   return `in ${countOf(runs, "run")} (${runs === 1 ? "" : "first with "}seed ${seed}), ${text}`;
@@ -80,7 +84,7 @@ export const linesBesides = (
     hasKeys,
   );
 
-/** The most serious lines, and a count of the rest. `flag` prints them all. */
+/** The first few lines, and a count of the rest. `flag` is the command-line option that prints them all. */
 export function shortened(lines: readonly RemarkLine[], flag = "--json"): readonly RemarkLine[] {
   const rest = lines.length - MOST_REMARKS;
   if (rest <= 0) return lines;

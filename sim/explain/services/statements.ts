@@ -1,6 +1,7 @@
 /**
- * The statements and commands that servers received, in the order in which they executed them, each with its reply.
- * A request's row is added when it arrives. A prompt reply shares that row, and a later one gets a separate row.
+ * Lists the statements and commands that servers such as PostgreSQL and Redis received, in the order in which they
+ * executed them, each with its reply. A request's row is added when it arrives. An immediate reply shares that row, and
+ * one that had to wait gets a separate row.
  *
  * `Traffic` decodes the trace's segments. A conversation is one connection, and a transmission is the decoded content
  * of one segment, with the operations that it `started` or `answered`. After each event, `traffic.sent` has what was
@@ -21,7 +22,10 @@ import { Traffic } from "./traffic.ts";
 interface Statement {
   readonly timeNs: number;
   readonly event: number;
-  /** `reply`: one that came too late to share its request's row. `event`: one of the server's own. */
+  /**
+   * `reply`: a reply too late to share its request's row. `event`: something that the server did, such as a lock
+   * wait.
+   */
   readonly type: "request" | "reply" | "event";
   readonly server: string;
   readonly client: string | undefined;
@@ -46,7 +50,7 @@ export interface StatementRow extends Statement {
 /** A row, with what has been learned about it since it was added. */
 interface Entry {
   readonly row: Statement;
-  /** Whether a client's operation caused it, and not a poll or the test's `check`. */
+  /** Whether a client's operation caused it, rather than background polling or the test's `check`. */
   readonly isOfOperation: boolean;
   hasCommitted?: boolean;
   hasWaited?: boolean;
@@ -57,7 +61,7 @@ interface Entry {
 
 /** A reply that takes longer is shown with its delay. */
 const LATE_NS = 100_000_000;
-/** A reply within this time has at most waited for a healthy disk. */
+/** A reply within this time counts as immediate: it has waited for no more than a sync on a healthy disk. */
 const SYNC_NS = 20_000_000;
 const SHOWN_EVENTS = /^(postgres\.(lock\.wait|commit|execute)|redis\.failover)$/;
 
@@ -93,8 +97,9 @@ export class Statements implements TraceSink {
   /** By server and PostgreSQL process. */
   readonly #connections = new Map<string, Conversation<number>>();
   /**
-   * The nodes that run real programs. After a sleep, their events no longer say which operation they serve. Nor do
-   * those of a connection that the test's calls share.
+   * The nodes that run real programs. Their events lose the id of the operation that they serve after a sleep, and so
+   * do those of a connection that the test's calls share. So any request of such a node or of the test is attributed
+   * to an operation while one is in progress (`#openCalls`).
    */
   readonly #programs = new Set<string>();
   #openCalls = 0;
@@ -137,7 +142,10 @@ export class Statements implements TraceSink {
     if (text) this.#add(event, { type: "event", server, client, process, statement, ...wait, between: server, text });
   }
 
-  /** The last `count` before a time, with their outcomes in `text`. Polling is left out if there is anything else. */
+  /**
+   * The last `count` rows up to a time, with their outcomes in `text`, and the total number of rows until then. Polling
+   * is left out unless there is nothing else.
+   */
   before(timeNs: number, count: number): { readonly rows: StatementRow[]; readonly total: number } {
     const earlier = this.#entries.filter(({ row }) => row.timeNs <= timeNs);
     const caused = earlier.filter(({ isOfOperation }) => isOfOperation);
@@ -159,6 +167,7 @@ export class Statements implements TraceSink {
     return entry;
   }
 
+  /** The client and server of a transmission's connection, and the label of its direction. */
   #endsOf({ conversation, isRequest }: Transmission<number>) {
     const [client, server] = [conversation.client, conversation.server].map((endpoint) =>
       endpointName(endpoint, this.#names),
@@ -180,6 +189,7 @@ export class Statements implements TraceSink {
     const add = (text: string): Entry => this.#add(delivery, { type: "request", ...ends, statement: text, text });
 
     for (const entry of this.#replies.get(transmission) ?? []) entry.delayNs ??= delivery.time - entry.row.timeNs;
+    // On an unordered connection each request gets a row. On an ordered one, the whole segment gets one.
     if (!isOrdered(conversation)) {
       for (const operation of started.filter(({ isSetup }) => isSetup !== true)) {
         this.#requests.set(operation, add(operation.text));
@@ -194,9 +204,9 @@ export class Statements implements TraceSink {
     const { conversation, answered } = transmission;
     const ends = this.#endsOf(transmission);
     if (ends.process !== undefined) this.#connections.set(`${sent.node}:${ends.process}`, conversation);
-    const answer = (request: Entry | undefined, text: string, isError: boolean): Entry[] => {
+    const attachReply = (request: Entry | undefined, text: string, isError: boolean): Entry[] => {
       if (request === undefined) return [];
-      // An immediate reply shares the row of its request, and so does any that may have overtaken another.
+      // An immediate reply shares its request's row. On an unordered connection every first reply does.
       const isShared = (isImmediate(request, sent) || !isOrdered(conversation)) && request.row.reply === undefined;
       const entry = isShared ? request : this.#add(sent, { type: "reply", ...ends, statement: "", text: "" });
       entry.row.reply = text;
@@ -208,14 +218,14 @@ export class Statements implements TraceSink {
     const entries =
       words === undefined
         ? answered.flatMap((operation) =>
-            answer(this.#requests.get(operation), describeReply(operation), operation.reply?.type === "error"),
+            attachReply(this.#requests.get(operation), describeReply(operation), operation.reply?.type === "error"),
           )
-        : answer(this.#lastRequests.get(conversation), words.text, words.isError);
+        : attachReply(this.#lastRequests.get(conversation), words.text, words.isError);
     this.#replies.set(transmission, entries);
   }
 }
 
-/** The replay lists HTTP and unknown protocols in rows of their own. */
+/** Whether this file lists the transmission. The replay has separate rows for HTTP, TLS and unknown protocols. */
 export const isListed = ({ conversation }: Transmission<number>): boolean =>
   !["http", "plain", "tls"].includes(conversation.protocol);
 

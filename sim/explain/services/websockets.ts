@@ -1,10 +1,10 @@
 /**
- * A run's WebSocket messages in the order of sending, for the report of a failure. It keeps the first rows and the
- * last, and from between them only a few crashes and lost messages.
+ * Lists a run's WebSocket messages in the order of sending, for the report of a failure. It keeps the first 12 rows and
+ * the last 28, and from between them only a few crashes and lost messages.
  *
- * `Traffic` decodes the trace's segments. A conversation is one connection, and a transmission is the decoded content
- * of one segment. After each event, `traffic.sent` has what was just sent, and `traffic.readable` what has just
- * arrived.
+ * `Traffic` decodes the TCP segments in the trace. A conversation is one connection, and a transmission is the decoded
+ * content of one segment, with the messages that it `started` and the requests that it `answered`. After each event,
+ * `traffic.sent` has what was just sent, and `traffic.readable` what has just arrived.
  */
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { abridge } from "../../wire/bytes.ts";
@@ -29,6 +29,7 @@ const FIRST_ROWS = 12;
 const LAST_ROWS = 28;
 /** Between those, this many crashes and this many lost messages are kept. */
 const MIDDLE_ROWS = 6;
+/** A message that takes longer is shown with its time of arrival. */
 const LATE_NS = 200_000_000;
 
 const timeText = (ns: number): string => `${(ns / 1e9).toFixed(3)}s`;
@@ -39,8 +40,9 @@ export class WebSocketLog implements TraceSink {
   readonly takesAnnotations = false;
   readonly #names: Names;
   readonly #traffic: Traffic;
-  /** Only these connections are decoded. */
+  /** The connections that have sent an `Upgrade: websocket` header. Only these are decoded. */
   readonly #upgrading = new Set<string>();
+  /** The connections whose handshake has completed, and that neither side has closed. */
   readonly #open = new WeakSet<Conversation<number>>();
   readonly #arrivals = new WeakMap<Transmission<number>, number>();
   readonly #rows: Row[] = [];
@@ -77,7 +79,9 @@ export class WebSocketLog implements TraceSink {
     if (change === "fsync") this.#unsynced.delete(event.node);
   }
 
-  /** A crash event's name says what the node loses. */
+  /**
+   * Adds a row for a crash. The event's `name` is what the node loses, which is `nothing` if unsynced writes survive.
+   */
   #onCrash({ node, time: timeNs, reason, name: lose }: TraceEvent): void {
     const writes = lose === "nothing" ? undefined : this.#unsynced.get(node);
     if (writes !== undefined) this.#unsynced.delete(node);
@@ -103,7 +107,7 @@ export class WebSocketLog implements TraceSink {
     }
 
     if (transmission === undefined) return;
-    // The answered request is the handshake, so the sender is the server.
+    // The only request that gets an answer is the handshake, so the sender of this segment is the server.
     if (transmission.answered.length > 0) {
       this.#open.add(conversation);
       this.#add({ timeNs, text: `${to} connects to ${from}` });
@@ -124,6 +128,7 @@ export class WebSocketLog implements TraceSink {
     // The oldest of the last rows is dropped, unless it is one of the first few crashes or lost messages.
     const evicted = this.#rows.splice(FIRST_ROWS, 1)[0]!;
     if (evicted.isCrash && this.#crashes.length < MIDDLE_ROWS) this.#crashes.push(evicted);
+    // A message that was still in flight when it was evicted may have arrived since, so the list is filtered again.
     this.#lost = [...this.#lost, evicted]
       .filter((candidate) => this.#arrivalNs(candidate) === undefined)
       .slice(0, MIDDLE_ROWS);

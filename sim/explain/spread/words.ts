@@ -1,15 +1,18 @@
 /**
- * A write's spread in sentences, which the report, `explain` and the replay's heading share.
+ * Describes in sentences how one write spread between the replicas. The report, `explain` and the replay share them.
  *
- * A spread follows one write from replica to replica, with a lane for each node. Its subject is the replica that the
- * text is about, such as the last to get the write. A defeat is a conflict in which the write lost, or became a
- * sibling. A replica may store a message and apply the write only when a later message releases it: the first is the
- * arrival's `source`, and the second its `message`.
- *
- * The `query` says why the write is followed: for itself, for a stale read, for a catch-up after a fault, or for a
- * divergence. A lane's `holding` is `own` if the replica has this write, and `newer` if it has a later value. An
- * erasure is a replica's loss of the write, and `unapplied` is a message that brought the write without effect at
- * that time.
+ * - A *spread* follows the write, with a *lane* for each node. Its `subject` is the replica that the text is about,
+ *   such as the last to get the write.
+ * - The `query` says why the write is followed: for itself, for a stale read, for a replica's catch-up after a fault,
+ *   or for a divergence.
+ * - A lane's `holding` at some time is `own` if the node has this write, `newer` if it has a later value, and otherwise
+ *   `none`. An *arrival* is a change from `none`, and an *erasure* a change back to it.
+ * - An arrival's `source` is the message that carried the write, and its `message` the one that made the node apply it.
+ *   They differ if the node first stored the write, and a later message *released* it. A lane's `unapplied` is a
+ *   message that brought the write without effect at that time.
+ * - A *defeat* is a conflict in which the write lost, or became a sibling of the `winner`. The `meeting` is where a
+ *   node first had both.
+ * - A message's *fate* says why it did not help, for example because its receiver was down.
  */
 import type { ConflictRule } from "../../record/copies/notes.ts";
 import { formatInstant } from "../../text/times.ts";
@@ -64,7 +67,7 @@ export function writeText(write: SpreadWrite): string {
 
 export const subjectLane = ({ lanes, subject }: Spread): SpreadLane => lanes.find(({ node }) => node === subject)!;
 
-/** A stale read and a catch-up are about one replica, and their steps keep their own titles. */
+/** Whether `spreadTitle` is the step's title. The step of a stale read or a catch-up keeps its existing title. */
 export const hasOwnTitle = ({ query }: Spread): boolean => query.type === "write" || query.type === "divergence";
 
 /** What happened to the write, as a sentence without a full stop. */
@@ -91,7 +94,9 @@ export function spreadTitle(spread: Spread): string {
   return `${write} reaches ${everyReplica} replicas in ${formatDuration(Math.max(...timesNs) - Math.min(...timesNs))}`;
 }
 
-/** Whether an arrival is at the time of a catch-up's step, which is then not given a second time. */
+/**
+ * Whether a time is that of the catch-up's step, within the precision of sampling. The text then does not repeat it.
+ */
 const isAtStepTime = ({ query }: Spread, timeNs: number): boolean =>
   query.type === "catchUp" && isWithinSampling(query, timeNs);
 
@@ -150,7 +155,7 @@ export function followedText(spread: Spread): string {
 
   if (catchUp === undefined) return `${title}. ${spreadDetail(spread)}`.trim();
 
-  // A counter gets many equal updates, so the time of the acknowledgement identifies this one.
+  // A counter gets many equal increments (`isDelta`), so the time of the acknowledgement identifies this one.
   const isAmbiguous = isDelta(spread.write) && spread.write.ackNs < Infinity;
   const write = writeText(spread.write) + (isAmbiguous ? `, acknowledged at ${formatInstant(spread.write.ackNs)}` : "");
   const lackSentence = catchUp.isLast
@@ -307,7 +312,9 @@ function defeatTexts(spread: Spread, defeat: Defeat): (string | undefined)[] {
   return texts;
 }
 
-/** Why the winner has the later timestamp, although it was stored first. */
+/**
+ * A clause on why the winner has the later timestamp although it was stored first. Empty if none is needed or known.
+ */
 function orderText({ write, lanes }: Spread, { winner, timeNs, cause }: Defeat): string {
   if (cause !== undefined && cause.by !== "timestamp") return `, and ${undoClause(cause)}`;
 
@@ -394,24 +401,24 @@ function lostText({ write, subject, lanes }: Spread, lane: SpreadLane): string |
 
   // After a sentence about a newer value, "it" would seem to be that value.
   const isSkipped = arrivalOf(lanes.find(({ node }) => node === subject)!)?.holding === "newer";
-  const it = isSkipped ? writeText(write) : "it";
+  const writeReference = isSkipped ? writeText(write) : "it";
 
-  // The messages do not show the write, so all that is known is what their senders had.
+  // The write cannot be found in the messages' contents, so all that is known is that their senders had it.
   if (!lane.areCarriers) {
-    const held = isOverwritable(write) ? `${it} or a newer value` : it;
+    const held = isOverwritable(write) ? `${writeReference} or a newer value` : writeReference;
     return `${messages} to ${lane.node} from ${from}, which had ${held}, ${were} ${outcome}${why}`;
   }
 
   // A message with a later state may include the write without showing it, so the count is a lower bound.
   if (alike.length > 1) {
-    return `${from} sent ${it} to ${lane.node} in at least ${messages}, which were ${outcome}${why}`;
+    return `${from} sent ${writeReference} to ${lane.node} in at least ${messages}, which were ${outcome}${why}`;
   }
 
   const to = lane.node === subject ? "" : ` to ${lane.node}`;
   if (dropped === undefined) {
-    return `${from} sent ${it}${to} at ${formatInstant(fromNs)} in “${text}”, which was ${outcome}`;
+    return `${from} sent ${writeReference}${to} at ${formatInstant(fromNs)} in “${text}”, which was ${outcome}`;
   }
-  return `${from} sent ${it}${to} in “${text}”, which was dropped at ${formatInstant(untilNs)}${why}`;
+  return `${from} sent ${writeReference}${to} in “${text}”, which was dropped at ${formatInstant(untilNs)}${why}`;
 }
 
 /** A sentence for each cause of delay that `lostText` does not name, such as a partition after a packet loss. */
@@ -443,7 +450,10 @@ const unappliedText = ({ node, unapplied }: SpreadLane): string | undefined =>
   unapplied &&
   `${node} received it at ${formatInstant(unapplied.untilNs)}, in ${unapplied.name} from ${unapplied.from}, and did not apply it then`;
 
-/** If this node stored a hint and later brought the write to the subject: when it stored it, and any downtime since. */
+/**
+ * Hinted handoff: if this node stored the write for the subject (a hint) and delivered it later, says when it stored
+ * it, and whether it was down in between.
+ */
 function hintText({ node, hints: [hint], downtimes }: SpreadLane, subject: SpreadLane): string | undefined {
   const arrival = arrivalOf(subject);
   if (hint === undefined || arrival?.message?.from !== node) return undefined;

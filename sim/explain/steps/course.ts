@@ -1,9 +1,12 @@
 /**
- * A metric over time (its course), for the replay's chart and for the steps at which it crossed its limit.
+ * A metric over time (its *course*), for the replay's chart, and for the steps of the run's explanation at which it
+ * crossed its limit. The run is divided into equal intervals, and the values come from one of three sources:
  *
- * The run is divided into equal intervals. Latency, availability and throughput are computed from the operations of
- * each interval. Other metrics are measured again and sampled after each interval, or taken from the run's result.
- * A slice restricts a metric to some clients or a period. A step is one numbered event of the run's explanation.
+ * - Latency, availability and throughput are computed from the operations of each interval.
+ * - The run's result may already have the course.
+ * - Otherwise the metric is measured again from the trace, and sampled after each interval.
+ *
+ * A *slice* restricts a metric to some clients or a period, which are its `scope`.
  */
 import { extraPercentiles, Metrics, type MetricUnit } from "../../metrics/index.ts";
 import { electionTimeAt, isElectionTime } from "../../metrics/leaderless.ts";
@@ -69,6 +72,7 @@ export class CourseRecorder implements TraceSink {
 
     // Any other metric is measured again, for the same clients and window as in the run.
     const { nodes, clients, zones, durationNs } = header;
+    // The operator and the final readers come after the workload's clients, and are not measured.
     const firstExtraClient = clients.findIndex((name) => name === "operator" || name.startsWith("final-"));
     const cluster = { nodes: nodes.length, names: nodes, clientNames: clients, zones };
     const workload = {
@@ -109,7 +113,8 @@ export class CourseRecorder implements TraceSink {
     this.#invokedNs.delete(event.operation);
     if (!this.#covers(event.node, invokedNs)) return;
 
-    // Operations that hang all end with the run, so they appear where they started.
+    // If the latency is a lower bound, operations without a response count with their wait. They all end with the
+    // run, so they are shown in the interval in which they started.
     const countsAsWait = this.#latency !== null && event.kind === "info" && this.#metric.isLowerBound === true;
     if (countsAsWait) this.#latencies[Math.floor(invokedNs / this.#everyNs)]?.push(latency);
     else if (event.reason !== "end of run") this.#latencies[interval]!.push(step === "success" ? latency : NaN);
@@ -142,7 +147,7 @@ export class CourseRecorder implements TraceSink {
     }
 
     this.#sample(INTERVALS);
-    // Some metrics need more than events, so the samples are used only if they end at the result's value.
+    // Some metrics cannot be derived from events alone, so the samples are used only if they end at the result's value.
     if (this.#totals.at(-1) === value) return { ...common, type: "total", values: this.#totals };
 
     if (course === undefined) return undefined;
@@ -204,7 +209,7 @@ export function courseSteps(course: MetricCourse, survey: Survey, isHarmHigh: bo
   const steps = [stepAt(worst, "harm", `${label} ${verb} ${valueText(worst)}`)];
   if (limit === undefined) return steps;
 
-  // The first crossing of the limit.
+  // The first crossing of the limit gets a step if it precedes all faults, or else the worst interval.
   const firstBeyond = isBeyond.indexOf(true);
   const crosses = `${label} ${isHarmHigh ? "rises above" : "falls below"} ${formatMetric(limit.value, unit)}`;
   const firstFaultNs = [...survey.faults.values()][0]?.start.time ?? 0;

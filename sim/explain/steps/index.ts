@@ -1,12 +1,14 @@
 /**
- * Chooses the steps that explain a run, from one pass over its trace.
+ * Chooses the steps that explain a run, from one pass over its trace. A step is one numbered sentence. The *subject* is
+ * what the steps lead to: a failure at some event, a metric, or nothing in particular. The *focus* is the one step that
+ * the run is about. A *story* is a failure's whole explanation.
  *
- * The run's list (`RunSteps`) is its general timeline. The subject is what the steps lead to: a failure at some event,
- * a metric, or nothing in particular. The evidence for the subject is merged with the list, and one step, the focus,
- * is marked as the one that the run is about.
+ * `stepsOf` has three cases:
+ * - a rerun has recorded the calls of the protocol's handlers (`lastCall`): the steps around those calls;
+ * - the run has a failing event: the evidence for it, merged with the run's list;
+ * - otherwise: the list, with the steps of the metric or the run's ending.
  *
- * A step is one numbered sentence of the explanation, and a `Moment` is one entry of the list. A story is a failure's
- * whole explanation. If a rerun has recorded the handlers' calls (`lastCall`), only the steps around those are chosen.
+ * The *list* (`RunSteps`) is the run's general timeline, and a `Moment` is one of its entries.
  */
 import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { EventLookup, type Searchable } from "../../trace/lookup.ts";
@@ -48,12 +50,13 @@ export interface Steps {
   readonly repeatedEffect?: string | undefined;
   /** What found the steps. Absent if they were chosen from the trace alone, and in traces of older versions. */
   readonly finder?: "handlers" | "change" | "services" | undefined;
-  /** Set if `run` left the search for the calls to `explain` and the replay. */
+  /** Set if `run` skipped the rerun that records the handlers' calls. `explain` and the replay then do it. */
   readonly isDeferred?: true | undefined;
   /** The steps, in order of time. */
   readonly steps: readonly Step[];
   /** The position of the step that the run is about; -1 if there are no steps. */
   readonly focus: number;
+  /** The subject's metric over time. */
   readonly course: MetricCourse | undefined;
   readonly violated?: ViolatedState | undefined;
   /** The failure on one screen. Absent unless the handlers' calls were recorded, and in traces of older versions. */
@@ -97,18 +100,19 @@ export function stepsOf(trace: Searchable, facts: RunFacts, endNs: number): Step
   const courseRecorder = facts.metric && new CourseRecorder(facts.metric, header, endNs, facts);
   const events = new EventLookup(trace);
   const invocations = (subject.invocations ?? []).flatMap((id) => events.at(id) ?? []);
+  // Follows the replicas' values for the keys of the counterexample's operations.
   const overwrites = new Overwrites(header, invocations);
 
   const failureEvent = subject.kind === "metric" || subject.kind === "none" ? undefined : subject.event;
   const endsAtFailure = failureEvent !== undefined && subject.name !== "converged" && !keepsLaterSteps(subject);
-  const list = new RunSteps(header, facts.declarations, {
+  const timeline = new RunSteps(header, facts.declarations, {
     isScript: result.fates?.rules.isScript,
     keepsRepeats: endsAtFailure,
   });
 
   // Read the trace. The list is not needed if a rerun recorded the handlers' calls.
   const sinks: TraceSink[] = [survey, overwrites];
-  if (lastCall === undefined) sinks.push(endsAtFailure ? untilFailure(list, failureEvent, invocations) : list);
+  if (lastCall === undefined) sinks.push(endsAtFailure ? untilFailure(timeline, failureEvent, invocations) : timeline);
   if (courseRecorder) sinks.push(courseRecorder);
   trace.forEach({
     event: (event) => sinks.forEach((sink) => sink.event(event)),
@@ -122,15 +126,15 @@ export function stepsOf(trace: Searchable, facts: RunFacts, endNs: number): Step
     return { steps, focus: steps.length - 1, course };
   }
   if (failureEvent !== undefined) {
-    const steps = ofViolation(failureEvent, list.finish(result), overwrites.steps(), sources);
+    const steps = ofViolation(failureEvent, timeline.finish(result), overwrites.steps(), sources);
     return { ...arranged(steps, steps[0]), course };
   }
-  return { ...stepsWithoutFailure(list, course, sources), course };
+  return { ...stepsWithoutFailure(timeline, course, sources), course };
 }
 
 /** For a run without a failing event: its list, with the steps of its metric or else with its ending. */
 function stepsWithoutFailure(
-  list: RunSteps,
+  timeline: RunSteps,
   course: MetricCourse | undefined,
   sources: Sources,
 ): Omit<Steps, "course"> {
@@ -138,10 +142,10 @@ function stepsWithoutFailure(
   const { subject, result } = facts;
   const metricEvidence = subject.kind === "metric" ? metricSteps(course, sources) : [];
 
-  // The first event that a metric counts has its step already.
+  // The first event that the metric counts already has a step in `metricEvidence`, so the list need not repeat it.
   const repeatsEvidence = ({ kind, event }: Moment): boolean => kind === "node" && event === metricEvidence[0]?.event;
-  const finishedList = list.finish({ ...result, catchUps: facts.findCatchUps?.() });
-  const listed = listedSteps(finishedList, sources).filter(({ moment }) => moment.effect || !repeatsEvidence(moment));
+  const moments = timeline.finish({ ...result, catchUps: facts.findCatchUps?.() });
+  const listed = listedSteps(moments, sources).filter(({ moment }) => moment.effect || !repeatsEvidence(moment));
 
   const endingKind = subject.kind === "none" ? "recovery" : "harm";
   const ending = metricEvidence.length > 0 ? [] : endingStep(sources, endingKind);
@@ -155,8 +159,11 @@ function stepsWithoutFailure(
   return arranged([...metricEvidence, ...conflictSteps(sources), ...listed.map(({ step }) => step), ...ending], focus);
 }
 
-/** Feeds the list only until the failure and its operations end, so that nothing later is folded into a step. */
-function untilFailure(list: RunSteps, failureEvent: number, invocations: readonly TraceEvent[]): TraceSink {
+/**
+ * Passes events on only until the failure has happened and its operations have ended. The list merges related events
+ * into one step, which would otherwise include later ones.
+ */
+function untilFailure(timeline: RunSteps, failureEvent: number, invocations: readonly TraceEvent[]): TraceSink {
   const pending = new Set(invocations.map(({ operation }) => operation));
   let untilNs = Infinity;
   let isOver = false;
@@ -169,10 +176,10 @@ function untilFailure(list: RunSteps, failureEvent: number, invocations: readonl
 
       if (kind === "ok" || kind === "fail" || kind === "info") pending.delete(operation);
       if (id >= failureEvent && pending.size === 0) untilNs = time;
-      list.event(event);
+      timeline.event(event);
     },
     annotation(annotation) {
-      if (!isOver) list.annotation(annotation);
+      if (!isOver) timeline.annotation(annotation);
     },
   };
 }

@@ -1,14 +1,14 @@
 /**
- * The clients' side of an explored state: the operations so far, in an order that only real-time precedence determines.
+ * The clients' side of a state in the exhaustive search: the operations so far.
  *
- * Histories are interned: equal ones are one `History`, which is checked against the consistency levels once, and
- * memoises its successors. An operation with a `sequence` above 0 is the workload's; any other was started by a client
- * program itself.
+ * A history has no times. A completion records only how many operations had been invoked by then (see `levels.ts`), so
+ * schedules that differ in nothing else share one history. Histories are interned: equal ones are one `History`, which
+ * is checked against the consistency levels once, and memoises its successors.
  *
- * A history has no times. A completion records only how many operations had been invoked by then (see `levels.ts`),
- * so schedules that differ in nothing else share one history. A client is either plain, and sends a request to a
- * node, or a program with handlers of its own. `client` counts from 0 in a `Recorded`, and is an endpoint (after
- * the nodes) elsewhere.
+ * - A client is either plain, and sends a request to a node, or a *program* with handlers of its own.
+ * - An operation with a `sequence` above 0 is the workload's. Any other was started by a client program itself.
+ * - `client` counts from 0 in a `Recorded`. In an `Invocation` it is an endpoint: with three nodes, client 0 is 3.
+ * - A *token* is a client's session state. It is sent with each request, and the protocol's `onReply` updates it.
  */
 import { isIndefinite } from "../../runtime/architecture.ts";
 import type { ClientSide, Completion, Operation, Reply, Request, Value } from "../../protocol.ts";
@@ -102,7 +102,10 @@ export class Histories {
     return history.retries;
   }
 
-  /** Retries that stop counting attempts after the second, so that a client that retries for ever has few states. */
+  /**
+   * Like `retries`, but a second retry is again attempt 2, and leaves the history unchanged. A client that retries
+   * for ever then has few states.
+   */
   resends(history: History): readonly Invocation[] {
     history.resends ??= this.retries(history).flatMap((retry) => {
       const recorded = history.operations.find(({ operation }) => operation === retry.operation.operation) as Recorded;
@@ -139,7 +142,10 @@ export class Histories {
     return next;
   }
 
-  /** If clients are interchangeable, only the first of those that have not invoked anything is offered. */
+  /**
+   * The clients that may invoke an operation. If clients are interchangeable, they start in order: c2 only once c1 has
+   * invoked something. That removes schedules which differ only in the clients' names.
+   */
   #idleClients({ operations }: History): number[] {
     const { clients } = this.#setup.workload;
     const operationsOf = (client: number) =>
@@ -177,6 +183,7 @@ export class Histories {
     const { topology } = this.#setup;
     const client = topology.nodeCount + recorded.client;
     const body = { type: "request", request: this.#requestOf(recorded, next) } as const;
+    // `founders` are the nodes that the cluster starts with.
     const nodes = onlyNode === undefined ? topology.serving(topology.founders.map((_, node) => node)) : [onlyNode];
     return nodes.map((node) => {
       const input = this.#tables.messages.of(client, node, recorded.f, body, recorded.operation, recorded.attempt);
@@ -208,6 +215,7 @@ export class Histories {
     if (body.type !== "reply" || body.reply.type === "redirect") return history;
 
     const { reply } = body;
+    // Some failures leave it unknown whether the operation took effect.
     const isUnknown = reply.type === "fail" && isIndefinite(reply, pending.attempt);
     const completion: Completion = isUnknown ? { type: "info", error: reply.error } : reply;
     const operations = withCompletion(history.operations, operation, completion);
@@ -264,7 +272,7 @@ export class Histories {
   }
 }
 
-/** The attempt is reset, so that histories that differ only in past retries are equal. */
+/** Completes an operation. Its attempt is reset to 0, so that histories that differ only in past retries are equal. */
 function withCompletion(operations: readonly Recorded[], operation: number, completion: Completion): Recorded[] {
   return operations.map((recorded) => {
     if (recorded.operation !== operation) return recorded;

@@ -3,9 +3,11 @@
  * The search for stuck states uses them to look for a *continuation*, a path on which a state still makes progress.
  * The bounds on timeouts and retries do not apply to them, and nodes that are down stay down.
  *
- * A `Local` is one state of one node or client program, and picks are the results of a handler's calls of
- * `ctx.pick`. `enabled`, `immediate` and `delayed` return steps as functions, so that a step is computed only if it
- * is taken.
+ * - A *process* is a node or a client program, and a `Local` is one state of one process. The processes are the first
+ *   endpoints, and plain clients come after them.
+ * - *Picks* are the results of a handler's calls of `ctx.pick`, so one step may have several successor states.
+ * - `history` is the clients' operations so far.
+ * - `enabled`, `immediate` and `delayed` return steps as functions, so that a step is computed only if it is taken.
  */
 import type { Cluster } from "../cluster/cluster.ts";
 import type { History, Invocation } from "../cluster/histories.ts";
@@ -15,7 +17,7 @@ import { isDown, type Local, type Outcome } from "../cluster/processes.ts";
 import { StateHash } from "../cluster/state-hash.ts";
 import type { LocalInput } from "../cluster/step-host.ts";
 
-/** A state of the cluster as objects, without a budget and without the invariants' memories. */
+/** A state of the cluster as objects. Unlike one of the main search, it has no fault budget and no invariant memory. */
 export interface ClusterState {
   readonly locals: readonly Local[];
   /** In the order that `layout.ts` describes. */
@@ -58,7 +60,7 @@ export class FaultFreeSteps {
     this.#hash = new StateHash(cluster);
   }
 
-  /** Decodes a state of the main search. */
+  /** Decodes a state of the main search: a header, then the id of each process's state, then those of the messages. */
   stateOf(words: Int32Array, length: number): ClusterState {
     const { processes, messages, histories, setup } = this.#cluster;
     const ids = [...words.subarray(FIRST_PROCESS, length)];
@@ -80,14 +82,15 @@ export class FaultFreeSteps {
   }
 
   /**
-   * The steps that a search has to try. Without crashes, a sync that no handler waits for only releases messages, so it
-   * goes first. Otherwise a timer could queue messages behind it for ever.
+   * The steps that a search has to try. If a node has a disk sync in progress that no handler waits for, completing
+   * it is the only step. Without crashes, such a sync only releases the messages that were held for it, so its order
+   * does not matter. If timers could go first, they could queue messages behind it for ever.
    */
   enabled(state: ClusterState): Step[] {
     // `syncing` is negative without a sync in progress, and `tokens` are the syncs that a handler waits for.
-    const syncing = state.locals.find(({ state: { disk, tokens } }) => disk.syncing >= 0 && tokens.length === 0);
-    if (syncing === undefined) return [...this.immediate(state), ...this.delayed(state)];
-    return this.#localSteps(state, "sync", [syncing]);
+    const syncingNode = state.locals.find(({ state: { disk, tokens } }) => disk.syncing >= 0 && tokens.length === 0);
+    if (syncingNode === undefined) return [...this.immediate(state), ...this.delayed(state)];
+    return this.#localSteps(state, "sync", [syncingNode]);
   }
 
   /** Syncs and deliveries, which a healthy cluster gets to without waiting. */
@@ -108,7 +111,10 @@ export class FaultFreeSteps {
     return steps;
   }
 
-  /** Timers and clients' retries. A new operation must not rescue an open one, so clients invoke only when none is open. */
+  /**
+   * Timers and the clients' steps. Clients invoke a new operation only when none is pending, and otherwise only
+   * retry: a new operation might unblock a stuck one, and so hide the bug.
+   */
   delayed(state: ClusterState): Step[] {
     const { histories } = this.#cluster;
     const { history, nextOperation } = state;
@@ -130,7 +136,7 @@ export class FaultFreeSteps {
     return steps;
   }
 
-  /** A reply to a client without a program changes only the history. */
+  /** Runs the receiver's handler. A plain client has none, so a reply to it changes only the history. */
   #deliver(state: ClusterState, message: Message): ClusterState[] {
     if (message.to < state.locals.length) return this.#run(state, message.to, message);
     return [{ ...state, history: this.#cluster.histories.afterReply(state.history, message) }];
@@ -168,6 +174,7 @@ export class FaultFreeSteps {
     let { messages } = state;
     for (const message of sends) {
       const { id, link, to } = message;
+      // `isIgnored`: a redirect to a client, which is never delivered, because a retry may go to any node anyway.
       if (message.isIgnored || isDown(state.locals[to])) continue;
       if (this.#isPersistent && messages.includes(message)) continue;
 

@@ -1,6 +1,9 @@
 /**
- * Exposes the metrics that a protocol declares as Prometheus series. A metric belongs to the process that emits its
- * event. If an observer derives the event from others (`derivedBy`), it belongs to the simulator's own target.
+ * Exposes the metrics that a protocol declares as Prometheus series. Each metric counts or measures one emitted event.
+ *
+ * A `Target` is a process that Prometheus scrapes, and `target.of(family, labels)` returns one of its series,
+ * creating it at 0. A metric belongs to the process that emits its event. If an observer derives the event from
+ * others (`derivedBy`), no process knows it, so it belongs to the simulator's own target.
  */
 import type { EventMetric, Observation, Observer } from "../../protocol/metric.ts";
 import type { TraceEvent } from "../../trace/event.ts";
@@ -10,7 +13,7 @@ import type { Target } from "./target.ts";
 
 type Fields = { readonly [field: string]: unknown };
 
-/** Events with further label values are left out, in case a label is a record's id. */
+/** A metric gets at most this many combinations of label values, in case a label is a record's id. */
 const MOST_LABEL_SETS = 500;
 
 interface Exposed {
@@ -24,7 +27,6 @@ export class ProtocolSeries {
   readonly #byEvent = new Map<string, Exposed[]>();
   /** The state of each observer, which its `begin` returned. */
   readonly #observerStates = new Map<Observer, unknown>();
-  /** No process knows a derived metric, so the simulator itself exposes it. */
   readonly #simulator: Target;
   readonly #endpointNames: readonly string[];
 
@@ -41,7 +43,7 @@ export class ProtocolSeries {
     this.boot(simulator);
   }
 
-  /** Counters without labels start at 0, so that `increase` sees their first event. */
+  /** Creates a new target's counters without labels at 0, so that PromQL's `increase` sees their first event. */
   boot(target: Target): void {
     for (const { metric, family } of [...this.#byEvent.values()].flat()) {
       const isDerived = metric.derivedBy !== undefined;
@@ -51,6 +53,7 @@ export class ProtocolSeries {
     }
   }
 
+  /** Records an event that `target` emitted, and passes it to the observers that derive other events from it. */
   emit(event: TraceEvent, target: Target): void {
     this.#record(event.name, event.data, target);
     for (const [{ onEvent }, state] of this.#observerStates) {
@@ -79,6 +82,7 @@ export class ProtocolSeries {
   #record(event: string, data: unknown, target: Target): void {
     for (const { metric, family, reporters } of this.#byEvent.get(event) ?? []) {
       const fields = (data ?? {}) as Fields;
+      // A metric takes its amount from a `field` of the event, or else counts events. `by` names its labels' fields.
       const amount = metric.field === undefined ? 1 : fields[metric.field];
       if (typeof amount !== "number" || !Number.isFinite(amount)) continue;
 
@@ -90,6 +94,7 @@ export class ProtocolSeries {
       if (metric.gauge === "shared" && previous !== target) previous?.remove(family, labels);
       reporters.set(key, target);
 
+      // Prometheus durations are in seconds.
       const value = metric.field !== undefined && metric.unit === "duration" ? amount / 1e9 : amount;
       const instrument = target.of(family, labels);
       if (family.type === "counter") instrument.add(value);

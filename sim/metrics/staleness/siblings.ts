@@ -7,6 +7,8 @@
  *
  * Example: `a` is written, `b` replaces `a`, and `c` is written concurrently. Once all three are acknowledged, a read of
  * [b, c] is fresh, a read of [a, c] misses `b`, and a read of [c] misses both `a` and `b`.
+ *
+ * There is one history for each key. `identityOf` reduces a value to a scalar that `===` can compare.
  */
 import type { TraceEvent } from "../../trace/event.ts";
 import type { Invocation } from "../metric.ts";
@@ -55,6 +57,7 @@ export class SiblingHistory implements KeyHistory {
     return position;
   }
 
+  /** Records a success or a failure. It is never called for an unknown outcome, so such a delete stays open. */
   end(position: number, { kind, id, time }: TraceEvent): void {
     const update = this.#updates[position]!;
     this.#openDeletes.delete(position);
@@ -82,19 +85,22 @@ export class SiblingHistory implements KeyHistory {
 
     const openDeletes = Array.from(this.#openDeletes, (position) => this.#updates[position]!);
     const hasOpenBlindDelete = openDeletes.some(({ seen }) => seen === undefined);
+    // That delete may have removed any value, so no missing value proves that the read is stale.
     if (hasOpenBlindDelete) return FRESH;
 
     return this.#countMissed(read, returned, openDeletes);
   }
 
   /**
-   * Walks the updates from the newest to the oldest. An update follows those that it replaced, so by the time the walk
-   * reaches it, its status is settled:
+   * Returns how many updates the read missed, and how long before the read the first of them was acknowledged.
    *
-   * - `covered` has the returned values, the open deletes, and whatever a covered update replaced;
-   * - `expected` has the latest values, and whatever an expected update that is not covered replaced.
+   * Walks the updates from the newest to the oldest, so each update is visited before those that it replaced.
    *
-   * The lag counts the missed updates, and its age is that of the earliest acknowledgement among them.
+   * - `covered` has the returned values, the open deletes, and whatever a covered update replaced.
+   * - `expected` has the values that the read must cover. It starts as the latest values. If the read does not cover
+   *   one of those, it must still cover the values that this one replaced, so they are added.
+   *
+   * In the header's example, a read of [c] expects `b` and `c`. It misses `b`, so it expects `a`, and misses that too.
    */
   #countMissed(read: Invocation, returned: ReadonlySet<unknown>, openDeletes: readonly Update[]): Lag {
     const covered = new Set([...returned, ...openDeletes.map(({ value }) => value)]);
@@ -105,7 +111,7 @@ export class SiblingHistory implements KeyHistory {
       const { value, isDelete, seen = [], ack } = this.#updates[position]!;
       const isExpected = expected.delete(value);
 
-      // A delete shows only in the absence of the values that it removed.
+      // A read cannot return a delete. It covers one if it returns none of the values that the delete removed.
       const isCovered = covered.has(value) || (isDelete && !seen.some((removed) => returned.has(removed)));
       if (isCovered) {
         for (const replaced of seen) covered.add(replaced);

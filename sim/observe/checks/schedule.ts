@@ -1,6 +1,6 @@
 /**
- * Reports whether a run followed its explicit schedule, and whether the schedule's assertions held. It also reports
- * the pins (the items of `timing`) that the run never used.
+ * Two observers of a run. `observeSchedule` reports whether the run followed its explicit schedule, and whether the
+ * schedule's assertions held. `observePins` reports the items of the scenario's `timing` ("pins") that were never used.
  *
  * An explicit schedule lists a run's steps, such as "deliver this message" or "fire that timer". The world's `Stepper`
  * executes them, and skips a step that is not possible. The reason is that step's *obstacle*.
@@ -21,8 +21,9 @@ const isFollowed = ({ obstacles, failedAssertions }: Stepper): boolean =>
   obstacles.size + failedAssertions.length === 0;
 
 /**
- * Clocks stand still in an explicit schedule. This reruns it with an `advance` step before each timer: first for all
- * clocks, then only for the clock of the timer's node. Returns the step that made the schedule work, as text.
+ * Clocks stand still in an explicit schedule, so a step that depends on elapsed time may be impossible. To find out,
+ * this reruns the schedule with an `advance` step before each timer: first for all clocks, then only for the clock of
+ * the timer's node. Returns the text of the step that made the schedule work, or undefined if neither did.
  */
 function missingAdvance({ scenario }: Run, steps: readonly ScheduleStep[], repeat: Repeat): string | undefined {
   const { protocol, world } = scenario;
@@ -53,31 +54,31 @@ function missingAdvance({ scenario }: Run, steps: readonly ScheduleStep[], repea
   return undefined;
 }
 
-/** If the schedule was not followed, a control run shows whether the stopped clocks are the cause. */
+/** If the schedule was not followed, a rerun shows whether the stopped clocks are the cause. */
 export function observeSchedule(run: Run): Observer | undefined {
   const steps = run.scenario.world.schedule;
   if (steps === undefined) return undefined;
 
-  let advance: string | undefined;
+  let workingAdvance: string | undefined;
   return {
     // This hook may rerun the scenario, through `repeat`.
     baseline(repeat) {
       if (run.options.purpose === "report" && run.isOver && !isFollowed(run.world.stepper!)) {
-        advance = missingAdvance(run, steps, repeat);
+        workingAdvance = missingAdvance(run, steps, repeat);
       }
     },
     checks: () => ({ expectations: judgeSchedule(run, steps) }),
     remarks() {
       const [first, ...later] = run.world.stepper!.obstacles;
-      const clock = advance === undefined ? [] : [remark("meaning.stoppedClock", advance)];
-      if (first === undefined) return clock;
+      const clockRemarks = workingAdvance === undefined ? [] : [remark("meaning.stoppedClock", workingAdvance)];
+      if (first === undefined) return clockRemarks;
 
       const [index, obstacle] = first;
       const reason = `${writtenStep(steps[index]!)}: ${obstacleText(obstacle, steps[index]!)}`;
       return [
         remark("schedule.incomplete", "", { skipped: later.length + 1, steps: steps.length }),
         remark("schedule.skipped", "", { step: index + 1, later: later.length, reason }),
-        ...clock,
+        ...clockRemarks,
       ];
     },
   };
@@ -113,6 +114,7 @@ function judgeAssertions(
   if (failed !== undefined) {
     const line = steps[failed.index]!.written?.line;
     const detail = `The assertion of step ${failed.index + 1}${line === undefined ? "" : ` (line ${line})`} failed: ${assertionText(failed)}.`;
+    // Each step of a schedule takes `STEP_NS` of virtual time.
     return [{ ...base, verdict: "fail", detail, event: failed.event, atNs: (failed.index + 1) * STEP_NS }];
   }
 
@@ -130,7 +132,7 @@ export function observePins(run: Run): Observer | undefined {
   return {
     remarks() {
       const { timing, now } = run.world;
-      // A run that stopped early says nothing about a window that was still open.
+      // A pin applies within a window of time. If the run stopped before that ended, the pin might yet have been used.
       const unused = pins.filter((pin) => {
         const wasStillOpen = run.isStopped && pin.untilNs >= now;
         return timing?.used.has(pin) === false && !wasStillOpen;

@@ -3,7 +3,8 @@
  * new operations or faults, so the trace, the history and every check of state still end at `duration`.
  *
  * The outcomes are *late endings*, which only metrics and monitoring use. The run calls `followUp` until it returns
- * false.
+ * false. `fold` is the metrics observer's accumulated state, and `withoutMachine` blocks access to the host machine
+ * while protocol code runs.
  */
 import { Answers } from "../../metrics/answers.ts";
 import type { LateEnding, LateEndings } from "../../metrics/pending.ts";
@@ -20,12 +21,14 @@ import { observeMetrics } from "../metrics.ts";
 import { observeMonitoring } from "../monitoring/observer.ts";
 import type { Observer } from "../../run/observer.ts";
 
-/** A client's timeout may be hours, so the copy is limited: to as many steps as the run had events, and at least this. */
+/** A client's timeout may be hours, so the copy takes at most as many steps as the run had events, or this if more. */
 const LEAST_STEPS = 20_000;
 /** Repeating a run doubles its cost, so that is done only for a backlog: this many operations, and this share of all. */
 const BACKLOG = { count: 10, share: 0.01 };
 
+/** The continued world. It observes that world's events to see each pending operation end. */
 class Continuation implements TraceSink {
+  // As a sink, it needs neither routine events (sends, deliveries, timers, syncs) nor the sizes of messages.
   readonly takesRoutine = false;
   readonly omitsSizes = true;
   readonly #original: World;
@@ -45,6 +48,7 @@ class Continuation implements TraceSink {
     this.#answers = new Answers(original.protocol.refusals);
 
     this.#isCatchingUp = isAsyncNode(original.protocol);
+    // `watches: false` turns off the invariants.
     const options = { sinks: [this], watches: false, strict: original.isStrict };
     this.#world = this.#isCatchingUp ? new World(original.config, original.protocol, options) : original.copy(options);
   }
@@ -55,6 +59,7 @@ class Continuation implements TraceSink {
     const isCompletion = kind === "ok" || kind === "fail" || kind === "info";
     if (!isCompletion || !this.#pending.delete(operation)) return;
 
+    // `Answers` decides what counts as a response, which includes the protocol's declared refusals.
     const failure = kind === "info" ? "unanswered" : "failed";
     const outcome = this.#answers.has(event) ? "completed" : failure;
     this.#endings.set(operation, { outcome, timeNs: time });
@@ -82,7 +87,9 @@ class Continuation implements TraceSink {
     return false;
   }
 
-  /** Empty if the rerun diverged or a handler threw. The protocol may keep state that cannot be copied. */
+  /**
+   * The outcomes. Empty if the rerun diverged or a handler threw, as it may if the protocol's state cannot be copied.
+   */
   finish(): LateEndings {
     this.#world.supervisor.finish();
     return this.#hasDiverged || this.#world.watch.violations.length > 0 ? new Map() : this.#endings;
@@ -112,7 +119,7 @@ export function observePending(run: Run): Observer | undefined {
         const hasMore = withoutMachine(() => continuation!.advance(maxSteps));
         if (hasMore) return true;
       } catch (error) {
-        // The run itself never reached this handler.
+        // The handler tried to use the host machine. That happened after the run's end, so it must not fail the run.
         if (isForbidden(error)) return false;
         throw error;
       }

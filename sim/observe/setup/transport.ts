@@ -1,4 +1,7 @@
-/** Adds remarks on the transport (TCP or datagrams) to a run's report, and extends deadlines by TCP's backoff. */
+/**
+ * Adds remarks (notes in a run's report) on the transport, TCP or datagrams, and extends the deadlines of checks by
+ * TCP's retransmission backoff.
+ */
 import type { Verdict } from "../../check/verdict.ts";
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import { linksOf } from "../../scenario/cluster/transport.ts";
@@ -26,13 +29,14 @@ export function observeTransport(run: Run): Observer | undefined {
   if (name === "datagram") {
     // Datagrams need a remark only if they replace a protocol's default of TCP (`tcp`).
     if (scenario.protocol.tcp === undefined || network.transport === undefined) return undefined;
-    // `scenario.datagrams` is the reason why datagrams were chosen. Without one, the scenario asked for them itself.
+    // `scenario.datagrams` is the reason why the loader chose datagrams. If it is unset, the user chose them, which is
+    // worth a remark only if messages were lost.
     if (scenario.datagrams !== undefined) return { remarks: () => datagramRemarks(scenario) };
-    const stated = remark("network.transport", "network.transport", { name });
+    const transportRemark = remark("network.transport", "network.transport", { name });
     return {
       remarks({ metrics }) {
         const lostMessages = metrics["messages.dropped.loss"] ?? 0;
-        return lostMessages > 0 ? [stated] : [];
+        return lostMessages > 0 ? [transportRemark] : [];
       },
     };
   }
@@ -40,6 +44,7 @@ export function observeTransport(run: Run): Observer | undefined {
   return {
     remarks({ verdict }) {
       const { transport } = run.world.post;
+      // Here the clients may use TCP while the nodes use datagrams.
       const remarks = network.transport === "datagram" ? datagramRemarks(scenario) : [];
       // `writtenBy` is the release that generated the scenario file.
       if (verdict !== "fail" && isBefore(scenario.writtenBy, TCP_CORRECTED_IN)) {
@@ -61,8 +66,10 @@ export const datagramRemarks = ({ datagrams: reason, protocol }: Scenario): Rema
   reason === undefined ? [] : [remark("network.datagrams", protocol.tcp?.transport ?? "tcp", reason)];
 
 /**
- * Runs `check` with the limit `withinNs` and, if it fails, again with a limit extended by TCP's backoff. A repaired
- * link carries nothing until TCP retransmits. No protocol can recover sooner, so its deadline starts then.
+ * Runs `check` with the limit `withinNs` and, if it fails, again with a limit extended by TCP's backoff.
+ *
+ * Suppose that a partition heals at 10 s, and TCP next retransmits at 14 s (`resumesNs`). No protocol can recover
+ * before then, so the limit counts from 14 s. If the run ends before that deadline, a failure becomes unknown.
  */
 export function afterBackoff({ world, faults }: Run, withinNs: number, check: (withinNs: number) => Verdict): Verdict {
   const verdict = check(withinNs);
@@ -70,9 +77,9 @@ export function afterBackoff({ world, faults }: Run, withinNs: number, check: (w
   const backoffNs = resumesNs - faults.lastChangeNs;
   if (verdict.verdict !== "fail" || backoffNs <= 0) return verdict;
 
-  const later = check(withinNs + backoffNs);
+  const extended = check(withinNs + backoffNs);
   const why = `TCP backed off for ${formatDuration(backoffNs)} after the last fault, which extends the limit`;
   const hasDeadlinePassed = resumesNs + withinNs <= world.now;
-  if (later.verdict !== "fail" || hasDeadlinePassed) return { ...later, detail: `${later.detail} (${why})` };
-  return { ...later, failure: undefined, verdict: "unknown", detail: `${why} beyond the end of the run` };
+  if (extended.verdict !== "fail" || hasDeadlinePassed) return { ...extended, detail: `${extended.detail} (${why})` };
+  return { ...extended, failure: undefined, verdict: "unknown", detail: `${why} beyond the end of the run` };
 }

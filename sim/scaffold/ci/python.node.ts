@@ -8,7 +8,7 @@ import { isFile, readSource } from "../../services/compose/files.ts";
 import { posixQuoted } from "../../platform/program.ts";
 import { namesIn } from "../../services/compose/import/project-files.node.ts";
 
-/** The packages of the usual programs and modules, by their names. */
+/** Maps a well-known program or module to the pip package that provides it. */
 const TOOLS = new Map([
   ..."pytest behave gunicorn uvicorn hypercorn daphne flask django celery rq dramatiq alembic"
     .split(" ")
@@ -17,10 +17,11 @@ const TOOLS = new Map([
   ["django-admin", "django"],
 ]);
 const INTERPRETER = /^python[\d.]*$/;
-/** The path of a program in a virtual environment. It captures the environment's folder. */
+/** A program in a virtual environment, such as `.venv/bin/pytest` or `/app/env/bin/python`. Captures the folder. */
 const IN_VENV = /^(?:\/app\/|\.\/)?((?:[\w.-]+\/)*[\w.-]*env)\/bin\//;
 /** Captures the module in `python -m pytest`. */
 const RUNS_MODULE = /\bpython[\d.]* (?:-\w+ )*-m (\w+)/g;
+/** `requirements.txt`, `requirements-dev.txt`, `test_requirements.txt` and the like. */
 const REQUIREMENTS = /^((dev|tests?)[-_]requirements|requirements([-_.](dev|tests?|e2e))?)\.txt$/;
 const TEST_FOLDERS = ["tests", "test", "e2e", "tests/e2e"];
 
@@ -35,7 +36,7 @@ export interface Python {
 
 export const step = (command: string): string => `- run: ${JSON.stringify(command)}`;
 
-/** apt's package of such a program would install it for another interpreter. */
+/** Whether pip, not apt, must provide the program. apt's package would install it for another interpreter. */
 export const isPythonProgram = (program: string): boolean =>
   INTERPRETER.test(basename(program)) || TOOLS.has(basename(program));
 
@@ -50,14 +51,18 @@ function requirementsIn(root: string, folders: readonly string[]): string[] {
   });
 }
 
-/** The version in `.python-version`, without the patch number, because runners lack old ones. */
+/** The version in `.python-version`, or 3.12. The patch number is dropped, because CI runners lack old patches. */
 function versionOf(root: string): string {
   const path = join(root, ".python-version");
   const text = isFile(path) ? readSource(path).text : "";
   return /^3\.\d+/.exec(text)?.[0] ?? "3.12";
 }
 
-/** `commands` are those that run outside images, and `programs` what they start. Undefined if they need no Python. */
+/**
+ * The setup for a project in `root`, whose requirements files are looked for in `folders`. `commands` are the
+ * scenario's command lines that run outside container images, and `programs` the executables that they start.
+ * Undefined if they need no Python.
+ */
 export function pythonOf(
   root: string,
   folders: readonly string[],

@@ -38,8 +38,10 @@ export interface ListedFault extends PlacedFault {
 }
 
 /**
- * Lists the faults in the file's order, and pairs them with their repairs. `spansAt` has a run's occurrences by
- * position. They replace what the file leaves open: times and targets.
+ * Lists the faults in the file's order, and pairs them with their repairs.
+ *
+ * Without `spansAt`, times and nodes come from the file, where they may be ranges or selectors such as `leader`.
+ * `spansAt` maps a fault's position to its occurrences in one run, and then their actual times and nodes are used.
  */
 export function listFaults(world: Cluster, spansAt?: ReadonlyMap<number, readonly FaultSpan[]>): ListedFault[] {
   const placed = world.faults.map((config, position): PlacedFault => {
@@ -59,15 +61,16 @@ export function listFaults(world: Cluster, spansAt?: ReadonlyMap<number, readonl
     return { config, position, spans, firstNs, lastNs, nodes };
   });
 
-  const candidates = placed
+  const healsAndRestarts = placed
     .filter(({ config }) => !config.isCommand && (config.kind === "heal" || config.kind === "restart"))
     .sort((a, b) => a.firstNs - b.firstNs);
-  const ended = placed.map((fault) => ({ ...fault, ...endOf(fault, candidates) }));
+  const ended = placed.map((fault) => ({ ...fault, ...endOf(fault, healsAndRestarts) }));
 
   return ended.map((fault) => {
-    const repaired = candidates.includes(placed[fault.position]!) ? repairedBy(fault, ended) : [];
+    const repairedNodes = healsAndRestarts.includes(placed[fault.position]!) ? repairedBy(fault, ended) : [];
+    // An item is a repair if it is a `heal`, or a restart that only brings back nodes that other faults stopped.
     // A restart that also hits a running node is a fault itself.
-    const onlyRepairs = repaired.length > 0 && repaired.length >= fault.nodes.length;
+    const onlyRepairs = repairedNodes.length > 0 && repairedNodes.length >= fault.nodes.length;
     const isRepair = fault.spans.length > 0 ? fault.spans.every((span) => span.isRepair) : onlyRepairs;
     return { ...fault, isRepair: isRepair || fault.config.kind === "heal" };
   });
@@ -90,6 +93,7 @@ function endOf(fault: PlacedFault, candidates: readonly PlacedFault[]): Pick<Lis
   const canLast = !config.isCommand && !isClockJump(config) && isPersistentKind;
   if (!canLast) return { repairs, isLasting: false };
 
+  // The fault's nodes that no repair has certainly brought back yet.
   let down = fault.nodes;
   for (const repair of candidates) {
     // At equal times, the order in the file decides.
@@ -117,13 +121,15 @@ function certainlyFollows(repair: PlacedFault, fault: PlacedFault): boolean {
   const repairStart = repair.config.start;
   const faultStart = fault.config.start;
   if (repairStart.type !== "when") {
-    // A series of heals has one in its last period. A series of restarts is a fault itself.
+    // Both have known times. A repeated `heal` fires in every period, so it also follows a fault that starts at
+    // least one period before the series ends. A repeated `restart` does not count: it is a fault itself.
     if (repair.firstNs >= fault.lastNs) return true;
     const isHealSeries = repairStart.type === "every" && repair.config.kind === "heal" && fault.lastNs < Infinity;
     return isHealSeries && repair.lastNs - repairStart.every[1] >= fault.lastNs;
   }
 
-  // Triggered faults can be ordered only if the same event triggers both.
+  // The repair is triggered by the `nth` occurrence of an event, plus a delay in the range `after`. Its order is
+  // known only if the same event triggers the fault.
   if (faultStart.type !== "when" || repairStart.event !== faultStart.event) return false;
   if (repairStart.nth === faultStart.nth) return repairStart.after[0] > faultStart.after[1];
   const hasSameWindow = String(repairStart.between) === String(faultStart.between);
@@ -152,8 +158,11 @@ export const lastingKinds = (world: Cluster): string[] =>
   listFaults(world).flatMap(({ isLasting, config }) => (isLasting ? config.kind : []));
 
 /**
- * A run's faults without these occurrences. A series keeps its earlier ones, so both runs are the same until then. A
- * `restart` no longer hits the nodes of a removed crash, and always brings back those of a remaining one.
+ * The faults of a scenario that repeats a run, but without the occurrences in `removed`.
+ *
+ * A series ends just before its first removed occurrence, so both runs are the same until then. Restarts are adjusted:
+ * if n1 and n2 crash, one item restarts both, and n1's crash is removed, then that item restarts only n2.
+ *
  * `delayNs`: how much a late start of services postponed every fault.
  */
 export function withoutFaults(list: readonly ListedFault[], removed: readonly FaultSpan[], delayNs = 0): FaultConfig[] {

@@ -1,9 +1,11 @@
 /**
  * Scenarios that answer a question with figures from their run, and from a second run with changed settings.
  *
- * An answer is a template such as "Yes. {jobs.dead.count} jobs died." Its fixed words were written for one outcome,
- * which the scenario's expectations on the quoted metrics describe. Those are its premises. If a run contradicts
- * them, the answer lists only the figures.
+ * An answer is a template such as "Yes. {jobs.dead.count} jobs died." Its fixed words were written for one outcome. The
+ * scenario's expectations on the quoted metrics, such as `jobs.dead.count: "> 0"`, describe that outcome, and are the
+ * answer's *premises*. If a run contradicts them, the answer lists only the figures.
+ *
+ * `change` has the settings of the second run, and `changed` is its template.
  */
 import { labelledInfo, metricInfo, metricsFor } from "../../metrics/index.ts";
 import { splitSlice } from "../../metrics/slices.ts";
@@ -48,7 +50,7 @@ function checkTemplate(template: string, path: string, protocol: AnyProtocol, re
     const { metric } = splitSlice(placeholder.metric);
     reader.metrics.push({ spot, name: placeholder.metric });
 
-    // Other percentiles are looked up under the name of their p99.
+    // The list of metrics has only `p99` for each distribution, so any percentile is looked up as that.
     const listedName = withStatistic(metric, "p99");
     const isListed = known.includes(listedName) || labelledInfo(listedName, protocol.metrics) !== undefined;
     const isKnown = isListed || (metric.startsWith("latency.") && metricInfo(metric) !== undefined);
@@ -64,7 +66,7 @@ function checkTemplate(template: string, path: string, protocol: AnyProtocol, re
   }
 }
 
-/** The file must have passed validation. */
+/** The scenario's question, with the scenario of its second run. The file must have passed validation. */
 export function questionOf({ question }: ScenarioFile, reader: Reader, parse: Parse): Question | undefined {
   if (question === undefined) return undefined;
   const { asks = "", answer = "", changed } = question;
@@ -83,7 +85,7 @@ function assumedMetrics(template: string): string[] {
   return metricsIn(template).filter((metric) => !choices.some((choice) => choice.metric === metric));
 }
 
-/** The scenario's expectations on those metrics describe the outcome that `answer` was written for. */
+/** The results of the expectations on the metrics that the template's wording assumes. */
 function premisesOf(template: string, { expectations }: RunResult): ExpectationResult[] {
   const assumed = assumedMetrics(template);
   return expectations.filter(({ name }) => assumed.includes(name));
@@ -103,8 +105,8 @@ function figuresOnly(template: string, run: RunResult): string {
   return `In this run, ${list}.`;
 }
 
-/** Fills in the template if its wording `applies` and its figures are final, and appends the run's caveats. */
-function renderAnswer(template: string, run: RunResult, applies: boolean): string {
+/** Fills in the template if its wording applies and its figures are final, or else lists them. Caveats follow. */
+function renderAnswer(template: string, run: RunResult, wordingApplies: boolean): string {
   const isMeasured = metricsIn(template).every((metric) => valueOf(metric, run.metrics) !== null);
   const caveats = Object.entries(run.caveats ?? {});
   // "It caught up after 20s" is false if that interval never ended.
@@ -113,13 +115,14 @@ function renderAnswer(template: string, run: RunResult, applies: boolean): strin
   const remarks = caveats.map(
     ([metric, { text, isLowerBound }]) => `${metric} is ${isLowerBound ? "a lower bound" : "incomplete"}: ${text}.`,
   );
-  const text = applies && isMeasured && isFinal ? fill(template, run.metrics) : figuresOnly(template, run);
+  const text = wordingApplies && isMeasured && isFinal ? fill(template, run.metrics) : figuresOnly(template, run);
   return [text, ...remarks].join(" ");
 }
 
 function answerWithChange({ answer, changedAnswer }: Question, first: RunResult, second: RunResult): string {
   if (changedAnswer !== undefined) {
-    // A fixed "No." after a fixed "Yes." claims that the change helped, which is false if the problem is still there.
+    // The premises describe the problem. A fixed "No." after a fixed "Yes." claims that the change removed it, which is
+    // false if they still pass.
     const claim = fixedYesOrNo(changedAnswer);
     const premises = premisesOf(changedAnswer, second);
     const persists = premises.length > 0 && premises.every(passes);
@@ -127,7 +130,8 @@ function answerWithChange({ answer, changedAnswer }: Question, first: RunResult,
     return renderAnswer(changedAnswer, second, !(reversesAnswer && persists));
   }
 
-  // Without a sentence of its own, the second run reuses `answer` unless the outcome may have flipped.
+  // Without `changed`, the second run reuses `answer`, unless that starts with "Yes" or "No", a premise fails, or a
+  // quoted metric is zero in only one of the runs.
   const isZero = (metric: string, run: RunResult): boolean => valueOf(metric, run.metrics) === 0;
   const flipped = assumedMetrics(answer).some((metric) => isZero(metric, first) !== isZero(metric, second));
   const applies = !flipped && fixedYesOrNo(answer) === undefined && premisesOf(answer, second).every(passes);

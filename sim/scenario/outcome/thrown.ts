@@ -2,8 +2,9 @@
  * Formats a failed or unknown verdict as the message of an exception, for a test runner to show. The message is a
  * series of titled sections, such as "Faults" and "Last log lines". Empty sections are left out.
  *
- * A *story* is the diagnosis of a failure of services, as a list of steps. An *account* replaces it for a real
- * cluster whose calls are not decoded. A *stall* has the story of requests that hang or keep failing.
+ * In a run of services, a *story* is the diagnosis of a failure, as a list of steps. Its `pattern` is set if it matches
+ * a known kind of bug. An *account* replaces the story for a real cluster whose calls are not decoded. A *stall* has
+ * the story of requests that hang or keep failing.
  */
 import { STACKS, stackLines } from "../services/describe.ts";
 import { accountLines } from "../../explain/cluster/words.ts";
@@ -56,11 +57,11 @@ export function detailLines({ services, faults }: RunResult, name: string): stri
   const story = services && storyFor(services, name);
   const steps = story?.steps ?? [];
 
-  // The story of a failover has its faults, and a cluster's last log lines are rarely about the failure.
+  // A story with a change of leader is that of a cluster too. A cluster's last log lines are rarely about the failure.
   const isOfCluster = account !== undefined || steps.some(({ type }) => type === "leader");
-  const hasLogs = failure !== undefined && failure.story?.pattern === undefined && !isOfCluster;
+  const showsLastLogs = failure !== undefined && failure.story?.pattern === undefined && !isOfCluster;
 
-  // An account replaces the list of faults. A failover's story replaces only a short one.
+  // An account shows the faults itself. So does a failover's story, which is enough if there are at most two.
   const omitsFaults = account !== undefined || (isOfCluster && faults.length <= 2);
 
   const sections = [
@@ -71,7 +72,7 @@ export function detailLines({ services, faults }: RunResult, name: string): stri
     ...section("Faults", omitsFaults ? [] : faultLines(faults)),
     ...section("Errors inside programs", services === undefined ? [] : programErrorLines(services, MAX_ERRORS)),
     ...section(RELATED_LOGS, relatedLines(failure)),
-    ...section("Last log lines", hasLogs ? lastLines(failure) : []),
+    ...section("Last log lines", showsLastLogs ? lastLines(failure) : []),
   ];
   return [
     // `frameLines` indents by four spaces, and these lines by two.
@@ -82,7 +83,10 @@ export function detailLines({ services, faults }: RunResult, name: string): stri
   ];
 }
 
-/** `folder` is where the paths of stacks start. `origin` says how the scenario was found. */
+/**
+ * The exception for a run's verdict. `command` repeats the run, `folder` is what the paths of stacks are relative to,
+ * and `origin` is a sentence on how the scenario was found.
+ */
 export function describeFailure(result: RunResult, command: string, folder: string, origin?: string): Described {
   const { services, verdict, expectations, warnings = [] } = result;
   const [failure] = services?.failures ?? [];

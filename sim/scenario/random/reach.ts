@@ -1,7 +1,9 @@
 /**
- * The reach of random faults: which nodes they may target, and how many at once. For example,
- * `random: { nodes: role(broker), atMost: minority }`. An item is one generated fault, and the scene describes the
- * cluster for which the faults are generated. `Dice` is the seeded source of randomness.
+ * The *reach* of random faults: which nodes they may target, and how many at once. For example,
+ * `random: { nodes: role(broker), atMost: minority }`.
+ *
+ * An `Item` is one generated fault. The `Scene` describes the cluster for which faults are generated, and its
+ * `programs` are the clients that run the protocol's own code. `Dice` is the seeded source of randomness.
  */
 import { isWithin } from "../../world/network/link.ts";
 import type { Selector } from "../../world/config.ts";
@@ -42,7 +44,10 @@ export function reachOf(
   };
 }
 
-/** The scene of a schedule with this reach. Client programs are targets only if `nodes` is absent or names them. */
+/**
+ * The scene for generating faults with this reach. Without `nodes`, client programs may be targets. With it, only the
+ * clients that it names are.
+ */
 export function sceneWithin(scene: Scene, reach: Reach | undefined, { nodes }: RandomParams): Scene {
   if (nodes === undefined) return { ...scene, reach };
 
@@ -56,7 +61,7 @@ export function sceneWithin(scene: Scene, reach: Reach | undefined, { nodes }: R
 export const isNamed = (name: string, { nodes, targetedClients }: Scene): boolean =>
   nodes.includes(name) || targetedClients?.names.includes(name) === true;
 
-interface Cluster {
+interface SelectableNodes {
   readonly nodes: readonly string[];
   /** The zone of each node. It is empty if there are no zones. */
   readonly zones: readonly string[];
@@ -65,14 +70,17 @@ interface Cluster {
   readonly parts: NonNullable<Scene["parts"]>;
 }
 
-/** The nodes that run a part, or a random one of its instances. */
-function nodesRunning(part: string, { parts }: Cluster, dice: Dice): readonly string[] {
+/**
+ * The nodes that run a part of a composed protocol. If it has instances (`shard-1`, `shard-2`), those of a random
+ * one.
+ */
+function nodesRunning(part: string, { parts }: SelectableNodes, dice: Dice): readonly string[] {
   const instances = Object.keys(parts).filter((name) => name.replace(/-\d+$/, "") === part);
   return parts[part] ?? parts[dice.pick(instances)] ?? [];
 }
 
 /** Resolves a selector to node names. One that depends on the run's state, such as `leader`, stays as text. */
-function namesOf(selector: Selector, cluster: Cluster, dice: Dice): readonly string[] {
+function namesOf(selector: Selector, cluster: SelectableNodes, dice: Dice): readonly string[] {
   const { zones, roles } = cluster;
   const isOfPart = selector.type === "all" || selector.type === "minority" || selector.type === "majority";
   const nodes = isOfPart && selector.part !== undefined ? nodesRunning(selector.part, cluster, dice) : cluster.nodes;
@@ -114,7 +122,7 @@ export const isUncounted = (name: string): boolean => name.startsWith("role(");
 
 /**
  * Enforces `atMost`. A fault that would exceed it is redirected to nodes that are already faulty, or dropped if that is
- * not possible.
+ * not possible. With `atMost: 1`, a pause of n2 during a crash of n1 becomes a pause of n1.
  */
 export function withinReach(items: readonly Item[], scene: Scene, dice: Dice): Item[] {
   const { atMost = Infinity } = scene.reach ?? {};
@@ -147,7 +155,7 @@ export function withinReach(items: readonly Item[], scene: Scene, dice: Dice): I
   return kept;
 }
 
-/** A fault with `amid` waits at most this many milliseconds for its trigger. */
+/** A fault with `amid` starts on an event, for which it waits at most this many milliseconds. */
 const TRIGGER_WAIT_MS = 2_000;
 
 /** The period in which a fault may be active, in milliseconds. */
@@ -162,7 +170,7 @@ function peakFaultyNodes(items: readonly Item[], scene: Scene): number {
   const counts = items.map((item) => {
     const [time] = spanOf(item);
     const active = items.filter((other) => overlap(spanOf(other), [time, time]));
-    return countOf(
+    return countTargets(
       active.flatMap((other) => targetsOfItem(other, scene)),
       scene,
     );
@@ -170,8 +178,8 @@ function peakFaultyNodes(items: readonly Item[], scene: Scene): number {
   return Math.max(...counts);
 }
 
-/** Counts the targets. Each use of a selector counts separately, because it may select a different node. */
-function countOf(targeted: readonly string[], scene: Scene): number {
+/** Counts the targets. A node counts once, but each `leader` counts separately, because it may be a different node. */
+function countTargets(targeted: readonly string[], scene: Scene): number {
   const named = targeted.filter((name) => isNamed(name, scene));
   return new Set(named).size + targeted.length - named.length;
 }

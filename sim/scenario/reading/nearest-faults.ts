@@ -21,13 +21,16 @@ export const wordsOf = (name: string): string[] =>
     .toLowerCase()
     .match(/[a-z\d]+/g) ?? [];
 
-/** A score from 0 to 1: the largest share of words that the name has in common with one of the kind's phrases. */
+/**
+ * A score from 0 to 1: the largest share of words that the name has in common with one of the kind's phrases. `remove`
+ * scores 0.5 against "remove node".
+ */
 function similarity(name: string, kind: string): number {
   const given = wordsOf(name);
   const shares = [kind, ...wordsForFault(kind)].map(wordsOf).map((phrase) => {
     if (phrase.join("") === given.join("")) return 1;
 
-    // Only a word of more than four letters may be misspelt.
+    // A word of more than four letters also matches a misspelling, which `closest` finds.
     const common = phrase.filter((word) => (word.length > 4 ? closest(word, given) : given.includes(word)));
     const exact = common.filter((word) => given.includes(word)).length;
     return (exact + MISSPELT_WEIGHT * (common.length - exact)) / Math.max(phrase.length, given.length);
@@ -35,7 +38,10 @@ function similarity(name: string, kind: string): number {
   return Math.max(...shares);
 }
 
-/** The only kind that has this name as another word for it, such as `skew` for `clock`. A mere misspelling has none. */
+/**
+ * The kind for which this name is a synonym, such as `skew` for `clock`. Undefined for none, several, or a
+ * misspelling.
+ */
 export function kindCalled(name: string, kinds: readonly string[]): string | undefined {
   const exact = kinds.filter((kind) =>
     wordsForFault(kind).some((phrase) => wordsOf(phrase).join("") === wordsOf(name).join("")),
@@ -52,7 +58,7 @@ export function nearestFaults(name: string, kinds: readonly string[]): string[] 
   return ranked.filter(({ score }) => score === ranked[0]?.score).map(({ kind }) => kind);
 }
 
-/** The hint for an item of `faults` that names none of `kinds`. `meant` has been suggested already. */
+/** The hint for an item of `faults` whose `name` is none of `kinds`. `meant` is left out: the message suggests it. */
 export function faultHint(name: string, kinds: readonly string[], meant?: string): string {
   const nearest = nearestFaults(name, kinds)
     .filter((kind) => kind !== meant)
@@ -80,12 +86,13 @@ export function rewrittenFault(
   definition: FaultKind,
 ): string {
   const { at, for: _, ...example } = parse(faultExample(kind, definition));
+  // An example without a time has nothing to adapt.
   if (at === undefined) return flowText(example);
 
   // Sort what the user wrote into times, targets and other values. The fault's parameters may be nested under its name.
   const times = Object.entries(item).filter(([key]) => TIMING.includes(key) && !(key === "for" && definition.instant));
-  const given = { ...item, ...(typeof item[name] === "object" && item[name]) };
-  const values = Object.entries(given).flatMap(([key, value]) =>
+  const userFields = { ...item, ...(typeof item[name] === "object" && item[name]) };
+  const values = Object.entries(userFields).flatMap(([key, value]) =>
     TIMING.includes(key) || FAULT_WORDS.has(key) ? [] : [value],
   );
   const targets = values.filter(isTarget);
@@ -94,6 +101,7 @@ export function rewrittenFault(
   const defaultStart = times.every(([key]) => key === "for") && { at };
   const withTimes = (fault: object): string => flowText({ ...defaultStart, ...Object.fromEntries(times), ...fault });
 
+  // There is no fault that cuts a link. It is written as `flaky` with a loss of 100%.
   const cutsLink = kind === "flaky" && wordsOf(name).some((word) => word === "cut" || word === "link");
   if (cutsLink) {
     const link = [linkEnds[0] ?? "n1", linkEnds[1] ?? (linkEnds.length === 0 ? "n2" : "rest")];
@@ -102,12 +110,14 @@ export function rewrittenFault(
   }
 
   // For each parameter of the example, prefer a value of the same form that the user wrote.
-  const valueFor = (key: string, sample: unknown): unknown => {
-    if (key === "from") return linkEnds[0] ?? sample;
+  const valueFor = (key: string, exampleValue: unknown): unknown => {
+    if (key === "from") return linkEnds[0] ?? exampleValue;
     if (key === "to") return linkEnds[1] ?? "rest";
-    if (typeof sample === "string" && isTarget(sample)) return targets[0] ?? (key === "nodes" ? "all" : sample);
-    const form = [DURATION, SHARE].find((pattern) => pattern.test(String(sample)));
-    return values.find((value) => typeof value === "string" && form?.test(value)) ?? sample;
+    if (typeof exampleValue === "string" && isTarget(exampleValue)) {
+      return targets[0] ?? (key === "nodes" ? "all" : exampleValue);
+    }
+    const form = [DURATION, SHARE].find((pattern) => pattern.test(String(exampleValue)));
+    return values.find((value) => typeof value === "string" && form?.test(value)) ?? exampleValue;
   };
   const params =
     definition.params.type === "fields"

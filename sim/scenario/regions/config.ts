@@ -29,7 +29,10 @@ function tableOf(value: string): RoundTrips {
   return cached.table;
 }
 
-/** Undefined if there is no table, or if it is wrong, which is then reported. */
+/**
+ * The table that `network.regions` selects: a cloud's name, or the text of a CSV file that was embedded earlier
+ * (`isInline`). Undefined if there is no table, or if it is wrong, which is then reported.
+ */
 export function readTableOf({ network }: ScenarioFile, reader: Reader): RoundTrips | undefined {
   const value = network?.regions;
   if (value === undefined) return undefined;
@@ -50,7 +53,7 @@ export function readTableOf({ network }: ScenarioFile, reader: Reader): RoundTri
   }
 }
 
-/** The table's longest name that contains the zone, in the zone's own spelling. */
+/** The zone's region: the longest name in the table that the zone starts with, in the zone's own letter case. */
 function regionIn({ names }: RoundTrips, zone: string): string | undefined {
   const lengths = names.filter((name) => isWithin(zone.toLowerCase(), name)).map(({ length }) => length);
   return lengths.length === 0 ? undefined : zone.slice(0, Math.max(...lengths));
@@ -61,10 +64,12 @@ export function regionsConfig(file: ScenarioFile, reader: Reader): RegionsConfig
   const table = readTableOf(file, reader);
   if (table === undefined) return undefined;
 
+  // The zones that have nodes or clients.
   const zones = occupiedZones(file, reader);
   const regionOf = (zone: string): string => regionIn(table, zone) ?? zone;
   const between = pairsAmong(zones).filter(([a, b]) => regionOf(a) !== regionOf(b));
-  // The diagonal was measured inside one zone, and says nothing about the links between a region's zones.
+  // A region's round trip to itself was measured inside one zone. So it applies within a zone, unless
+  // `network.latency` is set, and never between two zones of the region.
   const within = reader.at("network.latency") === undefined ? zones.map((zone) => [zone, zone] as const) : [];
   const latencies = [...between, ...within].flatMap(([a, b]) => {
     const ns = table.between(regionOf(a), regionOf(b));
@@ -84,14 +89,18 @@ function oneWay(roundTripNs: number): Distribution {
 export function checkRegions(file: ScenarioFile, table: RoundTrips, reader: Reader): void {
   const zones = occupiedZones(file, reader);
   const regionOf = (zone: string): string => regionIn(table, zone) ?? zone;
-  const isStated = hasLatency(file, zones);
+  const hasExplicitLatency = hasLatency(file, zones);
 
+  // Only pairs with a node's zone (`reader.zones`) count, because clients send nothing to each other.
   const missing = pairsAmong(zones)
-    .filter((pair) => pair.some((zone) => reader.zones.includes(zone)) && !isStated(...pair))
+    .filter((pair) => pair.some((zone) => reader.zones.includes(zone)) && !hasExplicitLatency(...pair))
     .map(([a, b]) => [regionOf(a), regionOf(b)] as const)
     .filter(([a, b]) => a !== b && table.between(a, b) === undefined);
 
-  const unknown = zones.filter((zone) => !regionIn(table, zone) && !zones.some((other) => isStated(zone, other)));
+  // A zone outside the table is allowed if `network.zones` gives it a latency.
+  const unknown = zones.filter(
+    (zone) => !regionIn(table, zone) && !zones.some((other) => hasExplicitLatency(zone, other)),
+  );
   for (const zone of unknown) reportUnknown(zone, file.network?.regions ?? "", table, reader);
 
   const spot = reader.keyAt("network.regions") ?? reader.root();
@@ -100,7 +109,7 @@ export function checkRegions(file: ScenarioFile, table: RoundTrips, reader: Read
     reader.report(spot, `the table of regions has no round trip ${pairsText(missing)}`, hint);
   }
 
-  // Selectors and `preferredLeader` match by prefix.
+  // Selectors and `preferredLeader` match by prefix, so with regions `eu` and `eu-west`, `eu` would select both.
   for (const [a, b] of pairsAmong([...new Set(zones.map(regionOf))].sort())) {
     if (unknown.length === 0 && isWithin(b, a)) {
       reader.report(spot, `the region ${quote(b)} reads as a zone of the region ${quote(a)}: rename one of them`);

@@ -1,6 +1,9 @@
 /**
  * Validates the faults of a scenario with services. Some need a real program as their target, `action` and `load`
  * need exports of the test, and `join` needs an instance that can start late.
+ *
+ * A service is either a real program, such as one with `command`, or JavaScript on the simulated Node.js (`run`). An
+ * instance is one of a service's `count` copies. Errors are reported to `reader`, not thrown.
  */
 import type { ScenarioFile } from "../file.ts";
 import { misspelt, type Message } from "../reading/diagnostics.ts";
@@ -11,7 +14,7 @@ import { namedTargets } from "./jobs.ts";
 import { isServer, realKinds } from "./kinds.ts";
 
 const PROGRAM_FAULTS = ["exec", "stall", "killChild", "silentClient"];
-/** They act on processes or on TCP connections, which a protocol does not have. */
+/** The faults that need `services`. They act on processes, TCP connections or the test, which a protocol lacks. */
 export const SERVICE_FAULTS: readonly string[] = [...PROGRAM_FAULTS, "action", "load", "hold", "reset"];
 
 /** The instances that are real programs. */
@@ -40,7 +43,7 @@ function checkProgramTargets({ faults = [] }: ScenarioFile, services: readonly S
     if (fault.kind === "silentClient" && reader.at("test") === undefined) {
       reader.report(reader.spotOf(`faults.${at}.silentClient`), "`silentClient` needs a `test`, whose machine it uses");
     }
-    // "x" stands in for a missing `run`, which is not the same error as an empty one.
+    // Only an empty `run` is reported here. The "x" keeps a missing one from counting as empty.
     if (fault.kind === "exec" && String(fault.params["run"] ?? "x").trim() === "") {
       reader.report(reader.spotOf(`faults.${at}.run`), "`run` is empty");
     }
@@ -64,7 +67,10 @@ export function checkActions({ faults = [] }: ScenarioFile, actions: readonly st
   }
 }
 
-/** `load` needs an open-loop workload. In a closed loop, each added operation would start another loop. */
+/**
+ * `load` needs an open-loop workload, one with a `rate`. With `think`, each completion starts the next operation, so
+ * each added operation would start another endless loop.
+ */
 export function checkLoads({ faults = [], workload }: ScenarioFile, hasOperations: boolean, reader: Reader): void {
   const isOpenLoop = (workload?.script ?? workload?.think) === undefined && workload?.clients !== 0;
   if (hasOperations && isOpenLoop) return;
@@ -92,6 +98,7 @@ function problemWithJoin(name: string, services: readonly ServiceConfig[]): read
     return [`${name} is a built-in server, which is up when the run begins`, "start it with `command` or `image`"];
   }
 
+  // Another service may wait for this one (`after`), which must then not be its only instance.
   const dependent = services.find(({ after }) => after.includes(service.name));
   if (dependent === undefined || service.instances.length !== 1) return undefined;
   return [

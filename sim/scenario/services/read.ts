@@ -2,9 +2,13 @@
  * Reads `services` and `test`. `withServices` turns them into a deployment, validates it, and makes each instance of a
  * service a node. `withDeployment` later applies that deployment to the configuration of the run.
  *
- * The *loader* reads the project's files, and is missing where there are none. A *release* is what a `deploy` fault
- * installs. `CodeFacts` are found in the services' source, such as their fault points. After an error, `nodes` is left
- * undefined, so that no further errors follow from it.
+ * - A *deployment* is the validated form of those keys: the services, their instances, and the test.
+ * - `protocol` is the internal one that runs services, and is undefined where there are no files to read. It carries
+ *   the *loader* of the project's files (`loaderOf`), and a description of what the test exports (`interfaceOf`).
+ * - A *release* is what a `deploy` fault installs.
+ * - `CodeFacts` are found in the services' source, such as their `faultPoint` calls.
+ * - Errors are reported to `reader`, not thrown. If the services cannot be read, `nodes` is left undefined, so that no
+ *   further errors follow from it.
  */
 import { NS_PER_MS } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
@@ -66,7 +70,7 @@ export interface ServiceFile extends ContainerFile {
 /** Calls per second, unless the workload sets `rate`, `think` or `script`. */
 const DEFAULT_RATE = 10;
 
-/** Values of six digits can be recognized in the messages between replicas. */
+/** Added to the values that clients write. With six digits, they can be recognized in the messages between replicas. */
 const VALUE_OFFSET = 100_000;
 
 /** Keys that do not apply to services. Those in `keysOfOperations` do if the test has `operations`. */
@@ -151,7 +155,8 @@ function deploymentOf(
   const commandReleases = releasesOf(file, services, "command");
   const imageReleases = releasesOf(file, services, "image");
   const { actions, usesActions } = interfaceOf(protocol) ?? {};
-  // An older test may export an unrelated table named `actions`. Its scenario then has none of these newer keys.
+  // If the test uses its exported `actions` itself, that may be an unrelated table with the same name. It then counts
+  // only if the scenario has `invariants`, a service with `state`, or an `action` fault.
   const hasState = file.invariants?.[0] !== undefined || services.some(({ state }) => state !== undefined);
   const meansActions = !usesActions || hasState || file.faults?.some((fault) => fault?.kind === "action");
 
@@ -228,7 +233,7 @@ function serviceOf(name: string, file: ServiceFile, reader: Reader): ServiceConf
   const healthcheck = healthCheckOf(name, file, reader);
 
   const kinds = Object.keys(serviceKinds);
-  // A kind whose keys all have defaults is filled in although the file does not name it.
+  // Take the first kind among the file's keys. A kind whose settings all have defaults is filled in even if unnamed.
   const namedKind = (Object.keys(file).find((key) => kinds.includes(key)) ?? kinds[0]) as string;
   const kind = container ? "command" : namedKind;
   const instances = count === 1 ? [name] : Array.from({ length: count }, (_, at) => `${name}-${at + 1}`);
@@ -295,9 +300,10 @@ function checkNames(services: readonly ServiceConfig[], reader: Reader): void {
 
 /** Checks each path to a file or folder of the project. */
 function checkPaths(file: ScenarioFile, deployment: Deployment, loader: DeploymentLoader, reader: Reader): void {
-  const check = (path: unknown, mayBeFolder: boolean, ...where: string[]): void => {
+  // The error is reported at the first of `keyPaths` that the file has.
+  const check = (path: unknown, mayBeFolder: boolean, ...keyPaths: string[]): void => {
     const problem = typeof path === "string" ? loader.problemWith(deployment.folder, path, mayBeFolder) : undefined;
-    if (problem !== undefined) reader.report(reader.spotOf(...where), problem, folderHint(deployment.folder));
+    if (problem !== undefined) reader.report(reader.spotOf(...keyPaths), problem, folderHint(deployment.folder));
   };
 
   if (deployment.requests === undefined) check(deployment.test, false, "test");
@@ -320,7 +326,7 @@ function checkPaths(file: ScenarioFile, deployment: Deployment, loader: Deployme
   }
 }
 
-/** A fault that names a server and cannot affect it would give a pass that means nothing. */
+/** Rejects a fault on a service whose kind does not model it. The fault would do nothing, and the run would pass. */
 function checkUnmodelled({ faults = [] }: ScenarioFile, services: readonly ServiceConfig[], reader: Reader): void {
   for (const [at, item] of faults.entries()) {
     if (item === undefined || item.kind === "deploy") continue;
@@ -358,6 +364,7 @@ function checkEvents(
     const step = parseStep(event);
     const problem = request ? problemWithTrigger(request) : step && problemWithStep(step, programs.length > 0);
     if (problem !== undefined) reader.report(place, ...problem);
+    // With hidden fault points, the list is incomplete, so an unknown name may be valid.
     if (request !== undefined || step !== undefined || code.hasHiddenFaultPoints === true) continue;
 
     const message = misspelt(`no service calls faultPoint(${JSON.stringify(event)})`, event, known);

@@ -2,8 +2,11 @@
  * Chooses the operations of a final reader, the client that runs after the workload to see what survived. It reads
  * each key once, and drains each queue.
  *
- * A "look" is one such operation. `begin` queues the first few, and `goOn` queues at most one more for each that
- * completes, which bounds the concurrency. The client removes them from the queue with `take`.
+ * Each node has one such reader, and a `Look` is one of its operations. `begin` queues the first few, and `goOn` queues
+ * at most one more for each that completes, which bounds the concurrency. The client removes them with `take`.
+ *
+ * In `FinalConfig`, `f` is the operation to use. With `drains`, it dequeues a message, and is repeated until it finds
+ * none. `acknowledgedBy` is the operation that must follow each message.
  */
 import { ms } from "../../kernel/time.ts";
 import type { FinalConfig, ScriptedOperation } from "../config.ts";
@@ -29,7 +32,9 @@ export class LastLook {
   readonly #concurrency: number;
   /** The highest offset that this session has polled from each log. */
   #offsets = new Map<string, number>();
-  /** The keys in reading order. Each worker starts with a different one. */
+  /**
+   * The keys in reading order. For a worker they are rotated by its node, so that workers start with different ones.
+   */
   readonly #keys: readonly string[];
   #retriesByKey = new Map<string, number>();
   #lastRetryNs = 0;
@@ -63,7 +68,7 @@ export class LastLook {
     return look as Look;
   }
 
-  /** Queues the operation that follows a completed one. Returns false if there is none. */
+  /** Queues the operation that follows a completed one, and returns false if there is none. `info`: no response. */
   goOn({ f, key }: PendingOperation, kind: "ok" | "fail" | "info", value: Value): boolean {
     const { drains, acknowledgedBy } = this.#config;
     if (drains) {
@@ -80,7 +85,7 @@ export class LastLook {
 
   /** Queues a read again, and returns the time until it is due. Undefined if it is not retried. */
   retry({ f, key: operationKey, value }: PendingOperation, nowNs: number): number | undefined {
-    // A final transaction has one step, which names the key.
+    // A final transaction has the one step `["r", key]`.
     const key = f === "txn" ? String((value as readonly (readonly Value[])[])[0]?.[1]) : operationKey;
     const retries = this.#retriesByKey.get(key) ?? 0;
     if (this.#config.drains || retries >= MAX_RETRIES_PER_KEY) return undefined;
@@ -113,8 +118,8 @@ export class LastLook {
     );
   }
 
-  #add(look: Look): true {
-    this.#due = [...this.#due, look];
+  #add(operation: Look): true {
+    this.#due = [...this.#due, operation];
     return true;
   }
 

@@ -1,11 +1,15 @@
 /**
- * The faults of episodes (see `episodes.ts`), phase by phase. A phase is the time between two boundaries. An
- * "ingredient" generates one kind of fault for a phase, and each run chooses how often it uses each ingredient.
- * Times are in milliseconds. The order in which `dice` is used determines a seed's scenario.
+ * Generates the faults of a run with episodes (see `episodes.ts`). An episode is a series of instants (boundaries) at
+ * which faults start and end, and a phase is the time between two of them. An "ingredient" generates one kind of fault
+ * for a phase, and each run chooses how often it uses each ingredient.
  *
- * Each fault is an item as in a scenario file. `clog` holds messages back until it ends, `when` starts a fault on
- * an event, and "emitter" is the node of that event. A route is a message type with its kinds of sender and
- * receiver.
+ * Each fault is an item as in a scenario file. `clog` holds messages back until it ends, `when` starts a fault on an
+ * event, and "emitter" is the node of that event. A route is a message type with its kinds of sender and receiver (its
+ * parties). The `stage` has the cluster (`scene`), the window of time that faults may use, and the random generator
+ * (`dice`).
+ *
+ * Times are in milliseconds. The order in which `dice` is used determines a seed's scenario. A value that is repeated
+ * in a list for `dice.pick` is more likely.
  */
 import type { Episode, FaultWindow, RunContext } from "../context.ts";
 import { time, type Fields } from "../data.ts";
@@ -21,6 +25,7 @@ interface Phase {
   readonly stage: Stage;
   /** The mean latency of a message. */
   readonly hop: number;
+  /** About how long the protocol takes to react to a fault. */
   readonly timescale: number;
   readonly start: number;
   readonly end: number;
@@ -41,7 +46,7 @@ function faultBetween({ stage }: Phase, start: number, end: number, item: Fields
   return until > at ? [{ at: time(at), for: time(until - at), ...item }] : [];
 }
 
-/** At the boundary, or in the middle of the exchanges that start there. */
+/** A time exactly at the boundary, or up to six hops later, while the exchanges that start there are in progress. */
 const soonAfter = ({ stage: { dice }, hop }: Phase, at: number): number =>
   at + (dice.chance(0.5) ? 0 : dice.whole(1, 6 * hop));
 
@@ -92,14 +97,14 @@ function messagesOf(stage: Stage, { message, from, to }: Route): Fields {
   return { from: selectorOf(stage, from, isOneSender), to: selectorOf(stage, to, isOneReceiver), message };
 }
 
-/** A trigger within a window, for a fault of this length. */
+/** `when` and `between` for a fault that `event` starts from `start` to `end`. Undefined if `length` would not fit. */
 function triggerOn({ stage }: Phase, event: string, start: number, end: number, length = 0): Fields | undefined {
   const from = Math.floor(start);
   const until = Math.min(stage.until, Math.floor(end + length));
   return until - from > length ? { when: event, between: [time(from), time(until)] } : undefined;
 }
 
-/** The next message of the same type, an event of the protocol, or a step of any other exchange. */
+/** The event that releases held messages: a send of the same type, an event of the protocol, or any other send. */
 function releaseEvent({ stage: { dice, events }, anyRoute }: Phase, { message }: Route): string {
   if (dice.chance(0.4)) return `sent(${message})`;
   return events.length > 0 && dice.chance(0.5) ? dice.pick(events) : `sent(${anyRoute()?.message ?? message})`;
@@ -121,6 +126,7 @@ function lateMessages(phase: Phase): Fields[] {
   const trigger = dice.chance(0.5) ? triggerOn(phase, releaseEvent(phase, route), releaseFrom, releaseBy) : undefined;
   if (trigger === undefined) return faultBetween(phase, start, soonAfter(phase, releaseFrom), { clog });
 
+  // Hold the messages until `releaseBy` at the latest, with a `heal` that the event may trigger earlier.
   const name = phase.newName(`late ${route.message}`);
   return faultBetween(phase, start, releaseBy, { name, clog }).flatMap((held) => [held, { ...trigger, heal: name }]);
 }
@@ -138,6 +144,7 @@ function failureAtStep(phase: Phase): Fields[] {
   const route = phase.anyRoute();
   if (route === undefined) return [];
 
+  // A client can fail only if the protocol has client programs.
   const canFail = (party: Party | undefined): boolean =>
     party !== undefined && (party !== "client" || (scene.programs ?? []).length > 0);
   const steps = [...(canFail(route.from) ? ["sent"] : []), ...(canFail(route.to) ? ["received"] : [])];
@@ -153,29 +160,30 @@ function failureAtStep(phase: Phase): Fields[] {
 }
 
 /**
- * Some nodes are unreachable, and then others are. The nodes in between belong to both quorums, so the protocol is safe
- * only if they remember what they promised to the first. They often restart at that instant.
+ * One set of nodes is unreachable in the first phase, and another in the second. With five nodes: n1 and n2, and then
+ * n4 and n5. n3 belongs to both quorums, so the protocol is safe only if n3 keeps what it promised to the first. It is
+ * therefore often restarted at the boundary.
  */
 function handover(first: Phase): Fields[] {
   const { dice, scene, leaders } = first.stage;
   const nodes = dice.shuffle(scene.nodes);
   const size = Math.max(1, Math.floor((nodes.length - 1) / 2));
   const leader = leaders.length > 0 && dice.chance(0.8) ? dice.pick(leaders) : "";
-  // What follows `leader` in its selector, which `follower` and `followers` then need too.
+  // A leader's selector may name a part of the protocol. That suffix is carried over to `follower` and `followers`.
   const part = /^leader(.*)$/.exec(leader)?.[1];
   // The nodes that are disconnected first, those that stay connected, and those that are disconnected second.
-  const [before, between, after] =
+  const [firstSide, staysConnected, secondSide] =
     part === undefined
       ? [nodes.slice(0, size), nodes.slice(size, -size), nodes.slice(-size)]
       : [`follower${part}`, `followers${part}`, `leader${part}`];
 
   const disconnect = (side: unknown): Fields =>
     dice.chance(0.7) ? { clog: { link: [side, "rest"] } } : { partition: [side, "rest"] };
-  const restarts = between.length > 0 && dice.chance(0.7);
+  const restarts = staysConnected.length > 0 && dice.chance(0.7);
   return [
-    ...faultBetween(first, first.start, first.end, disconnect(before)),
-    ...faultBetween(first, first.end - 2, first.endAfter(1), disconnect(after)),
-    ...(restarts ? faultBetween(first, first.end - 2, first.end - 1, crashOf(between, dice)) : []),
+    ...faultBetween(first, first.start, first.end, disconnect(firstSide)),
+    ...faultBetween(first, first.end - 2, first.endAfter(1), disconnect(secondSide)),
+    ...(restarts ? faultBetween(first, first.end - 2, first.end - 1, crashOf(staysConnected, dice)) : []),
   ];
 }
 
@@ -197,10 +205,13 @@ const INGREDIENTS: { readonly [Kind in RunKind]?: readonly (readonly [Ingredient
 
 export const phaseFactors = (kind: RunKind): Factor[] => (INGREDIENTS[kind] ?? []).map(([, share]) => share);
 
-/** The faults of all episodes, in groups. A group, such as a fault and its `heal`, is valid only as a whole. */
-export function episodeFaults(context: RunContext, scaled: Stage, window: FaultWindow): Fields[][] {
+/**
+ * The entry point: the faults of all episodes, in groups. A group, such as a fault and its `heal`, is valid only as a
+ * whole.
+ */
+export function episodeFaults(context: RunContext, baseStage: Stage, window: FaultWindow): Fields[][] {
   const { protocol, profile, kind, choose, timescaleMs: timescale } = context;
-  const stage = { ...scaled, from: window.fromMs, until: window.untilMs - 1 };
+  const stage = { ...baseStage, from: window.fromMs, until: window.untilMs - 1 };
   const { dice } = stage;
   const { episodes = [] } = window;
   const routes = routesOf(protocol, profile.routes);
@@ -216,7 +227,7 @@ export function episodeFaults(context: RunContext, scaled: Stage, window: FaultW
       const laterBoundary = (count: number): number =>
         allBoundariesMs[allBoundariesMs.indexOf(start) + 1 + count] ?? stage.until;
       const phase = { ...common, start, end: endAfter(0), endAfter, laterBoundary };
-      // Further failures would leave no quorum to hand over to.
+      // A handover gets only late messages, in its first phase. Further failures would leave no quorum to hand over to.
       const ingredients = (INGREDIENTS[kind] ?? []).filter(
         ([ingredient]) => !isHandover || (ingredient === lateMessages && index === 0),
       );

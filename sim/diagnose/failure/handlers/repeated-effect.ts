@@ -3,7 +3,10 @@
  * so this looks in the states for the changes that each attempt made to the failure's key.
  *
  * For example, a client retries `write x=1`. The first attempt is applied, then another client's `write x=2`, and then
- * the second attempt. `slice.needs` has the handlers' calls that the failure depends on.
+ * the second attempt.
+ *
+ * A `Call` is one recorded run of a handler, and its `owner` is the node and part whose state it has. Its `writes` each
+ * change one `field` of that state, at the path `segments`. `slice.needs` has the calls that the failure depends on.
  */
 import { equal, type Request } from "../../../protocol.ts";
 import { formatInstant } from "../../../text/times.ts";
@@ -23,13 +26,13 @@ interface AppliedAttempt {
 const acknowledgedBy = (call: Call): Request[] =>
   effectsOf(call, "reply").flatMap(([request, { type }]) => (type === "ok" ? request : []));
 
-/** The request that started the chain of messages which led to this call. */
+/** The client's request, if one started the chain of messages that led to this call. */
 function requestBehind(call: Call, slice: Slice): Request[] {
   const { hook, input } = rootOf(call, slice);
   return hook === "onRequest" ? [input[0]] : [];
 }
 
-/** Whether an entry is the value, or a record with it. A stored request has not been applied yet. */
+/** Whether an entry is the value, or a record with it. A stored request does not count: it is not applied yet. */
 const hasValue = (stored: unknown, value: unknown): boolean =>
   equal(stored, value) || (isTable(stored) && !isRequest(stored) && equal(stored["value"], value));
 
@@ -39,6 +42,7 @@ function appliedIn(call: Call, { protocol, subject: { key } }: Failure, slice: S
   return call.writes.flatMap(({ field, segments }) => {
     const keyDepth = segments.findIndex(({ name }) => name === key);
     if (keyDepth < 0) return [];
+    // Only data counts: the fields that `replicated` reads, or else the durable ones. Without either, all fields do.
     const dataFields = code.replicated ? [...replicatedFields(code, call.after)] : code.durable;
     if (dataFields !== undefined && !dataFields.includes(field)) return [];
 
@@ -49,7 +53,8 @@ function appliedIn(call: Call, { protocol, subject: { key } }: Failure, slice: S
     const write = [...acknowledged, ...requestBehind(call, slice)].find(
       (request) => request.key === key && isStored(request),
     );
-    // Any other update has no value to recognize, so only a call that applies it on receipt counts.
+    // A write is recognized by its value. Any other update, such as an increment, counts only if this call both
+    // received and acknowledged it.
     const request = write ?? acknowledged.find((update) => update.f !== "write" && update === call.input[0]);
     return request === undefined ? [] : { request, call, entry };
   });
@@ -68,13 +73,14 @@ export function repeatedEffectText(failure: Failure, slice: Slice): string | und
     if (!isSameOperation || first.request.attempt === second.request.attempt) return false;
     if (first.entry.field !== second.entry.field || first.call.index >= second.call.index) return false;
 
-    // If the node lost the field in between, the second attempt only restores the first effect.
+    // If a crash took the field in between, the second attempt only restores the first effect.
     const between = calls.slice(first.call.index, second.call.index);
     const isOnFirstNode = (call: Call): boolean => call.owner === first.call.owner;
     const losesField = (call: Call): boolean =>
       call.writes.some((write) => write.field === first.entry.field && isLost(write, call));
     if (between.some((call) => isOnFirstNode(call) && losesField(call))) return false;
 
+    // An update other than a write is repeated if the same node applies it twice.
     if (first.request.f !== "write") return isOnFirstNode(second.call);
     // Storing a value again is harmless, unless another write came in between.
     return applied.some(

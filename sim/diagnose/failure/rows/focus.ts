@@ -1,15 +1,22 @@
 /**
- * Chooses the calls and the changes of state that the rows of an explanation show. That needs no declared event,
- * name or fixed version of the protocol.
+ * Chooses the calls and the changes of state that the rows of a failure's explanation show. The entry point is
+ * `focusOf`. It works from the recorded calls alone, and needs no declared event, name or fixed version of the
+ * protocol.
  *
- * The central calls decided the failed check, and their causes are one step behind them. A stall is a run that
- * stops making progress, and a turn is one call of a loop that keeps running, such as a timer's. The suspect is the
- * call that most likely has the bug. The sides are the two calls that conflict.
+ * - A *call* is one recorded run of a handler. Its `hook` is the kind of handler, and its `owner` the node and part
+ *   whose state it has. A *write* is a call's change of one entry of that state.
+ * - The *slice* has the calls that the failure depends on (`slice.needs`). `rootOf` is the first call in the chain of
+ *   messages that led to a call, such as a client's request or a timer.
+ * - A *decider* is a call with the writes or outputs that made the check fail. The *suspect* is the call that most
+ *   likely has the bug.
+ * - `start` is where the search began: the fields that the check `read`, the two conflicting calls (`sides`), the calls
+ *   that wrote values in the invariant's memory (`remembered`), and those that replied to the counterexample's last two
+ *   operations (`answers`).
+ * - A *stall* is a run that stops making progress. A *turn* is one call of a loop that keeps running, such as a
+ *   timer's.
+ * - A *divergence* is a failure in which the replicas end with different data.
  *
- * A call is one recorded run of a handler, and a write is its change of one entry of the state. The slice has the calls
- * that the failure depends on ("needed" ones). A decider is a call with the writes or outputs that made the check fail.
- * A call's root is the first call in the chain of messages that led to it. A divergence is a failure in which the
- * replicas end with different data.
+ * The *central* calls decided the failed check, and their *causes* are one step behind them.
  */
 import { groupBy } from "../../../data/group-by.ts";
 import { equal, type AnyProtocol } from "../../../protocol.ts";
@@ -54,7 +61,7 @@ export interface Focus {
   readonly decisive: ReadonlySet<Write>;
   /** The changes that the check can see. */
   readonly checked: ReadonlySet<Write>;
-  /** Those, and the changes that decided the central calls. */
+  /** `checked` and `decisive`, and the changes that decided the central calls. */
   readonly shown: ReadonlySet<Write>;
   /** The changes that decided any needed call. */
   readonly deciding: ReadonlySet<Write>;
@@ -62,7 +69,7 @@ export interface Focus {
 
 /** How many messages are followed back from a central call. */
 const MOST_HOPS = 6;
-/** A longer round of a stall is left to the steps of `explain`. */
+/** The most calls of a stall's round that are shown. `explain` lists the others. */
 const MOST_TURNS = 10;
 /** So many of the first and of the last changes of an entry are undone, to learn whether the check sees it. */
 const SAMPLES = 6;
@@ -93,7 +100,7 @@ export function focusOf(findings: Findings, messages: Messages): Focus {
 
   const decisive = new Set(deciders.flatMap(({ writes }) => writes));
   const shown = new Set([...checked, ...decisive]);
-  // An entry is shown throughout, or the reader would take an old value for the current one.
+  // Once an entry is shown, all its writes on that node are. Otherwise an old value would look like the current one.
   for (const [cause, entries] of causeWrites) {
     if (isChecked(cause)) continue;
     const ownersWrites = calls.filter(({ owner }) => owner === cause.owner).flatMap(({ writes }) => writes);
@@ -116,12 +123,13 @@ function detailedCalls(
 ): Set<Call> {
   const { failure, slice, start, suspect } = findings;
 
-  // The two calls that conflict, each with the call that sent its message. A suspect says more than those.
+  // The two calls that conflict, each with the call that sent its message. If there is a suspect, it replaces them.
   const sides = failure.isAtEnd ? [] : (start.answers?.slice(-1) ?? start.sides);
   const lastHops = suspect ? [suspect.call] : sides.flatMap((call) => hopsTo(call, slice));
   const hasShownSetback = ({ writes }: Call): boolean => writes.some((write) => shown.has(write) && isSetback(write));
 
-  // Of the answers that a side collected, one that lowers a value may have replaced a better one.
+  // A side may have collected several replies, which share its root. One that lowered a value, such as a ballot, may
+  // have replaced a better reply.
   const roots = new Set(suspect ? [] : sides.map((call) => rootOf(call, slice)));
   const lowering = [...slice.needs.keys()].filter(
     (call) => call.writes.some(({ direction }) => direction === "lowers") && roots.has(rootOf(call, slice)),
@@ -145,8 +153,9 @@ function detailedCalls(
 }
 
 /**
- * The calls that the explanation is about. The last writes of diverged replicas are usually correct, so one of them is
- * enough, and a suspect needs none.
+ * The calls that the explanation is about. In a stall, one round of it. In a divergence, the suspect alone or, without
+ * one, the start of the disagreement and only the last decider, because replicas' last writes are usually correct.
+ * Otherwise the deciders and the sides. The suspect is always included.
  */
 function centralCalls(findings: Findings, checked: ReadonlySet<Write>): Set<Call> {
   const { failure, start, deciders, suspect, stall, turns } = findings;
@@ -176,8 +185,9 @@ function distinctTurns(turns: readonly Call[]): Call[] {
 }
 
 /**
- * When something never happens, the cause is in what the nodes do instead, so this returns turns of their loops. For
- * diverged replicas it returns at most two message handlers, and if there are deciders, only ones that read the data.
+ * For a failure in which something never happens, the turns that show what the nodes do instead. Empty if a suspect or
+ * a stall already explains it. For a divergence: at most two message handlers, and if there are deciders, only ones
+ * that read the replicated data.
  */
 function stalledCalls({ failure, start, deciders, suspect, turns, stall }: Findings): Call[] {
   const readsData = ({ hook, reads }: Call): boolean =>
@@ -196,6 +206,7 @@ function stalledCalls({ failure, start, deciders, suspect, turns, stall }: Findi
 function overtakenBy(call: Call, calls: readonly Call[], messages: Messages): Call[] {
   if (messages.arrivalOf(call).overtakes === undefined) return [];
   const isOvertaken = (other: Call): boolean =>
+    // For a message's handler, `input[1]` is the sender.
     other.node === call.node && other.input[1] === call.input[1] && messages.arrivalOf(other).overtakenBy !== undefined;
   const late = calls.slice(call.index + 1).find(isOvertaken);
   return late !== undefined && late.writes.length > 0 ? [late] : [];
@@ -217,8 +228,9 @@ function chainOf(call: Call, slice: Slice): Call[] {
 }
 
 /**
- * Follows each central call's chain of messages backwards, and finds the latest earlier call whose writes decided each
- * link. Returns those writes by their call, unless that call's chain has the same root as a central one's.
+ * Finds the earlier writes that explain the central calls. For each call in a central call's chain of messages, it
+ * takes the latest call whose writes decided it: for a refused vote, the call that recorded the earlier vote. Returns
+ * those writes by their call. A call with the same root as a central one is skipped.
  *
  * A stall that refuses requests is decided by those `refusals`, and the rest of its round may be healthy. So only they
  * are followed, to all their writes: what blocks a request may be much older than the stall.
@@ -245,9 +257,11 @@ function writesBehind(central: ReadonlySet<Call>, refusals: readonly Call[], fin
 }
 
 /**
- * The writes to the kinds of entry that the check can see: undoing a sample of them changes what it reads. A check
- * of the history or of events reads no state, so it gets the entries that store an operation's value, or that
- * decided it.
+ * The writes that the failed check can see. Writes are grouped by kind of entry, and a group counts if undoing one of
+ * its first or last few writes changes what the check reads.
+ *
+ * A check of the history or of events reads no state. A group then counts if one of its writes is a decider's, or
+ * stores the value of an operation in the counterexample.
  */
 function checkedWrites({ failure, start, deciders }: Findings): Set<Write> {
   const { calls, operations, protocol } = failure;
@@ -259,10 +273,11 @@ function checkedWrites({ failure, start, deciders }: Findings): Set<Write> {
   const updates = calls
     .flatMap(({ hook, input }) => (hook === "onRequest" || hook === "onOperation" ? input[0] : []))
     .filter(({ operation, value }) => operations.includes(operation) && value != null);
-  const stores = (write: Write): boolean => {
-    const hasKey = (key: string): boolean => write.segments.some(({ name }) => name === key);
+  const storesUpdate = (write: Write): boolean => {
+    const isUnderKey = (key: string): boolean => write.segments.some(({ name }) => name === key);
     return (
-      updates.some((update) => carries(deltaOf(write).added, update, hasKey(update.key))) && !onlyTracksRequest(write)
+      updates.some((update) => carries(deltaOf(write).added, update, isUnderKey(update.key))) &&
+      !onlyTracksRequest(write)
     );
   };
   const deciding = new Set(deciders.flatMap(({ writes }) => writes));
@@ -279,7 +294,7 @@ function checkedWrites({ failure, start, deciders }: Findings): Set<Write> {
 
   const readsState = start.read.length > 0 || isDivergence(failure);
   const checked = [...writesByEntry.values()].filter((changes) => {
-    if (!readsState) return changes.some(({ write }) => deciding.has(write) || stores(write));
+    if (!readsState) return changes.some(({ write }) => deciding.has(write) || storesUpdate(write));
     const firstAndLast = [...changes.slice(0, SAMPLES), ...changes.slice(SAMPLES).slice(-SAMPLES)];
     return firstAndLast.some(({ call, write }) => isSeen(call, write));
   });
@@ -293,7 +308,7 @@ function fieldsRead({ read }: Start, protocol: AnyProtocol, call: Call, state: S
   return Object.entries(shownBy(codeOf(protocol, call), state)).filter(([name]) => isRead(name));
 }
 
-/** The call after which the replicas disagreed on an entry for longest. */
+/** The call that began the longest disagreement of the replicas on one entry. Empty if they never disagreed. */
 function startOfDisagreement({ calls, protocol, events }: Failure, checked: ReadonlySet<Write>): Call[] {
   const replicaData = new Map<string, { readonly part: string | undefined; readonly state: State }>();
   const disagreedSince = new Map<string, Call>();

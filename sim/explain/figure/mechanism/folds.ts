@@ -4,8 +4,9 @@
  * The axis is a list of segments between two margins. A linear segment is as wide as its time, and a fold is
  * compressed logarithmically. Positions are shares of the axis, from 0 to 1.
  *
- * A mechanism is the messages, syncs and timers that led to one event. A message's role is `path` if it is in the chain
- * of causes, and `missing` if it was awaited and did not arrive in time. `absence` then says why.
+ * A mechanism is the messages, syncs and timers that led to one event. A message's `role` is `path` if it is in the
+ * chain of causes, `heard` if it set the timer that fired, and `missing` if it was awaited and did not arrive in time.
+ * `absence` then says why.
  */
 import { sum } from "../../../data/sum.ts";
 import { lengthOf } from "../../../metrics/outages/outage.ts";
@@ -16,10 +17,13 @@ import { isLong } from "./words.ts";
 
 /** A wait is folded if it is longer than this many typical messages. */
 const LONG_WAIT = 6;
-/** The margins, as shares of the axis. The tail has room for the new role or value. */
-const SHARE = { lead: 0.02, tail: 0.13 };
-/** How much wider the longest fold is than the longest stretch of messages. A slow message needs room for its name. */
-const WIDER = { usual: 0.15, slow: 1 };
+/** The left and right margins, as shares of the axis. The right one has room for a label with a new role or value. */
+const MARGIN_SHARE = { lead: 0.02, tail: 0.13 };
+/**
+ * How much wider the longest fold is than the longest linear segment: 15%, or 100% if a slow message needs room for
+ * its name.
+ */
+const FOLD_EXTRA_WIDTH = { usual: 0.15, slow: 1 };
 
 /** Time is linear within each. `start` and `end` are shares of the axis. */
 export interface AxisSegment extends Period {
@@ -32,6 +36,7 @@ export interface AxisSegment extends Period {
 function periodsOf(mechanism: Mechanism, flightNs: number) {
   const { messages, syncs, timers, timeNs, operations, cause, isLostElection } = mechanism;
   const areFewMissing = messages.filter(({ role }) => role === "missing").length <= FEW_MISSING;
+  // A missing message affects the axis only if it arrived late, or if its receiver was down and few are missing.
   const flights = messages.filter(
     ({ role, absence }) => role !== "missing" || absence === "late" || (areFewMissing && absence === "down"),
   );
@@ -41,13 +46,15 @@ function periodsOf(mechanism: Mechanism, flightNs: number) {
     ...operations.flatMap(({ sentNs, endNs, endEvent }) => (endEvent < 0 ? sentNs : [sentNs, endNs])),
   ];
 
-  // The axis ends soon after what it must show, because a round's last message may arrive only when a partition heals.
+  // The axis ends soon after the event, its operations and timers, and a lost election's votes. Later arrivals are
+  // left out, because a round's last message may arrive only when a partition heals.
   const showsVotes = isLostElection && cause?.type !== "lateElection";
   const mustShow = [...timers, ...(showsVotes ? flights.filter(({ role }) => role === "path") : [])];
   const endsNs = [...operations.map(({ endNs }) => endNs || 0), ...mustShow.map(({ untilNs }) => untilNs)];
   const lastNs = Math.max(timeNs, ...endsNs) + LONG_WAIT * flightNs;
   const instants = [...new Set([timeNs, ...boundariesNs.filter((ns) => ns <= lastNs)])].sort((a, b) => a - b);
 
+  // A long gap between two consecutive instants is a fold. Neighbouring gaps of the same kind are joined.
   const joined: { fromNs: number; untilNs: number; kind: AxisSegment["kind"] }[] = [];
   for (const [index, untilNs] of instants.slice(1).entries()) {
     const kind = untilNs - instants[index]! > LONG_WAIT * flightNs ? "fold" : "linear";
@@ -58,7 +65,10 @@ function periodsOf(mechanism: Mechanism, flightNs: number) {
   return joined.length > 0 ? joined : [{ fromNs: timeNs, untilNs: timeNs + flightNs, kind: "linear" as const }];
 }
 
-/** The median time in flight of the path's messages, or else of all that are not missing, or else a fallback. */
+/**
+ * The median time in flight of the path's messages, or else of all that are not missing. Without any, a fifth of the
+ * first timer, and at least 1 µs.
+ */
 function typicalFlightNs({ messages, timers: [timer] }: Mechanism): number {
   const path = messages.filter(({ role }) => role === "path" || role === "heard");
   const measured = path.length > 0 ? path : messages.filter(({ role }) => role !== "missing");
@@ -84,17 +94,20 @@ export class FoldedAxis {
     const flightNs = typicalFlightNs(mechanism);
     const periods = periodsOf(mechanism, flightNs);
     const longestNs = Math.max(...periods.map(lengthOf));
-    const wider = mechanism.messages.some((message) => isLong(message.slow)) ? WIDER.slow : WIDER.usual;
+    const wider = mechanism.messages.some((message) => isLong(message.slow))
+      ? FOLD_EXTRA_WIDTH.slow
+      : FOLD_EXTRA_WIDTH.usual;
     const longestLinearNs = Math.max(flightNs, ...periods.filter(({ kind }) => kind === "linear").map(lengthOf));
 
-    // One increasing function gives every width, so a longer time is never narrower.
+    // Widths are linear up to the longest busy period, and logarithmic beyond it, so a longer time is never narrower.
     const widthOf = (ns: number): number =>
       ns <= longestLinearNs
         ? ns
         : longestLinearNs * (1 + (wider * Math.log(ns / longestLinearNs)) / Math.log(longestNs / longestLinearNs));
-    const axisWidthNs = sum(periods.map((period) => widthOf(lengthOf(period)))) / (1 - SHARE.lead - SHARE.tail);
+    const axisWidthNs =
+      sum(periods.map((period) => widthOf(lengthOf(period)))) / (1 - MARGIN_SHARE.lead - MARGIN_SHARE.tail);
 
-    let end = SHARE.lead;
+    let end = MARGIN_SHARE.lead;
     const inner = periods.map((period): AxisSegment => {
       const start = end;
       end += widthOf(lengthOf(period)) / axisWidthNs;
@@ -103,9 +116,12 @@ export class FoldedAxis {
 
     const { fromNs } = inner[0]!;
     const { untilNs } = inner.at(-1)!;
-    this.range = { fromNs: fromNs - SHARE.lead * axisWidthNs, untilNs: untilNs + SHARE.tail * axisWidthNs };
+    this.range = {
+      fromNs: fromNs - MARGIN_SHARE.lead * axisWidthNs,
+      untilNs: untilNs + MARGIN_SHARE.tail * axisWidthNs,
+    };
     this.segments = [
-      { kind: "margin", fromNs: this.range.fromNs, untilNs: fromNs, start: 0, end: SHARE.lead },
+      { kind: "margin", fromNs: this.range.fromNs, untilNs: fromNs, start: 0, end: MARGIN_SHARE.lead },
       ...inner,
       { kind: "margin", fromNs: untilNs, untilNs: this.range.untilNs, start: end, end: 1 },
     ];

@@ -3,6 +3,9 @@
  * the top: the steps' numbers and the durations, the time axis, the operations, and the names of the rounds.
  *
  * A round is a batch of requests of one type, with their replies. A fold is a long wait that the axis compresses.
+ *
+ * A `LaneSheet` has the `canvas`, the `frame` that maps times to x, and the `space` that labels have taken. Lengths
+ * are in pixels. `writeBetween` writes a text within a range of x, and returns whether it found room.
  */
 import { formatInstant } from "../../../text/times.ts";
 import { formatDuration } from "../../../text/units.ts";
@@ -19,7 +22,7 @@ import { roundsOf, type MessageRound } from "./words.ts";
 
 export const ROUND_HEIGHT = 20;
 const MOST_ROUND_ROWS = 3;
-/** Steps that are closer share a badge. */
+/** Steps that are closer than this share one badge, as in `3–5`. */
 const STEP_SPACING = 46;
 
 /** Draws the axis. A fold is a zigzag, with a shaded band down the whole drawing. */
@@ -60,6 +63,7 @@ export function drawStepsAndDurations(
     space.taken.push(rectangleAt({ x, y }, 2 * halfWidth + 4, 18));
   }
 
+  // The first segment is the left margin.
   canvas.text(`from ${formatInstant(axis.segments[1]!.fromNs)}`, frame.margin, y, { colour: "ink-2" });
   for (const segment of axis.segments.filter(({ kind }) => kind !== "margin")) {
     const [left, right] = frame.extent(segment);
@@ -113,7 +117,8 @@ export function placeRounds(canvas: Canvas, frame: Frame, mechanism: Mechanism) 
     const next = visible[index + 1];
     const halfWidth = canvas.widthOf(round.text, { isBold: true }) / 2 + 3;
 
-    // Late replies overlap the next round, and need no row of their own.
+    // A round's late replies may overlap the next round. If its label still fits, its bracket ends before that round,
+    // so that both can share a row.
     const isOverlapped =
       next !== undefined && frame.x(next.untilNs) >= end && frame.x(next.fromNs) - left > 2 * halfWidth + 6;
     const right = isOverlapped ? Math.min(end, frame.x(next.fromNs) - 6) : end;

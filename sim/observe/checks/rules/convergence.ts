@@ -1,8 +1,11 @@
 /**
- * Connects the world to the convergence checker. A protocol with parts gets one checker for each compared part. One in
- * which a node has only some keys (`holds`) is compared key by key, and any other by each node's whole replicated state.
+ * Connects the simulated world to the checker that replicas converge. There are three cases:
  *
- * A *part* is a protocol that another one is composed of. `settledNs` is the time from which convergence is measured.
+ * - A protocol that is composed of other protocols (its *parts*) gets one checker for each part that has replicas.
+ * - If each node stores only some keys, which the protocol declares with `holds`, replicas are compared key by key.
+ * - Otherwise each node's whole replicated state is compared.
+ *
+ * `settledNs` is the time from which convergence is measured.
  */
 import { KeyAgreement, type Copies } from "../../../check/agreement.ts";
 import { Convergence } from "../../../check/convergence.ts";
@@ -16,7 +19,7 @@ export type ConvergenceCheck = Pick<
   "convergedAt" | "isDiverged" | "uncompared" | "timeToConverge" | "verdict"
 >;
 
-interface Wiring {
+interface CheckerAndCallbacks {
   readonly convergence: ConvergenceCheck;
   /** The callbacks through which the world reports the replicas' contents to the checker. */
   readonly told: WorldOptions;
@@ -26,7 +29,7 @@ interface Wiring {
  * Creates the checker, and the callbacks (`told`) to put in the world's options. Replicas are compared until
  * `untilNs`.
  */
-export function convergenceOf(protocol: AnyProtocol, nodes: number, untilNs: number): Wiring {
+export function convergenceOf(protocol: AnyProtocol, nodes: number, untilNs: number): CheckerAndCallbacks {
   const parts = comparedParts(protocol).map(([part, partProtocol]) => ({
     part,
     ...convergenceOf(partProtocol, nodes, untilNs),
@@ -35,6 +38,7 @@ export function convergenceOf(protocol: AnyProtocol, nodes: number, untilNs: num
     return { convergence: combinedCheck(parts), told: { parts: parts.map(({ part, told }) => ({ ...told, part })) } };
   }
 
+  // `versions` are the protocol's other releases, any of which may declare `holds`.
   const isByKey = [protocol, ...Object.values(protocol.versions ?? {})].some(({ holds }) => holds !== undefined);
   if (isByKey) {
     const convergence = new Convergence<Copies>(nodes, new KeyAgreement(nodes));
@@ -61,7 +65,7 @@ export function convergenceTime(check: ConvergenceCheck, settledNs: number, endN
 }
 
 /** The system has converged when its last part has. */
-function combinedCheck(parts: readonly (Wiring & { readonly part: string })[]): ConvergenceCheck {
+function combinedCheck(parts: readonly (CheckerAndCallbacks & { readonly part: string })[]): ConvergenceCheck {
   return {
     get convergedAt() {
       const times = parts.map(({ convergence }) => convergence.convergedAt);
@@ -70,6 +74,7 @@ function combinedCheck(parts: readonly (Wiring & { readonly part: string })[]): 
     get isDiverged() {
       return parts.some(({ convergence }) => convergence.isDiverged);
     },
+    // What was left out of the comparison. `keys: "all"` means that a part had no replicas to compare.
     get uncompared() {
       const entries = parts.flatMap(({ part, convergence }) =>
         convergence.uncompared.map((entry) => ({ ...entry, part })),
@@ -82,6 +87,7 @@ function combinedCheck(parts: readonly (Wiring & { readonly part: string })[]): 
       const known = times.filter((time) => time !== null);
       return this.convergedAt !== null && known.length > 0 ? Math.max(...known) : null;
     },
+    // The first part that does not pass decides. Each message names its part.
     verdict(...[settledNs, withinNs, endNs, names, format, find]) {
       const verdicts = parts.map(({ part, convergence }): Verdict => {
         const verdict = convergence.verdict(settledNs, withinNs, endNs, names, format, (key, inner) =>

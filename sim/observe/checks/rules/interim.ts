@@ -1,9 +1,9 @@
 /**
- * The checks of the live cluster, whose run has no end. Their verdicts can be read at any time, and `milestones`
- * remembers lost writes and overdue convergence, even after the replicas no longer show them.
+ * The checks of the *live cluster*, an interactive run without an end. Their verdicts can be read at any time.
+ * `milestones` records lost writes and overdue convergence, even after the replicas no longer show them.
  *
- * They replace a normal run's observers, and share their checks of invariants and histories. They have separate rules
- * for how long to wait before a missing write or a difference between replicas is a failure.
+ * They replace a normal run's observers, and use the same checks of invariants and histories. But they have their own
+ * rules for how long to wait before a missing write or a difference between replicas is a failure.
  *
  * The caller gives `sinks` and `worldOptions` to the world, calls `sample` at each `nextSampleNs`, and calls
  * `beforeAction` before each action of the user. It reads verdicts from `invariants`, `level`, `loss`,
@@ -37,7 +37,7 @@ import { HistoryLog } from "../../../run/logs.ts";
 import { shownBy } from "../../replicas/node-views.ts";
 import { RunWork } from "./work.ts";
 
-/** Keeps a hard history from freezing the caller. Its verdict is then unknown. */
+/** The checker's budget. It keeps a hard history from freezing the caller, and the verdict is then unknown. */
 const BUDGET = 50_000;
 /** How long after the last fault a missing write counts as lost. Consensus has to replay its log first. */
 const RECOVERY_NS = { consensus: seconds(2), others: ms(300) };
@@ -46,7 +46,7 @@ const SAMPLING = { ns: ms(100), events: 50 };
 /** From this many events on, lost writes are counted less often. */
 const LONG_HISTORY = 400;
 
-/** `converged` follows only a difference that a fault caused, or one that was `overdue`. */
+/** `converged` is recorded only if the replicas had differed under a fault, or were `overdue`. */
 export type Milestone =
   | { readonly type: "lost"; readonly atNs: number; readonly count: number }
   | { readonly type: "overdue" | "converged"; readonly atNs: number };
@@ -57,6 +57,7 @@ export function workVerdict(balance: WorkBalance): VerdictKind {
 }
 
 export class InterimChecks implements TraceSink {
+  /** As a sink, it ignores sends, deliveries, timers and syncs. */
   readonly takesRoutine = false;
   readonly sinks: readonly TraceSink[];
   readonly worldOptions: WorldOptions;
@@ -107,10 +108,11 @@ export class InterimChecks implements TraceSink {
     const [converged] = guaranteedChecks(scenario).flatMap((check) =>
       check.type === "converged" && check.holds ? check : [],
     );
-    const wiring = converged ? convergenceOf(protocol, config.nodes.length, Infinity) : undefined;
-    this.convergence = wiring?.convergence;
+    const checker = converged ? convergenceOf(protocol, config.nodes.length, Infinity) : undefined;
+    this.convergence = checker?.convergence;
     this.convergesWithinNs = converged?.within ?? Infinity;
-    this.worldOptions = wiring === undefined ? {} : { ...wiring.told, replicatedFromNs: 0 };
+    // `told` has the callbacks through which the world reports the replicas' contents.
+    this.worldOptions = checker === undefined ? {} : { ...checker.told, replicatedFromNs: 0 };
   }
 
   event({ kind, name, time, id }: TraceEvent): void {
@@ -142,6 +144,7 @@ export class InterimChecks implements TraceSink {
     const ending = { lasting: this.#faults.lasting, settledNs, endNs: world.now, isCutShort: false };
     const quietNs = quietTimeOf(protocol, config.options);
 
+    // The end-of-run invariants are skipped until the cluster has been quiet for long enough.
     if (notAskedAtEnd(protocol, config.options, ending).length > 0) {
       const reason = `it needs ${formatTime(quietNs)} without operations or faults`;
       return judgeInvariants(true, invariantFacts(world, this.follows, reason));
@@ -199,7 +202,7 @@ export class InterimChecks implements TraceSink {
     const recoveryNs = isConsensus ? RECOVERY_NS.consensus : RECOVERY_NS.others;
     if (this.#isDisturbed || world.now - this.#faultNs < recoveryNs) return false;
 
-    // A protocol with elections also needs a leader.
+    // A protocol with elections, recognized by a `term` and a `role` in its nodes' states, also needs a leader.
     const voters: readonly { role?: unknown }[] = shownBy(world).filter((shown) => "term" in shown && "role" in shown);
     return voters.length === 0 || voters.some(({ role }) => role === "leader" || role === "primary");
   }

@@ -1,4 +1,7 @@
-/** Words for the report on an explicit schedule: why a step was not possible, and why an assertion failed. */
+/**
+ * Words for the report on an explicit schedule, a scenario's list of steps such as "deliver this message": why a step
+ * was not possible (its obstacle), and why an `assert` step failed.
+ */
 import { shorten } from "../../../text/shorten.ts";
 import { formatCount } from "../../../text/units.ts";
 import type { FailedAssertion, MessageInFlight, StepObstacle } from "../../../world/schedule/obstacle.ts";
@@ -29,10 +32,10 @@ export function obstacleText(obstacle: StepObstacle, step: ScheduleStep): string
       const needsKey =
         step.type === "timer" && step.key === "" && obstacle.timers.some(({ name }) => name === step.name);
       const problem = needsKey ? "several timers have that name, so the step needs a `key`" : "that timer is not set";
-      return `${problem}. Timers set on ${obstacle.node}: ${firstOf(timers) || "none"}`;
+      return `${problem}. Timers set on ${obstacle.node}: ${shortList(timers) || "none"}`;
     }
     default: {
-      // No message matched the step, or the step ran out of deliveries.
+      // No message matched the step, or the step reached its limit of deliveries and syncs.
       const { type, inFlight, syncing } = obstacle;
       const what =
         type === "noMessage"
@@ -45,13 +48,16 @@ export function obstacleText(obstacle: StepObstacle, step: ScheduleStep): string
 }
 
 /** The first few items, and the number of the others. */
-function firstOf(items: readonly string[]): string {
+function shortList(items: readonly string[]): string {
   const shown = items.slice(0, MOST_LISTED);
   if (items.length > MOST_LISTED) shown.push(`${items.length - MOST_LISTED} more`);
   return shown.join("; ");
 }
 
-/** Those on the step's link come first, with their fields. */
+/**
+ * Lists the messages in flight. Those between the step's sender and receiver come first, with their fields. The others
+ * are grouped, as in `Vote from n1 to n2 and n3`.
+ */
 function inFlightText(messages: readonly MessageInFlight[], step: ScheduleStep): string {
   const onLink = messages.filter(({ from, to }) => "from" in step && from === step.from && to === step.to);
   const detailed = onLink.map(({ name, from, to, contents }) =>
@@ -62,13 +68,14 @@ function inFlightText(messages: readonly MessageInFlight[], step: ScheduleStep):
     const sent = `${name} from ${from}`;
     receivers.set(sent, (receivers.get(sent) ?? new Set<string>()).add(to));
   }
-  return firstOf([...detailed, ...[...receivers].map(([sent, to]) => `${sent} to ${listOf([...to])}`)]);
+  return shortList([...detailed, ...[...receivers].map(([sent, to]) => `${sent} to ${listOf([...to])}`)]);
 }
 
 export function assertionText({ node, mismatch }: FailedAssertion): string {
   if (mismatch === undefined) return `${node} is down`;
   const { path, expected, found, known } = mismatch;
   const wanted = `expected ${formatValue(expected, LONGEST_VALUE)}`;
+  // `known` is set if the asserted field does not exist, and lists the fields that do.
   if (known !== undefined) return `${node} has no ${path}, ${wanted}. Fields there: ${known.join(", ") || "none"}`;
   if (Array.isArray(expected) && Array.isArray(found)) {
     return `${node}'s ${path} has length ${found.length}, expected ${expected.length}: ${formatValue(found, LONGEST_VALUE)}`;

@@ -16,11 +16,11 @@ interface Change extends CallWritten {
 }
 
 class Copy {
-  /** By key, in the source's order. */
+  /** By key: the source's changes that the copy lacks, oldest first. */
   readonly missing = new Map<string, Change[]>();
   /** By key: the newest change that the copy has applied. */
   readonly #newest = new Map<string, Change>();
-  /** By key and cause. */
+  /** Every change of the source, by cause and key. */
   readonly #changes = new Map<string, Change>();
   /** The changes that the copy applied before the source reported them, by key and cause. */
   readonly #early = new Set<string>();
@@ -31,12 +31,15 @@ class Copy {
     if (this.#changes.has(`${cause} ${key}`)) return;
     this.#changes.set(`${cause} ${key}`, change);
     this.missing.set(key, [...(this.missing.get(key) ?? []), change]);
+    // The copy wrote this change before the source reported it, so it is applied now (`isWritten` is true).
     if (this.#early.delete(`${cause} ${key}`)) this.apply(change, true);
   }
 
   /**
-   * The copy applied a change, or rejected it if not `isWritten`. A value replaces the older ones. Writing an older one
-   * afterwards makes the newest missing again.
+   * The copy wrote a change, or rejected it if `isWritten` is false. Either way the change is no longer missing.
+   *
+   * Example: the source writes k = 1 and then k = 2. When the copy writes 2, neither change is missing. If it then
+   * writes 1, the change to 2 is missing again.
    */
   apply({ key, cause, value }: CallWritten, isWritten: boolean): void {
     const change = this.#changes.get(`${cause} ${key}`);
@@ -46,10 +49,10 @@ class Copy {
     }
 
     const newest = this.#newest.get(key) ?? change;
-    // Applying a value also covers the earlier changes of its key. A write without a value covers only itself.
-    const isKept = (missing: Change): boolean =>
+    // A value also covers the earlier changes of its key. An `add`, which has no value, covers only itself.
+    const staysMissing = (missing: Change): boolean =>
       value === undefined ? missing !== change : missing.event > change.event;
-    const stillMissing = (this.missing.get(key) ?? []).filter(isKept);
+    const stillMissing = (this.missing.get(key) ?? []).filter(staysMissing);
 
     const wroteChange = isWritten && value != null && equal(value, change.value);
     const overwritesNewest = wroteChange && !equal(value, newest.value);
@@ -94,7 +97,10 @@ export class CopyReader implements ReplicaReader {
     return true;
   }
 
-  /** A function that counts, whenever it is called, how many of the changes made until now a copy still lacks. */
+  /**
+   * Takes a snapshot of the source's progress. The returned function counts how many of the changes made before this
+   * call the copy at `index` still lacks. Undefined if no source has changed yet.
+   */
   mark(): Mark | undefined {
     const last = this.#lastChange;
     const mark: Mark = (index) =>

@@ -1,6 +1,9 @@
 /**
  * A run has two sources of lost writes: the check of final values, which uses the clients' history, and the record of
- * which replicas have each write (its copies). This file merges them, and groups the writes by cause for the result.
+ * which replicas have each write (its *copies*). This file merges them, and groups the writes by cause for the result.
+ *
+ * A write is identified by the id of its `invoke` event. `FateLog` has the outcome of each operation of the workload,
+ * and `log.rowOf(id)` is an operation's position in it.
  */
 import type { Operation } from "../../../check/history.ts";
 import { groupBy } from "../../../data/group-by.ts";
@@ -10,9 +13,12 @@ import type { CopyFindings } from "../../../record/copies/record.ts";
 import type { Write } from "../../../record/copies/writes.ts";
 
 /**
- * Merges the two sources into the number of lost writes and the ids of their `invoke` events. A faulty protocol can
- * misreport its copies, so each key gets the higher of the two counts. `count` is from the check of final values, and
- * `found` has those of its writes that can be identified. `gone` is from the record of copies.
+ * Merges the two sources into the number of lost writes and their ids. A faulty protocol can misreport its copies, so
+ * each key gets the higher of the two counts.
+ *
+ * - `count`: the lost writes according to the check of final values.
+ * - `found`: those of them that the check could identify, which may be fewer.
+ * - `gone`: the lost writes according to the record of copies.
  */
 export function withGoneWrites(count: number | null, found: readonly Operation[], gone: readonly Write[]) {
   const foundByKey = groupBy(found, ({ key }) => key);
@@ -35,14 +41,17 @@ export function withGoneWrites(count: number | null, found: readonly Operation[]
     );
   }
 
-  // If some counted writes are unidentified, the additional ones may be among them.
+  // If the check counted 5 but identified only 3, two additional writes may be the unidentified ones: the total is 5.
   const counted = count ?? 0;
   const total = found.length >= counted ? counted + additional : Math.max(counted, found.length + additional);
   const ids = [...idsByKey.values()].flat().sort((a, b) => a - b);
   return { count: gone.length === 0 ? count : total, ids };
 }
 
-/** Groups writes whose facts have the same `keyOf`. The largest group comes first, and each has its first write's fact. */
+/**
+ * Groups writes by a fact about each, such as how it was lost. Facts with the same `keyOf` form one group, which has
+ * its first write's fact. The largest group comes first.
+ */
 function grouped<Fact>(facts: readonly (readonly [Write, Fact])[], keyOf: (fact: Fact) => unknown, log: FateLog) {
   const groups = [...groupBy(facts, ([, fact]) => JSON.stringify(keyOf(fact))).values()];
   return groups
@@ -53,7 +62,10 @@ function grouped<Fact>(facts: readonly (readonly [Write, Fact])[], keyOf: (fact:
     .sort((a, b) => b.count - a.count);
 }
 
-/** The writes that conflict resolution undid, by cause. `aheadNs` is zeroed so that it does not split a group. */
+/**
+ * The writes that lost a conflict to a write acknowledged before they began, by cause. The amount of clock skew
+ * (`aheadNs`) varies between writes, so it is left out of the grouping.
+ */
 export const undoneGroups = ({ conflicts }: CopyFindings, log: FateLog): CopyNotes["undone"] =>
   grouped([...(conflicts?.undone ?? [])], (cause) => ({ ...cause, aheadNs: 0 }), log);
 
@@ -73,6 +85,7 @@ export function copyNotesOf(
   });
   // One entry for each abandoned write on each replica that is up.
   const holders = losses.flatMap(([, { how, nodes }]) => (how === "abandoned" ? nodes.filter(isUp) : []));
+  // `log.lags` has the stale reads, by row.
   const isStale = (read: number): boolean => log.lags.has(log.rowOf(read) ?? -1);
   const missed = findings.missed && [...findings.missed].filter(([read]) => isStale(read));
 
