@@ -20,10 +20,13 @@ function missingBelowStable(streams: Streams, node: NodeId, view: View<Shown>): 
 
   for (const [receiver, sender] of streams[node] ?? []) {
     const site = siteOf(sender);
+    // A site's writes to a partition are numbered, and `received` is the last that arrived. `outbox` has them by
+    // number.
     const firstMissing = (view.shown(receiver)?.received[site] ?? 0) + 1;
     const missing = view.shown(sender)?.outbox.get(firstMissing);
     if (missing === undefined) continue;
 
+    // The stable time is either one for each remote site, or a single one under ALL_SITES.
     const stableTime = stable[site] ?? stable[ALL_SITES] ?? 0;
     if (missing.time > stableTime) continue;
 
@@ -67,6 +70,7 @@ const dependenciesFirst: Invariant<Shown, null> = {
   onChange(_, node, view) {
     const site = siteOf(node);
     for (const { key, after: update } of changedValues(node, view)) {
+      // An update's own `after` lists the writes that it depends on.
       for (const dependency of update?.after ?? []) {
         const origin = siteOf(dependency.origin);
         if (origin === site) continue;

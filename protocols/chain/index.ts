@@ -11,6 +11,7 @@
  * - A server's history is its log of updates. The first `stable` of them are known to have reached the tail.
  * - A server is "whole" once it has caught up after joining.
  * - `ctx.ask("config", …)` sends a request to the controllers' Raft group, whose reply arrives in `onAnswer`.
+ * - `rules` are the decisions that a mutant (an injected bug) may replace, so handlers call them through `ctx.rules`.
  */
 import {
   defineClient,
@@ -94,10 +95,12 @@ export interface State {
 type Message =
   | { type: "Write"; id: number; key: string; value: Value }
   | { type: "Read"; id: number; key: string }
+  // `from` is the position of the first update. `isWhole`: with these updates, the receiver has caught up.
   | { type: "Forward"; epoch: number; from: number; updates: readonly Update[]; isWhole: boolean }
   | { type: "Alive"; report: Report }
   | { type: "Chain"; config: Config }
   | ToClient<{ type: "Done"; id: number; value: Value }>
+  // A redirect: this server does not serve the request.
   | ToClient<{ type: "Elsewhere"; id: number; config: Config }>;
 
 interface Options {
@@ -173,6 +176,7 @@ function onForward(state: State, forward: Of<"Forward">, sender: NodeId, ctx: Co
   if (forward.epoch !== state.config.epoch || sender !== placeOf(state).before) return; // The sender is outdated.
 
   state.sb_early ??= SortedMap.of();
+  // Of two messages that start at the same position, keep the longer.
   if (forward.updates.length >= (state.sb_early.get(forward.from)?.updates.length ?? 0)) {
     state.sb_early = state.sb_early.set(forward.from, forward);
   }
@@ -219,6 +223,7 @@ function onReport(state: State, { epoch, isWhole, length, stable }: Report, from
 
   const historyLength = state.history.length;
   const isFirstReport = state.sent < 0;
+  // `sent` was this history's length at the previous report, so those updates have had a heartbeat's time to arrive.
   const isBehind = length < state.sent || !isWhole;
   const [resending, resend] = isFirstReport
     ? [firstCopy(length, historyLength), "all"]
@@ -242,6 +247,7 @@ function adopt(state: State, config: Config, ctx: Context): void {
   if (member === undefined) return ctx.persist();
 
   if (ctx.rules.beginsAnew(member, state)) Object.assign(state, EMPTY_STORE);
+  // A server that has rejoined, with a new `since`, must catch up again.
   state.isWhole &&= member.since === state.since;
   state.since = member.since;
   state.history = state.history.truncate(ctx.rules.kept(state));
@@ -309,7 +315,10 @@ function reconfigure(state: State, ctx: Context): void {
   });
 }
 
-/** The next chain: without silent servers, if a caught-up one remains, or else with a new server as its tail. */
+/**
+ * The next chain, or undefined for no change. Silent servers are removed, provided that one remains which has caught
+ * up. If none is silent and all have caught up, a server outside the chain is added as the new tail.
+ */
 function nextChain(
   { config: { epoch, chain }, heard }: State,
   isAlive: (node: NodeId) => boolean,

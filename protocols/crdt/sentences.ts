@@ -1,7 +1,11 @@
 /**
  * Describes each step of a CRDT in a sentence, for the viewer. A step is one handled message, timer or request, with
  * the node's state `before` and `after` it. `to(type)` lists the recipients of that message type, and is empty if none
- * was sent. A falsy result means that there is no sentence. A dot, such as `n1.417:7`, identifies an update.
+ * was sent. A falsy result means that there is no sentence. `isIgnored` says that the step had no effect.
+ *
+ * A dot, such as `n1.417:7`, identifies an update, and a node's `context` is the set of dots that it has applied.
+ * Rights are a node's share of a bounded counter, which it may spend without coordination. The position `NONE` in a
+ * delta or an acknowledgement means that the full state is sent or needed.
  */
 import { equal, type Handled, type NodeId, type Request, type Sentence, type Sentences } from "../../sim/protocol.ts";
 import { covers, hasDot } from "./context.ts";
@@ -28,6 +32,7 @@ function operation({ self, before, after, isIgnored, count }: CrdtStep, m: Opera
       !covers(after.context.upTo, m.after) && `${self} buffers ${subject}, because it lacks a causally earlier one.`
     );
   }
+  // The log grew by this operation, and by the buffered ones that it unblocked.
   const others = after.log.size - before.log.size - 1;
   return `${self} applies ${subject}${others > 0 ? `, and ${count(others, "buffered operation")}` : ""}.`;
 }

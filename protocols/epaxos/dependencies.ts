@@ -50,6 +50,7 @@ export interface Command extends Batch {
   readonly accesses?: readonly Access[];
 }
 
+/** The keys that it reads or writes. `f` is the operation's name, and a batch has its operations in `commands`. */
 export function accessesOf({ f, key, commands, accesses }: Command): readonly Access[] {
   if (commands) return commands.flatMap(accessesOf);
   return accesses ?? [{ key, isWrite: f !== "read" }];
@@ -70,7 +71,10 @@ export function covers(a: Command, b: Command): boolean {
   );
 }
 
-/** By key, the latest instances that use it. One that becomes a no-op stays, because recovery relies on past votes. */
+/**
+ * By key: the highest instances that access it (`all`), and the highest that write it. An instance stays in the index
+ * even if it becomes a no-op, because recovery relies on past votes.
+ */
 // oxlint-disable-next-line id-denylist -- a field of the protocol's state
 export type KeyIndex = SortedMap<string, { readonly all: Deps; readonly writes: Deps }>;
 

@@ -1,6 +1,9 @@
 /**
- * The safety properties of EPaxos. They compare the nodes' latest states, because a crash may undo a fast commit that
- * no other node has heard of.
+ * The safety properties of EPaxos. They compare the nodes' latest states, and not a history of commits, because a crash
+ * may undo a fast-path commit that no other node has learned of.
+ *
+ * An instance is one slot of consensus, and its decision is a command (null for a no-op) with its dependencies.
+ * `view.shown(node)` is a node's state now, and `view.before(node)` its state before this change.
  */
 import { equal, SortedMap } from "../../sim/protocol.ts";
 import type { Invariant, NodeId, View } from "../../sim/protocol.ts";
@@ -55,6 +58,7 @@ const visibility: Invariant<Shown, { readonly checked: Set<Id>; byKey: KeyIndex 
     for (const [id, { command, deps }] of newlyCommitted(node, view)) {
       if (command === null || memory.checked.has(id)) continue;
 
+      // The conflicting commands that this one does not depend on. Each of them must depend on this one.
       const omitted = difference(conflictsIn(memory.byKey, command), deps).filter((other) => other !== id);
       memory.checked.add(id);
       memory.byKey = withCommand(memory.byKey, id, command);
@@ -62,17 +66,17 @@ const visibility: Invariant<Shown, { readonly checked: Set<Id>; byKey: KeyIndex 
       const isUnordered = (other: Decision): boolean =>
         other.command !== null && conflict(command, other.command) && !includes(other.deps, id);
       for (const rival of omitted) {
-        const [other] = findCommit(rival, view, isUnordered) ?? [];
-        if (other === undefined) continue;
-        const message = `${node} committed ${id} and ${other} committed ${rival}, which conflict, but neither depends on the other`;
-        return { message, nodes: [...new Set([other, node])] };
+        const [rivalNode] = findCommit(rival, view, isUnordered) ?? [];
+        if (rivalNode === undefined) continue;
+        const message = `${node} committed ${id} and ${rivalNode} committed ${rival}, which conflict, but neither depends on the other`;
+        return { message, nodes: [...new Set([rivalNode, node])] };
       }
     }
     return undefined;
   },
 };
 
-/** A node that has committed with an `acceptedBallot` of 0 may only have learned the outcome. */
+/** Whether the node has accepted a value. One that committed with an `acceptedBallot` of 0 may only have learned it. */
 const hasVoted = ({ phase, acceptedBallot }: Instance): boolean => phase === "accepted" || acceptedBallot > 0;
 
 /** P2 in Lamport's "Paxos Made Simple". It fails even if no node has learned that the first value was chosen. */
@@ -88,6 +92,7 @@ const chosenValueKept: Invariant<Shown, null> = {
 
       const votersByBallot = new Map<number, NodeId[]>();
       for (const voter of view.nodes) {
+        // The node that changed has just replaced its vote, so count the one that it had before.
         const vote = voter === node ? before : view.shown(voter)?.instances.get(id);
         if (!vote || !hasVoted(vote)) continue;
         const isEarlierOtherValue = vote.acceptedBallot < after.acceptedBallot && differ(vote, after);

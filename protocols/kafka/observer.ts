@@ -10,12 +10,15 @@ import { seconds, type Observation, type Observer } from "../../sim/protocol.ts"
 import * as transactions from "./tentative-work.ts";
 
 interface Processed {
+  /** The consumer group. */
   readonly group: string;
   readonly partition: string;
   readonly offsets: readonly number[];
   /** The sends that wrote them. Traces of earlier releases have only offsets. */
   readonly ids?: readonly number[];
+  /** The offset that the consumer reads next. */
   readonly next: number;
+  /** How long the oldest record waited for the consumer. */
   readonly age?: number;
   readonly tentative?: true;
   readonly late?: number;
@@ -26,7 +29,7 @@ interface Processed {
 interface Progress {
   readonly group: string;
   readonly partition: string;
-  /** By send. A truncated log reuses offsets, and a producer's retry can store one send at two. */
+  /** The ids of the sends that were processed. Offsets would not do: a truncation reuses them, and a retry adds one. */
   readonly processed: Set<number>;
   /** The highest position that the group has reached. */
   frontier: number;
@@ -41,7 +44,9 @@ interface Memory {
   readonly brokers: Map<number, { readonly source: number; crashedAt: number | null }>;
   readonly progress: Map<string, Progress>;
   readonly tentative: transactions.TentativeWork<Processed>;
+  /** Totals for consumers with time windows: their records, and how many of those were `late` and `behind`. */
   readonly windowed: { seen: number; late: number; behind: number };
+  /** The ids of the sends that the final reader, which reads the whole log at the end, has seen. */
   readonly replayed: Set<number>;
   /** By producer and partition: the latest send that the final reader has seen. */
   readonly latest: Map<string, number>;
@@ -98,6 +103,7 @@ function onProcessed(memory: Memory, work: Processed, at: Observation): void {
   at.emit("lateness.measured", { late: windowed.late / windowed.seen, behind: windowed.behind / windowed.seen });
 }
 
+/** Takes the partition from the consumer that is the event's source, if that consumer owns it. */
 function release(progress: Progress, at: Observation): void {
   if (progress.owner !== at.source) return;
   progress.owner = null;
@@ -160,7 +166,8 @@ export const observer: Observer<Memory> = {
     "lag.measured"(memory, { group, partition, records }, at) {
       const measured = progressOf(memory, group, partition);
       measured.lag = records;
-      // The wait for a partition's first consumer counts only if it never ends.
+      // A partition that never had a consumer is reported as released. Its first assignment emits `partition.taken`,
+      // which cancels the interval, so this wait counts only if it never ends.
       if (measured.owner === null && measured.unownedSince === null) {
         at.emit("partition.released", { group, partition });
       }

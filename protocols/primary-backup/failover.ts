@@ -1,6 +1,10 @@
 /**
  * The controllers, which play the part of Patroni, Orchestrator or Redis Sentinel. A failover takes two epochs. The first
  * has no primary, so the databases stop accepting entries and report their final logs. The second promotes the best one.
+ *
+ * The configuration (epoch, primary and standby) is a key in Raft. `ctx.ask("config", …)` reads or changes it, and the
+ * reply arrives in `onAnswer`. `isAsking` is set in between. `since` is when this node started or learned of the
+ * configuration, and `reports` has each database's latest heartbeat.
  */
 import type { Answer, NodeId, Value } from "../../sim/protocol.ts";
 import { onConfig, renewLease } from "./database.ts";
@@ -22,8 +26,8 @@ export function monitor(state: State, ctx: Context): void {
   if (next === undefined) return ctx.ask("config", { f: "read", key: "primary" });
 
   // The first configuration is never stored, so the key is still empty.
-  const stored = config.epoch === 1 ? null : config;
-  ctx.ask("config", { f: "cas", key: "primary", value: [stored, next] as unknown as Value });
+  const expected = config.epoch === 1 ? null : config;
+  ctx.ask("config", { f: "cas", key: "primary", value: [expected, next] as unknown as Value });
 }
 
 /** The next configuration, if the primary is dead or wants another synchronous standby. */
@@ -35,6 +39,7 @@ function checkPrimary({ config, reports, since }: State, primary: NodeId, ctx: C
     return { ...config, epoch, primary: null, ...(usesStandby(ctx.options) && { formerPrimary: primary }) };
   }
 
+  // `proposedStandby` is the primary's choice of a new standby, null for none, or undefined if it wants no change.
   if (report?.epoch !== config.epoch || report.proposedStandby === undefined) return undefined;
   return { epoch, primary, ...(report.proposedStandby !== null && { standby: report.proposedStandby }) };
 }
@@ -63,6 +68,7 @@ export function onAnswer(state: State, { question, about, reply }: Answer, ctx: 
   const stored = question.f === "cas" ? (question.value as Value[])[1] : reply.value;
   const config = (stored ?? null) as unknown as Config | null;
 
+  // On a primary, the read was a lease request. `about` is the context that it passed to `ctx.ask`.
   if (!state.isController) {
     const { askedAt } = about as { readonly askedAt: number };
     return renewLease(state, config, askedAt, ctx);

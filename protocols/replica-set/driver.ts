@@ -32,8 +32,10 @@ interface Driver {
   term: number;
   clusterTime: number;
   operationTime: number;
+  /** The operation of its last acknowledged write. The next write names it in `follows`. */
   lastWrite: number | null;
   pending: SortedMap<number, Pending>;
+  /** When `hello` was last sent. */
   helloAt: number;
   /** The number of its latest write. */
   sequence: number | null;
@@ -50,6 +52,7 @@ function monitor(driver: Driver, ctx: Context): void {
 }
 
 function onHelloOk(driver: Driver, { term, isPrimary, sentAt }: Of<"HelloOk">, node: NodeId, ctx: Context): void {
+  // A deposed primary may still claim the role.
   if (isPrimary && term < driver.term) return markUnknown(driver, node);
   if (isPrimary) {
     driver.term = term;
@@ -112,6 +115,7 @@ function retry(driver: Driver, operation: number, ctx: Context): void {
 
   const wasKnown = pending.sentTo !== null && driver.servers[pending.sentTo]?.type !== "unknown";
   if (pending.sentTo !== null) markUnknown(driver, pending.sentTo);
+  // Check the members again after a new failure, and otherwise at most once in `retryAfter`.
   if (wasKnown || Math.abs(ctx.now - driver.helloAt) >= ctx.options.retryAfter) monitor(driver, ctx);
   attempt(driver, pending, ctx);
 }
@@ -158,7 +162,8 @@ export const driver = defineClient<Driver, Message, Timer, Options, Rules>({
     },
     write(state, operation, ctx) {
       const { key, value } = operation;
-      // Reads get no number, so that they leave no gaps. After a restart, the operation's own exceeds all earlier ones.
+      // Only writes are numbered, so the numbers have no gaps. The first write of a process takes the operation's own
+      // sequence number, which is higher than any used before a restart.
       const sequence = state.sequence === null ? operation.sequence : state.sequence + 1;
       const { open } = state;
       Object.assign(state, { sequence, open: withOpened(open, sequence) });

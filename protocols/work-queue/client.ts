@@ -3,9 +3,11 @@
  * issues a dequeue. With the option `workers` it has that many, and they poll on their own, or
  * share a poller (`poller.ts`).
  *
- * A dequeue is the workload's operation. A receive, or poll, is one request for jobs, which the queue answers with
- * Leased or Empty. Its `operation` is null if the worker polls on its own. `attempts` has the jobs that the client
- * holds. Over says that a lease has ended. A hidden job is in the queue, but cannot be received now.
+ * - A *dequeue* is the workload's operation. `ctx.isOpen` says whether it has neither completed nor timed out.
+ * - A *receive*, or poll, is one request for jobs, and the queue replies with Leased or Empty. Its `operation` is the
+ *   dequeue that it serves, or null if the worker polls on its own.
+ * - `attempts` has the job that each worker is processing. The message Over says that a job's lease has ended.
+ * - A *hidden* job is in the queue, but cannot be received now. `isDrained` says that there are no hidden jobs either.
  */
 import { defineClient, ms, seconds, type Operation } from "../../sim/protocol.ts";
 import { onRetry, request, RETRY_INTERVAL, stopRetrying, type ClientState, type Poll } from "./client-state.ts";
@@ -97,6 +99,7 @@ function startPoll(state: ClientState, worker: string, poll: Omit<Poll, "id">, c
 
 function sendPoll(state: ClientState, worker: string, ctx: Client): void {
   const { id, operation, since, max } = state.polls[worker]!;
+  // A retry of a long poll waits only for the rest of the original time.
   const wait = isDraining(ctx) ? 0 : Math.max(0, ctx.options.wait - Math.max(0, ctx.now - since));
   ctx.send(queueOf(ctx), {
     type: "Dequeue",
@@ -138,14 +141,17 @@ function onEmpty(state: ClientState, { worker, id, isDrained }: Of<"Empty">, _: 
     return ctx.setTimer("receive", RETRY_INTERVAL, worker);
   }
 
-  // A version tells the `delivered` check that this empty receive is no proof of loss: jobs may be hidden, or may have
-  // gone to workers whose receives are not in the history.
+  // An empty receive proves that no job is left only if none is hidden, and no worker polls on its own, outside the
+  // history. Otherwise `version: 1` marks it, so that the `delivered` check does not report a missing job as lost.
   const isConclusive = isDrained && ctx.options.workers === 0;
   ctx.complete(operation, { type: "ok", value: null, ...(!isConclusive && { version: 1 }) });
   receiveNext(state, worker, ctx);
 }
 
-/** A poller never gives up a receive, so any other response is a duplicate. */
+/**
+ * Handles the jobs that the poller received. It never abandons a receive, so a response with another id is a
+ * duplicate.
+ */
 function onBatch(state: ClientState, { id, held, more = [] }: Of<"Leased">, ctx: Client): void {
   if (state.polls[POLLER]?.id !== id) return;
   endPoll(state, POLLER, ctx);
@@ -157,6 +163,7 @@ function onBatch(state: ClientState, { id, held, more = [] }: Of<"Leased">, ctx:
 function onLeased(state: ClientState, message: Of<"Leased">, _: string, ctx: Client): void {
   const { worker, id, held } = message;
   if (worker === POLLER) return onBatch(state, message, ctx);
+  // A duplicate of a lease that a worker already holds.
   if (holderOf(state, held) !== undefined) return;
 
   const poll = state.polls[worker];

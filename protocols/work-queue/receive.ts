@@ -2,6 +2,9 @@
  * ReceiveMessage: the queue leases a visible job to a worker, waits for one (long polling), or responds that it has
  * none. Each worker numbers its receives, and has at most one waiting in `polls`. `lastReceive` has the last one that
  * the queue responded to.
+ *
+ * A receive's `key` is the one key that it takes jobs from, or null for any. A lease's `token` is its fencing token,
+ * which rises with every lease.
  */
 import { headsOf } from "./heads.ts";
 import { firstOf, inFlight, numberOf } from "./rules.ts";
@@ -22,6 +25,7 @@ export function onDequeue(
   // A retried or duplicated request must not lease a second job, which no worker would be waiting for.
   const leased = inFlight(state).filter((name) => state.leases[name]!.receive === receiveId);
   if (leased.length > 0) return respond(state, receive, leased, ctx);
+  // A receive that already had a response gets Empty. One that is already waiting, or was superseded, is ignored.
   if (id <= (state.lastReceive.get(workerOf(receive)) ?? 0)) return respondEmpty(state, receive, ctx);
   if (state.polls.some((poll) => workerOf(poll) === workerOf(receive) && poll.id >= id)) return;
 
@@ -39,7 +43,10 @@ export function onPollTimeout(state: State, ctx: Node, worker: string): void {
   if (!tryDeliver(state, receive, ctx)) respondEmpty(state, receive, ctx);
 }
 
-/** Called whenever a job may have become visible. A timer keeps the end of a lease and the next one separate steps. */
+/**
+ * Called whenever a job may have become visible. A timer of 0 makes ending a lease and granting the next separate
+ * steps.
+ */
 export function wakeLongPolls(state: State, ctx: Node): void {
   if (state.polls.length > 0 && state.jobs.size > inFlight(state).length) ctx.setTimer("wake", 0);
 }
@@ -64,6 +71,7 @@ function nextJob(state: State, key: string | null, ctx: Node): string | undefine
   if (key !== null) return ctx.rules.next(state, key, ctx.now, ctx.options) ?? undefined;
 
   let oldest: string | undefined;
+  // The keys in order of their oldest job, each with that job's number. Older jobs have lower numbers.
   for (const [number, candidateKey] of headsOf(state).keys) {
     if (oldest !== undefined && numberOf(oldest) < number) break; // The remaining keys have only newer jobs.
     const name = ctx.rules.next(state, candidateKey, ctx.now, ctx.options);

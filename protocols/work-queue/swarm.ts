@@ -1,4 +1,8 @@
-/** How hunts vary the work queue, and what they can check under each combination of settings. */
+/**
+ * How hunts (searches over randomly generated runs) vary the work queue, and what they check under each combination of
+ * settings. A hunt picks from each list of values, so a value that is listed twice is twice as likely. An action
+ * generates faults or commands, and `plan` adjusts a run after its options are chosen.
+ */
 import { ms, type Settings, type Swarm, type SwarmAction, type SwarmPlan, type SwarmRun } from "../../sim/protocol.ts";
 import { pollerOptions, type Options } from "./options.ts";
 
@@ -64,6 +68,7 @@ function mustDrain({ options, workload, uses, faultsEndMs }: SwarmRun<Options>):
   if (!hasModerateLease || !isQuick) return false;
 
   const neverFails = failures === 0 && poison === 0;
+  // Failing jobs must reach the dead-letter queue soon, or there must be none. `limit` is the attempts per job.
   const retriesEnd = failures <= 0.1 && (limit <= 5 || neverFails);
   return retriesEnd && workers > 0 && !uses("skew") && !uses("upgrade");
 }
@@ -97,6 +102,7 @@ export const swarm: Swarm<Options> = {
     ...(random.chance(0.5) && workers > 0 && { options: { work: "20ms..400ms" } }),
     ...(random.chance(0.3) && lightLoad(random)),
   }),
+  // The expectations that hold for this run. `once` with `fencing` is what prevents duplicates.
   guarantees(run) {
     const { once, fencing, limit, wait } = run.options;
     return {

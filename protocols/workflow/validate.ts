@@ -1,4 +1,7 @@
-/** Reports a malformed workflow at the setting that is wrong. */
+/**
+ * Validates the options of a workflow, and reports each problem at the setting that is wrong. A step is an activity,
+ * a sleep or a wait for a signal. An activity's compensation is the activity that undoes it, as in a saga.
+ */
 import type { Cluster, OptionProblem } from "../../sim/protocol.ts";
 import type { ActivityOptions, Options, StepOptions } from "./options.ts";
 import { compensationOf, instancesOf, isActivity, planOf, rolesOf } from "./plan.ts";
@@ -44,12 +47,14 @@ function activityProblems(
   if (failureRate + nonRetryableRate > 1) {
     problems.push(error(`${path}.failureRate`, "`failureRate` and `nonRetryableRate` add up to more than 100%"));
   }
+  // The default `initialInterval` is one second, in nanoseconds.
   if ((retry.maximumInterval ?? Infinity) < (retry.initialInterval ?? 1e9)) {
     problems.push(error(`${path}.retry.maximumInterval`, "`maximumInterval` is shorter than `initialInterval`"));
   }
   return problems;
 }
 
+/** `earlier` names the steps that are listed above this one. */
 function stepProblems(
   name: string,
   step: StepOptions,
@@ -96,6 +101,7 @@ function sizeProblems({ steps, iterations, continueAsNewAfter = iterations }: Op
   if (count > MAX_STEPS) {
     return [error("steps", `a workflow has at most ${MAX_STEPS} steps, but this one has ${count}`)];
   }
+  // Continue-as-new starts a new run with an empty history, so only the iterations of one run count.
   if (count * Math.min(iterations, continueAsNewAfter) <= MAX_STEPS_PER_RUN) return [];
   const hint = `set \`continueAsNewAfter: ${Math.floor(MAX_STEPS_PER_RUN / count)}\` or less`;
   return [error("iterations", `one run can execute at most ${MAX_STEPS_PER_RUN} steps`, hint)];

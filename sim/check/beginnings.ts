@@ -1,14 +1,13 @@
 /**
- * The initial state of a history that is part of a longer one. The user either gives it or declares it unknown. If it
- * is unknown, each part is checked against its candidate initial states, and the first that explains it is used.
+ * Checks a history that does not start from the model's empty state, such as a piece of a longer history. The user
+ * either gives the initial state or declares it unknown. If it is unknown, candidates are tried, and the first from
+ * which the check passes is used. If a register's first read returns 7 and no client wrote 7, it is taken to start at
+ * 7.
  *
- * A part is a subset of the operations that the model checks independently, such as those on one key. A "beginning"
- * For example, if a register's first read returns 7 and no client wrote 7, its initial state is taken to be 7.
- *
- * is an initial state, and a model is "begun" once it has one. A state explains a part if the part passes from it.
- *
- * - `Began` is one part's initial state as a verdict lists it. It has no `value` if no client saw that state
- *   (`UNSEEN`).
+ * - A *part* is a subset of the operations that the model checks independently, such as those on one key.
+ * - A *beginning* is an initial state, and a model is *begun* once it has one. A state *explains* a part if the part
+ *   passes from that state.
+ * - `Began` is one part's initial state in a verdict. It has no `value` if no client saw that state (`UNSEEN`).
  * - `Judge` is the function that checks operations against one consistency level.
  * - `budget` is the number of configurations that a search may explore before its verdict is unknown.
  */
@@ -128,7 +127,7 @@ function judgeUnknown(
     if (failsFromEveryState) {
       return judgeWith(partOperations, model, checkLevel, [{ ...initial.at(-1)!, part }], budget, operations.length);
     }
-    // If this initial state fails, another candidate might still pass.
+    // With other candidates, tried or not, a failure of the whole history may be due to this choice of state.
     if (!isAll || values.length > 1) isCertain = false;
   }
 

@@ -40,6 +40,7 @@ export type Blame =
 
 const MOST_SUSPECTS = 6;
 
+// A rerun may show neither of these, and is then inconclusive.
 const occurs = ({ outcome }: Remains): boolean => outcome === "remains" || outcome === "same";
 const isPrevented = ({ outcome }: Remains): boolean => outcome === "gone" || outcome === "less";
 
@@ -56,7 +57,8 @@ export async function blameFor(
   if (trouble.kind === "wait") return blame;
 
   // This run needs its faults. Look for a fault-free run that fails too, with another seed or simultaneous operations.
-  // A step's `returns` presumes the script's order: any protocol may miss a write that starts with the read.
+  // A failed `returns` (a scripted step's expected result) depends on the script's order. If a write and a read start
+  // together, any protocol may miss the write, so those runs would prove nothing.
   const simultaneous = trouble.name === "returns" ? [] : simultaneousRuns(rerun.scenario);
   const runs = [...simultaneous, ...reseededRuns(rerun.scenario).slice(1)];
   const affordable = runs.slice(0, Math.floor(MAX_FAULT_FREE_EVENTS / result.events));
@@ -75,6 +77,7 @@ async function blameInRun(
   rerun: Rerun | undefined,
 ): Promise<Blame> {
   const untested: Blame = { type: "untested", fault: suspect, harmless: [] };
+  // A scenario that lists its exact order of messages (`schedule`) is not rerun with other faults.
   if (rerun === undefined || rerun.scenario.world.schedule !== undefined) return untested;
 
   const repairs = rerun.faults.flatMap(({ spans }) => spans).filter(({ isRepair }) => isRepair);
@@ -89,6 +92,7 @@ async function blameInRun(
     .reverse()
     .slice(0, MOST_SUSPECTS);
 
+  // `fault` is needed. Test the candidates after it too, since the failure may need several.
   const blameOn = async (fault: FaultResult, harmless: readonly FaultResult[]): Promise<Blame> => {
     const alsoNeeded: FaultResult[] = [];
     // Removing any fault moves an outage, so only the first suspect counts there.
@@ -118,8 +122,8 @@ async function blameInRun(
 }
 
 /**
- * The faults that start after a violation. Each rerun leaves them out, because they could cause another violation,
- * which would wrongly clear the fault that caused the first.
+ * The faults that start after a violation. Every rerun leaves them out. Suppose a crash at 2 s caused the violation: a
+ * partition at 5 s might cause another in the rerun without the crash, and the crash would then seem harmless.
  */
 const laterFaults = ({ kind, atNs = Infinity }: Trouble, faults: readonly FaultResult[]): FaultResult[] =>
   kind === "violation" || kind === "level" ? faults.filter(({ fromNs }) => fromNs > atNs) : [];

@@ -37,7 +37,7 @@ export function describePath(
 ): (Told & { readonly consequence?: string })[] {
   return causalPath(subject, run).map((id) => {
     const step = describeStep(eventAt(id, run), run);
-    // The last step of a schedule's `finish` did not cause the stuck state.
+    // A schedule's `finish` runs until nothing is left to do. Its last step did not cause the stuck state.
     if (id === subject.end && name === "not stuck") {
       return { ...step, text: `${step.text}; the cluster is still stuck` };
     }
@@ -80,6 +80,7 @@ const eventAt = (id: number, { events }: Reading): TraceEvent => events.at(id) a
 
 /** The last few messages and timers that led to an event, without redirects. */
 function lastMessages(end: number, run: Reading): number[] {
+  // Sends count if they come from a node or a client program. `incarnation` counts boots, and only a program boots.
   const isShown = ({ kind, node, incarnation }: TraceEvent): boolean =>
     kind === "timer" || (kind === "send" && (node < run.header.nodes.length || incarnation > 0));
   return pathTo(run.events, end, MOST_CAUSES)
@@ -92,8 +93,8 @@ const isRedirect = ({ kind, data }: TraceEvent): boolean =>
   kind === "send" && (data as { readonly type?: unknown } | null)?.type === "redirect";
 
 /**
- * How a node last became leader, if leadership has changed at all: the crash or the dropped message that cut it off
- * from its predecessor, its timeout, and its win.
+ * How a node last became leader, if leadership has changed at all: the previous leader's crash or pause, a dropped
+ * message from it, this node's timeout, and its win. Each `part` (a protocol embedded in another) has its own leaders.
  */
 function election(node: number, upTo: number, survey: Survey, run: Reading): number[] {
   const { leaders } = survey;
@@ -108,6 +109,7 @@ function election(node: number, upTo: number, survey: Survey, run: Reading): num
   const deposed = eventAt(previous.event, run).node;
   const outage = survey.lastOutage(deposed, timer.id).filter((id) => id > previous.event);
   const droppedFromDeposed = survey.drops.filter((drop) => drop.node === timer.node && drop.peer === deposed);
+  // A drop between the setting of the election timer (its `cause`) and its firing.
   const lost = droppedFromDeposed.find(({ id }) => id > timer.cause && id < timer.id);
   return [...outage.slice(0, 1), ...(lost === undefined ? [] : [lost.id]), timer.id, won.event];
 }
@@ -137,7 +139,7 @@ class Survey implements TraceSink {
   readonly #wanted: ReadonlySet<number>;
   readonly #operations = new Map<number, OperationEvents>();
   /** By event: the wanted operation whose messages led to it. */
-  readonly #serves = new Map<number, number>();
+  readonly #operationByEvent = new Map<number, number>();
   readonly #redirects = new Set<number>();
   /** Messages that were sent for a wanted operation and dropped. */
   readonly #missed: (EventRef & { readonly operation: number })[] = [];
@@ -170,9 +172,9 @@ class Survey implements TraceSink {
     else if (kind === "crash" || kind === "pause") this.#outages.push({ id, node, peer, isStart: true });
     else if (kind === "boot" || kind === "resume") this.#outages.push({ id, node, peer, isStart: false });
 
-    const operation = this.#wanted.has(event.operation) ? event.operation : this.#serves.get(event.cause);
+    const operation = this.#wanted.has(event.operation) ? event.operation : this.#operationByEvent.get(event.cause);
     if (operation === undefined || kind === "timer") return;
-    this.#serves.set(id, operation);
+    this.#operationByEvent.set(id, operation);
     this.#follow(event, operation);
   }
 
@@ -191,6 +193,7 @@ class Survey implements TraceSink {
     }
 
     if (event.operation !== operation) return;
+    // A delivery's `peer` is its sender.
     if (kind === "deliver" && peer === events.client) events.received.push(id);
     else if (kind === "ok" || kind === "fail" || kind === "info") events.completed = id;
     else if (isRedirect(event) && events.received.includes(event.cause)) {

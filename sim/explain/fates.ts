@@ -70,22 +70,27 @@ export function fatesOf(trace: Source, model = trace.header.model): OperationFat
   const notes = (trace.footer.result as { readonly fates?: FateNotes } | null)?.fates;
   const { reader, attempts, errors, endpoints } = read(trace, notes, model);
   const { log } = reader;
+  // Operations that were pending at the end, with the outcome that they had when the simulation was continued.
   for (const { id, ending, endNs } of notes?.late ?? []) log.endLate(log.rowOf(id)!, ending, endNs);
   const fates = new Fates(reader.record, notes?.rules ?? {}, reader.nowNs);
 
   const writeNotes = writeNotesOf(notes);
+  // By a stale read's id: the oldest write that its replica lacked. `copies` is the tracking of writes on replicas.
   const oldestLackedByRead = new Map(notes?.copies?.missed);
   if (model === "counter" && !Object(trace.footer.result).understatesStaleness) log.dateStaleReads(oldestLackedByRead);
 
+  // A reason with `isOfAttempts` only says what became of the requests, and is never shown.
   const declared = notes?.reasons.filter(({ isOfAttempts }) => !isOfAttempts);
   const reasons = new Map(declared?.flatMap(({ text, ids }) => ids.map((id) => [id, text] as const)));
+  // `lags` has the stale reads, by row. Each names a write that it missed by the event that acknowledged the write.
   const invocationByAck = new Map(log.lags.size === 0 ? [] : log.endEvents.map((event, row) => [event, log.ids[row]!]));
 
   return log.ids.map((id, row) => {
-    const lag = log.lags.get(row);
-    // A read's result shows which update would have changed it, unless it is a sum. The oldest update that its replica
-    // lacked may change nothing, such as a second removal of one element.
-    const missed = model === "counter" ? oldestLackedByRead.get(id) : invocationByAck.get(lag?.missedAck ?? NaN);
+    const staleness = log.lags.get(row);
+    // Which write to report as missed. Normally it is the one that would have changed the read's result, because the
+    // oldest write that the replica lacked may change nothing, such as a second removal of one element. A counter's sum
+    // does not show which update is missing, so there it is the oldest.
+    const missed = model === "counter" ? oldestLackedByRead.get(id) : invocationByAck.get(staleness?.missedAck ?? NaN);
     return {
       id,
       endEvent: log.endEvents[row]!,
@@ -99,7 +104,9 @@ export function fatesOf(trace: Source, model = trace.header.model): OperationFat
       ...(errors.has(row) && log.endings[row] !== "ok" && { error: errors.get(row)! }),
       ...(log.responders[row]! >= 0 && { answeredBy: endpoints[log.responders[row]!]! }),
       ...(reasons.has(id) && { reason: reasons.get(id)! }),
-      ...(lag && { stale: { versions: lag.versions, ageNs: lag.ns, ...(missed !== undefined && { missed }) } }),
+      ...(staleness && {
+        stale: { versions: staleness.versions, ageNs: staleness.ns, ...(missed !== undefined && { missed }) },
+      }),
       ...writeNotes(id),
     };
   });
@@ -119,6 +126,7 @@ function read(trace: Source, notes: FateNotes | undefined, model: string | undef
     annotation() {},
     event(event) {
       const { id, kind, node, peer, time, reason, operation, name } = event;
+      // Skip the operations that a client program starts itself. They are not part of the workload.
       if (kind === "invoke" && notes?.ownOperations.includes(name)) return;
       const row = reader.log.pendingRow(operation);
       if (row !== undefined) {

@@ -38,7 +38,7 @@ class HistoryWriter {
   readonly #hasLogs: boolean;
   /** By pending send: its message, which the completion repeats. */
   readonly #inputs = new Map<number, unknown>();
-  /** The latest line. It is held back, because an annotation with its version may still follow. */
+  /** The latest line. It is held back, because an annotation with the version of the operation's value may follow. */
   #pending: { readonly event: number; readonly entries: string[] } | undefined;
 
   constructor(header: TraceHeader, lines: Lines, hasKafkaLogs: boolean) {

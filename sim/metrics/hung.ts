@@ -2,8 +2,9 @@
  * Estimates which operations hang at the end of a run, and which are merely in flight. It is needed only if the
  * simulation cannot go on to find out, as with services. Times are nanoseconds.
  *
- * If the interrupted operations form a backlog, all that are late count as hung. Otherwise an operation hangs if it has
- * waited longer than a limit, which comes from the latencies of the completed operations with its name.
+ * A pending operation hangs if it has waited longer than a limit, which comes from the latencies of the completed
+ * operations with its name. If reads took up to 2 s before the first fault, the limit is at least 4 s. The exception is
+ * a *backlog*, in which many operations have waited unusually long: then all that are waiting count as hung.
  *
  * During the run, call `complete` for each completed operation and `fault` for each fault. At its end, call `interrupt`
  * for each pending operation, and then `finish`. Percentiles are per mille, so 900 is the 90th.
@@ -19,7 +20,7 @@ export interface Interrupted {
   readonly event: number;
   readonly timeNs: number;
   readonly waitedNs: number;
-  /** The same without the time that a long poll may block. */
+  /** `waitedNs`, less the time for which a long poll may block. */
   readonly lateNs: number;
 }
 
@@ -34,8 +35,8 @@ export class HungOperations {
   /** The highest latency before the first fault. Undefined until that fault. */
   #slowestBeforeFaults: ReadonlyMap<string, number> | undefined;
   /**
-   * The highest latency as of the last two times that the count reached a power of two. The earlier one covers a
-   * quarter to a half of the operations.
+   * The highest latency so far, saved whenever the count reaches a power of two, for the last two such times. After
+   * 100 operations, `earlier` is the highest of the first 32, and `later` of the first 64.
    */
   #slowestSoFar = new Map<string, readonly [earlier: number, later: number]>();
   #interrupted: Interrupted[] = [];
@@ -92,7 +93,10 @@ export class HungOperations {
     return copy;
   }
 
-  /** In a growing queue, no operation has waited much longer than the last one served, but all of them will. */
+  /**
+   * Whether many operations have waited unusually long. That is how a growing queue looks: none has waited much longer
+   * than the last one served, so the usual limit would miss them.
+   */
   #isBacklog(interrupted: readonly Interrupted[], completed: readonly Histogram[]): boolean {
     const completedCount = completed.reduce((sum, { count }) => sum + count, 0);
     const minBacklog = Math.max(MIN_OPERATIONS, BACKLOG_SHARE * completedCount);

@@ -9,6 +9,9 @@ import { codeList, definitions, prose } from "./markdown.ts";
 
 export interface CallRow {
   readonly area: string;
+  /**
+   * The manual lists `KERNEL` calls as supported. An `OLDER` call is rewritten to a newer one. `STOPS` ends the run.
+   */
   readonly kind: "SUPPORTED" | "PARTLY" | "KERNEL" | "OLDER" | "FAILS" | "STOPS";
   readonly name: string;
   /** The text of the arguments after the name, without the note. */

@@ -1,13 +1,16 @@
 /**
- * Describes each step of a walk by how its node now differs from the others. It needs no hints from the protocol.
+ * Describes each step of a walk (one explored execution) by how the node that ran now differs from the others.
+ * `tree.ts` uses that to recognize new situations. It needs no hints from the protocol.
  *
  * After each handler, it takes a snapshot of the node's fields. If something relevant has changed, it compares that
- * with each other node's snapshot, and reports the differences as atoms (see `relations.ts`), such as "its term is
- * ahead". A field that is a record by key or instance is compared only at the keys that changed last, its *subjects*.
+ * with each other node's snapshot, and reports the differences.
  *
- * `tree.ts` uses the atoms to recognize new situations. An atom is a hash of where and how two values differ. A
- * text with a digit, such as "k1" or "n2", counts as an *identifier*, and any other, such as "leader", as a word. A
- * host is a node or a client program.
+ * - An *atom* is one difference, such as "its term is ahead": a hash of where two values differ, plus their relation
+ *   (neutral, behind, ahead or conflict). See `relations.ts`. `mix` combines two numbers into a hash.
+ * - A text with a digit, such as "k1" or "n2", is an *identifier*. Any other, such as "leader", is a *word*.
+ * - A record with identifiers as keys is compared only at the keys that changed last, its *subjects*. After a write
+ *   to k1, `{ k1: …, k2: … }` is compared at k1 only.
+ * - A host is a node or a client program.
  */
 import { copyOfRecord } from "../data/copy.ts";
 import { atomOf, hashOf, isIdentifier, mix, relate, RELATION, relationOf, type Fields } from "./relations.ts";
@@ -26,7 +29,7 @@ interface NodeSnapshot {
   readonly subjects: readonly string[];
 }
 
-/** Many invariants read nearly every field, and so say nothing about which ones matter. */
+/** With more invariants than this, their fields are not added: together they read nearly every field. */
 const FEW_INVARIANTS = 3;
 const MAX_SUBJECTS = 3;
 
@@ -105,6 +108,7 @@ export class Differences {
     let mode = 0;
     for (const value of values) if (typeof value === "string" && !isIdentifier(value)) mode = mix(mode, hashOf(value));
 
+    // No compared field changed: keep the subjects. Some did, but at no identifier: compare the other fields ("").
     let subjects = changedKeys ?? last.subjects;
     if (changedKeys?.length === 0) subjects = [""];
     this.changes += 1;

@@ -32,8 +32,9 @@ const LATE_SHARE = 0.25;
 /** How often a request goes to a leader, or else to the node that the policy focuses on. */
 const LEADER_SHARE = 0.8;
 const FOCUS_SHARE = 0.7;
-/** With threads: how often a request goes to another node than the last, and a release is of a stale message. */
+/** With threads: how often a request goes to another node than the last round's. */
 const RIVAL_SHARE = 0.7;
+/** With threads: how often a release delivers a single held message, instead of resuming a thread. */
 const STRAY_SHARE = 0.1;
 /** The most messages in one release, and in one round. */
 const MAX_RELEASED = 6;
@@ -84,6 +85,7 @@ export class Rounds {
     ];
 
     this.#crashShare = dice.pick(policy.crashShares);
+    // These policies interleave the messages of several operations, so they put no limit on those in progress.
     const needsConcurrency = policy.overlap > 0 || policy.releasesAll || policy.preempts;
     this.#maxOpen = needsConcurrency ? Infinity : dice.pick([1, 2, Infinity]);
     this.#maxInvocations = walk.invocations + dice.pick(walk.setup.topology.hasPrograms ? [2, 3, 6] : [4, 8]);
@@ -145,8 +147,8 @@ export class Rounds {
   }
 
   /**
-   * The trigger that the last round suggests, if any. Two moments are critical: a client has just received an
-   * acknowledgement, which a probe may contradict, or a node a late message, which a crash may make it forget.
+   * The trigger that the last round suggests, if any. After a client received an acknowledgement, a probe may show that
+   * a majority lacks the write. After a node received a late message, a crash may make it forget that message.
    */
   #reaction(): Trigger | undefined {
     const { successes } = this.#walk;
@@ -158,7 +160,7 @@ export class Rounds {
     return hasReleased && this.#dice.chance(this.#crashShare) ? "crash" : undefined;
   }
 
-  /** Queues the last step's messages for delivery, except those that are held. */
+  /** Queues the last step's messages, except held ones. `depth` counts the deliveries between the trigger and them. */
   #enqueueSent(depth: number): void {
     const { sent } = this.#walk;
     if (sent.length === 0) return;

@@ -54,6 +54,7 @@ function settleOrThrow(walk: Walk, maxSteps: number): Settled {
   const { withinNs, losesMessages, newDice } = setup.limits.settling!;
   const startNs = walk.nowNs;
   const firstStep = walk.steps;
+  // Who sends to whom. After an operator's command, that shows whether every node is still a member.
   const contacts = new Contacts();
   const isBetweenNodes = ({ from, to }: Pending): boolean => from !== to && Math.max(from, to) < members.length;
   // From 0 to 1: how much of the steps or of the time is used up.
@@ -62,7 +63,7 @@ function settleOrThrow(walk: Walk, maxSteps: number): Settled {
   const actors = () => members.map((node) => walk.hosts[node]!.runtime.actor);
   const hasAgreed = (): boolean => replicaGroups(protocol, actors()).every(agree);
 
-  // Whether the messages now being sent stem from a timer.
+  // Whether the messages now being sent were caused by a timer, as a heartbeat is, and not by another message.
   let isFromTimer = false;
   walk.endMoves(losesMessages, newDice());
   while (progress() < 1 && walk.invariants.violations.length === 0) {
@@ -75,7 +76,7 @@ function settleOrThrow(walk: Walk, maxSteps: number): Settled {
     walk.sent = [];
     walk.takePromptly(next);
 
-    // A timer's messages may wait for its sync.
+    // A timer's handler may sync before it sends, so a sync keeps the previous value.
     if (next.kind !== "sync") isFromTimer = next.kind === "timer";
     // The news of a removal takes time to spread, so only the second half shows which nodes are still members.
     if (progress() > 0.5) {
@@ -86,7 +87,7 @@ function settleOrThrow(walk: Walk, maxSteps: number): Settled {
   if (walk.invariants.violations.length > 0) return "unknown";
   if (hasAgreed()) return "agreed";
 
-  // A command may have removed a node, which then rightly falls behind.
+  // A command may have removed a node, which is then allowed to fall behind.
   const probe = setup.workload.clients > 0 ? () => acceptsWrite(walk, maxSteps) : undefined;
   const isIntact = walk.commands === 0 || contacts.areAllMembers(protocol, actors(), probe);
   return isIntact ? "diverged" : "diverged after a possible removal";

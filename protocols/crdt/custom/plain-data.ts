@@ -14,6 +14,7 @@ function requirePlain(value: unknown, source: string): void {
     return;
   }
 
+  // With `create` and `encode`, a type's state may be any object. These three functions must still return plain data.
   const mustAlwaysBePlain = source === "value" || source === "spec" || source === "encode";
   const hint = mustAlwaysBePlain ? "" : ", or define the type with `create` and `encode`";
   throw new TypeError(`\`${source}\` gave a ${kind}, which is not plain data; use arrays and objects${hint}`);
@@ -23,6 +24,7 @@ function requirePlain(value: unknown, source: string): void {
 export function freezeState(state: unknown, source: string): void {
   if (typeof state === "number" || typeof state === "string") return;
   if (state instanceof SortedMap || state instanceof Log) return;
+  // Assume that a frozen object was checked before, so the unchanged parts of a state are not visited again.
   if (typeof state === "object" && Object.isFrozen(state)) return;
 
   requirePlain(state, source);
@@ -32,7 +34,7 @@ export function freezeState(state: unknown, source: string): void {
   for (const item of Object.values(state!)) freezeState(item, source);
 }
 
-/** A copy that shares nothing with a document. As in JSON, undefined becomes null, or is left out of a record. */
+/** A deep copy, checked to be plain. As in JSON, undefined becomes null, or is left out of a record. */
 export function plainCopy(value: unknown, source: string): Value {
   if (typeof value === "number" || typeof value === "string") return value;
   if (Array.isArray(value)) return Array.from(value, (item) => plainCopy(item, source));

@@ -5,8 +5,10 @@
  * A rebalance collects a JoinGroup from every member in `joined`. It completes with a new generation when all have
  * joined, or when its timer fires. A member's `answered` is the id of the JoinGroup that got its assignment.
  *
- * A generation is one assignment of partitions to members. In a new group's first rebalance, `initial` is the number of
- * members when its delay last started, and otherwise it is null. An error code of "" means success.
+ * A generation is one assignment of partitions to members. An error code of "" means success.
+ *
+ * A new group delays its first rebalance to let more members join. During that delay, `rebalance.initial` is the
+ * number of members when the delay last started. In any other rebalance it is null.
  */
 import type { Member } from "../batch.ts";
 import type { ErrorCode, Membership, Of } from "../messages.ts";
@@ -42,7 +44,7 @@ export function loadGroups(state: State, ctx: Node): void {
   ctx.setTimer("expireOffsets", ctx.options.offsetsRetentionCheckInterval);
 }
 
-/** The field that is present only once the topic has grown. */
+/** `partitions` is stored and sent only after partitions have been added to the topic. This copies it if it is set. */
 const partitionsIfGrown = ({ partitions }: { readonly partitions?: number }): { partitions?: number } =>
   partitions === undefined ? {} : { partitions };
 
@@ -77,6 +79,7 @@ export function onJoinGroup(state: State, request: Of<"JoinGroup">, client: stri
 
   renewSession(name, member, ctx);
   const existing = state.groups[name]?.members[member];
+  // A repeat of a JoinGroup that already got its assignment: send that again, without a rebalance.
   if (existing !== undefined && id <= existing.answered) return sendAssignment(state, name, member, ctx);
   if (existing === undefined && admit(state, request, client, ctx)) return;
 
@@ -97,16 +100,17 @@ export function onJoinGroup(state: State, request: Of<"JoinGroup">, client: stri
 /** Adds a member. Returns true if it took over a static member's assignment, which needs no rebalance (KIP-345). */
 function admit(state: State, { id, group: name, member }: Of<"JoinGroup">, client: string, ctx: Node): boolean {
   const group = state.groups[name] ?? EMPTY_GROUP;
+  // A static member returns under a new session: `consumer-2.3` replaces `consumer-2.2`.
   const isSameInstance = (other: string): boolean => clientOf(group.members[other]!.client) === clientOf(client);
   const replaced = ctx.options.staticMembership ? Object.keys(group.members).find(isSameInstance) : undefined;
   const assigned = Object.values(group.members).flatMap(({ assignment }) => assignment);
-  const isSettled = group.rebalance === null && assigned.length === (group.partitions ?? ctx.options.partitions);
-  const inherited = replaced !== undefined && isSettled ? group.members[replaced]!.assignment : undefined;
+  const isFullyAssigned = group.rebalance === null && assigned.length === (group.partitions ?? ctx.options.partitions);
+  const inherited = replaced !== undefined && isFullyAssigned ? group.members[replaced]!.assignment : undefined;
 
   const added = { client, assignment: inherited ?? [], answered: inherited === undefined ? 0 : id };
   const members = { ...omit(group.members, replaced ?? ""), [member]: added };
   state.groups[name] = { ...group, members };
-  if (Object.keys(group.members).length === 0) startRebalance(state, name, `${client} joined`, ctx, true);
+  if (Object.keys(group.members).length === 0) startRebalance(state, name, `${client} joined`, ctx, /* isFirst */ true);
   if (inherited === undefined) return false;
 
   ctx.sometimes("a static member returns without a rebalance");
@@ -156,6 +160,7 @@ function completeRebalance(state: State, name: string, ctx: Node): void {
   const assignor = ctx.options.partitionAssignmentStrategy === "range" ? assignRanges : assignSticky;
   const partitionCounts = [group, ...Object.values(joined)].map(({ partitions = 0 }) => partitions);
   const partitions = Math.max(ctx.options.partitions, ...partitionCounts);
+  // A partition that changes owner stays unassigned until the old owner has revoked it and joined again (KIP-429).
   const assignment = ctx.rules.withholdMoving(assignor(inputPartitions(partitions), owned), owned);
   const members: Table<Member> = Object.fromEntries(
     present.map((id) => [
@@ -185,6 +190,7 @@ function saveGroup(state: State, group: string, ctx: Node): void {
   applyOffsets(state, appendAsLeader(state, OFFSETS, { records: [], entry }, ctx));
 }
 
+/** Replies to a member's JoinGroup once the offsets topic has committed everything written to it so far. */
 function sendAssignment(state: State, name: string, member: string, ctx: Node): void {
   const { generation, members } = state.groups[name]!;
   const { client, assignment, answered: id } = members[member]!;

@@ -2,6 +2,10 @@
  * What idempotence and transactions guarantee about the committed log. Each invariant visits every batch once, when a
  * high watermark passes it. A record's id numbers its send, so ids rise in the order of a producer's sends.
  * A negative id is a consumer's output. A session is one process of a producer, and a marker ends a transaction.
+ *
+ * `onCommit(visit)` supplies the hooks that do the visiting, and `ends` is its progress in each partition. `visit`
+ * returns a violation's message, or undefined. `decide` holds a partition's batches in `undecided` until their
+ * transaction's marker arrives, and then returns them in log order, each with its outcome.
  */
 import type { Invariant } from "../../../sim/protocol.ts";
 import type { Outcome } from "../batch.ts";
@@ -26,7 +30,9 @@ export const noDuplicates: Invariant<Shown, Committed & { readonly offsets: Map<
 };
 
 interface Order extends Committed {
+  /** The ids of the sends so far. A second copy of one is left to `noDuplicates`. */
   readonly seen: Set<number>;
+  /** By session and partition: the committed send with the highest id. */
   readonly latest: Map<string, { readonly id: number; readonly offset: number }>;
 }
 
@@ -62,6 +68,7 @@ export const producerFencing: Invariant<Shown, Epochs> = {
   begin: () => ({ ends: {}, marked: new Map(), sessions: new Map() }),
   ...onCommit(({ marked, sessions }, partition, { offset, producer, marker }) => {
     if (marker !== undefined) marked.set(`${marker.id} ${partition}`, marker.epoch);
+    // Transaction 0 means that the batch is outside a transaction.
     if (producer === undefined || producer.transaction === 0) return undefined;
 
     const { id, epoch, session } = producer;
@@ -114,7 +121,11 @@ interface Outputs extends Committed {
   readonly resets: Map<string, number>;
 }
 
-/** Checks that an output, whose value names its input record, is neither a second one nor leaves an input out. */
+/**
+ * An output's value names its input record. A group's outputs must follow the order of the inputs: after the output
+ * for offset 4, another for 4 is a duplicate, and one for 6 skips 5, unless 5 was aborted, is a marker or was reset
+ * past.
+ */
 function checkOutput(
   { inputs, expected, resets }: Outputs,
   [group, partition, offset]: [string, string, number],

@@ -4,7 +4,8 @@
  * the lock has no lease, etcd's leader frees the lock. The optime is the primary's last reported WAL position.
  *
  * A database sends its request to one member of etcd (`via`), which forwards it to etcd's leader and relays the reply.
- * `ctx.ask("config", …)` submits an operation to Raft, and its reply arrives in `onAnswer`.
+ * `ctx.ask("config", …)` submits an operation to Raft, and its reply arrives in `onAnswer`. In this model's roles, a
+ * member of etcd is a "controller". `state.leases` has the databases whose lease is alive.
  */
 import { seconds, type Answer, type NodeId } from "../../../sim/protocol.ts";
 import type { RaftShown } from "../../raft/index.ts";
@@ -47,6 +48,7 @@ const swapOf = ([before, after]: readonly [Lock, Lock]) => ({
   value: [before.version === 0 ? null : before, after],
 });
 
+/** On a member of etcd: forwards the request to etcd's leader or, as that leader, updates the lease and asks Raft. */
 export function onDcsRequest(state: State, request: DcsRequest, _: NodeId, ctx: Context): void {
   if (!checkLeadership(state, ctx)) {
     const { leader } = raftOf(ctx);
@@ -85,6 +87,7 @@ export function onLeaseExpired(state: State, ctx: Context, member: NodeId): void
 
 /** Handles Raft's reply. `about` is the database's request, or null if etcd acts on an expired lease. */
 export function onAnswer(state: State, { question, about, reply }: Answer, ctx: Context): void {
+  // After a failed compare-and-set or any other error, read the lock, so that the reply has its current value.
   if (reply.type !== "ok") return ctx.ask("config", { f: "read", key: KEY }, about);
 
   const stored = question.f === "cas" ? (question.value as Lock[])[1] : reply.value;
@@ -100,6 +103,7 @@ export function onAnswer(state: State, { question, about, reply }: Answer, ctx: 
   }
   if (request !== null) ctx.send(request.via === ctx.self ? request.from : request.via, { ...update, request });
 
+  // The lock's owner has no lease, so free the lock.
   if (lock.primary !== null && checkLeadership(state, ctx) && state.leases[lock.primary] === undefined) {
     ctx.ask("config", swapOf([lock, withPrimary(lock, null)]));
   }

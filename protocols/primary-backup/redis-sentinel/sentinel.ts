@@ -15,8 +15,10 @@ import type { Context, Pong, State } from "./state.ts";
 // The constants of Sentinel's source.
 const PING_PERIOD = seconds(1);
 const CRON_PERIOD = ms(100);
+/** How long a pong, or another Sentinel's agreement that the master is down, stays valid. */
 const VALIDITY = 5 * PING_PERIOD;
 const ELECTION_TIMEOUT = seconds(10);
+/** The longest random delay that keeps Sentinels from retrying at the same time. */
 const MAX_DESYNC = seconds(1);
 /** Four hello periods, in which a newer configuration would have arrived. */
 const RECONFIGURE_AFTER = seconds(8);
@@ -30,6 +32,7 @@ type MasterState = {
   readonly votedFor: NodeId | null;
 };
 
+// In this model's roles, a Sentinel is a "controller" and a Redis server a "database".
 const othersOf = (ctx: Context): NodeId[] => ctx.nodesOf("controller").filter((node) => node !== ctx.self);
 const isMasterDown = ({ silent, config }: State): boolean => silent[config.primary!] === true;
 
@@ -142,6 +145,7 @@ function selectReplica(state: State, ctx: Context): NodeId | undefined {
 /** SENTINEL FAILOVER needs no agreement, and does not stop the master's writes. */
 export function onFailover(state: State, request: Request, ctx: Context): void {
   if (!state.isController) return ctx.reply(request, { type: "redirect", to: ctx.pick(ctx.nodesOf("controller")) });
+  // A retry of the command that started the last failover must not start another.
   if (state.forcedFor === request.operation) return ctx.reply(request, { type: "ok" });
 
   const refuse = (error: string): void => ctx.reply(request, { type: "fail", error });
@@ -176,6 +180,7 @@ export function onAbort(state: State, ctx: Context): void {
 }
 
 export function onPong(state: State, pong: Pong, server: NodeId, ctx: Context): void {
+  // `since` is when the server first reported this epoch, or returned from being down.
   const before = state.pongs[server];
   const since = before?.config.epoch === pong.config.epoch && !state.silent[server] ? before.since : ctx.now;
   state.pongs[server] = { ...pong, at: ctx.now, since };
@@ -183,13 +188,15 @@ export function onPong(state: State, pong: Pong, server: NodeId, ctx: Context): 
   ctx.cancelTimer("down", server);
 
   const isMaster = pong.config.primary === server;
-  const isSettled = ctx.now - Math.max(since, state.since) > RECONFIGURE_AFTER;
+  // Neither the server's configuration nor this Sentinel's has changed for RECONFIGURE_AFTER.
+  const hasWaited = ctx.now - Math.max(since, state.since) > RECONFIGURE_AFTER;
   if (isMaster && pong.config.epoch > state.config.epoch) {
-    // If the leader fails after the promotion, the others complete its failover here. Real Sentinels start a new one.
-    if (state.failover?.epoch === pong.config.epoch || isSettled) onHello(state, pong, server, ctx);
+    // The server was promoted in a newer epoch. The Sentinel that led that failover adopts it at once. If that Sentinel
+    // has failed, the others adopt it after the wait. Real Sentinels would start a new failover.
+    if (state.failover?.epoch === pong.config.epoch || hasWaited) onHello(state, pong, server, ctx);
   } else if (pong.config.epoch < state.config.epoch && !isMasterDown(state)) {
     // The server has an older configuration. One that acts as a master is reconfigured only after the wait.
-    if (!isMaster || isSettled) ctx.send(server, { type: "Primary", config: state.config });
+    if (!isMaster || hasWaited) ctx.send(server, { type: "Primary", config: state.config });
   }
 }
 

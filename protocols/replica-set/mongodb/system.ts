@@ -6,6 +6,7 @@ import { ms, type ClusterLayout, type DeployedFiles, type RealSystem } from "../
 import { countIn, entryNamed, isBefore, serversBy, versionOf } from "../../presets/index.ts";
 import { options, translate, type Settings } from "./settings.ts";
 
+/** Selects the containers that run mongod. `tools` matches the commands of clients, which may use the same image. */
 const servers = serversBy({
   image: /^(mongo(db)?(-sharded|-(community|enterprise)-server)?|percona-server-mongodb)$/,
   program: /(^|[\s/])mongod( +-|$)/,
@@ -32,6 +33,7 @@ function operatorLayout({ entries }: DeployedFiles): ClusterLayout {
   const hasArbiter = beside(name.replace(/size$/, "arbiter.enabled")) === "true";
   return {
     source,
+    // The names that this layout has used, so that they are not reported as unread.
     covers: ["arbiterOnly"],
     ...membersOf(size, countIn(beside("spec.arbiters")) ?? Number(hasArbiter)),
     version: /^\d[\d.]*/.exec(beside("spec.version") ?? "")?.[0],
@@ -45,6 +47,7 @@ function containersLayout(files: DeployedFiles): ClusterLayout {
   if (members.some(({ command, image }) => /--(shard|config)svr/.test(command) || image.endsWith("-sharded"))) {
     return { ...common, unsupported: SHARDED };
   }
+  // The files list the members themselves, so nothing needs to be inferred from the containers.
   if ("members" in files.options) return common;
 
   const modes = members.map(({ environment }) => environment["MONGODB_REPLICA_SET_MODE"]);
@@ -68,17 +71,22 @@ export const system: RealSystem<Settings> = {
       client: [`the Node.js driver, readPreference: ${readPreference}`, "readPreference"],
     };
   },
+  // The top-level names by which MongoDB's own files are recognized.
   ownKeys: /^(replication\.replSetName|storage\.dbPath|systemLog\.\w+|net\.bindIp|replSet|uri|MONGO\w*_UR[IL])$/,
   servers,
   layout(files) {
     const found = servers(files.containers).length > 0 ? containersLayout(files) : operatorLayout(files);
+    // Before MongoDB 5, the default write concern was `w: 1`.
     return { ...found, defaults: isBefore(found.version, 5) ? { w: "1" } : {} };
   },
+  // The options that cannot weaken a guarantee, and then the settings that can but are not modelled.
   harmless: Object.keys(options).filter((name) => /(MS|Millis|Seconds)$|^(journal|retry|read)/.test(name)),
   weakening: ["writeConcernMajorityJournalDefault", "protocolVersion"],
-  // A new primary announces itself. Only the monitor finds a silent secondary.
+  // How long a client may rely on a silent node. A new primary announces itself, so that is 0 for reads from the
+  // primary. Only the driver's monitor finds a silent secondary.
   clientTimeout: (given) =>
     given.readPreference === "primary" ? 0 : Math.min(ms(300_000), translate(given, []).retryAfter),
+  // Whether leadership moves back after a repair, as it does if members have different priorities.
   failsBack: ({ members = {} }) => Object.values(members).some(({ priority }) => priority !== 0 && priority !== 1),
   notes: ["a new primary's catch-up is not modelled, so a number of lost writes is approximate"],
 };

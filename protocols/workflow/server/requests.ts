@@ -6,8 +6,8 @@ import type { Request } from "../../../sim/protocol.ts";
 import type { Context, Of, Response, State } from "../state.ts";
 import { changeRun, closeRun, deliver, openRunOf, scheduleTask, startRun } from "./runs.ts";
 
-export function cancel(state: State, number: number | undefined, ctx: Context): void {
-  changeRun(state, number, ctx, (run) => {
+export function cancel(state: State, runNumber: number | undefined, ctx: Context): void {
+  changeRun(state, runNumber, ctx, (run) => {
     if (run.isCancelRequested) return;
     run.isCancelRequested = true;
     deliver(state, run, { type: "WorkflowExecutionCancelRequested" }, ctx);
@@ -16,14 +16,14 @@ export function cancel(state: State, number: number | undefined, ctx: Context): 
 }
 
 /** Runs no compensation, and does not stop running activities. */
-export function terminate(state: State, number: number | undefined, ctx: Context): void {
-  changeRun(state, number, ctx, (run) =>
+export function terminate(state: State, runNumber: number | undefined, ctx: Context): void {
+  changeRun(state, runNumber, ctx, (run) =>
     closeRun(state, run, { type: "WorkflowExecutionTerminated", outcome: "terminated" }, ctx),
   );
 }
 
-function signal(state: State, number: number | undefined, step: string, request: string, ctx: Context): void {
-  changeRun(state, number, ctx, (run) => {
+function signal(state: State, runNumber: number | undefined, step: string, request: string, ctx: Context): void {
+  changeRun(state, runNumber, ctx, (run) => {
     deliver(state, run, { type: "WorkflowExecutionSignaled", step, request }, ctx);
     scheduleTask(state, run, ctx);
   });
@@ -33,11 +33,13 @@ function signal(state: State, number: number | undefined, step: string, request:
 function start(state: State, workflow: string, request: string, ctx: Context): Response {
   const { idConflictPolicy, idReusePolicy } = ctx.options;
   const latest = state.latest.get(workflow);
+  // A run that is still open has the outcome null.
   if (latest?.outcome === null) {
     if (idConflictPolicy === "fail") return { workflow, error: "already-started" };
     if (idConflictPolicy === "use-existing") return { workflow };
     terminate(state, latest.run, ctx);
   } else if (latest !== undefined && idReusePolicy !== "allow-duplicate") {
+    // The third policy allows a new run only if the last one did not complete.
     if (idReusePolicy === "reject-duplicate" || latest.outcome === "completed") {
       return { workflow, error: "already-started" };
     }
@@ -76,12 +78,15 @@ function select<Item>(items: readonly Item[], which: unknown): readonly Item[] {
   return which === "newest" ? items.slice(-1) : items;
 }
 
-/** A redriven workflow continues from the steps that had completed. It stays in the queue while its id is in use. */
+/**
+ * Restarts dead-lettered workflows from the steps that had completed, and returns how many. One stays in the
+ * dead-letter queue if its id has an open run.
+ */
 function redrive(state: State, which: unknown, ctx: Context): number {
   let count = 0;
-  for (const [number, letter] of select([...state.deadLetters.entries()], which)) {
+  for (const [runNumber, letter] of select([...state.deadLetters.entries()], which)) {
     if (openRunOf(state, letter.workflow) !== undefined) continue;
-    state.deadLetters = state.deadLetters.delete(number);
+    state.deadLetters = state.deadLetters.delete(runNumber);
     startRun(state, { ...letter, reason: "redriven" }, ctx);
     count += 1;
   }
@@ -97,10 +102,10 @@ export function serveCommand(state: State, { f, value, client, sequence }: Reque
     if (f === "signal" && !state.plan.steps.some((step) => step.name === value && step.signal)) return responseTo(0);
 
     const runs = select([...state.runs.entries()], f === "signal" ? "all" : value);
-    for (const [number] of runs) {
-      if (f === "signal") signal(state, number, value as string, `${request}/${number}`, ctx);
-      else if (f === "cancel") cancel(state, number, ctx);
-      else terminate(state, number, ctx);
+    for (const [runNumber] of runs) {
+      if (f === "signal") signal(state, runNumber, value as string, `${request}/${runNumber}`, ctx);
+      else if (f === "cancel") cancel(state, runNumber, ctx);
+      else terminate(state, runNumber, ctx);
     }
     return responseTo(runs.length);
   });

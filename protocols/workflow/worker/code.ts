@@ -26,14 +26,18 @@ interface Pending {
 /** One replay of one run. It lives within a handler, and is never part of a node's state. */
 export class WorkflowCode {
   readonly #program: Program;
+  /** By the id of the command that started it. */
   readonly #pending = new Map<number, Pending>();
   readonly #begun = new Set<string>();
   readonly #patches = new Map<string, boolean>();
   readonly #firstIteration: number;
   #iteration: number;
+  /** The steps that have completed in this iteration, in order. */
   #done: string[];
   #toUndo: string[];
+  /** The signals that have arrived and are not consumed yet, by the name of their step. */
   #signals: string[];
+  /** Why the code is unwinding: "failed" or "canceled". Undefined while it runs normally. */
   #stopping: Carry["stopping"];
   #isDeadLettering = false;
   #isCompensating = false;
@@ -90,13 +94,14 @@ export class WorkflowCode {
     } else if (hasSucceeded) {
       this.#complete(step);
     } else if (kind !== "deadline" || !this.#signals.includes(step.name)) {
-      // A signal that came just before the deadline wins.
+      // The activity failed, or the deadline passed. A deadline is ignored if its signal has already arrived.
       this.#fail(step);
     }
   }
 
   #complete({ name, undo }: StepPlan): void {
     this.#done.push(name);
+    // A step's `undo` says from when it needs its compensation: once it is "scheduled", or once it has "completed".
     if (undo === "completed") this.#toUndo.push(name);
   }
 
@@ -127,7 +132,10 @@ export class WorkflowCode {
     return true;
   }
 
-  /** Whether this version runs the step. With `patched`, only a live task or a history with the marker takes the new branch. */
+  /**
+   * Whether this run executes the step. Without versioning, that depends only on the code's version. With `patched`, a
+   * live task takes the new branch and records a marker. A replay takes it only if the history has that marker.
+   */
   #includes({ name, change }: StepPlan): boolean {
     const { version, options } = this.#program;
     if (change === undefined) return true;

@@ -22,7 +22,7 @@ export interface LocatedContainer extends DeployedContainer {
 
 const filePlaceOf = ({ source, from }: Place): FilePlace => ({ file: source.file, line: source.lineAt(from) });
 
-/** More than any scenario can have, so that its reader refuses the count. */
+/** A cap on the count. It is above any scenario's limit, so an excessive count is still refused later. */
 const MOST_REPLICAS = 10_001;
 
 /** Calls `create` for each replica. A count that is not a plain number means one replica. */
@@ -136,6 +136,7 @@ function workloadContainers({ data, places }: ComposeDocument, kinds: readonly s
 
 /** Reads a file's text alone, so without `.env`, `extends` or `include`. Empty if it is not YAML. */
 export function containersIn(file: string, text: string, kinds = COUNTED): LocatedContainer[] {
+  // A quick test for a Compose or Kubernetes key, before parsing.
   if (!/\b(services|kind)"? *:/.test(text)) return [];
   try {
     return documentsOf(new Source(file, text), {}, () => {}).flatMap((document) => [

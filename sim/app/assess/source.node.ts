@@ -34,6 +34,7 @@ export interface AssessedSource extends ScenarioSource {
 
 const isFile = (name: string): boolean => statSync(name, { throwIfNoEntry: false })?.isFile() === true;
 
+/** A generated scenario for the protocol and the given files. Its `slug` is a short name from the first of them. */
 function generated(protocol: string, given: GivenFiles, overrides: readonly Override[]): AssessedSource {
   const fileName = basename(Object.keys(given.texts)[0] ?? protocol);
   // Without the extension. A name such as `.env` stays whole.
@@ -97,7 +98,10 @@ export async function findSubject(
   return generated(protocol ?? systemOf(given, "--protocol"), given, overrides);
 }
 
-/** The storage in the files that a user's scenario names, with Compose's `.env` and `extends`. */
+/**
+ * The volumes that hold the servers' data, according to the configuration files that a user's scenario names. Compose
+ * files are read with their `.env` and `extends`.
+ */
 export const storageOfScenario = (source: ScenarioSource, overrides: readonly Override[], protocol: AnyProtocol) =>
   storageNamedIn(source.text, overrides, protocol, (names) => {
     const texts = names.flatMap((name) => {
@@ -109,7 +113,7 @@ export const storageOfScenario = (source: ScenarioSource, overrides: readonly Ov
     return given.containers?.length ? given : { texts: given.texts };
   });
 
-/** `rs.initiate(…)` is JavaScript too, but exports nothing. */
+/** Whether a script configures a system, as `rs.initiate(…)` does. Unlike a protocol's module, it exports nothing. */
 function isMongoScript(name: string): boolean {
   const text = readText(name, name);
   return !/\bexports?\b/.test(text) && systemsOf(text, protocols).length > 0;

@@ -109,6 +109,7 @@ function servicesFileIn(source: string, path: string): string {
 
   // Without a module, any word of the commands that looks like a path will do, if that file exists.
   const exists = (word: string): boolean => foldersNear(path).some((near) => existsSync(resolve(near, folder, word)));
+  // Words with a dot or a slash inside, such as `server.py` or `bin/api`.
   const words = JSON.stringify([test, services]).match(/(?<![\w./-])[\w.][\w-]*[./][\w./-]+/g) ?? [];
   return `./${folder}/${module ?? words.find(exists) ?? "."}`;
 }
@@ -144,10 +145,7 @@ export function isRunOf(what: string, again: RunResult): boolean {
   return !complete || !result || isSameRun(upgradedResult(result as RunResult), again);
 }
 
-/**
- * Throws a UsageError if `what` is a complete trace with another digest, because a report would be about another
- * run.
- */
+/** Throws a UsageError if `what` is a complete trace whose digest (the hash of its run) differs from the rerun's. */
 export function mustBeRunOf(what: string, digest: string): void {
   if (!isTraceFile(what)) return;
   const { footer, header } = withTrace(what, (trace) => trace);
@@ -169,6 +167,7 @@ export function cannotRerun(error: unknown): string {
 
 export function notReproduced(what: string, { program: version, source }: TraceHeader): UsageError {
   const { transport = "datagram" } = Object(readData(source)["network"]);
+  // Release 0.15 corrected the model of TCP, so an older run over TCP cannot be reproduced.
   const hasOldTcp = isBefore(version, 15) && transport !== "datagram";
   const change = hasOldTcp ? "TCP has been corrected" : "Splitbrain or the protocol module has changed";
   return new UsageError(

@@ -74,7 +74,7 @@ export default Object.values(exported)
   };
 }
 
-/** The folder of a bundled protocol: the longest one whose name is the protocol's, or a prefix of it before a dash. */
+/** The folder of a bundled protocol. For `a-b-c`, it is the first of `a-b-c`, `a-b` and `a` that exists. */
 function folderOf(name: string): string {
   const folders = readdirSync(packagePath("protocols")).filter((folder) => `${name}-`.startsWith(`${folder}-`));
   const [longest] = folders.sort((a, b) => b.length - a.length);

@@ -12,10 +12,10 @@ import { BATCH, type CallRequest, type Origin } from "../messages.ts";
 import { withFeed, type FeedChange } from "./feed.ts";
 import type { InitialRows, Model } from "./model.ts";
 
-interface MarkedStore extends Store {
+interface ConditionalStore extends Store {
   /** By key: the last `ifNewer` that was applied. */
   newest: SortedMap<string, number>;
-  /** By key and idempotency key. */
+  /** The `once` ids that have been applied, each paired with its key by `appliedKey`. */
   applied: SortedMap<string, true>;
   /** How often each key has been written. */
   writes: SortedMap<string, number>;
@@ -23,15 +23,18 @@ interface MarkedStore extends Store {
   feed: Log<FeedChange>;
 }
 
-const markOf = (key: string, once: string): string => JSON.stringify([key, once]);
+const appliedKey = (key: string, once: string): string => JSON.stringify([key, once]);
 
-/** Applies all updates, or none if a condition fails. Their keys differ. `index` is that of the Raft log entry. */
-function commit(store: MarkedStore, updates: readonly KeyedUpdate[], origin: Origin, index: number): Reply {
+/**
+ * Applies all updates, or none if a condition fails. Their keys differ. `index` is that of the Raft log entry, and
+ * `origin` names the request and the call that made the write, for the change feed.
+ */
+function commit(store: ConditionalStore, updates: readonly KeyedUpdate[], origin: Origin, index: number): Reply {
   const decisions = updates.map((update) =>
     decideUpdate(update, {
       value: valueOf(store, update.key),
       newest: () => store.newest.get(update.key),
-      hasApplied: (once) => store.applied.has(markOf(update.key, once)),
+      hasApplied: (once) => store.applied.has(appliedKey(update.key, once)),
     }),
   );
   const rejections = decisions.filter((decision) => decision.type === "fail");
@@ -42,7 +45,7 @@ function commit(store: MarkedStore, updates: readonly KeyedUpdate[], origin: Ori
     const value = values[at] as Value;
     write(store, key, value, index);
     if (ifNewer !== undefined) store.newest = store.newest.set(key, ifNewer);
-    if (once !== undefined) store.applied = store.applied.set(markOf(key, once), true);
+    if (once !== undefined) store.applied = store.applied.set(appliedKey(key, once), true);
     const version = (store.writes.get(key) ?? 0) + 1;
     store.writes = store.writes.set(key, version);
     store.feed = store.feed.append({ next: store.feed.length + 1, key, value, version, ...origin });
@@ -50,13 +53,13 @@ function commit(store: MarkedStore, updates: readonly KeyedUpdate[], origin: Ori
   return { type: "ok", version: index, ...(updates[0]?.returning && { value: values[0] as Value }) };
 }
 
-const rowOf = (store: MarkedStore, key: string) => ({
+const rowOf = (store: ConditionalStore, key: string) => ({
   value: valueOf(store, key),
   version: store.writes.get(key) ?? 0,
 });
 
 const machineOf = (rows: InitialRows): AnyProtocol =>
-  raftWith<MarkedStore>({
+  raftWith<ConditionalStore>({
     name: "raft",
     boot: () => ({
       kv: SortedMap.of(rows.map(([key, value]) => [key, { value, version: 0 }])),
@@ -95,8 +98,9 @@ function startingWith(rows: InitialRows): AnyProtocol {
     const { f, value, cause, call: parent } = request as CallRequest;
     machine.onRequest[f]!(state, { ...request, value: { ...(value as Update), cause, parent } }, ctx);
   };
-  return withFeed<MarkedStore & { readonly role: string }>(
+  return withFeed<ConditionalStore & { readonly role: string }>(
     { ...machine, onRequest: { ...machine.onRequest, update: onWrite, [BATCH]: onWrite } },
+    // Only the leader serves the change feed.
     ({ role, feed }, { cursor }, limit) =>
       role === "leader" && cursor < feed.length ? feed.slice(cursor, cursor + limit) : [],
   );
@@ -107,7 +111,7 @@ export const raftModel: Model = {
   protocol: startingWith([]),
   methods: ["read", "readWithVersion", "write", "delete", "add", "scan", "next", "batch"],
   count: 3,
-  // A few split votes.
+  // Enough time for a few split votes. `electionTimeout` is [least, most].
   recoveryTime: ({ electionTimeout }) => 4 * electionTimeout[1],
   store: {
     conditions: ["ifValue", "ifNewer", "once"],

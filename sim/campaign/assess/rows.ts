@@ -43,10 +43,10 @@ export interface AssessedRow {
   readonly name: string;
   readonly title: string;
   readonly kind: ModeKind;
-  /** Whether its verdict counts in the assessment's. */
+  /** Whether its verdict counts towards the verdict of the whole assessment. */
   readonly isGuarded: boolean;
   readonly verdict: VerdictKind;
-  /** The runs that have figures, and why another has none. */
+  /** The number of runs that have figures. `problem` says why a run has none, or is undecided. */
   readonly runs: number;
   readonly problem?: string;
   /** The mechanism that the model lacks. The figures are then the model's, and say nothing of the real system. */
@@ -80,7 +80,10 @@ const rangeOf = (values: readonly number[]): Range =>
 const worstRecovery = (recoveries: readonly (Recovery | undefined)[]): Recovery =>
   RECOVERIES.findLast((recovery) => recoveries.includes(recovery)) ?? "itself";
 
-/** A short fault is repaired before any failover, so only a long one shows that the system needs the repair. */
+/**
+ * After a short fault, changes the recovery "repair" to "itself". Such a fault ends before a failover can happen, so
+ * only a long one shows that the system cannot recover without the repair.
+ */
 function underMode(effect: Effect, { isLong }: Mode): Effect {
   if (isLong) return effect;
   const adjustRecovery = (recovery: Recovery): Recovery => (recovery === "repair" ? "itself" : recovery);
@@ -98,6 +101,7 @@ function underMode(effect: Effect, { isLong }: Mode): Effect {
 function outageOf(kind: "writes" | "reads", effects: readonly Effect[], healthy: readonly Effect[]) {
   const outages = effects.flatMap((effect) => effect[kind] ?? []);
   if (outages.length === 0) return null;
+  // A gap between successes counts as an outage only if it is well above the median of the runs without a fault.
   const thresholdNs = Math.max(MIN_OUTAGE_NS, ...healthy.map((effect) => 4 * (effect[kind]?.medianNs ?? 0)));
 
   const partials = outages.flatMap(({ partial }) => partial ?? []);
@@ -151,7 +155,10 @@ function consumersOf(
   return { wholeNs, recovery: "repair", ...(consumerTimeoutNs > mode.lengthNs && { isLowerBound: true }) };
 }
 
-/** The limits on outages that a run exceeds. Here they also cover partial outages, and those that need the repair. */
+/**
+ * The outage limits of `expect` that a run violates by this stricter reading: an outage that lasts as long as the fault
+ * exceeds any limit, and a partial outage counts like a total one.
+ */
 function brokenLimits(effect: Effect): { name: string; message: string }[] {
   return effect.limits.flatMap(({ name, scope, limitNs, text }) => {
     // A limit's `scope` restricts it to writes or to reads. Any other limit applies to both.
@@ -189,13 +196,14 @@ export interface RowContext {
   /** The effects of the runs without a fault. */
   readonly healthy: readonly Effect[];
   readonly isGuarded: boolean;
-  /** Otherwise a check that cannot be decided leaves the verdict as it is. */
+  /** Whether the user wrote an `expect`. Only then does an undecided check make the row's verdict unknown. */
   readonly hasOwnExpect: boolean;
   scenarioOf(nth: number): string;
 }
 
 /**
- * Summarizes a mode's runs as its row. `outcomes` has one item for each cell, which is undefined if it was not run.
+ * Summarizes the runs of one failure mode as its row. `outcomes` has an item for each of the planned runs (`cells`),
+ * which is undefined if that run was not made.
  */
 export function rowOf(
   planned: PlannedRow,

@@ -1,7 +1,10 @@
 /**
- * Finds the invariants that a run did not check, from the hooks that it called. A hook is idle if it was never called.
- * An invariant has a gap if its `onEnd` hook was idle, or all of its hooks were. A user's invariant (`isOwn`) also has
- * one for each other idle hook, and for problems in its declaration.
+ * Finds the *gaps* of a run's invariants: the reasons why a pass does not show that an invariant was checked.
+ *
+ * A hook is a callback of an invariant, such as `onChange`, `onEnd` or a handler in `onEvent`. It is *idle* if the run
+ * never called it. An invariant has a gap if its `onEnd` was idle, or all of its hooks were. An invariant that the
+ * user wrote (`isOwn`) also has one for each other idle hook, and for problems in its declaration. For example, a
+ * handler for an event that was never emitted gives the reason `noEvent`.
  */
 import type { CheckGap } from "../../explain/remarks/checks.ts";
 import { isUsersCheck, recordOf } from "../../protocol/invariants/check-record.ts";
@@ -28,15 +31,16 @@ export function gapsOfInvariants(run: Run, result: RunResult): CheckGap[] {
     const { invariant, declared, idle } = use;
     const isOwn = isUsersCheck(invariant);
 
-    let skipped: GapCause | undefined;
-    if (idle.includes("onEnd")) skipped = whyNoEnd(run, result);
-    else if (idle.length === declared.length) skipped = whyIdle(use, idle);
+    let whyUnchecked: GapCause | undefined;
+    if (idle.includes("onEnd")) whyUnchecked = whyNoEnd(run, result);
+    else if (idle.length === declared.length) whyUnchecked = whyIdle(use, idle);
 
-    const causes: Omit<CheckGap, "name">[] = skipped ? [skipped] : [];
+    const causes: Omit<CheckGap, "name">[] = whyUnchecked ? [whyUnchecked] : [];
     if (isOwn) {
       // Each idle hook matters, because one hook may only collect what another one checks.
       const idleHooks = declared.length > 1 ? idle.filter((hook) => hook !== "onEnd") : [];
       causes.push(...idleHooks.map((hook) => ({ hook, ...whyIdle(use, [hook]) })));
+      // In a run with Byzantine nodes, a violation was ignored although it also named a correct node.
       if (recordOf(invariant).hasIgnoredViolation) causes.push({ reason: "byzantine" });
       causes.push(...declarationGaps(use));
     }
@@ -56,7 +60,10 @@ function declarationGaps({ invariant }: HookUse): Omit<CheckGap, "name">[] {
   return [...unknown, { reason: "fields", detail: String(invariant.fields).replaceAll(",", ", ") }];
 }
 
-/** Why `onEnd` was not called. */
+/**
+ * Why `onEnd` was not called: the run was aborted, or it ended in an unsuitable state, such as with a fault still
+ * active (`lasting`). Otherwise it lacked the protocol's quiet time, the fault-free period needed before the end.
+ */
 function whyNoEnd({ scenario, ending }: Run, result: RunResult): GapCause {
   const reason = isCutOff(result) ? "aborted" : obstacleAtEnd(scenario, ending.lasting.length > 0);
   if (reason !== undefined) return { reason };

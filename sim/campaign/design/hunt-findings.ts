@@ -1,6 +1,7 @@
 /**
- * Describes what the hunts of a design search found. After the ranking, the winner runs under random faults, to test
- * the constraints that are consistency levels or limits of zero. If it breaks one, its rivals are hunted too.
+ * Describes what the hunts of a design search found. A design search ranks configurations (cells), and a hunt runs one
+ * under random faults. The winner (`best`) is hunted to test the constraints that are consistency levels or limits of
+ * zero, such as `writes.lost == 0`. If it breaks one, its rivals are hunted too.
  */
 import { knownLevel } from "../../check/known-levels.ts";
 import { figure } from "../../explain/estimates.ts";
@@ -20,7 +21,7 @@ const huntedConstraintsOf = (plan: DesignSweep, row?: { readonly cell: number })
 
 const isLevel = (name: string): boolean => knownLevel(name) !== undefined;
 
-/** An aborted run has no qualifiers. */
+/** The runs that were not aborted. Only those have `qualifiers`, which list the unmet and skipped checks. */
 const completed = (runs: readonly Outcome[]): Outcome[] => runs.filter(({ qualifiers }) => qualifiers !== undefined);
 
 /** The number of runs in which the constraint was checked, and held. */

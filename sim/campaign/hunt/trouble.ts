@@ -102,7 +102,7 @@ export interface Remains {
   readonly detail: string;
 }
 
-/** Whether the problem recurred, or undefined if that is unknown. One that is half as large does not count. */
+/** Whether the problem recurred, or undefined if that is unknown. The outcome `less` counts as not recurring. */
 export const cameAgain = ({ outcome }: Remains): boolean | undefined =>
   outcome === "unknown" ? undefined : outcome === "remains" || outcome === "same";
 
@@ -115,6 +115,7 @@ export function askingFor(
   const levels = trouble.kind === "level" && isLevel(trouble.name) ? [trouble.name] : [];
   return {
     scenario: { ...scenario, expect, promised: undefined },
+    // A "control" run is only compared with the original. A loss is checked with all the observers of a "report" run.
     options: { purpose: trouble.kind === "loss" ? "report" : "control", levels },
   };
 }
@@ -127,7 +128,8 @@ export function remainsIn({ result, levels }: RunOutcome, trouble: Trouble, befo
     return { outcome: "unknown", detail: result.givenUp ?? "interrupted" };
   }
 
-  // The digest covers events only, so a change to the nodes' state alone can still fix an invariant.
+  // Equal digests mean the same events. But a change can fix an invariant by altering only the nodes' state, which the
+  // digest does not cover, so an invariant that now holds is not reported as "same".
   const isFixed =
     trouble.kind === "violation" && result.violations.every(({ invariant }) => invariant !== trouble.name);
   if (result.digest === before.digest && !isFixed) return { outcome: "same", detail: "the run is unchanged" };
@@ -163,6 +165,7 @@ export function remainsIn({ result, levels }: RunOutcome, trouble: Trouble, befo
       const beforeNs = unavailableNs(before);
       const afterNs = unavailableNs(result);
       const detail = `outages last ${formatDuration(afterNs)}`;
+      // Above half of the original length the outage remains. Below a tenth, or too short to count, it is gone.
       if (afterNs * 2 > beforeNs) return { outcome: "remains", detail };
       const isNegligible = afterNs < MIN_OUTAGE_NS || afterNs * 10 < beforeNs;
       return { outcome: isNegligible ? "gone" : "less", detail };

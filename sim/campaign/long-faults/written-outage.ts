@@ -21,9 +21,12 @@ import { OUTAGE_KINDS } from "./timers.ts";
 
 /** The share of runs that prolong the scenario's own outage, if it has one. The other runs add an outage. */
 const PROLONGED_SHARE = 0.5;
-/** When an added outage starts, as a share of the workload. `progress` may need the second half. */
+/**
+ * The range in which an added outage starts, as shares of the workload. The `progress` check may need the second
+ * half.
+ */
 const START = [0.1, 0.4] as const;
-/** A script resumes within this last share of an outage, when the timer has expired. */
+/** A script resumes within this last share of an outage, by when the long timer that is being tested has expired. */
 const SCRIPT_OVERLAP = 0.15;
 
 /** `lengthMs` of extra time, right after `atMs`. */
@@ -95,7 +98,10 @@ function withInsertion(data: SwarmData, { world }: Scenario, insertion: Insertio
   };
 }
 
-/** Where an added outage starts, and how much of it does not overlap with the rest of the scenario. */
+/**
+ * When an added outage starts, and how much time to insert there: the outage's length, less any overlap with a
+ * script.
+ */
 function insertionFor(data: SwarmData, { world }: Scenario, outageMs: number, dice: Dice): Insertion {
   const { from, until } = world.workload;
   const stepsMs = itemsOf(data.workload?.["script"]).flatMap(({ at }) => millisecondsOf(at) ?? []);
@@ -111,7 +117,10 @@ function insertionFor(data: SwarmData, { world }: Scenario, outageMs: number, di
   return { atMs, lengthMs: outageMs - Math.floor(overlapMs) };
 }
 
-/** One outage replaces the random faults. It may be one of the scenario's own. Undefined if none is allowed. */
+/**
+ * Replaces the random faults by one outage of `outageMs`. It either prolongs an outage that the scenario lists, or adds
+ * one. Undefined if neither is possible.
+ */
 export function withLongOutage(
   data: SwarmData,
   scenario: Scenario,

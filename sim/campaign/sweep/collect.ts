@@ -36,6 +36,7 @@ export function collect(
     metrics: Object.fromEntries([...values, ...held]),
     qualifiers: {
       ...qualifiersOf(result, names, isScript),
+      // `unmet` lists the expectations that did not pass.
       ...(ranks && { unmet: unmetIn(result) }),
       ...(begunFaults && !ranks && { faults: begunFaults }),
     },
@@ -51,7 +52,7 @@ const unmetIn = ({ expectations }: RunResult): NonNullable<Qualifiers["unmet"]> 
   expectations.flatMap(({ name, verdict, limit }) => (verdict === "pass" ? [] : { name, verdict, limit }));
 
 function qualifiersOf(result: RunResult, names: readonly string[], isScript: boolean): Qualifiers {
-  // A script that ends early is not an error. The list of what was not tested still has it.
+  // `notAsked` lists the skipped checks. A script may end too early for `progress`, which is no error, so leave it out.
   const skipped = result.notAsked?.filter(({ name }) => name !== "progress" || !isScript);
   const { caveats = {}, lowerBounds = {} } = result;
   const discarded = result.metrics["writes.discarded"] || undefined;
@@ -86,7 +87,10 @@ function samplesOf(names: readonly string[], sampleOf: RunOutcome["sampleOf"]): 
   return samples;
 }
 
-/** Three digits are what reports print, and limit a journal to 900 values for each power of ten in a sample. */
+/**
+ * A histogram as [value, count] pairs, rounded to the three digits that reports print. That limits the stored sample to
+ * 900 values for each power of ten.
+ */
 function rounded(histogram: Histogram): Frequencies {
   const { values, buckets = [] } = histogram.toJSON();
   const frequencies: Frequencies = values?.map((value) => [value, 1]) ?? buckets;

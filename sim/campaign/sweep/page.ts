@@ -56,6 +56,7 @@ export interface SweepCall {
 export function pageData(planned: PlannedSweep, report: SweepReport, call: SweepCall): SweepPage {
   const { scenario, sweep, experiment, reference, published, protocol } = planned;
   const { cells, campaign } = report;
+  // The requested metrics and the common ones that are `added` by default, if any cell has a value for them.
   const measured = [...sweep.measure, ...(sweep.added ?? [])].filter((metric) =>
     cells.some(({ metrics }) => metrics[metric] != null),
   );
@@ -78,6 +79,7 @@ export function pageData(planned: PlannedSweep, report: SweepReport, call: Sweep
     verdict: sweepVerdict(report),
     outcomes: `${passed} passed${sweepReservation(report)}`,
     failures: failures.map(({ name, message, runs: times, job }) => {
+      // Jobs cycle through the cells, so the job's index gives its cell.
       const settings = Object.values(cells[job.index % cells.length]?.settings ?? {});
       const firstRun = [job.seed, ...settings].join(", ");
       return `${name}: ${message} (${formatCount(times)} of ${countOf(runs, "run")}, first with seed ${firstRun})`;
@@ -98,8 +100,9 @@ export function pageData(planned: PlannedSweep, report: SweepReport, call: Sweep
     program: VERSION,
   };
 
+  // For a design search, this adds its ranking.
   const fullPage = withDesign(page, planned, report);
-  // The page of a design search has no verdict line.
+  // Reservations are the caveats of the verdict. A design search's page has no verdict line, so its notes show them.
   const untested = notTestedText([
     ...(report.ranking ? sweepReservations(report) : []),
     ...sweepGaps(report, protocol),
@@ -138,7 +141,9 @@ function cellData(cell: SweptCell, planned: PlannedSweep, measured: readonly str
   return { at, runs: cell.runs, passed: cell.kinds.pass, figures: Object.fromEntries(figures) };
 }
 
-/** The command that repeats one run of a cell. */
+/**
+ * The command that repeats one run of a cell. The cell's `lengths` are overrides that make it as long as the others.
+ */
 export function runCommand(
   call: SweepCall,
   axes: readonly Axis[],
@@ -167,11 +172,13 @@ function figuresOf(
   const value = extremeOf(metric) === "least" ? summary.min : summary.max;
   const seed = cell.samples.outcomes[values.indexOf(value)]?.seed ?? sweep.firstSeed;
   const { measured, missing, mean, ci95, pooled } = summary;
+  // The percentiles on the bad side: the high ones, or the low ones of a metric such as availability.
   const percentiles = tailOf(metric).map((name) => ({
     value: summary[name],
     ci95: summary[`${name}Ci95`],
     isLowerBound: isLowerBound(summary, name),
   }));
+  // The differences from the cells that this one is compared with.
   const differences = comparisonsOf(sweep.cells, summary).map((difference) => difference ?? null);
 
   const sortedRuns = cell.samples.outcomes

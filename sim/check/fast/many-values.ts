@@ -1,10 +1,11 @@
 /**
- * A fast check of a multi-value register whose reads all follow the last change. They must return exactly the values
- * that were not replaced, in whatever order the changes applied. A change with an unknown outcome may have happened
- * only if the values that it replaces are gone, and its own value is present or was replaced in turn.
+ * A fast check of a multi-value register, for histories whose reads all follow the last acknowledged change.
  *
  * A multi-value register keeps concurrent writes side by side. After `replace([], a)`, `replace([], b)` and
- * `replace([a], c)`, a read must return b and c.
+ * `replace([a], c)`, a read must return b and c: exactly the values that were not replaced, in any order of changes.
+ *
+ * If `replace([a], c)` timed out, it may or may not have happened. It counts as applied only if the read lacks a, and
+ * either has c or another applied change replaced c.
  */
 import type { Operation } from "../history.ts";
 import { valueText } from "../models/model.ts";
@@ -25,9 +26,9 @@ function changeOf(operation: Operation): Change {
 }
 
 /** Checks the operations on one key. `UNDECIDED` means that this shortcut does not apply, so a search must decide. */
-function judge(part: readonly Operation[]): FastOutcome {
-  const reads = part.filter(({ f, outcome }) => f === "read" && outcome === "ok");
-  const updates = part.filter(({ f }) => f !== "read");
+function judge(operations: readonly Operation[]): FastOutcome {
+  const reads = operations.filter(({ f, outcome }) => f === "read" && outcome === "ok");
+  const updates = operations.filter(({ f }) => f !== "read");
   const [firstRead] = reads;
   if (firstRead === undefined || updates.some(({ f }) => f !== "replace")) return UNDECIDED;
 
@@ -38,19 +39,20 @@ function judge(part: readonly Operation[]): FastOutcome {
   if (reads.some(({ invoked }) => invoked < lastAcknowledged)) return UNDECIDED;
 
   const changes = updates.map(changeOf).sort((a, b) => a.operation.invoked - b.operation.invoked);
-  const found = new Set((firstRead.output as readonly unknown[]).map(valueText));
+  const readValues = new Set((firstRead.output as readonly unknown[]).map(valueText));
   const agreesWithFirstRead = ({ output }: Operation): boolean => {
     const values = new Set((output as readonly unknown[]).map(valueText));
-    return values.size === found.size && [...values].every((value) => found.has(value));
+    return values.size === readValues.size && [...values].every((value) => readValues.has(value));
   };
   if (!hasUniqueWrites(changes) || !reads.every(agreesWithFirstRead)) return UNDECIDED;
 
-  const applied = appliedChanges(changes, found);
+  const applied = appliedChanges(changes, readValues);
   const written = new Set(applied.map(({ value }) => value));
   const replaced = new Set(applied.flatMap(({ seen }) => seen));
-  const hasOnlyLiveValues = [...found].every((value) => written.has(value) && !replaced.has(value));
-  const hasEveryLiveValue = [...written].every((value) => found.has(value) || replaced.has(value));
+  const hasOnlyLiveValues = [...readValues].every((value) => written.has(value) && !replaced.has(value));
+  const hasEveryLiveValue = [...written].every((value) => readValues.has(value) || replaced.has(value));
   if (!hasOnlyLiveValues || !hasEveryLiveValue) return FAIL;
+  // `order` returns a linearization: the applied changes, and then the reads.
   return { verdict: "pass", order: () => [...applied.map(({ operation }) => operation), ...reads] };
 }
 
@@ -70,13 +72,13 @@ function hasUniqueWrites(changes: readonly Change[]): boolean {
  * The changes that completed, and the indeterminate ones that may have happened. They are examined latest first,
  * because a later change may have replaced an earlier one's value.
  */
-function appliedChanges(changes: readonly Change[], found: ReadonlySet<string>): readonly Change[] {
+function appliedChanges(changes: readonly Change[], readValues: ReadonlySet<string>): readonly Change[] {
   const replaced = new Set<string>();
   const applied: Change[] = [];
   for (const change of changes.toReversed()) {
     const { operation, value, seen } = change;
-    const isAccountedFor = found.has(value) || replaced.has(value);
-    const mayHaveApplied = isAccountedFor && !seen.some((old) => found.has(old));
+    const isAccountedFor = readValues.has(value) || replaced.has(value);
+    const mayHaveApplied = isAccountedFor && !seen.some((old) => readValues.has(old));
     if (operation.outcome !== "ok" && !mayHaveApplied) continue;
 
     for (const old of seen) replaced.add(old);

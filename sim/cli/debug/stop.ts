@@ -20,11 +20,11 @@ import { requireWithinBudget } from "../../app/run/aborted.ts";
 import { runOnce } from "../load/subject.ts";
 
 export interface Stop {
-  /** Undefined for the end of the run. For `ready` it is only the latest moment. */
+  /** Undefined for the end of the run. With `why: "ready"`, it is a deadline, and the run may stop earlier. */
   readonly moment: Moment | undefined;
   /** `asked`: at `--at`. `workload`: when the test's setup has passed. `ready`: when the instance has started up. */
   readonly why: "asked" | "failure" | "hang" | "end" | "workload" | "ready";
-  /** The complete run, if there was one. */
+  /** The first, complete run, if there was one. */
   readonly first?: { readonly result: RunResult; readonly log: RunLog };
 }
 
@@ -68,7 +68,8 @@ function defaultStop(tool: Tool, result: RunResult, { workloadEvent }: RunLog): 
     return { why: "ready", moment: failure };
   }
 
-  // `recovers` fails at the first call that failed, which may be during the fault.
+  // The check `recovers` (calls succeed again after the faults) is dated at the first failed call. That may be during
+  // the fault, so stop at the hang or at the end instead.
   const isUnrecovered = failureIn(result)?.name === RECOVERS;
   const hangAtNs = result.services?.hangAtNs;
   const prefersHang = tool === "stacks" || result.verdict !== "fail" || isUnrecovered;
@@ -168,14 +169,17 @@ export function announce(rerun: Rerun, stop: Stop, name: string, isQuiet: boolea
   const last = rerun.world.events - 1;
   const checksums = stop.first?.log.sums;
   if (checksums !== undefined && checksums[last] !== rerun.checksums.sums[last]) {
-    const first = rerun.checksums.sums.findIndex((sum, event) => sum !== checksums[event]);
-    terminal.say(`warning: this run differs from the first one since event ${first}, so it may not show the failure`);
+    const firstDifference = rerun.checksums.sums.findIndex((sum, event) => sum !== checksums[event]);
+    terminal.say(
+      `warning: this run differs from the first one since event ${firstDifference}, so it may not show the failure`,
+    );
   }
 
   for (const note of verdictNotes(stop)) terminal.say(note);
   if (isQuiet) return;
 
   const faults = rerun.faults.map(({ kind, nodes }) => [kind, nodes.join(", ")].join(" ").trimEnd());
+  // The run reached its deadline before the instance had started up.
   const isCutShort = stop.why === "ready" && !rerun.isReady(name);
   const place = `${isCutShort ? "" : PLACES[stop.why]}at ${formatInstant(rerun.world.now)}, after event ${last}`;
   terminal.say(`Stopped ${place}.${faults.length > 0 ? ` Faults in effect: ${faults.join("; ")}.` : ""}`);

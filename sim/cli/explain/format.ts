@@ -46,7 +46,7 @@ interface Section {
   readonly rows: readonly (readonly string[])[];
   /** By row: the handler and its lines, or "". */
   readonly sources?: readonly string[];
-  /** For the terminal, in place of the aligned rows. */
+  /** Renders the section for a terminal that is this many columns wide, in place of the aligned rows. */
   readonly linesIn?: (columns: number) => string[];
   readonly note?: string | undefined;
 }
@@ -150,17 +150,18 @@ function statementSection({ rows, total }: PostMortem["statements"] = { rows: []
 
 /** The numbered steps. Between them, without numbers, are the other events of the causal path and the incident's phases. */
 function stepSection(postMortem: Pick<PostMortem, "steps" | "path" | "suspect" | "omitted" | "timeline">): Section {
-  // A step takes its own event out of the path, and gets that event's place in the source if it has none.
-  const links = [...postMortem.path];
+  // An event that is both a step and on the causal path is shown once, as the step. It takes the path's file and line
+  // if it has none.
+  const pathEvents = [...postMortem.path];
   const linked = postMortem.steps.map((step, index) => {
-    const position = links.findIndex(({ event }) => event === step.event);
-    const [link] = position < 0 ? [] : links.splice(position, 1);
+    const position = pathEvents.findIndex(({ event }) => event === step.event);
+    const [link] = position < 0 ? [] : pathEvents.splice(position, 1);
     return { ...step, place: step.place ?? (link && placeOf(link)), number: `${index + 1}.` };
   });
   const numbered = withoutVerdict(linked);
 
-  links.push(...missingPhases(postMortem.timeline, [...numbered, ...links]));
-  const others = links.map((link) => ({ ...link, kind: "event" as const, place: placeOf(link), number: "" }));
+  pathEvents.push(...missingPhases(postMortem.timeline, [...numbered, ...pathEvents]));
+  const others = pathEvents.map((link) => ({ ...link, kind: "event" as const, place: placeOf(link), number: "" }));
   const merged =
     others.length === 0 ? numbered : [...numbered, ...others].sort((a, b) => a.timeNs - b.timeNs || a.event - b.event);
 
@@ -174,16 +175,19 @@ function stepSection(postMortem: Pick<PostMortem, "steps" | "path" | "suspect" |
   };
 }
 
-/** Replaces the steps, with a column that shows each request. Only the causal path shows what a crash undid on disk. */
+/**
+ * "What happened" for services, with a column that shows each request. If a crash undid an unsynced write, the events
+ * of the causal path that have a source line are added, because the story does not show that.
+ */
 function storySection(story: DataStory, { path, timeline }: Pick<PostMortem, "path" | "timeline">): Section {
-  const links = story.pattern === "unsynced-write" ? path.filter(({ file }) => file !== undefined) : [];
+  const pathEvents = story.pattern === "unsynced-write" ? path.filter(({ file }) => file !== undefined) : [];
   const entries = [
     ...story.steps.map((step) => ({
       timeNs: step.timeNs,
       cells: [gutterOf(step, story), withSeen(actionOf(step, story).join(" ").trim(), step, story.steps)],
       source: step.frames.join(" ← "),
     })),
-    ...links.map((link) => ({ timeNs: link.timeNs, cells: ["", link.text], source: placeOf(link)! })),
+    ...pathEvents.map((link) => ({ timeNs: link.timeNs, cells: ["", link.text], source: placeOf(link)! })),
     ...missingPhases(timeline, story.steps).map(({ timeNs, text }) => ({ timeNs, cells: ["", text], source: "" })),
   ].sort((a, b) => a.timeNs - b.timeNs);
 

@@ -38,7 +38,7 @@ export function summaryLine({ verdict, states, transitions, searches, counterexa
   return `explore: verdict=${verdict} states=${states} transitions=${transitions} depth=${depth}${found === undefined ? "" : ` steps=${stepsOf(found).length}`}`;
 }
 
-/** A schedule that ends in a stuck state has one more item, which makes the simulator look for a continuation. */
+/** The schedule without its `finish` item, which is no step: it makes the simulator try to leave a stuck state. */
 const stepsOf = (found: Counterexample | undefined): Counterexample["steps"] =>
   found?.steps.filter((step) => !("finish" in step)) ?? [];
 
@@ -95,6 +95,7 @@ function neverSucceeded({ verdict, operations, searches }: ExploreReport): strin
   return [`${listOf(missing)} never succeeded within these bounds; that may take more operations or timeouts`];
 }
 
+/** A warning for the protocol's coverage marks (`ctx.sometimes`) that no state reached. */
 function neverReached({ neverReached: names = [] }: ExploreReport): string[] {
   if (names.length === 0) return [];
   return [`no state within these bounds reached the \`sometimes\` ${listOf(names.map((name) => `“${name}”`))}`];
@@ -143,6 +144,7 @@ function stepText(step: Counterexample["steps"][number]): string {
     down: `${text("down")} crashes and stays down`,
     boot: `${text("boot")} boots`,
   };
+  // `picks` are the outcomes of the step's random choices.
   return `${wordings[Object.keys(step)[0] as string]}${optional("picks", `, with the picks ${text("picks")}`)}`;
 }
 

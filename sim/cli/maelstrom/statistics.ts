@@ -32,6 +32,7 @@ interface Read {
 export class Statistics implements TraceSink {
   /** When an operation last started or ended. */
   lastActivityNs = 0;
+  /** By endpoint: whether it is a client, and not a node or one of Maelstrom's services. */
   readonly #isClient: readonly boolean[];
   readonly #isSet: boolean;
   readonly #sent = { clients: 0, servers: 0 };
@@ -76,7 +77,10 @@ export class Statistics implements TraceSink {
     this.#pending.delete(operation);
   }
 
-  /** Adds the figures, and a warning for each kind of operation that never completed: a checker has no objection to that. */
+  /**
+   * Adds the figures to the run's result. It also warns of each kind of operation that never completed in a run that
+   * passed, because a consistency check passes such a history without having tested that operation.
+   */
   addTo(run: ScenarioRun, details: Omit<TestResult["maelstrom"], keyof Figures>): TestRun {
     const mayMislead = this.#completed.size > 0 && run.result.verdict === "pass";
     const untested = [...this.#attempted].filter(([f]) => mayMislead && !this.#completed.has(f));

@@ -6,6 +6,7 @@
 import { parseExpressionAt, type AnyNode, type CallExpression } from "acorn";
 import type { Text } from "./text.ts";
 
+/** Recognizes a text as mongosh's. */
 export const MONGOSH = /\bmembers["']?\s*:\s*\[|\brs\.(add|addArb|initiate|reconfig)\(|setDefaultRWConcern/;
 /** The text may be a shell script or a pasted session, so expressions are parsed where one can start. */
 const EXPRESSION_START =
@@ -105,11 +106,12 @@ class Script {
   }
 }
 
-/** `code` is the text without comments. */
+/** Adds the script's entries to `text`, the file being read. `code` is its content without comments. */
 export function readMongosh(text: Text, code: string): void {
   const script = new Script(text);
   let end = 0;
   for (const { 0: start, index } of code.matchAll(EXPRESSION_START)) {
+    // This match lies inside an expression that has been read.
     if (index < end) continue;
     if (start.includes("://")) {
       text.add("line", "uri", start, index);
@@ -117,8 +119,8 @@ export function readMongosh(text: Text, code: string): void {
     }
 
     const node = expressionAt(code, index);
-    // A failed attempt may have read to the end of the text.
-    // It costs a step for each 1,024 characters.
+    // The budget limits the work on one file. A failed parse may have scanned the rest of the text, so it costs a step
+    // for each 1,024 characters of that.
     text.file.budget.step(node === undefined ? 1 + ((code.length - index) >> 10) : 1);
     if (node !== undefined) script.read(node);
     else if (start === "{" && code.slice(0, index).trim() === "") {

@@ -16,16 +16,20 @@ import type { HandlerCall } from "./recorder.ts";
 
 const MOST_NAMED = 3;
 const LONGEST_FIELDS = 80;
+/** The effects that another node, a client or the disk can observe. */
 const OUTPUTS = ["send", "reply", "forward", "ask", "complete", "invoke", "disk.append", "disk.truncate"];
 
 /** The arguments of each of a call's effects with this method. */
 const argsOf = ({ effects }: HandlerCall, wanted: string) =>
   effects.filter(({ method }) => method === wanted).map(({ args }) => args);
-const codeOf = (protocol: AnyProtocol, part: string | undefined): AnyProtocol =>
+const protocolOrPart = (protocol: AnyProtocol, part: string | undefined): AnyProtocol =>
   protocol.parts?.[part ?? ""] ?? protocol;
 
-/** Undefined if it throws. A variant may have changed the state or the messages that its inherited wording expects. */
-function attempt<Result>(describe: () => Result): Result | undefined {
+/**
+ * Runs a protocol's own wording, and returns undefined if that throws. A variant inherits the wording of its base, but
+ * may have changed the state or the messages that it expects.
+ */
+function tryDescribe<Result>(describe: () => Result): Result | undefined {
   try {
     return describe();
   } catch {
@@ -35,18 +39,19 @@ function attempt<Result>(describe: () => Result): Result | undefined {
 
 /** Whether a message grants or denies a request, if its protocol declares that. `name` includes the part. */
 export function grantOf(protocol: AnyProtocol, name: string, message: unknown): boolean | undefined {
-  return attempt(() => codeOf(protocol, insideOf(protocol.parts, name)?.part).sentences?.grants?.(message));
+  return tryDescribe(() => protocolOrPart(protocol, insideOf(protocol.parts, name)?.part).sentences?.grants?.(message));
 }
 
 /** The full description: the call's sentence, then its events or declared consequences, and then its replies. */
 export function sentenceOf(call: HandlerCall, protocol: AnyProtocol): string {
   if (call.thrown !== undefined) return `${openingOf(call)}, and crashes: ${call.name} threw ${call.thrown}.`;
 
-  const code = codeOf(protocol, call.part);
+  const code = protocolOrPart(protocol, call.part);
   const sentences: Sentences = call.isClient ? {} : (code.sentences ?? {});
   const step = handledOf(call);
-  const declared = attempt(() => ownSentence(sentences, step, call));
-  const consequences = call.hook === "onStart" ? undefined : attempt(() => sentences.consequences?.(step));
+  const declared = tryDescribe(() => ownSentence(sentences, step, call));
+  const consequences = call.hook === "onStart" ? undefined : tryDescribe(() => sentences.consequences?.(step));
+  // The events' generic descriptions are used only if the protocol describes neither the call nor its consequences.
   const events = declared || sentences.consequences ? [] : meaningsOf(call, code);
 
   const parts = [declared || plainSentence(call, step), ...events, ...(consequences || []), repliesOf(call)];
@@ -55,7 +60,7 @@ export function sentenceOf(call: HandlerCall, protocol: AnyProtocol): string {
 }
 
 export const hasSentences = ({ isClient, part }: HandlerCall, protocol: AnyProtocol): boolean =>
-  !isClient && codeOf(protocol, part).sentences !== undefined;
+  !isClient && protocolOrPart(protocol, part).sentences !== undefined;
 
 /** The protocol's sentence for this handler, if it has one. */
 export function ownSentence(sentences: Sentences, step: Handled, { hook, entry, input }: HandlerCall): Sentence {
@@ -187,13 +192,13 @@ const EFFECTS: { readonly [method: string]: (...args: any[]) => string } = {
 
 /** Describes each of a call's effects, in order. Equal messages are listed once, with all their receivers. */
 export function effectTexts(call: HandlerCall, protocol: AnyProtocol): string[] {
-  const { words, sometimes } = codeOf(protocol, call.part);
+  const { words, sometimes } = protocolOrPart(protocol, call.part);
   const receivers = new Map<string, string[]>();
   for (const { method, args } of call.effects) {
     const [first, message] = args;
     if (method === "send") {
       const fields = (): string => `${message.type} ${describeFields(readable(message), ["type"])}`.trim();
-      const text = `sends “${attempt(() => words?.[message.type]?.(message)) ?? fields()}”`;
+      const text = `sends “${tryDescribe(() => words?.[message.type]?.(message)) ?? fields()}”`;
       receivers.set(text, [...(receivers.get(text) ?? []), first]);
     } else if (method === "sometimes") receivers.set(`marks “${sometimes?.[first] ?? first}”`, []);
     else if (Object.hasOwn(EFFECTS, method)) receivers.set(EFFECTS[method]!(...args), []);

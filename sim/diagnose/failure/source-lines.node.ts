@@ -13,6 +13,7 @@ import type { SourceFrame, SourceLine } from "../../explain/steps/index.ts";
 const FRAME = /^\s+at (?:.*? \()?(.+?):(\d+):(\d+)\)?$/gm;
 /** The file names under which a user's bundled module is evaluated. */
 const MODULE_FRAME = /^splitbrain(-module-\d+\.js|:bundle)$/;
+/** Captures `protocols/raft/log.ts` in a source map's `../../protocols/raft/log.ts`. */
 const BUNDLED_SOURCE = /^(?:\.\.\/)*(protocols\/.*)$/;
 
 export class SourceLines {
@@ -27,6 +28,7 @@ export class SourceLines {
     const lines = [...stack.matchAll(FRAME)]
       .flatMap(([, file = "", line, column]) => this.#resolve(file, Number(line), Number(column)) ?? [])
       .reverse();
+    // Consecutive frames on one line count once.
     return lines.filter(({ file, line }, at) => file !== lines[at - 1]?.file || line !== lines[at - 1]?.line);
   }
 
@@ -37,12 +39,13 @@ export class SourceLines {
   ofFunction(text: string, name: string, code: unknown): SourceLine | undefined {
     if (typeof code !== "function") return undefined;
     const source = sourceOf(code);
-    const before = [`${name}: `, `${name} = `, ""].find((prefix) => text.includes(prefix + source));
-    if (before === undefined || (before === "" && text.indexOf(source) !== text.lastIndexOf(source))) return undefined;
-    const lines = text.slice(0, text.indexOf(before + source) + before.length).split("\n");
+    const prefix = [`${name}: `, `${name} = `, ""].find((candidate) => text.includes(candidate + source));
+    if (prefix === undefined || (prefix === "" && text.indexOf(source) !== text.lastIndexOf(source))) return undefined;
+    const lines = text.slice(0, text.indexOf(prefix + source) + prefix.length).split("\n");
     return this.#resolve("splitbrain:bundle", lines.length, lines.at(-1)!.length + 1);
   }
 
+  /** The source of a position in generated code. Undefined unless it is the user's own code or a bundled protocol. */
   #resolve(file: string, line: number, column: number): SourceFrame | undefined {
     if (this.#module !== undefined && MODULE_FRAME.test(file)) {
       const original = lookUp(this.#module.map, line, column);

@@ -3,9 +3,9 @@
  * another option, or with a remedy that the protocol declares. For a missed expectation or an outage, it also scales
  * timeouts and capacities (`scaling.ts`). Every change is tested by a run.
  *
- * `Trials` has the explained run (`before`), its problem (`trouble`, of kind `wait` for an outage), and the means to
- * rerun it. A `Change` becomes a `Candidate` once it has been run, and a `Remedy` after `confirm` has tried other
- * seeds.
+ * `Trials` has the run that is being explained (`before`), its problem (`trouble`), and the means to rerun it. The
+ * problem's kind is `wait` for an outage. A `Change` is an altered scenario. It becomes a `Candidate` once it has been
+ * run, with what `remains` of the problem, and a `Remedy` after `confirm` has tried other seeds.
  */
 import { countOf, formatInstant } from "../../explain/index.ts";
 import { remediesOf } from "../../campaign/assess/remedies.ts";
@@ -43,6 +43,7 @@ const BEST_OUTCOME_FIRST: readonly Remedy["outcome"][] = [
   "same",
 ];
 
+/** The note for a scenario that lists its exact order of messages (`schedule`). */
 const SCHEDULED =
   "a changed protocol would send other messages than the schedule lists, so check a fix with `splitbrain explore`";
 
@@ -51,6 +52,7 @@ export async function remediesFor(trials: Trials, runs: number | undefined): Pro
   if (trials.loaded.scenario.world.schedule !== undefined) return { tried: [], note: SCHEDULED };
 
   const mostRuns = runs ?? Math.max(LEAST_RUNS, Math.min(MOST_RUNS, Math.floor(USUAL_EVENTS / trials.before.events)));
+  // A missed limit or an outage has a size, so a shorter timeout or more capacity can reduce it.
   const isQuantitative = trials.trouble.kind === "expectation" || trials.trouble.kind === "wait";
   const settings = [...variedSettings(trials), ...(isQuantitative ? shorterTimeouts(trials) : [])];
   const changes = changesOf(trials, settings);
@@ -115,7 +117,7 @@ function changesOf(
     changes.push({ what: `with the fix (${fix.join(", ")})`, scenario: incident.cured });
   }
   for (const { config, spans, firstNs, isRepair } of faults) {
-    // A fault that never occurred, or that began after the failure, did not cause it.
+    // A fault that never occurred, or began after the failure, did not cause it. A repair only ends another fault.
     if (spans.length === 0 || firstNs > atNs || isRepair) continue;
     changes.push({
       what: `without ${nameOf(config, world.faults)}`,
@@ -138,10 +140,11 @@ function changesOf(
 function declaredChanges(scenario: Scenario, protocols: Registry): Change[] {
   return remediesOf(scenario).flatMap(({ options = {}, nodes, overrides, cost, procedure, caution }) => {
     const read = () => load({ text: scenario.source, file: scenario.file, protocols }, { overrides });
+    // `ifValid` returns undefined if the scenario does not load with the remedy.
     const changed = nodes === undefined ? ifValid(read) : undefined;
     if (changed === undefined) return [];
 
-    // The description has the declared values, but only those that change something. The run gets the loaded ones.
+    // The description shows the values as declared, and omits those that change nothing. The run needs the parsed ones.
     const values = Object.keys(options).map((name) => [name, changed.world.options[name]] as const);
     const settings = Object.entries(options).filter(
       ([name]) => changed.world.options[name] !== scenario.world.options[name],

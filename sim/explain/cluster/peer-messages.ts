@@ -44,8 +44,10 @@ function excerptOf({ text, base64 = "" }: Segment, value: number): string | unde
   if (content === undefined) return undefined;
 
   const position = content.search(pattern);
+  // The excerpt starts at most CONTEXT characters before the value, and not before the value's line.
   const from = Math.max(0, position - CONTEXT, content.lastIndexOf("\r\n", position) + 1);
   const until = position + String(value).length + CONTEXT / 3;
+  // Each run of spaces or unprintable characters becomes one space.
   const printable = content.slice(from, until).replace(/[^!-~]+/g, " ");
   return `${from === position - CONTEXT ? "…" : ""}${printable.trim()}${until < content.length ? "…" : ""}`;
 }
@@ -53,7 +55,7 @@ function excerptOf({ text, base64 = "" }: Segment, value: number): string | unde
 /** Call `event` with every event of the run, and then `carrying`. */
 export class PeerMessages {
   readonly #nodes: readonly string[];
-  /** By the `message` of their events. */
+  /** By message id, which a send and its delivery share in their `message` field. Oldest first. */
   readonly #sent = new Map<number, Sent>();
 
   constructor(nodes: readonly string[]) {
@@ -76,7 +78,11 @@ export class PeerMessages {
     if (this.#sent.size > MAX_SEGMENTS) this.#sent.delete(this.#sent.keys().next().value as number);
   }
 
-  /** The first message with the value from each replica to each other, up to a time, in the order of sending. */
+  /**
+   * For each sender and receiver, the first message that contains `value` and was sent by `untilNs`, in the order of
+   * sending. If n1 sends it to n2 at 1 s in vain, and again at 2 s, the result has the first send and the second
+   * arrival.
+   */
   carrying(value: unknown, untilNs: number): PeerMessage[] {
     if (typeof value !== "number" || !Number.isInteger(value) || value < MIN_VALUE) return [];
 
@@ -88,7 +94,7 @@ export class PeerMessages {
       if (excerpt === undefined) continue;
 
       const ends = { node: this.#nodes[from] as string, to: this.#nodes[to] as string };
-      // The first message keeps its place, but a later one may be the first to arrive.
+      // Keep the first send, but take the arrival time from the first message that arrived.
       const first = firstByPair.get(pair) ?? { type: "message", event, timeNs, ...ends, value, excerpt };
       firstByPair.set(pair, arrivedNs <= untilNs ? { ...first, arrivedNs } : first);
     }

@@ -1,10 +1,11 @@
 /**
- * Sentences on a job that never finished, on an error that lasts, and on whether a longer run recovers. A take is the
- * request that handed a job to a worker, the holder is the process that then had the job, and a blocker is another
- * unfinished job of the same queue.
+ * Sentences that explain a failed test of services: a job that never finished, an error that lasts, and whether a
+ * longer run recovers. `stuck.ts` defines the data.
  *
- * These explain a failed test of services. `stuck.ts` defines the data. A job's `missing` write is one that a finished
- * job has and it lacks, and a `sighting` is a request or reply that has its id.
+ * - A *take* is the request that handed a job to a worker, and the *holder* is the process that then had the job.
+ * - A *blocker* is another unfinished job of the same queue.
+ * - A job's `missing` write is one that finished jobs have and this job lacks.
+ * - A `sighting` is a request or reply that contains the job's id.
  */
 import { faultRecord } from "../../faults/kinds.ts";
 import { shorten } from "../../text/shorten.ts";
@@ -15,7 +16,9 @@ import type { Consumers, Holder, JobFault, JobStep, LastingError, LongerRun, Stu
 
 const at = ({ atNs }: { readonly atNs: number }): string => `at ${formatInstant(atNs)}`;
 
-/** A request in quotation marks, followed by any of its states that the shortened text does not show. */
+/**
+ * A request in quotation marks. If shortening hides a value that it stores, `(status = running)` or the like follows.
+ */
 function quoted({ text, states = {} }: JobStep): string {
   const shown = shorten(text, 72);
   const hidden = Object.entries(states).filter(([, value]) => !shown.includes(value));
@@ -29,6 +32,7 @@ export function faultText(fault: JobFault): string {
 
 function takeText(take: Take, job = "The job"): string {
   const { client, server, sharedKey, isReceived, lostBefore } = take;
+  // With `sharedKey`, the take returned only a key that several jobs share, such as their group.
   const start = sharedKey === undefined ? job : `The job was queued with ${sharedKey}, which`;
   const earlier = lostBefore === 0 ? "" : ` That had happened ${countOf(lostBefore, "time")} before.`;
   const loss = isReceived ? "" : ` ${server} executed that, but the reply never reached ${client}.${earlier}`;
@@ -113,6 +117,15 @@ function untakenText({ sighting, isTakeUnknown, undecoded }: StuckJob): string {
   return isTakeUnknown ? "The traffic does not show whether a worker received the job." : "No worker received the job.";
 }
 
+/**
+ * The job's last write, with any doubt about it:
+ *
+ * - `undecoded`: later requests could not be decoded, and any of them may have changed the job.
+ * - `isLastWriteOpaque`: it is a call of a script or function, which may have written nothing.
+ * - `possibleWrite`: a later request may have changed the job.
+ * - `isWrittenElsewhere`: another server got a later write with the job's id.
+ * - `visibleWrite`: the test read something that a different write had last changed.
+ */
 function lastWriteText(job: StuckJob): string {
   const { lastWrite, visibleWrite, undecoded, possibleWrite, isLastWriteOpaque, isWrittenElsewhere } = job;
   const write = `${quoted(lastWrite)}, by ${lastWrite.client} ${at(lastWrite)}`;

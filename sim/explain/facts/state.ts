@@ -19,7 +19,7 @@ export interface Condition {
 
 export interface ClusterState {
   readonly conditions: readonly Condition[];
-  /** How many of the operations met all of them, unless every one did. */
+  /** How many of the harmed operations happened under all of these conditions. Absent if every one did. */
   readonly count?: number;
 }
 
@@ -95,21 +95,27 @@ function merged(conditions: readonly Condition[]): Condition[] {
   return [...byType.values()];
 }
 
-/** A title that several nodes had stays with the node of the latest condition, unless two nodes shared it then. */
+/**
+ * Leaves each title on at most one node, so that a sentence does not name two leaders. If n1 crashed as leader, and
+ * later n2 did, only n2 keeps the title. If two nodes have it in that latest condition, no node keeps it.
+ */
 function withUniqueTitles(conditions: readonly Condition[]): Condition[] {
-  const holders = new Map<string, string | undefined>();
+  const nodeByTitle = new Map<string, string | undefined>();
   for (const { titles } of conditions) {
     for (const [title, nodes] of groupBy(Object.keys(titles), (node) => titles[node]!)) {
-      holders.set(title, nodes.length === 1 ? nodes[0] : undefined);
+      nodeByTitle.set(title, nodes.length === 1 ? nodes[0] : undefined);
     }
   }
   return conditions.map((condition) => {
-    const titles = Object.entries(condition.titles).filter(([node, title]) => holders.get(title) === node);
+    const titles = Object.entries(condition.titles).filter(([node, title]) => nodeByTitle.get(title) === node);
     return { ...condition, titles: Object.fromEntries(titles) };
   });
 }
 
-/** `, while n1 (leader) was down`, or nothing. `subsetText` introduces a state that not all operations met. */
+/**
+ * `, while n1 (leader) was down`, or nothing. If that holds for only some operations, `subsetText` replaces `3 of
+ * them`.
+ */
 export function stateText(state: ClusterState | undefined, subsetText?: string): string {
   if (state === undefined) return "";
   const clauses = merged(withUniqueTitles(state.conditions)).map(conditionText);
@@ -120,7 +126,7 @@ export function stateText(state: ClusterState | undefined, subsetText?: string):
   return `, ${subset} while ${text}`;
 }
 
-/** A further sentence without its full stop, or nothing. */
+/** A sentence to append, such as `. All were served by n2`, or nothing. The caller adds the final period. */
 export function qualifierText(qualifier: Qualifier | undefined): string {
   switch (qualifier?.type) {
     case undefined:

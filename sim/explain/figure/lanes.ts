@@ -1,9 +1,12 @@
 /**
- * A node's or a consumer's lane: its role and term, its downtime, how far it was behind, and its steps.
+ * Draws the lanes of a run's figure. A lane is a horizontal strip for one node or consumer, or for several in a large
+ * cluster. It shows:
  *
- * A span is a period with one role or value, and is drawn as a bar. In a large cluster, several nodes share a lane.
- * A lane is one horizontal strip of the figure. A replica's lag is sampled every `stepNs`, and drawn as an area. The
- * steps are the numbered events of the run's explanation. A `LabelLine` reserves places, so that labels do not overlap.
+ * - *spans*, as bars: periods with one role, such as leader, or with one stored value;
+ * - the replica's lag, as an area, from samples that are `stepNs` apart;
+ * - *steps*, the numbered events of the run's explanation.
+ *
+ * A `LabelLine` reserves places along a lane, so that labels do not overlap. BOLD is the factor for bold text's width.
  */
 import { countOf } from "../../text/units.ts";
 import { lagText } from "../impact.ts";
@@ -14,6 +17,7 @@ import type { RoleSpan, RunFigure } from "./model.ts";
 import { drawStepNumber, STEP_WIDTH } from "./steps.ts";
 import { formatInstant } from "../../text/times.ts";
 
+/** The height of a bar, in pixels, unless BARS gives another. */
 export const LEADER_BAR = 14;
 /** In writes or log entries: the least lag that fills a lane's height. One write in flight must not fill it. */
 const MIN_LAG_SCALE = 7;
@@ -92,20 +96,23 @@ export function labelsOfSpan(span: RoleSpan, text = span.label): string[] {
   return [text, span.type === "owns" ? text : text.replace(/^.*?, /, ""), text.split(": ")[0]!];
 }
 
-/** Joins differences that change too fast for their labels. The joined span names the largest one, with its time. */
+/**
+ * A `differs` span is a period in which a replica's value differs. This joins adjacent ones that are too narrow for
+ * their labels. The joined span gets the label of the most significant one, with its time.
+ */
 export function withJoinedValues(frame: Frame, spans: readonly RoleSpan[]): RoleSpan[] {
   const isBrief = (span: RoleSpan): boolean =>
     span.type === "differs" && frame.x(span.untilNs) - frame.x(span.fromNs) < BOLD * textWidth(span.label) + 8;
 
   // Group adjacent brief spans.
-  const runs: RoleSpan[][] = [];
+  const groups: RoleSpan[][] = [];
   for (const span of spans) {
-    const last = runs.at(-1)?.at(-1);
-    if (last?.untilNs === span.fromNs && isBrief(last) && isBrief(span)) runs.at(-1)!.push(span);
-    else runs.push([span]);
+    const last = groups.at(-1)?.at(-1);
+    if (last?.untilNs === span.fromNs && isBrief(last) && isBrief(span)) groups.at(-1)!.push(span);
+    else groups.push([span]);
   }
 
-  return runs.map((run) => {
+  return groups.map((run) => {
     if (run.length === 1) return run[0]!;
     const joined = { fromNs: run[0]!.fromNs, untilNs: run.at(-1)!.untilNs };
 
@@ -158,7 +165,7 @@ export function drawLanes(canvas: Canvas, frame: Frame, figure: RunFigure, lanes
   }
 }
 
-/** A peak at a fault's end has the exact count of the fault's table, which the nearest sample misses by a few. */
+/** The label of the peak lag. At a fault's end the exact lag was recorded, so that is used in place of the sample. */
 function peakText({ impact }: RunFigure, { nodes }: Lane, peak: number, peakNs: number): string {
   const { stepNs, unit } = impact!.lag!;
   const group = impact!.groups.find(({ untilNs }) => untilNs !== null && Math.abs(untilNs - peakNs) <= stepNs);
@@ -204,9 +211,10 @@ function drawBars(canvas: Canvas, frame: Frame, { spans, nodes }: Lane, labelLin
     if (to - from < 12) continue;
 
     // On a shared lane, the label starts with the nodes that have this span.
-    const twins =
+    const sameSpans =
       nodes.length > 1 ? shown.filter(({ fromNs, label }) => fromNs === span.fromNs && label === span.label) : [];
-    const names = twins.length > 5 ? countOf(twins.length, "node") : twins.map(({ node }) => node).join(" ");
+    const names =
+      sameSpans.length > 5 ? countOf(sameSpans.length, "node") : sameSpans.map(({ node }) => node).join(" ");
     const startOf = (text: string): number => labelLine.freeFrom(from + 1, BOLD * textWidth(text) + 3) + 3;
     const fits = (text: string): boolean => startOf(text) + BOLD * textWidth(text) < to;
     const label = labelsOfSpan(span, `${names} ${span.label}`.trim()).find(fits);

@@ -28,6 +28,7 @@ const LANE = { least: 15, most: 48 };
 const MIN_PLOT = 33;
 /** Up to this many nodes keep separate lanes, even if a plot has to be left out for them. */
 const MOST_OWN_LANES = 8;
+/** A larger cluster may put several nodes in one lane. A plot is left out if fewer lanes than this would fit. */
 const MIN_SHARED_LANES = 5;
 
 /** The heights of the rows. They do not change as the reader zooms. */
@@ -56,9 +57,13 @@ export function layoutOf(frame: Frame, figure: RunFigure, lanes: readonly Lane[]
 
   // Pack the faults into lines. If they are few, each also reserves room for its label.
   const extents = faults.map(({ fromNs, untilNs, text, short = text }): [number, number] => {
-    const width = faults.length > MOST_FAULT_LINES || !frame.shows(fromNs, untilNs) ? 0 : textWidth(short) + 6;
-    return [Math.min(frame.x(fromNs), frame.right - width), Math.max(frame.x(untilNs), frame.x(fromNs) + width)];
+    const labelWidth = faults.length > MOST_FAULT_LINES || !frame.shows(fromNs, untilNs) ? 0 : textWidth(short) + 6;
+    return [
+      Math.min(frame.x(fromNs), frame.right - labelWidth),
+      Math.max(frame.x(untilNs), frame.x(fromNs) + labelWidth),
+    ];
   });
+  // `packed` gives each extent a line on which it overlaps no other. The last line takes the overflow.
   const lineOf = packed(extents).map((line) => Math.min(line, MOST_FAULT_LINES - 1));
 
   const labelled = (period: Period, text: string) => ({ ...period, text, short: formatDuration(lengthOf(period)) });
@@ -76,16 +81,16 @@ export function layoutOf(frame: Frame, figure: RunFigure, lanes: readonly Lane[]
   const lines = candidateLines.filter(([, , periods]) => frame.within(periods).length > 0);
 
   // The lanes get a part of the remaining height. The rest is divided into shares: 1 for the operations, 2 for the chart.
-  const room = height - PERIOD_HEIGHT * lines.length;
+  const remainingHeight = height - PERIOD_HEIGHT * lines.length;
   const shares = (rows.length > 0 ? 1 : 0) + ((work ?? values) ? 2 : 0);
   const leastShare = shares === 1 ? 1.5 * MIN_PLOT : MIN_PLOT;
-  // The lanes' part is everything without plots, 53% beside the operations alone, and 30% if there is a chart.
+  // The lanes get 100% if there is no plot (0 shares), 53% with only the operations (1), and 30% with a chart (2 or 3).
   const lanesPart = [1, 0.53][shares] ?? 0.3;
-  const wantedLane = Math.floor((room * lanesPart) / Math.max(1, lanes.length));
-  const largestLane = Math.floor((room - shares * leastShare) / Math.max(1, lanes.length));
+  const wantedLane = Math.floor((remainingHeight * lanesPart) / Math.max(1, lanes.length));
+  const largestLane = Math.floor((remainingHeight - shares * leastShare) / Math.max(1, lanes.length));
   const laneHeight = Math.max(LANE.least, Math.min(LANE.most, wantedLane, largestLane));
 
-  const shareHeight = Math.max(leastShare, Math.floor((room - laneHeight * lanes.length) / (shares || 1)));
+  const shareHeight = Math.max(leastShare, Math.floor((remainingHeight - laneHeight * lanes.length) / (shares || 1)));
   const operationsHeight = rows.length > 0 ? shareHeight : 0;
   const chartHeight = shares * shareHeight - operationsHeight;
   const lanesTop = PERIOD_HEIGHT * lines.length + chartHeight + operationsHeight;
@@ -108,6 +113,7 @@ export function fittedLayout(
   lanesFor: (most: number) => Lane[],
   height: number,
 ): PlotLayout {
+  // With no lanes and a height of 0, `layoutOf` returns the least height that everything else needs.
   const lanesThatFit = (variant: RunFigure): number =>
     Math.floor((height - layoutOf(frame, variant, [], 0).height) / LANE.least);
   const laneCount = lanesFor(Infinity).length;
@@ -119,8 +125,8 @@ export function fittedLayout(
   const fitting =
     [figure, withoutLatency, withoutPlots].find((variant) => lanesThatFit(variant) >= neededLanes) ?? smallest;
 
-  const room = lanesThatFit(fitting);
-  const lanes = lanesFor(laneCount > room ? Math.min(MOST_OWN_LANES, room) : laneCount);
+  const maxLanes = lanesThatFit(fitting);
+  const lanes = lanesFor(laneCount > maxLanes ? Math.min(MOST_OWN_LANES, maxLanes) : laneCount);
   return layoutOf(frame, fitting, lanes, height);
 }
 
@@ -145,6 +151,7 @@ export function drawPlot(canvas: Canvas, frame: Frame, figure: RunFigure, layout
     drawPeriods(canvas, frame, periods, colour);
   }
 
+  // A faint vertical line at each step of the failure's explanation.
   for (const [, { timeNs, event, kind }] of shownSteps(figure, frame, MOST_STEPS)) {
     canvas.path(`M${Math.round(frame.x(timeNs, event))} ${canvas.y}V${top + height}`, {
       stroke: STEP_COLOURS[kind],

@@ -58,7 +58,9 @@ export interface Point {
   readonly operation: FigureOperation;
 }
 
-/** The nearest within reach of the pointer. A harmed operation wins against a served one that is slightly nearer. */
+/**
+ * The nearest point within 8 pixels of the pointer. A served operation counts as 2 pixels further than a harmed one.
+ */
 export function pointAt(points: readonly Point[], atX: number, atY: number): Point | undefined {
   const distance = ({ x, y, right = x, operation }: Point): number =>
     Math.hypot(Math.max(0, x - atX, atX - right), y - atY) + (operation.mark === "served" ? 2 : 0);
@@ -83,6 +85,7 @@ export function drawRows(canvas: Canvas, frame: Frame, figure: RunFigure, height
   const [low, high] = figure.decades;
 
   return labels.flatMap((label, row) => {
+    // The height of a latency of 10^power nanoseconds, with a margin of 8 pixels above and below.
     const yOf = (power: number): number =>
       top + (row + 1) * rowHeight - 8 - (rowHeight - 16) * Math.min(1, (power - low) / (high - low));
     drawRowName(canvas, frame, label === "" ? ["latency"] : [label, "latency"], top + (row + 0.5) * rowHeight);
@@ -206,6 +209,7 @@ export interface Category {
 /** The legend's entries, with their counts over the whole run. */
 export function categoriesOf({ counts, operations, work }: RunFigure): Category[] {
   const entries = marks.toReversed().flatMap((mark) => {
+    // `work` has the run's items of work, such as jobs, which get entries of their own.
     const items = work?.items.filter((operation) => operation.mark === mark && mark !== "served") ?? [];
     const alike = operations.filter((operation) => operation.mark === mark);
     const operationCount = work ? countOf(counts[mark], "operation") : formatCount(counts[mark]);

@@ -114,7 +114,8 @@ export function figureSvg(
   const scope = excerpt ? "The counts cover this range only." : "The title and the counts cover the whole run.";
   if (isPartial) canvas.paragraph(scope, MARGIN, width, { colour: "ink-2" });
 
-  // The text alternative needs the prose in either case, so without `hasProse` it goes to a canvas that is discarded.
+  // The SVG's description for screen readers always needs the steps. Without `hasProse`, they are drawn on a scratch
+  // canvas.
   const prose = hasProse ? canvas : new Canvas(false);
   const steps = drawStepList(prose, frame, figure);
   const gaps = mainGaps(frame.within(figure.leaderGaps)).map((gap) => `${gapTitle(gap)}: ${gapText(gap)}`);
@@ -128,8 +129,8 @@ export function figureSvg(
 }
 
 /**
- * Two runs on the same scales, below `trade`: the sentences on what the second gained and paid. With a `height`, it is
- * for the page rather than a file.
+ * Two runs on the same scales. Above them is `trade`, the sentences on what is better and worse in the second. With a
+ * `height`, the drawing is for the interactive page rather than a file.
  */
 export function comparisonDrawing(
   runs: readonly LabelledFigure[],
@@ -178,7 +179,7 @@ const originOf = (figure: RunFigure): string =>
 /** Writes the numbered steps, and returns them as sentences for the text alternative. */
 export function drawStepList(canvas: Canvas, frame: Frame, figure: RunFigure): string[] {
   const times = formatStepTimes(figure.steps.map(({ timeNs }) => timeNs));
-  // The last step is the outcome.
+  // Up to MOST_STEPS steps, and always the last one, which is the outcome.
   const shown = new Map([...shownSteps(figure, frame, MOST_STEPS), ...shownSteps(figure, frame, Infinity).slice(-1)]);
   const left = MARGIN + 34 + Math.max(...times.map((time) => textWidth(time)));
 

@@ -64,6 +64,7 @@ function refusalText({ refusals = {} }: RunFigure, { error = "", reason = "" }: 
 
 /** A clause on the node that had replaced a crashed leader. A client may stay with the old leader after a failover. */
 function successorText({ spans }: RunFigure, down: string, sentNs: number): string {
+  // Leadership of the whole cluster only. With `isOfPartitions`, several nodes lead at once.
   const leaderships = spans.filter(
     ({ type, isOfPartitions, fromNs }) => type === "leads" && !isOfPartitions && fromNs <= sentNs,
   );
@@ -72,7 +73,10 @@ function successorText({ spans }: RunFigure, down: string, sentNs: number): stri
   return `, although ${current.node} had taken over at ${formatInstant(current.fromNs)}`;
 }
 
-/** The node that received every attempt while it was down. A recorded reason may describe a later fault instead. */
+/**
+ * The node to which every attempt was sent, if it was down each time. This takes precedence over the recorded reason,
+ * which may describe a later fault.
+ */
 function downTarget({ spans }: RunFigure, { attempts }: FigureOperation): string | undefined {
   const target = attempts[0]?.node;
   const downtimes = spans.filter(({ type, node }) => type === "down" && node === target);
@@ -103,7 +107,11 @@ function staleText(figure: RunFigure, operation: FigureOperation): string {
   return `It missed ${client}'s ${text}. ${acknowledgement(related, "that write")}${where}.${lost}${totalNote}`;
 }
 
-/** How an acknowledged write was lost. Without a recorded loss, it reports the first later events that can drop one. */
+/**
+ * How an acknowledged write was lost. `operation.loss` is the recorded cause. Without one, this reports the likely
+ * events after the acknowledgement: the next change of leader, and a crash or a drop of data from the figure's
+ * `losses`.
+ */
 function lossText({ losses, spans }: RunFigure, operation: FigureOperation): string {
   const { answeredBy, endNs, loss, related } = operation;
   if (loss?.how === "expired") return "Retention deleted it before any consumer had read it.";

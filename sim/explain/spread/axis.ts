@@ -1,9 +1,12 @@
 /**
- * A spread's time axis. It is linear, unless a few waits would leave no room for the messages between them. Those
- * waits are folded: each gets between one and two times the width of all the linear parts together.
+ * The time axis of a spread, which is a figure of how one write travelled between the replicas (`model.ts`).
  *
- * A spread is how one write travelled between the replicas (`model.ts`), with a lane for each. Its `defeat` is a
- * conflict that the write lost. Positions are shares of the axis, from 0 to 1.
+ * The axis is linear, unless a few long waits would leave no room for the messages between them. Those waits are
+ * *folded*, that is, compressed to between one and two times the width of all the linear parts together. With gaps of
+ * 1 ms, 2 ms and 5 s between events, the 5 s are drawn as wide as 6 ms.
+ *
+ * Each replica has a lane, whose `changes` start with the value that it had before the write. `defeat` is a conflict
+ * that the write lost. Positions are shares of the axis, from 0 to 1.
  */
 import { sum } from "../../data/sum.ts";
 import type { AxisSegment } from "../figure/mechanism/folds.ts";
@@ -21,6 +24,7 @@ function instantsOf({ read, lanes, defeat, fromNs, untilNs }: Spread): number[] 
   const changes = lanes.flatMap((lane) => lane.changes.slice(1));
   const messages = [
     ...changes.map(({ message }) => message),
+    // The first lost message of the commonest kind, and one with the write that arrived before it was applied.
     ...lanes.flatMap((lane) => [mainLost(lane)[0], lane.unapplied]),
     ...(defeat ? defeatMessages(defeat) : []),
     ...(read?.responses ?? []),
@@ -40,14 +44,14 @@ export function spreadSegments(spread: Spread): AxisSegment[] {
   const flightsNs = spread.lanes.flatMap(({ changes }) =>
     changes.flatMap(({ message }) => (message ? message.untilNs - message.fromNs : [])),
   );
-  // The quickest message is never a wait.
+  // A gap is not folded unless it is longer than the fastest message's flight.
   const flightNs = flightsNs.length > 0 ? Math.min(...flightsNs) : 0;
   const isLong = (ns: number, index: number): boolean =>
     index > 0 && ns > flightNs && ns > LONG_WAIT * sum(sortedGaps.slice(0, index));
   const shortestFoldNs = sortedGaps.find(isLong) ?? Infinity;
 
   const linearNs = sum(gaps.filter((ns) => ns < shortestFoldNs));
-  // A longer time is never narrower.
+  // Widths are in nanoseconds of the linear scale. A fold grows with its gap, up to twice `linearNs` for the longest.
   const widthOf = (ns: number): number => (ns < shortestFoldNs ? ns : linearNs * (1 + ns / sortedGaps.at(-1)!));
   const axisWidthNs = sum(gaps.map(widthOf)) / (1 - LEAD - TAIL);
 

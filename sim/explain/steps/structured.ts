@@ -25,7 +25,7 @@ export function structuredCall({ name, key, data }: Pick<TraceEvent, "name" | "k
   return undefined;
 }
 
-/** A poll's records, or a record of numbers such as balances. What does not fit is counted. */
+/** A poll's records, or a read's record of numbers such as balances. A long list ends with "and 3 more records". */
 export function structuredResult({ name, data }: Pick<TraceEvent, "name" | "data">): string | undefined {
   const polled = name === "poll" ? solePollStep(data)?.[1] : undefined;
   if (isRecord(polled)) {

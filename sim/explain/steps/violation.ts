@@ -1,4 +1,9 @@
-/** The steps of a violation itself: the operations of its counterexample, or the last messages before it. */
+/**
+ * The steps of a violation itself: the operations of its counterexample, or the last messages before it.
+ *
+ * A step is one line of an explanation, tied to a trace event. Its `mentions` are the values that it refers to.
+ * `survey` is an index of the trace. `pathTo` lists an event's chain of causes, the latest first.
+ */
 import { pathTo } from "../causes/causes.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 import type { EventLookup } from "../../trace/lookup.ts";
@@ -36,6 +41,7 @@ export function operationSteps(
     const end = events.at(survey.completions.get(invocation.operation) ?? -1);
     const isComplete = end !== undefined && end.id <= upTo && end.reason !== "end of run";
     const last = isComplete ? end : invocation;
+    // The send that caused the completion shows which node replied.
     const reply = pathTo(events, last.id, MOST_CAUSES).find(({ kind, peer }) => kind === "send" && peer === last.node);
     const text = describeOperation(invocation, last, reply?.node, survey.header, label);
     const mentions = mentionsOf(invocation, last);
@@ -71,16 +77,18 @@ export function causeSteps(
 }
 
 /**
- * The first different message that was sent to the same receiver after `last` and before `upTo`, if it has a value
- * that the violation names (one of `tokens`) in a field where `last` has such a value too.
+ * A message that may have overtaken `last`: the first different one that was sent to the same receiver after `last`,
+ * and before the event `upTo`. Both must have a value that the violation names, in the same field. If the violation
+ * names 3 and 4, and `last` has `term: 3`, then a later message with `term: 4` qualifies.
  */
 function overtakerOf(
   last: TraceEvent,
-  tokens: readonly string[],
+  namedValues: readonly string[],
   upTo: number,
   events: EventLookup,
 ): TraceEvent | undefined {
-  const isNamed = ([field, value]: [string, unknown]): boolean => field !== "type" && tokens.includes(String(value));
+  const isNamed = ([field, value]: [string, unknown]): boolean =>
+    field !== "type" && namedValues.includes(String(value));
   const namedFields = Object.entries(Object(last.data))
     .filter(isNamed)
     .map(([field]) => field);

@@ -1,4 +1,9 @@
-/** The steps for writes that a counterexample does not list, but that explain it. */
+/**
+ * The steps (lines of an explanation) for writes that a counterexample does not list, but that explain it.
+ *
+ * `invocations` are the first events of the counterexample's operations. `survey` is an index of the trace: it has
+ * each operation's completion event, and every reply that a node sent for a write.
+ */
 import type { TraceEvent } from "../../trace/event.ts";
 import { endpointName } from "../names.ts";
 import { formatCount } from "../../text/units.ts";
@@ -29,7 +34,10 @@ export function writesSeenBy(invocations: readonly TraceEvent[], { survey, event
   return [...new Set(seen)].filter((id) => !invocations.some((invocation) => invocation.id === id));
 }
 
-/** Two steps for an operation that was acknowledged for two of its attempts, if it may explain the counterexample. */
+/**
+ * Finds a write that was acknowledged for two different attempts by the event `upTo`, and so may have been applied
+ * twice. Returns a step for each acknowledgement, or none if no such write is related to the counterexample.
+ */
 export function retrySteps(invocations: readonly TraceEvent[], upTo: number, { survey, events }: Sources): Step[] {
   const retried = [...survey.replies.writes.values()].flatMap(({ invocation, replies: [first, ...later] }) => {
     const repeats = later.filter(({ attempt, event }) => attempt !== first!.attempt && event <= upTo);

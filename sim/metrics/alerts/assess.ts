@@ -41,14 +41,15 @@ export function assess(run: MonitoredRun): { grades: AlertGrades; errors: Evalua
   const { config, source, recording, control, faults, outages } = run;
   const { rules = [], skipped = [], scrapeIntervalNs, minOutageNs } = config;
   const recordings = [recording, ...(control === undefined ? [] : [control.recording])];
-  const lacks = blindRules(rules, lackingIn(source, recordings));
-  const runnable = rules.filter((rule) => !lacks.has(rule));
+  const missingSeriesByRule = blindRules(rules, lackingIn(source, recordings));
+  const runnable = rules.filter((rule) => !missingSeriesByRule.has(rule));
 
+  // `before` says what precedes the run. Unless it is "empty", the series get a past of steady, healthy samples.
   const isSteady = config.before !== "empty" && addSteadyPast(run, recordings, runnable);
   const [ofRun, ofControl] = recordings.map(({ store }) => evaluateRules(runnable, store, Math.floor(run.endNs / MS)));
 
   const timingOf = timingsOf(rules, scrapeIntervalNs / MS);
-  const unusable = unusableRules(config, lacks, timingOf);
+  const unusable = unusableRules(config, missingSeriesByRule, timingOf);
   const alerting = runnable.filter(({ type }) => type === "alert");
 
   const grades: AlertGrades = {
@@ -99,6 +100,7 @@ function addSteadyPast(run: MonitoredRun, recordings: readonly Recording[], rule
   for (const { store } of recordings) {
     // The past normally replaces the scrape at time 0. It ends one interval earlier if a fault starts at that time.
     extendBack(store, baselines, firstFaultNs === 0 ? -intervalMs : 0);
+    // The series that recording rules compute get their past from the scraped ones.
     recordPast(rules, store);
   }
   return true;
@@ -107,7 +109,9 @@ function addSteadyPast(run: MonitoredRun, recordings: readonly Recording[], rule
 /** An alerting rule that cannot fire here: it is blind, or uses PromQL that is not supported. */
 interface UnusableRule {
   readonly rule: BlindRule;
-  /** An outage must last this long to satisfy its `for`. */
+  /**
+   * An outage must last this long to satisfy its `for`, less the time for which the rule's ranges remember a change.
+   */
   readonly needsNs: number;
   readonly isAboutStorage: boolean;
 }
@@ -117,7 +121,7 @@ function unusableRules(
   blind: ReadonlyMap<Rule, readonly string[]>,
   timingOf: (rule: Rule) => Timing,
 ): UnusableRule[] {
-  // A lack is a selector's text. The prefix is removed from one that selects by a pattern, as `{__name__=~"disk.*"}`.
+  // A `lack` is the text of a selector that found no series. `{__name__=~"disk.*"}` is tested without its prefix.
   const isStorage = (lack: string): boolean =>
     exporters[exporter]?.storage.test(lack.replace(/^\{__name__=~"/, "")) === true;
   return [
@@ -137,8 +141,8 @@ function unusableRules(
 }
 
 /**
- * Whether an unusable rule might have fired for this outage in production. A rule reacts to an outage's faults too, and
- * they can last longer than the outage.
+ * Whether an unusable rule might have fired for this outage in production. It might if the outage, or a fault that
+ * overlaps it, lasted long enough for the rule. A rule about storage also needs a fault that affects a disk.
  */
 function mightCatch({ needsNs, isAboutStorage }: UnusableRule, outage: Span, run: MonitoredRun): boolean {
   const faults = run.faults.filter((fault) => overlaps(fault, outage));

@@ -1,10 +1,14 @@
 /**
  * Decides which alerts a fault or an outage caused.
  *
- * An *episode* is one activation of an alert: it becomes pending, may fire, and may resolve. Its *twins* are the
- * episodes with the same rule and labels in the control, which is the same run without faults. An alert gets no credit
- * while a twin that fires is active, unless the control has the outage too. Episodes have times in milliseconds, and
- * spans in nanoseconds.
+ * An *episode* is one activation of an alert: it becomes pending, may fire, and may resolve. The *control* is the same
+ * run without faults. An episode's *twins* are the control's episodes with the same rule and labels.
+ *
+ * An alert is not attributed to a fault while a twin that fires is active. If it fires from 10 s to 60 s, and its twin
+ * from 10 s to 30 s, it counts for a fault from 20 s to 50 s as having fired at 30 s. The exception is an outage that
+ * the control has too.
+ *
+ * Episodes have times in milliseconds, and spans in nanoseconds.
  */
 import { seriesKey } from "../series/labels.ts";
 import type { Episode, Rule } from "./rules.ts";
@@ -85,6 +89,7 @@ export class Credit {
   occursAnyway(episode: Episode): boolean {
     const startMs = episode.firedMs ?? episode.pendingMs;
     return this.#twinsOf(episode).some((twin) => {
+      // A twin that only became pending does not explain an alert that fired.
       const getsAsFar = twin.firedMs !== null || episode.firedMs === null;
       return getsAsFar && isActiveAt(twin, startMs);
     });
@@ -103,9 +108,9 @@ export class Credit {
   }
 
   /**
-   * Whether the alert was active before the first fault, and never resolved. Without a control, a watchdog or a
-   * threshold that normal traffic exceeds would otherwise catch every outage. If an outage came before any fault,
-   * only an alert that was active from time 0 counts.
+   * Whether the alert was active before the first fault and never resolved, like a watchdog or a threshold that normal
+   * traffic exceeds. Such an alert must not be credited with every outage. If an outage came before any fault, the
+   * alert may be about that outage, so it is constant only if it was active from time 0.
    */
   #isConstant({ pendingMs, resolvedMs }: Episode): boolean {
     if (resolvedMs !== null) return false;

@@ -124,11 +124,12 @@ export function grade(observed: Observed): Pick<AlertGrades, "fired" | "outages"
   const catching = new Set<Episode>();
 
   const gradeOutage = (outage: Disruption): GradedOutage => {
-    const firings = firingsFor(outage, true);
-    const sinceNs = triggerNs(outage, faults);
-    // An alert that caught an earlier outage and still fires is an open incident, so it covers a relapse.
-    const caused = firings.filter(({ episode, atNs }) => atNs >= sinceNs || catching.has(episode));
-    // `needsRecovery` evaluates the rules again, so stop at the first alert that passes it.
+    const firings = firingsFor(outage, /* isOutage */ true);
+    const faultStartNs = triggerNs(outage, faults);
+    // An alert counts if it fired after the outage's fault began. So does one that caught an earlier outage and is
+    // still firing, because that incident is still open.
+    const caused = firings.filter(({ episode, atNs }) => atNs >= faultStartNs || catching.has(episode));
+    // Skip the alerts that fired only because the system recovered. That test is slow, so stop at the first real one.
     const first = caused.findIndex(({ episode }) => !observed.needsRecovery(episode, outage));
     const detections = first < 0 ? [] : caused.slice(first);
 
@@ -145,7 +146,7 @@ export function grade(observed: Observed): Pick<AlertGrades, "fired" | "outages"
     // An outage can outlast the fault that caused it.
     const outlasting = outages.find((outage) => outage.fromNs <= untilNs && outage.untilNs > untilNs);
     const span = { fromNs, untilNs: outlasting?.untilNs ?? untilNs };
-    const firings = firingsFor(span, false);
+    const firings = firingsFor(span, /* isOutage */ false);
     // An alert that fired before the fault counts only if it caught an outage.
     const first = firings.find(({ atNs }) => atNs >= fromNs) ?? firings.find(({ episode }) => catching.has(episode));
     return { fault, fromNs, detection: detectionOf(first, span) };
@@ -160,7 +161,10 @@ export function grade(observed: Observed): Pick<AlertGrades, "fired" | "outages"
   };
 }
 
-/** The start of the last fault that was active when the outage began. An alert that fired earlier did not need it. */
+/**
+ * The start of the last fault that was active when the outage began, but no later than the outage's start. 0 without
+ * such a fault. An alert that fired earlier was not caused by it.
+ */
 function triggerNs({ fromNs }: Span, faults: readonly Span[]): number {
   const active = faults.filter((fault) => overlaps(fault, { fromNs, untilNs: fromNs + IN_FLIGHT_NS }));
   const lastNs = active.reduce((last, fault) => Math.max(last, fault.fromNs), 0);

@@ -23,6 +23,7 @@ export interface Disruption {
 }
 
 export class Impact implements TraceSink {
+  // This sink needs no sends, deliveries, timers or disk events.
   readonly takesRoutine = false;
   /** Operations that ended, and those of them that failed, timed out or were slower than the SLO allows. */
   total = 0;
@@ -34,6 +35,7 @@ export class Impact implements TraceSink {
   readonly #warmupEndNs: () => number;
   readonly #config: MonitoringConfig;
   readonly #workload: Workload;
+  /** The metric whose events carry the data's age, if the SLO limits that. */
   readonly #freshness: EventMetric | undefined;
   /** By pending operation: how long it may block as a long poll. */
   readonly #allowedNs = new Map<number, number>();
@@ -54,7 +56,10 @@ export class Impact implements TraceSink {
     else if (kind === "invoke" && this.#workload.invoke(event)) this.#allowedNs.set(event.operation, 0);
   }
 
-  /** The run's outages and its periods of stale data that are long enough to need an alert, in order and without overlaps. */
+  /**
+   * Merges the clients' outages with the periods of stale data. Returns, in order, those that are long enough to need
+   * an alert.
+   */
   outages(ofClients: readonly Outage[]): Disruption[] {
     // A partial outage is one of latency if most of the run's bad operations were merely slow.
     const partialSymptom = this.#slow > this.bad / 2 ? "latency" : "errors";
@@ -101,8 +106,9 @@ export class Impact implements TraceSink {
     const invokedNs = event.time - completion.tookNs;
     const tookNs = (late?.timeNs ?? event.time) - invokedNs;
     const isError = late === undefined ? completion.isError : late.outcome !== "completed";
-    const waitedNs = tookNs - (this.#allowedNs.get(event.operation) ?? 0);
-    const isSlow = waitedNs > (this.#config.slo?.latencyNs ?? Infinity);
+    // The time for which a long poll may block does not count as latency.
+    const latencyNs = tookNs - (this.#allowedNs.get(event.operation) ?? 0);
+    const isSlow = latencyNs > (this.#config.slo?.latencyNs ?? Infinity);
     this.#allowedNs.delete(event.operation);
 
     const isMerelyInFlight = completion.isInterrupted && late === undefined && !isSlow;

@@ -3,8 +3,9 @@
  * number of samples, and what may be missing from them: an interval that never ended, or a gauge that stopped reporting.
  * That is a `gap` if it could change the verdict on the claim, and otherwise a `note`.
  *
- * A `Figure` is what was measured of the metric. A claim `isUpperBound` if it limits the metric from above, as that
- * example does. Missing samples can only hide a violation of such a claim, or of one about the `.last` value.
+ * A `Figure` is what was measured of the metric, and its `cadence` records when the samples came. A claim
+ * `isUpperBound` if it limits the metric from above. Missing samples can hide a violation of `lag.max < 1s`, so they
+ * are a gap, as they are for a claim about `lag.last`. For `lag.max > 1s` they are only a note.
  */
 import type { Evidence } from "../../check/evidence.ts";
 import { countOf, formatCount } from "../../text/units.ts";
@@ -42,18 +43,22 @@ export function figureEvidence(
   if (figure.open !== undefined) {
     const text = gaps.openText(figure.open);
     const open = { count, noun, isLowerBound: true };
+    // Overdue: an open interval is more than twice as long as every one that ended.
     if (gaps.isOverdue(figure.open)) return { ...open, [claim.isUpperBound ? "gap" : "note"]: text };
     return figure.open.longestNs === figure.greatest ? { ...open, note: text } : { count, noun };
   }
 
-  // Without a start event, only intervals that ended are seen.
+  // Without a start event, only intervals that ended are seen. If they stop during a fault, one may be stuck.
   const seesOnlyEnded = kind === "interval" && metric.start === undefined && metric.detects === undefined;
   const isSuspect = seesOnlyEnded && claim.isUpperBound && end.isFaultActive && count >= MIN_STREAM_SAMPLES;
   const sinceNs = isSuspect ? gaps.staleSince(figure.cadence, { ...end, endNs: end.workloadEndNs }) : undefined;
   return { count, noun, gap: sinceNs === undefined ? undefined : gaps.staleText(name, sinceNs, end) };
 }
 
-/** Why a statistic with this value is only a lower bound, as a clause. */
+/**
+ * Why a statistic with this value is only a lower bound, as a clause. `bounded` describes the samples that the protocol
+ * marked as lower bounds. They cannot affect a value below the least of them.
+ */
 export function whyLowerBound({ open, bounded, values }: Figure, value: number): string | undefined {
   if (open !== undefined && gaps.isOverdue(open)) return gaps.openText(open);
   if (bounded === undefined || value < bounded.least) return undefined;
@@ -94,6 +99,7 @@ function gaugeGaps(gauges: readonly Measured[], claim: gaps.Claim, end: gaps.Run
   return hiding === undefined ? { note: interruptions[0]?.text } : { gap: hiding.text };
 }
 
+/** Every series of these gauges, with its full name. A gauge with labels has one for each combination of them. */
 function seriesOf(gauges: readonly Measured[]): Pick<Measured, "name" | "figure">[] {
   return gauges.flatMap(({ name, labels, figure: parent }) =>
     parent.leaves().map(([childLabels, figure]) => {

@@ -31,6 +31,7 @@ export const handlerOf = ({ service, handler }: HandlerReceived): string => `${s
 const inputOf = (input: HandlerReceived): string => `${handlerOf(input)} ${input.id}`;
 
 export class ArchitectureChecks implements TraceSink {
+  // This sink needs no sends, deliveries, timers or disk events, and no annotations.
   readonly takesRoutine = false;
   readonly takesAnnotations = false;
   /** The invariant of `assert`, if a handler uses it. */
@@ -64,7 +65,7 @@ export class ArchitectureChecks implements TraceSink {
     return this.#guarantees.map(([name]) => name);
   }
 
-  /** The key of the definition that names them in a message. */
+  /** The key by which a message refers to these checks: `follows` if all have a source, or else `eventually`. */
   get key(): "follows" | "eventually" {
     return this.#guarantees.every(([, { source }]) => source !== undefined) ? "follows" : "eventually";
   }
@@ -104,13 +105,14 @@ export class ArchitectureChecks implements TraceSink {
    * `settledNs` is when operations and faults ended, and `quietNs` is the time allowed for settling after that.
    */
   examine(world: World, settledNs: number, quietNs: number): NotAsked[] {
-    // A job may always have a tick in progress, so one that started after the settling time excuses nothing.
+    // Two kinds of task are no reason to skip a check. One is the work of a tick that started after the settling time,
+    // because a periodic job may always have a tick in progress. The other is the retry of a poison message.
     const inProgress = [...this.open.values()].filter(({ input }) => {
       const isFromLateTick = (this.#ticks.get(input.cause) ?? 0) >= settledNs + quietNs;
       const isPoison = (this.#failures.get(inputOf(input))?.at(-POISON_FAILURES) ?? -1) >= settledNs;
       return !isFromLateTick && !isPoison;
     });
-    // One slow tick can outlast the settling time, and its job has then not seen the last rows.
+    // A job whose last finished tick started before `settledNs` has not seen the last rows. One slow tick causes that.
     const overdue = [...this.#lastTicks.values()].filter(({ sinceNs }) => sinceNs < settledNs);
     // Later entries win, so each handler maps to its oldest task in progress, or else to its overdue tick.
     const unfinished = new Map([...overdue, ...inProgress.toReversed()].map((task) => [handlerOf(task.input), task]));
@@ -119,14 +121,15 @@ export class ArchitectureChecks implements TraceSink {
       const { checks = 0, stores = [] } = world.watch.examine(name, examine) ?? {};
       this.#checks.set(name, checks);
 
-      const fixer = [...unfinished].find(([, { input }]) =>
+      // An unfinished handler that can reach a store which this check reads.
+      const mayStillFix = [...unfinished].find(([, { input }]) =>
         stores.some((store) => this.#facts!.reachOf(input).has(store)),
       );
-      if (fixer === undefined) return [];
+      if (mayStillFix === undefined) return [];
       const [violation] = world.watch.previewEnd([name], world.events - 1, world.now);
       if (violation === undefined) return [];
 
-      const [handler, { sinceNs, input }] = fixer;
+      const [handler, { sinceNs, input }] = mayStillFix;
       const running = this.open.has(input.task)
         ? `${handler} has been running since ${formatInstant(sinceNs)}`
         : `${handler} has not finished a tick that started after ${formatInstant(settledNs)}`;

@@ -1,6 +1,9 @@
 /**
- * Finds the write that a read of an architecture's store returned, from the values and times of the recorded calls.
- * If several concurrent writes fit, it names none.
+ * Finds the write whose value a read returned, in a design of services and stores (an architecture). It uses only the
+ * values and times of the recorded calls. If several concurrent writes fit, it names none.
+ *
+ * A call has `started`, its request to the store `target`, and `ended`, its reply if there was one. A row is one key
+ * in one store.
  */
 import { equal } from "../../data/equal.ts";
 import { isCall, isWrite, shownRows, type Call, type CallEntry, type Entry } from "./change-entries.ts";
@@ -64,10 +67,11 @@ export class SeenWrites {
     // A write is overwritten if another one began after it was acknowledged, and finished before the read began.
     const finished = begun.filter(({ doneNs }) => doneNs <= read.startNs);
     const lastStartNs = finished.at(-1)?.entry.atNs ?? -1;
-    const current = matching.filter((write) => write.doneNs >= lastStartNs);
+    const notOverwritten = matching.filter((write) => write.doneNs >= lastStartNs);
 
-    // A stale read can return any older write. If it found no value, it may have seen none of them.
-    const candidates = current.length > 0 || value === null ? current : matching;
+    // If only overwritten writes have the value, the read was stale, and they are the candidates. That does not hold
+    // for null: a stale read may have preceded every write, so an overwritten delete is not blamed.
+    const candidates = notOverwritten.length > 0 || value === null ? notOverwritten : matching;
     if (candidates.length !== 1) return undefined;
     const source = candidates[0]!;
     if (source.value === undefined) return undefined;

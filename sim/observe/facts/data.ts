@@ -41,6 +41,7 @@ export const lost: Finder<"lost"> = (sources) => {
   return [{ count, ...bound, loss: { ...loss, total: Math.max(loss.count, count) } }];
 };
 
+/** The acknowledged writes that were undone, as a remark of the run has counted them, with their causes. */
 export const undone: Finder<"undone"> = (sources) => {
   const figures = figuresIn(sources, "harm.undone", "writes.undone") as UndoFigures | undefined;
   return figures === undefined ? [] : [{ count: figures.total, causes: figures.causes }];
@@ -53,14 +54,14 @@ export const appliedTwice: Finder<"appliedTwice"> = ({ watch: { overcounts } }) 
 export const declaredDead: Finder<"declaredDead"> = ({ watch: { falseDeaths }, conditions }) => {
   const count = new Set(falseDeaths.map(({ member }) => member)).size;
   const instants = falseDeaths.map(({ timeNs }) => ({ fromNs: timeNs, untilNs: timeNs }));
-  // "While n4 was paused" would suggest that another node was meant.
+  // If each member was itself absent, leave out the conditions: "while n4 was paused" would suggest another node.
   const isPaused = falseDeaths.every(({ member }, index) => conditions.isAbsent(member, instants[index]!));
   return count === 0 ? [] : [{ count, ...(!isPaused && conditions.stateOf(instants)) }];
 };
 
 /**
- * The replicas that differ at the end. Any replica may lack the last writes, so it counts only if it never caught up
- * after the last fault, or is still behind after a second.
+ * The replicas that differ at the end. Any replica may lack the very last writes. So a replica counts only if it never
+ * caught up after the last fault (`afterFault`), or is still behind a second (MIN_PARTIAL_NS) later (`atEnd`).
  */
 export const differing: Finder<"differing"> = ({ result, run: { world, scenario } }) => {
   const { impact, metrics, atLeast, expectations, conditions, fates } = result;
@@ -70,9 +71,10 @@ export const differing: Finder<"differing"> = ({ result, run: { world, scenario 
   const catchUps = impact?.groups.at(-1)?.catchUp ?? [];
   const afterFault = catchUps.filter(({ afterNs, behind }) => afterNs === null && behind > 0);
 
-  const isSettled = (atLeast?.["convergence.timeNs"] ?? 0) >= MIN_PARTIAL_NS;
+  const hadTimeToCatchUp = (atLeast?.["convergence.timeNs"] ?? 0) >= MIN_PARTIAL_NS;
+  // The lag is exact if each replica's writes were tracked (`copies`), none was lost, and no replica was omitted.
   const isExact = fates?.copies !== undefined && !metrics["writes.lost"] && impact?.lag?.omitted === 0;
-  const atEnd = isSettled && isExact ? impact.lag!.replicas.filter(({ behind }) => behind.at(-1)! > 0) : [];
+  const atEnd = hadTimeToCatchUp && isExact ? impact.lag!.replicas.filter(({ behind }) => behind.at(-1)! > 0) : [];
 
   // An architecture's copy has a lag too, but it is a store and not a node.
   const nodes = [...new Set([...afterFault, ...atEnd].map(({ replica }) => replica))]
@@ -101,7 +103,10 @@ function staleQualifier(
 
 const greatestAgeOf = ({ lags }: FateLog): number => [...lags.values()].reduce((most, { ns }) => Math.max(most, ns), 0);
 
-/** "While n1 was down" would mislead for reads that n1 served: they only waited for its restart. */
+/**
+ * The conditions during these stale reads. It omits them if a node that was down served every read: the reads only
+ * waited for its restart, and "stale while n1 was down" would mislead.
+ */
 function stateOfStaleReads(sources: FactSources, rows: readonly number[]) {
   const { log, run } = sources;
   const found = stateOfRows(sources, rows);
@@ -132,14 +137,15 @@ export const stale: Finder<"stale"> = (sources) => {
   const isBound = result.understatesStaleness || result.lowerBounds?.["staleness.share"] !== undefined;
 
   // The periods in which reads were stale.
-  const rises = disrupted.flatMap(({ disruption }) => (disruption.type === "stale" ? disruption : []));
-  const isUsual = rises.length > 0 && rises.every((rise) => rise.isUsual);
+  const stalePeriods = disrupted.flatMap(({ disruption }) => (disruption.type === "stale" ? disruption : []));
+  const isUsual = stalePeriods.length > 0 && stalePeriods.every((period) => period.isUsual);
   const qualifier = staleQualifier(sources, rows, reads);
 
+  // If only the clients' history is known, the baseline is the part of this run before the first fault.
   const beforeFaults = hasOnlyHistory(run.scenario) ? staleBeforeFaults(sources, reads) : undefined;
   const lacksBaseline = hasOnlyHistory(run.scenario) && beforeFaults === undefined;
   // Next to a fault that did not make reads staler, "while" would be read as "because".
-  const hasState = rises.length > 0 && !isUsual && !lacksBaseline && qualifier?.type !== "missedLostWrite";
+  const hasState = stalePeriods.length > 0 && !isUsual && !lacksBaseline && qualifier?.type !== "missedLostWrite";
 
   return [
     {
@@ -165,8 +171,8 @@ export const declared: Finder<"declared"> = ({ run, result }) =>
   });
 
 /**
- * Overwritten updates are reported only across a partition, where that is how last-write-wins loses an update.
- * Otherwise they are ordinary overwrites, as they are if the run without faults has as many.
+ * The updates that last-write-wins discarded. They are reported only if the run had a partition and stale reads, and
+ * has more of them than the run without faults. Otherwise they are ordinary overwrites.
  */
 export const overwritten: Finder<"overwritten"> = ({ result: { fates, metrics, faults }, healthy }) => {
   const hasStaleReadsUnderPartition =

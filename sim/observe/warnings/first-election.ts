@@ -9,18 +9,21 @@ import { compare } from "../../scenario/outcome/expectations.ts";
 import type { RunResult } from "../../result/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 
-/** Suggests a warm-up for each failed limit that would hold without the operations before the first election. */
+/**
+ * Suggests a warm-up, during which operations are not measured, for each failed limit that would then hold. If the
+ * workload starts at 0 and the first leader is elected at 1.3 s, it recomputes the metric without the first 2 s.
+ */
 export function warmupRemarks(scenario: Scenario, result: RunResult, log: FateLog, electedNs: number): Remark[] {
-  const { from } = scenario.world.workload;
-  if (result.verdict !== "fail" || electedNs <= from + (scenario.warmupNs ?? 0)) return [];
+  const { from: workloadStartNs } = scenario.world.workload;
+  if (result.verdict !== "fail" || electedNs <= workloadStartNs + (scenario.warmupNs ?? 0)) return [];
 
-  const warmupNs = seconds(Math.ceil((electedNs - from) / seconds(1)));
-  // A warm-up must not hide a fault.
-  if (result.faults.some(({ did, fromNs }) => did && fromNs < from + warmupNs)) return [];
+  const warmupNs = seconds(Math.ceil((electedNs - workloadStartNs) / seconds(1)));
+  // A warm-up must not hide a fault. `did` is set if the fault took effect.
+  if (result.faults.some(({ did, fromNs }) => did && fromNs < workloadStartNs + warmupNs)) return [];
 
   // A row is an operation's position in the log.
-  const rows = log.rowsBetween(from + warmupNs).filter((row) => log.endings[row] !== "pending");
-  const outages = (result.outages ?? []).filter(({ untilNs }) => untilNs > from + warmupNs);
+  const rows = log.rowsBetween(workloadStartNs + warmupNs).filter((row) => log.endings[row] !== "pending");
+  const outages = (result.outages ?? []).filter(({ untilNs }) => untilNs > workloadStartNs + warmupNs);
   return scenario.expect.flatMap((check) => {
     if (check.type !== "metric" || rows.length === 0) return [];
     const hasFailed = result.expectations.some(({ name, verdict }) => name === check.metric && verdict === "fail");
@@ -42,7 +45,7 @@ function valueAfterWarmup(
   const { kind, quantile, operation, unit } = metricInfo(metric) ?? {};
   if (splitSlice(metric).slice !== undefined) return undefined;
   if (metric === "availability") return rows.filter((row) => log.isCompleted(row)).length / rows.length;
-  // The total is an upper bound for every other length of outages.
+  // Use the total length for any metric of outage duration, such as the longest. It is an upper bound for all of them.
   if (kind === "outage" && unit === "duration") return outages.reduce((sum, outage) => sum + lengthOf(outage), 0);
   if (kind !== "latency") return undefined;
 

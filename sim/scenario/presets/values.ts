@@ -21,6 +21,7 @@ export function targetOf(
   [key, ...rest]: readonly string[],
   path: readonly string[] = [],
 ): Target | undefined {
+  // An `either` option takes a scalar or a map. If keys remain, they must be the map's.
   if (shape.type === "either") {
     return key === undefined ? { path, shape: shape.scalar } : targetOf(shape.map, [key, ...rest], path);
   }
@@ -48,6 +49,7 @@ const MILLISECONDS = new Map(
   }),
 );
 
+/** 120000 for `2 min` or `2minutes`. Undefined unless the text is a number with a known unit. */
 function millisecondsOf(text: string): number | undefined {
   const [, number, unit = ""] = /^(\d+(?:\.\d+)?) ?([a-z]+)$/.exec(text) ?? [];
   const factor = MILLISECONDS.get(unit) ?? MILLISECONDS.get(unit.replace(/s$/, ""));
@@ -62,7 +64,10 @@ const booleanOf = (text: string): boolean | undefined => BOOLEANS.get(text.toLow
 /** Any text, number or boolean. */
 export const SETTING: FileShape = { type: "either", scalar: { type: "scalar" }, map: { type: "boolean" } };
 
-/** What `valueOf` accepts for a shape, for editors. */
+/**
+ * Widens an option's shape to every spelling that `valueOf` accepts, so that editors do not flag `on` or `2 min`.
+ * `unit` is set for an option that is a plain number of milliseconds or seconds.
+ */
 export function realSpellingsOf(shape: FileShape, unit?: "ms" | "s"): FileShape {
   // `either` serves as a plain union of two shapes here, so its `map` need not be a map.
   const or = (other: FileShape): FileShape => ({

@@ -1,10 +1,10 @@
 /**
- * A scenario's custom `invariants`. The loader attaches them to the protocols, and they take effect only when a
- * scenario with that key is parsed. So a hunt's probes of the protocol do not see them, and the hunt generates the
- * same runs with and without them.
+ * Adds a user's invariants to a protocol, for a scenario that has the key `invariants`. That takes two steps:
  *
- * So there are two steps. `attachInvariants` stores them on each protocol under a symbol, and
- * `withScenarioInvariants` later adds them to that protocol's `invariants`.
+ * 1. The loader calls `attachInvariants`, which stores them on each protocol under a symbol. They have no effect yet.
+ * 2. When a scenario with that key is parsed, `withScenarioInvariants` adds them to the protocol's `invariants`.
+ *
+ * A hunt probes the protocol with scenarios that lack the key, so it generates the same runs with and without them.
  */
 import { isSeq } from "yaml";
 import type { AnyProtocol, Invariant } from "../../protocol.ts";
@@ -27,8 +27,8 @@ type Registry = { readonly [name: string]: AnyProtocol };
 export const attachedTo = (protocol: AnyProtocol): readonly Invariant[] | undefined => Reflect.get(protocol, ATTACHED);
 
 /**
- * A property test parses thousands of scenarios, and much is cached by the protocol's identity, so copies are
- * reused.
+ * The copies of protocols, by list of invariants and then by original. A property test parses thousands of scenarios,
+ * and other caches use the protocol object as their key, so each must get the same copy.
  */
 const attachedCache = new WeakMap<readonly Invariant[], WeakMap<AnyProtocol, AnyProtocol>>();
 
@@ -65,12 +65,14 @@ export function withScenarioInvariants(protocol: AnyProtocol, file: ScenarioFile
 
   const invariants = [...(protocol.invariants ?? [])];
   for (const invariant of added) {
+    // `declared` is the object that the user wrote. A copy of an invariant keeps it.
     const { declared } = recordOf(invariant);
     const at = invariants.findIndex(
       (existing) => existing.name === invariant.name && recordOf(existing).declared === declared,
     );
     // An invariant that the protocol already has is replaced, so that it is not listed twice.
     const position = at < 0 ? invariants.length : at;
+    // The second argument says whether the protocol is the user's own.
     invariants[position] = asAdded(invariant, !Reflect.get(protocol, IS_BUNDLED));
   }
   return { ...protocol, invariants };
@@ -82,6 +84,7 @@ export function invariantsProblem(list: unknown): string | undefined {
   for (const [index, invariant] of (list as Invariant[]).entries()) {
     const problem = invariantMistake(invariant, index);
     if (problem !== undefined) return problem;
+    // An unknown field is an error only if it looks like a misspelling of a known one.
     for (const key of Object.keys(invariant).filter((name) => !Object.hasOwn(ofInvariant, name))) {
       const suggestion = didYouMean(key, Object.keys(ofInvariant));
       if (suggestion !== "") return `the invariant “${invariant.name}” has an unknown field \`${key}\`${suggestion}`;

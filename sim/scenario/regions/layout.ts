@@ -20,6 +20,7 @@ export interface Layout {
   readonly headings: readonly Cell[];
 }
 
+/** Throws an input error that points to the cell. */
 export type Reject = (cell: Cell, message: string, hint?: string) => never;
 
 export const LAYOUT_HINT =
@@ -43,7 +44,7 @@ export const SUMMARY = /^((grand |sub)?totals?|sum|average|avg|mean|median|min|m
 
 export const isNumber = ({ text }: Cell): boolean => /^[-+−]?[.,]?\d/.test(text);
 export const isBlank = ({ text }: Cell): boolean => /^(n\/?a|nan|null|none|x|[-–—?]*)$/i.test(text);
-/** `NA` may be a missing value, or North America. */
+/** Whether a cell may be a name. `NA` is both a word and a blank, because it may mean North America. */
 const isWord = (cell: Cell): boolean => !isNumber(cell) && /\p{L}/u.test(cell.text) && !isErrorValue(cell.text);
 const cellAt = ({ cells, at }: Row, column: number): Cell => cells[column] ?? { text: "", at };
 
@@ -67,6 +68,7 @@ export function regionName({ text }: Cell): string {
 
 /** Drops summary rows, such as totals, and reads the rest as a matrix or else as pairs. */
 export function layoutOf(allRows: readonly Row[], reject: Reject): Layout {
+  // The limits are doubled, so a table has room for notes and totals.
   const tooLarge = allRows.find(({ cells }, at) => cells.length > 2 * MOST_REGIONS || at > 2 * MOST_REGIONS ** 2);
   if (tooLarge) {
     reject(
@@ -150,6 +152,7 @@ function pairsOf(rows: readonly Row[], reject: Reject): Layout {
   const from = withHeading(nameColumns, FROM)[0] ?? nameColumns[0]!;
   const to = [...withHeading(nameColumns, TO), ...nameColumns].find((column) => column !== from)!;
   const numberColumns = columnsOf(isNumber);
+  // The time is the only column of numbers, or else the first that TIME_HEADINGS singles out.
   const timeCandidates = [numberColumns, ...TIME_HEADINGS.map((pattern) => withHeading(numberColumns, pattern))];
   const time = timeCandidates.find((columns) => columns.length === 1)?.[0];
   if (time === undefined) {
@@ -168,7 +171,8 @@ function pairsOf(rows: readonly Row[], reject: Reject): Layout {
   const timeOf = (row: Row): Cell => {
     const cell = cellAt(row, time);
     return unitColumn === undefined || isBlank(cell)
-      ? cell
+      ? // With a column of units, `80` and `ms` become `80 ms`.
+        cell
       : { ...cell, text: `${cell.text} ${cellAt(row, unitColumn).text}` };
   };
   return {

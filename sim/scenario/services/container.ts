@@ -36,6 +36,7 @@ const reporterFor =
   (owner: string, reader: Reader): Report =>
   (key, message, hint) => {
     const path = `${owner}.${key}`;
+    // Point to the key, or else to the list that has the item, or else to the owner.
     return reader.report(reader.spotOf(path, path.replace(/\.\d+$/, ""), owner), message, hint);
   };
 
@@ -63,6 +64,7 @@ function pathInImage(path: string | undefined, key: string, report: Report): str
 
 function mountPoint(path: string | undefined, key: string, report: Report): string {
   const point = pathInImage(path, key, report);
+  // The root, and anything under /proc, /sys or /dev.
   if (path !== undefined && /^\/((proc|sys|dev)(\/.*)?)?$/.test(point)) {
     report(key, `nothing can be mounted at ${quote(path)}`);
   }
@@ -95,6 +97,7 @@ function limitsOf(written: NonNullable<ContainerFile["ulimits"]>, report: Report
 
 /** Reports keys that cannot be used with an image, and invalid names. */
 function checkKeys(owner: string, file: ContainerFile, reader: Reader, report: Report): void {
+  // Every other kind of service, such as `run`, conflicts with an image. `command` overrides the image's own.
   for (const key of [...Object.keys(serviceKinds).filter((kind) => kind !== "command"), "files"]) {
     const spot = reader.keyAt(`${owner}.${key}`);
     const hint = key === "files" ? "write `mounts: [{ from: …, to: … }]`" : undefined;
@@ -132,6 +135,7 @@ export function containerOf(
     for (const key of Object.keys(containerFields)) {
       const spot = keyAt(key);
       if (spot === undefined) continue;
+      // `volumes` also works with a plain `command`.
       if (key !== "volumes") reader.report(spot, `\`${key}\` requires \`image\` or \`build\``);
       else if (keyAt("command") === undefined) {
         reader.report(spot, "`volumes` requires `image` or `command`", "`run` takes the project's files in `files`");

@@ -25,6 +25,7 @@ function kindsOf(fault: Fault, services: readonly ServiceConfig[]): (string | un
   const targets = (selector.type === "list" ? selector.of : [selector]).map(targetName);
   return targets.map((target) => {
     const service = programsOf(services).find(({ name, instances }) => name === target || instances.includes(target));
+    // A service with a container runs an image. A target that is no program has no `service`, and gives undefined.
     return service?.container === undefined ? service?.kind : "image";
   });
 }
@@ -52,6 +53,7 @@ export function checkDeploys({ faults = [] }: ScenarioFile, services: readonly S
     }
 
     const release = fault?.params["to"];
+    // An image may also be given by a path, which has no name to check.
     const isImageName = kinds.has("image") && typeof release === "string" && !isImagePath(release);
     const problem = isImageName ? imageNameProblem(release) : undefined;
     if (problem !== undefined) reader.report(reader.spotOf(`faults.${at}.to`), ...problem);

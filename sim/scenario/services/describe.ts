@@ -2,9 +2,9 @@
  * Formats a test's failures and the exits of processes as lines of text, for the command line and for the library's
  * errors. A `…Lines` function returns no lines if it has nothing to report.
  *
- * A *story* is the diagnosis of a failure, as a list of steps. An *account* replaces it for a real cluster whose calls
- * are not decoded. A *stall* has the story of requests that hang or keep failing. The constants in capitals that hold
- * a phrase, such as `DOWN`, are the titles of sections.
+ * A *story* is the diagnosis of a failure, as a list of steps. A real cluster whose calls are not decoded has an
+ * *account* of its events instead. A *stall* is a period in which requests hang or keep failing, and has a story too.
+ * The constants that hold a phrase, such as `DOWN`, are the titles of sections.
  */
 import { withoutLogStamps } from "../../explain/free-text.ts";
 import { accountLines } from "../../explain/cluster/words.ts";
@@ -35,6 +35,7 @@ export function frameLines(stack: string): string[] {
   return (userFrames.length > 0 ? userFrames : frames).slice(0, MAX_FRAMES).map((frame) => `    ${frame}`);
 }
 
+/** By the check that recovered in a longer run: the setting that would give it that much time. */
 const SETTING_TO_RAISE = { check: "`duration` but not `workload.until`", recovers: "`within` of `recovers`" };
 
 /** What a longer run showed, with advice if the system recovered in it. */
@@ -116,7 +117,10 @@ export function exitLines({ exits }: ServicesResult): string[] {
   return groups.size > MAX_EXITS ? [...lines, `  … and ${formatCount(groups.size - MAX_EXITS)} more`] : lines;
 }
 
-/** The errors inside programs. Only defects, bugs and the first error of a failed run get a stack. */
+/**
+ * The errors inside programs. An error gets its stack only if it is a bug, if it occurred without a fault to excuse it
+ * (`defects` counts those times), or if it is the first error of a failed run.
+ */
 export function programErrorLines({ programErrors = [], failures }: ServicesResult, limit = MAX_EXITS): string[] {
   // An exception that ended its process is left to `exitLines`.
   const errors = programErrors.filter(({ kind, isExit }) => !(isExit && kind === "exception"));
@@ -134,7 +138,10 @@ export function programErrorLines({ programErrors = [], failures }: ServicesResu
   return errors.length > limit ? [...lines, `  … and ${formatCount(errors.length - limit)} more`] : lines;
 }
 
-/** The story of the failure or stall with this name. `recovers` falls back to the story of the first failure. */
+/**
+ * The story of the failure or stall with this name. `recovers`, the check that calls succeed again after the last
+ * fault, falls back to the story of the first failure.
+ */
 export function storyFor({ failures, stall }: ServicesResult, name: string): DataStory | undefined {
   const candidates = stall ? [...failures, stall] : failures;
   const named = candidates.find((failure) => failure.name === name);

@@ -27,7 +27,10 @@ export function withSettings(text: string, settings: readonly Override[]): strin
   return text.startsWith('{"') ? JSON.stringify(document.yaml.toJS()) : document.text;
 }
 
-/** The default duration and start of the workload, as settings. They depend on the faults, which a hunt changes. */
+/**
+ * The default duration and start of the workload, as settings, unless the file states them (`reader.at`). The defaults
+ * depend on the faults, so they would change when a hunt changes those.
+ */
 export function explicitTimes(file: ScenarioFile, reader: Reader): Override[] {
   const { outlastsFaults, waitsForCluster } = reader.defaults;
   const times = {
@@ -80,7 +83,7 @@ function asPartition(file: ScenarioFile, fault: FaultItem, path: string, reader:
   const clientZones = Object.entries(file.workload?.at ?? {}).flatMap(([zone, count]) => (count ? zone : []));
   const otherZones = clientZones.filter((zone) => !hasNodes(zone) && !isIsolated(zone)).map((zone) => `zone(${zone})`);
 
-  // `heal: isolate` ends the faults with that kind or name.
+  // `heal: isolate` ends the faults of that kind or name. This one becomes a partition, so it needs the name.
   const isHealed = file.faults!.some((other) => other?.kind === "heal" && other.params.value === "isolate");
   return {
     ...(isHealed && { name: "isolate" }),
@@ -90,13 +93,13 @@ function asPartition(file: ScenarioFile, fault: FaultItem, path: string, reader:
 }
 
 /**
- * For a generator, which chooses the times that a scenario leaves open: rewrites the document as version 1, with the
- * same faults. Listed faults keep the times that they were read with.
+ * Rewrites the document as version 1, with the same faults, for a generator of runs, which chooses the open times
+ * itself. If the scenario lists faults, its duration and workload start are written out, so those keep their times.
  */
 export function withoutNewDefaults(document: ScenarioDocument, scenario: Scenario): void {
   const { source, written, random, defaults, world } = scenario;
   // `written` is the user's text, and `source` is that text with the defaults made explicit.
-  // A text that only lacks its transport, or the checks of the release that wrote it, has no new defaults.
+  // If they differ only by an added transport or GUARANTEES_OFF, no newer default has changed the meaning.
   const transport = explicitTransport(scenario);
   const olderSettings = [transport, [GUARANTEES_OFF], [...transport, GUARANTEES_OFF]];
   const isExplicit = written === undefined || olderSettings.some((added) => withSettings(written, added) === source);

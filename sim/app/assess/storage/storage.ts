@@ -1,8 +1,11 @@
 /**
  * Finds the volume that holds the servers' data, in their containers or in a Helm chart's or an operator's values.
  *
- * A system's `DataSigns` name the settings of its data directory, and its usual directories. A volume's `owner` says
- * whether it holds a server's data. Only that is simulated, and any other volatile volume is reported as doubtful.
+ * A system's `DataSigns` say how to find its data directory: `setting` matches the names of the settings that state it,
+ * and `usual` lists an image's default directories.
+ *
+ * A volume's `owner` is "server" if it holds a server's data, and only such a volume is simulated. It is "other" for
+ * nodes such as separate controllers. A volatile (not persistent) volume of theirs is reported as `doubtful`.
  */
 import type { FileEntry } from "../../../protocol.ts";
 import type { FilePlace } from "../../../configuration/findings.ts";
@@ -36,8 +39,10 @@ const pathsIn = (text: string): string[] =>
 
 const isInside = (path: string, folder: string): boolean => `${path}/`.startsWith(folder.replace(/\/*$/, "/"));
 
-/** The data directories in a container's flags and environment. */
-// `--dir /data`, `--dbpath=/data`, or Kafka's `--override log.dirs=/data`.
+/**
+ * The data directories in a container's environment and flags, such as `--dir /data`, `--dbpath=/data`, or Kafka's
+ * `--override log.dirs=/data`.
+ */
 function directoriesSetBy({ environment, command }: LocatedContainer, { setting }: DataSigns): string[] {
   const flags = Array.from(command.matchAll(/(?:--override |--)([\w.-]+)[= ]+(\S+)/g), ([, name, text]) => [
     name,
@@ -76,6 +81,7 @@ function volumeOf(
   // In Docker, data outside any volume survives a restart. In a pod it does not, which is the volume "none".
   if (!isInPod) return volatile && mayBeElsewhere ? [{ ...volatile, owner: "other" }] : [];
   if (mayBeElsewhere && volumes.some(({ volume }) => volume === "persistent")) return [];
+  // If no directory is stated, assume that a volatile volume holds the data. Otherwise it is in the container itself.
   return [!isStated && volatile ? { ...volatile, owner } : { volume: "none", place, owner }];
 }
 
@@ -85,7 +91,10 @@ const PERSISTENCE = /^(.*\.|)(?:persistence|persistentVolume|persistentVolumes\.
 const STRIMZI = /^(spec\.(?:\w+\.)?)storage(?:\.volumes\.\d+)?\.type$/;
 const OPERATOR = /^(.*\.)(?:storage|volumeSpec)\.(emptyDir|persistentVolumeClaim)(?:\.|$)/;
 
-/** If an entry chooses a volume: the section of the values that it applies to, and the kind of volume. */
+/**
+ * If an entry chooses a volume: the section of the values that it applies to, and the kind of volume. For example,
+ * `master.persistence.enabled: false` gives ["master.", "emptyDir"]. `beside` reads another key of the same document.
+ */
 function volumeIn({ name, text, beside }: FileEntry): readonly [section: string, DataVolume] | undefined {
   const emptyDir = (key: string): DataVolume => (beside(`${key}medium`) === "Memory" ? "memory" : "emptyDir");
 

@@ -3,10 +3,13 @@
  * arguments; membership changes, such as `join` and `leave`; and the generators that it declares in `swarm.actions`.
  * A declared generator replaces ours for the same name.
  *
- * A `factor` is a setting that varies between runs, and a value that is listed twice is twice as likely. Its `gate`
- * is another factor that can rule a value out. The kinds of run that matter here: "outlasting" has one outage that
- * is longer than a long timer, "churn" repeats commands more often, and a focused run has many commands. A twin is
- * a second instance of a node with the same identity, which models a Byzantine node.
+ * - A `factor` is a setting that varies between runs. A value that it lists twice is twice as likely. Its `gate` is
+ *   another factor that can rule a value out: with `actions: none`, no single action is used.
+ * - An "outlasting" run has one outage that is longer than a long timer. A "churn" run repeats commands more often,
+ *   and a focused run has many commands.
+ * - A twin is a second instance of a node with the same identity, which models a Byzantine node.
+ * - `scene` describes the cluster, and `dice` is the random stream. A "drawable" generates one kind of fault or
+ *   command, and its `lacks` says what the cluster is missing for that, if anything.
  */
 import { hasEffect } from "../../../faults/kinds.ts";
 import type { AnyProtocol, Shape, SwarmRandom } from "../../../protocol.ts";
@@ -30,7 +33,7 @@ import type { RunKind } from "../run-kinds.ts";
 
 /** How many of the commands, actions and membership changes a run uses. */
 const ACTIONS = factor("actions", ["none", "none", "some", "some", "some"]);
-/** A Byzantine protocol exists to tolerate twins. */
+/** Twins are used in three of four runs, because a Byzantine protocol exists to tolerate them. */
 const MOSTLY_ON = [false, true, true, true];
 const FEW_ACTIONS = 3;
 const ACTIONS_AFTER_OUTAGE = factor("actions", ["none", "some", "some", "some"]);
@@ -48,14 +51,17 @@ export function actionFactors(protocol: AnyProtocol, kind: RunKind): Factor<bool
   return names.map((name) => ({ name: `actions.${name}`, values: name === "twin" ? MOSTLY_ON : values, gate }));
 }
 
-/** In an outlasting run, actions come this late in the window. */
+/** In an outlasting run, actions come in the last quarter of the window for faults. */
 const LATE = 0.75;
 /** How often a run repeats one command. */
 const MAX_COMMANDS = { usual: 3, churn: 7 };
 /** In milliseconds. */
 export const SHORTEST_WINDOW = 50;
 
-/** Random numbers that favour late times. A range that reaches half of `untilMs` is taken to be one of times. */
+/**
+ * The random source for declared generators in an outlasting run. It cannot know which integers are times, so it
+ * assumes that a range which reaches half of `untilMs` is one, and samples from that range's last quarter.
+ */
 function lateRandom(dice: Dice, untilMs: number): SwarmRandom {
   return {
     pick: (list) => dice.pick(list),
@@ -80,7 +86,7 @@ export function actionItems(
     ? { ...stage, from: Math.min(until - SHORTEST_WINDOW, Math.floor(from + LATE * (until - from))) }
     : stage;
 
-  // Progress is checked after a `leave` only if no fault came before it.
+  // Progress is checked after a `leave` only if no fault came before it, so half of them come at the very start.
   const stageFor = (name: string): Stage =>
     name === "leave" && dice.chance(0.5) ? { ...stage, from: 0, until: from + 2 * patterns.SHORTEST } : actionStage;
   const maxRepeatsOf = (name: string): number =>
@@ -157,7 +163,10 @@ export function actionsOf(protocol: AnyProtocol, declared: object = protocol.swa
   return [...new Set([...commands, ...copedWith(protocol), ...Object.keys(declared)])];
 }
 
-/** Whether this is a command of a part that declares an action for it, so that random arguments may be unsafe. */
+/**
+ * Whether the command belongs to a part (an embedded protocol) that declares a generator for it. Random arguments may
+ * then be unsafe.
+ */
 function needsAction({ parts }: AnyProtocol, command: string): boolean {
   const inside = insideOf(parts, command);
   return inside !== undefined && parts?.[inside.part]?.swarm?.actions?.[inside.name] !== undefined;

@@ -80,7 +80,7 @@ export const scattered: Pattern = (stage) => independentFaults(stage, [1, 6]);
 /** The number of faults is sampled from `range`. */
 export function independentFaults(stage: Stage, range: readonly [number, number]): Fields[] {
   const { scene, dice, from, until } = stage;
-  // Only the random schedule keeps permanent damage to a minority.
+  // Disk damage can halt a node for good. These faults could do that to a majority, so they then leave it out.
   const usable = stage.kinds.filter((kind) => !hasEffect(kind, "diskDamage") || !scene.haltsOnDamage);
   if (usable.length === 0) return [];
 
@@ -122,6 +122,7 @@ export function powerLoss(stage: Stage): Fields[] {
 export function heldMessages(stage: Stage): Fields[] {
   const { dice, until } = stage;
   const style = dice.pick(["clog", "clog", "link", "slow", "pause"]);
+  // These two styles only delay the leader's messages. A second fault, `leadMs` later, makes it lose its leadership.
   const removesTarget = style === "link" || style === "slow";
   const rounds = starts(stage, 500, 1_400).flatMap((at) => {
     const target = anyTarget(stage);
@@ -132,6 +133,7 @@ export function heldMessages(stage: Stage): Fields[] {
     const slow = { slow: { link: [target, dice.pick([peer, "rest"])], by: `${time(delay / 2)}..${time(delay)}` } };
 
     let held: Fields[];
+    // If too little of the window is left for a useful delay, a length of 0 omits the fault.
     if (style === "slow") held = fault(stage, at, delay < 100 ? 0 : leadMs, slow);
     else if (style === "link") held = fault(stage, at, length, { clog: { link: [target, peer] } });
     else held = fault(stage, at, length, { [style]: target });
@@ -188,6 +190,7 @@ export function failovers(stage: Stage): Fields[] {
     const lag = isLagging ? dice.whole(20, 200) : 0;
     const block = { block: { from: target, to: dice.pick(["random", "minority", "majority", "rest"]) } };
     const failure = dice.pick([crashOf(target, dice), crashOf(target, dice), { isolate: target }, { pause: target }]);
+    // Without a lag, the `block` has length 0 and is omitted.
     return [...fault(stage, at, lag, block), ...fault(stage, at + lag, dice.whole(300, 1_000), failure)];
   });
   return [...slowLinks(stage), ...rounds];
@@ -242,6 +245,7 @@ export function repeated(kind: string, most: number): Pattern {
       .sort((a, b) => a - b)
       .flatMap((at) => {
         const item = { [kind]: drawableIn(scene, kind).draw(dice, scene).value };
+        // A join or a leave has no duration. For a command, the duration is how long the operator keeps trying.
         return hasEffect(kind, "membership") ? [{ at: time(at), ...item }] : fault(stage, at, 1_000, item);
       });
   };

@@ -7,7 +7,7 @@ import type { Generation } from "../generate.ts";
 
 export type Condition = "plain" | "regions" | "bandwidth" | "overload";
 
-/** A run that a seed has besides its own: with broken links, with many operations after the outage, or focused. */
+/** An extra run for the same seed: with broken links, with many operations after the outage, or a focused run. */
 export type AdditionalRun = "brokenLinks" | "sustainedLoad" | "focused";
 
 export interface LivenessRun {
@@ -18,11 +18,16 @@ export interface LivenessRun {
   readonly isDegraded: boolean;
 }
 
-/** Two seeds in seven. The period shares no factor with those that select the kinds of run and the full runs. */
+/**
+ * A seed is a liveness run if `seed % 7` is 3 or 6. Other kinds of run are selected by periods that share no factor
+ * with 7, so the selections are independent.
+ */
 const PERIOD = 7;
 const POSITIONS = [3, 6];
 
-/** An overload costs about as much as ten other runs, and limited bandwidth as much as three. */
+/**
+ * The conditions in turn. Costly ones are rare: an overload costs about ten other runs, and limited bandwidth three.
+ */
 const CYCLE: readonly (readonly [Condition, isDegraded: boolean])[] = [
   ["plain", true],
   ["regions", true],
@@ -41,7 +46,7 @@ const CYCLE: readonly (readonly [Condition, isDegraded: boolean])[] = [
   ["plain", true],
 ];
 
-/** The settings that a condition must be free to choose. */
+/** The scenario keys that a condition sets. It is impossible if the user has stated any of them. */
 const NEEDS: { readonly [Name in Condition]: readonly string[] } = {
   plain: [],
   regions: ["nodes", "network", "expect"],
@@ -60,6 +65,7 @@ export function livenessRunOf(
 ): LivenessRun | undefined {
   const { tolerates, without = [] } = protocol.swarm ?? {};
   if (tolerates === undefined || tolerated === false) return undefined;
+  // A run of another special kind, or with a given fault length, is no liveness run.
   if (kind !== undefined || faultLengthMs !== undefined || additional === "focused") return undefined;
 
   // `tolerated` is true for every seed, false for none, and undefined for two seeds in seven.

@@ -28,7 +28,7 @@ import type { CausalMessage, CausalOperation, Mechanism, TimerWait } from "./mod
 import { isLong, outcomeText } from "./words.ts";
 
 export const LINE_HEIGHT = 13;
-/** With more messages, those off the path are faint, and have no ticks. */
+/** With more messages than this, those off the path are faint, and their votes are not marked. */
 const CROWDED = 40;
 /** Up to this many, every loss is drawn. */
 const FEW = 12;
@@ -99,6 +99,7 @@ export function drawMessages(sheet: LaneSheet, mechanism: Mechanism): EventLine[
 
   // In reverse, so that the path's labels get their places first.
   for (const [index, message] of [...shown.entries()].reverse()) {
+    // `slow` describes a message's unusual delay, and `grants` whether a reply grants a request such as a vote.
     if (isLong(message.slow)) writeOnArrow(sheet, message, lines[index]!);
     if (showsGrant(message, mechanism)) drawGrant(sheet, message, lines[index]!.from.x, mechanism);
   }
@@ -144,7 +145,7 @@ function showsGrant({ grants, fate, events, role }: CausalMessage, mechanism: Me
   const { messages, event, isLostElection, operations } = mechanism;
   if (grants === undefined || fate !== "delivered") return false;
   if (isLostElection) return role !== "round";
-  // An operation's later replies are no votes on the event.
+  // If the figure is about operations, a reply that arrived after the explained event had no part in it.
   if (events[1] > event && operations.length > 0) return false;
   return messages.length <= CROWDED || role === "path";
 }

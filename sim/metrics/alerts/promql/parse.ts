@@ -119,7 +119,7 @@ function modifiedAt(node: Syntax): Expr {
     throw new PromQLError(modifier[0] as Syntax, `${isRange ? "a range" : "an offset"} must follow a selector`);
   }
 
-  const ms = durationAt(modifier.at(-1) as Syntax, !isRange);
+  const ms = durationAt(modifier.at(-1) as Syntax, /* isOffset */ !isRange);
   return isRange ? { ...selector, rangeMs: ms } : { ...selector, offsetMs: ms };
 }
 
@@ -165,6 +165,7 @@ function binaryAt(node: Syntax): Expr {
 /** Reads `on (…)` or `ignoring (…)`, and then `group_left (…)` or `group_right (…)`. */
 function matchingAt(clause: Syntax | undefined, isSet: boolean): Pick<Binary, "matching" | "group"> {
   const [keyword, labels, side, copied] = clause?.children ?? [];
+  // `keeps`: `on` matches by these labels, and `ignoring` by all others.
   const matching = { keeps: keyword?.type === "On", labels: labelsAt(labels) };
   if (side === undefined) return { matching };
 

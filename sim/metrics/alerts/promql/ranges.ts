@@ -10,7 +10,10 @@ export interface Window {
   readonly labels: Labels;
   readonly times: readonly number[];
   readonly values: readonly number[];
-  /** Set if the range reaches back before the run: how many samples each one represents. */
+  /**
+   * Set if the range reaches back before the run, where one generated sample may represent many scrapes. It has that
+   * number for each sample.
+   */
   readonly weights?: readonly number[];
   readonly first: number;
   readonly last: number;
@@ -46,7 +49,8 @@ function extrapolated(window: Window, isCounter: boolean, divisor: number): numb
   let gapBefore = (times[first]! - fromMs) / 1000;
   const gapAfter = (toMs - times[last]!) / 1000;
 
-  // A counter cannot have been negative, except before the run, so the extrapolation stops where it reaches 0.
+  // A counter is never negative, so extrapolate backwards only to where it reaches 0. The generated samples from before
+  // the run (`weights`) are exempt, because they can be negative.
   const isRisingCounter = isCounter && change > 0 && values[first]! >= 0;
   if (isRisingCounter && weights === undefined) gapBefore = Math.min(gapBefore, sampled * (values[first]! / change));
 
@@ -95,9 +99,9 @@ const overTime = Object.entries(statistics).map(([name, reduce]): [string, Range
 ]);
 
 export const rangeFunctions: { readonly [name: string]: RangeFunction } = {
-  rate: (window) => extrapolated(window, true, (window.toMs - window.fromMs) / 1000),
-  increase: (window) => extrapolated(window, true, 1),
-  delta: (window) => extrapolated(window, false, 1),
+  rate: (window) => extrapolated(window, /* isCounter */ true, (window.toMs - window.fromMs) / 1000),
+  increase: (window) => extrapolated(window, /* isCounter */ true, 1),
+  delta: (window) => extrapolated(window, /* isCounter */ false, 1),
   irate,
   idelta: ({ values, first, last }) => (first === last ? undefined : values[last]! - values[last - 1]!),
   deriv: (window) => regression(window, window.toMs)?.slope,

@@ -5,7 +5,8 @@ type Values = readonly number[];
 
 /** A running mean stays exact for equal values, so `avg(x) > 0.1` is false if every x is 0.1. */
 function avg(values: Values): number {
-  // With an infinity or a NaN, the mean is that same value, and so is the sum.
+  // The running mean does not work with an infinity or a NaN. The sum is then the correct mean: Infinity, -Infinity
+  // or NaN.
   if (!values.every(Number.isFinite)) return sum(values);
   return values.reduce((mean, value, index) => mean + (value / (index + 1) - mean / (index + 1)), 0);
 }
@@ -18,6 +19,7 @@ function stdvar(values: Values): number {
 export const statistics: { readonly [name: string]: (values: Values) => number } = {
   sum,
   avg,
+  // As in Prometheus, `min` and `max` ignore NaN unless every value is NaN.
   min: (values) => values.reduce((least, value) => (value < least || Number.isNaN(least) ? value : least)),
   max: (values) => values.reduce((most, value) => (value > most || Number.isNaN(most) ? value : most)),
   count: (values) => values.length,

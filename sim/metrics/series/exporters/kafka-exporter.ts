@@ -43,6 +43,7 @@ export class KafkaExporter {
     this.target.status = "up";
   }
 
+  /** One scrape. `newest` is the current metadata, which the exporter gets only while some broker is running. */
   collect(newest: Image): void {
     const isAnyBrokerRunning = this.#servers.some(
       ({ status, shown }) => status === "running" && shown.partitions !== undefined,
@@ -56,6 +57,7 @@ export class KafkaExporter {
     for (const [name, partition] of Object.entries(image.partitions)) this.#collectPartition(name, partition, image);
 
     // The group coordinator is the leader of the offsets partition.
+    // `shown` is the state that a broker exposes.
     const { groups = {}, offsets = {} } = this.#leaderOf(OFFSETS, image)?.shown ?? {};
     for (const [consumergroup, { members }] of Object.entries(groups)) {
       this.#add("members", { consumergroup }, Object.keys(members).length);

@@ -11,6 +11,7 @@ import { listFaults } from "../../../scenario/cluster/fault-list.ts";
 
 /** Follows the workload's writes, that is, all operations that are not read-only. */
 export class LastWrite implements TraceSink {
+  // This sink needs no sends, deliveries, timers or disk events.
   readonly takesRoutine = false;
   readonly #workload: WorkloadConfig;
   /** Endpoints from this number on are not clients of the workload. */
@@ -61,15 +62,17 @@ const EMPTY_INTERVALS = 20;
 const SMALL_CLUSTER = 20;
 
 /**
- * From when the replicas are compared. That costs time after every event, so only a small cluster with a script or
- * without clients does it from the start. If convergence is expected, it starts before the last write and before any
- * permanent fault, which may be why they differ. Otherwise it starts at most one second before the workload ends.
+ * The time from which the replicas are compared after every event, which is expensive:
+ *
+ * - in a small cluster that has a script or no clients, from the start;
+ * - if convergence is expected, from before the last write and before any permanent fault, which may make them differ;
+ * - otherwise from before the last write, but for at most the workload's last second.
  */
-export function comparedFromNs(world: WorldConfig, isExpected: boolean): number {
+export function comparedFromNs(world: WorldConfig, expectsConvergence: boolean): number {
   const { nodes, workload } = world;
   if ((workload.clients === 0 || workload.script !== undefined) && nodes.length <= SMALL_CLUSTER) return 0;
   const beforeLastWrite = Math.max(0, Math.floor(beforeLastWriteNs(workload)));
-  if (!isExpected) return Math.max(beforeLastWrite, workload.until - seconds(1));
+  if (!expectsConvergence) return Math.max(beforeLastWrite, workload.until - seconds(1));
   const permanent = listFaults(world).flatMap(({ isLasting, firstNs, config }) =>
     isLasting && config.start.type === "at" ? firstNs : [],
   );

@@ -26,12 +26,14 @@ export interface WorkDone {
 }
 
 export class RunWork {
+  /** One observer of the trace for each kind of work that the protocol declares. */
   readonly sinks: readonly WorkWatch[];
   readonly #scenario: Scenario;
 
   constructor(scenario: Scenario) {
     this.#scenario = scenario;
     const { protocol, world } = scenario;
+    // `outsiders` lists the endpoints outside the cluster, starting with the workload's clients.
     const clients = outsiders(world).slice(0, world.workload.clients);
     this.sinks = Object.entries(protocol.work ?? {}).map(
       ([name, work]) => new WorkWatch(name, work, world.options, clients, floorsFor(world.workload.timeout).partialNs),
@@ -48,7 +50,8 @@ export class RunWork {
     const late = balances.find(({ overdue }) => overdue > 0);
     const idle = balances.find(({ accepted, open }) => open === accepted);
 
-    // The first reason that applies is reported.
+    // The first reason that applies is reported: an observer's problem, overdue items, the protocol's own
+    // `unfinished`, and work of which every accepted item is still open.
     let undone = problem;
     undone ??= late && openText(late.overdue, "overdue", late);
     undone ??= declared;
@@ -101,7 +104,7 @@ export function judgeWork(
 ): ExpectationResult[] {
   if (protocol.unfinished === undefined && protocol.work === undefined) return [];
 
-  // With clients, the skipped `progress` already says so.
+  // An active fault may have stopped the work. With clients, the `progress` check is skipped and already reports that.
   const mayHaveStopped = isFaultActive && !servesClients;
   const what =
     undone ?? neverCompletedText(balances) ?? (mayHaveStopped ? "a fault was still active at the end" : undefined);
