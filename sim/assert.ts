@@ -1,6 +1,8 @@
 /**
- * `splitbrain/assert`, as a real Node.js loads it. In production nothing happens. Under `command`, each call appends a
- * line to the file that SPLITBRAIN_ASSERTIONS names. A `run` service gets the simulator's own versions instead.
+ * `splitbrain/assert`: assertions that a service's own code makes. This is the version that a real Node.js process
+ * loads. In production, each call does nothing. If the simulator starts the process (a service with `command`), each
+ * call appends a line to the file that SPLITBRAIN_ASSERTIONS names. A service with `run` is loaded inside the
+ * simulator, and gets other versions of these functions.
  */
 
 interface FileSystem {
@@ -17,7 +19,7 @@ let fs = path ? (process.getBuiltinModule?.(FS_MODULE) as FileSystem | undefined
 let descriptor: number | undefined;
 /** Lines wait here until the file system's module has loaded. */
 let unwritten = "";
-/** Where each name was first used. */
+/** By assertion name: its `file:line:column`, so that each passing call need not capture a stack. */
 const places = new Map<string, string | undefined>();
 
 function flush(): void {

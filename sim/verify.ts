@@ -1,6 +1,7 @@
 /**
- * `verify`: a scenario as one assertion in an ordinary test. It starts the command line with `--json`, so a hunt uses
- * all cores. A hunt's shrunk failure is run again, and the error describes that run.
+ * `verify` runs a scenario as one assertion in an ordinary test. It starts the command line with `--json`, so that a
+ * hunt (many seeds with random faults) can use all cores. If a hunt finds a failure, it shrinks it to a minimal
+ * scenario. That scenario is run once more, and the error describes that run.
  */
 import type { HuntResult } from "./app/hunt/result.ts";
 import { requireKnownOptions, type OptionNames } from "./app/known-options.ts";
@@ -73,14 +74,16 @@ export async function verify(scenario: string | URL, options: VerifyOptions = {}
   const [failure] = hunt.failures;
   if (failure === undefined) {
     if (hunt.verdict !== "pass") throw new ScenarioError(describeUndecided(hunt));
+    // A gap is a check that the runs skipped. Report the minor gaps of the user's own checks, which allow a pass.
     const gaps = lesserGaps(hunt, true).filter(({ isOwn }) => isOwn);
     return passed(hunt.runs, hunt.remarks, gapTexts(gaps));
   }
 
+  // `original` is set if shrinking turned the failure that was found into a different one.
   const { original } = failure;
-  const before =
+  const earlierFailure =
     original === undefined ? "" : ` Before that, ${original.scenario} failed otherwise: ${original.message}`;
-  const found = `Found with seed ${failure.seed}, and shrunk.${before}`;
+  const found = `Found with seed ${failure.seed}, and shrunk.${earlierFailure}`;
   // This throws if the failure is reproduced.
   await verifyRun([failure.scenario], flags({ out }), found);
   throw new ScenarioError(`${failure.name}: ${failure.message}\n\nIt failed with seed ${failure.seed}, but not again.`);
@@ -90,8 +93,8 @@ export async function verify(scenario: string | URL, options: VerifyOptions = {}
  * Runs a scenario once. `target` is its file and the flags that reproduce the run, and `origin` says how it was
  * found.
  */
-async function verifyRun(target: readonly string[], others: readonly string[], origin?: string): Promise<Verified> {
-  const result = await runCli<RunResult>(["run", ...target, ...others]);
+async function verifyRun(target: readonly string[], otherFlags: readonly string[], origin?: string): Promise<Verified> {
+  const result = await runCli<RunResult>(["run", ...target, ...otherFlags]);
   // `notAsked` lists the checks that the run skipped.
   const skipped = result.notAsked?.map(({ name, reason }) => `${name} (${reason.replace(/\.$/, "")})`);
   if (result.verdict === "pass") return passed(1, result.remarks, skipped);
@@ -117,12 +120,13 @@ export function passed(runs: number, remarks: readonly CountedRemark[] = [], gap
 const flags = (values: { readonly [name: string]: string | number | undefined }): string[] =>
   Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}=${value}`]));
 
-/** The second frame of `stack` is the caller of `verify`. */
+/** Looks for the scenario beside the file that called `verify`, which is the second frame of `stack`. */
 function pathOf(scenario: string | URL, stack: string): string {
   const { dirname, relative, resolve } = builtin("path");
   const { fileURLToPath } = builtin("url");
   if (typeof scenario !== "string") return relative(".", fileURLToPath(scenario));
 
+  // A frame is "    at name (/a/b.test.ts:3:7)", or the same without the name and the parentheses.
   const caller = /^ +at (?:.*? \()?(.+?):\d+:\d+\)?$/.exec(stack.split("\n")[2] ?? "")?.[1] ?? ".";
   const beside = resolve(dirname(caller.startsWith("file:") ? fileURLToPath(caller) : caller), scenario);
   return builtin("fs").existsSync(beside) ? relative(".", beside) : scenario;
@@ -135,7 +139,7 @@ function programPath(): string {
   return builtin("path").join(manifest, "..", ".dist", "cli.js");
 }
 
-/** The exit codes of the verdicts. Any other means that there is no result. */
+/** The exit codes for pass, fail and unknown. Any other means that there is no result. */
 const VERDICT_CODES = new Set([0, 1, 3]);
 
 function runCli<Result>(commandWords: readonly string[]): Promise<Result> {

@@ -1,8 +1,13 @@
 /**
- * When a remote write becomes visible. It waits in `hidden` until one of two rules allows it:
+ * Decides when a write from another site (data centre) becomes visible to reads. It waits in `state.hidden` until its
+ * causal dependencies are visible in this site. `state.mode` selects one of two ways to know that:
  *
- * - the stable time (GentleRain, Cure): every node of this site has all writes up to the times that it `needs`;
- * - dependency checks (COPS): the owner in this site of each write that it comes `after` has applied that write.
+ * - The stable time (GentleRain, Cure). Every node of this site has received all remote writes up to `state.stable`. A
+ *   write is ready when that has reached the times in its `needs`.
+ * - Dependency checks (COPS), in the mode "explicit". A write lists its dependencies in `after`. It is ready when each
+ *   has been applied by its *owner*, the node of this site that stores its key.
+ *
+ * `state.partitions` lists the nodes of this site, one for each shard. `ctx.rules` has what a mutant may replace.
  */
 import type { NodeId } from "../../sim/protocol.ts";
 import {
@@ -22,6 +27,7 @@ import { ownerOf, siteOf } from "./topology.ts";
 export const isNewer = (write: Dependency, other: Dependency | undefined): boolean =>
   other === undefined || write.time > other.time || (write.time === other.time && write.origin > other.origin);
 
+/** Makes a write visible, unless its key already has a newer one. */
 export function show(state: State, update: Update): void {
   if (isNewer(update, state.values.get(update.key))) state.values = state.values.set(update.key, update);
 }
@@ -33,13 +39,14 @@ function isReady(state: State, { needs = {}, after = [] }: Update, ctx: Context)
   return after.every((dependency) => isMet(state, dependency, ctx));
 }
 
+/** A dependency that was written in this site is always met. Any other must have been applied by its owner. */
 function isMet(state: State, dependency: Dependency, ctx: Context): boolean {
   if (siteOf(dependency.origin) === state.site) return true;
   if (ownerOf(dependency.key, state.partitions) === ctx.self) return ctx.rules.hasApplied(state, dependency);
   return state.confirmed.has(idOf(dependency));
 }
 
-/** Shows every hidden write that is ready. One can be the dependency of another. */
+/** Shows every hidden write that is ready. It repeats, because showing one write can make another ready. */
 export function reveal(state: State, ctx: Context): void {
   const hiddenBefore = state.hidden.size;
   let sizeBeforePass = Infinity;
@@ -53,7 +60,8 @@ export function reveal(state: State, ctx: Context): void {
     }
   }
 
-  // The stable time shows the same writes again after a restart. A confirmed dependency has to be on disk.
+  // With dependency checks, other nodes rely on this node's confirmation, so the writes must be on disk before it is
+  // sent. With a stable time no sync is needed, because the same writes become visible again after a restart.
   if (state.hidden.size === hiddenBefore || state.mode !== "explicit") return;
   ctx.persist();
   answerChecks(state, ctx);
@@ -61,7 +69,10 @@ export function reveal(state: State, ctx: Context): void {
 
 // The stable time
 
-/** What this node has received, in the form that its site exchanges. */
+/**
+ * The times up to which this node has received all writes. `heard` has one for each remote site. The mode "vector"
+ * keeps them apart, and otherwise their minimum applies to all sites.
+ */
 function receivedUpTo({ mode, heard }: State): Vector {
   return mode === "vector" ? { ...heard } : { [ALL_SITES]: Math.min(...Object.values(heard)) };
 }
@@ -87,6 +98,7 @@ export function updateStable(state: State, ctx: Context): void {
   raiseStable(state, Object.fromEntries(minimums), ctx);
 }
 
+/** Advances the stable time to `known` for each remote site where that is later, and shows what becomes ready. */
 export function raiseStable(state: State, known: Vector, ctx: Context): void {
   const later = Object.entries(known).filter(([site, time]) => site !== state.site && time > (state.stable[site] ?? 0));
   if (later.length === 0) return;

@@ -1,5 +1,7 @@
 /**
- * Executes a command once all that it reaches in the dependency graph is committed: dependencies first, cycles by id.
+ * EPaxos's execution algorithm. A command is executed once every command that it depends on, directly or indirectly,
+ * is committed. Dependencies run first, and the commands of a cycle run in the order of their ids.
+ *
  * `state.pending` maps each committed instance that is not executed yet to its blocker: the uncommitted instance that
  * it waits for, or null if it can be tried.
  *
@@ -43,17 +45,18 @@ function search(state: State, root: Id, ctx: EPaxosCtx): void {
   };
 
   enter(root);
-  for (let top = path.at(-1); top !== undefined; top = path.at(-1)) {
-    const next = top.edges.next().value;
+  for (let frame = path.at(-1); frame !== undefined; frame = path.at(-1)) {
+    const next = frame.edges.next().value;
     if (next === undefined) {
       path.pop();
-      if (top.lowest === top.position) executeComponent(state, stack.splice(top.position), ctx);
-      else path.at(-1)!.lowest = Math.min(path.at(-1)!.lowest, top.lowest);
+      if (frame.lowest === frame.position) executeComponent(state, stack.splice(frame.position), ctx);
+      else path.at(-1)!.lowest = Math.min(path.at(-1)!.lowest, frame.lowest);
     } else if (positions.has(next)) {
-      top.lowest = Math.min(top.lowest, positions.get(next)!);
+      frame.lowest = Math.min(frame.lowest, positions.get(next)!);
     } else if (state.pending.get(next) === null) {
       enter(next);
     } else {
+      // `next` is uncommitted, or is itself blocked. Everything on the stack now waits for it, or for its blocker.
       return block(state, stack, state.pending.get(next) ?? next);
     }
   }
@@ -67,17 +70,19 @@ function block(state: State, ids: readonly Id[], blocker: Id): void {
 /** The dependencies that are not executed yet. */
 function* edgesOf(state: State, id: Id): Generator<Id, undefined> {
   const { command, deps } = instanceOf(state, id);
+  // A null command is a no-op.
   if (command === null) return;
   for (const [node, latest] of Object.entries(deps)) {
     yield* conflictsUpTo(state, command, node, latest);
-    // After reordering, an instance can depend on a later one of its coordinator, which leads back only to itself.
+    // Reordered messages can make n2.5 depend on `{ n2: 7 }`. The scan from n2.7 may stop early, and n2.7 leads back
+    // only to n2.5 itself. So scan again from n2.4.
     if (node === coordinatorOf(id) && latest >= numberOf(id)) {
       yield* conflictsUpTo(state, command, node, numberOf(id) - 1);
     }
   }
 }
 
-/** Yields a node's unexecuted instances up to `latest` that may conflict. One whose command has not arrived may. */
+/** Yields a node's unexecuted instances up to `latest` that conflict with `command`, or whose command is not known. */
 function* conflictsUpTo(state: State, command: Command, node: NodeId, latest: number): Generator<Id> {
   for (let number = latest; number > (state.executed[node] ?? 0); number -= 1) {
     const id = idOf(node, number);
@@ -86,7 +91,8 @@ function* conflictsUpTo(state: State, command: Command, node: NodeId, latest: nu
       if (other.proposal === null || conflict(command, other.proposal.command)) yield id;
     } else if (other.command !== null && conflict(command, other.command)) {
       if (state.pending.has(id)) yield id;
-      if (covers(other.command, command)) return; // It depends on the rest, because its coordinator knew them.
+      // `other` conflicts with all that `command` does, and depends on its coordinator's earlier instances.
+      if (covers(other.command, command)) return;
     }
   }
 }

@@ -1,7 +1,10 @@
 /**
  * Explanations for reports and the live viewer: why reads may be stale (`staleReads`), why no primary is elected
  * (`noLeader`), and why an operation waits for a primary or for its write concern `w` (`obstacle`). Each returns the
- * first cause that applies. A node that cannot reach itself is down or paused.
+ * first cause that applies, or undefined.
+ *
+ * `reachable(a, nodes)` returns those of `nodes` that `a` can reach. A node that cannot reach itself is down or paused.
+ * `because` attaches a kind of cause, such as "noLeader", to a sentence.
  */
 import { because, type Live } from "../../sim/protocol.ts";
 import { dataBearing, electable, hasVote, voteMajority, writeMajority } from "./members.ts";
@@ -21,13 +24,17 @@ export const live: Live<State, Options> = {
     const { nodes, state, reachable, list } = cluster;
     const voters = nodes.filter((node) => hasVote(node, cluster));
     const needed = voteMajority(cluster);
-    const quorate = nodes.filter(
+    const reachingMajority = nodes.filter(
       (node) => reachable(node, [node]).length > 0 && reachable(node, voters).length >= needed,
     );
-    if (quorate.length === 0 || quorate.some((node) => state(node)!.role === "primary")) return undefined;
+    if (reachingMajority.length === 0 || reachingMajority.some((node) => state(node)!.role === "primary")) {
+      return undefined;
+    }
 
-    const eligible = electable(cluster).filter((node) => quorate.includes(node));
-    if (eligible.length === 0) return `No member is eligible: ${list(quorate)} are arbiters or have priority 0.`;
+    const eligible = electable(cluster).filter((node) => reachingMajority.includes(node));
+    if (eligible.length === 0) {
+      return `No member is eligible: ${list(reachingMajority)} are arbiters or have priority 0.`;
+    }
     const canWin = (node: string): boolean => {
       const { oplog } = state(node)!;
       const request = { last: opTimeAt(oplog, oplog.length), lastTime: timeAt(oplog, oplog.length) };
@@ -43,9 +50,9 @@ export const live: Live<State, Options> = {
     const members = reachable(client, nodes).toSorted((a, b) => state(b)!.term - state(a)!.term);
     const primary = members.find((node) => state(node)!.role === "primary");
     if (primary === undefined) {
-      const known = members.map((node) => state(node)!.primary).find(Boolean);
+      const lastKnownPrimary = members.map((node) => state(node)!.primary).find(Boolean);
       return (
-        (known && unreachable(client, known, "The last known primary")) ??
+        (lastKnownPrimary && unreachable(client, lastKnownPrimary, "The last known primary")) ??
         because(cluster, "noLeader", `${client} reaches no primary.`, "The client reaches no primary.")
       );
     }
@@ -55,15 +62,17 @@ export const live: Live<State, Options> = {
     const { length } = reached;
     if (f === "read") return undefined;
 
-    // Only the preset's members have a sync source.
-    const stuck = reached.filter((node) => node !== primary && (Object(state(node)).syncSource ?? primary) !== primary);
+    // Only in the MongoDB preset does a member have a `syncSource`, the node that it replicates from.
+    const misrouted = reached.filter(
+      (node) => node !== primary && (Object(state(node)).syncSource ?? primary) !== primary,
+    );
     if (length >= needed) {
-      return length - stuck.length >= needed
+      return length - misrouted.length >= needed
         ? undefined
         : because(
             cluster,
             "staleRoute",
-            `w=${options.w} needs ${stuck[0]}, which still fetches from the former primary.`,
+            `w=${options.w} needs ${misrouted[0]}, which still fetches from the former primary.`,
           );
     }
     const text = `The primary, ${primary}, reaches ${length} of the ${needed} members that w=${options.w} needs.`;

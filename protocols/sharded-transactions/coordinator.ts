@@ -1,5 +1,6 @@
 /**
- * A coordinator drives transactions through their phases. It keeps nothing on disk: the primary shard holds the decision.
+ * A coordinator drives transactions through their phases. It keeps nothing on disk. One of a transaction's shards, its
+ * *primary*, records the decision. The phases depend on the isolation level and on the number of shards:
  *
  *     serializable, one shard      read or execute
  *     serializable, several        prepare → commit → finish
@@ -18,8 +19,9 @@ import { call, type Phase, type State, type Transaction, type TransactionsCtx as
 import { ABORTED, CONFLICT, type Outcome, type Requests, type Response, type Timestamp } from "./shard.ts";
 import { execute, isWrite, keysOf, shardIndex, stepsOf, success } from "./steps.ts";
 
+/** The backoff doubles with each retry, at most this many times. */
 const MAX_DOUBLINGS = 4;
-/** If the shards refuse for different reasons, the first of these counts. */
+/** If the shards refuse for different reasons, the one that is listed first here applies. */
 const REFUSALS = ["conflict", "uncertain", "locked"] as const;
 
 function shardOf(key: string, ctx: Ctx): string {
@@ -64,13 +66,14 @@ function begin(state: State, received: Received, ctx: Ctx): void {
   if (!steps.some(isWrite)) return read(state, txn, ctx);
 
   const returnsReads = request.f === "txn";
-  const timed = { ...notBefore(state, ctx), ...holding(txn, ctx) };
+  const timed = { ...notBeforeField(state, ctx), ...holdLocksField(txn, ctx) };
   enter(state, txn, "execute", [[primary, { id, operation, steps, returnsReads, ...timed }]], ctx);
 }
 
-const holding = ({ primary }: Transaction, ctx: Ctx) => holdsLocks(ctx.options) && { sb_heldOn: primary };
+/** These two return a field to spread into a request, or false if their option is off. */
+const holdLocksField = ({ primary }: Transaction, ctx: Ctx) => holdsLocks(ctx.options) && { sb_heldOn: primary };
 
-const notBefore = (state: State, ctx: Ctx) => usesClocks(ctx.options) && { notBefore: timestampNow(state, ctx) };
+const notBeforeField = (state: State, ctx: Ctx) => usesClocks(ctx.options) && { notBefore: timestampNow(state, ctx) };
 
 function beginSnapshot(state: State, txn: Transaction, ctx: Ctx): void {
   const readTs = ctx.rules.readTimestamp(state, ctx);
@@ -112,7 +115,7 @@ function read(state: State, txn: Transaction, ctx: Ctx): void {
 /** Phase 1 of two-phase commit: asks each shard to lock its keys and vote. */
 function prepare(state: State, txn: Transaction, steps: readonly Step[], ctx: Ctx): void {
   const { id, operation, primary, startTs } = txn;
-  const timed = notBefore(state, ctx);
+  const timed = notBeforeField(state, ctx);
   const requests = [...byShard(steps, ctx)].map(
     ([shard, shardSteps]) => [shard, { id, operation, primary, startTs, steps: shardSteps, ...timed }] as const,
   );
@@ -128,6 +131,7 @@ export function onResponse(state: State, operation: string, shard: string, respo
     ...before,
     awaited: before.awaited.filter((other) => other !== shard),
     prepared: isYesVote ? [...before.prepared, shard] : before.prepared,
+    // Keep the most serious refusal so far.
     refused: REFUSALS.find((refusal) => refusal === before.refused || refusal === response.refused) ?? null,
     read: { ...before.read, ...response.read },
     outcome: response.outcome ?? before.outcome,
@@ -140,7 +144,7 @@ export function onResponse(state: State, operation: string, shard: string, respo
   else advance(state, txn, response, ctx);
 }
 
-/** Moves on from a completed phase. `last` is its last response, which is its only one wherever it is used. */
+/** Moves on from a completed phase. `last` is its last response, and is read only in phases with a single shard. */
 function advance(state: State, txn: Transaction, last: Response, ctx: Ctx): void {
   if (holdsLocks(ctx.options) && last.decision?.isCommitted === true) {
     const shards = txn.phase === "execute" ? [txn.primary] : txn.prepared;
@@ -158,6 +162,7 @@ function advance(state: State, txn: Transaction, last: Response, ctx: Ctx): void
       return commit(state, txn, ctx.rules.commitTimestamp(txn, last.timestamp as number), ctx);
     case "commit":
       return afterDecision(state, txn, last, ctx);
+    // "execute", "finish" and "giveUp". Without an outcome, the attempt was aborted.
     default:
       return txn.outcome === null ? restart(state, txn, ctx) : complete(state, txn, txn.outcome, ctx);
   }
@@ -175,7 +180,11 @@ function afterReads(state: State, txn: Transaction, ctx: Ctx): void {
   else prepare(state, txn, writes, ctx);
 }
 
-/** CockroachDB's ReadWithinUncertaintyIntervalError. The limit stays, so a read is not pushed up for ever. */
+/**
+ * A shard has a version that is later than the read timestamp, but within the clocks' uncertainty, so it may have been
+ * committed earlier. Read everything again at that version's timestamp, as CockroachDB does after a
+ * ReadWithinUncertaintyIntervalError. The uncertainty limit is not raised, so this cannot repeat for ever.
+ */
 function rereadHigher(state: State, txn: Transaction, ctx: Ctx): void {
   const readTs = txn.timestamp as number;
   const limit = txn.snapshot?.limit as number;
@@ -184,6 +193,7 @@ function rereadHigher(state: State, txn: Transaction, ctx: Ctx): void {
   read(state, { ...txn, snapshot: { readTs, limit }, read: {}, timestamps: {} }, ctx);
 }
 
+/** Whether every shard voted yes. A shard returns an `outcome` instead if the operation already has one. */
 export const mayCommit = ({ refused, outcome }: Transaction): boolean => refused === null && outcome === null;
 
 export function onPrepared(state: State, txn: Transaction, ctx: Ctx): void {
@@ -192,7 +202,10 @@ export function onPrepared(state: State, txn: Transaction, ctx: Ctx): void {
   else enter(state, txn, "tick", [[oracle(ctx), null]], ctx);
 }
 
-/** It is issued after all locks are in place, so any snapshot that includes it finds either the locks or the writes. */
+/**
+ * The commit timestamp is the one that the oracle `issued` after all locks were in place. So any snapshot that is late
+ * enough to include the transaction finds either its locks or its writes.
+ */
 export const commitTimestamp = (_txn: Transaction, issued: number): Timestamp => issued;
 
 export const successOf = ({ request, steps, read: versions }: Transaction, ctx: Ctx): Outcome =>
@@ -202,10 +215,10 @@ export const successOf = ({ request, steps, read: versions }: Transaction, ctx: 
 function commit(state: State, txn: Transaction, commitTs: Timestamp, ctx: Ctx): void {
   const { id, operation, primary } = txn;
   const outcome = { ...successOf(txn, ctx), ...(usesClocks(ctx.options) && { token: commitTs }) };
-  enter(state, txn, "commit", [[primary, { id, operation, commitTs, outcome, ...holding(txn, ctx) }]], ctx);
+  enter(state, txn, "commit", [[primary, { id, operation, commitTs, outcome, ...holdLocksField(txn, ctx) }]], ctx);
 }
 
-/** The client need not wait for phase 2: the other shards' locks hide the old values until then. */
+/** Replies to the client without waiting for phase 2. Until then, the other shards' locks hide their old values. */
 function afterDecision(state: State, txn: Transaction, { decision = ABORTED }: Response, ctx: Ctx): void {
   const others = txn.prepared.filter((shard) => shard !== txn.primary);
   if (!decision.isCommitted) return rollBack(state, { ...txn, prepared: others }, ctx);
@@ -244,6 +257,7 @@ function backOff(state: State, txn: Transaction, doublings: number, ctx: Ctx): v
 
 export function onBackoff(state: State, ctx: Ctx, operation: string): void {
   const txn = state.running.get(operation) as Transaction;
+  // A transaction that waits for a lock resumes its reads. Any other was aborted, and begins a new attempt.
   if (txn.waits > 0) read(state, txn, ctx);
   else begin(state, txn, ctx);
 }
@@ -258,7 +272,10 @@ export function onCommitWait(state: State, ctx: Ctx, operation: string): void {
   complete(state, txn, txn.outcome as Outcome, ctx);
 }
 
-/** No client may see a write until its timestamp has passed on every clock. Replication has used up part of that wait. */
+/**
+ * Replies to the client. With `clocks`, it first waits until the timestamp has passed on every clock (Spanner's commit
+ * wait), because no client may see a write before then. The time that replication took counts towards that wait.
+ */
 function complete(state: State, txn: Transaction, outcome: Outcome, ctx: Ctx): void {
   if (!usesClocks(ctx.options) || outcome.type === "fail") return acknowledge(state, txn, outcome, ctx);
 
@@ -267,7 +284,8 @@ function complete(state: State, txn: Transaction, outcome: Outcome, ctx: Ctx): v
   if (wait > 0) {
     if (txn.phase !== "commitWait") ctx.emit("transaction.waiting", { id: txn.id, durationNs: wait });
     state.running = state.running.set(txn.operation, { ...txn, phase: "commitWait", outcome });
-    // The clock may be set forward meanwhile.
+    // The timer is capped, and the wait is computed again when it fires, because the clock may be set forward
+    // meanwhile.
     return ctx.setTimer("commitWait", Math.min(wait, ctx.options.deadline), txn.operation);
   }
 

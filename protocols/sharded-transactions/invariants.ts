@@ -1,6 +1,9 @@
 /**
- * The safety properties of transactions across shards. A node shows the fields of each shard that it hosts under names
- * such as `shard-1/decisions`. An execution's id is its operation's id, then `#`, then a suffix.
+ * The safety properties of transactions across shards. `view.shown(node)` is a node's state, which has the fields of
+ * each shard that it hosts under names such as `shard-1/decisions`.
+ *
+ * A client's operation may be retried, and each attempt is a separate transaction, or *execution*. An execution's id is
+ * its operation's id, then `#`, then a suffix.
  */
 import { seconds, SortedMap } from "../../sim/protocol.ts";
 import type { Invariant, NodeId, View } from "../../sim/protocol.ts";
@@ -8,7 +11,7 @@ import { conflictingKey, type Decision, type Prepared, type Shard } from "./shar
 
 type Shown = { readonly [field: string]: unknown };
 
-/** What each shard on a node exposes under this name. */
+/** By shard: the value of this field in each shard that a node hosts. */
 function fieldOfShards<Field extends keyof Shard>(shown: Shown | undefined, field: Field): Map<string, Shard[Field]> {
   const suffix = `/${field}`;
   const found = new Map<string, Shard[Field]>();
@@ -40,10 +43,10 @@ const atomicCommit: Invariant<Shown, Map<string, readonly [shard: string, node: 
   name: "atomic commit",
   summary: "No transaction commits on one shard and aborts on another.",
   begin: () => new Map(),
-  onChange(first, node, view) {
+  onChange(firstDecisions, node, view) {
     for (const [shard, id, decision] of newDecisions(node, view)) {
-      if (!first.has(id)) first.set(id, [shard, node, decision]);
-      const [otherShard, otherNode, other] = first.get(id)!;
+      if (!firstDecisions.has(id)) firstDecisions.set(id, [shard, node, decision]);
+      const [otherShard, otherNode, other] = firstDecisions.get(id)!;
       if (other.isCommitted === decision.isCommitted) continue;
       const message = `transaction ${id} ${verb(decision)} on ${shard}, but ${verb(other)} on ${otherShard}`;
       return { message, nodes: [...new Set([otherNode, node])] };
@@ -56,12 +59,12 @@ const commitsOnce: Invariant<Shown, Map<string, string>> = {
   name: "an operation commits once",
   summary: "However often a client retries an operation, at most one of its executions commits.",
   begin: () => new Map(),
-  onChange(committed, node, view) {
+  onChange(firstCommits, node, view) {
     for (const [, id, { isCommitted }] of newDecisions(node, view)) {
       if (!isCommitted) continue;
       const operation = id.slice(0, id.indexOf("#"));
-      const first = committed.get(operation) ?? id;
-      committed.set(operation, first);
+      const first = firstCommits.get(operation) ?? id;
+      firstCommits.set(operation, first);
       if (first !== id) {
         return { message: `operation ${operation} committed twice, as ${first} and ${id}`, nodes: [node] };
       }
@@ -70,7 +73,7 @@ const commitsOnce: Invariant<Shown, Map<string, string>> = {
   },
 };
 
-/** The two fault-free seconds before the end of a run are too short for a longer lock timeout. */
+/** The end-of-run check follows two fault-free seconds. A lock with a longer timeout than this may outlast them. */
 const LONGEST_CHECKED_TIMEOUT = seconds(0.5);
 
 /** A final read may start just before the run ends, and is acknowledged before its locks are released. */
@@ -82,10 +85,11 @@ const noLocksRemain: Invariant<Shown, null> = {
     "At the end of a run, if no coordinator has work left, only final reads hold locks. Checked if `lockTimeout` is at most 500 ms.",
   begin: () => null,
   onEnd(_, view) {
-    const running = view.nodes.filter((node) => view.isUp(node));
-    if (running.some((node) => (view.shown(node)?.["running"] as number) > 0)) return undefined;
+    const upNodes = view.nodes.filter((node) => view.isUp(node));
+    // `running` counts the transactions that a node still coordinates.
+    if (upNodes.some((node) => (view.shown(node)?.["running"] as number) > 0)) return undefined;
 
-    for (const node of running) {
+    for (const node of upNodes) {
       const shown = view.shown(node);
       const isChecked = (shown?.["lockTimeout"] as number) <= LONGEST_CHECKED_TIMEOUT;
       if (!isChecked) continue;

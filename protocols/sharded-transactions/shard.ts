@@ -59,10 +59,12 @@ export interface Shard {
 /** With `clocks`: the coordinator's timestamp, below which the transaction does not commit. */
 type NotBefore = { readonly notBefore?: number };
 
-/** The primary shard's name, if the locks are to stay after the commit, until `finish`. */
+/**
+ * Set with the option `holdLocks`, to the primary shard's name. The locks then stay after the commit, until `finish`.
+ */
 type Holding = { readonly sb_heldOn?: string };
 
-/** The value of each operation. */
+/** The argument of each operation that a shard serves. */
 export interface Requests {
   readonly read: { readonly keys: readonly string[]; readonly startTs: Timestamp };
   readonly snapshot: { readonly keys: readonly string[]; readonly readTs: number; readonly limit: number };
@@ -80,7 +82,10 @@ export interface Requests {
 
 /** Every operation responds with some of these fields. */
 export interface Response {
-  /** `locked` may pass if the caller waits, and `uncertain` if it reads at `timestamp`. `conflict` will not. */
+  /**
+   * After `locked` the caller may wait and retry, and after `uncertain` read again at `timestamp`. `conflict` is
+   * final.
+   */
   readonly refused?: "locked" | "uncertain" | "conflict";
   readonly read?: Versions;
   /** The commit timestamp of each version in a snapshot. */
@@ -91,6 +96,7 @@ export interface Response {
   readonly timestamp?: number;
 }
 
+/** The rules that a mutant may replace. */
 export interface ShardRules {
   readLocks(steps: readonly Step[]): readonly string[];
   hasWriteConflict(shard: Shard, key: string, startTs: number): boolean;
@@ -107,14 +113,14 @@ export const shardRules: ShardRules = {
   readLocks: (steps) => keysOf(steps.filter((step) => !isWrite(step))),
   /** The first committer wins. */
   hasWriteConflict: (shard, key, startTs) => (shard.data.get(key)?.[0]?.commitTs ?? 0) > startTs,
-  /** The writer may commit below the snapshot, unless it started above it. */
+  /** A prepared writer may yet commit before the snapshot's timestamp, unless it started after that. */
   blocksRead: (lock, key, startTs) =>
     Object.hasOwn(lock.writes, key) && (startTs === null || (lock.startTs ?? 0) <= startTs),
   /** Recorded even if the transaction is unknown here, so that its delayed `prepare` is refused. */
   abortUndecided: (shard, id) => finish(shard, id, ABORTED),
   outcomeOf: (shard, operation) => shard.outcomes.get(operation),
   noteRead: noteTimestamp,
-  /** A write in the uncertainty interval may have been acknowledged already, although this shard has not heard so. */
+  /** A prepared write within the read's uncertainty interval may already have committed, without this shard knowing. */
   mayPrecede: (prepareTs, { limit }) => prepareTs <= limit,
   uncertainVersion,
 };
@@ -177,11 +183,11 @@ function prepare(shard: Shard, request: Requests["prepare"], rules: ShardRules):
   return voteOf(timed);
 }
 
-/** The commit point, on the primary shard. It fails if the locks have expired, or another execution came first. */
+/** The commit point, on the primary shard. It aborts if the locks have expired, or another execution has finished. */
 function commit(shard: Shard, request: Requests["commit"], rules: ShardRules): Response {
   const { id, operation, commitTs, outcome, sb_heldOn } = request;
-  const decided = shard.decisions.get(id);
-  if (decided?.isCommitted === true) return { decision: decided, outcome };
+  const earlierDecision = shard.decisions.get(id);
+  if (earlierDecision?.isCommitted === true) return { decision: earlierDecision, outcome };
 
   const earlier = rules.outcomeOf(shard, operation);
   const locks = shard.prepared.get(id);
@@ -192,6 +198,7 @@ function commit(shard: Shard, request: Requests["commit"], rules: ShardRules): R
 
   const decision = { isCommitted: true, commitTs };
   finish(shard, id, decision);
+  // `finish` has released the locks. With `holdLocks`, put them back.
   if (sb_heldOn !== undefined) shard.prepared = shard.prepared.set(id, locks);
   shard.outcomes = shard.outcomes.set(operation, outcome);
   return { decision, outcome };
@@ -218,7 +225,7 @@ function install(shard: Shard, writes: Versions, commitTs: Timestamp): void {
 function executeAtOnce(shard: Shard, request: Requests["execute"], rules: ShardRules): Response {
   const { id, operation, steps, returnsReads, notBefore, sb_heldOn } = request;
   const earlier = rules.outcomeOf(shard, operation);
-  // A repeated request must learn that it still holds the locks.
+  // A repeated request whose locks are still held gets the decision too, so that the coordinator releases them.
   if (earlier !== undefined && shard.prepared.has(id)) return { decision: shard.decisions.get(id)!, outcome: earlier };
   if (earlier !== undefined) return { outcome: earlier };
 

@@ -1,6 +1,7 @@
 /**
- * The safety properties of the engine. Most read the durable part of the server's journal, one entry at a time.
- * The journal has the events of all runs, and its first `reported` entries are durable. Run 0 is the schedule.
+ * The safety properties of a workflow engine like Temporal. Most read the durable part of the server's journal, one
+ * entry at a time. The journal has the events of all runs, and its first `reported` entries are durable. The events of
+ * the schedule, which starts workflows periodically, have the run number 0.
  *
  * A run is one history of a workflow. A workflow task is a worker's replay of that history, which returns new commands.
  * An activity is a step's work, retried in attempts. A tick is the number of a scheduled time.
@@ -16,29 +17,33 @@ function serverAt(node: NodeId, view: View<Shown>): ServerShown | undefined {
   return shown?.role === "server" ? shown : undefined;
 }
 
-interface Reader<Memory> {
+interface JournalCursor<Memory> {
+  /** The number of journal entries that have been checked. */
   seen: number;
   readonly memory: Memory;
 }
 
-/** `check` returns what is wrong with an entry, as the rest of a sentence about its workflow. */
+/**
+ * An invariant that calls `check` once for each durable entry. `check` returns the rest of a sentence about the entry's
+ * workflow, such as "has two started workflow tasks", or undefined if nothing is wrong.
+ */
 function overJournal<Memory>(
   about: Pick<Invariant, "name" | "summary">,
   begin: () => Memory,
   check: (memory: Memory, entry: Entry, server: ServerShown) => string | undefined,
-): Invariant<Shown, Reader<Memory>> {
+): Invariant<Shown, JournalCursor<Memory>> {
   return {
     ...about,
     fields: ["reported"],
     begin: () => ({ seen: 0, memory: begin() }),
-    onChange(reader, node, view) {
+    onChange(cursor, node, view) {
       const server = serverAt(node, view);
       let message: string | undefined;
-      for (; server !== undefined && reader.seen < server.reported; reader.seen += 1) {
-        const entry = server.journal.at(reader.seen) as Entry;
-        const wrong = check(reader.memory, entry, server);
-        if (wrong !== undefined) {
-          message ??= `${entry.run === 0 ? "the schedule" : `workflow ${entry.workflow}`} ${wrong}`;
+      for (; server !== undefined && cursor.seen < server.reported; cursor.seen += 1) {
+        const entry = server.journal.at(cursor.seen) as Entry;
+        const problem = check(cursor.memory, entry, server);
+        if (problem !== undefined) {
+          message ??= `${entry.run === 0 ? "the schedule" : `workflow ${entry.workflow}`} ${problem}`;
         }
       }
       return message === undefined ? undefined : { message, nodes: [node] };
@@ -67,6 +72,7 @@ const replayIsDeterministic = overJournal(
     if (version === undefined) return undefined;
     const earlier = versions.get(run) ?? [];
     if (type === "WorkflowTaskCompleted" && !earlier.includes(version)) versions.set(run, [...earlier, version]);
+    // A failed task is a violation only if all earlier tasks of the run were completed by the same version of the code.
     const isOwnHistory = type === "WorkflowTaskFailed" && earlier.every((earlierVersion) => earlierVersion === version);
     return isOwnHistory ? `failed to replay with the code that wrote its history (${reason})` : undefined;
   },
@@ -83,6 +89,7 @@ const oneOpenRun = overJournal(
     if (type === "WorkflowTaskStarted" && busy.has(run)) return "has two started workflow tasks";
 
     if (type === "WorkflowExecutionStarted") open.add(workflow);
+    // Only the event that closes a run has an `outcome`.
     if (outcome !== undefined) open.delete(workflow);
     if (type === "WorkflowTaskStarted") busy.add(run);
     else if (type.startsWith("WorkflowTask") && type !== "WorkflowTaskScheduled") busy.delete(run);
@@ -90,22 +97,22 @@ const oneOpenRun = overJournal(
   },
 );
 
-/** By run and id: the running attempt of an activity that has no outcome yet, or 0 between attempts. */
+/** Its memory has, for each activity without an outcome, the number of the running attempt, or 0 between attempts. */
 const oneOutcome = overJournal(
   {
     name: "one outcome per activity",
     summary: "An activity has at most one outcome, and it completes only by its current attempt.",
   },
   () => new Map<string, number>(),
-  (current, entry) => {
+  (attempts, entry) => {
     const { type, run, id, step, attempt = 0 } = entry;
     const key = `${run}/${id}`;
-    if (type === "ActivityTaskScheduled" || type === "AttemptFailed") current.set(key, 0);
-    if (type === "AttemptStarted") current.set(key, attempt);
+    if (type === "ActivityTaskScheduled" || type === "AttemptFailed") attempts.set(key, 0);
+    if (type === "AttemptStarted") attempts.set(key, attempt);
     if (!isResult(entry)) return undefined;
 
-    const running = current.get(key);
-    current.delete(key);
+    const running = attempts.get(key);
+    attempts.delete(key);
     if (running === undefined) return `has a second outcome for ${step}`;
     return type === "ActivityTaskCompleted" && running !== attempt
       ? `completed ${step} by attempt ${attempt}, which had timed out`
@@ -119,12 +126,13 @@ const arrivalOrder = overJournal(
     summary: "Events enter a history in the order they arrived, except that buffered results go last.",
   },
   () => new Map<string, number>(),
-  (last, entry) => {
+  (lastArrivals, entry) => {
     const { run, arrival, type } = entry;
     if (arrival === undefined) return undefined;
+    // Results and other events are compared separately, because buffered results go last.
     const key = `${run}/${isResult(entry)}`;
-    const isLate = arrival < (last.get(key) ?? 0);
-    last.set(key, arrival);
+    const isLate = arrival < (lastArrivals.get(key) ?? 0);
+    lastArrivals.set(key, arrival);
     return isLate ? `has ${type} after an event that arrived later` : undefined;
   },
 );
@@ -149,10 +157,12 @@ const timersFireOnce = overJournal(
 interface Signals {
   /** By request: the workflow of a signal that was acknowledged and is in no history yet. */
   readonly missing: Map<string, string>;
+  /** The signals that are in a history, by request, and the workflows that are open. */
   readonly recorded: Set<string>;
   readonly open: Set<string>;
 }
 
+/** A violation if the workflow is closed while one of its acknowledged signals is missing from its history. */
 function lostSignal({ missing, open }: Signals, workflow: string, source: NodeId) {
   if (open.has(workflow) || ![...missing.values()].includes(workflow)) return undefined;
   return { message: `workflow ${workflow} closed without a signal that the server had acknowledged`, nodes: [source] };
@@ -208,6 +218,7 @@ const scheduleFollowsPolicy = overJournal(
   () => ({ started: new Set<number>(), open: new Set<number>() }),
   ({ started, open }, { type, tick, execution, outcome, at }, { settings: { schedule } }) => {
     if (schedule === undefined) return undefined;
+    // A run that is "continued" goes on as a new run, so its execution stays open.
     if (outcome !== undefined && outcome !== "continued") open.delete(execution);
     if (type !== "WorkflowExecutionStarted" || tick === undefined) return undefined;
 

@@ -1,7 +1,7 @@
 /**
  * `defineArchitecture` turns a design, such as a service with a database and a queue, into one protocol. Each store
- * or broker in `uses` becomes a part (`hosting.ts`, `models/`). The top-level protocol runs the services' handlers
- * (`service/`). The events that it emits are in `trace/architecture.ts`.
+ * or broker in `uses` becomes a *part*, which is a protocol embedded in another (`hosting.ts`, `models/`). The
+ * top-level protocol runs the services' handlers (`service/`). The events that it emits are in `trace/architecture.ts`.
  *
  * `follows: { db: ["index"] }` declares the store `index` a *copy* of its *source* `db`. Each copy gets an
  * `ArrivalTracker`, which decides when a write of the source has reached it (`follows/`).
@@ -42,7 +42,7 @@ const MARGIN = seconds(2);
 function settlingTime(wiring: Wiring, options: any): number {
   const { uses, services } = wiring;
 
-  // A job may just have missed a row, and one job may feed the next.
+  // A periodic job gets two periods, because it may just have missed a row. They add up, as one job may feed the next.
   const jobsTime = periodsOf(wiring).reduce((sum, period) => sum + 2 * period, 0);
   const slowestRecovery = (kind: "store" | "broker"): number =>
     Math.max(0, ...Object.values(uses).map(({ name, model }) => (model[kind] ? model.recoveryTime(options[name]) : 0)));
@@ -58,7 +58,7 @@ const periodsOf = ({ services }: Wiring): number[] =>
 
 const storesOf = ({ uses }: Wiring): string[] => Object.keys(uses).filter((name) => uses[name]!.model.store);
 
-/** A cache need not receive a change if it does not have the key. */
+/** A cache is exempt from "every change arrives": it need not receive a change to a key that it does not hold. */
 const withoutCaches = (trackers: readonly ArrivalTracker[]) => trackers.filter(({ isCache }) => !isCache);
 
 /** Joins bundled models with your own handlers. The result is a protocol. Throws a TypeError if the definition is wrong. */
@@ -107,7 +107,9 @@ export function defineArchitecture<
   return withBundledChecks(withChecks(system, replayer, trackers));
 }
 
-/** For the report: a `follows` invariant reads two stores, and makes no calls of a rule's `check`. */
+/**
+ * Tells the report what a `follows` invariant examined: its two stores. `checks` counts only an `eventually` rule's.
+ */
 const followsCheck = ({ source, copy }: ArrivalTracker): EndCheck => ({
   source: source.name,
   examine: () => ({ checks: 0, stores: [source.name, copy.name] }),
@@ -118,7 +120,8 @@ function withChecks(system: AnyProtocol, replayer: Replayer, trackers: readonly 
   const { wiring } = replayer;
   let doubts: HandlerDoubt[] | undefined;
 
-  // These watch the parts' replies, which `defineSystem` hides from a system's own invariants.
+  // Pairs of an invariant and its description for the report. They are added after `defineSystem`, because they watch
+  // the parts' replies, and `defineSystem` hides those from the invariants that are passed to it.
   const guarantees = [
     ...ruleChecks(wiring),
     ...withoutCaches(trackers).map((tracker) => [everyChangeArrives(tracker), followsCheck(tracker)] as const),

@@ -2,8 +2,9 @@
  * Validates the argument of `defineArchitecture`, and resolves it into a `Wiring`: which services call and consume
  * what. An invalid definition throws a TypeError.
  *
- * A handler's name decides its input. One that is named after a use consumes that topic, queue or change feed. Any
- * other serves calls, and also runs periodically if `every` names it. Clients call the first service.
+ * A *use* is a store or a broker, such as `db` in `uses: { db: "raft" }`. A handler's name decides its input. A handler
+ * named `db` consumes the change feed of that use, or its messages if it is a broker. Any other handler serves calls,
+ * and also runs periodically if `every` names it. Clients call the first service.
  */
 import { ASSERTIONS } from "./assertions.ts";
 import { plainCopy } from "./service/ports.ts";
@@ -21,7 +22,10 @@ import { isRecord } from "../data/is-record.ts";
 export interface Use {
   readonly name: string;
   readonly model: Model;
-  /** The model's role, by the role's name in the architecture. It is undefined if the model has none. */
+  /**
+   * Maps each role's name in the architecture (USE-ROLE) to the model's own name for it, or to undefined if it has
+   * none.
+   */
   readonly roles: Table<string | undefined>;
   /** The roles whose nodes take calls. */
   readonly serving: readonly string[];
@@ -36,7 +40,7 @@ export interface Service {
   readonly methods: readonly string[];
   /** The topics, queues and databases that it consumes. */
   readonly consumes: readonly string[];
-  /** By handler that `every` names: the pause between two ticks. */
+  /** For each handler that `every` names: the pause between two of its runs, in nanoseconds. */
   readonly periods: Table<number>;
 }
 
@@ -45,18 +49,21 @@ export interface Wiring {
   readonly services: Table<Service>;
   /** The service that clients call. */
   readonly entry: Service;
-  /** Its handlers that are the workload's operations. */
+  /** The workload's operations: the handlers of `entry` that serve calls and are not periodic. */
   readonly operations: readonly string[];
   /** The rules of `eventually`, by name. */
   readonly rules: Table<FinalRule<any>>;
-  /** By copy: its source. */
+  /** The inverse of `follows`: `{ db: ["index"] }` becomes `{ index: "db" }`. */
   readonly sources: Table<string>;
 }
 
 type Definition = ArchitectureDefinition<any, string>;
 
 const KEYS = ["name", "summary", "uses", "services", "follows", "eventually", "every", "initial"];
-/** Ports, a key of a scenario's `options`, and the prefixes of built-in metrics that a model's could replace. */
+/**
+ * Names that a use or a service may not have: the built-in functions that handlers are given, a key of a scenario's
+ * `options`, and the prefixes of built-in metrics, which a model's metrics could otherwise replace.
+ */
 const RESERVED = [...Object.keys(BUILT_INS), "mutant", "work", "latency", "calls", "handlers"];
 
 function fail(problem: string): never {
@@ -213,9 +220,9 @@ function checkConsumers({ name, methods, periods }: Service, uses: Table<Use>, s
   const names = unconsumed.map((use) => use.name);
 
   for (const method of methods.filter((method) => !Object.hasOwn(periods, method))) {
-    const meant = closest(method, names);
-    if (meant !== undefined) {
-      fail(`no service consumes \`${meant}\`; should \`${name}.${method}\` be named \`${meant}\`?`);
+    const similarBroker = closest(method, names);
+    if (similarBroker !== undefined) {
+      fail(`no service consumes \`${similarBroker}\`; should \`${name}.${method}\` be named \`${similarBroker}\`?`);
     }
   }
 }

@@ -1,5 +1,6 @@
 /**
- * Checks any history: it chooses the model, and calls the checker for it.
+ * Checks any history, which is the record of the clients' operations. It chooses the *model*, the data type that says
+ * what each operation should return, such as a register or a queue. It then calls the checker for that model.
  *
  * A checker sees only the history. `known-levels.ts` describes the consistency levels, and `levels.ts` and
  * `isolation/levels.ts` select a checker: `fast/` needs no search, `search/` is Wing–Gong/Lowe with memoization,
@@ -31,7 +32,7 @@ export interface CheckOptions {
    * is `sequential` or `strongSessionSerializable`.
    */
   readonly consistency?: string | undefined;
-  /** How many configurations may be explored before the verdict is `unknown`. */
+  /** How many configurations (partial orderings of the operations) a search may try before the verdict is `unknown`. */
   readonly budget?: number | undefined;
   /** Whether to spend extra time on evidence: a minimal counterexample for a failure, or a witness order for a pass. */
   readonly minimal?: boolean | undefined;
@@ -52,7 +53,7 @@ export interface CheckOptions {
   readonly versions?: VersionOrders | "ignore" | undefined;
   /** Whether the verdict also lists the strongest levels that hold and the weakest that do not. */
   readonly lattice?: boolean | undefined;
-  /** How many operations failed, if the history is a list of operations, which omits them. */
+  /** How many operations failed. Only for a history given as `Operation`s, a form that leaves out the failed ones. */
   readonly failed?: number | undefined;
   /** Whether a client of the workload is missing from the history, such as a consumer that never received anything. */
   readonly hasIdleClients?: boolean | undefined;
@@ -76,7 +77,10 @@ export function check(history: readonly HistoryEvent[] | readonly Operation[], o
   return verdict.algorithm === "none" ? withFailures(verdict, history, options.failed ?? 0) : verdict;
 }
 
-/** Counts the failed operations in a verdict that had nothing to check. `omitted`: those left out of `history`. */
+/**
+ * If a verdict had nothing to check, says how many operations failed. `omitted` is their number if `history` leaves
+ * them out.
+ */
 function withFailures(
   verdict: Verdict,
   history: readonly HistoryEvent[] | readonly Operation[],
@@ -88,8 +92,8 @@ function withFailures(
   if (failed === 0) return verdict;
 
   // A count of transactions includes the failed ones. A count of other operations does not.
-  const includesFailed = hasEvents && Object.hasOwn(transactionModels, verdict.model);
-  const incomplete = Math.max(0, verdict.operations - (includesFailed ? failed : 0));
+  const countIncludesFailed = hasEvents && Object.hasOwn(transactionModels, verdict.model);
+  const incomplete = Math.max(0, verdict.operations - (countIncludesFailed ? failed : 0));
   return allFailed(verdict, noun, failed, incomplete);
 }
 
@@ -122,7 +126,8 @@ function checkAndPlace(
   if (!isAnswered(history, model)) return unanswered(verdict, history);
   if (options.lattice !== true || isOperations(history) || hasOneLevel(model)) return verdict;
 
-  // The levels are compared on what clients saw, so a verdict that used versions is computed again without them.
+  // The levels are compared only on what clients saw. If the verdict also used the protocol's versions (it then has a
+  // `basis`), it is computed again without them.
   const blackBox =
     verdict.basis === undefined ? verdict : checkTransactions(history, { ...options, versions: "ignore" });
   // `asIfNew` rewrites the history as if every key had started empty.

@@ -23,9 +23,11 @@ export interface Difference {
   readonly sides: readonly Side[];
   /** The key of the clients' operations that the path belongs to. */
   readonly key?: string | undefined;
+  /** An update that these nodes lack and others have, if one was found. */
   readonly lacking?: { readonly nodes: readonly string[]; readonly update: Operation } | undefined;
 }
 
+/** Finds the difference under a key, in the whole state or in one part of the protocol. */
 export type FindDifference = (key: string | undefined, part?: string) => Difference | undefined;
 
 /** Whether a node lacks an update. The states alone cannot show that, because a value does not list its updates. */
@@ -33,9 +35,10 @@ export type Lacks = (node: string, update: Operation) => boolean;
 
 type Fields = { readonly [key: string]: unknown };
 
+/** A description lists at most this many sides, and about this many nodes for each. */
 const MAX_SIDES = 3;
 const MAX_NAMES = 4;
-/** Longer lists are shown at the first position at which they differ. */
+/** A list or a string with a longer text is not shown whole, but only where the sides first differ. */
 const SHORT_LENGTH = 60;
 
 const fieldOf = (value: unknown, key: string): unknown =>
@@ -85,7 +88,7 @@ function mergeEqualSides(sides: readonly Side[]): Side[] {
   return distinct;
 }
 
-/** The first field whose value differs between the sides. Undefined if the values are to be shown whole. */
+/** The first field or index whose value differs between the sides. Undefined for scalars and short lists. */
 function differingField(sides: readonly Side[]): string | undefined {
   const values = sides.map(({ value }) => value);
   const areLongLists = values.every(Array.isArray) && values.some((list) => jsonText(list).length > SHORT_LENGTH);
@@ -116,7 +119,7 @@ function argumentOf({ f, input }: Operation): unknown {
 
 /** `cart is ["milk"] on n1, and missing on n2; n2 lacks c1's add of "milk", acknowledged at 1.2s` */
 export function differenceText({ path, sides, lacking }: Difference): string {
-  const steps = path.map((field, at) => {
+  const pathParts = path.map((field, at) => {
     if (/^\d+$/.test(field)) return `[${field}]`;
     return at === 0 ? field : `.${field}`;
   });
@@ -125,9 +128,9 @@ export function differenceText({ path, sides, lacking }: Difference): string {
   if (sides.length > MAX_SIDES) values.push(`has ${count(sides.length - MAX_SIDES, "other value")}`);
 
   // A path that is empty or starts with an index needs a subject: `[2]` becomes `the state[2]`.
-  const place = steps.join("").replace(/^(?=\[|$)/, "the state");
-  const found = `${place} is ${values.slice(0, -1).join(", ")}, and ${values.at(-1)}`;
-  if (lacking === undefined) return found;
+  const place = pathParts.join("").replace(/^(?=\[|$)/, "the state");
+  const summary = `${place} is ${values.slice(0, -1).join(", ")}, and ${values.at(-1)}`;
+  if (lacking === undefined) return summary;
 
   const { nodes, update } = lacking;
   const isAcknowledged = update.outcome === "ok";
@@ -135,7 +138,7 @@ export function differenceText({ path, sides, lacking }: Difference): string {
   const isNamedByKey = update.f === "delete" || update.input == null;
   const what = `${who(update)}'s ${update.f} of ${isNamedByKey ? update.key : shown(argumentOf(update))}`;
   const lack = nodes.length === 1 ? "lacks" : "lack";
-  return `${found}; ${namesOf(nodes)} ${lack} ${what}, ${isAcknowledged ? "acknowledged" : "invoked"} ${time}`;
+  return `${summary}; ${namesOf(nodes)} ${lack} ${what}, ${isAcknowledged ? "acknowledged" : "invoked"} ${time}`;
 }
 
 /** Formats each value. Long strings are truncated around their first difference. */

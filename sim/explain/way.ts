@@ -1,4 +1,7 @@
-/** Describes the causal path from a fault to a failure. A post-mortem lists it, and the replay highlights it. */
+/**
+ * Describes the causal path from a fault to a failure, as a list of trace events with a sentence for each. A
+ * post-mortem lists it, and the replay highlights it.
+ */
 import type { TraceEvent } from "../trace/event.ts";
 import { awaited, pathFromFault } from "./causes/causes.ts";
 import type { CausalTrace } from "./causes/trace.ts";
@@ -23,7 +26,7 @@ export interface Broken {
   readonly atNs?: number | undefined;
 }
 
-/** A run that has been indexed. */
+/** A run whose trace has been read and indexed. `words` is the protocol's wording for its events. */
 export interface ReadRun {
   readonly header: Names & { readonly durationNs: number };
   readonly words: Words;
@@ -55,7 +58,10 @@ export function wayTo({ kind, event, name, atNs }: Broken, { causes, events, wai
   });
 }
 
-/** For an outage: a fault, the first operation that lost a message to a fault, that loss, and the outage's end. */
+/**
+ * The path for an outage in which a message was lost. It has up to four events: the fault, the invocation of the first
+ * operation that lost a message to a fault, the loss of that message, and the end of the outage.
+ */
 function pathThroughLoss(trace: CausalTrace, { fromNs, event: end }: Wait): number[] | undefined {
   // Go back to the outage's first event.
   let first = end;
@@ -65,6 +71,7 @@ function pathThroughLoss(trace: CausalTrace, { fromNs, event: end }: Wait): numb
     const invoke = trace.at(id);
     if (invoke?.kind !== "invoke") continue;
 
+    // The events that ended the messages which the operation waited for. `fault` is negative if no fault caused one.
     const ends = awaited(trace, id, end, invoke.node).missing.map(({ send }) => trace.endOf(send));
     const lost = ends.find((ending) => ending !== undefined && ending.fault >= 0 && ending.id < end);
     if (lost !== undefined) {

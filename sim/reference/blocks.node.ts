@@ -73,7 +73,7 @@ function protocolsIn({ entries, names }: BlockContext): ProtocolEntry[] {
   });
 }
 
-/** The rows of all named protocols, without repetitions. A row that only some of them have says which. */
+/** The rows of all named protocols, without duplicates. A row that only some protocols have lists their names. */
 function fromProtocols<Row extends Listed>(
   context: BlockContext,
   rowsOf: (protocol: ProtocolEntry) => readonly Row[],
@@ -82,8 +82,10 @@ function fromProtocols<Row extends Listed>(
   const keysOf = (protocol: ProtocolEntry): string[] => rowsOf(protocol).map((row) => JSON.stringify(row));
   return [...new Set(protocols.flatMap(keysOf))].map((key) => {
     const row = JSON.parse(key) as Row;
-    const having = protocols.filter((protocol) => keysOf(protocol).includes(key)).map(({ name }) => name);
-    return having.length === protocols.length ? row : { ...row, summary: `${row.summary} (${codeList(having)})` };
+    const protocolsWithRow = protocols.filter((protocol) => keysOf(protocol).includes(key)).map(({ name }) => name);
+    return protocolsWithRow.length === protocols.length
+      ? row
+      : { ...row, summary: `${row.summary} (${codeList(protocolsWithRow)})` };
   });
 }
 
@@ -168,7 +170,7 @@ function invariantsBlock(context: BlockContext): string {
   return paragraphs.filter((paragraph) => paragraph !== "").join("\n\n");
 }
 
-/** One sentence for each state type. A part's fields, such as `config/term`, are given by their prefix. */
+/** One sentence for each state type. The fields of a part (an embedded protocol) are summarized, as in `config/*`. */
 function stateSentences(context: BlockContext): string[] {
   const states = new Map(protocolsIn(context).map(({ name, state }) => [state!.type!, { name, ...state! }]));
   return [...states].map(([type, { name, fields }]) => {
@@ -180,7 +182,10 @@ function stateSentences(context: BlockContext): string[] {
   });
 }
 
-/** A part's invariants have its name as a prefix: `config/log matching`. */
+/**
+ * Whether an invariant is a part's copy of `original`. It then has the part's name as a prefix: `config/log
+ * matching`.
+ */
 function isInherited(invariant: Listed, original: Listed): boolean {
   return invariant.name.endsWith(`/${original.name}`) && invariant.summary === original.summary;
 }
@@ -235,7 +240,7 @@ function protocolsBlock(context: BlockContext): string {
     .join("\n\n");
 }
 
-/** A large family gets one row, because its own page compares the members. */
+/** More than three protocols that share a page get one row together, because that page compares them. */
 function protocolsTable(context: BlockContext, isListed: (page: string | undefined) => boolean): string {
   const listed = ofKind(context.entries, "protocol").filter(({ page }) => isListed(page));
   const rows = listed.flatMap((protocol) => {
@@ -264,7 +269,7 @@ function isInBlock(path: string, block: string): boolean {
   return path.startsWith(`${block}.`);
 }
 
-/** For a key whose summary says when it is required. */
+/** Drops the mark "required", for a key that is only sometimes required and whose summary says when. */
 const asOptional = ({ required: _required, ...key }: Setting): Setting => key;
 
 /** Without names, the top-level keys. Keys that repeat another map's, or a Prometheus rule file's, are left out. */

@@ -1,7 +1,9 @@
 /**
- * The operations that a client may invoke next, for walks and for the explorer. With a script that is its next item,
- * and otherwise any operation of the workload's mix on any key. Arguments are not random: a write gets a *fresh*
- * number, and other operations take theirs from the client's earlier results.
+ * Lists the operations that a client may invoke next, for random walks and for the exhaustive explorer. If the workload
+ * has a script, that is the client's next item. Otherwise it is any operation of the workload's mix on any key.
+ *
+ * Arguments are not random: a write gets a *fresh* number, which nothing has written yet, and other operations take
+ * theirs from the client's earlier results. As in Jepsen, `f` is the operation's name, such as "read".
  */
 import { equal } from "../data/equal.ts";
 import type { Value } from "../protocol.ts";
@@ -34,12 +36,13 @@ type Steps = NonNullable<ScriptedOperation["steps"]>;
 /** `client` counts from 0. `fresh` is a number that no operation has written yet. */
 export function candidatesOf(setup: Setup, client: number, earlier: readonly Earlier[], fresh: number): Candidate[] {
   const { script, members, operations, transactions } = setup.workload;
-  // Only for the explorer: a hunt's checks may rely on unique values.
-  const declared = setup.topology.protocol.explore?.values;
+  // `explore.values` is a fixed list of arguments to try. It is only for the explorer, because a hunt's checks may
+  // rely on unique values.
+  const declaredValues = setup.topology.protocol.explore?.values;
   const candidatesOnKey = (f: string, key: string): Candidate[] => {
     const earlierOnKey = earlier.filter((operation) => operation.key === key);
-    const usesDeclared = declared !== undefined && usualValue(f) === undefined;
-    const values = usesDeclared ? declared : argumentsOf(setup, f, earlierOnKey, fresh);
+    const usesDeclared = declaredValues !== undefined && usualValue(f) === undefined;
+    const values = usesDeclared ? declaredValues : argumentsOf(setup, f, earlierOnKey, fresh);
     return values.map((value) => ({ f, key, value }));
   };
 
@@ -72,13 +75,13 @@ export function argumentsOf(
   earlier: readonly Earlier[],
   fresh: number,
 ): Value[] {
-  // `takes` maps an operation to the one whose results are its arguments.
+  // For example, `takes: { remove: "read" }` makes the results of `read` the arguments of `remove`.
   const providerName = workload.takes?.[f];
   if (providerName !== undefined) return unusedResults(workload, f, providerName, earlier);
 
-  // An operation such as a read has a fixed argument.
-  const usual = usualValue(f);
-  if (usual !== undefined) return [usual];
+  // Some operations always have the same argument: null for a read, and 1 for an increment.
+  const fixedArgument = usualValue(f);
+  if (fixedArgument !== undefined) return [fixedArgument];
   const expectsOldValue = f === "cas" || (f === "replace" && topology.protocol.model === "mv-register");
   if (!expectsOldValue) return [fresh];
 
@@ -97,8 +100,8 @@ export function argumentsOf(
 function unusedResults(workload: WorkloadConfig, f: string, provider: string, earlier: readonly Earlier[]): Value[] {
   const providers = earlier.filter((operation) => operation.f === provider);
   const received = providers.flatMap(({ result }) => [result ?? []].flat()) as Value[];
-  const added = workload.script && received.length === 0 && earlier.findLast((operation) => operation.f === "add");
-  const available = added ? [added.value] : received;
+  const lastAdd = workload.script && received.length === 0 && earlier.findLast((operation) => operation.f === "add");
+  const available = lastAdd ? [lastAdd.value] : received;
 
   const isUsed = (value: Value): boolean =>
     earlier.some((operation) => operation.f === f && equal(operation.value, value));
@@ -114,7 +117,7 @@ function shortTransactions(keys: readonly string[], write: string): Steps[] {
   });
 }
 
-/** Each write gets its own value. */
+/** A transaction of `[f, key, value]` steps, where "r" is a read. With `fresh` 7, step 0 writes 700 and step 1 701. */
 const transaction = (steps: Steps, fresh: number): Candidate => ({
   f: TXN,
   key: "",

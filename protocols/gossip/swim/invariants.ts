@@ -11,13 +11,13 @@ export interface Shown {
   readonly incarnation: number;
   /** By node. A founding member without an entry is alive in its first incarnation. */
   readonly members: SortedMap<NodeId, Member>;
-  /** The local health score. */
+  /** The local health score, as in Lifeguard. It rises when the node suspects that it is slow itself. */
   readonly doubt: number;
   /** The number of refutations since the node started. */
   readonly refutations: number;
 }
 
-/** Remembers each node's highest incarnation, whether or not its disk has kept it. */
+/** Its memory has the highest incarnation that each node has used, even if the node lost that number in a crash. */
 const onlyMembersRaiseIncarnations: Invariant<Shown, Record<NodeId, number>> = {
   name: "only a member itself comes back",
   summary: "No node lists a member with a higher incarnation number than that member has used.",
@@ -39,23 +39,19 @@ const onlyMembersRaiseIncarnations: Invariant<Shown, Record<NodeId, number>> = {
   },
 };
 
-/** By node: the simulator's incarnation, which counts restarts and is not SWIM's incarnation number. */
-type Incarnations = Record<NodeId, number>;
+/** By node: `view.incarnation` when it was last checked. That counts restarts, and is not SWIM's incarnation number. */
+type BootCounts = Record<NodeId, number>;
 
 /** The node's previous state, unless it has just restarted and lost its memory. */
-function previousState(incarnations: Incarnations, node: NodeId, view: View<Shown>): Shown | undefined {
-  const isSameIncarnation = incarnations[node] === view.incarnation(node);
-  incarnations[node] = view.incarnation(node);
-  return isSameIncarnation ? view.before(node) : undefined;
+function previousState(bootCounts: BootCounts, node: NodeId, view: View<Shown>): Shown | undefined {
+  const isSameBoot = bootCounts[node] === view.incarnation(node);
+  bootCounts[node] = view.incarnation(node);
+  return isSameBoot ? view.before(node) : undefined;
 }
 
 /** Changes to the node's member list, except for dead members that it forgets. */
-function memberChanges(
-  incarnations: Incarnations,
-  node: NodeId,
-  view: View<Shown>,
-): readonly MapChange<NodeId, Member>[] {
-  const previous = previousState(incarnations, node, view);
+function memberChanges(bootCounts: BootCounts, node: NodeId, view: View<Shown>): readonly MapChange<NodeId, Member>[] {
+  const previous = previousState(bootCounts, node, view);
   if (previous === undefined) return [];
 
   const changes = view.shown(node)!.members.changes(previous.members);
@@ -68,25 +64,25 @@ const memberText = (member: Member | undefined): string =>
 const changeText = (node: NodeId, { key, before, after }: MapChange<NodeId, Member>): string =>
   `${node} changed its entry for ${key} from ${memberText(before)} to ${memberText(after)}`;
 
-const incarnationsNeverDecrease: Invariant<Shown, Incarnations> = {
+const incarnationsNeverDecrease: Invariant<Shown, BootCounts> = {
   name: "news is never older",
   summary:
     "The incarnation number in a member's entry never decreases, unless the node restarts or forgets the member.",
   begin: () => ({}),
-  onChange(incarnations, node, view) {
-    const older = memberChanges(incarnations, node, view).find(
+  onChange(bootCounts, node, view) {
+    const older = memberChanges(bootCounts, node, view).find(
       ({ before, after }) => before !== undefined && (after?.incarnation ?? -1) < before.incarnation,
     );
     return older && { message: changeText(node, older), nodes: [node, older.key] };
   },
 };
 
-const deathIsFinal: Invariant<Shown, Incarnations> = {
+const deathIsFinal: Invariant<Shown, BootCounts> = {
   name: "the dead stay dead",
   summary: "A member that a node lists as dead becomes alive again only with a higher incarnation number.",
   begin: () => ({}),
-  onChange(incarnations, node, view) {
-    const revived = memberChanges(incarnations, node, view).find(({ before, after }) => {
+  onChange(bootCounts, node, view) {
+    const revived = memberChanges(bootCounts, node, view).find(({ before, after }) => {
       const isRevived = before?.status === "dead" && after?.status !== "dead";
       return isRevived && (after?.incarnation ?? 0) <= before.incarnation;
     });
@@ -94,12 +90,12 @@ const deathIsFinal: Invariant<Shown, Incarnations> = {
   },
 };
 
-const refutationsRaiseIncarnation: Invariant<Shown, Incarnations> = {
+const refutationsRaiseIncarnation: Invariant<Shown, BootCounts> = {
   name: "refutations raise the incarnation",
   summary: "Every refutation uses a new incarnation number, so a node refutes each accusation at most once.",
   begin: () => ({}),
-  onChange(incarnations, node, view) {
-    const previous = previousState(incarnations, node, view);
+  onChange(bootCounts, node, view) {
+    const previous = previousState(bootCounts, node, view);
     const { incarnation, refutations } = view.shown(node)!;
     if (previous === undefined) return undefined;
 

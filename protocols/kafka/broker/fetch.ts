@@ -5,6 +5,9 @@
  * `ReplicaFetch` comes from a follower, which reads to the end of the log. `Fetch` comes from a consumer, which reads
  * only below the high watermark, the end of the committed records. A consumer's offset that is outside the log is reset
  * to its start or its end. `moved` in a response means that this broker could not serve one of the partitions.
+ *
+ * `ctx.rules` has the rules that a mutant may replace, several of which are defined here. `state.leading` has the
+ * partitions that this broker leads, and `state.starts` and `state.ends` have the bounds of each log.
  */
 import type { NodeId } from "../../../sim/protocol.ts";
 import { endOf, epochEnd, readBatches, type EpochEnd } from "../batch.ts";
@@ -21,14 +24,17 @@ type Fetch = Of<"Fetch"> | Of<"ReplicaFetch">;
 export const isInLeaderEpoch = (state: State, partition: string, { leaderEpoch }: ReplicaPosition): boolean =>
   state.leading[partition]?.epoch === leaderEpoch;
 
-/** The follower's log diverges if the leader lacks its last epoch, or has less of it. */
+/**
+ * Detects a follower's log that diverges from the leader's: the leader lacks the epoch of the follower's last record,
+ * or that epoch ends earlier on the leader. Returns the leader's closest epoch and its end, or undefined if they agree.
+ */
 export function findDivergence(state: State, partition: string, position: ReplicaPosition): EpochEnd | undefined {
   const { offset, lastEpoch } = position;
   const found = epochEnd(state.logs[partition]!, lastEpoch);
   return found.epoch < lastEpoch || found.end < offset ? found : undefined;
 }
 
-/** A follower that still has to truncate does not hold the leader's records up to its fetch offset. */
+/** Whether the fetch offset shows how much the follower has replicated. It does not if the follower must truncate. */
 export const provesProgress = (diverging: EpochEnd | undefined): boolean => diverging === undefined;
 
 export function onReplicaFetch(state: State, fetch: Of<"ReplicaFetch">, follower: NodeId, ctx: Node): void {
@@ -53,6 +59,7 @@ export function onFetch(state: State, fetch: Of<"Fetch">, client: string, ctx: N
 function respondOrPark(state: State, to: string, fetch: Fetch, ctx: Node): void {
   if (hasData(state, fetch, ctx)) return respond(state, to, fetch, ctx);
 
+  // A fetch replaces the sender's parked one, unless it is older (a lower id), in which case it is dropped.
   const earlier = state.parked.find((parked) => parked.to === to);
   if (earlier === undefined) state.parked = [...state.parked, { to, fetch }];
   else if (earlier.fetch.id > fetch.id) return;
@@ -108,6 +115,7 @@ function respond(state: State, to: string, fetch: Fetch, ctx: Node): void {
     moved ||= from === undefined;
     if (from === undefined) continue;
     const data = consumerData(state, partition, fetch.offsets[partition]!, from, ctx);
+    // If a consumer that does not long-poll has read all it may, report a timed-out transaction that blocks the rest.
     const overdue = !fetch.waits && data.next === data.readable && overdueIn(state, partition, ctx);
     partitions[partition] = overdue ? { ...data, overdue } : data;
   }
@@ -135,7 +143,10 @@ function replicaData(state: State, fetch: Of<"ReplicaFetch">, ctx: Node): Mutabl
 export const readableEnd = (state: State, partition: string, ctx: Node): number =>
   (ctx.options.isolationLevel === "read_committed" ? state.lastStableOffsets : state.highWatermarks)[partition]!;
 
-/** Whether it leads the partition and knows its true high watermark, which a new leader does not at first (KIP-207). */
+/**
+ * Whether this broker leads the partition and knows its true high watermark. A new leader does not until the
+ * watermark reaches the offset at which its leadership began (KIP-207).
+ */
 export function knowsEnd(state: State, partition: string): boolean {
   const leadership = state.leading[partition];
   return leadership !== undefined && state.highWatermarks[partition]! >= leadership.startOffset;
@@ -152,6 +163,7 @@ function startOf(state: State, partition: string, fetch: Of<"Fetch">, ctx: Node)
   return knowsEnd(state, partition) ? Math.max(start, ctx.rules.readableEnd(state, partition, ctx)) : undefined;
 }
 
+/** One partition's part of a response. `offset` is what the consumer requested, and `from` is that after any reset. */
 function consumerData(state: State, partition: string, offset: number, from: number, ctx: Node): FetchedData {
   const readable = ctx.rules.readableEnd(state, partition, ctx);
   const stored = from < readable ? readBatches(state.logs[partition]!, from, readable) : [];

@@ -1,6 +1,7 @@
 /**
  * The group coordinator's committed offsets, and the lag that follows from them. A commit is a record in the offsets
- * topic, and `state.offsets` is derived from that log. A commit in a transaction waits in `pendingOffsets`.
+ * topic, and `state.offsets` is derived from that log. A commit in a transaction waits in `pendingOffsets`. The
+ * coordinator is the broker that leads that topic's partition, `OFFSETS`.
  *
  * A marker is the batch that commits or aborts a transaction. An offset of -1 means that the group has committed none,
  * and an error code of "" means success.
@@ -39,7 +40,10 @@ export function loadInitialOffsets(state: State, { options }: Node): void {
   for (let number = 1; number <= options.groups; number += 1) state.offsets[`group-${number}`] = offsets;
 }
 
-/** Only an empty group's offsets age. A member of a quiet partition may not commit for weeks (KIP-211). */
+/**
+ * Since when a group's offsets have been unused, or undefined if it has members or is rebalancing. Only an empty
+ * group's offsets expire, because a member on a quiet partition may not commit for weeks (KIP-211).
+ */
 export function offsetsUnusedSince(state: State, group: string): number | undefined {
   const { members, rebalance } = state.groups[group]!;
   return rebalance === null && Object.keys(members).length === 0 ? state.changedAt[group] : undefined;
@@ -74,6 +78,7 @@ export function onOffsetCommit(state: State, request: Of<"OffsetCommit">, client
 
   const entry = { type: "offsets", group, generation, member, offsets } as const;
   applyOffsets(state, appendAsLeader(state, OFFSETS, { records: [], entry, ...(producer && { producer }) }, ctx));
+  // The response waits until this record is committed.
   whenCommitted(state, OFFSETS, client, { type: "OffsetCommitResponse", id, error }, ctx);
 }
 
@@ -94,7 +99,7 @@ export function onOffsetFetch(state: State, request: Of<"OffsetFetch">, client: 
   whenCommitted(state, OFFSETS, client, { ...response, offsets }, ctx);
 }
 
-/** The coordinator does a lag exporter's job: it has each leader compare the committed offsets with its log. */
+/** Does the job of a lag exporter: sends each partition's leader the committed offsets, to compare with its log. */
 export function onLagTimer(state: State, ctx: Node): void {
   if (state.leading[OFFSETS] === undefined) return;
   ctx.setTimer("lag", ctx.options.lagInterval);
@@ -114,7 +119,10 @@ export function onLagTimer(state: State, ctx: Node): void {
   }
 }
 
-/** Lag starts at the committed offset even if retention has deleted it, as in `kafka-consumer-groups --describe`. */
+/**
+ * Lag starts at the committed offset even if retention has deleted it, as in `kafka-consumer-groups --describe`. This
+ * and `lagEnd` are rules, which have unused parameters so that a mutant can replace them.
+ */
 export const lagStart = (_state: State, _partition: string, committed: number): number => committed;
 
 /** Lag runs to the end that the group could read now, even if it has stopped committing. */
@@ -124,10 +132,12 @@ export const lagEnd = (state: State, partition: string, ctx: Node, _request: Of<
 export function onMeasureLag(state: State, request: Of<"MeasureLag">, _: string, ctx: Node): void {
   const { isolationLevel } = ctx.options;
   for (const [partition, committed] of Object.entries(request.offsets)) {
+    // A new leader does not know its true high watermark at first.
     if (!knowsEnd(state, partition)) continue;
     const offset = ctx.rules.lagStart(state, partition, committed);
     const records = Math.max(0, ctx.rules.lagEnd(state, partition, ctx, request) - offset);
     const log = state.logs[partition]!;
+    // `time` is the age of the oldest unread record. `blocked` counts the records that an open transaction holds back.
     const time = records === 0 ? 0 : Math.max(0, ctx.now - log.at(positionOf(log, offset))!.time);
     const blocked = state.highWatermarks[partition]! - state.lastStableOffsets[partition]!;
     ctx.emit("lag.measured", {

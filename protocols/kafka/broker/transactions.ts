@@ -7,7 +7,8 @@
  *
  * A marker is the batch that commits or aborts the transaction in one partition. A producer with an older epoch than
  * the coordinator's is fenced: its requests are rejected. `owner` is the client that last initialized the transactional
- * id. In a response, the error "" means success, and an epoch of -1 that the producer gets none.
+ * id. In a response, the error "" means success, and an epoch of -1 that the producer gets none. The coordinator is the
+ * leader of the partition `TRANSACTIONS`. `whenCommitted` delays a message until a partition's log so far is committed.
  */
 import type { Outcome, Transaction } from "../batch.ts";
 import type { ErrorCode, Of } from "../messages.ts";
@@ -32,7 +33,7 @@ function save(state: State, id: string, transaction: Transaction, ctx: Node): vo
   appendAsLeader(state, TRANSACTIONS, { records: [], entry: { type: "transaction", id, transaction } }, ctx);
 }
 
-/** A delayed request of one transaction must not affect the next. */
+/** Each transaction gets a new epoch, so that a delayed request of one cannot affect the next. */
 export const epochAfterTransaction = (epoch: number): number => epoch + 1;
 
 /** A new producer fences every earlier one that has the same transactional id. */
@@ -55,7 +56,7 @@ function endTransaction(state: State, id: string, outcome: Outcome, ctx: Node): 
   writeMarkers(state, ctx, id);
 }
 
-/** Repeats until every partition has committed its marker. */
+/** Sends the marker to each partition that lacks it. A timer repeats this until all have committed it. */
 export function writeMarkers(state: State, ctx: Node, id: string): void {
   const transaction = state.transactions[id];
   if (transaction?.status !== "Prepare") return;
@@ -113,7 +114,7 @@ export function onAbortTimer(state: State, ctx: Node): void {
   }
 }
 
-/** First aborts what the previous producer left open. */
+/** Gives a producer a new epoch. It first aborts any transaction that the previous producer with this id left open. */
 export function onInitProducerId(
   state: State,
   { id, transactionalId }: Of<"InitProducerId">,
@@ -168,9 +169,11 @@ export function onEndTxn(state: State, request: Of<"EndTxn">, client: string, ct
     endTransaction(state, transactionalId, before.status === "Ongoing" ? request.outcome : "abort", ctx);
   }
 
-  const { ended, owner, epoch: current } = state.transactions[transactionalId] ?? UNUSED;
+  const { ended, owner, epoch: currentEpoch } = state.transactions[transactionalId] ?? UNUSED;
   const outcome = ended?.epoch === epoch ? ended.outcome : "unknown";
-  const isFenced = owner !== client && current > epoch;
-  const result = isFenced ? ({ error: "PRODUCER_FENCED" } as const) : { epoch: current >= epoch ? current : -1 };
+  const isFenced = owner !== client && currentEpoch > epoch;
+  const result = isFenced
+    ? ({ error: "PRODUCER_FENCED" } as const)
+    : { epoch: currentEpoch >= epoch ? currentEpoch : -1 };
   whenCommitted(state, TRANSACTIONS, client, { ...response, outcome, ...result }, ctx);
 }

@@ -4,7 +4,8 @@
  * on them between two polls.
  *
  * A generation is one assignment of partitions to the group's members. `owned` lists this consumer's partitions, and
- * `shared` is how many the topic had for that assignment. An error code of "" means success.
+ * `shared` is how many the topic had for that assignment. An error code of "" means success. `answered` returns
+ * undefined if a response does not complete the request in flight. `ctx.rules` has what a mutant may replace.
  */
 import { us, type NodeId } from "../../../sim/protocol.ts";
 import type { Membership, Of } from "../messages.ts";
@@ -21,8 +22,8 @@ export function join(state: Consumer, ctx: Client): void {
   state.needsJoin = false;
   state.member ||= `${ctx.self}/${state.nextId}`;
   const partitions = partitionCount(state.leaders, ctx.options);
-  const grown = partitions > ctx.options.partitions && { partitions };
-  call(state, "join", { type: "JoinGroup", ...membershipOf(state), owned: state.owned, ...grown }, ctx);
+  const grownTopic = partitions > ctx.options.partitions && { partitions };
+  call(state, "join", { type: "JoinGroup", ...membershipOf(state), owned: state.owned, ...grownTopic }, ctx);
 }
 
 /** New partitions have no consumer until a member finds them in its metadata and starts a rebalance. */
@@ -33,6 +34,7 @@ export function onJoinResponse(state: Consumer, response: Of<"JoinGroupResponse"
   if (answered(state, "join", response, ctx) === undefined) return;
 
   const { generation } = response;
+  // A commit that is still in flight has the old generation, so send it again with the new one.
   const pending = state.calls.commit;
   if (pending?.type === "OffsetCommit") call(state, "commit", { ...pending, generation }, ctx);
   if (response.error !== "") return loseMembership(state, ctx);
@@ -76,7 +78,10 @@ export function leaveGroup(state: Consumer, ctx: Client): void {
 export const hasMissedPoll = (state: Consumer, ctx: Client): boolean =>
   state.pollDeadline !== null && ctx.now > state.pollDeadline;
 
-/** Kafka's heartbeat thread checks the deadline every `retry.backoff.ms`, not only when a heartbeat is due. */
+/**
+ * Sets a timer if the poll deadline comes before the next heartbeat. Kafka's heartbeat thread checks the deadline every
+ * `retry.backoff.ms`, not only when a heartbeat is due.
+ */
 export function watchPoll({ pollDeadline }: Consumer, ctx: Client): void {
   if (pollDeadline === null || pollDeadline > ctx.now + ctx.options.heartbeatInterval) return;
   ctx.setTimer("pollDeadline", Math.max(0, pollDeadline - ctx.now) + us(1));
@@ -117,7 +122,7 @@ export function onHeartbeatResponse(state: Consumer, response: Of<"HeartbeatResp
   else if (error !== "") loseMembership(state, ctx);
 }
 
-/** The positions that have changed since the last commit. Undefined if there are none. */
+/** All positions if any has changed since the last commit, and otherwise undefined. */
 export function uncommitted(state: Consumer, positions: Table<number> = state.positions): Table<number> | undefined {
   for (const partition in positions) if (positions[partition] !== state.committed[partition]) return { ...positions };
   return undefined;
@@ -145,11 +150,13 @@ export function onCommitResponse(state: Consumer, response: Of<"OffsetCommitResp
   if (ctx.options.commit === "before") state.polled.length = state.processing;
 }
 
-/** `lost`: another member may own them already, so there was no chance to commit. */
+/** Gives up partitions. If they are `lost`, another member may own them already, so there was no chance to commit. */
 export function revoke(state: Consumer, partitions: readonly string[], lost: boolean, ctx: Client): void {
   if (partitions.length === 0) return;
-  const pending = partitions.filter((partition) => state.positions[partition] !== state.committed[partition]);
-  ctx.emit("partitions.revoked", { group: state.group, partitions, lost, uncommitted: pending });
+  const uncommittedPartitions = partitions.filter(
+    (partition) => state.positions[partition] !== state.committed[partition],
+  );
+  ctx.emit("partitions.revoked", { group: state.group, partitions, lost, uncommitted: uncommittedPartitions });
 
   state.owned = state.owned.filter((partition) => !partitions.includes(partition));
   forgetPositions(state, partitions);
@@ -159,10 +166,10 @@ export function revoke(state: Consumer, partitions: readonly string[], lost: boo
   state.fetches = {};
 }
 
-/** Otherwise the next owner would process again what this consumer has finished. */
+/** Without that commit, the next owner would process again what this consumer has finished. */
 export const commitsBeforeRevoking = (): boolean => true;
 
-/** What the consumer must give up now: under the eager protocol everything, and otherwise what has moved. */
+/** The partitions to give up now: those that have moved, or before a rejoin with "range" (the eager protocol), all. */
 export function partitionsToRevoke(state: Consumer, ctx: Client): readonly string[] {
   const { assignment, owned, needsJoin } = state;
   if (assignment !== null) return owned.filter((partition) => !assignment.partitions.includes(partition));
@@ -176,7 +183,7 @@ export function applyAssignment(state: Consumer, ctx: Client): void {
   state.owned = partitions;
 
   for (const partition of added) state.activeAt[partition] = ctx.now;
-  // The backlog of a partition that it takes over is older than its watermark, and would all be dropped as late.
+  // Reset the event-time watermark. A new partition's backlog is older than it, and would all be dropped as late.
   if (added.length > 0) state.watermark = NO_WATERMARK;
   const { group, generation } = state;
   if (added.length > 0) ctx.emit("partitions.assigned", { group, generation, partitions: added, members });

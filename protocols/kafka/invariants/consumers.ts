@@ -1,6 +1,9 @@
 /**
  * What consumer groups, windows and schemas guarantee. A generation is one assignment of partitions to a group's
  * members. A watermark is the event time up to which a consumer assumes that it has seen all records.
+ *
+ * An invariant's handlers get its memory (from `begin`) as their first argument, and return a violation (a `Breach`) or
+ * undefined. `view.shown(name)` is the current state of a node or a client, and `view.before(name)` its previous one.
  */
 import type { Breach, Invariant } from "../../../sim/protocol.ts";
 import type { Entry } from "../batch.ts";
@@ -21,10 +24,11 @@ export const exclusiveAssignment: Invariant<Shown, null> = {
   onEvent: {
     "partitions.assigned"(_, consumer, { generation, partitions, members }, view) {
       for (const other of view.clients ?? []) {
-        const shown = view.shown(other) as Consumer | undefined;
-        if (other === consumer || !view.isUp(other) || !members.includes(shown?.member)) continue;
-        const shared = shown!.owned.find((partition) => partitions.includes(partition));
-        if (shared === undefined || shown!.generation > generation) continue;
+        const otherState = view.shown(other) as Consumer | undefined;
+        if (other === consumer || !view.isUp(other) || !members.includes(otherState?.member)) continue;
+        const shared = otherState!.owned.find((partition) => partitions.includes(partition));
+        // The other consumer may own the partition if it is already in a later generation.
+        if (shared === undefined || otherState!.generation > generation) continue;
         return {
           message: `${consumer} took ${shared} in generation ${generation} while ${other} still owned it`,
           nodes: [consumer, other],
@@ -41,6 +45,7 @@ export const generationFencing: Invariant<Shown, Committed & { readonly groups: 
   name: "generation fencing",
   summary: "Only members of a group's current generation commit offsets.",
   begin: () => ({ ends: {}, groups: {} }),
+  // `onCommit` visits each batch as it commits. A "group" entry begins a generation, and "offsets" is an offset commit.
   ...onCommit(({ groups }, _, { entry }) => {
     if (entry?.type === "group") groups[entry.group] = entry;
     if (entry?.type !== "offsets") return undefined;
@@ -87,6 +92,7 @@ export const cleanHandoff: Invariant<Shown, null> = {
   summary: "A member commits what it has processed before it gives up a partition in a rebalance.",
   ...stateless,
   onEvent: {
+    // A consumer whose partitions were `lost`, as opposed to revoked in a rebalance, had no chance to commit.
     "partitions.revoked": (_, consumer, { lost, uncommitted }) =>
       lost || uncommitted.length === 0
         ? undefined
@@ -134,6 +140,7 @@ export const windowConservation: Invariant<Shown, null> = {
   onClientChange(_, consumer, view) {
     const { seen, windows, closed, late } = view.shown(consumer) as Consumer;
     if (seen === view.before(consumer)?.seen || seen === undefined) return undefined;
+    // `windows` has the count of each open window, and `closed` the total of the closed ones.
     const counted = Object.values(windows).reduce((sum, count) => sum + count, closed);
     return counted + late === seen
       ? undefined
@@ -171,6 +178,7 @@ export const windowLiveness: Invariant<Shown, null> = {
   ...stateless,
   onEvent: {
     "watermark.checked"(_, consumer, { watermark, inputs, idleTimeout }: WatermarkCheck) {
+      // An `idleTimeout` of 0 means that no partition ever counts as idle.
       const active = inputs.filter(({ quietFor }) => idleTimeout === 0 || quietFor < idleTimeout);
       if (active.length === 0 || active.some((input) => input.watermark <= watermark)) return undefined;
       const idle = inputs.find((input) => !active.includes(input));

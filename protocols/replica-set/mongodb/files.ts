@@ -1,12 +1,15 @@
 /**
- * Reads `rs.conf()`, the scripts that build it, connection strings, mongod.conf and Helm values. `expand` turns a name
- * as it is written into the preset's settings: `writeConcern.j` is `journal`. An empty `members.2` only says that this
- * member exists.
+ * Reads MongoDB's configuration: `rs.conf()`, the scripts that build it, connection strings, mongod.conf and Helm
+ * values. A file has already been flattened into entries such as `members.0.host`. `interpret` says what one entry
+ * means, and `beside(name)` looks up another entry of that file.
+ *
+ * `expand` turns a name as it is written into the preset's settings: `writeConcern.j` becomes `journal`. The setting
+ * `members.2` with an empty value only says that this member exists.
  */
 import type { FileEntry, FileMeaning, PresetFiles, RealSetting } from "../../../sim/protocol.ts";
 import { asSettings, sizeOf } from "../../presets/index.ts";
 
-/** The prefixes that may enclose a setting's name. */
+/** The prefixes to strip from a setting's name: `config.settings.electionTimeoutMillis` loses the first two parts. */
 const SECTIONS =
   /^(config\.|replSet(Initiate|Reconfig)\.)?(settings\.|setParameter\.|(defaultW|w)riteConcern\.|replicaSetConfigurationSettings\.configuration\.)?/;
 
@@ -41,7 +44,7 @@ export function expand(written: string, value: string): RealSetting[] {
   return [memberExists, [field, value]];
 }
 
-/** Bitnami's chart adds an arbiter unless its values say otherwise. */
+/** The members for a Helm chart's `replicaCount`. Bitnami's chart adds an arbiter unless its values say otherwise. */
 function membersOfChart({ name, text, beside }: FileEntry): FileMeaning[] {
   const prefix = name.slice(0, -"replicaCount".length);
   const architecture = beside(`${prefix}architecture`);
@@ -68,7 +71,7 @@ function interpret(entry: FileEntry): FileMeaning[] {
     return [{ type: "ignored", name, remedy: "MongoDB refuses it beside `members`, so put it under `settings`" }];
   }
 
-  // The server's journal is not the write concern's.
+  // The storage engine's `journal` is a different setting from the write concern's.
   if (name.startsWith("storage.journal.") || (syntax === "flag" && name === "journal")) {
     return [{ type: "unrelated", name: "journal" }];
   }
@@ -87,6 +90,7 @@ function interpret(entry: FileEntry): FileMeaning[] {
 
 export const files: PresetFiles = {
   formats: ["mongosh"],
+  // Text that identifies a file as MongoDB's.
   markers:
     /^(\S*\.)?(members\.\d|electionTimeoutMillis |replication\.replSetName|replSet |storage\.dbPath|MONGO(DB)?_|replsets\.\w+\.size |kind MongoDBCommunity)| mongodb(\+srv)?:\/\//,
   interpret,

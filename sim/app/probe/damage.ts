@@ -1,7 +1,10 @@
 /**
- * Turns a value into one that a broken protocol might have: another value that the field had in a run, a nearby number,
- * or a collection with altered, missing or extra entries. It keeps the names of fields, and never makes up a plausible
- * string, because a comparison with a role that does not exist must stay false.
+ * Corrupts a value in a node's state, to test whether an invariant can fail at all. The result is a value that a broken
+ * protocol might have: another value that the field had in a run, a nearby number, or a collection with altered,
+ * missing or extra entries.
+ *
+ * Field names are kept, and an invented string always contains "~". So an invariant that compares a role with the
+ * misspelt "Leader" never finds a match, just as in a real run.
  */
 import { Log } from "../../data/log.ts";
 import { entryOf, keysOf } from "../../data/readable/entries.ts";
@@ -12,11 +15,11 @@ import type { ValuePool } from "./value-pool.ts";
 
 type Entry = readonly [key: string, value: unknown];
 
-/** Equal to nothing that a protocol or a check spells out. */
+/** Marks an invented string, so that it does not equal a string literal in a protocol or a check. */
 const UNUSED_TEXT = "~";
 /** A collection sometimes grows to this size, to exceed a limit. */
 const OVERSIZED = 1_100;
-/** Damage to "all" entries reaches the last so many. */
+/** When many entries of a collection are altered at once, only this many at its end are. */
 const MOST_DAMAGED = 50;
 
 export const pick = <Item>(items: readonly Item[], random: Stream): Item => items[random.below(items.length)]!;
@@ -32,7 +35,8 @@ export function damaged(value: unknown, pool: ValuePool, random: Stream): unknow
 
   // The invariant tests whether this missing field exists, so make it exist.
   if (value === undefined && pool.isTested) return UNUSED_TEXT;
-  // Unlike undefined or NaN, null is `>=` itself, so a value that is compared with itself still passes.
+  // Sometimes replace a scalar with null. `null >= null` is true, unlike the same with undefined or NaN, so a check
+  // such as `term >= term`, which can never fail in a real run, does not fail here either.
   const isScalar = !isObject(value) && value !== undefined;
   if (isScalar && random.below(10) === 0) return null;
 
@@ -54,6 +58,7 @@ function damagedEntries(container: object, pool: ValuePool, random: Stream): Ent
   const [key, value] = entries[position]!;
   const altered = ([name, inner]: Entry): Entry => [name, damaged(inner, pool.inner(container, name), random)];
 
+  // A record such as `{ term, role }` has fixed keys. One keyed by names such as `n1` is treated as a map.
   const isRecord = !Array.isArray(container) && isPlain(container);
   const hasFixedKeys = isRecord && !pool.hasVaryingKeys && !/\d/.test(key);
   // 0 alters one entry, 1 alters the last ones, 2 removes one, 3 truncates, 4 reverses, and 5 adds copies.
@@ -64,13 +69,14 @@ function damagedEntries(container: object, pool: ValuePool, random: Stream): Ent
   if (choice === 3) return entries.slice(0, position);
   if (choice === 4) return entries.toReversed();
 
-  const oversizes = random.below(10) === 0 && entries.length < OVERSIZED;
-  const copies = Array.from({ length: oversizes ? OVERSIZED : 1 }, (_, nth): Entry => [freshKey(key, nth), value]);
+  const growsOversized = random.below(10) === 0 && entries.length < OVERSIZED;
+  const copies = Array.from({ length: growsOversized ? OVERSIZED : 1 }, (_, nth): Entry => [freshKey(key, nth), value]);
   return [...entries, ...copies];
 }
 
 const isPlain = (container: object): boolean => !(container instanceof Log || container instanceof SortedMap);
 
+/** A key for the `nth` added copy, from 0: "7" gives "8", and "n1" gives "n1~0". */
 const freshKey = (key: string, nth: number): string =>
   Number.isNaN(Number(key)) ? `${key}${UNUSED_TEXT}${nth}` : String(Number(key) + nth + 1);
 
@@ -78,6 +84,7 @@ const freshKey = (key: string, nth: number): string =>
 function rebuilt(container: object, entries: readonly Entry[]): object {
   const values = entries.map(([, value]) => value);
   if (Array.isArray(container)) return values;
+  // The entries below `base` were compacted away. Pad the log and compact it again, so that the indexes stay.
   if (container instanceof Log) return Log.of([...Array<unknown>(container.base), ...values]).compact(container.base);
   if (!(container instanceof SortedMap)) return Object.fromEntries(entries);
   return SortedMap.of(entries.map(([key, value]) => [container.hasNumericKeys ? Number(key) : key, value] as const));

@@ -1,7 +1,10 @@
 /**
- * The guarantees of `follows`, which declares one store a copy of another: every change of the source reaches the
- * copy, and both end with the same values. They are checked at the end of a run, when the architecture has had time
- * to settle.
+ * The guarantees of `follows`. `follows: { db: ["index"] }` declares the store `index` a *copy* of its *source* `db`.
+ * Every change of the source must reach the copy, and both must end with the same values. Both are checked at the end
+ * of a run, when the architecture has had time to settle.
+ *
+ * A call's `cause` identifies the request on whose behalf it was made. `changeOf` gives a call to the source and the
+ * resulting call to the copy the same id. A violation's `followed` names the key and the requests to explain.
  */
 import { equal, type Breach, type Invariant, type NodeId, type Value } from "../../protocol.ts";
 import { outside } from "../../protocol/parts.ts";
@@ -39,8 +42,8 @@ interface ArrivalMemory {
 const SILENT_LISTENER: ArrivalListener = { timeNs: 0, notify() {} };
 
 /**
- * A change is lost if the tracker has not seen it arrive, and the copy served no call for it either. Any call counts,
- * because its handler may have read the key, and left it alone for any reason.
+ * A change is lost only if two tests agree: the tracker has not seen it arrive, and the copy served no call for it.
+ * Even a read counts as such a call, because the handler may have read the key and decided not to write it.
  */
 export function everyChangeArrives(tracker: ArrivalTracker): Invariant<any, ArrivalMemory> {
   const { source, copy } = tracker;
@@ -64,8 +67,8 @@ export function everyChangeArrives(tracker: ArrivalTracker): Invariant<any, Arri
       return undefined;
     },
     onEnd({ missing, arrivals }): FollowsBreach | undefined {
-      const open = new Set(openChanges(arrivals).map(changeOf));
-      const [first, ...rest] = [...missing.values()].filter(({ call }) => open.has(changeOf(call)));
+      const notArrived = new Set(openChanges(arrivals).map(changeOf));
+      const [first, ...rest] = [...missing.values()].filter(({ call }) => notArrived.has(changeOf(call)));
       if (first === undefined) return undefined;
 
       const message = `${describeWrite(first.call)} in ${source.name}, but that change never reached ${copy.name}`;
@@ -75,13 +78,16 @@ export function everyChangeArrives(tracker: ArrivalTracker): Invariant<any, Arri
   };
 }
 
-/** The requests that explain a wrong value: one whose `add`s were repeated or lost, or else each store's last write. */
+/**
+ * The requests that explain a wrong value. That is a request that made a different number of `add`s (increments) in
+ * the two stores, or else the last writer of the key in each store.
+ */
 function causesOf(key: string, { source, copy }: { source: Writes; copy: Writes }): number[] {
-  const uneven = [...source.adds, ...copy.adds].find(
+  const mismatchedAdds = [...source.adds, ...copy.adds].find(
     ([change, adds]) => adds.key === key && source.adds.get(change)?.count !== copy.adds.get(change)?.count,
   );
   const bothHaveAdds = source.adds.size > 0 && copy.adds.size > 0;
-  if (uneven !== undefined && bothHaveAdds) return [uneven[1].cause];
+  if (mismatchedAdds !== undefined && bothHaveAdds) return [mismatchedAdds[1].cause];
 
   const lastWriters = [source, copy].flatMap(({ last }) => last.get(key)?.call.cause ?? []);
   return [...new Set(lastWriters)];
@@ -92,6 +98,7 @@ export const copyConverges = (source: Use, copy: Use): Invariant<any, { source: 
   name: `${copy.name} ends with the values of ${source.name}`,
   summary: `In the end, each key has the same value in ${copy.name} as in ${source.name}${copy.model.store!.isCache ? ", or none" : ""}.`,
   begin: () => ({ source: noWrites(), copy: noWrites() }),
+  // `outside` gives the name that a store's event has in the whole architecture. `open` has the calls in progress.
   onEvent: {
     [outside(source.name, "call.received")]: (memory, _, { operation, key }) => {
       memory.source.open.set(operation, key);

@@ -17,10 +17,11 @@ import { itemsOf, rangeOf } from "./queries.ts";
 
 /** A call that a handler wants to make. */
 export interface Intent {
-  /** A use, a service, or a built-in port. */
+  /** A store or a broker in `uses`, a service, or a built-in function such as `assert`. */
   readonly target: string;
-  /** What the handler called, and the operation that the target gets. */
+  /** The method that the handler called, such as "next". */
   readonly method: string;
+  /** The operation that the target receives for it, such as "update". */
   readonly f: string;
   readonly key: string;
   readonly value: Value;
@@ -46,7 +47,7 @@ export function builtInIntent(name: string, args: readonly unknown[]): Intent {
   return { target: name, method: name, f: name, key: "", value, headers: NO_SETTINGS };
 }
 
-/** The caller keeps its value, so the call gets a frozen copy. */
+/** A frozen copy, so that the handler cannot change a value after passing it. `what` names the value in an error. */
 export function plainCopy(value: unknown, what: string): Value {
   const type = typeof value;
   const isScalar = type !== "object" && type !== "function" && type !== "bigint" && type !== "symbol";
@@ -125,9 +126,9 @@ function settingsOf(given: unknown, allowed: readonly string[], call: string): T
  */
 export function intentOf(wiring: Wiring, target: string, method: string, args: readonly unknown[]): Intent {
   const call = `${target}.${method}`;
-  const single = (name: string, given: readonly unknown[]) => singleIntent(wiring, target, name, given, call);
+  const singleKeyIntent = (name: string, given: readonly unknown[]) => singleIntent(wiring, target, name, given, call);
   // A service or a user's store may have its own operations of these names.
-  if (wiring.uses[target]?.model.store?.contents === undefined) return single(method, args);
+  if (wiring.uses[target]?.model.store?.contents === undefined) return singleKeyIntent(method, args);
 
   if ((method === "batch" || method === "next") && args.length > 1) {
     throw new MisuseError(`\`${call}\` takes one argument`, "Conditions belong to a write, or to an item of a batch.");
@@ -135,20 +136,23 @@ export function intentOf(wiring: Wiring, target: string, method: string, args: r
 
   switch (method) {
     case "batch": {
-      const updates = itemsOf(args[0], call).map((item) => single(...item));
+      const updates = itemsOf(args[0], call).map((item) => singleKeyIntent(...item));
       const items = updates.map(({ key, value }) => ({ key, ...(value as Table<Value>) }));
       return { target, method, f: BATCH, key: items[0]?.key ?? "", value: { items }, headers: NO_SETTINGS };
     }
     case "next":
-      return { ...single("add", [args[0], 1]), method, value: { add: 1, returning: true } };
+      return { ...singleKeyIntent("add", [args[0], 1]), method, value: { add: 1, returning: true } };
     case "scan": {
-      // A cursor that was never written reads as null.
+      // Drop null options: a handler may pass `after` from a stored cursor, which reads as null until it is written.
       const given =
         typeof args[1] === "object" ? filterTable(args[1] as Table<unknown>, (_, setting) => setting != null) : args[1];
-      return { ...single(method, [args[0]]), value: rangeOf(settingsOf(given, ["after", "limit"], call), call) };
+      return {
+        ...singleKeyIntent(method, [args[0]]),
+        value: rangeOf(settingsOf(given, ["after", "limit"], call), call),
+      };
     }
     default:
-      return single(method, args);
+      return singleKeyIntent(method, args);
   }
 }
 
@@ -197,6 +201,7 @@ function singleIntent(
       method,
       f: "update",
       key,
+      // For example, `write(key, 5, { once: "a" })` has the value `{ value: 5, once: "a" }`.
       value: { [method === "add" ? "add" : "value"]: value, ...conditions },
       headers: NO_SETTINGS,
     };
@@ -229,7 +234,7 @@ export function argumentsOf({ method, f, key, value }: Intent): Table<Value> {
 export const isSettled = (intent: Intent, reply: Reply): boolean =>
   reply.type === "ok" || ((intent.f === "update" || intent.f === BATCH) && isRejection(reply));
 
-/** What `yield*` returns or throws. */
+/** The result of the handler's `yield* db.read(key)` or other call. Throws if the call failed. */
 export function resultOf({ uses }: Wiring, intent: Intent, reply: Reply): unknown {
   if (!isSettled(intent, reply)) throw new Error(`${nameOfCall(intent)}: ${(reply as { error: string }).error}`);
   // A write whose condition failed returns the reason.

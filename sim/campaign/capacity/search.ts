@@ -18,7 +18,18 @@ export interface Load extends Backlog {
   readonly availability: number | null;
 }
 
-/** What goes wrong at the next rate. The last two leave the capacity a lower bound. */
+/**
+ * What goes wrong at the next higher rate:
+ *
+ * - `constraint`: the check `name` fails.
+ * - `backlog`: the backlog `name` keeps growing.
+ * - `saturation`: a resource is almost never idle.
+ * - `errors`: availability is lower than at the lightest load.
+ * - `undecided`: the run neither passes nor fails.
+ * - `range`: the search has reached its maximum rate.
+ *
+ * With `undecided` or `range`, the true capacity may be higher than the one found.
+ */
 export type Limit =
   | { readonly type: "constraint" | "backlog"; readonly name: string }
   | { readonly type: "saturation" | "errors" }
@@ -44,20 +55,25 @@ interface Probe {
 export const PRECISION = 0.02;
 /** The queue of a resource that is never idle has no steady state, even if no client waits for it. */
 const SATURATED = 0.995;
-/** Overloaded runs are slow, so the rate grows by a factor between `least` and `most` that aims at this utilization. */
+/**
+ * Until the bisection begins, each probe multiplies the rate by a factor between `least` and `most`. Overloaded runs
+ * are slow, so the factor aims at the utilization `aim`: if the busiest resource is 30% busy, the rate triples.
+ */
 const STEP = { least: 1.15, most: 5, aim: 0.9 };
-/** Poisson arrivals then vary by 3%. */
+/** With this many operations, the count of Poisson arrivals varies by about 3%. A shorter run gets a caveat. */
 const ENOUGH_OPERATIONS = 1000;
 
 export const rateOverride = (rate: number): Override => ({ path: "workload.rate", value: `${rate}/s` });
 
-/** With its cell's settings, these repeat an outcome's run. */
+/** The override that sets an outcome's rate. Added to the settings of its sweep cell, it reproduces the run. */
 export const capacityOverrides = ({ capacity }: Pick<Outcome, "capacity">): Override[] =>
   capacity === undefined ? [] : [rateOverride(capacity.rate)];
 
 const rounded = (rate: number): number => Number(rate.toPrecision(3));
 
-/** Overload explains a missed limit or deadline. It is no excuse for a violation of safety. */
+/**
+ * Whether overload can explain a failure of this check. It explains a missed limit or deadline, but not lost writes.
+ */
 const dependsOnLoad = (name: string): boolean =>
   name === "progress" || name === "converged" || (metricInfo(name) !== undefined && name !== "writes.lost");
 
@@ -71,8 +87,8 @@ export function searchCapacity(
 ): ProbeOutcome {
   // The probe at the lightest load, whose availability the others are compared with.
   let baseline: Probe | undefined;
-  let passed: Probe | undefined;
-  let failed: Probe | undefined;
+  let highestPass: Probe | undefined;
+  let lowestFailure: Probe | undefined;
   for (let rate = minRate; ;) {
     const outcome = runAt(rate);
     const unsafe = outcome.failures.find(({ name }) => !dependsOnLoad(name));
@@ -85,22 +101,23 @@ export function searchCapacity(
     // A run at a low rate may have too few operations to decide a percentile.
     if (baseline === undefined || (baseline.outcome.kind === "unknown" && overload === undefined)) baseline = probe;
 
-    if (probe.limit === undefined) passed = probe;
-    else if (passed !== undefined) failed = probe;
+    if (probe.limit === undefined) highestPass = probe;
+    else if (highestPass !== undefined) lowestFailure = probe;
     else {
       // Without overload, a higher rate may still pass: cost per operation, for example, falls with load.
+      // An "endless" run was aborted because it exceeded its budget.
       const isHopeless = overload !== undefined || outcome.kind === "endless" || rate >= maxRate;
       if (isHopeless) return withoutCapacity(baseline);
     }
 
-    if (passed) {
-      const isDone = failed ? failed.rate <= (1 + PRECISION) * passed.rate : rate >= maxRate;
-      if (isDone) return withCapacity(passed, failed?.limit ?? { type: "range" });
+    if (highestPass) {
+      const isDone = lowestFailure ? lowestFailure.rate <= (1 + PRECISION) * highestPass.rate : rate >= maxRate;
+      if (isDone) return withCapacity(highestPass, lowestFailure?.limit ?? { type: "range" });
     }
 
     const utilization = outcome.load?.busiest?.share ?? 0;
     const step = Math.min(STEP.most, Math.max(STEP.least, STEP.aim / utilization));
-    const nextRate = passed && failed ? Math.sqrt(passed.rate * failed.rate) : rate * step;
+    const nextRate = highestPass && lowestFailure ? Math.sqrt(highestPass.rate * lowestFailure.rate) : rate * step;
     rate = Math.min(maxRate, rounded(nextRate));
   }
 }
@@ -111,11 +128,13 @@ function limitOf({ kind, failures: [failure] }: ProbeOutcome, overload: Limit | 
   return overload ?? (kind === "pass" ? undefined : { type: "undecided" });
 }
 
+/** The first sign of overload in a run, or undefined if it kept up. `checked` lists the checks that it evaluated. */
 function overloadOf({ load, checked = [] }: ProbeOutcome, baseline: ProbeOutcome | undefined): Limit | undefined {
   if (load === undefined) return undefined;
   if (load.growing !== undefined) return { type: "backlog", name: load.growing };
   if ((load.busiest?.share ?? 0) >= SATURATED) return { type: "saturation" };
-  // Timeouts and load shedding cap a backlog by failing operations.
+  // Timeouts and load shedding cap a backlog by failing operations, so a drop of more than `GROWTH` (one percentage
+  // point) counts as overload too. If the scenario checks availability itself, that check decides instead.
   const availabilityDrop = (baseline?.load?.availability ?? 0) - (load.availability ?? 0);
   return availabilityDrop > GROWTH && !checked.includes("availability") ? { type: "errors" } : undefined;
 }

@@ -1,12 +1,13 @@
 /**
- * Checks liveness in runs whose commands may have removed nodes from the cluster.
+ * Checks liveness in a hunt's runs whose commands may have removed nodes from the cluster. A *command* is an operation
+ * of the protocol that a fault invokes, such as removing a member.
  *
- * A run whose commands name many nodes skips the liveness checks, and records "removal" gaps. If it passes, it is
- * repeated with those checks: first with short deadlines, then in full. Divergence counts as a failure only if every
- * node is seen to remain a member. The seed's original scenario is not changed, because journals rely on it.
+ * A removed node need not converge, so a run whose commands name many nodes skips the liveness checks. It records each
+ * as a *gap* (a skipped check) with the reason "removal". If that run passes, it is repeated here with the checks:
+ * first with short deadlines (the *quick* form), and then, unless that passes, with the full ones. Divergence counts
+ * as a failure only if every node is seen to remain a member.
  *
- * A command is an operation of the protocol that a fault invokes, such as removing a member. A gap records a
- * skipped check and the reason. The "quick" form of a generated run is the one with short deadlines.
+ * The scenario that the seed generates is not changed, because journals rely on it.
  */
 import type { CheckGap } from "../../explain/remarks/checks.ts";
 import { ms } from "../../kernel/time.ts";
@@ -45,6 +46,7 @@ export function withChecksAfterCommands(
   { plan, job, means, change, run }: CommandedRun,
   original: RunOutcome,
 ): RunOutcome {
+  // `swarm` has the settings for generating random faults. An `isAsWritten` job runs the scenario without them.
   if (plan.swarm === undefined || job.isAsWritten) return original;
   if (original.kind !== "pass" || !original.checkGaps?.some(isRemoval)) return original;
 
@@ -62,6 +64,7 @@ export function withChecksAfterCommands(
     if (outcome.kind === "pass") return withChecksFrom(outcome, original);
     if (outcome.kind !== "fail") return original;
 
+    // Keep the safety failures. Of the liveness failures keep only divergence, and only if no node was removed.
     const names = outcome.failures.map(({ name }) => name);
     const hasDiverged = names.includes("converged") && keepsAllMembers(scenario, means);
     const failures = outcome.failures.filter(({ name }) => (name === "converged" ? hasDiverged : !isLiveness(name)));
@@ -70,6 +73,7 @@ export function withChecksAfterCommands(
     const walked = writeData(readData(scenario.source));
     if (failures.length > 0) return { ...outcome, failures: failures.map((failure) => ({ ...failure, walked })) };
 
+    // Only liveness failed, which a removal may explain. The run still passes, and its gaps say what happened.
     const explainGap = (gap: CheckGap): CheckGap =>
       isRemoval(gap) && names.includes(gap.name) ? { ...gap, reason: "failedAfterCommands" } : gap;
     return { ...original, checkGaps: original.checkGaps.map(explainGap) };
@@ -109,13 +113,13 @@ function keepsAllMembers(scenario: PlannedScenario, { guard }: Means): boolean {
   const { run } = driveNow(scenario, OBSERVERS, { purpose: "measurement", sinks: [{ event }] }, { guard });
   const writes = run.finish().history.filter(({ f }) => !isReadOnly(f));
   const lastWrite = writes.findLast(({ type }) => type === "invoke");
-  // The last write began after the faults, and succeeded.
+  // Whether the last write began after the faults, and succeeded.
   const acceptsWrites = (): boolean =>
     (lastWrite?.time ?? 0) > ms(generated!.faultsUntilMs) &&
     writes.findLast(({ process }) => process === lastWrite!.process)!.type === "ok";
-  const probe = world.workload.clients > 0 ? acceptsWrites : undefined;
+  const writeCheck = world.workload.clients > 0 ? acceptsWrites : undefined;
 
   const { nodes } = run.world;
   const actors = nodes.flatMap(({ acting }) => acting ?? []);
-  return actors.length === nodes.length && withoutMachine(() => contacts.areAllMembers(protocol, actors, probe));
+  return actors.length === nodes.length && withoutMachine(() => contacts.areAllMembers(protocol, actors, writeCheck));
 }

@@ -1,13 +1,17 @@
 /**
  * A candidate is one design (a cell of the sweep) during a search: its runs so far, and why it cannot win, if it
- * cannot. Its runs are grouped by variant. Variant 0 is the healthy run, and variant N is the run with the Nth loss,
- * such as that of a node or a region. The first exclusion is kept unless a later one is more severe.
+ * cannot. That reason is its *exclusion*. Its runs are grouped by variant. Variant 0 is the *healthy* run, with all
+ * nodes, and variant N is the run with the Nth *loss*, such as that of a node or a region. A `Criterion` ranks designs,
+ * by a measured metric or by one of their settings.
  */
 import type { Outcome } from "../jobs/job.ts";
 import { pooledPercentile } from "../statistics/pooled.ts";
 import type { Criterion, DesignPlan, Loss } from "./design.ts";
 
-/** A cluster that has stopped serving violates no safety check, so a loss needs this share of the healthy availability. */
+/**
+ * After a loss, a design must keep this share of its healthy availability. Otherwise a cluster that has stopped serving
+ * would pass, because it violates no safety check.
+ */
 export const SURVIVING_SHARE = 0.9;
 
 export interface Exclusion {
@@ -23,7 +27,9 @@ export interface Exclusion {
 /** Whether the design is known to fail, as opposed to having an unknown result. */
 export const isDefinite = ({ kind }: Exclusion): boolean => ["invariant", "constraint", "unavailable"].includes(kind);
 
-/** An aborted run has no qualifiers, and only an invariant can fail it. */
+/**
+ * `qualifiers.unmet` lists the checks that did not pass. An aborted run lacks it, and only an invariant can fail one.
+ */
 export const violatesInvariant = ({ kind, qualifiers }: Outcome): boolean =>
   kind === "fail" &&
   (qualifiers?.unmet?.some(({ name, verdict }) => name === "invariants" && verdict === "fail") ?? true);
@@ -44,7 +50,7 @@ export const valuesOf = ({ key, setting }: Criterion, runs: readonly Outcome[]):
 const hasLowerBound = ({ metric }: Criterion, { qualifiers }: Outcome): boolean =>
   qualifiers?.lowerBounds?.[metric] !== undefined;
 
-/** The mean or the pooled percentile. Undefined if no run has a value. */
+/** The mean over the runs, or with `pooled` a percentile of all their operations. Undefined if no run has a value. */
 export function estimateOf(criterion: Criterion, runs: readonly Outcome[]): Estimate | undefined {
   const { sample: sampleName = "", perMille = 0 } = criterion.pooled ?? {};
   const operations = runs.flatMap(({ samples }) => samples?.[sampleName] ?? []);
@@ -53,7 +59,7 @@ export function estimateOf(criterion: Criterion, runs: readonly Outcome[]): Esti
 
   const values = valuesOf(criterion, runs);
   if (values.length === 0) return undefined;
-  // Summing the differences keeps equal values equal, whatever their number.
+  // The mean is computed from differences, so that equal values give exactly that value, without a rounding error.
   const value = values[0]! + values.reduce((sum, sample) => sum + (sample - values[0]!), 0) / values.length;
   return { value, isLowerBound: runs.some((run) => hasLowerBound(criterion, run)) };
 }
@@ -72,9 +78,9 @@ export function backlogIn(runs: readonly Outcome[]): string | undefined {
 }
 
 /**
- * 1 if a design ranks behind those that keep up with the load, because a longer run would change its figures, and
- * otherwise 0. It is 0 in a search for the highest throughput, which overloads on purpose, and in a search that an
- * earlier release began, which must keep its winner.
+ * A sort key: 1 for a design with a growing backlog, and otherwise 0. Such a design ranks last, because a longer run
+ * would change its figures. The key is always 0 in a search for the highest throughput, which overloads on purpose, and
+ * in a search that an earlier release began, which must keep its winner.
  */
 export function overloadRank({ revision, objective }: DesignPlan, backlog: string | undefined): number {
   // `sign` is -1 if higher is better. Only a search of an earlier release has no `revision`.
@@ -112,7 +118,10 @@ export class Candidate {
     return this.#estimates.get(criterion);
   }
 
-  /** Records a run. `isExtra`: its seed is beyond those of the rivals, so it counts only if it fails. */
+  /**
+   * Records a run, and any exclusion that it causes. The first exclusion is kept unless a later one is more severe.
+   * `isExtra` marks a seed that the other candidates did not run, which counts only if the run fails.
+   */
   add(variant: number, outcome: Outcome, isExtra = false): void {
     this.runs[variant]!.push(outcome);
     this.#estimates.clear();
@@ -142,7 +151,7 @@ export class Candidate {
     return objective.sign > 0 && hasLowerBound(objective, outcome) ? "lowerBound" : undefined;
   }
 
-  /** Most of its runs escaped the faults that its rivals faced, for example because it had no leader to crash. */
+  /** Whether the faults had no effect in most of its runs, for example because it had no leader to crash. */
   #missesItsFaults(latest: Outcome): boolean {
     const isMiss = ({ remarks = [] }: Outcome): boolean => remarks.some(({ kind }) => kind === "fault.allMissed");
     const { length } = this.healthy;

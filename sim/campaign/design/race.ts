@@ -1,9 +1,12 @@
 /**
- * Decides which runs a search needs. It is a race: every candidate starts with a few seeds, and only those that could
- * still win get more, and run their losses (see `candidate.ts`). The winner is then hunted with random faults.
- * A variant is the healthy run (0) or one of the losses, and a round is the position of a seed. `plan.repeat` seeds
- * select the best candidates, and further "fresh" seeds confirm them. `stages` lists the order of the runs.
+ * Decides which runs a design search needs. A candidate is one design, which is one cell of the sweep. The search is a
+ * race: every candidate starts with a few seeds, and only those that could still win get more. `stages` has the order.
+ * The winner is then *hunted*, which means run with random faults.
  *
+ * - A *healthy* run has all nodes, and a *loss* is a run without some node or region (see `candidate.ts`).
+ * - A *variant* is the healthy run (0) or one of the losses. A *round* is the position of a seed, from 0.
+ * - The first `plan.repeat` seeds select the best candidates, and further *fresh* seeds confirm them.
+ * - The *leader* is the candidate with the best score so far.
  *
  * Each batch depends only on the outcomes of earlier batches, so the result is the same with any number of workers,
  * and after any interruption.
@@ -24,7 +27,7 @@ export const LEADING_CELLS = 10;
 /** The winner and the runner-up are always confirmed. */
 const LEAST_FINALISTS = 2;
 const FINAL_LOSS_SEEDS = 3;
-/** A design that fails one run in ten passes so many with a probability of 4%. */
+/** A design that fails one run in ten passes this many runs with a probability of only 4%. */
 const MARGIN_SEEDS = 30;
 
 interface PlannedRun {
@@ -76,7 +79,7 @@ async function runBatch(
     outcomes.set(index, outcome);
   };
   for (const index of indexes.filter((wanted) => !outcomes.has(wanted))) {
-    // A queue's width changes as workers come and go.
+    // `width` is the number of workers, which can change while the search runs.
     while (running.size >= Math.max(1, executor.width)) await Promise.race(running);
     if (isStopped || isOver()) break;
     const job: Promise<void> = run(index).then(() => void running.delete(job));
@@ -116,6 +119,7 @@ function* huntBatches(
   const qualified = best ? rows.filter(({ standing }) => ["best", "tied", "behind"].includes(standing)) : [];
   const hunts: DesignHunt[] = [];
   for (const { cell } of qualified) {
+    // What a hunt could break: consistency levels, and limits of zero that the protocol does not guarantee.
     const { huntedLevels = [], unguaranteedZeros = [] } = plan.cells[cell]!;
     const rivalRuns = hunts.slice(1).flatMap(({ runs }) => runs).length;
     const hasNothingToHunt = unguaranteedZeros.length + huntedLevels.length === 0;
@@ -125,9 +129,9 @@ function* huntBatches(
     const runs = yield* huntOf(plan, cell, outcomes);
     if (runs === undefined) return { candidates, isComplete: false };
     hunts.push({ cell, runs });
-    const isBroken = huntedIn(plan.cells[cell]!).some((name) => breakingRun(name, runs));
+    const breaksConstraint = huntedIn(plan.cells[cell]!).some((name) => breakingRun(name, runs));
     const isUnsafeRival = isRival && runs.some(violatesInvariant);
-    if (!isBroken && !isUnsafeRival) break;
+    if (!breaksConstraint && !isUnsafeRival) break;
   }
   return { candidates, isComplete: true, hunts };
 }
@@ -166,6 +170,7 @@ function nextBatch(plan: DesignSweep, candidates: readonly Candidate[]): Planned
  */
 function* stages(plan: DesignSweep, eligible: readonly Candidate[]): Generator<PlannedRun[]> {
   const { design, repeat, cells } = plan;
+  // With no winner to choose, every candidate simply gets all its runs.
   if (!design.chooses || cells.length === 1) {
     yield eligible.flatMap((candidate) => healthyRuns(candidate, repeat));
     yield eligible.flatMap((candidate) => lossRuns(candidate, repeat));
@@ -202,7 +207,7 @@ function* stages(plan: DesignSweep, eligible: readonly Candidate[]): Generator<P
     .filter((candidate) => candidate.healthy.length >= allSeeds)
     .flatMap((candidate) => lossRuns(candidate, FINAL_LOSS_SEEDS));
 
-  // The plot recommends these too, so they need more evidence than one healthy run.
+  // The plot recommends the designs on the Pareto frontier too, so they need more evidence than one healthy run.
   const points = ranked.map((candidate) => ({
     candidate,
     objective: candidate.estimate(design.objective),
@@ -214,12 +219,14 @@ function* stages(plan: DesignSweep, eligible: readonly Candidate[]): Generator<P
 }
 
 /**
- * More seeds for the leader if the objective is a setting. The lowest one that passes may still fail now and then.
+ * More seeds for the leader if the objective is a setting, such as the number of nodes. The lowest value that passed
+ * its first seeds may still fail now and then.
  */
 function marginRuns({ design, measure }: DesignSweep, [leader, next]: readonly Candidate[]): PlannedRun[] {
-  // With `capacity`, each run is a search. Without a next design, more seeds could only fail a sweep that passed.
-  const isTested = design.objective.setting && design.revision && next && !measure.includes("capacity");
-  return isTested ? healthyRuns(leader!, MARGIN_SEEDS) : [];
+  // With `capacity`, each run is itself a search. Without a next design, more seeds could only fail a sweep that
+  // passed. A search begun by release 0.10 or earlier has no `revision`, and gets no such runs.
+  const needsMargin = design.objective.setting && design.revision && next && !measure.includes("capacity");
+  return needsMargin ? healthyRuns(leader!, MARGIN_SEEDS) : [];
 }
 
 function missingRuns(candidate: Candidate, variant: number, seeds: number): PlannedRun[] {
@@ -233,7 +240,7 @@ function missingRuns(candidate: Candidate, variant: number, seeds: number): Plan
 
 const healthyRuns = (candidate: Candidate, seeds: number): PlannedRun[] => missingRuns(candidate, 0, seeds);
 
-/** One loss at a time, because the first miss makes the others unnecessary. */
+/** The missing runs of the first loss that has fewer than `seeds`. If that loss fails, the others need not run. */
 function lossRuns(candidate: Candidate, seeds: number): PlannedRun[] {
   const variant = candidate.runs.findIndex((runs, position) => position > 0 && runs.length < seeds);
   return variant < 0 ? [] : missingRuns(candidate, variant, seeds);

@@ -1,12 +1,14 @@
 /**
- * The result of a race: every cell's standing, best first.
+ * Ranks the designs of a design search, best first, from the runs that `race.ts` chose.
  *
- * Finalists are the qualified cells that were confirmed on fresh seeds. Among those that tie with the best score, the
- * winner is the one with the fewest risks, and then the one with the best worst case after a loss.
+ * - A *cell* is one design. A *healthy* run has all its nodes, and a *loss* is a run without some node or region.
+ * - A cell is *qualified* if it has runs and none of them excluded it, for example by breaking a constraint.
+ * - It is *confirmed* once it has also run on *fresh* seeds, which played no part in selecting it.
+ * - `objective` is the criterion that ranks the cells, and `against` is the second criterion. A lower score is better.
+ * - `design.chooses` is false if the search only checks constraints, and names no winner.
  *
- * A cell is one design. A healthy run has all nodes, and a loss is a run without some node or region. Fresh seeds
- * are those that played no part in selecting the cell. `objective` ranks the cells, and `against` is the second
- * criterion. `design.chooses` is false if the search only checks constraints, and names no winner.
+ * The finalists are the confirmed cells. Among those that are statistically tied with the best score, the winner is
+ * the one with the fewest risks (see `rankingOf`), and then the one whose worst loss scores best.
  */
 import type { VerdictKind } from "../../check/verdict.ts";
 import type { Outcome } from "../jobs/job.ts";
@@ -17,7 +19,10 @@ import { freshSeeds, runCriterion, type DesignPlan, type DesignSweep } from "./d
 import type { Race } from "./race.ts";
 import type { DesignHunt } from "./winner-hunt.ts";
 
-/** In the order of the table. `qualified` is for a search that names no winner. */
+/**
+ * In the order of the table. `behind` means worse than the winner, and `missed` that the design is known to fail.
+ * `qualified` remains only if there is no winner.
+ */
 const STANDINGS = ["best", "tied", "qualified", "behind", "unknown", "missed"] as const;
 export type Standing = (typeof STANDINGS)[number];
 
@@ -33,13 +38,14 @@ export interface RankedCell extends TradeOff {
   readonly runCount: number;
   readonly isConfirmed: boolean;
   readonly exclusion: Exclusion | undefined;
-  /** Those that ran, the worst first. */
+  /** The losses that ran, the worst first. It excludes `isolatedLosses`. */
   readonly losses: readonly RankedLoss[];
   /** The losses that begin with a partition. */
   readonly isolatedLosses: readonly RankedLoss[];
   readonly hasAllLosses: boolean;
+  /** Whether it is on the Pareto frontier of `objective` and `against`. */
   readonly isOnFrontier: boolean;
-  /** `operations`, or the protocol's work, if it piles up in most healthy runs. */
+  /** What piles up in most healthy runs, if anything does: "operations", or the name of the protocol's work. */
   readonly backlog: string | undefined;
 }
 
@@ -65,6 +71,7 @@ export interface Ranking {
 export function rankingOf(plan: DesignSweep, { candidates, isComplete, hunts = [] }: Race): Ranking {
   const { design } = plan;
   const score = (row: RankedCell): number => scoreOf(design.objective, row.objective);
+  // If the objective is a setting, such as the node count, many cells have exactly the same score.
   const tieBreaker = (row: RankedCell): number => (design.objective.setting ? scoreOf(design.against, row.against) : 0);
   const measured = withoutOverloaded(
     design,
@@ -76,7 +83,9 @@ export function rankingOf(plan: DesignSweep, { candidates, isComplete, hunts = [
   const qualified = measured.filter(({ standing }) => standing === "qualified");
   const finalists = qualified.filter(({ isConfirmed }) => isConfirmed || candidates.length === 1);
   const worstCase = (row: RankedCell): number => scoreOf(runCriterion(design), row.losses[0]?.objective);
-  // A search that an earlier release began keeps its winner.
+  // A design has one risk for each constraint that held without a guarantee, one for a growing backlog, and one for
+  // discarded writes. A search begun by release 0.10 or earlier has no `revision`, and ignores risks to keep its
+  // winner.
   const risks = (row: RankedCell): number =>
     design.revision
       ? unguaranteedIn(plan, row).length + Number(row.backlog !== undefined) + Math.sign(discardedIn(row))
@@ -94,8 +103,8 @@ export function rankingOf(plan: DesignSweep, { candidates, isComplete, hunts = [
     return row.objective!.isLowerBound ? "unknown" : "behind";
   };
 
-  const tested = qualified.filter(({ hasAllLosses }) => hasAllLosses);
-  const frontier = new Set(frontierOf(design, tested));
+  const withAllLosses = qualified.filter(({ hasAllLosses }) => hasAllLosses);
+  const frontier = new Set(frontierOf(design, withAllLosses));
   const rows = measured
     .map((row) => ({ ...row, standing: standingOf(row), isOnFrontier: frontier.has(row) }))
     .sort((a, b) => STANDINGS.indexOf(a.standing) - STANDINGS.indexOf(b.standing));
@@ -118,16 +127,19 @@ export function rankingOf(plan: DesignSweep, { candidates, isComplete, hunts = [
  */
 function withoutOverloaded(design: DesignPlan, rows: RankedCell[]): RankedCell[] {
   const isOverloaded = ({ backlog }: RankedCell): boolean => overloadRank(design, backlog) > 0;
-  const steady = design.chooses && rows.find((row) => row.standing === "qualified" && !isOverloaded(row));
-  if (!steady) return rows;
+  const bestSteady = design.chooses && rows.find((row) => row.standing === "qualified" && !isOverloaded(row));
+  if (!bestSteady) return rows;
   const isAhead = (row: RankedCell): boolean =>
-    scoreOf(design.objective, row.objective) <= scoreOf(design.objective, steady.objective);
+    scoreOf(design.objective, row.objective) <= scoreOf(design.objective, bestSteady.objective);
   return rows.map((row) =>
     row.standing === "qualified" && isOverloaded(row) && isAhead(row) ? { ...row, standing: "unknown" } : row,
   );
 }
 
-/** If `writes.lost` is a constraint: the most writes that lost a conflict in one run. Few users accept those either. */
+/**
+ * The most writes that conflict resolution discarded in one run, if `writes.lost` is a constraint, and otherwise 0.
+ * A user who limits lost writes probably does not want discarded ones either.
+ */
 export const discardedIn = ({ healthy }: RankedCell): number =>
   Math.max(
     0,
@@ -159,6 +171,7 @@ function rowOf(plan: DesignSweep, { cell, healthy, runs: runsByVariant, exclusio
   const runs = isConfirmed ? healthy.slice(plan.repeat, allSeeds) : healthy;
 
   const lossCriterion = runCriterion(plan.design);
+  // Variant 0 is the healthy run, and the losses follow it.
   const completedLosses = plannedLosses
     .map((loss, index) => ({
       ...loss,

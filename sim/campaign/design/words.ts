@@ -125,7 +125,7 @@ function details(plan: DesignSweep, ranking: Ranking): string[] {
   ].filter((sentence) => typeof sentence === "string");
 }
 
-/** The designs that tie with the winner, the worst value among them, and the next best design. */
+/** Sentences on the designs that tie with the winner, on the worst value among them, and on the next best design. */
 function rivalsOf({ design: { objective, tolerance } }: DesignSweep, { rows }: Ranking, best: RankedCell): string[] {
   const [farthest] = rows
     .filter((row) => row.standing === "tied" && Math.abs(row.objective!.value / best.objective!.value - 1) > tolerance)
@@ -166,9 +166,9 @@ export function worstText({ design }: DesignSweep, { losses: [worst], hasAllLoss
 
 /** Why a cell has its rank. */
 export function reasonOf(plan: DesignSweep, ranking: Ranking, row: RankedCell): string {
-  const found = row.exclusion ? row.exclusion.outcome.capacity : capacityOf(row.runs);
-  const rate = found && row.exclusion ? `at ${rateText(found.rate)}, ` : "";
-  const bottleneck = found?.bottleneck ? `; ${utilizationText(found.bottleneck)}` : "";
+  const capacityFound = row.exclusion ? row.exclusion.outcome.capacity : capacityOf(row.runs);
+  const rate = capacityFound && row.exclusion ? `at ${rateText(capacityFound.rate)}, ` : "";
+  const bottleneck = capacityFound?.bottleneck ? `; ${utilizationText(capacityFound.bottleneck)}` : "";
   return `${rate}${standingText(plan, ranking, row)}${bottleneck}`;
 }
 
@@ -196,6 +196,7 @@ function standingText(plan: DesignSweep, { best, tied, isComplete }: Ranking, ro
 
 const overloadText = ({ backlog }: RankedCell): string => `overloaded: its backlog of ${backlog} grows`;
 
+/** A sentence without its full stop. */
 const clause = (sentence = ""): string => sentence.replace(/\.$/, "");
 
 function exclusionText({ metric }: Criterion, { kind, outcome }: Exclusion): string {
@@ -223,8 +224,9 @@ function missesOf({ qualifiers: { unmet = [], lowerBounds = {} } = {}, metrics, 
     .filter(({ verdict }) => verdict === "fail")
     .map(({ name, limit }) => {
       const value = metrics[resultName(name)];
-      const late = ["converged", "progress"].includes(name) && failures.find((failure) => failure.name === name);
-      if (late) return `fails ${name}: ${clause(late.message)}`;
+      const missedDeadline =
+        ["converged", "progress"].includes(name) && failures.find((failure) => failure.name === name);
+      if (missedDeadline) return `fails ${name}: ${clause(missedDeadline.message)}`;
       if (limit === undefined || value == null) return `fails ${name}`;
       return `${name} is ${name in lowerBounds ? "≥" : ""}${formatCompared(name, value, limit.value)}, not ${limit.text}`;
     });
@@ -278,7 +280,10 @@ export function designNotes(
   ];
 }
 
-/** If no design survives, a model's note may have the reason, such as a client that stays with a dead master. */
+/**
+ * If no design is recommended, the reason may be a known limit of the protocol's model, such as a client that stays
+ * with a dead master. This lists such remarks from each design's worst loss.
+ */
 function lossLimits(rows: readonly RankedCell[]): NoteText[] {
   const notes = new Map<string, string>();
   for (const { name, runs } of rows.flatMap(({ losses }) => losses.slice(0, 1))) {
@@ -289,14 +294,17 @@ function lossLimits(rows: readonly RankedCell[]): NoteText[] {
   return [...notes.values()].map((text) => ({ text, isRoutine: false }));
 }
 
-/** The remarks of the losses, and the harm that a sweep measures but the ranking does not show. Each appears once. */
+/**
+ * The remarks that the ranking would otherwise hide: those of the runs with a loss, and those about harm that no
+ * constraint covers. Each appears once.
+ */
 function hiddenRemarks(rows: readonly RankedCell[], cells: readonly SweptCell[]): NoteText[] {
-  const known = new Set<string>();
+  const seenRemarks = new Set<string>();
   // Also records the remark, so it is true only once for each.
   const isNew = (remark: Remark): boolean => {
     const key = remarkKey(remark);
-    if (known.has(key)) return false;
-    known.add(key);
+    if (seenRemarks.has(key)) return false;
+    seenRemarks.add(key);
     return true;
   };
   const noteOf = (prefix: string, { text, seed, severity }: RemarkOfRuns): NoteText => ({

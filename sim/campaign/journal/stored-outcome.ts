@@ -1,8 +1,10 @@
 /**
- * Converts an outcome from a journal, which an earlier release may have written, to the current form.
+ * Converts an outcome from a journal, which an earlier release may have written, to the current form. An outcome is
+ * the summary of one run, and a journal is the file from which a hunt or a sweep resumes.
  *
- * Earlier releases stored remarks as sentences, and evidence as keys of `covered`. For example, the key
- * `checked progress` now becomes `checked: ["progress"]`.
+ * A remark is a warning or a note about a run. Earlier releases stored remarks as sentences. They also stored other
+ * facts as strings in `covered`, the list of what the run reached. For example, the string "checked progress" there
+ * now becomes `checked: ["progress"]`.
  */
 import { templateOf } from "../../explain/free-text.ts";
 import { harmRemark, remark, remarkKey, type Remark } from "../../explain/remarks/remark.ts";
@@ -10,7 +12,7 @@ import type { InvariantEvidence } from "../../runtime/invariants/evidence.ts";
 import type { UncheckedHarm } from "../../result/result.ts";
 import type { Finding, Outcome, Qualifiers } from "../jobs/job.ts";
 
-/** Raise it when a release changes how a metric is defined. Digests do not show such a change. */
+/** Raise it when a release changes how a metric is defined. A run's digest stays the same, so it cannot show that. */
 const METRICS_VERSION = 7;
 
 export interface StoredOutcome extends Outcome {
@@ -51,7 +53,7 @@ function withRemarks({ unchecked = [], findings = [], ...outcome }: StoredOutcom
     const text = findings.find((finding) => finding.key === key)?.text ?? key;
     return remark("stored.warning", key, text);
   };
-  // `unconfirmed` refers to remarks by their old keys.
+  // `unconfirmed` lists, by their old keys, the warnings that have not been reproduced with real restarts.
   const byOldKey = new Map<string, Remark>([
     ...unchecked.map((harm) => [`unchecked ${harm.name}`, harmRemark(harm)] as const),
     ...valuesAfter("finding ").map((key) => [`finding ${key}`, warningOf(key)] as const),
@@ -81,7 +83,10 @@ function withRemarks({ unchecked = [], findings = [], ...outcome }: StoredOutcom
   };
 }
 
-/** Groups the facts of old `invariant` keys by invariant. */
+/**
+ * Groups the facts of old `invariant` keys by invariant. The kind "found" is a field that the invariant read and that
+ * existed, and "read" is one that it read and that did not.
+ */
 function evidenceIn(
   facts: readonly (readonly [kind: string, invariant: string, field: string])[],
 ): InvariantEvidence[] {

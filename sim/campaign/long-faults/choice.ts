@@ -2,8 +2,8 @@
  * Decides which seeds have an additional run with long faults, and of which kind. Such a run outlasts a long timer
  * that the seed's own run set. It has either one long outage, or the usual fault patterns scaled to that timer.
  *
- * These runs are expensive, so they have a budget of events. The first seeds of a round get an advance on it, which
- * the next seeds repay by having no such run. The choice follows from counts of events, so it is the same on every
+ * These runs are expensive, so they have a budget of events. The early seeds may overspend it (an *advance*), and the
+ * next seeds repay that by having no such run. The choice follows from counts of events, so it is the same on every
  * machine, in every shard, and with any number of workers.
  *
  * - A timescale is the unit of a generated run's times: about how long the protocol takes to react to a fault.
@@ -29,17 +29,20 @@ import { ifAllowed, ifValid, regenerated, withOutage, type WatchedJob } from "./
 import { assumedLimitNs, LONG_TIMER, type Watched } from "./timers.ts";
 import { inRound, positionOf } from "../search/schedule.ts";
 
-/** The events of these runs, for each event of the seeds' own. At 0.5 they would be a third of the hunt. */
+/** These runs may take this many events for each event of the seeds' own. At 0.5 they would be a third of the hunt. */
 const BUDGET = 0.35;
 /** Generating, loading and checking a scenario costs about as much as this many events. */
 const SETUP_EVENTS = 2_000;
-/** The first seeds of each round may spend these events, so that a short hunt outlasts a timer of 30 s too. */
+/** Each of the early seeds may spend this many extra events, so that even a short hunt outlasts a timer of 30 s. */
 const ADVANCE = { seeds: 8, events: 15_000 };
 const MAX_EVENTS = 2_000_000;
-/** What the run for a later timer may cost, in multiples of the run that started that timer. */
+/** What the further run from `after` may cost, in multiples of the run that started its timer. */
 const SEQUEL_BUDGET = { early: 4, usual: 0.3 };
 
-/** In multiples of the timer. A periodic timer may notice an outage only when it fires for the second time. */
+/**
+ * The lengths of an outage, in multiples of the timer. `TWICE` is for a periodic timer, which may notice an outage only
+ * when it fires for the second time.
+ */
 const TWICE = 2.25;
 const LONGER = 1.25;
 const SHORTER = 0.9;
@@ -67,11 +70,11 @@ export interface LongRun {
   readonly timer: ProtocolTimer;
   /** Its estimated cost. */
   readonly events: number;
-  /** Undefined if it is invalid, or has no such form. The quick form has shorter deadlines. */
+  /** Generates its scenario, with shorter deadlines if `isQuick`. Undefined if that is invalid or does not exist. */
   scenario(isQuick: boolean): Scenario | undefined;
 }
 
-/** A seed takes a run with the probability at which its expected cost is within the budget. */
+/** Chooses one seed's runs. A run that costs four times the seed's budget is made with a probability of 1 in 4. */
 export class LongRuns {
   readonly #seedJob: WatchedJob;
   readonly #seedEvents: number;
@@ -82,7 +85,7 @@ export class LongRuns {
   readonly #limitMs: number;
   readonly #position: number;
   readonly #isEarly: boolean;
-  /** One run may not cost more than all the seeds so far could spend, or it would take most of a short hunt. */
+  /** The limit on one run: the budget of all the seeds so far. A larger run would take most of a short hunt. */
   readonly #maxEvents: number;
 
   constructor(seedJob: WatchedJob, seedEvents: number, slowStart: Partial<Generation> = {}) {
@@ -120,17 +123,20 @@ export class LongRuns {
     return this.#within(BUDGET * (SETUP_EVENTS + this.#seedEvents) + advance, run);
   }
 
-  /** The long timers that only `run` set, and that never fired in it: `suspect` expires, and starts `evict`. */
+  /**
+   * The long timers that only `run` set, and that never fired in it. For example, the outage makes a `suspect` timer
+   * expire, which sets an `evict` timer, and the outage ends before that one does.
+   */
   startedBy(run: LongRun, { timers, fired }: Watched): ProtocolTimer[] {
     const known = [...this.#seedJob.watched.timers, run.timer].map(({ name }) => name);
-    const expired = [run.timer, ...timers].find((timer) => this.#isLong(timer) && fired.has(timer.name));
-    // No event shows when a handler finds that an option's time has passed.
-    if (expired === undefined && !run.timer.isOption) return [];
+    const firedLongTimer = [run.timer, ...timers].find((timer) => this.#isLong(timer) && fired.has(timer.name));
+    // A duration from the options may have expired although no timer fired, because a handler can compare times itself.
+    if (firedLongTimer === undefined && !run.timer.isOption) return [];
     return timers
       .filter(
         (timer) => this.#isLong(timer) && !timer.isOption && !known.includes(timer.name) && !fired.has(timer.name),
       )
-      .map((timer) => ({ ...timer, afterNs: expiryNs(expired ?? run.timer) }));
+      .map((timer) => ({ ...timer, afterNs: expiryNs(firedLongTimer ?? run.timer) }));
   }
 
   /** The same outage as in `run`, until one of the timers that it started has expired too. */
@@ -141,7 +147,10 @@ export class LongRuns {
     return this.#within(budget, this.#outage(this.#dice.pick(reachable), LONGER));
   }
 
-  /** The seeds after the early ones have no long faults, until those are down to a third of the events. */
+  /**
+   * Whether this seed must skip its run to repay the advance. The seeds after the early ones do, until the early seeds'
+   * long runs are down to a third of all events.
+   */
   #repaysAdvance({ delayNs }: ProtocolTimer): boolean {
     const seedCost = SETUP_EVENTS + this.#seedEvents;
     const spent = Math.min(this.#costOf((LONGER * delayNs) / NS_PER_MS), BUDGET * seedCost + ADVANCE.events);

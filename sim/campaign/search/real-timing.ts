@@ -1,19 +1,21 @@
 /**
- * Confirms a failure with the protocol's real timing.
+ * Confirms a hunt's failure with the protocol's real timing.
  *
- * A hunt shortens long durations, because that reaches their bugs cheaply. A failure with such timing is only a
- * "lead". It counts if it recurs with the real ratios between durations: in the same job, or in a "slower world",
- * whose faults are stretched to match a duration's real length. Otherwise it becomes a remark.
+ * A hunt shortens long durations, because that reaches their bugs cheaply. A failure with such timing is only a *lead*.
+ * Suppose that it shortens a lease of 30 s to 300 ms, and an invariant fails:
  *
- * If a slower world costs too much, only a mutant is tried, at the largest affordable ratio. That is another design,
- * because counts and constants in the code are not scaled, so the mutant fails only where its protocol passes.
+ * 1. The same job is repeated with the 30 s. If that fails, the failure counts.
+ * 2. Otherwise a few *slower worlds* are tried. They keep the 30 s, and stretch the faults a hundredfold or have one
+ *    outage of 37.5 s. If one fails, the failure counts.
+ * 3. Otherwise the lead becomes a remark in the report.
  *
- * For example, a hunt shortens a lease of 30 s to 300 ms, and an invariant fails. The job is repeated with the 30
- * s. If that passes, a slower world keeps the 30 s, and stretches the faults a hundredfold or has one outage of
- * 37.5 s.
+ * If a slower world costs too much, the long durations are scaled down until it is affordable. That changes the design,
+ * because the constants in its code are not scaled. So it is done only for a mutant, and a failure counts only if the
+ * unmutated protocol passes the same scenario.
  *
- * Durations are "tied" if the protocol depends on their ratios. `factor` is a duration's length in the lead divided
- * by its usual length. An advisory failure is one that only warns.
+ * Durations are *tied* if the protocol depends on their ratios. `factor` is a duration's length in the lead divided by
+ * its usual length. An *advisory* failure only warns. `soFar` is the seed's outcome from the earlier searches, and a
+ * failure's `walked` is the text of its scenario if the seed alone does not generate it.
  */
 import { remark } from "../../explain/remarks/remark.ts";
 import { Stream } from "../../kernel/stream.ts";
@@ -40,11 +42,11 @@ import { followUpsAt, positionOf } from "./schedule.ts";
 import type { Search, Searched, SeedRuns } from "./search.ts";
 
 const NAME = "realTiming";
-/** The estimated events of all slower worlds of one lead. */
+/** The limit on the estimated events of all slower worlds of one lead. */
 const BUDGET = 150_000;
-/** The estimated events of a world whose long durations are scaled. Shrinking repeats it a hundred times. */
+/** The estimated events that a scaled-down world aims for. It is small, because shrinking repeats it many times. */
 const AFFORDABLE = BUDGET / 10;
-/** A run is aborted at so many times the budget. */
+/** A run is aborted when it has this many times the events of `BUDGET`. */
 const MAX_OVERRUN = 4;
 /** The length of an outage, in multiples of the duration that it outlasts. */
 const OUTAGE = 1.25;
@@ -69,7 +71,7 @@ export const realTiming: Search = {
     const hasRatios = keepsRatios(lead.protocol, lead.data.options, lead.stated.options);
     if (hasRatios && !isDeadlineTooShort(lead)) return soFar;
 
-    const realOutcome = repeated(runs, soFar);
+    const realOutcome = repeatWithRealTiming(runs, soFar);
     const recursAsWarning = soFar.kind !== "fail" && realOutcome.advisory !== undefined;
     if (hasRatios || realOutcome.kind === "fail" || recursAsWarning) return realOutcome;
 
@@ -92,13 +94,16 @@ function isDeadlineTooShort({ protocol, profile, failure: { name }, data }: Lead
   return missingMs({ protocol, profile, options }, withinMs(data.expect ?? {}, name)) > 0;
 }
 
-/** The whole job again. Its options are generated again, because the protocol's plan and guarantees depend on them. */
-function repeated(runs: SeedRuns, soFar: Searched): Searched {
+/**
+ * Runs the whole job again with real timing. Its options are generated again, as its faults and checks depend on
+ * them.
+ */
+function repeatWithRealTiming(runs: SeedRuns, soFar: Searched): Searched {
   const real = runs.under({ ...runs.plan, swarm: { ...runs.plan.swarm!, hasRealTiming: true } });
   const again = real.runAll();
   const counted = withChecksOf(again, NAME, again);
   if (again.kind === "fail") return again.failures[0]?.minimal ? counted : withText(counted, real.generate({}));
-  // The check of a journal repeats only the seed's own run, so that keeps its digest unless it was the lead.
+  // A journal is verified by repeating the seed's original run. So keep that run's digest, unless it is what failed.
   const { kind, digest, message } = soFar.kind === "fail" ? (soFar.beforeFailure ?? again) : soFar;
   return { ...counted, kind, digest, message };
 }
@@ -150,11 +155,11 @@ function inSlowerWorlds(runs: SeedRuns, lead: Lead, soFar: Searched): Searched |
     const world = worlds.find(({ quick }) => eventsOf(quick) <= eventsLeft);
     if (world === undefined) continue;
     eventsLeft -= eventsOf(world.quick);
-    const run = attempt(seedRuns, world.forms, { mostEvents: MAX_OVERRUN * BUDGET });
-    const isScaledFailure = scale !== 1 && run?.kind === "fail";
-    if (isScaledFailure && !passesUnmutated(seedRuns, protocol, run.failures[0]!)) continue;
+    const slowerRun = attempt(seedRuns, world.forms, { mostEvents: MAX_OVERRUN * BUDGET });
+    const isScaledFailure = scale !== 1 && slowerRun?.kind === "fail";
+    if (isScaledFailure && !passesUnmutated(seedRuns, protocol, slowerRun.failures[0]!)) continue;
     const longFault = { name: path, delayNs: Math.round(scale * usualNs), isOption: true } as const;
-    outcome = fold(outcome ?? soFar, run, { name: NAME, cause: { longFault }, sharesTimers: scale === 1 });
+    outcome = fold(outcome ?? soFar, slowerRun, { name: NAME, cause: { longFault }, sharesTimers: scale === 1 });
   }
   return outcome;
 }
@@ -168,12 +173,16 @@ function passesUnmutated(runs: SeedRuns, protocol: Lead["protocol"], { walked }:
   return outcome?.kind === "pass";
 }
 
+/** `forms` generates the scenario with short or full deadlines, and `quick` is the one with short deadlines. */
 interface SlowerWorld {
   readonly forms: Forms;
   readonly quick: PlannedScenario;
 }
 
-/** The lead's cluster with these options, and each of the changes that the protocol's assumptions allow. */
+/**
+ * One world for each of `changes`, with the lead's cluster and these options. It omits those whose faults are too
+ * long.
+ */
 function slowerWorlds(
   runs: SeedRuns,
   { protocol, stated, data }: Lead,

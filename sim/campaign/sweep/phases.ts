@@ -35,23 +35,27 @@ export interface PhaseEffect {
 
 /** Two phases, or two figures, count as equal if they differ by less than this share. */
 const TOLERANCE = 0.1;
-/** Fewer runs do not show the noise. */
+/** With fewer runs than this, a cell's noise cannot be estimated. */
 const LEAST_RUNS = 3;
 /** At most this many cells get control runs: the first ones with a locked timer, and the last. */
 const MOST_CELLS = 3;
-/** In periods. The last has the original phase, and shows how a figure changes with the time alone. */
+/**
+ * How far each control run shifts the faults, in periods. The last has the original phase again, so it shows how much a
+ * figure changes merely because the fault comes at another time.
+ */
 const SHIFTS = [0.25, 0.5, 0.75, 1];
-/** Widens the 95% range of one run, because two noisy controls enter each of several comparisons. */
+/** Widens the 95% range of one run, because each metric has several comparisons, and each involves two noisy runs. */
 const NOISE_FACTOR = 2;
 
+/** Phases wrap around, so 0.98 of a period is close to 0.02. */
 export function isSamePhase({ name, periodNs, elapsedNs }: TimerPhase, other: TimerPhase): boolean {
   const apart = Math.abs(elapsedNs - other.elapsedNs) / periodNs;
   return name === other.name && periodNs === other.periodNs && Math.min(apart, 1 - apart) < TOLERANCE;
 }
 
 /**
- * The slowest locked timer through whose period the faults can move while the clients run. `byNs` is one period:
- * later if there is room after the faults, and otherwise earlier.
+ * Chooses the timer to test: the slowest locked one whose period still fits, so that the shifted faults stay within the
+ * measured time. `byNs` is one period: positive if there is room after the faults, and otherwise negative.
  */
 function shiftOf({ samples }: SweptCell, { faultTimesNs = [], measuredNs: [from, until] }: CellSetup) {
   // A fault without a fixed time, or at time 0, is not shifted.
@@ -132,7 +136,10 @@ function withUnknownDifferences(summary: Summary): Summary {
   };
 }
 
-/** The cells with the same figures. If a figure depends on the phase in any cell, its differences become unknown. */
+/**
+ * Runs the controls, and returns the cells with their results. If a metric depends on the phase in any cell, its
+ * differences between cells become unknown.
+ */
 export async function withPhaseControls(cells: SweptCell[], plan: SweepPlan, workers: Workers): Promise<SweptCell[]> {
   const locked = cells.filter((cell, at) => plan.setups && shiftOf(cell, plan.setups[at]!));
   const effects = new Map<SweptCell, PhaseEffect>();

@@ -15,7 +15,7 @@ import { isLoad } from "./plan.ts";
 import { numbersOf } from "./scale.ts";
 
 interface SweepTraits {
-  /** Of each cell. */
+  /** The number of runs in each cell, which is one combination of the settings. */
   readonly runs: number;
   /** Whether the page has the figure over time. */
   readonly hasFigure: boolean;
@@ -23,7 +23,7 @@ interface SweepTraits {
 
 /** `measured`: the metrics that some run has a value for. */
 export function plotsFor({ plots, axes }: Experiment, measured: readonly string[], traits: SweepTraits): PlotData[] {
-  // The table compares a metric's slices.
+  // A slice is a metric for part of the operations, such as `latency.p99@eu`. The table compares those, not a plot.
   const isSliceOfMeasured = (name: string): boolean => {
     const { metric, slice } = splitSlice(name);
     return slice !== undefined && measured.includes(metric);
@@ -35,9 +35,9 @@ export function plotsFor({ plots, axes }: Experiment, measured: readonly string[
     .map(({ by, ...plot }) => ({ ...plot, by: by.map((path) => axes.findIndex((axis) => axis.path === path)) }));
 }
 
-/** Fewer runs make no distribution. */
+/** With fewer runs in a cell, a distribution is not worth plotting. */
 const LEAST_RUNS_OF_CDF = 20;
-/** A heat map has no intervals, so it is only for settings that would need more curves. */
+/** A heat map cannot show confidence intervals, so it is used only if a line plot would need more curves than this. */
 const MOST_CURVES = 5;
 /** The figure over time already shows these. */
 const METRICS_OF_FIGURE = ["availability", "latency.p50", "latency.p99", "staleness.share"];
@@ -56,7 +56,8 @@ function usualPlots(metric: string, axes: readonly Axis[], { runs, hasFigure }: 
     : [];
   if (plot.kind !== "cdf") return [...latencyByThroughput, plot];
 
-  // The cells have names, so there is no curve through them, and the table has their means.
+  // The axis has names, so no curve connects the cells, and the table already has their means. Plot a distribution
+  // only if there are enough runs, and the metric is not the verdict of a consistency level.
   const isInFigure = hasFigure && METRICS_OF_FIGURE.includes(splitSlice(metric).metric);
   const hasDistribution = runs >= LEAST_RUNS_OF_CDF && !isLevel(metric);
   return hasDistribution && !isInFigure ? [...latencyByThroughput, plot] : latencyByThroughput;

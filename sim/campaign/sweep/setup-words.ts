@@ -1,6 +1,6 @@
 /**
- * Describes what a sweep simulated, in rows such as "nodes: 3 nodes (1 in eu, 2 in us)". A fact that differs between
- * cells has one line for each of its values.
+ * Describes what a sweep simulated, in rows such as "nodes: 3 nodes (1 in eu, 2 in us)". A cell is one combination of
+ * the settings that the sweep varies. A fact that differs between cells has one line for each of its values.
  */
 import { describeFault } from "../../explain/fault.ts";
 import { countOf, formatDuration, listOf } from "../../explain/index.ts";
@@ -8,7 +8,9 @@ import type { BegunFault } from "../../result/sweep-facts.ts";
 import type { CellSetup } from "./setup.ts";
 import type { SweepPlan, SweptCell } from "./sweep.ts";
 
+/** A row lists at most this many different values. */
 const MOST_VARIANTS = 3;
+/** A value names at most this many of its cells. With more, it gives their number. */
 const MOST_LABELS = 3;
 
 function nodesText({ nodes }: CellSetup): string {
@@ -35,7 +37,9 @@ const ROUTES = {
   sticky: "the node that last responded",
 } as const;
 
-/** Empty unless the clients are in zones, because the choice of a node then decides much of the latency. */
+/**
+ * Which node a client contacts first. Empty unless the clients are in zones, where that decides much of the latency.
+ */
 function routingText({ clientZones, target }: CellSetup): string {
   if (clientZones.length === 0) return "";
   return target === undefined ? "where the client program sends them" : `to ${ROUTES[target]} first`;
@@ -75,7 +79,10 @@ function faultsText(faults: readonly BegunFault[] | undefined): string {
     .join("; then ");
 }
 
-/** One line if all cells agree, and otherwise one for each of the first few values. */
+/**
+ * One line if all cells agree, and otherwise one for each of the first few values. `texts` and `labels` have one item
+ * for each cell.
+ */
 function variants(texts: readonly string[], labels: readonly string[]): string[] {
   const distinct = [...new Set(texts)];
   if (distinct.length === 1) return distinct;
@@ -95,7 +102,7 @@ export function setupRows({ setups, firstSeed }: SweepPlan, cells: readonly Swep
   const row = (text: (setup: CellSetup) => string): string[] => variants(setups.map(text), labels);
   const faults = cells.map(({ samples }) => faultsText(samples.faults));
   const hasRouting = setups.every((setup) => routingText(setup) !== "");
-  const isKnown = cells.some(({ samples }) => samples.faults !== undefined);
+  const areFaultsKnown = cells.some(({ samples }) => samples.faults !== undefined);
   return [
     ["nodes", row(nodesText)],
     ["network", row(distancesText)],
@@ -103,15 +110,17 @@ export function setupRows({ setups, firstSeed }: SweepPlan, cells: readonly Swep
     ...(hasRouting ? [["requests go", row(routingText)] satisfies [string, string[]]] : []),
     ["workload", row(workloadText)],
     ["duration", row(durationText)],
-    ...(isKnown ? [[`faults, seed ${firstSeed}`, variants(faults, labels)] satisfies [string, string[]]] : []),
+    ...(areFaultsKnown ? [[`faults, seed ${firstSeed}`, variants(faults, labels)] satisfies [string, string[]]] : []),
   ];
 }
 
 /** Notes on settings that are probably not what the user meant to compare. */
 export function setupNotes({ setups = [] }: SweepPlan): string[] {
-  const lengths = setups.flatMap(({ hasDefaultDuration, durationNs }) => (hasDefaultDuration ? durationNs : []));
-  const shortest = Math.min(...lengths);
-  const longest = Math.max(...lengths);
+  const defaultDurationsNs = setups.flatMap(({ hasDefaultDuration, durationNs }) =>
+    hasDefaultDuration ? durationNs : [],
+  );
+  const shortest = Math.min(...defaultDurationsNs);
+  const longest = Math.max(...defaultDurationsNs);
   const withoutDistances = setups.find(({ lacksDistances }) => lacksDistances);
   const [firstZone, secondZone] = new Set(withoutDistances?.nodes.map(({ zone }) => zone));
   return [

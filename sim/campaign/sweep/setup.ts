@@ -1,6 +1,6 @@
 /**
- * A summary of what one cell of a sweep simulates: its nodes, distances, clients and length. `setup-words.ts` turns it
- * into text.
+ * A summary of what one cell of a sweep simulates: its nodes, distances, clients and length. A cell is one combination
+ * of the settings that the sweep varies. `setup-words.ts` turns the summary into text.
  */
 import { isProgram } from "../../runtime/program.ts";
 import { median } from "../../kernel/distribution.ts";
@@ -9,7 +9,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { linkConfig } from "../../world/network/link.ts";
 import { defaultTimesOf } from "./lengths.ts";
 
-/** Limits the pairs whose round trips are computed, because their number grows with the square. */
+/** Round trips are computed among at most this many zones or nodes, because the number of pairs grows quadratically. */
 const MOST_ZONES = 30;
 
 export interface CellSetup {
@@ -28,13 +28,14 @@ export interface CellSetup {
   readonly keys: number;
   /** The period in which the measured operations start. */
   readonly measuredNs: readonly [from: number, until: number];
+  /** The event that ends the run early, if the scenario has `stop`. */
   readonly stopsAt: string | undefined;
   readonly timeoutNs: number;
-  /** Undefined if the clients are programs, which choose for themselves. */
+  /** How a client chooses its node. Undefined if the clients are programs, which choose for themselves. */
   readonly target: Scenario["world"]["workload"]["target"] | undefined;
   readonly durationNs: number;
   readonly hasDefaultDuration: boolean;
-  /** By item of `faults`: its `at`, if that is one instant. */
+  /** For each of the scenario's faults: its start time, or undefined if that is a range or depends on an event. */
   readonly faultTimesNs?: readonly (number | undefined)[];
 }
 
@@ -52,6 +53,7 @@ function keyCountOf({ script, keys }: Scenario["world"]["workload"]): number {
 
 export function setupOf(scenario: Scenario): CellSetup {
   const { nodes, newcomers = 0, roles = [], zones, network, workload, duration } = scenario.world;
+  // `newcomers` are the nodes that join later, and are listed last.
   const initialNodes = nodes.slice(0, nodes.length - newcomers);
   const counts = new Map<string, CellSetup["nodes"][number]>();
   for (const index of initialNodes.keys()) {

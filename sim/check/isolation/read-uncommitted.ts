@@ -20,7 +20,7 @@ interface Read {
   readonly reader: number;
   /** The elements of a list, or a register's value. Empty for the initial state. */
   readonly values: readonly unknown[];
-  /** Whether the reader's first write of the key came after this read. */
+  /** Whether the reader went on to overwrite what it read: its first write of the key came after this read. */
   readonly isOverwritten: boolean;
 }
 
@@ -83,8 +83,10 @@ function impossibleRead(keys: readonly KeyHistory[], transactions: readonly Tran
     for (const { reader, values } of reads) {
       const fail = (anomaly: string, what: string): CheckResult =>
         failure(anomaly, `T${reader} ${what}`, name, [reader], transactions);
-      const at = values.findIndex((value) => !writers.has(value));
-      if (at >= 0) return fail("garbage-read", `read ${shown(values[at])} from ${name}, which was never written`);
+      const garbageIndex = values.findIndex((value) => !writers.has(value));
+      if (garbageIndex >= 0) {
+        return fail("garbage-read", `read ${shown(values[garbageIndex])} from ${name}, which was never written`);
+      }
       if (new Set(values).size < values.length) {
         return fail("duplicate-elements", `read the same element of ${name} twice`);
       }
@@ -145,7 +147,10 @@ function appendOrder({ writers, reads }: KeyHistory, isCommitted: (t: number) =>
   return [...pairs, ...unseen.map((value): [number, number] => [writerOf(longest.at(-1)), writerOf(value)])];
 }
 
-/** A reader's own appends are not installed yet: other transactions may still commit before them. */
+/**
+ * Removes the reader's own appends from the end of a list that it read. They were not committed yet, so other
+ * transactions' appends may still end up before them.
+ */
 function withoutOwnTail(values: readonly unknown[], isOwn: (value: unknown) => boolean): readonly unknown[] {
   return values.slice(0, values.findLastIndex((value) => !isOwn(value)) + 1);
 }

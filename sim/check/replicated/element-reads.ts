@@ -1,9 +1,10 @@
 /**
- * Session guarantees for one set, list or multi-value register.
+ * Checks the session guarantees, such as monotonic reads, for one set, list or multi-value register. A *put* is any
+ * update that inserts an element.
  *
- * A read certainly saw an update if no other update explains its result. A read that returns 3 saw the only add of 3,
- * and a read that must reflect that add but lacks 3 saw the only removal of 3. What a read saw becomes an obligation
- * for later reads, as the guarantee requires. A "put" is any update that inserts an element.
+ * The history does not say which updates a read saw, so that is inferred wherever only one update explains the result.
+ * If only one operation adds 3, a read that returns 3 saw it. If a read must reflect that add but lacks 3, and only
+ * one operation removes 3, the read saw that removal. Later reads must then reflect it too, as the guarantee requires.
  *
  * - An *obligation* is a fact that a read must reflect: an update is `visible`, or a put was `removed`.
  *   `Obligations.on(read)` lists them, and `onSeen` records what a read saw and returns those that it inherits.
@@ -55,7 +56,7 @@ export class ElementReads implements ReadChecker {
     return undefined;
   }
 
-  /** Whether the read lists the elements of two appends in the wrong order. False if `earlier` is not unique. */
+  /** Whether the read lists the element of `earlier` after that of `later`. False if several puts can explain it. */
   #isListedAfter(earlier: Operation, later: Operation, read: Operation): boolean {
     const elements = this.#elements;
     if (elements.kind !== "list" || earlier.key !== read.key || timesReceived(earlier) > 1) return false;
@@ -65,7 +66,7 @@ export class ElementReads implements ReadChecker {
     return (found.get(element) ?? -1) > found.get(elements.putBy(later)!)!;
   }
 
-  /** Every element that the read lacks needs a removal, if it is initial or the read must reflect its put. */
+  /** If the read lacks an initial element, or one whose put it must reflect, some removal must explain that. */
   #explainAbsent(read: Operation): WrongRead | undefined {
     const elements = this.#elements;
     for (const element of elements.initial) {
@@ -86,13 +87,14 @@ export class ElementReads implements ReadChecker {
       const [remover, alternative] = elements
         .removersOf(element)
         .filter((candidate) => this.#canRemove(candidate, put, read));
-      // Whatever replaces a sibling leaves one, until a delete.
+      // A write that replaces a sibling leaves its own value, so only a delete can leave the register empty.
       const isEmptied =
         elements.kind === "siblings" &&
         elements.foundBy(read).size === 0 &&
         !elements.updates.some((update) => update.f === "delete" && this.#canSee(read, update));
       if (remover === undefined || isEmptied) return { problem: `without ${elements.shown(element)}`, obligation };
 
+      // The read saw that the put was removed. If only one update can have done that, the read saw that update too.
       if (timesReceived(put) === 1) this.#obligations.onSeen(read, { type: "removed", of: put });
       if (alternative !== undefined) continue;
       for (const inherited of this.#obligations.onSeen(read, { type: "visible", of: remover })) pending.push(inherited);
@@ -100,7 +102,10 @@ export class ElementReads implements ReadChecker {
     return undefined;
   }
 
-  /** A removal cannot undo a later put of its own session, unless it was duplicated or the set is two-phase. */
+  /**
+   * Whether `remover` can explain why the read lacks the element of `put`. A removal cannot undo a later put of its own
+   * session, unless it was duplicated, or the set is two-phase, where a removal is permanent.
+   */
   #canRemove(remover: Operation, put: Operation, read: Operation): boolean {
     if (remover === put || !this.#canSee(read, remover)) return false;
     return this.#elements.kind === "two-phase set" || timesReceived(remover) > 1 || !inSession(remover, put);
@@ -109,27 +114,27 @@ export class ElementReads implements ReadChecker {
   /** Finds an element that the read returned, although it must reflect the element's removal. */
   #resurrected(read: Operation): WrongRead | undefined {
     const elements = this.#elements;
-    const known = { visible: new Map<Operation, Obligation>(), removed: new Map<Operation, Obligation>() };
+    const mustReflect = { visible: new Map<Operation, Obligation>(), removed: new Map<Operation, Obligation>() };
     for (const obligation of this.#obligations.on(read)) {
-      if (obligation.type !== "sum") known[obligation.type].set(obligation.of, obligation);
+      if (obligation.type !== "sum") mustReflect[obligation.type].set(obligation.of, obligation);
     }
 
     for (const element of elements.foundBy(read).keys()) {
       const puts = this.#sourcesOf(element, read);
       if (puts.some((put) => timesReceived(put) > 1)) continue;
 
-      const alive = puts.filter((put) => !known.removed.has(put));
+      const unremovedPuts = puts.filter((put) => !mustReflect.removed.has(put));
       const removers = elements
         .removersOf(element)
-        .filter((update) => known.visible.has(update) || this.#shows(read, update));
-      const remover = proofOfRemoval(elements, element, removers, alive)?.at(-1);
-      if (remover !== undefined && !known.visible.has(remover)) {
+        .filter((update) => mustReflect.visible.has(update) || this.#shows(read, update));
+      const remover = proofOfRemoval(elements, element, removers, unremovedPuts)?.at(-1);
+      if (remover !== undefined && !mustReflect.visible.has(remover)) {
         return { problem: `with ${elements.shown(element)} beside the value that replaced it` };
       }
 
       let obligation: Obligation | undefined;
-      if (remover !== undefined) obligation = known.visible.get(remover);
-      else if (alive.length === 0) obligation = known.removed.get(puts[0]!);
+      if (remover !== undefined) obligation = mustReflect.visible.get(remover);
+      else if (unremovedPuts.length === 0) obligation = mustReflect.removed.get(puts[0]!);
       if (obligation !== undefined) return { problem: `with ${elements.shown(element)}`, obligation };
     }
     return undefined;
@@ -142,7 +147,10 @@ export class ElementReads implements ReadChecker {
     return this.#elements.foundBy(read).has(element) && this.#elements.putsOf(element).length === 1;
   }
 
-  /** A list must have an entry for each obligation. This covers `length`, a read past the end, and repeats. */
+  /**
+   * A list must be at least as long as the number of updates that the read must reflect. The length is known from a
+   * read of the whole list, or from `length`. A read of index 5 that finds nothing shows that it is at most 5.
+   */
   #tooShort(read: Operation): WrongRead | undefined {
     if (this.#elements.kind !== "list") return undefined;
     const { f, input, output } = read;

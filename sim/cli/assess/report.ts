@@ -1,6 +1,7 @@
 /**
- * An assessment in the terminal, printed in three parts as they become known: the cluster (`formatCluster`), the table
- * of faults (`formatTable`), and then the remedies and the verdict (`formatRest`).
+ * The terminal report of `splitbrain assess`, which runs a cluster's configuration against a table of faults. It is
+ * printed in three parts as they become known: the cluster (`formatCluster`), the table (`formatTable`), and then the
+ * remedies and the verdict (`formatRest`).
  *
  * A guarded row is a fault whose verdict decides the exit code. A row is "grave" if it loses writes, or the system
  * does not recover by itself. A remedy is a change of settings that is tried on the same faults. `words.ts` has the
@@ -55,7 +56,10 @@ export function formatCluster(cluster: AssessedCluster, { paint, columns }: Styl
   ].join("\n");
 }
 
-/** One line for each failed check in the guarded rows, and one for the other rows. The page lists every row. */
+/**
+ * One line for each failed check, which names its first row and counts the others. Guarded and unguarded rows get
+ * separate lines. Only the HTML page lists every row.
+ */
 function findingLines(assessment: Assessment, columns: number): string[] {
   const findings = words.findingsOf(assessment);
   return findings.flatMap((finding) => {
@@ -113,12 +117,12 @@ export function verdictLine(assessment: Assessment, { paint, columns }: Style): 
 export function formatRest(assessment: Assessment, style: Style): string {
   const { remedies, rows, files } = assessment;
   const helpful = remedies.filter(words.hasGain).map((remedy) => remedyLines(remedy, assessment, style));
-  const without = words.withoutGainText(assessment);
+  const unhelpfulText = words.withoutGainText(assessment);
 
   // The row to suggest for a replay. Row 0 has no fault, so the last resort is row 1.
   const example = rows.find((row) => row.isGuarded && row.verdict === "fail") ?? rows.find(words.isGrave) ?? rows[1]!;
   const limit = words.suggestedLimit(assessment);
-  const paths = [
+  const nextSteps = [
     ...(limit === undefined ? [] : [["to fail", `add --expect "${limit}"`]]),
     ...(files!.cluster === undefined ? [] : [["cluster", `${files!.cluster}, to correct and assess`]]),
     ["page", files!.page],
@@ -130,10 +134,10 @@ export function formatRest(assessment: Assessment, style: Style): string {
   const showsScenario = words.isOfOtherCluster(assessment) && !words.hasUncounted(assessment);
   return [
     ...(helpful.length > 0 ? ["What each remedy gains (+) and costs (−), by itself:", ...helpful] : []),
-    ...(without === undefined ? [] : [paragraph(without, style.columns)]),
+    ...(unhelpfulText === undefined ? [] : [paragraph(unhelpfulText, style.columns)]),
     ...(showsScenario && assessment.clusterScenario ? [assessment.clusterScenario.trim()] : []),
     verdictLine(assessment, style),
-    alignRows(paths)
+    alignRows(nextSteps)
       .map((line) => `  ${line}`)
       .join("\n"),
   ].join("\n\n");

@@ -1,4 +1,8 @@
-/** `debug --stacks`: prints the stack of every thread, with one block for each process of the selected instances. */
+/**
+ * `debug --stacks`: prints the stack of every thread, with one block for each process of the selected instances. A
+ * `Target` is one instance of a service. Its `process` is the program that it runs, and `processes()` lists the
+ * operating system processes of that program.
+ */
 import { basename } from "node:path";
 import { countOf } from "../../explain/index.ts";
 import type { ThreadStack } from "../../guests/programs/stacks/reader.ts";
@@ -11,12 +15,13 @@ const SHELL = /^(sh|ash|dash|bash|busybox)$/;
 
 interface Block {
   readonly text: string;
-  /** The user's own code comes first, and shells that only wait for it last. */
+  /** The sort order: processes in the user's code first, and shells that only started another process last. */
   readonly rank: number;
 }
 
 const RANK = { userCode: 0, other: 1, launcher: 2 } as const;
 
+/** A frame in the user's code (`isOwn`) is marked with `>` and followed by its source line. Others are dimmed. */
 function frameLine({ file, line, name, isOwn, source }: StackFrame, paint: Paint): string {
   const place = file !== "" && line > 0 ? `${file}:${line}` : file;
   const text = [place, name].filter(Boolean).join("  ");
@@ -29,15 +34,17 @@ function frameLine({ file, line, name, isOwn, source }: StackFrame, paint: Paint
 /** `noLine` is set if the stack has no line of the user's code. */
 const isInUserCode = ({ noLine }: ThreadStack): boolean => noLine === undefined;
 
-/** A program without symbols, or a recursion, repeats one line many times. */
+/** Collapses consecutive equal lines into one with a count. Recursion and programs without symbols produce many. */
 function stackText(frames: readonly StackFrame[], paint: Paint): string {
-  const runs: { text: string; count: number }[] = [];
+  const repeats: { text: string; count: number }[] = [];
   for (const text of frames.map((frame) => frameLine(frame, paint))) {
-    const last = runs.at(-1);
+    const last = repeats.at(-1);
     if (last?.text === text) last.count += 1;
-    else runs.push({ text, count: 1 });
+    else repeats.push({ text, count: 1 });
   }
-  return runs.map(({ text, count }) => (count === 1 ? text : `${text}  ${paint.dim(`(${count} frames)`)}`)).join("\n");
+  return repeats
+    .map(({ text, count }) => (count === 1 ? text : `${text}  ${paint.dim(`(${count} frames)`)}`))
+    .join("\n");
 }
 
 /** A pool's idle threads have equal stacks, which are shown once. Threads in the user's code come first. */
@@ -83,8 +90,9 @@ function instanceBlocks(target: Target, paint: Paint): Block[] {
 export function printStacks(targets: readonly Target[], terminal: Terminal): number {
   const isAnyRunning = targets.some(({ process }) => process?.hasStarted === true);
   if (!isAnyRunning) {
-    const explained = targets.find(({ whyDown }) => whyDown !== "") ?? targets[0];
-    explained?.requireProgram();
+    // `requireProgram` throws. Prefer an instance whose `whyDown` says how its process exited.
+    const targetToReport = targets.find(({ whyDown }) => whyDown !== "") ?? targets[0];
+    targetToReport?.requireProgram();
   }
 
   const blocks = targets.flatMap((target) => instanceBlocks(target, terminal.paint)).sort((a, b) => a.rank - b.rank);

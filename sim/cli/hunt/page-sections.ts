@@ -3,8 +3,8 @@
  * the assertions, faults and statements that the runs reached. A section without content is left out.
  *
  * A statement is a database statement that a service sent. `before` and `after` count the runs in which a fault
- * interrupted it before or after its effect. An advisory is a failure that only qualifies a pass. `markup` is a
- * template tag that escapes its values, and leaves out `false`.
+ * interrupted it before or after its effect. An advisory is a failure that is reported without failing the hunt.
+ * `markup` is a template tag that escapes its values, and leaves out `false`.
  */
 import { countOf, formatCount, formatDuration, formatRatio } from "../../explain/index.ts";
 import { reservationOf } from "../../explain/remarks/words.ts";
@@ -38,14 +38,16 @@ function pageHeader(result: HuntResult): Content {
     ({ label, text }) => markup`<p>${highlighted(label === "note" ? "Note:" : "Warning:")} ${text}</p>`,
   );
 
+  // A pass with a caveat ("PASS, but …") gets the colour of an unknown verdict.
   const tone = verdict === "pass" && reservationOf(remarks) ? "unknown" : verdict;
   return markup`<h1>${scenario}</h1><p class="dim">${facts.join(" · ")}</p>
 <p class="verdict ${tone}">${verdictSentence(result)}</p>
 ${notes.map((note) => markup`<p>${note}</p>`)}${lines}`;
 }
 
-function failureOf(failure: HuntFailure, replay: string | undefined): Content {
+function failureArticle(failure: HuntFailure, replay: string | undefined): Content {
   const { name, seed, runs, details = [], scenario, trace, recordedOnly, debugOn, hangs, shrinkingStopped } = failure;
+  // `view` loads the user's modules from the scenario's file, so it needs that file if there are any.
   const view = trace === "" ? [] : [`view ${shellQuoted(failure.hasModules ? scenario : trace)}`];
   const file = shellQuoted(scenario);
   const commands = [
@@ -57,6 +59,7 @@ function failureOf(failure: HuntFailure, replay: string | undefined): Content {
     `keep ${file}`,
   ];
 
+  // A `recordedOnly` failure exists only in a journal. It has no files, so the commands are left out.
   return markup`<article><h3>${name} <span class="dim">in ${countOf(runs, "run")}, first with hunt seed ${seed}</span></h3>
 ${failureNotes(failure).map((note) => markup`<p>${note}</p>`)}
 ${listing(details)}
@@ -64,7 +67,8 @@ ${replay !== undefined && markup`<p><a href="./${encodeURIComponent(replay)}">Op
 ${recordedOnly !== true && listing(commands.map((command) => `splitbrain ${command}`))}</article>`;
 }
 
-function expectationOf(decided: number, failed: number, runs: number): Content {
+/** Of all `runs`, a check was `decided` in those where it held or failed. */
+function expectationCell(decided: number, failed: number, runs: number): Content {
   const parts = [
     ...(failed > 0 ? [`failed in ${countOf(failed, "run")}`] : []),
     ...(decided > failed ? [`held in ${countOf(decided - failed, "run")}`] : []),
@@ -73,7 +77,7 @@ function expectationOf(decided: number, failed: number, runs: number): Content {
   return markup`<span class="${failed > 0 ? "fail" : "pass"}">${parts.join("; ")}</span>`;
 }
 
-function assertionsOf({ assertions = [], checked = {}, violated = {}, runs }: HuntResult): Content {
+function assertionsTable({ assertions = [], checked = {}, violated = {}, runs }: HuntResult): Content {
   const named = assertions.map((total) => [
     total.name,
     total.kind,
@@ -82,13 +86,13 @@ function assertionsOf({ assertions = [], checked = {}, violated = {}, runs }: Hu
   const expectations = Object.entries(checked).map(([name, count]) => [
     name,
     "expectation",
-    expectationOf(count, violated[name] ?? 0, runs),
+    expectationCell(count, violated[name] ?? 0, runs),
   ]);
   return table(["Name", "Kind", "Result"], [...named, ...expectations]);
 }
 
 /** A row for each kind of fault, and a column for each service. */
-function faultsOf({ targets = [], services = [], faults }: HuntResult): Content {
+function faultsTable({ targets = [], services = [], faults }: HuntResult): Content {
   const names = [...new Set([...services, ...targets.map(({ service }) => service)])];
   const kinds = Object.entries(faults).filter(([kind]) => kind !== "heal");
   const rows = kinds.map(([kind, { runs }]) => {
@@ -99,7 +103,7 @@ function faultsOf({ targets = [], services = [], faults }: HuntResult): Content 
   return table(["Fault", "All", ...names], rows);
 }
 
-function statementsOf({ statements = [] }: HuntResult): Content {
+function statementsTable({ statements = [] }: HuntResult): Content {
   const rows = statements.map(({ service, statement, runs, before, after }) => [
     service,
     markup`<code>${statement}</code>`,
@@ -110,7 +114,7 @@ function statementsOf({ statements = [] }: HuntResult): Content {
   return table(["Service", "Statement", "Sent", "Before its effect", "After its effect"], rows);
 }
 
-function neverReachedOf({
+function neverReachedList({
   assertions = [],
   neverReached,
   services = [],
@@ -140,7 +144,7 @@ export const shownFailures = ({ failures, advisories = [] }: HuntResult): HuntFa
   [...failures, ...advisories].flatMap((failure) => [failure, ...(failure.variants ?? [])]);
 
 /** Which runs the coverage counts. Shrinking simplifies faults, so a failure may show a fault that no table has. */
-function scopeOf({ runs, failures, ended }: HuntResult): string {
+function coverageScope({ runs, failures, ended }: HuntResult): string {
   const scope = `This part counts the hunt's ${countOf(runs, "run")}`;
   if (failures.length === 0) return `${scope}.`;
   const more = ended === "failure" ? " The hunt stopped at its first failure; --keep-going covers more." : "";
@@ -163,20 +167,20 @@ export function huntPage(result: HuntResult, replays: readonly (string | undefin
     pageHeader(result),
     section(
       result.failures.length === 0 ? "Failures that only qualify the pass" : "Failures",
-      shownFailures(result).map((failure, index) => failureOf(failure, replays[index])),
+      shownFailures(result).map((failure, index) => failureArticle(failure, replays[index])),
     ),
     section("Runs without a verdict", table(["Runs", "First seed", "Reason", "Rerun"], undecided)),
-    markup`<h2 class="part">Coverage</h2><p class="dim">${scopeOf(result)}</p>`,
-    section("Never reached", neverReachedOf(result)),
-    section("Assertions", assertionsOf(result)),
+    markup`<h2 class="part">Coverage</h2><p class="dim">${coverageScope(result)}</p>`,
+    section("Never reached", neverReachedList(result)),
+    section("Assertions", assertionsTable(result)),
     section(
       "Faults",
-      faultsOf(result),
+      faultsTable(result),
       "The runs in which each fault took effect, and in which it named each service.",
     ),
     section(
       "Statements",
-      statementsOf(result),
+      statementsTable(result),
       "The runs that sent each statement, and in which a fault interrupted it.",
     ),
     section("New behaviour", progress, definitionOfNew),

@@ -1,6 +1,6 @@
 /**
- * Writes a Maelstrom test as a scenario's YAML. It never names an executable. A nemesis is Maelstrom's name for a source
- * of faults: `partition`, `kill` or `pause`.
+ * Translates the flags of a Maelstrom test into a scenario's YAML. The scenario never names the executable under test.
+ * A nemesis is Maelstrom's name for a source of faults: `partition`, `kill` or `pause`.
  */
 import { stringify } from "yaml";
 import { Stream } from "../../kernel/stream.ts";
@@ -10,6 +10,7 @@ import { NO_GUARANTEES } from "../../scenario/protocol/added-guarantees.ts";
 /** How long Maelstrom's clients wait for a reply. */
 const TIMEOUT_MS = 5_000;
 const LIN_KV_TIMEOUT_MS = 1_000;
+/** The interval between a nemesis's faults is stretched so that it has about this many at most. */
 const MAX_FAULTS = 500;
 
 const durationText = (ms: number): string => (ms % 1000 === 0 ? `${ms / 1000}s` : `${Number(ms.toFixed(6))}ms`);
@@ -32,7 +33,10 @@ function faultShapesOf(nemesis: Nemesis, nodes: number): readonly object[] {
   ];
 }
 
-/** Each nemesis alternates between a fault and none. Its first fault starts early enough for a short test to have one. */
+/**
+ * A fixed schedule of faults for one seed. Each nemesis alternates between a fault and a fault-free period. Its first
+ * fault starts early enough that even a short test has one.
+ */
 export function nemesisFaults({ nemeses, nodes, nemesisIntervalMs, timeLimitMs }: Settings, seed: number): object[] {
   return nemeses.flatMap((nemesis) => {
     const stream = new Stream(`${seed}/nemesis/${nemesis}`);
@@ -68,7 +72,7 @@ function workloadOf(settings: Settings, timeoutMs: number): object {
   const { workload, clients, rate, keys, timeLimitMs, recoveryMs, maxTxnLength } = settings;
   if (clients === 0) return { clients };
 
-  // A pause of up to this length gives each client a mean of `rate / clients` requests per second.
+  // The mean pause is half the maximum. With 5 clients and a rate of 10/s, pauses of 0 to 1 s give each client 2/s.
   const maxThinkMs = Math.min((2000 * clients) / rate, 1e9);
   return {
     clients,

@@ -45,6 +45,7 @@ function filesOf(paths: readonly string[]): string[] {
   });
 }
 
+/** Summarizes one run. Its `detail` says why the run was aborted (`givenUp`), or else which check did not pass. */
 function attemptOf(result: RunResult, { scenario }: LoadedScenario): Attempt {
   const { seed, verdict, expectations, givenUp } = result;
   const remarks = attemptRemarks(huntingOf(scenario.protocol).remarksOf?.(result, scenario) ?? result.remarks);
@@ -63,6 +64,7 @@ async function runKept(file: string, nearby: number, args: Args, terminal: Termi
   const settings = { ...huntSettings(args), mostEvents: budget.mostEvents };
 
   const loaded = await loadSource(source, options);
+  // The `false` is `isQuiet`.
   const { result } = await simulate(loaded, { purpose: "report" }, budget, callerOf(terminal, false));
   if (result.interrupted === true) return undefined;
 
@@ -72,10 +74,11 @@ async function runKept(file: string, nearby: number, args: Args, terminal: Termi
     : await runVariations(loaded, nearby, settings, (text) => terminal.progress(text));
   if (variationAttempts === undefined) return undefined;
 
-  const asKept = attemptOf(await probeInvariants(result, loaded), loaded);
-  const attempts = [asKept, ...variationAttempts.map(({ number: _, ...attempt }) => attempt)];
+  // After a pass, `probeInvariants` adds remarks about user invariants that seem unable to fail.
+  const originalAttempt = attemptOf(await probeInvariants(result, loaded), loaded);
+  const attempts = [originalAttempt, ...variationAttempts.map(({ number: _, ...attempt }) => attempt)];
   const failed = variationAttempts.find(({ verdict }) => verdict === "fail");
-  // A variation may have too little time for a verdict, which says nothing about the bug.
+  // Only a failing variation changes the verdict. One with an unknown verdict may just have had too little time.
   if (failed === undefined) return { file, verdict: result.verdict, attempts, rerun: file };
 
   const { seed, overrides } = variationOf(loaded.scenario, failed.number);
@@ -84,7 +87,7 @@ async function runKept(file: string, nearby: number, args: Args, terminal: Termi
   return { file, verdict: "fail", attempts, rerun: saveVariation(varied, file, args) };
 }
 
-/** Writes the variation that failed as a scenario, and returns its path. */
+/** Writes the variation that failed as a scenario, marked with this release's version, and returns its path. */
 function saveVariation({ scenario, folder: from }: LoadedScenario, file: string, args: Args): string {
   const folder = args.text("out") ?? DEFAULT_FOLDER;
   const path = join(folder, `${basename(file).replace(/\.ya?ml$/, "")}-nearby.failure.yaml`);
@@ -110,6 +113,7 @@ export async function runRegressions(args: Args, terminal: Terminal): Promise<nu
     if (!args.flag("json")) terminal.print(keptLines(kept, terminal).join("\n"));
   }
 
+  // Combine the files' verdicts as a hunt combines those of its runs.
   const { verdict } = new RunTally(results.map((kept) => ({ seed: kept.attempts[0]!.seed, kind: kept.verdict })));
   terminal.print(
     args.flag("json") ? JSON.stringify({ version: 1, verdict, kept: results }, null, 2) : `\n${summaryLine(results)}`,

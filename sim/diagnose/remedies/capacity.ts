@@ -1,6 +1,7 @@
 /**
- * More capacity as a remedy for overload. Each resource is a set of overrides that multiplies one kind of capacity by a
- * factor: cores, bandwidth, consumers or workers. Service times and retry budgets are divided by it instead.
+ * Proposes more capacity as a remedy for overload. A *resource* is a function from a factor to scenario overrides. With
+ * the factor 2, it doubles the cores, the bandwidth, the consumers or the workers, or halves a service time or a retry
+ * budget. The caller reruns the scenario with each.
  */
 import { readData } from "../../campaign/shrink/data.ts";
 import { formatTime } from "../../explain/index.ts";
@@ -15,7 +16,7 @@ import type { Rerunnable } from "../rerunnable.ts";
 /** The settings that multiply one kind of capacity by a factor. */
 type Resource = (factor: number) => readonly (Override & { readonly label?: string })[];
 
-/** Options do not declare that they are capacities, so their names decide. */
+/** A protocol does not declare which of its options are capacities, so they are recognized by their names. */
 const IS_PARALLELISM = /partitions|workers|relays|consumers|concurrency|parallel|threads|pool|connections|slots/i;
 const IS_SERVICE_TIME = /^work$|(work|process|processing|service|handling|job|task)(time|duration)/i;
 
@@ -62,7 +63,10 @@ function resourcesOf(scenario: Scenario): Resource[] {
   return [...resources, ...counts];
 }
 
-/** More partitions need more keys to fill them. A skewed distribution would change with the number of keys. */
+/**
+ * More partitions need more keys to fill them, so this multiplies the keys too. It does so only for uniform keys,
+ * because a skewed distribution would change with their number.
+ */
 function keysFor({ world: { options: chosen, workload } }: Scenario, factor: number): ReturnType<Resource> {
   const { count, distribution } = workload.keys;
   const hasUniformKeys = distribution.type === "uniform" && workload.script === undefined;
@@ -114,7 +118,7 @@ function optionResources(
 ): Resource[] {
   return optionsOf(scenario).flatMap(({ path, option, shape, value }): Resource[] => {
     if (!shape.type.startsWith(type) || !name.test(option)) return [];
-    // A limit on the requests in flight on one connection is not a number of connections.
+    // Skip names such as `maxInFlightPerConnection`: a limit per connection is not a number of connections.
     if (/Per[A-Z]/.test(option)) return [];
 
     const bounds = [...new Set([value ?? 0].flat() as number[])];
@@ -124,8 +128,8 @@ function optionResources(
 }
 
 /**
- * A resource for each kind of client that invokes none of the workload's operations, so that more of them add no
- * load.
+ * A resource for each kind of client that only consumes. Such a kind invokes none of the workload's operations, so
+ * more of its clients add no load.
  */
 function consumerResources({ protocol, world: { workload } }: Scenario): Resource[] {
   const counts: { [kind: string]: number } = {};

@@ -1,5 +1,6 @@
 /**
- * Finds what a timer, an operation or the operations of a disruption were waiting for.
+ * Finds what a timer, an operation or the operations of a disruption were waiting for. A disruption is a period in
+ * which operations were slow or failed.
  *
  * The cause is a timeout, a missing message, a slow hop, an election whose replies were late, or a split vote. A hop
  * is one step in a chain of causes: a message in flight, or a wait within a node. Elections are referred to by their
@@ -32,8 +33,9 @@ import { REDIRECT, type CausalEvent, type CausalTrace, type ElectionEvent } from
 
 /** How many of a disruption's operations are examined. */
 const SAMPLES = 9;
-/** Besides the longest, a hop is named if it takes this share of its operation's time. */
+/** Besides the longest hop, another is named only if it takes at least this share of its operation's time. */
 const LONG_HOP = 0.25;
+/** A cause names at most this many hops. */
 const MOST_HOPS = 2;
 /** If an operation has more attempts than this, only the longest are examined. */
 const MOST_ATTEMPTS = 16;
@@ -61,14 +63,15 @@ export function causeAt(trace: CausalTrace, id: number): FoundCause | undefined 
   if (event.kind === "invoke") return causeOfOperation(trace, event) ?? causeOfDeadline(trace, event);
 
   const index = trace.elections.findIndex((election) => election.id === id && !election.isWon);
-  const failure = index < 0 ? undefined : causeOfElection(trace, index);
+  const electionCause = index < 0 ? undefined : causeOfElection(trace, index);
   const wait = causeOfEvent(trace, event);
-  if (failure?.cause.type === "splitVote") return { ...wait, ...failure, earlier: wait?.cause };
-  return failure ?? wait;
+  if (electionCause?.cause.type === "splitVote") return { ...wait, ...electionCause, earlier: wait?.cause };
+  return electionCause ?? wait;
 }
 
 /** For an operation that a node answered when its own timer fired, as a coordinator does if a vote is missing. */
 function causeOfDeadline(trace: CausalTrace, invoke: CausalEvent): FoundCause | undefined {
+  // `courseOf` gives an operation's attempts and the event that ended it.
   const timer = pathTo(trace, trace.courseOf(invoke).end?.id ?? invoke.id).at(-1)!;
   const isOfOperation = timer.kind === "timer" && trace.at(timer.cause)?.operation === invoke.operation;
   return isOfOperation && !trace.isClient(timer.node) ? causeOfEvent(trace, timer) : undefined;
@@ -82,7 +85,8 @@ function causeOfEvent(trace: CausalTrace, { id, node }: CausalEvent): FoundCause
   if (found === undefined) return undefined;
 
   const { timeout, missing } = found;
-  // A periodic timer, such as a heartbeat, only sent the message whose reply led to the event.
+  // A periodic timer, such as a heartbeat, was not waiting for anything: it only sent the message whose reply led to
+  // the event. It counts only if a message was late for it.
   const isPeriodic = trace.at(timer.cause)!.name === timer.name && path.some(({ kind }) => kind === "deliver");
   if (isPeriodic && timeout.missing?.fate !== "late") return undefined;
   return { cause: { type: "timeout", event: id, ...timeout }, timer, missing };
@@ -99,7 +103,8 @@ function timeoutOf(trace: CausalTrace, timer: CausalEvent): { timeout: Timeout; 
     missing,
   });
 
-  // If a peer's message set the timer, the peer's next message of that type would have reset it.
+  // Suppose that a heartbeat set an election timer. The next heartbeat from that peer would have reset it, so look for
+  // later ones that were delayed or lost, or else for a crash or a pause of the peer. `heard` is the one that arrived.
   const isFromPeer = setter.kind === "deliver" && setter.peer !== setter.node && !trace.isClient(setter.peer);
   const sent = isFromPeer ? hopsOf(pathTo(trace, setter.id))[0] : undefined;
   if (sent !== undefined) {
@@ -138,7 +143,7 @@ export function startsLostElection(trace: CausalTrace, id: number): boolean {
   return index >= 0 && hasFailed(trace, index);
 }
 
-/** The event with which that election is over for its candidate: its next start, or any win. Otherwise Infinity. */
+/** The id of the event that ends an election for its candidate: its next start, or any win. Infinity if none does. */
 export function endOfElection({ elections }: CausalTrace, id: number): number {
   const index = elections.findIndex((election) => election.id === id);
   const { name, node } = elections[index]!;
@@ -205,7 +210,8 @@ interface TimePiece {
  */
 function timePiecesOf(trace: CausalTrace, invoke: CausalEvent, attempts: CausalEvent[], end: CausalEvent): TimePiece[] {
   const pathHops = hopsOf(pathTo(trace, end.id));
-  // Another operation's request may have set off the round that completed this one.
+  // The path may go back to another operation's request, if that started the replication round which completed this
+  // one. Keep only the hops after that point, after the invocation, and after the client's last wait.
   const isOtherRequest = ({ node, operation }: CausalEvent): boolean =>
     trace.isClient(node) && operation !== invoke.operation && (node !== invoke.node || attempts.length > 0);
   const firstForeign = pathHops.findIndex(({ from, to, isMessage }) => {
@@ -263,10 +269,11 @@ function causeOfOperation(trace: CausalTrace, invoke: CausalEvent): (FoundCause 
   const { attempts, end = trace.at(trace.last)! } = trace.courseOf(invoke);
   const ns = end.time - invoke.time;
   const hasEnded = end.operation === invoke.operation && end.node === invoke.node;
-  const parts = timePiecesOf(trace, invoke, attempts, hasEnded ? end : { ...end, id: trace.last + 1 });
+  // An operation that never ended gets an end just after the trace's last event.
+  const pieces = timePiecesOf(trace, invoke, attempts, hasEnded ? end : { ...end, id: trace.last + 1 });
 
-  const partsByCause = [...groupBy(parts, ({ key }) => key).values()];
-  const main = partsByCause.find((sameCause) => 2 * sum(sameCause.map((part) => part.ns)) > ns);
+  const piecesByCause = [...groupBy(pieces, ({ key }) => key).values()];
+  const main = piecesByCause.find((sameCause) => 2 * sum(sameCause.map((part) => part.ns)) > ns);
   const [longest, ...others] = main?.sort((a, b) => b.ns - a.ns) ?? [];
   if (longest === undefined || longest.key === "") return undefined;
   // The round trip of a quick refusal is not a wait.

@@ -1,6 +1,6 @@
 /**
- * Records a real cluster's run as seen from outside: its faults, its leaders, and the test's operations. `account.ts`
- * explains a failure from this record.
+ * Records what can be observed of a real cluster without seeing its state: its faults, its leaders, and the test's
+ * operations. `account.ts` explains a failure from this record.
  *
  * A test has either `operations`, such as read and write, or a `client` function, whose calls have `f` = "call".
  * Endpoints are numbered with the cluster's nodes first, so a higher number is the test's. A `Moment` is an event's id
@@ -38,7 +38,7 @@ export interface RecordedCall {
   /** The `operation` of its events. */
   readonly operation: number;
   readonly client: string;
-  /** It is one of the reads after the workload. */
+  /** Whether it is one of the final reads, which follow the workload. */
   readonly isFinal: boolean;
   readonly f: string;
   readonly key: string;
@@ -47,12 +47,14 @@ export interface RecordedCall {
   end?: Moment & { readonly outcome: "ok" | "fail" | "info"; readonly output: unknown; readonly reason: string };
   /** The machines that it connected or wrote to. */
   readonly peers: string[];
-  /** The start of what it sent. */
+  /** The first bytes that it sent, as text. Only for a call of `client`. */
   sent: string;
 }
 
+/** No more is recorded of what a call sent once it has this many characters. */
 const MAX_SENT = 1_000;
 const DATABASES = new Set(["postgresql", "mysql", "redis"]);
+/** The other protocols that `Traffic` can decode, besides HTTP. */
 const OTHER_DECODED = new Set(["grpc", "amqp", "mongodb", "nats", "kafka", "websocket"]);
 
 export class ClusterRecorder implements TraceSink {
@@ -66,7 +68,7 @@ export class ClusterRecorder implements TraceSink {
   readonly calls = new Map<number, RecordedCall>();
   /** The protocols in which calls of `client` sent data. */
   readonly protocols = new Set<"database" | "http" | "decoded" | "unknown">();
-  /** The operation of each event that ran the start of a call. */
+  /** By event id: the operation that the event started or continued. A send is attributed through its `cause`. */
   readonly #inputs = new Map<number, number>();
   readonly #names: Names;
   readonly #clients: number;
@@ -89,7 +91,8 @@ export class ClusterRecorder implements TraceSink {
     if (kind === "send") {
       if (node >= this.#names.nodes.length) this.#onSend(event);
     } else if (kind === "timer") {
-      // A shared connection belongs to another machine, which the call wakes to send its request.
+      // If clients share a connection, it belongs to another machine, and a "wake" timer makes that machine send the
+      // request. Attribute that timer to the call too.
       if (name === "wake" && this.#inputs.has(event.cause)) this.#inputs.set(event.id, this.#inputs.get(event.cause)!);
     } else if (kind === "invoke") {
       const client = endpointName(node, this.#names);
@@ -119,9 +122,9 @@ export class ClusterRecorder implements TraceSink {
     const file = lostFileOf(event);
     if (file === undefined) return;
     const node = endpointName(event.node, this.#names);
-    const known = this.losses.find((loss) => loss.node === node && loss.timeNs === event.time);
-    if (known === undefined) this.losses.push({ ...momentOf(event), node, files: [file] });
-    else known.files.push(file);
+    const sameInstant = this.losses.find((loss) => loss.node === node && loss.timeNs === event.time);
+    if (sameInstant === undefined) this.losses.push({ ...momentOf(event), node, files: [file] });
+    else sameInstant.files.push(file);
   }
 
   /** Notes which machine a call in progress contacted, and for a call of `client`, what it sent in which protocol. */

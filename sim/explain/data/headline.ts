@@ -17,7 +17,10 @@ import type { DataStep, DataStory, ExchangeStep, PatternName, Role, Experiment }
 import { jobSentences, lastingErrorText } from "./stuck-words.ts";
 import { framesText, laneLetter, replyText, roughly, siteOf } from "./words.ts";
 
-/** A pattern's sentence uses only the roles that it always has, or tests for them. */
+/**
+ * The steps of a pattern, by role. The type claims that all are present, but a pattern has only some. Each sentence
+ * uses those that its pattern always has, and tests for any other.
+ */
 type Roles = { readonly [role in Role | "missing" | "response"]: ExchangeStep };
 
 const laneName = ({ lane }: DataStep): string => (lane === undefined ? "the test" : laneLetter(lane));
@@ -31,7 +34,7 @@ const brief = (partOf: (step: ExchangeStep) => string, step: ExchangeStep, other
 const itemOf = (step: ExchangeStep, other = step): string =>
   step.protocol === "http" ? (step.text.split(" ")[1] ?? "") : brief(({ access }) => access?.name ?? "", step, other);
 
-/** `at shop.ts:12`. If no step has a site, the last one's statement stands for it. */
+/** `at shop.ts:12`. If no step has a site, it quotes the last step's statement instead. */
 function where(...steps: ExchangeStep[]): string {
   const sites = [...new Set(steps.flatMap((step) => siteOf(step) ?? []))];
   return sites.length > 0 ? `at ${listOf(sites)}` : `in “${shorten(steps.at(-1)?.text ?? "", 56)}”`;
@@ -68,7 +71,7 @@ function pairText(verb: string, textOf: typeof itemOf, a: ExchangeStep, b: Excha
   return `both ${verb} ${text.endsWith("…") ? itemOf(a) : text} ${where(a, b)}`;
 }
 
-/** Two requests that both read and then both wrote. The values are in the order in which it names the requests. */
+/** For example, "A and B both read x = 1 at f:1, then both wrote x = 2 at f:2." Differing values follow that order. */
 function raceText({ read, write, otherRead, otherWrite }: Roles, verb: string, textOf = itemOf): string {
   const isSameRead = readText(read, otherRead) === readText(otherRead, read);
   const [first, second] =
@@ -81,13 +84,13 @@ function raceText({ read, write, otherRead, otherWrite }: Roles, verb: string, t
 const consumes = ({ protocol, access }: ExchangeStep): boolean =>
   /^(amqp|nats)$/.test(protocol) ? access?.verb === "take" : protocol === "kafka" && access?.verb === "set";
 
-/** For a lane whose next write failed (`failed`) or never completed (`missing`). */
+/** A lane did only part of its work: its next write failed (the role `failed`) or never completed (`missing`). */
 function partialText({ write, failed, missing, end }: Partial<Roles>): string {
   const second = (failed ?? missing) as ExchangeStep;
   let outcome = failed ? "did not take effect" : "never completed";
   if (failed?.fate === "unanswered" && failed.protocol !== "sql") outcome = "got no reply";
 
-  // A missing step is borrowed from other work, so its statement is only an example.
+  // A `missing` step is taken from another request that did complete, so its statement is only an example.
   const place = (failed ?? siteOf(second)) ? ` ${where(second)}` : `, such as “${shorten(second.text, 56)}”,`;
   const secondOutcome = `write${place} ${outcome}.`;
 
@@ -115,20 +118,20 @@ function earlyAckText({ end, failed, missing }: Pick<Roles, "end"> & Partial<Rol
   return `${start}, ${result} Its write${place ?? ""} ${outcome}.`;
 }
 
-/** The two writes of a retry or a duplicate differ only in values that their senders generated. This names those. */
-function noveltyText({ write, otherWrite }: Roles): string {
+/** A clause for a retry or a duplicate whose second write has a newly generated value. Empty if it has none. */
+function newValueText({ write, otherWrite }: Roles): string {
   if (write.idempotencyKey !== otherWrite.idempotencyKey) return " with a new Idempotency-Key";
   return write.isVariant === true ? " with a newly generated value" : "";
 }
 
 function retryText(roles: Roles): string {
   const { write, otherWrite } = roles;
-  // A script or a service may have recognized the repeat, which its reply does not show.
+  // A service or a Redis script may have deduplicated the second attempt, which its reply would not show.
   const isOpaque = /^(http|grpc|tcp)$/.test(write.protocol) || /^(EVAL|FCALL)/.test(write.text);
   const repeated = isOpaque ? "but the server ran both attempts" : "but both attempts took effect";
   const isUnanswered = [write, otherWrite].some(({ fate }) => fate === "unanswered");
   const effect = isUnanswered ? "although the first attempt had reached the server" : repeated;
-  return `Retry after a lost reply: ${laneName(write)} got no confirmation of its write ${where(otherWrite)} and sent it again${noveltyText(roles)}, ${effect}.`;
+  return `Retry after a lost reply: ${laneName(write)} got no confirmation of its write ${where(otherWrite)} and sent it again${newValueText(roles)}, ${effect}.`;
 }
 
 function duplicateText(roles: Roles): string {
@@ -136,8 +139,8 @@ function duplicateText(roles: Roles): string {
   const reason = guard
     ? ` ${laneName(guard)} went on although its write ${where(guard)} had changed no row.`
     : missing && ` ${laneName(missing)} never completed its next step ${where(missing)}.`;
-  const novelty = noveltyText(roles) && `, ${laneName(write)}${noveltyText(roles)}`;
-  return `Duplicate work: ${bothLanes(write, otherWrite)} both made the same write ${where(otherWrite, write)}${novelty}.${reason ?? ""}`;
+  const differenceText = newValueText(roles) && `, ${laneName(write)}${newValueText(roles)}`;
+  return `Duplicate work: ${bothLanes(write, otherWrite)} both made the same write ${where(otherWrite, write)}${differenceText}.${reason ?? ""}`;
 }
 
 /** What happened, for each pattern. The roles `other…` belong to the second lane. */
@@ -191,7 +194,7 @@ const SENTENCES: { readonly [name in PatternName]: (roles: Roles) => string } = 
 const IDEMPOTENT = "make the write idempotent, with a unique key that is the same for every attempt";
 const ATOMIC = "decide and write in one atomic step";
 
-/** By the protocol of the faulty write, or `none` if there is none. */
+/** For each pattern, the fix by the protocol of the faulty write. `none` is for no write, and `any` is the default. */
 const FIXES: { readonly [name in PatternName]: { readonly [protocol: string]: string; readonly any: string } } = {
   "lost-update": {
     sql: "lock the row with SELECT … FOR UPDATE in one transaction, or compute the new value in the UPDATE",
@@ -252,7 +255,10 @@ const STORES = {
   service: "the service",
 } as const;
 
-/** Two lanes in one process that were suspended at the same time, so each may have acted on memory that had changed. */
+/**
+ * A sentence for two requests in one process that were waiting at the same line at the same time. That suggests a race
+ * on the process's memory. Undefined if there is no such pair, or if the requests used a store.
+ */
 function overlapText({ steps, lanes, items }: DataStory): string | undefined {
   if (items.some(({ store }) => store !== "service")) return undefined;
 
@@ -273,15 +279,15 @@ function overlapText({ steps, lanes, items }: DataStory): string | undefined {
     const isAtSameSite = (other: DataStep): boolean =>
       other.lane !== step.lane && nodeOf(other) === nodeOf(step) && siteOf(other) === siteOf(step);
     const overlapping = pauses.slice(index + 1).filter((pause) => pause.fromNs < untilNs && fromNs < pause.untilNs);
-    const twin = overlapping.find((pause) => isAtSameSite(pause.step));
-    if (twin !== undefined) {
-      return `${bothLanes(step, twin.step)} were both waiting at ${siteOf(step)} at the same time.`;
+    const otherPause = overlapping.find((pause) => isAtSameSite(pause.step));
+    if (otherPause !== undefined) {
+      return `${bothLanes(step, otherPause.step)} were both waiting at ${siteOf(step)} at the same time.`;
     }
   }
   return undefined;
 }
 
-/** A sentence for each of two patterns that fit. */
+/** For a story that two patterns fit: an introduction, and a numbered sentence for each. */
 function rivalsText(patterns: readonly PatternName[], steps: readonly DataStep[]): string[] {
   const sentences = patterns.map((pattern, index) => {
     const roles = steps.flatMap((step) => (step.roleIn?.[pattern] ? [[step.roleIn[pattern], step] as const] : []));
@@ -290,7 +296,7 @@ function rivalsText(patterns: readonly PatternName[], steps: readonly DataStep[]
   return ["Two explanations fit, and the reruns cannot show which of them fails the test.", ...sentences];
 }
 
-/** The paragraphs that precede the steps. The wrong values follow a cause, and come first if there is none. */
+/** The paragraphs that precede the steps: the cause if one is known, and then the values that were wrong. */
 export function leadOf(story: DataStory): string[] {
   const { differences, pattern, job, lastingError, hang } = story;
   const values = differences === undefined ? [] : [differencesText(differences)];
@@ -311,7 +317,7 @@ export const headlineOf = (story: DataStory): string => leadOf(story).join(" ");
 /** The pattern's sentence, or else that of a hang, or else what is known about the last requests. */
 function openingOf(story: DataStory): string {
   const { pattern, steps, items, hang } = story;
-  // If several steps have one role, the heaviest comes last, and so takes it.
+  // If several steps have one role, the one with the highest weight is sorted last, so `fromEntries` keeps it.
   const roles = steps
     .toSorted((a, b) => a.weight - b.weight)
     .map((step) => [step.type === "exchange" ? step.role : step.type, step] as const);
@@ -336,7 +342,7 @@ const CHANGES: { readonly [type in Experiment["type"]]: string } = {
   lossless: "the crash keeps all that was written to files",
 };
 
-/** The experiment that supports the pattern, or why there is none. */
+/** Describes the *experiment*: a rerun that removes the suspected cause, and passes. Or it says why there is none. */
 export function experimentOf({ experiment, repeats, lanes }: DataStory): string | undefined {
   if (repeats !== undefined) {
     return `${countOf(repeats, "other request")} overlapped in the same way, so a rerun cannot test these alone. \`splitbrain shrink\` leaves one pair.`;

@@ -3,7 +3,8 @@
  * request is a lane with a letter, and the gutter before a step shows its lane: `A ·` or `· B`.
  *
  * The input is a story (`story.ts`). Its `pattern` is the known kind of bug that it matches, if any. Each step has a
- * weight: `ESSENTIAL` ones are shown first, and `ROUTINE` ones only if their lane would otherwise be empty.
+ * weight, which decides whether it is shown. `ESSENTIAL` steps have priority, and a `ROUTINE` step is shown only if its
+ * lane would otherwise be empty. A step's `frames` are the lines of the user's code that were on its stack.
  */
 import { leadingWords, shortenAmong } from "../../text/shorten.ts";
 import { formatInstant } from "../../text/times.ts";
@@ -12,10 +13,11 @@ import { experimentOf, fixOf, leadOf } from "./headline.ts";
 import { ESSENTIAL, heaviest, ROUTINE, type DataStep, type DataStory } from "./story.ts";
 import { framesText, laneLetter, laneText, readerOf, seenText, stepParts } from "./words.ts";
 
-/** Like stack frames and commands, these lines do not follow the terminal's width: a statement needs the room. */
+/** The width in columns. It does not follow the terminal's, because a database statement needs the room. */
 const WIDTH = 116;
+/** A step's action is never shortened to fewer columns than this. */
 const MIN_ACTION = 72;
-/** The lines that a report aims for. Without a name for the bug, the reader needs more of the steps. */
+/** The length that a report aims for. If no pattern names the bug, the reader needs more of the steps. */
 const LINES = { named: 10, unnamed: 18 };
 const MAX_ESSENTIAL = 14;
 
@@ -57,13 +59,13 @@ function wrapped(text: string): string[] {
 export const legendOf = ({ lanes }: DataStory): string[] =>
   lanes.map((lane, index) => `${laneLetter(index)}: ${laneText(lane)}`);
 
-/** Whether statements of one kind go to several servers, so that each must name its own. */
+/** Whether requests of one protocol, such as SQL, go to several servers. Each step must then name its server. */
 export function hasReplicas({ steps }: DataStory): boolean {
   const exchanges = steps.filter((step) => step.type === "exchange");
   return exchanges.some((a) => exchanges.some((b) => a.protocol === b.protocol && a.server !== b.server));
 }
 
-/** `A ·` or `· B`. */
+/** `A ·` or `· B` for a step in a lane, and `!` for a fault, a change of leader or an error. */
 export function gutterOf(step: DataStep, { lanes }: DataStory): string {
   const width = 2 * lanes.length - 1;
   if (step.type === "fault" || step.type === "leader" || step.type === "error") return "!".padEnd(width);
@@ -109,19 +111,19 @@ function partsOf(story: DataStory): { head: string[]; steps: DataStep[]; tail: s
   const headLines = story.job ? 2 : head.length;
   // One line is for the legend.
   const room = targetLines - headLines - 1 - tail.length;
-  const essential = story.steps.filter(({ weight }) => weight >= ESSENTIAL).length;
-  const stepCount = Math.max(room, Math.min(essential, MAX_ESSENTIAL));
+  const essentialCount = story.steps.filter(({ weight }) => weight >= ESSENTIAL).length;
+  const stepCount = Math.max(room, Math.min(essentialCount, MAX_ESSENTIAL));
   const kept = heaviest(story.steps, stepCount).filter(({ weight }) => weight > ROUTINE);
 
   // Each lane of the legend needs a step.
-  const added = story.lanes.flatMap((_, index) => {
+  const stepsOfEmptyLanes = story.lanes.flatMap((_, index) => {
     const laneSteps = story.steps.filter(({ lane }) => lane === index);
     return laneSteps.some((step) => kept.includes(step)) ? [] : heaviest(laneSteps, 1);
   });
-  return { head, steps: story.steps.filter((step) => kept.includes(step) || added.includes(step)), tail };
+  return { head, steps: story.steps.filter((step) => kept.includes(step) || stepsOfEmptyLanes.includes(step)), tail };
 }
 
-/** The code of the steps that `storyLines` shows. For a pattern, only of those that make it. */
+/** The source lines of the steps that `storyLines` shows. With a pattern, only those of the essential steps. */
 export function storyCode(story: DataStory | undefined): string[] {
   if (story === undefined) return [];
   const steps = partsOf(story).steps.filter(({ lane, type }) => lane !== undefined || /^(error|stuck)$/.test(type));
@@ -134,6 +136,7 @@ export function storyLines(story: DataStory): string[] {
   const { head, steps, tail } = partsOf(story);
   const lanes = legendOf(story);
   const legend = (lanes.join("   ").length < WIDTH ? [lanes.join("   ")] : lanes).map((line) => `  ${line}`);
+  // Control characters are replaced by spaces.
   return [...head, ...legend, ...rowsOf(story, steps), ...missingLines(steps), ...tail].map((line) =>
     line.replace(/\p{Cc}/gu, " "),
   );

@@ -1,4 +1,8 @@
-/** Reads what the figure needs in one pass over a trace: roles, faults, data losses, operations and items of work. */
+/**
+ * Collects the data for a run's figure, which is a timeline of the nodes, in one pass over its trace: roles, faults,
+ * data losses, operations and items of work. An operation's *fate* is how it ended, such as a write that was lost.
+ * An *item of work* is something that the protocol tracks from acceptance to completion, such as a queued job.
+ */
 import { faultNoun, isCutLink } from "../links.ts";
 import { hasEffect } from "../../faults/kinds.ts";
 import type { Trace } from "../../trace/decode.ts";
@@ -23,7 +27,7 @@ const MOST_SIDES = 3;
 export interface ReadOptions {
   readonly steps: readonly Step[];
   readonly timeline?: Timeline | undefined;
-  /** For a trace whose header names none. */
+  /** The data model, such as "kv". It is needed only if the trace's header names none. */
   readonly model?: string | undefined;
   readonly work?: readonly WorkItems[];
 }
@@ -67,7 +71,7 @@ export function readFacts(trace: Pick<Trace, "header" | "footer" | "forEach">, o
     spans: roles.spans,
     faults: faults.effective
       .filter(({ kind }) => !hasEffect(kind, "repair"))
-      .map((span) => barOf(span, header.nodes, endNs)),
+      .map((span) => faultBarOf(span, header.nodes, endNs)),
     steps: options.steps.map(({ event, timeNs, kind, text }) => ({
       event,
       timeNs,
@@ -86,6 +90,7 @@ class FactReader {
   readonly texts = new Map<number, Pick<DescribedOperation, "text" | "value" | "isSize">>();
   /** By the event of a step: the node on which it happened. */
   readonly stepNodes: Map<number, string | undefined>;
+  /** The message whose handler was running at the first violation, if there is one. */
   trigger: FigureFacts["trigger"];
   nowNs = 0;
   /** The delivery whose handler produces the current events. */
@@ -116,6 +121,7 @@ class FactReader {
     if (node !== "" && this.stepNodes.has(id)) this.stepNodes.set(id, node);
     if (kind === "invoke" || kind === "ok") this.#describe(event);
     else if (kind === "crash") this.losses.push({ timeNs, node, text: `${node} crashes`, isCrash: true });
+    // A protocol's `timeline` says what its own events mean. The kind "loss" marks a loss of data.
     else if (kind === "emit" && this.#timeline[name]?.kind === "loss") {
       const text = timelineText(this.#timeline, name, data, node);
       if (text !== undefined) this.losses.push({ timeNs, node, text, isCrash: false });
@@ -135,8 +141,9 @@ class FactReader {
     if (kind === "invoke") this.#pending.set(operation, invoked);
     else this.#pending.delete(operation);
 
+    // "info" means that the outcome is not known.
     const outcome = kind === "ok" ? "ok" : "info";
-    // The argument of a replace is a pair, which would read as a list of siblings.
+    // The argument of a `replace` is a pair. `operationText` would show that as a list of concurrent values.
     const text =
       f === "replace"
         ? describeCall(f, key, invoked.input)
@@ -145,8 +152,8 @@ class FactReader {
   }
 }
 
-/** A fault as the figure shows it. Of several groups of nodes, the smallest counts as affected. */
-function barOf(
+/** A fault as a bar in the figure. If it splits the nodes into groups, the smallest group counts as affected. */
+function faultBarOf(
   { event, kind, data, fromNs, untilNs }: FaultSpan,
   nodes: readonly string[],
   endNs: number,

@@ -1,6 +1,7 @@
 /**
- * The sentences above a figure: the harm in one run, and what a change gained and cost between two runs. If the
- * report's summary is available (`stated`), they start with it, and add only what it does not count.
+ * The sentences above a figure, which is a picture of a run. They state the harm in one run, or what a change gained
+ * and cost between two runs. `figure.stated` is the summary from the run's report. If it is available, the sentences
+ * start with it, and add only what it does not mention.
  *
  * Harm is any bad outcome for clients, such as a lost write or an outage. `counts` has the number of operations with
  * each mark (outcome). A fact is one finding of the report's summary. Items of work are jobs and the like.
@@ -12,7 +13,7 @@ import type { Mark, RunFigure } from "./model.ts";
 import { compareFigures, inOneRun } from "../../record/difference.ts";
 import { formatInstant } from "../../text/times.ts";
 
-/** An open item counts as harm only after this long, because a busy system always has younger ones in progress. */
+/** An unfinished item counts as harm only after this long, because a busy system always has some in progress. */
 const MIN_OPEN_NS = 1e9;
 
 const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
@@ -22,7 +23,7 @@ const unservedIn = ({ counts }: Totals): number =>
 const totalIn = ({ counts }: RunFigure): number => Object.values(counts).reduce((sum, count) => sum + count);
 
 /**
- * What the clients saw, counted from the figure's marks. It is only for a figure without facts (`RunFigure.stated`).
+ * What the clients saw, counted from the figure's marks. It is used only if the report's summary is not available.
  * Empty for a run without operations, or with only a violation.
  */
 export function harmSentence(figure: RunFigure): string {
@@ -48,7 +49,7 @@ export function harmSentence(figure: RunFigure): string {
   return `${formatCount(counts.served)} of ${operationsWere} served.`;
 }
 
-/** The harm to items of work. No fact counts duplicated or failed work, but the fact `late` replaces the delays. */
+/** The harm to items of work. Delays are left out if the report's summary already has a fact about them (`late`). */
 function workHarms({ work, faults, stated }: RunFigure): string[] {
   const { noun = "", items = [] } = work ?? {};
   const marked = (mark: Mark) => items.filter((item) => item.mark === mark);
@@ -81,16 +82,16 @@ function divergenceText({ values, model }: RunFigure): string {
   const reads = values.sides
     .flatMap(({ reads }, side) => reads.map((read) => ({ ...read, side })))
     .sort((a, b) => a.sentNs - b.sentNs);
-  const gaps = reads
+  const differences = reads
     .slice(1)
     .map(({ side, value }, at) => (side === reads[at]!.side ? 0 : Math.abs(value! - reads[at]!.value!)));
 
-  // No gap equals the starting value, so nothing is found if all the gaps are 0.
-  const at = gaps.indexOf(gaps.reduce((a, b) => Math.max(a, b), Number.MIN_VALUE));
-  if (at < 0) return "";
+  // `Number.MIN_VALUE` is just above 0, so nothing is found if all the differences are 0.
+  const widestGapIndex = differences.indexOf(differences.reduce((a, b) => Math.max(a, b), Number.MIN_VALUE));
+  if (widestGapIndex < 0) return "";
 
   const [first, second] = reads
-    .slice(at, at + 2)
+    .slice(widestGapIndex, widestGapIndex + 2)
     .map(
       ({ value, isSize, answeredBy, sentNs }) =>
         `${isSize ? countOf(value!, "element") : value} on ${answeredBy} at ${formatInstant(sentNs)}`,
@@ -116,12 +117,15 @@ function findingsOf(figure: RunFigure): string[] {
   return sentences.filter((text) => typeof text === "string").map((text) => `${text}.`);
 }
 
-/** Reconciles two counts: the plot marks every write that lost a conflict, and a fact counts only some of them. */
+/**
+ * The plot marks every write that lost a conflict, but the report's summary counts only some of them. This sentence
+ * explains the difference: "The 2 replaced writes are among 9 that lost a conflict".
+ */
 function discardedText({ counts, stated, lostWrites }: RunFigure): string | undefined {
   const fact = stated?.facts.find((fact) =>
     fact.kind === "undone" ? fact.causes.every(({ by }) => by !== "retry") : fact.kind === "overwritten",
   );
-  // A write that is also lost has the mark of a loss.
+  // A write that is also lost is marked as lost, not as discarded, so the two counts could not be compared.
   if (fact === undefined || lostWrites > 0 || counts.discarded <= fact.count) return undefined;
 
   const harm = fact.kind === "undone" ? "undone" : "replaced";
@@ -137,7 +141,7 @@ export type Totals = Pick<RunFigure, "counts" | "lostWrites" | "outages" | "medi
 
 /** What the second run gained and paid, compared with the first. */
 export function differencesOf(before: Totals, after: Totals): Difference[] {
-  // An outline has only the operations' times and outcomes.
+  // An outline is a reduced figure, with only the operations' times and outcomes.
   const hasDetails = !before.isOutline && !after.isOutline;
   return [
     ...countDifference("lost write", before.lostWrites, after.lostWrites),

@@ -1,12 +1,15 @@
 /**
- * Draws a write's spread: a time axis, a lane for each replica in order of arrival, and a legend (the foot). A lane's
- * bar shows whether the replica has the write, and arrows show the messages that brought it or were lost. The
- * subject is the replica that the spread is about, and the winner is the write that beat this one in a conflict.
+ * Draws a *spread*, which shows how one write travelled between the replicas (`model.ts`). The picture has a time axis,
+ * a horizontal lane for each replica in order of arrival, and a legend (the *foot*). A lane's bar shows whether the
+ * replica has the write, and arrows show the messages that brought it or were lost.
  *
- * A spread is how one write travelled between the replicas (`model.ts`), and its `defeat` is such a conflict. A lane's
- * `changes` say what the replica was `holding` from each time on: this write (`own`), a `newer` value, or `none`. A
- * hint is a write that a node stores for another. A fold is a long wait that the axis compresses. Labels are placed
- * in order of importance, and one that finds no free `space` is left out.
+ * - The *subject* is the replica that the picture is about.
+ * - `defeat` is set if the write lost a conflict. The other write is the *winner*, even if both are kept as siblings.
+ * - A lane's `changes` say what the replica was `holding` from each time on: this write (`own`), a `newer` value, or
+ *   `none`.
+ * - A *hint* is a write that a node stores for another node. A *fold* is a long wait that the axis compresses.
+ *
+ * Labels are placed in order of importance, and one that finds no free `space` is left out.
  */
 import { groupBy } from "../../data/group-by.ts";
 import { formatInstant } from "../../text/times.ts";
@@ -31,9 +34,9 @@ const FOOT_HEIGHT = 38;
 const FOOT_ROW = 16;
 /** The limits of a lane's height, in pixels. */
 const LANE = { least: 13, most: 72 };
-/** Of more similar messages than this, evenly spaced ones are drawn. */
+/** If a lane has more similar messages than this, only an evenly spaced sample is drawn. */
 const MOST_ALIKE = 8;
-/** Up to this many lanes all show their values. */
+/** With at most this many lanes, each shows its values as text. */
 const MOST_WITH_VALUES = 8;
 /** The line styles that distinguish the types of message. */
 const DASHES = [undefined, [4, 3], [1, 3]];
@@ -42,27 +45,31 @@ const HINT_TEXT = { colour: "term-4", isBold: true } as const;
 const WINNER_TEXT = { colour: "warn", isBold: true } as const;
 const STALE_TEXT = { colour: "stale", isBold: true } as const;
 
+/** What the drawing functions share. `lane` and `bar` are the heights of a lane and of its bar, in pixels. */
 type Sheet = LaneSheet & { readonly spread: Spread };
 
-/** The first lanes that fit, and always those of the subject, its senders, and the other nodes that the text names. */
+/**
+ * The lanes to draw: the first ones that fit. Some are always included: the subject, the nodes that sent to it, and the
+ * other nodes that the text names.
+ */
 function lanesWithin(spread: Spread, maxLanes: number): SpreadLane[] {
   const subject = subjectLane(spread);
-  const main = [
+  const requiredNodes = [
     subject.node,
     arrivalOf(subject)?.message?.from,
     arrivalOf(subject)?.source?.from,
     mainLost(subject)[0]?.from,
   ];
-  main.push(spread.read?.responder, spread.defeat?.node, spread.defeat?.meeting?.node);
-  main.push(...(spread.catchUp?.others.slice(0, MOST_ALIKE).map(({ node }) => node) ?? []));
+  requiredNodes.push(spread.read?.responder, spread.defeat?.node, spread.defeat?.meeting?.node);
+  requiredNodes.push(...(spread.catchUp?.others.slice(0, MOST_ALIKE).map(({ node }) => node) ?? []));
 
-  const isMain = ({ node }: SpreadLane): boolean => main.includes(node);
-  const others = spread.lanes.filter((lane) => !isMain(lane));
+  const isRequired = ({ node }: SpreadLane): boolean => requiredNodes.includes(node);
+  const others = spread.lanes.filter((lane) => !isRequired(lane));
   const kept = others.slice(0, Math.max(1, maxLanes - (spread.lanes.length - others.length)));
-  return spread.lanes.filter((lane) => isMain(lane) || kept.includes(lane));
+  return spread.lanes.filter((lane) => isRequired(lane) || kept.includes(lane));
 }
 
-/** Returns what a click can select. */
+/** Draws the axis, the lanes and the legend. Returns the positions of what a click in the viewer can select. */
 export function drawSpread(canvas: Canvas, figure: RunFigure, mechanism: Mechanism, area: MechanismArea) {
   const spread = mechanism.spread!;
   const { left, right, height, nameOf = String } = area;
@@ -104,7 +111,7 @@ function drawTimes(sheet: Sheet, { segments, range }: FoldedAxis, top: number, b
   const { canvas, frame, space } = sheet;
   const folds = segments.filter(({ kind }) => kind === "fold");
   canvas.y = top + 6;
-  // The margin of an early write lies before the start of the run, where round ticks would be negative.
+  // For an early write, the range begins before time 0. Round ticks would be negative there.
   if (folds.length === 0 && range.fromNs >= 0) {
     return new Frame([MARGIN, frame.left, frame.right], range).drawAxis(canvas);
   }
@@ -112,6 +119,7 @@ function drawTimes(sheet: Sheet, { segments, range }: FoldedAxis, top: number, b
   for (const fold of folds) {
     const [left, right] = frame.extent(fold);
     canvas.path(box(left, top + 20, right, bottom - top - 20), { fill: "ink", opacity: 0.03 });
+    // A zigzag line marks the fold.
     canvas.path(`M${Math.round(left)} ${top + 23}${"l3-3l3 3".repeat((right - left) / 6)}`, { stroke: "line-2" });
   }
 
@@ -129,7 +137,7 @@ function drawTimes(sheet: Sheet, { segments, range }: FoldedAxis, top: number, b
 const faultsOn = ({ frame }: Sheet, { faults }: RunFigure, { node }: SpreadLane) =>
   frame.within(faults).filter(({ look }) => look?.at.includes(node));
 
-/** No replica lacks a write before the first one has it. */
+/** When the first replica stored the write. Before that time, no replica is shown as lacking it. */
 function firstStoredNs({ lanes, fromNs }: Spread): number {
   const timesNs = lanes.flatMap((lane) => firstCopyOf(lane)?.timeNs ?? []);
   return timesNs.length === 0 ? fromNs : Math.min(...timesNs);
@@ -189,7 +197,8 @@ function drawBars(sheet: Sheet, figure: RunFigure, replica: SpreadLane): void {
     }
   }
 
-  // In a set or a flag, a replica has the winner besides the loser.
+  // In a set or a flag, the winner does not replace this write, so `changes` never shows "newer". Its bar is added
+  // here.
   const winnerStore = spread.defeat?.stores.find(({ node }) => node === replica.node);
   const isOverwritten = replica.changes.some(({ holding }) => holding === "newer");
   if (winnerStore !== undefined && !isOverwritten) {
@@ -198,7 +207,7 @@ function drawBars(sheet: Sheet, figure: RunFigure, replica: SpreadLane): void {
     if (untilNs < Infinity) fill(Math.max(winnerStore.timeNs, untilNs), Infinity, "good", 0.2);
   }
 
-  // A lane's changes begin with the value that it had when the loser began, and the winner may precede that.
+  // `changes` begins only when this write began. If the replica had the winner before that, extend its bar back.
   const first = replica.changes[0]!;
   const precedesLoser = winnerStore !== undefined && first.holding === "newer" && winnerStore.timeNs < first.timeNs;
   if (precedesLoser) fill(winnerStore.timeNs, first.timeNs, "warn", 0.2);
@@ -230,7 +239,7 @@ function drawArrow({ canvas, frame, space, yOf, bar }: Sheet, message: SpreadMes
   canvas.path(circle(from, 2.2), head);
   if (message.fate === undefined) canvas.path(arrowhead(from, to), head);
   else canvas.path(cross(to, 4), { stroke: "fault", width: 2 });
-  // A faint line must not push a value away from its time.
+  // Labels avoid the lines in `space.lines`. A faint line is left out, so that it does not displace a label.
   if (style.opacity === undefined) space.lines.push([from, to]);
   space.taken.push(rectangleAt(from, 6));
   return { from, to, events: message.events };
@@ -250,6 +259,7 @@ function drawArrows(sheet: Sheet, lanes: readonly SpreadLane[], footY: number): 
       .filter(({ from, to }) => from !== to && hasLane(from) && hasLane(to))
       .map((message) => drawArrow(sheet, message, styleOf(message)));
 
+  // The messages that carried this write to a replica.
   const carriers = lanes.flatMap(({ changes, unapplied }) => [
     unapplied,
     ...changes.flatMap(({ source, message }) => [source, message]),
@@ -257,15 +267,15 @@ function drawArrows(sheet: Sheet, lanes: readonly SpreadLane[], footY: number): 
   const { defeat } = spread;
   const ofWinner = defeat ? winnersMessages(defeat) : [];
   const candidates = [...carriers, ...(defeat?.ignored ?? []), ...ofWinner].filter((message) => message !== undefined);
-  // A message of both writes is drawn once, as the winner's.
+  // A message that carries both writes is drawn once, as the winner's.
   const delivered = [...new Map(candidates.map((message) => [message.events[0], message])).values()];
 
   const names = [...new Set(delivered.map(({ name }) => name))];
   const dashOf = (name: string) => DASHES[Math.min(names.indexOf(name), DASHES.length - 1)];
-  const isMain = (message: SpreadMessage): boolean => message.to === subject.node || lanes.length <= 3;
+  const isEmphasized = (message: SpreadMessage): boolean => message.to === subject.node || lanes.length <= 3;
   const colourOf = (message: SpreadMessage): Colour => {
     if (defeat !== undefined) return ofWinner.includes(message) ? "warn" : "accent";
-    return isMain(message) ? "ink" : "ink-3";
+    return isEmphasized(message) ? "ink" : "ink-3";
   };
 
   // Of the other lanes' lost messages, only the first is drawn.
@@ -276,7 +286,7 @@ function drawArrows(sheet: Sheet, lanes: readonly SpreadLane[], footY: number): 
     ...draw(spread.read?.responses ?? [], () => ({ stroke: "stale", width: 1.4 })),
     ...draw(delivered, (message) => ({
       stroke: colourOf(message),
-      width: isMain(message) || defeat ? 1.8 : 1,
+      width: isEmphasized(message) || defeat ? 1.8 : 1,
       dash: dashOf(message.name),
     })),
   ];
@@ -308,8 +318,9 @@ function writeLegendEntry({ canvas, frame, space }: Sheet, text: string, style: 
 function writeLost(sheet: Sheet, alike: readonly SpreadMessage[], drawnCount: number, y: number): void {
   const first = alike[0]!;
   const { canvas, frame } = sheet;
-  const bound = subjectLane(sheet.spread).areCarriers ? "at least " : "";
-  const names = alike.length > 1 ? [`${bound}${formatCount(alike.length)} × ${first.name}`] : [first.text, first.name];
+  const atLeast = subjectLane(sheet.spread).areCarriers ? "at least " : "";
+  const names =
+    alike.length > 1 ? [`${atLeast}${formatCount(alike.length)} × ${first.name}`] : [first.text, first.name];
   const drawnNote = drawnCount < alike.length ? ` (${formatCount(drawnCount)} drawn)` : "";
   for (const text of names.map((name) => `${name} ${fateText(first)}${drawnNote}`)) {
     const width = canvas.widthOf(text, FAULT_TEXT) + 4;
@@ -318,11 +329,11 @@ function writeLost(sheet: Sheet, alike: readonly SpreadMessage[], drawnCount: nu
   }
 }
 
-/** The heights for a label: above or below a bar if its lane has room, and otherwise on it. */
+/** The y positions to try for a label: above or below the bar if its lane has room, and otherwise on the bar. */
 const besideBar = ({ lane: laneHeight, bar }: Sheet, y: number): number[] =>
   laneHeight >= 2 * bar + 8 ? [y - bar - 3, y + bar + 3] : [y];
 
-/** Labels how it ended for a replica. This comes before other labels, because one that finds no room is left out. */
+/** Labels a replica's outcome, such as "stale read" or "ends without it". It comes first, so that it finds room. */
 function writeOutcome(sheet: Sheet, replica: SpreadLane): void {
   const { canvas, frame, spread, space } = sheet;
   const { query } = spread;
@@ -361,7 +372,7 @@ function writeOutcome(sheet: Sheet, replica: SpreadLane): void {
 function writeValues(sheet: Sheet, { node, values, changes }: SpreadLane): void {
   const { frame, spread } = sheet;
   const y = sheet.yOf(node);
-  let hasKey = false;
+  let hasNamedKey = false;
 
   for (const [index, { timeNs, text }] of values.entries()) {
     const untilNs = values[index + 1]?.timeNs ?? Infinity;
@@ -373,8 +384,8 @@ function writeValues(sheet: Sheet, { node, values, changes }: SpreadLane): void 
     const style = { isBold: isWrite, colour: isWrite ? "ink" : "ink-2" } as const;
     const write = (label: string): boolean => writeBetween(sheet, label, [left + 1, right], [y], style);
     // The key is named once in each lane, and again at the write itself.
-    const isNamed: boolean = (!hasKey || isWrite) && write(`${spread.write.key} = ${text}`);
-    if (isNamed) hasKey = true;
+    const isNamed: boolean = (!hasNamedKey || isWrite) && write(`${spread.write.key} = ${text}`);
+    if (isNamed) hasNamedKey = true;
     else write(text);
   }
 }

@@ -1,6 +1,9 @@
 /**
- * The steps for faults in the explanation of a failure, and what they did to nodes and their disks. `Survey` has what
- * one pass over the trace collected. `lastEvent` is where the explanation ends: a later fault is left out, and a fault
+ * Builds the lines about faults in the explanation of a failure, such as "n2 crashes and loses its unsynced writes to
+ * /app/kv.log". A `Step` is one such line with its time. `Survey` has what one pass over the trace collected, and a
+ * `FaultOccurrence` is the pair of trace events that start and end a fault.
+ *
+ * `lastEvent` is the id of the event where the explanation ends. A fault that starts later is left out, and a fault
  * that ends later is shown without its length.
  */
 import { hasEffect } from "../../faults/kinds.ts";
@@ -16,7 +19,10 @@ import { phaseMoments, phasesOf } from "./script.ts";
 import type { Step } from "./step.ts";
 import type { FaultOccurrence, Survey } from "./survey.ts";
 
-/** One step for each phase of a script of named faults, in place of their starts and ends. Undefined for other runs. */
+/**
+ * If the scenario gives most of its faults a `name`, they are shown in phases: groups of faults by start time. Returns
+ * one entry for each phase, or undefined if there are too few named faults.
+ */
 export function phaseSteps(survey: Survey, lastEvent: number): Moment[] | undefined {
   const phases = phasesOf(
     [...survey.faults.values()].filter(({ start }) => start.id <= lastEvent && start.name !== "heal"),
@@ -40,8 +46,9 @@ export function everyFault(survey: Survey, lastEvent: number): Step[] {
     });
 }
 
-/** A fault's sentence. If it has ended, that includes its length, and for a command its outcome. */
+/** A fault's sentence, with its length if it has ended. For a fault that sends a command, it has the outcome too. */
 function faultText({ start, end }: FaultOccurrence, { header, restarts }: Survey, lastEvent: number): string {
+  // `name` is the label that the scenario gave this fault, whereas `start.name` is its kind, such as "crash".
   const { name, command } = Object(start.data);
   const crashes = restarts.crashes.filter(({ fault }) => fault === start.fault);
   const isSingleCrash = crashes.length === 1 && crashes[0]!.timeNs === start.time;
@@ -64,7 +71,10 @@ function faultText({ start, end }: FaultOccurrence, { header, restarts }: Survey
   return hasEffect(start.name, "shutdown") ? `${namedPhrase}; down for ${length}` : `${namedPhrase}, for ${length}`;
 }
 
-/** By event: the sentences of crashes and restarts that lost state, which may be the cause of a violation. */
+/**
+ * Sentences for the crashes and restarts that lost state, which may have caused a violation. The key is the id of the
+ * event that the sentence describes: the start of the fault, or the restart.
+ */
 export function lossTexts({ restarts, header, faults }: Survey): Map<number, string> {
   const texts = new Map<number, string>();
   for (const crash of restarts.crashes) {

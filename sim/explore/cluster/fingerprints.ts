@@ -41,13 +41,14 @@ export class Fingerprints {
       const endpoint = typeof key === "string" ? topology.find(key) : undefined;
       return endpoint !== undefined && (topology.isClient(endpoint) ? symmetricClients : symmetric);
     };
-    // Code can see the order of a collection, so it counts unless the protocol says that its keys have none.
+    // A renaming can reorder a collection's keys. Code can see that order, so it is ignored only if every key is the
+    // name of an interchangeable node or client.
     const isKeyedByNames: IsUnordered = (_, keys) => keys().every(hasNoOrder);
     const renamings = (isUnordered: IsUnordered): Renaming[] =>
       permutations.map((names) => new Renaming(interner, names, isUnordered));
 
     this.count = permutations.length;
-    // The sets and maps of a state come from the explorer or from a `stateKey`.
+    // Sets and maps in a state were built by the explorer or by the protocol's `stateKey`, so their order never counts.
     this.#ofStates = renamings((kind, keys) => kind !== "record" || isKeyedByNames(kind, keys));
     this.#ofMemories = renamings(isKeyedByNames);
     this.#ofMemoryKeys = renamings(() => true);
@@ -58,7 +59,7 @@ export class Fingerprints {
     return this.#rowOf(this.#ofStates, value);
   }
 
-  /** Adds a row for an invariant's memory. `isKey`: the value comes from a `memoryKey`. */
+  /** Adds a row for an invariant's memory. `isKey` says that the value is what the invariant's `memoryKey` returned. */
   ofMemory(value: number, isKey: boolean): number {
     return this.#rowOf(isKey ? this.#ofMemoryKeys : this.#ofMemories, value);
   }
@@ -72,7 +73,7 @@ export class Fingerprints {
     return sum;
   }
 
-  /** Equal for states that count as the same without any renaming. */
+  /** A number that is equal for two states if they differ only in an order that does not count. No node is renamed. */
   stateKey(value: number): number {
     return (this.#ofStates[0] as Renaming).of(value);
   }
@@ -103,7 +104,8 @@ export class Fingerprints {
 
 /**
  * Whether nodes of the same role are interchangeable. The protocol must declare that, and nothing may single out a
- * node: not parts, which are placed by position, nor a script, an option or the list of nodes that may stay down.
+ * node. These do: parts, which are placed by position; a script or an option that names a node; and `stuck.among`, the
+ * nodes that may stay down, if it has only some nodes of a role. `founders` are the initial members.
  */
 function isSymmetric({ topology, workload, stuck }: Setup): boolean {
   const { protocol, options, founders } = topology;

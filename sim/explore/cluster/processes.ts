@@ -7,7 +7,8 @@
  *
  * An endpoint is a process's number. Its incarnation counts its boots: it is 0 before the first, and -1 if it stays
  * down. `stateKey` is the protocol's optional function that reduces a state to what matters. Each new step also
- * goes to the `Probe`, which repeats it to detect a dependence on something that the search does not model.
+ * goes to the `Probe`, which repeats it to detect a dependence on something that the search does not model. To
+ * *intern* a value is to give it a number that all equal values share.
  */
 import type { AnyProtocol } from "../../protocol.ts";
 import { optionsOfPart } from "../../protocol/parts/instances.ts";
@@ -41,7 +42,7 @@ const UNBOOTED: ProcessState = {
   open: new Set(),
 };
 
-/** A node that stays down. What it held does not matter. */
+/** The one state of a node that stays down. Its earlier state is dropped, because it no longer matters. */
 const DOWN: ProcessState = { ...UNBOOTED, incarnation: -1 };
 
 export const isDown = (local: Local | undefined): boolean => local?.state.incarnation === DOWN.incarnation;
@@ -59,7 +60,10 @@ export interface Local {
   readonly hashes: number;
   /** The inputs that it can get without a message or an operation. */
   readonly inputs: readonly LocalInput[];
-  /** By input. A step that takes operation numbers has a result for each first number. */
+  /**
+   * The memoised results, by input. If a step allocates operation numbers, its result depends on the first unused one,
+   * so there is an inner map keyed by that number.
+   */
   readonly outcomes: Map<LocalInput, readonly Outcome[] | Map<number, readonly Outcome[]>>;
 }
 
@@ -67,13 +71,14 @@ export interface Local {
 export interface Outcome {
   readonly input: LocalInput;
   readonly picks: readonly number[];
+  /** How many disk syncs completed within the step. */
   readonly syncs: number;
   readonly next: Local;
   readonly sends: readonly Message[];
   readonly observed: Observed | undefined;
   readonly clientEvents: readonly ClientEvent[];
   readonly emitted: readonly string[];
-  /** How many operation numbers it took. */
+  /** How many operation numbers it allocated. */
   readonly operations: number;
   readonly hasThrown: boolean;
   /** No other process, no invariant and no client can notice the step. */
@@ -84,6 +89,7 @@ export interface Outcome {
 
 /** What the protocol depends on although the search does not model it. Each says where that was first seen. */
 export interface Doubts {
+  /** A step's result depends on whether equal objects are the same object. */
   identity?: string;
   /** An invariant has another result while a node is down. */
   downtime?: string;
@@ -94,7 +100,7 @@ export interface Tables {
   readonly constants: Constants;
   readonly audit: Audit;
   readonly doubts: Doubts;
-  /** A step that depends on the identity of objects has both results, although the simulator may have only one. */
+  /** Whether to explore both results of a step that depends on object identity. The simulator may have only one. */
   readonly speculates: boolean;
   readonly interner: Interner;
   readonly fingerprints: Fingerprints;
@@ -137,12 +143,12 @@ export class Processes {
 
   /** The possible results of an input. `nextOperation` is the first unused operation number. */
   outcomes(local: Local, input: LocalInput, nextOperation: number): readonly Outcome[] {
-    const known = local.outcomes.get(input);
-    const found = known instanceof Map ? known.get(nextOperation) : known;
+    const memoised = local.outcomes.get(input);
+    const found = memoised instanceof Map ? memoised.get(nextOperation) : memoised;
     if (found !== undefined) return found;
 
     const outcomes = this.#enumerate(local, input, nextOperation);
-    if (known instanceof Map) known.set(nextOperation, outcomes);
+    if (memoised instanceof Map) memoised.set(nextOperation, outcomes);
     else if (outcomes.some(({ operations }) => operations > 0)) {
       local.outcomes.set(input, new Map([[nextOperation, outcomes]]));
     } else local.outcomes.set(input, outcomes);
@@ -157,6 +163,7 @@ export class Processes {
     for (const start of starts) {
       let picks: number[] | undefined = [];
       while (picks !== undefined) {
+        // The 0 is the clock's reading.
         const trial = this.#run(local, start, picks, nextOperation, 0, this.#setup);
         if (this.#choices.hasTooMany || outcomes.size > MAX_OUTCOMES) throw this.#tooManyPicks(local, input);
         picks = this.#choices.next();
@@ -240,11 +247,11 @@ export class Processes {
   #localOf(endpoint: number, saved: ProcessState, shown: State | undefined): Local {
     const { interner, fingerprints } = this.#tables;
     const name = this.#setup.topology.nameOf(endpoint);
-    const value = interner.idOf([name, saved]);
-    const known = this.#byValue.get(value);
+    const internedId = interner.idOf([name, saved]);
+    const known = this.#byValue.get(internedId);
     if (known !== undefined) return known;
 
-    const [, state] = interner.valueOf<[string, ProcessState]>(value);
+    const [, state] = interner.valueOf<[string, ProcessState]>(internedId);
     const key = this.#keyOf(endpoint, state);
     const inputs = inputsOf(this.#setup, endpoint, state);
     const local = {
@@ -258,7 +265,7 @@ export class Processes {
       outcomes: new Map(),
     };
     this.byId.push(local);
-    this.#byValue.set(value, local);
+    this.#byValue.set(internedId, local);
     return local;
   }
 
@@ -266,8 +273,10 @@ export class Processes {
   #keyOf(endpoint: number, state: ProcessState): number {
     const name = this.#setup.topology.nameOf(endpoint);
     return declared("explore.stateKey", () => {
+      // A process that has not booted (0) or stays down (-1) has no fields to reduce.
       const fields = state.incarnation <= 0 ? state.fields : this.keyedFields(endpoint, state.fields);
-      // A `stateKey` covers all that matters, so it makes the sharing between fields irrelevant.
+      // `sharing` records which fields hold the same object. A `stateKey` covers all that matters, so it is dropped
+      // then.
       const keepsSharing = fields === state.fields || this.#setup.topology.protocol.parts !== undefined;
       const sharing = keepsSharing ? state.sharing : [];
       return this.#tables.interner.idOf([name, { ...state, fields, sharing }]);
@@ -344,8 +353,10 @@ function inputsOf(setup: Setup, endpoint: number, state: ProcessState): LocalInp
 }
 
 /**
- * Whether a crash that keeps unsynced writes is the same as syncs and then a crash. Each write must be able to sync
- * separately, as two saves can. And the sync must go unnoticed: no handler runs, and what it releases can stay in flight.
+ * Whether the search can omit the crashes that keep some unsynced writes, because completing a sync and then crashing
+ * reaches the same states. That needs two things. Each write can be synced separately, which holds for at most two
+ * saves. And nothing notices the sync: no handler waits for it (`tokens`), and the messages that it releases can stay
+ * in flight without blocking others.
  */
 function syncsCoverCrashes(setup: Setup, { disk: { pending }, tokens }: ProcessState): boolean {
   const { isOrdered, timesReplies, stuck } = setup;

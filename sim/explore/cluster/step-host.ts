@@ -1,5 +1,5 @@
 /**
- * The explorer's host for one runtime: it restores a saved state, runs one input, and saves the result.
+ * Runs one node or client program for the explorer. It restores a saved state, runs one input, and saves the result.
  *
  * It replaces the simulator's network, clock and disk. Nothing is scheduled: sends are collected in `Effects`, a timer
  * is only a name that the search may fire at any point, and the clock stands still during a step.
@@ -34,7 +34,7 @@ export interface ProcessState {
   readonly sharing: Sharing;
   readonly timers: ReadonlySet<readonly [name: string, key: string]>;
   readonly disk: DiskState;
-  /** The sends that wait for a sync, by receiver. */
+  /** The messages that may be sent only once a sync completes, by receiver. */
   readonly held: ReadonlyMap<string, readonly Pick<Held, "outgoing" | "until">[]>;
   /** The syncs that a handler waits for. */
   readonly tokens: readonly SyncToken[];
@@ -47,6 +47,7 @@ export type LocalInput =
   | Message
   | { readonly type: "boot" | "sync" }
   | { readonly type: "timer"; readonly name: string; readonly key: string }
+  // `keeps` is the number of unsynced writes that survive the crash.
   | { readonly type: "crash"; readonly keeps: number }
   | { readonly type: "operation"; readonly operation: Operation };
 
@@ -74,7 +75,11 @@ export interface Effects {
   hasThrown: boolean;
 }
 
+/**
+ * Nothing is traced here, so every effect gets the same dummy origin. The zeros passed as event ids are dummies too.
+ */
 const ORIGIN = originAt(0);
+/** The runtime's own timers, for the requests that a process makes. `askTimers` gives the name of each. */
 const askTimerTypes = Object.keys(askTimers) as RequestTimer["type"][];
 
 export class StepHost implements Host, Device {
@@ -124,6 +129,7 @@ export class StepHost implements Host, Device {
 
   /** Completes the syncs that the last `run` started, unless a handler waits for one. */
   completeSyncs(): void {
+    // `syncing` is negative if no sync is in progress.
     while (this.isUp && this.buffer.syncing >= 0 && this.#runtime.durability.waiting.tokens.length === 0) {
       this.#dispatch({ type: "sync" });
       this.#effects.syncs += 1;
@@ -139,6 +145,7 @@ export class StepHost implements Host, Device {
       const receiver = "to" in outgoing ? this.#setup.topology.nameOf(outgoing.to) : "";
       const send = {
         outgoing: "to" in outgoing ? { ...outgoing, to: -1 } : outgoing,
+        // Relative, so that states which differ only in the number of earlier writes are equal.
         until: this.buffer.relative(until),
       };
       byReceiver.set(receiver, [...(byReceiver.get(receiver) ?? []), send]);
@@ -210,8 +217,8 @@ export class StepHost implements Host, Device {
 
   /** As in the simulator, replies and events are checked while the effects run, and the change afterwards. */
   handle(input: Input): void {
-    const requested = this.#runtime.step(input);
-    if (requested instanceof HandlerFailure) {
+    const requestedEffects = this.#runtime.step(input);
+    if (requestedEffects instanceof HandlerFailure) {
       this.#effects.hasThrown = true;
       return;
     }
@@ -220,7 +227,7 @@ export class StepHost implements Host, Device {
     const after = this.#isObserved ? this.#show() : undefined;
     this.#before = before;
     this.#effects.shown = after;
-    this.#runtime.performAll(requested, ORIGIN);
+    this.#runtime.performAll(requestedEffects, ORIGIN);
 
     const hasChanged = after !== before || (after !== undefined && input.type === "boot");
     if (hasChanged) {
@@ -288,7 +295,7 @@ export class StepHost implements Host, Device {
     return 0;
   }
 
-  /** The handle depends only on the timer, so that it does not distinguish states. */
+  /** Sets a request's timer. The returned handle encodes only its type and operation, so equal states stay equal. */
   schedule(_after: number, { type, operation }: RequestTimer): number {
     this.apply({ type: "setTimer", name: askTimers[type], key: String(operation), after: 0 });
     return 1 + operation * askTimerTypes.length + askTimerTypes.indexOf(type);
@@ -306,6 +313,7 @@ export class StepHost implements Host, Device {
     return this.#now;
   }
 
+  /** A crashed node restarts at once here, so a process is down only after its handler has thrown. */
   get isUp(): boolean {
     return !this.#effects.hasThrown;
   }

@@ -1,6 +1,7 @@
 /**
- * Hash-consing of plain data: equal values get the same number and the same frozen object. Code that compares by
- * identity, as `Log.commonPrefix` does, therefore works on values that were reached along different paths.
+ * Interns plain data for the explorer (hash-consing): equal values get the same number and the same frozen object.
+ * Code that compares by identity, as `Log.commonPrefix` does, therefore works on equal values that different schedules
+ * produced.
  *
  * For example, `{ term: 2, votes: [] }` is stored as the tuple [the shape "a record of term and votes", the number of
  * 2, the number of []], and its own number is that of the tuple.
@@ -15,7 +16,7 @@ import { Tuples } from "./tuples.ts";
 
 /**
  * A value is stored as the number of its shape, followed by the numbers of its items. The items of a `map` or `sorted`
- * map alternate between keys and values. A log's first item is its base.
+ * map alternate between keys and values. A log's first item is its `base`, the position of its first entry.
  */
 export interface Shape {
   readonly kind: "scalar" | "array" | "record" | "log" | "sorted" | "map" | "set";
@@ -72,7 +73,7 @@ export class Interner {
     return this.valueOf(this.idOf(value));
   }
 
-  /** Whether this is the one object for its value. */
+  /** Whether this very object is the interned one for its value, and not merely equal to it. */
   has(value: object): boolean {
     return this.#ids.has(value);
   }

@@ -1,7 +1,8 @@
 /**
  * Detects alerts that report a recovery and not the outage, such as one on a process restart or a leader change.
  * It freezes each series that shows the recovery, as if the outage had not ended, and evaluates the rules again.
- * An alert that no longer starts at about the same time needed the recovery.
+ * An alert that no longer starts at about the same time needed the recovery. An `Episode` is one activation of an
+ * alert, which begins at `pendingMs`.
  */
 import { NAME, seriesKey } from "../series/labels.ts";
 import { countUpTo, type SeriesStore, type StoredSeries } from "../series/store.ts";
@@ -15,7 +16,7 @@ const FAILOVER_COUNTERS = ["leader_changes_total", "etcd_server_leader_changes_s
 const REDIRECT_MS = 1_000;
 
 /** From when a series shows the recovery, in milliseconds; undefined if it never does. */
-type Recovery = (series: StoredSeries) => number | undefined;
+type RecoveryTime = (series: StoredSeries) => number | undefined;
 
 /** Returns a test of whether an alert fires only because an outage ended. `store` has the rules' results already. */
 export function recoveryTest(
@@ -50,10 +51,11 @@ export function recoveryTest(
 const middleMs = ({ fromNs, untilNs }: Span): number => (fromNs + untilNs) / 2 / MS;
 
 /**
- * What ends an outage: the targets that come back in its second half or later, and the election at its end. A target
- * that comes back earlier, as in a crash loop, is part of the outage.
+ * When each series shows the end of an outage. That is when its target comes back, in the outage's second half or
+ * later, or for a counter of new leaders, the election at the outage's end. A target that comes back earlier, as in a
+ * crash loop, is part of the outage.
  */
-function recoveryOf(store: SeriesStore, outage: Span): Recovery {
+function recoveryOf(store: SeriesStore, outage: Span): RecoveryTime {
   const fromMs = middleMs(outage);
   const backAt = new Map<string, number>();
   const noteReturn = ({ labels }: StoredSeries, timeMs: number | undefined): void => {
@@ -84,7 +86,9 @@ function recoveryOf(store: SeriesStore, outage: Span): Recovery {
   };
 }
 
-/** The series if it stays as it was before `cutMs`: at its last value, or stale. */
+/**
+ * The series as if nothing had changed from `cutMs` on: it repeats its last value, or stays stale (without samples).
+ */
 function frozenFrom(cutMs: number | undefined, series: StoredSeries, intervalMs: number, endMs: number): StoredSeries {
   if (cutMs === undefined) return series;
   const kept = countUpTo(series.times, cutMs - 1);

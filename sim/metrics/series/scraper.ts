@@ -26,6 +26,7 @@ export interface SeriesSource {
   readonly refusals?: { readonly [reason: string]: unknown } | undefined;
   readonly ownOperations?: readonly string[] | undefined;
   readonly options?: { readonly [name: string]: unknown } | undefined;
+  /** The name of a real system's exporter, such as "etcd", whose series are produced too. */
   readonly exporter?: string | undefined;
   /** Labels to add to the nodes and the exporter, or to replace. */
   readonly labels?: OwnLabels | undefined;
@@ -41,11 +42,14 @@ const COUNTED_FROM_BOOT = ["served", "sent", "received", "inbox", "syncs", "disk
 export class Scraper implements TraceSink {
   readonly #intervalNs: number;
   readonly #listener: ScrapeListener;
+  /** The number of nodes. Endpoints are numbered with the nodes first, so this number or a higher one is a client. */
   readonly #nodes: number;
-  /** By endpoint. A client is a target only if it is a program that boots. */
+  /** By endpoint number. A target stays "absent", and is not scraped, until it boots. Only some clients ever boot. */
   readonly #targets: readonly Target[];
+  /** Two targets that are always scraped, for the series of all clients together and of the simulator. */
   readonly #clients = new Target({ job: "client", instance: "clients" });
   readonly #simulator = new Target({ job: "simulator", instance: "simulator" });
+  /** Each target's `up` gauge, as Prometheus adds it: 1 if the scrape succeeded, and otherwise 0. */
   readonly #up = new Map<Target, Instrument>();
   /** By node: the messages in its inbox. */
   readonly #inboxes = new Map<number, Set<number>>();
@@ -88,6 +92,7 @@ export class Scraper implements TraceSink {
 
     const { kind } = event;
     if (kind === "invoke") return this.#requests.invoke(event);
+    // These three end an operation. "info" means that its outcome is unknown.
     if (kind === "ok" || kind === "fail" || kind === "info") return this.#requests.complete(event);
     if (kind === "end") {
       if (this.#nextNs === event.time) this.#scrape();
@@ -122,6 +127,7 @@ export class Scraper implements TraceSink {
         this.#inboxes.delete(event.node);
         return this.#protocol.boot(target);
       case "crash":
+        // A node that leaves the cluster for good is traced as a crash with the reason `LEAVES`.
         target.status = event.reason === LEAVES ? "absent" : "down";
         return this.#protocol.crash(event);
       case "pause":
@@ -142,6 +148,7 @@ export class Scraper implements TraceSink {
       case "drop":
         this.#inboxes.get(event.node)?.delete(event.message);
         return;
+      // A message joins the inbox at "arrive", and leaves it at "deliver" or "drop".
       case "arrive": {
         const inbox = this.#inboxes.get(event.node) ?? new Set<number>();
         inbox.add(event.message);

@@ -25,10 +25,14 @@ import { scansPast } from "./skipped-rows.ts";
 const MAX_REQUESTS = 20_000;
 const FIRST_STEPS = 12;
 const LAST_STEPS = 500;
-/** Limits on the requests added to a story for their writes. One that raced or failed is shown with its other steps. */
+/**
+ * A story also shows the requests whose writes were read. At most `racing` of them, which overlapped the read or
+ * failed, are shown with their other steps. Up to `total`, further ones are shown with only that write.
+ */
 const MAX_WRITERS = { racing: 3, total: 8 };
 
 interface RequestLog {
+  /** Its recorded steps. `omitted` counts those that were dropped from the middle. */
   readonly kept: Entry[];
   omitted: number;
   /** The keys that it tried to write, each with the event of its first attempt. */
@@ -56,7 +60,7 @@ export class ChangeJournal {
   readonly #byCause = new Map<number, RequestLog>();
   /** The number of a client's operation, by the id of its `invoke` event. */
   readonly #operations = new Map<number, number>();
-  /** By the number of a client's operation. */
+  /** The request's `cause`, by the number of its client's operation. */
   readonly #causes = new Map<number, number>();
   /** The tasks and the calls in progress. */
   readonly #tasks = new Map<number, Task>();
@@ -136,8 +140,8 @@ export class ChangeJournal {
 
   /** Records a fault at its start, and its length at its end. One with `did: false` had no effect, and is left out. */
   #onFault({ kind, id, time, fault, name, data }: TraceEvent): void {
-    const begun = this.#faults.get(fault);
-    if (begun !== undefined) begun.forNs = time - begun.atNs;
+    const startedFault = this.#faults.get(fault);
+    if (startedFault !== undefined) startedFault.forNs = time - startedFault.atNs;
     else if (kind === "fault" && Object(data).did !== false) {
       this.#faults.set(fault, { event: id, atNs: time, fault: name, data });
     }
@@ -180,7 +184,7 @@ export class ChangeJournal {
       .map(([cause, { isBroken }]) => ({ cause, isBroken }));
   }
 
-  /** The requests whose scans went past the row of this key. */
+  /** The requests whose scans skipped this key: they went past the place of its row without returning it. */
   skippersOf(key: string): number[] {
     const entries = [...this.#byCause.values()].flatMap(({ kept }) => kept);
     return scansPast(key, entries).map(({ call }) => call.task.input.cause);
@@ -204,8 +208,8 @@ export class ChangeJournal {
     if (causes.length === 0 || causes.some((cause) => !this.#byCause.has(cause))) return undefined;
 
     const writes = new SeenWrites([...this.#byCause.values()].flatMap(({ kept }) => kept));
-    const shown = this.#shownWith(causes, keys, writes);
-    const order = [...shown.keys()].sort((a, b) => this.#keptOf(a)[0]!.event - this.#keptOf(b)[0]!.event);
+    const shownByCause = this.#shownWith(causes, keys, writes);
+    const order = [...shownByCause.keys()].sort((a, b) => this.#keptOf(a)[0]!.event - this.#keptOf(b)[0]!.event);
     const factOf = (entry: Entry): ChangeFact => {
       if (!isCall(entry)) return entry.fact;
       const saw = writes.of(entry.call, keys).map((write) => this.#seenFact(write, order, nodes));
@@ -214,7 +218,7 @@ export class ChangeJournal {
 
     const steps = order.flatMap((cause, request) => {
       const { kept, omitted } = this.#byCause.get(cause)!;
-      const shownEntries = shown.get(cause)!;
+      const shownEntries = shownByCause.get(cause)!;
       // A request that is included only for a write lacks its first step, and gets no markers for omitted steps.
       const isOnlyWrite = !shownEntries.has(kept[0]!);
       const requestSteps: ChangeStep[] = [];
@@ -246,7 +250,7 @@ export class ChangeJournal {
     return this.#byCause.get(cause)!.kept;
   }
 
-  /** By request: the entries to show. Those of `causes` come with the requests whose writes they read. */
+  /** The entries to show, by request: those of `causes`, and those of the requests whose writes they read. */
   #shownWith(causes: readonly number[], keys: readonly string[], writes: SeenWrites): Map<number, Set<Entry>> {
     const lineOf = (call: Call): string => this.#placeOf(call) ?? `${call.started.target} ${call.started.method}`;
     const shown = new Map(causes.map((cause) => [cause, shownOf(this.#keptOf(cause), keys, lineOf)]));

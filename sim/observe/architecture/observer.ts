@@ -5,7 +5,8 @@
  * - remarks on *doubts*: code that is probably a mistake, such as a very short sleep;
  * - the *story* of a violation: the steps of the requests that led to it.
  *
- * It also exposes `follows`, which supports the architecture's checks: `follows`, `eventually` and `assert`.
+ * It also exposes the object that evaluates the architecture's checks (`follows`, `eventually` and `assert`). That
+ * object is named `follows`, after the first of them.
  */
 import type { ChangeStory } from "../../explain/changes.ts";
 import { remark } from "../../explain/remarks/remark.ts";
@@ -23,7 +24,7 @@ import type { Observer } from "../../run/observer.ts";
 
 /** Limits the distinct errors that are counted. An error's text may contain a key, so there can be many. */
 const MAX_ERRORS = 20;
-/** The requests that a story adds because they may be related. */
+/** The most requests that a story takes from a counterexample, or adds to those of a failed assertion. */
 const MAX_RELATED = 3;
 
 export function observeArchitecture(run: Run): (Observer & { readonly follows: ArchitectureChecks }) | undefined {
@@ -35,6 +36,7 @@ export function observeArchitecture(run: Run): (Observer & { readonly follows: A
   const { purpose, keepsAccount } = run.options;
   // A search does not record stories, unless its caller asks for that with `keepsAccount`.
   const needsStory = hasChecks && (purpose !== "search" || keepsAccount === true);
+  // The journal records the steps of each request, from which a story is built.
   const journal = needsStory ? new ChangeJournal(facts) : undefined;
 
   const errors = new Map<string, HandlerErrors>();
@@ -44,6 +46,7 @@ export function observeArchitecture(run: Run): (Observer & { readonly follows: A
   /** Records the first suspiciously short sleep of each handler. */
   function noteSleep(call: CallStarted): void {
     if (!isShortSleep(call)) return;
+    // A task is one execution of a handler, and `open` has those that are running or queued.
     const input = follows.open.get(call.task)?.input;
     if (input === undefined) return;
 
@@ -73,6 +76,7 @@ export function observeArchitecture(run: Run): (Observer & { readonly follows: A
   }
 
   return {
+    // The sink needs neither annotations nor routine events, such as disk syncs.
     sinks: [{ event: onEvent, takesAnnotations: false, takesRoutine: false }],
     follows,
     remarks: () => [
@@ -88,8 +92,8 @@ export function observeArchitecture(run: Run): (Observer & { readonly follows: A
 }
 
 /**
- * The steps that led to the first violation of `follows`, a rule or an assertion, or else of a consistency level.
- * A cause identifies a request in the journal.
+ * The steps that led to the first violation of an architecture's check. If there is none, the steps that led to a
+ * violation of a consistency level. A `cause` is the number by which the journal identifies a request.
  */
 function storyOf(run: Run, journal: ChangeJournal, results: readonly ExpectationResult[]): ChangeStory | undefined {
   function story(
@@ -98,8 +102,8 @@ function storyOf(run: Run, journal: ChangeJournal, results: readonly Expectation
     causes: readonly number[],
     until = Infinity,
   ): ChangeStory | undefined {
-    const found = withoutMachine(() => journal.storyOf(causes, keys, run.scenario.world.nodes, until));
-    return found && { check, key: keys[0]!, ...found };
+    const steps = withoutMachine(() => journal.storyOf(causes, keys, run.scenario.world.nodes, until));
+    return steps && { check, key: keys[0]!, ...steps };
   }
 
   const violation = run.world.watch.violations.find(({ followed }) => followed !== undefined);
@@ -112,16 +116,16 @@ function storyOf(run: Run, journal: ChangeJournal, results: readonly Expectation
     // An assertion often fails because an earlier request left its work half done.
     const related = isAssertion ? writers.filter(({ isBroken }) => isBroken).slice(-MAX_RELATED) : writers;
     // The requests whose scans went past the key's row.
-    const skippers = listsKeys && !isAssertion ? journal.skippersOf(key) : [];
-    const involved = new Set([...causes, ...related.map(({ cause }) => cause), ...skippers]);
+    const passingScans = listsKeys && !isAssertion ? journal.skippersOf(key) : [];
+    const involved = new Set([...causes, ...related.map(({ cause }) => cause), ...passingScans]);
     return story(invariant, keys, [...involved], event);
   }
 
   const levels = run.scenario.expect.flatMap((check) => (check.type === "consistency" ? [check.level] : []));
-  const level = results.find(({ name, key }) => key !== undefined && levels.includes(name));
-  if (level === undefined) return undefined;
+  const violatedLevel = results.find(({ name, key }) => key !== undefined && levels.includes(name));
+  if (violatedLevel === undefined) return undefined;
 
-  const invocations = run.observer(observeHistory).counterexample(level.name);
+  const invocations = run.observer(observeHistory).counterexample(violatedLevel.name);
   const causes = invocations.toSorted((a, b) => a - b).flatMap((invocation) => journal.causeOf(invocation) ?? []);
-  return story(level.name, [level.key!], causes.slice(-MAX_RELATED), level.event);
+  return story(violatedLevel.name, [violatedLevel.key!], causes.slice(-MAX_RELATED), violatedLevel.event);
 }

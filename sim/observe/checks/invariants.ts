@@ -5,7 +5,8 @@
  *
  * That copy is the *continuation* (`LateEnd`). The run calls `followUp` to advance it, then `beforeEnd` to make the
  * check or take the continuation's result, and then `report`. A `NotAsked` is a skipped check with its reason.
- * `withoutMachine` hides Node's modules from the protocol's code while it runs.
+ * `withoutMachine` hides Node's modules from the protocol's code while it runs. `ownInvariants` records what each of
+ * the user's invariants examined.
  */
 import { formatTime } from "../../explain/index.ts";
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
@@ -34,7 +35,7 @@ const settledAt = ({ scenario, faults }: Run): number =>
 const skippedAtEnd = (run: Run): NotAsked[] =>
   notAskedAtEnd(run.scenario.protocol, run.scenario.world.options, { ...run.ending, settledNs: settledAt(run) });
 
-/** Whether `onEnd` lacks nothing but quiet time, which a copy of the world can give it. */
+/** Whether the run needs a continuation: `onEnd` would be skipped, and only because the quiet period is too short. */
 function needsContinuation(run: Run): boolean {
   const { protocol, invariants } = run.scenario;
   if (invariants !== "on" || !looksAtEnd(protocol) || run.world.watch.violations.length > 0) return false;
@@ -46,7 +47,7 @@ function needsContinuation(run: Run): boolean {
   return !isCutShort && lasting.length === 0 && skippedAtEnd(run).length > 0;
 }
 
-/** Calls `onEnd` in the run's own world. Returns the invariants for which it could not. */
+/** Calls `onEnd` in the run's own world. Returns the invariants that were skipped. */
 function checkEnd(run: Run): readonly NotAsked[] {
   const tooEarly = skippedAtEnd(run);
   if (tooEarly.length > 0) return tooEarly;
@@ -54,6 +55,7 @@ function checkEnd(run: Run): readonly NotAsked[] {
   const { world, scenario } = run;
   const quietNs = quietTimeOf(scenario.protocol, scenario.world.options);
   return withoutMachine(() => {
+    // An architecture can name end-of-run checks of its own that must be skipped.
     const skipped = run.observer(observeArchitecture)?.follows.examine(world, settledAt(run), quietNs) ?? [];
     const names = skipped.map(({ name }) => name);
     world.watch.onEnd(world.events - 1, world.now, names);
@@ -71,10 +73,10 @@ function takeLateEnd(run: Run, late: LateEndResult): readonly NotAsked[] {
 
   // The trace ends with the run, so a violation points to its last event.
   const { watch, events, now } = run.world;
-  const inRun = late.violations.map((violation) => {
+  const placedInRun = late.violations.map((violation) => {
     return { ...violation, message: `${violation.message} (${after})`, event: events - 1, time: now };
   });
-  watch.takeContinued(late.watch, inRun);
+  watch.takeContinued(late.watch, placedInRun);
   return [];
 }
 
@@ -92,6 +94,7 @@ export function observeInvariants(run: Run): Observer & { facts(): InvariantFact
   return {
     facts,
     worldOptions: { invariants: scenario.invariants === "on" },
+    // Returns true while the continuation has more steps to do.
     followUp(maxSteps) {
       if (lateEnd === undefined && !needsContinuation(run)) return false;
       lateEnd ??= new LateEnd(run.world, quietTimeOf(scenario.protocol, scenario.world.options));
@@ -110,6 +113,7 @@ export function observeInvariants(run: Run): Observer & { facts(): InvariantFact
         ...(skipped.length > 0 && { notAsked: [...notAsked, ...skipped] }),
         violations: violations.map(violationResult),
         ...(hasUserInvariants && { ownInvariants }),
+        // `evidenceSettings` are the scenario settings that would show this violation inside the run.
         ...(failedLate && { evidenceSettings: settingsToShow(run.world, late.shownAfterNs) }),
       };
     },
@@ -124,9 +128,11 @@ function invariantRemarks({ expectations, violations, ownInvariants = [] }: RunR
   const verdict = expectations.find(({ name }) => name === "invariants")?.verdict;
   if (verdict === "unknown") return doubts;
 
-  // So does a failure, for an invariant that reads an unknown field.
+  // If an invariant failed and read an unknown field, the failure already says so. Do not repeat that as a gap.
   const failed = verdict === "fail" ? violations[0]?.invariant : undefined;
-  const unstated = ownInvariants.filter((evidence) => evidence.name !== failed || unknownFields(evidence).length === 0);
-  const gaps = unstated.flatMap(invariantGaps).map((gap) => remark("invariant.gap", gap, gap));
+  const notYetReported = ownInvariants.filter(
+    (evidence) => evidence.name !== failed || unknownFields(evidence).length === 0,
+  );
+  const gaps = notYetReported.flatMap(invariantGaps).map((gap) => remark("invariant.gap", gap, gap));
   return [...gaps, ...doubts];
 }

@@ -3,6 +3,9 @@
  *
  * The predicate is evaluated again on proxies that record each read. The message has a clause for each node whose
  * fields were read. Of a long collection, it shows only the entries that probably decided the result.
+ *
+ * A node's state here is what its `inspect` returned: `now` is the latest version, and `before` the one before the
+ * change that is being checked. `originalOf` returns the plain value behind a proxy.
  */
 import { Log } from "../../data/log.ts";
 import { changedKeys, entryOf, keysOf, type Key } from "../../data/readable/entries.ts";
@@ -18,7 +21,7 @@ const MAX_NODES = 7;
 const MAX_VALUE_LENGTH = 120;
 const MAX_ENTRIES = 3;
 
-/** When each key of each value was read last. The time is a count of the reads. */
+/** Records when each key of each object was last read. The clock is a counter that advances with every read. */
 class Reads implements ReadListener {
   readonly #times = new Map<unknown, Map<string, number>>();
   #now = 0;
@@ -28,6 +31,7 @@ class Reads implements ReadListener {
     return path;
   }
 
+  /** Called when an entry of a log or a map is tested for, or passed to a callback. That counts as a read. */
   onTest(container: object, key: Key): void {
     this.#now += 1;
     const keyTimes = this.#times.get(container) ?? new Map();
@@ -46,7 +50,9 @@ class Reads implements ReadListener {
 
   /**
    * The keys of a collection to show. The predicate held before this change, and a loop stops at the first entry that
-   * fails. So of many entries that were read, the changed ones and the last one matter.
+   * fails, so the changed entries and the entry read last matter most. For example, if it read entries 0 to 40 and
+   * entry 12 changed, this returns 12 and 40. `changedElsewhere` has the keys that changed in the same field of the
+   * node that triggered the check.
    */
   deciding(now: object, before: unknown, changedElsewhere: readonly string[]): string[] {
     const versions = isObject(before) ? [now, before] : [now];
@@ -58,18 +64,19 @@ class Reads implements ReadListener {
 
     // Of a list, only indexes count, and not properties such as `length`.
     const isList = now instanceof Log || Array.isArray(now);
-    const read = [...keys].filter((key) => times.get(key)! > 0 && (!isList || Number(key) >= 0));
-    const changed = new Set([...changedKeys(now, before), ...changedElsewhere]);
-    if (read.length === 0) {
+    const keysRead = [...keys].filter((key) => times.get(key)! > 0 && (!isList || Number(key) >= 0));
+    const changedKeySet = new Set([...changedKeys(now, before), ...changedElsewhere]);
+    // If no entry was read, show the last few changed entries, or else the last few. A log shows only its length.
+    if (keysRead.length === 0) {
       if (now instanceof Log) return [];
-      const candidates = changed.size > 0 ? changed : keys;
+      const candidates = changedKeySet.size > 0 ? changedKeySet : keys;
       return [...candidates].slice(-MAX_ENTRIES);
     }
-    if (read.length <= MAX_ENTRIES) return read;
+    if (keysRead.length <= MAX_ENTRIES) return keysRead;
 
-    const latestFirst = read.toSorted((a, b) => times.get(b)! - times.get(a)!);
-    const chosen = [latestFirst[0], ...latestFirst.filter((key) => changed.has(key)).slice(0, MAX_ENTRIES)];
-    return read.filter((key) => chosen.includes(key));
+    const latestFirst = keysRead.toSorted((a, b) => times.get(b)! - times.get(a)!);
+    const chosen = [latestFirst[0], ...latestFirst.filter((key) => changedKeySet.has(key)).slice(0, MAX_ENTRIES)];
+    return keysRead.filter((key) => chosen.includes(key));
   }
 }
 
@@ -101,7 +108,7 @@ export function describeReads<Shown extends object>(
   }
 
   const fieldOf = (state: Shown | undefined, field: string): unknown => state && originalOf(Reflect.get(state, field));
-  // The keys that changed in this field of the changed node. They are of interest in the other nodes too.
+  // If `log[7]` changed on the changed node, the message should also show `log[7]` of the other nodes.
   const changedIn = (field: string): string[] => {
     const value = fieldOf(statesOf(changedNode).now, field);
     return isObject(value) ? changedKeys(value, fieldOf(statesOf(changedNode).before, field)) : [];
@@ -122,7 +129,7 @@ export function describeReads<Shown extends object>(
   return [...clauses.slice(0, MAX_NODES - 1), clauses.at(-1), `and ${clauses.length - MAX_NODES} more`].join("; ");
 }
 
-/** The text of one field, such as `term 3 (was 2)`. A log's is followed by one for each deciding entry. */
+/** The text of one field, such as `term 3 (was 2)`. For a log, one more text follows for each entry worth showing. */
 function fieldTexts(name: string, now: unknown, before: unknown, reads: Reads, changed: string[] = []): string[] {
   const [nowText, beforeText] = abridged(now, before, reads, changed);
   const text = nowText === beforeText ? `${name} ${nowText}` : `${name} ${nowText} (was ${beforeText})`;

@@ -33,6 +33,7 @@ export interface Needs {
   readonly unknown: readonly string[];
 }
 
+/** Scenarios are looked for at most this many folders below the project's. */
 const MAX_DEPTH = 3;
 const SERVER_PACKAGES = { postgres: "postgresql", redis: "redis-server", mariadb: "mariadb-server-core" };
 /** The programs that GitHub's Ubuntu runners already have. */
@@ -59,7 +60,7 @@ function scenarioAt(path: string): Fields | undefined {
 function scenariosIn(root: string, folder: readonly string[] = []): [string, Fields][] {
   return namesIn(join(root, ...folder)).flatMap((name): [string, Fields][] => {
     const path = posix.join(...folder, name);
-    // A workflow would take `${{` in a name for an expression.
+    // The path goes into a GitHub workflow, where `${{` would start an expression.
     if (SKIPPED.test(name) || name === KEPT_FOLDER || name.includes("${{")) return [];
     if (isFolder(join(root, path))) return folder.length < MAX_DEPTH ? scenariosIn(root, [...folder, name]) : [];
 
@@ -96,8 +97,8 @@ function commandsOf({ services, test, compose }: Fields): unknown[] {
 
 /** What a CI workflow must install or build to run all scenarios below the project's folder, `root`. */
 export function needsOf(root: string): Needs {
-  const found = scenariosIn(root);
-  const scenarios = found.map(([, data]) => data);
+  const scenarioFiles = scenariosIn(root);
+  const scenarios = scenarioFiles.map(([, data]) => data);
   const services = scenarios.flatMap((data) => Object.values(fieldsOf(data["services"])).map(fieldsOf));
   const hasImages =
     scenarios.some((data) => "compose" in data || hasImage(fieldsOf(data["test"]))) || services.some(hasImage);
@@ -113,17 +114,19 @@ export function needsOf(root: string): Needs {
   const toInstall = [...new Set(programs)].filter(
     (program) => !program.includes("/") && !PREINSTALLED.test(program) && !isPythonProgram(program),
   );
-  // One of Debian's Python programs would not see the packages that pip installs.
+  // Debian's Python programs do not see the packages that pip installs, so their package is treated as unknown.
   const packages = toInstall.map(packageOf).map((name) => (name?.startsWith("python") === true ? undefined : name));
 
-  // Dependencies are looked for at the root, where the scenarios run, and in the suites that a command names.
-  const scenarioFolders = found.map(([path, data]) => posix.join(dirname(path), textOf(data["folder"]) ?? "."));
+  // The folders that may have dependencies: the root, each scenario's folder, and each test suite that a command names.
+  const scenarioFolders = scenarioFiles.map(([path, data]) => posix.join(dirname(path), textOf(data["folder"]) ?? "."));
   const suites = [...new Set(scenarioFolders)].flatMap((start) => suitesIn(join(root, start)));
   const suiteFolders = suites
     .map(({ folder }) => relative(root, folder).replaceAll(sep, "/"))
     .filter((path) => path !== "");
-  const words = commands.flat().flatMap((command) => String(command).split(" "));
-  const folders = [...new Set([".", ...scenarioFolders, ...suiteFolders.filter((path) => words.includes(path))])];
+  const commandWords = commands.flat().flatMap((command) => String(command).split(" "));
+  const folders = [
+    ...new Set([".", ...scenarioFolders, ...suiteFolders.filter((path) => commandWords.includes(path))]),
+  ];
 
   const runsGo = scenarios.some((data) => String(fieldsOf(data["test"])["client"]).includes(`./${GO_PROGRAM}`));
   const foldersWith = (name: string): string[] => folders.filter((folder) => isFile(join(root, folder, name)));
@@ -131,7 +134,7 @@ export function needsOf(root: string): Needs {
   const compiler = runsRealPrograms ? ["gcc", "libc6-dev"] : [];
   const commandLines = commands.map((command) => [command].flat().join(" "));
   return {
-    scenarios: found.map(([path]) => path),
+    scenarios: scenarioFiles.map(([path]) => path),
     debianPackages: [...new Set([...compiler, ...servers, ...packages.filter((name) => name !== undefined)])],
     python: pythonOf(root, folders, commandLines, programs),
     nodeFolders: foldersWith("package.json").filter((folder) => folder !== "."),

@@ -2,6 +2,9 @@
  * Reads the Prometheus rules under `alerts`. That key holds one entry or a list, and an entry is either a single rule
  * or a rule file with `groups`. A rule in a group is skipped if it uses unsupported PromQL; elsewhere that is an error.
  * Errors point into the expression, in the scenario or in the rule file.
+ *
+ * A `Spot` is a YAML node with its place in a file, and `found(spot)` describes that node for an error message.
+ * `reader.report` records an error and returns undefined, so reading continues.
  */
 import { isMap, isScalar, isSeq } from "yaml";
 import { PromQLError, UnsupportedError, type Expr } from "../../metrics/alerts/promql/ast.ts";
@@ -55,7 +58,10 @@ function readGroup(reader: Reader, path: string, scrapeMs: number): ParsedRule[]
   return itemPaths(reader, `${path}.rules`).flatMap((rule) => readRule(reader, rule, inherited, true));
 }
 
-/** Returns one rule, or none if it has no name or no valid expression. */
+/**
+ * Returns one rule, or none if it has no name or no valid expression. With `maySkip`, as in a group, unsupported
+ * PromQL gives a `SkippedRule` instead of an error.
+ */
 function readRule(
   reader: Reader,
   path: string,
@@ -94,8 +100,8 @@ function readRule(
 }
 
 /**
- * The reason to skip an alert whose labels cannot be computed, if it has one. That matters only with `for`, because
- * each change of a label restarts that wait.
+ * The reason to skip an alert with a label whose template is unsupported and may change. That matters only with `for`:
+ * Prometheus restarts that wait whenever a label changes, so we could not tell when the alert fires.
  */
 function unknownLabelReason({ type, labels, forMs }: Omit<Rule, "expr">): string | undefined {
   if (type !== "alert" || forMs === 0) return undefined;
@@ -167,7 +173,10 @@ function readExpr(reader: Reader, path: string, maySkip: boolean): Expr | string
   }
 }
 
-/** Where a character of a scalar's value is in the file. YAML changes only quotes, escapes and white space. */
+/**
+ * The position in the file of the character at `index` in a scalar's value. Parsing YAML changes only quotes, escapes
+ * and white space, so the value's other characters can be found in the file one after another.
+ */
 function positionOf({ node, source }: Spot, value: string, index: number): number {
   const [start = 0, end = 0] = node?.range ?? [];
   const written = source.text.slice(source.offset + start, source.offset + end);

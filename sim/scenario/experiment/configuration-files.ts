@@ -43,7 +43,7 @@ export function withEmbeddedFiles(given: Experiment, first: ScenarioDocument, em
   const variesFiles = experiment.axes.some(({ path, override }) => path === FILES_PATH && override === undefined);
   if (!variesFiles) return { ...experiment, axes };
 
-  // That axis now sets all options, so the axes of single options must be applied after it.
+  // The axis of files has become an axis of the whole `options` map. An axis of one option must be applied after it.
   const sorted = [...axes.filter((axis) => !variesOneOption(axis)), ...axes.filter(variesOneOption)];
   const plots = experiment.plots.map((plot) => ({
     ...plot,
@@ -54,7 +54,9 @@ export function withEmbeddedFiles(given: Experiment, first: ScenarioDocument, em
 
 const variesOneOption = ({ path }: Axis): boolean => path.startsWith(`${OPTIONS}.`);
 
-/** Removes the cluster size that the first cell's files have set, because it does not apply to the other cells. */
+/**
+ * Removes the cluster size that the first cell's files have set (`decided`), as it does not apply to the other cells.
+ */
 function withoutSizes(text: string, { settings: { decided } }: ScenarioDocument): string {
   if (decided.length === 0) return text;
   const document = new ScenarioDocument(text, "-");

@@ -1,6 +1,7 @@
 /**
  * A slice is a subset of a run's operations, by client or by time, that metrics can measure: `latency.p99@eu`.
- * A scenario has the slices that it declares, one for each region with clients, and the periods of its faults.
+ * A scenario has three kinds: those that it declares under `slices`, one for each region with clients, and the
+ * built-in *periods* relative to its faults (`PERIODS`).
  */
 import { PERIODS, splitPeriod } from "../../metrics/periods.ts";
 import { isSliceable, splitSlice, type Slice } from "../../metrics/slices.ts";
@@ -14,18 +15,22 @@ import type { End } from "../values/ends.ts";
 import { quote } from "../values/quantities.ts";
 
 const NAME = /^[A-Za-z][\w-]*$/;
-/** Every operation is compared with every slice. */
+/** The number is limited because every operation is tested against every slice. */
 const MAX_SLICES = 100;
 
 /** Clients are numbered after the nodes. */
 const clientEndpoints = ({ nodes }: Places, clients: number): number[] =>
   Array.from({ length: clients }, (_, index) => nodes + index);
 
+/** Whether one item of a slice's `clients` (an `End`, such as a name or a zone) includes this client. */
 const selects = (end: End, client: number, places: Places): boolean => end.type === "all" || isAt(end, client, places);
 
-/** The regions come first. A slice of all clients is followed by its part in each region, such as `during.eu`. */
-export function slicesOf({ slices = {} }: ScenarioFile, places: Places, count: number): Slice[] {
-  const endpoints = clientEndpoints(places, count);
+/**
+ * The slices of the regions, and then the declared ones. A declared slice that does not select clients is followed by
+ * one slice for each region: `peak` is followed by `peak.eu` and `peak.us`.
+ */
+export function slicesOf({ slices = {} }: ScenarioFile, places: Places, clientCount: number): Slice[] {
+  const endpoints = clientEndpoints(places, clientCount);
   const byRegion = new Map<string, number[]>();
   for (const client of endpoints) {
     const region = regionOf(places.zones[client]!, places.regions?.names);
@@ -48,7 +53,7 @@ export function slicesOf({ slices = {} }: ScenarioFile, places: Places, count: n
   return [...regions.filter(({ name }) => !Object.hasOwn(slices, name)), ...declared];
 }
 
-/** Adds the periods that these metrics name, unless the scenario has slices with those names. */
+/** Adds a slice for each built-in period that these metrics name, unless the scenario declares one of that name. */
 export function withPeriods(slices: readonly Slice[], metrics: readonly string[]): Slice[] {
   const isDeclared = (name: string): boolean => slices.some((slice) => slice.name === name);
   const named = new Set(metrics.flatMap((metric) => splitSlice(metric).slice ?? []));

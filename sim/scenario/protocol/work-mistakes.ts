@@ -1,6 +1,7 @@
 /**
  * Validates a protocol's `work`: the kinds of item that it processes, such as jobs, each with the events that accept
- * and complete an item. Only the first problem of each kind is reported.
+ * and complete an item. Only the first problem of each kind is reported. `BAD_OUTCOMES` are the fields for the other
+ * ways in which an item can end. Each maps event names to the words that reports use for them.
  */
 import { BAD_OUTCOMES, WORK_METRIC, workMetric } from "../../metrics/work/balance.ts";
 import type { AnyProtocol, Work } from "../../protocol.ts";
@@ -37,6 +38,7 @@ const isTextTable = (value: unknown): boolean =>
 
 /** The first problem, as the rest of a sentence that starts with "the work `name`". */
 function fieldProblem(name: string, work: Work): string | undefined {
+  // The name becomes part of metric names, so test it by building one.
   if (!new RegExp(WORK_METRIC).test(workMetric(name, "open"))) return "needs a name of letters, digits, _ and -";
 
   const unknown = Object.keys(work).find((field) => !FIELDS.includes(field));
@@ -45,8 +47,10 @@ function fieldProblem(name: string, work: Work): string | undefined {
   if (missing !== undefined) return `needs \`${missing}\`, a string`;
 
   const { verb = "", held, within, derivedBy } = work;
-  const outcome = BAD_OUTCOMES.find((field) => !isTextTable(work[field] ?? {}));
-  if (outcome !== undefined) return `needs words by event in \`${outcome}\`, as in { "job.died": "dead-lettered" }`;
+  const invalidOutcome = BAD_OUTCOMES.find((field) => !isTextTable(work[field] ?? {}));
+  if (invalidOutcome !== undefined) {
+    return `needs words by event in \`${invalidOutcome}\`, as in { "job.died": "dead-lettered" }`;
+  }
   if (typeof verb !== "string") return "has a `verb` that is not a string";
   if (held !== undefined && [held?.event, held?.field].some((part) => typeof part !== "string")) {
     return "needs `event` and `field` in `held`";
@@ -58,7 +62,7 @@ function fieldProblem(name: string, work: Work): string | undefined {
   return undefined;
 }
 
-/** Each event may have one meaning, and must be declared if the protocol declares any. */
+/** No event may be used twice. If the protocol declares any `events`, it must declare those that its work uses. */
 function eventProblem(work: Work, declared: readonly string[]): string | undefined {
   const used = [work.accepted, work.completed, ...BAD_OUTCOMES.flatMap((outcome) => Object.keys(work[outcome] ?? {}))];
   if (work.duplicated !== undefined) used.push(work.duplicated);

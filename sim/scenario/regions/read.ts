@@ -1,6 +1,6 @@
 /**
- * Reads a user's CSV table of round trips. A value's unit comes from the value itself, or else from a heading or a
- * comment. If those say "one way", the values are doubled.
+ * Reads a user's CSV table of round-trip times between regions. A value's unit comes from the value itself, or else
+ * from a heading or a comment. If a heading or a comment says "one way", the values are doubled.
  */
 import { InputError } from "../reading/diagnostics.ts";
 import { Source } from "../reading/document.ts";
@@ -23,14 +23,17 @@ const UNITS: readonly (readonly [RegExp, number])[] = [
 /** The nanoseconds in a unit. */
 const unitOf = (word: string): number | undefined => UNITS.find(([pattern]) => pattern.test(word))?.[1];
 
-/** In a title, `us` and `s` are usually not units: "US regions", "last week's pings". */
+/**
+ * The unit that a heading or a comment names, in nanoseconds. `us` and `s` are usually not units, as in "US regions"
+ * and "last week's pings". So they count only at the end, as in "rtt_us", "time (s)" or "ping us".
+ */
 function unitIn(heading: Cell): number | undefined {
   const words = wordsOf(heading).split(" ");
   const endsInUnit =
     /[_([](us|s)[)\]]?$/.test(heading.text) || /^((rtt|latency|ping|time) )?(us|s)$/.test(words.join(" "));
   const unambiguous = words.filter((word, at) => !/^u?s$/.test(word) || (endsInUnit && at === words.length - 1));
 
-  // "Sampled for 60 seconds" is a duration.
+  // A unit after a number is not that of the values: "sampled for 60 seconds".
   const followsNumber = (at: number): boolean => /^\d+$/.test(unambiguous[at - 1] ?? "");
   return unambiguous.map(unitOf).find((unit, at) => unit !== undefined && !followsNumber(at));
 }
@@ -44,14 +47,15 @@ export function readRoundTrips(file: string, text: string): RoundTrips {
   const { rows, comments, separator } = readCsv(text.replace(/\r(?!\n)/g, "\n"));
   const { measurements, headings } = layoutOf(rows, reject);
   const times = measurements.map(({ time }) => time);
+  // Whether the decimal mark is a point or a comma: as a comment states, or else as the values show.
   const numberFormat = statedDecimal(comments) ?? decimalOf(times, separator);
   if ("doubtful" in numberFormat) return reject(numberFormat.doubtful, numberFormat.why, DECIMAL_HINT);
 
   const labels = [...headings, ...comments];
   const unit = labels.map(unitIn).find((found) => found !== undefined);
-  const kind = labels.map(wordsOf).find((words) => /\b(one ?way|rtt|round ?trips?)\b/.test(words));
-  const isOneWay = kind !== undefined && !/\b(rtt|round ?trips?)\b/.test(kind);
-  const legs = isOneWay ? 2 : 1;
+  const directionLabel = labels.map(wordsOf).find((words) => /\b(one ?way|rtt|round ?trips?)\b/.test(words));
+  const isOneWay = directionLabel !== undefined && !/\b(rtt|round ?trips?)\b/.test(directionLabel);
+  const factor = isOneWay ? 2 : 1;
 
   const table = new RoundTrips();
   const names = new Set<string>();
@@ -68,7 +72,7 @@ export function readRoundTrips(file: string, text: string): RoundTrips {
     const to = nameOf(pair.to);
     if (isBlank(time)) continue;
 
-    const ns = legs * nanosecondsOf(time, numberFormat.decimal, unit, reject);
+    const ns = factor * nanosecondsOf(time, numberFormat.decimal, unit, reject);
     if (ns > MAX_ROUND_TRIP_NS) reject(time, `the round trip from ${from} to ${to} is over a minute`, "check the unit");
     // Spreadsheets fill the diagonal and unmeasured pairs with zeros.
     if (ns === 0) continue;
@@ -100,6 +104,7 @@ function validName(cell: Cell, reject: Reject): string {
 }
 
 function nanosecondsOf(cell: Cell, decimal: Decimal, defaultUnit: number | undefined, reject: Reject): number {
+  // A number with an optional exponent and unit: "68", "68.5 ms" or "6.8e4us".
   const match = /^\+?((?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?)\s*([a-zµμ]*)$/.exec(
     plainNumber(cell.text, decimal).toLowerCase(),
   );
@@ -107,6 +112,7 @@ function nanosecondsOf(cell: Cell, decimal: Decimal, defaultUnit: number | undef
 
   const [, digits, writtenUnit = ""] = match;
   const unit = writtenUnit === "" ? defaultUnit : unitOf(writtenUnit);
+  // Zero needs no unit.
   if (unit !== undefined || Number(digits) === 0) return Math.round(Number(digits) * (unit ?? 0));
 
   if (writtenUnit !== "") {

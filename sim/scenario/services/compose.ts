@@ -1,7 +1,10 @@
 /**
- * Reads `compose`. The project's services are in the document only while it is read, so failure files and traces
- * refer to the project's files, and never contain the values of its `.env`. An entry in the scenario's `services`
- * with the name of a Compose service is an override: its keys replace those of that service.
+ * Reads the key `compose`, which takes a scenario's services from a Docker Compose project. They are inserted under
+ * `services` only while the scenario is read. So failure files and traces refer to the project's files, and never
+ * contain the values of its `.env`.
+ *
+ * An entry in the scenario's own `services` with the name of a Compose service is an *override*: its keys replace those
+ * of that service.
  */
 import { isMap, isScalar, Pair, visit, YAMLMap, type Node } from "yaml";
 import type { AnyProtocol } from "../../protocol.ts";
@@ -19,7 +22,7 @@ export const COMPOSE = "compose";
 /** Whether a scenario's top-level map describes a deployment. */
 export const hasServices = (root: { has(key: string): boolean }): boolean => root.has(SERVICES) || root.has(COMPOSE);
 
-/** An override with one of these keys runs without the Compose service's image. */
+/** The keys that say what a service runs, other than `command`. An override with one replaces the Compose image. */
 const OTHER_KINDS = Object.keys(serviceKinds).filter((kind) => kind !== "command");
 
 const nameOf = ({ key }: Pair): string => String(isScalar(key) ? key.value : key);
@@ -31,36 +34,39 @@ function pairsOf(document: ScenarioDocument, node: unknown): Pair[] {
 
 const valueAt = (pairs: readonly Pair[], name: string): unknown => pairs.find((pair) => nameOf(pair) === name)?.value;
 
-/** Returns what `read` returns, which sees the services of `compose` under `services`. */
+/** Calls `read` while the project's services are in the document, and returns its result. */
 export function withCompose<T>(protocol: AnyProtocol | undefined, reader: Reader, read: () => T): T {
   const { document } = reader;
   const { root, isOverridden } = document;
   if (!isMap(root) || !root.has(COMPOSE)) return read();
 
-  const written = root.items;
-  const writtenServices = written.find((pair) => nameOf(pair) === SERVICES);
+  const writtenItems = root.items;
+  const writtenServices = writtenItems.find((pair) => nameOf(pair) === SERVICES);
   const project = projectOf(protocol, reader, pairsOf(document, writtenServices?.value));
 
   const services = new YAMLMap();
   const key = document.yaml.createNode(SERVICES);
-  const composeKey = written.find((pair) => nameOf(pair) === COMPOSE)?.key as Node;
+  const composeKey = writtenItems.find((pair) => nameOf(pair) === COMPOSE)?.key as Node;
   key.range = composeKey.range ?? null;
   services.range = key.range;
   services.items = mergedServices(project.services, pairsOf(document, writtenServices?.value), document);
 
-  root.items = [...written.filter((pair) => pair !== writtenServices), new Pair(writtenServices?.key ?? key, services)];
+  root.items = [
+    ...writtenItems.filter((pair) => pair !== writtenServices),
+    new Pair(writtenServices?.key ?? key, services),
+  ];
   // The services are inserted only temporarily, so loading them must not mark the document as changed.
   document.isOverridden = isOverridden;
   try {
     return read();
   } finally {
-    root.items = written;
+    root.items = writtenItems;
   }
 }
 
 /**
- * Loads the project. Throws an InputError, because without its services every name in the scenario would be an
- * error.
+ * Loads the project. On an error it throws an InputError at once. Otherwise every use of a service's name in the
+ * scenario would be reported as an error too.
  */
 function projectOf(protocol: AnyProtocol | undefined, reader: Reader, overrides: readonly Pair[]): Composed {
   const { document } = reader;
@@ -88,6 +94,7 @@ function projectOf(protocol: AnyProtocol | undefined, reader: Reader, overrides:
     testService,
   };
   for (const path of request.files) {
+    // The `true` allows the path to be a folder.
     const problem = loader.problemWith(folder, path, true);
     if (problem !== undefined) {
       composeReader.report(composeReader.spotOf(`${COMPOSE}.files`, COMPOSE), problem, folderHint(folder));
@@ -112,7 +119,7 @@ function projectOf(protocol: AnyProtocol | undefined, reader: Reader, overrides:
   return project;
 }
 
-/** What the scenario's own `services` change in how the project is read. */
+/** The instance counts that the overrides set, and the services whose program they replace. */
 function requestOverrides(
   overrides: readonly Pair[],
   document: ScenarioDocument,
@@ -171,6 +178,7 @@ function mergedServices(
       ),
     ];
 
+    // The enclosing map is attributed to the Compose file, so mark the overrides as coming from the scenario.
     for (const { key, value } of overridePairs) {
       for (const written of [key, value]) {
         if (document.originOf(written) === undefined) document.setOrigin(written, document.source);

@@ -31,7 +31,7 @@ import { placeholdersIn } from "./request-template.ts";
 import { LEADER, NOTHING_TO_COMPARE } from "./requests.ts";
 import { checksRaft, RAFT, readsRole } from "./state.ts";
 
-/** Each run of a hunt is parsed, so the adapted protocols are shared. */
+/** A hunt parses its scenario again for each run, so the adapted protocols are cached. */
 const adaptedCache = new WeakMap<AnyProtocol, Map<TestInterface, AnyProtocol>>();
 
 function textAt(document: ScenarioDocument, key: string): string | undefined {
@@ -39,7 +39,7 @@ function textAt(document: ScenarioDocument, key: string): string | undefined {
   return isScalar(node) && typeof node.value === "string" ? node.value : undefined;
 }
 
-/** Whether the scenario says anything that only a test's `operations` or `leader` can serve. */
+/** Whether the scenario needs the test's `operations` or `leader`: for example, a fault targets the leader. */
 function needsCluster(document: ScenarioDocument): boolean {
   const { root } = document;
   if (!isMap(root)) return false;
@@ -51,7 +51,7 @@ function needsCluster(document: ScenarioDocument): boolean {
   return usesRoles || root.has("model") || /"(service|operations|keys)":/.test(textOf("workload"));
 }
 
-/** The protocol of services, serving the operations that this scenario's test exports. */
+/** Adapts the protocol that runs services, so that its clients invoke the operations that the test exports. */
 export function withTestInterface(given: AnyProtocol, document: ScenarioDocument): AnyProtocol {
   const protocol = checksRaft(document) ? withDrawnLog(given) : given;
   const fields = isMap(document.root) ? document.resolve(document.root.get("test", true)) : null;
@@ -60,22 +60,22 @@ export function withTestInterface(given: AnyProtocol, document: ScenarioDocument
   const test = textAt(document, "test");
   const folder = textAt(document, "folder") ?? ".";
   const loader = loaderOf(protocol);
-  let found: TestInterface | undefined;
-  if (isMap(fields)) found = loader && interfaceOfTemplates(fields, document);
-  else if (test !== undefined) found = loader?.interfaceOf(folder, test, needsCluster(document));
-  if (found === undefined) return protocol;
+  let testInterface: TestInterface | undefined;
+  if (isMap(fields)) testInterface = loader && interfaceOfTemplates(fields, document);
+  else if (test !== undefined) testInterface = loader?.interfaceOf(folder, test, needsCluster(document));
+  if (testInterface === undefined) return protocol;
 
-  const known = adaptedCache.get(protocol) ?? new Map<TestInterface, AnyProtocol>();
-  adaptedCache.set(protocol, known);
-  if (!known.has(found)) {
-    const hasCasTemplate = isMap(fields) && found.operations?.includes("cas") === true;
-    const parts = { ...operationParts(protocol, found), ...(hasCasTemplate && { refusals: CAS_REFUSALS }) };
-    known.set(found, { ...protocol, ...parts, [TEST_INTERFACE]: found } as AnyProtocol);
+  const adaptedByInterface = adaptedCache.get(protocol) ?? new Map<TestInterface, AnyProtocol>();
+  adaptedCache.set(protocol, adaptedByInterface);
+  if (!adaptedByInterface.has(testInterface)) {
+    const hasCasTemplate = isMap(fields) && testInterface.operations?.includes("cas") === true;
+    const parts = { ...operationParts(protocol, testInterface), ...(hasCasTemplate && { refusals: CAS_REFUSALS }) };
+    adaptedByInterface.set(testInterface, { ...protocol, ...parts, [TEST_INTERFACE]: testInterface } as AnyProtocol);
   }
-  return known.get(found) as AnyProtocol;
+  return adaptedByInterface.get(testInterface) as AnyProtocol;
 }
 
-/** The store has responded to such a `cas`, so it does not count as an outage. */
+/** A refusal is a failure that does not count as an outage, because the store did respond. */
 const CAS_REFUSALS = { [NOTHING_TO_COMPARE]: "A request template cannot compare a key with no value." };
 
 const templateInterfaces = new Map<string, TestInterface>();
@@ -92,7 +92,7 @@ function interfaceOfTemplates(test: YAMLMap, document: ScenarioDocument): TestIn
 
 const withLogCache = new WeakMap<AnyProtocol, AnyProtocol>();
 
-/** The replay renders the reported indexes as it does the log of the Raft model. */
+/** Makes the viewer render each instance's reported last and commit indexes as a log, as it does for the Raft model. */
 function withDrawnLog(protocol: AnyProtocol): AnyProtocol {
   if (loaderOf(protocol) === undefined) return protocol;
   if (!withLogCache.has(protocol)) {
@@ -103,20 +103,20 @@ function withDrawnLog(protocol: AnyProtocol): AnyProtocol {
 
 const recordingCache = new WeakMap<AnyProtocol, Map<string, AnyProtocol>>();
 
-/** A test's commands choose their own operations, and record them. */
+/** For a test of commands, which choose and record their own operations. `name` is the scenario's `model`. */
 function withRecordedOperations(protocol: AnyProtocol, name: string | undefined): AnyProtocol {
   if (loaderOf(protocol) === undefined) return protocol;
 
-  const known = recordingCache.get(protocol) ?? new Map<string, AnyProtocol>();
-  recordingCache.set(protocol, known);
+  const adaptedByModel = recordingCache.get(protocol) ?? new Map<string, AnyProtocol>();
+  recordingCache.set(protocol, adaptedByModel);
   const key = isModel(name) ? (name as string) : "kv";
 
   // If the scenario has a custom model, it is already on the protocol.
   const model = (protocol.model as string | Model | undefined) ?? key;
   const invokes = typeof model === "string" ? operationsOfModel(model) : model.functions;
   const client = { ...programOf(protocol), invokes, generator: () => () => COMMAND_CALL };
-  if (!known.has(key)) known.set(key, { ...protocol, client, model } as unknown as AnyProtocol);
-  return known.get(key) as AnyProtocol;
+  if (!adaptedByModel.has(key)) adaptedByModel.set(key, { ...protocol, client, model } as unknown as AnyProtocol);
+  return adaptedByModel.get(key) as AnyProtocol;
 }
 
 /** The protocol's `client` and `model` for these operations, which all use the handler that calls the test. */
@@ -139,7 +139,7 @@ export const operationsOfModel = (name: string): readonly string[] =>
 const modelNames = (): string[] => Object.keys({ ...models, ...transactionModels });
 const isModel = (name: string | undefined): boolean => modelNames().includes(name ?? "");
 
-/** The file with its cluster, and with final reads unless it has no time for them. */
+/** Adds the cluster, which is the instances that the operations address, and final reads if there is time for them. */
 export function withOperations(given: ScenarioFile, protocol: AnyProtocol | undefined, reader: Reader): ScenarioFile {
   const file = withRecoveryLimit(given);
   const { deployment } = file;
@@ -150,7 +150,7 @@ export function withOperations(given: ScenarioFile, protocol: AnyProtocol | unde
   if (deployment === undefined || protocol === undefined) return file;
 
   const { operations, model, isGuessed = false, ...found } = interfaceOf(protocol) ?? {};
-  // A guessed `leader` is ignored unless exactly one service can be meant.
+  // `meantBy` lists the services that may form the cluster. A guessed `leader` is ignored unless there is exactly one.
   const exportsLeader = "hasLeader" in found && found.hasLeader;
   const hasLeader = exportsLeader && !(isGuessed && meantBy(file).length !== 1);
   if (model !== undefined && !isModel(model)) {
@@ -183,7 +183,7 @@ export function withOperations(given: ScenarioFile, protocol: AnyProtocol | unde
   return cluster.hasOperations ? withFinalReads(withComparedKeys(clustered, reader), protocol, reader) : clustered;
 }
 
-/** Among a few keys, the writes after a fault overwrite each one that a replica missed, and so hide its divergence. */
+/** With only a few keys, the writes after a fault would overwrite every key that a replica missed, and hide that. */
 const COMPARED_KEYS = 30;
 
 /** Raises the default number of keys if a test of request templates expects the replicas to converge. */
@@ -197,8 +197,8 @@ function withComparedKeys(file: ScenarioFile, reader: Reader): ScenarioFile {
 /** The services whose instances report their roles, through `state` or for `invariants: raft`. */
 function reportingRoles(file: ScenarioFile): readonly ServiceConfig[] {
   const { services = [], invariants } = file.deployment ?? {};
-  const logging = services.filter(({ state }) => state?.some(readsRole));
-  return logging.length === 0 && invariants?.includes(RAFT) ? meantBy(file) : logging;
+  const reporters = services.filter(({ state }) => state?.some(readsRole));
+  return reporters.length === 0 && invariants?.includes(RAFT) ? meantBy(file) : reporters;
 }
 
 /** How the client finds the leader and retries. Undefined without request templates or `retry: true`. */
@@ -230,6 +230,7 @@ function clientPolicyOf(file: ScenarioFile, cluster: Cluster, operations: readon
 
 /** Sets `workload.final`. Real systems take seconds to recover, so the reads start halfway through the time left. */
 function withFinalReads(file: ScenarioFile, protocol: AnyProtocol, reader: Reader): ScenarioFile {
+  // The deadline of `expect.converged`, or undefined if the scenario has no such check.
   const within = convergedWithin(file);
   const canCompare = supportsFinalReads(protocol) || programOf(protocol)?.onOperation[TXN] !== undefined;
   if (within !== undefined && (!canCompare || finalDrains(file, protocol))) {
@@ -242,6 +243,7 @@ function withFinalReads(file: ScenarioFile, protocol: AnyProtocol, reader: Reade
     return file;
   }
 
+  // The time left after the workload and the last fault. `READING` is the time allowed for the final reads.
   const leftNs = (file.duration ?? 0) - lastEnd(file, protocol, reader).at;
   if (within === undefined && leftNs < 2 * READING) return file;
 

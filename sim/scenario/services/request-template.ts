@@ -1,5 +1,6 @@
 /**
- * Parses one request template, and fills in its placeholders. A template has one of three forms:
+ * Parses one request template, and fills in its placeholders. A scenario's `test.operations` uses templates to say how
+ * a client reads and writes a real store. A template has one of three forms:
  *
  * - HTTP: `PUT http://{node}:8080/kv/{key} {value}`
  * - a line over TCP: `tcp://{node}:7000 GET {key}`
@@ -37,7 +38,7 @@ const EXAMPLES = "for example `GET http://{node}:8080/kv/{key}` or `tcp://{node}
 /** Dummy values, with which a template's address and body can be examined. */
 const SAMPLES: Placeholders = { node: "n", index: "1", port: "1", key: "k", value: "1", expected: "1", id: "1" };
 
-/** Braces around anything else, as in JSON, stay as they are. */
+/** Replaces each placeholder that has a value. Braces around anything else, as in JSON, stay as they are. */
 export const fillIn = (text: string, values: Placeholders, escape = (value: string) => value): string =>
   text.replace(PLACEHOLDER, (whole, name: Placeholder) => (values[name] === undefined ? whole : escape(values[name])));
 
@@ -61,7 +62,10 @@ export function filledRequest(request: StoreRequest, values: Placeholders): Stor
   return { ...request, url, headers, ...(request.body !== undefined && { body: fill(request.body) }) };
 }
 
-/** A shell, `awk` and `curl -w` also use braces, so only a near miss is an error. */
+/**
+ * Finds a misspelt placeholder, such as `{vlaue}` or `${key}`. Other names in braces are allowed, because a shell
+ * (`${HOME}`), `awk` and `curl -w` (`%{http_code}`) use braces too.
+ */
 export function problemWithPlaceholders(text: string): TemplateProblem | undefined {
   for (const [whole, prefix, name = ""] of text.matchAll(/([$%]?)\{(\w+)\}/g)) {
     const isKnown = PLACEHOLDERS.some((placeholder) => placeholder === name);
@@ -74,7 +78,7 @@ export function problemWithPlaceholders(text: string): TemplateProblem | undefin
   return undefined;
 }
 
-/** Guesses the content type from the body's form. */
+/** Guesses the content type: JSON if the body starts like JSON, a form if it looks like `a=b`, and otherwise text. */
 function contentTypeOf(body: string): string {
   if (/^\s*[{["]/.test(fillIn(body, SAMPLES))) return "application/json";
   return /^[\w{}]+=\S*$/.test(body) ? "application/x-www-form-urlencoded" : "text/plain";
@@ -95,6 +99,7 @@ function parseHttp(method: string, url: string, body: string, given: Headers): S
     return { message: "a GET cannot have a body", hint: "if the server needs one, use `curl` as a command" };
   }
 
+  // A header's value may have only tabs and printable ASCII.
   const invalidHeader = Object.entries(given).find(
     ([name, value]) => !HEADER_NAME.test(name) || /[^\t -~]/.test(value),
   );
@@ -134,7 +139,7 @@ export function parseTemplate(text: string, headers: Headers = {}): StoreRequest
 
   if (Object.keys(headers).length > 0) return { message: "only an HTTP request has `headers`", hint: EXAMPLES };
   if (/^tcp:\/\//i.test(first)) return parseTcp(first.slice("tcp://".length), rest);
-  // A command would not start with another scheme, a host, or `SET`.
+  // `redis://…`, `{node}:7000 …` and `SET …` are attempts at a network request, and no command starts like that.
   if (/^(\w+:\/\/|\{node\}|SET$)/.test(first)) {
     return { message: "a request starts with an HTTP method or `tcp://`, or is a command", hint: EXAMPLES };
   }

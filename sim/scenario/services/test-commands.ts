@@ -2,8 +2,8 @@
  * Reads a `test` that is a map instead of a JavaScript module. It has either commands for its stages (`setup`,
  * `client` and `check`, or a `template`), or request templates under `operations`.
  *
- * The two are unrelated: `template` supplies the drivers that act as clients, whereas a *request template* is one
- * request with placeholders, such as `GET http://{node}/kv/{key}`.
+ * `template` and `operations` are unrelated. `template` is the folder of an Antithesis test, whose *driver* commands
+ * act as the clients. A *request template* is one request with placeholders, such as `GET http://{node}/kv/{key}`.
  */
 import type { AnyProtocol } from "../../protocol.ts";
 import { programOf } from "../../runtime/program.ts";
@@ -25,6 +25,7 @@ export interface TestFile extends ContainerFile, RequestsFile {
   readonly service?: string;
   readonly env?: { readonly [name: string]: string };
   readonly envFile?: readonly string[];
+  /** Whether a client's next call may start before its last one has ended. By default, only with an open loop. */
   readonly overlap?: boolean;
 }
 
@@ -34,7 +35,7 @@ export interface TestCommands extends Omit<TestFile, keyof RequestsFile> {
   readonly container?: Container | undefined;
   /** The variables of `service`, which the test's own override. */
   readonly inherited?: Pick<ServiceConfig, "env" | "envFile">;
-  /** Whether the scenario says when calls start. */
+  /** Whether the scenario says when calls start: with a rate, bursts, arrivals, a think time or a script. */
   readonly isPaced: boolean;
   /** The operations that the commands may record. */
   readonly operations: readonly string[];
@@ -54,7 +55,7 @@ export const commandsOf = (deployment: Deployment | undefined): TestCommands | u
 export const programsOfTest = (deployment: Deployment | undefined): TestCommands | undefined =>
   commandsOf(deployment) ?? deployment?.requests?.commands;
 
-/** With an image, an absolute path is one of the image's. */
+/** Whether the template is inside the test's container image, which is what an absolute path then means. */
 export const isInImage = (template: string, container: Container | undefined): boolean =>
   container !== undefined && template.startsWith("/");
 
@@ -86,6 +87,7 @@ function checkTest(test: TestFile, reader: Reader): void {
   }
 }
 
+/** Reports the test's paths that cannot be used. The last argument of `problemWith` allows a folder. */
 function checkPaths(
   { template, envFile = [], container }: Pick<TestCommands, "template" | "envFile" | "container">,
   folder: string,
@@ -128,13 +130,14 @@ export function readTest(
     reader.report(reader.spotOf("workload.clients"), `a test of commands has at most ${MAX_RUNNING_COMMANDS} clients`);
   }
 
-  const surroundings = surroundingsOf(test, services, reader);
-  checkPaths({ ...test, ...surroundings }, folder, loaderOf(protocol) as DeploymentLoader, reader);
+  // The container and the variables for the commands: those of `test.service`, overridden by the test's own keys.
+  const environment = surroundingsOf(test, services, reader);
+  checkPaths({ ...test, ...environment }, folder, loaderOf(protocol) as DeploymentLoader, reader);
 
   const isOpenLoop = ["rate", "bursts", "arrivals"].some(setsWorkload);
   const isPaced = isOpenLoop || setsWorkload("think") || setsWorkload("script");
   const operations = programOf(protocol)?.invokes ?? [];
-  const commands = { ...test, overlap: test.overlap ?? isOpenLoop, isPaced, operations, ...surroundings, place };
+  const commands = { ...test, overlap: test.overlap ?? isOpenLoop, isPaced, operations, ...environment, place };
   if (!hasTemplates(test)) return { test: commands };
 
   const templates = readTemplates(test, reader);
@@ -145,7 +148,7 @@ export function readTest(
   return { test: REQUESTS_MODULE, requests: { templates, ...programs } };
 }
 
-/** What a test changes in the defaults of `workload`. */
+/** The defaults of `workload` that depend on the test: the number of clients, or the mix of operations. */
 export function workloadFileOf({ test, workload }: ScenarioFile, reader: Reader): WorkloadFile {
   if (test === undefined) return { clients: 0 };
   if (typeof test === "object" && hasTemplates(test)) {
@@ -170,8 +173,8 @@ export function workloadOfTest(workload: WorkloadConfig, test: TestCommands | un
 }
 
 /**
- * The test as a service, so that its commands run as a service's do. `spec` lists all of them, for the files they
- * name.
+ * Describes the test as a service, so that its commands run in the same way as a service's. `spec` lists the commands
+ * of all stages, so that the files which they name are found.
  */
 export function serviceOfTest({
   setup,

@@ -13,14 +13,19 @@ import { quote } from "../values/quantities.ts";
 
 type Counts = { readonly [kind: string]: number | undefined };
 
-/** The kinds that a scenario counts. The kind for final reads is not among them. */
+/**
+ * The kinds that `workload.clients` may list, with their default counts. The kind that does final reads is left out.
+ */
 export function countedKinds(protocol: AnyProtocol | undefined): [kind: string, count: number, summary: string][] {
   return Object.entries(kindsOf(protocol)).flatMap(([kind, { final, count = 1, summary = "" }]) =>
     final === true ? [] : [[kind, count, summary]],
   );
 }
 
-/** The shape of `workload.clients`, given that of a plain count. */
+/**
+ * The schema of `workload.clients`. `count` is the schema of a plain number. If the protocol has kinds of client, or
+ * is not known, a map from kinds to numbers is accepted too.
+ */
 export function clientsShape(protocol: AnyProtocol | undefined, count: FileShape & { type: "integer" }): FileShape {
   const { default: _, summary: __, ...perKind } = count;
   const either = (map: FileShape): FileShape => ({ type: "either", scalar: count, map, summary: count.summary ?? "" });
@@ -34,7 +39,10 @@ export function clientsShape(protocol: AnyProtocol | undefined, count: FileShape
   return either({ type: "fields", noun: "kind of client", fields });
 }
 
-/** A plain number counts the first kind, and the others keep their defaults. But 0 means no clients of any kind. */
+/**
+ * The number of clients of each kind. `clients: 5` means five of the protocol's first kind, and the default number of
+ * each other kind. But `clients: 0` means no clients of any kind.
+ */
 function countsOf(given: unknown, protocol: AnyProtocol | undefined): Counts {
   const kinds = countedKinds(protocol);
   if (typeof given === "object") return given as Counts;
@@ -44,7 +52,7 @@ function countsOf(given: unknown, protocol: AnyProtocol | undefined): Counts {
   );
 }
 
-/** The file with its clients named and counted. Those that join later come last. */
+/** Adds the clients' names and their total to the file. Clients that a `join` adds during the run come last. */
 export function withClientKinds(file: ScenarioFile, protocol: AnyProtocol | undefined, reader: Reader): ScenarioFile {
   const kinds = countedKinds(protocol).map(([kind]) => kind);
   if (kinds.length === 0 || file.workload === undefined) return file;
@@ -71,7 +79,10 @@ export function withClientKinds(file: ScenarioFile, protocol: AnyProtocol | unde
   return { ...file, workload, clientNames, joiningClients: joining.size };
 }
 
-/** Gives each client the workload's operations that its kind supports. The initial clients with any share the rate. */
+/**
+ * Gives each client those of the workload's operations that its kind supports. `workload.rate` is divided among the
+ * clients that exist from the start and have at least one operation.
+ */
 export function kindConfig(
   { clientNames, joiningClients = 0 }: ScenarioFile,
   protocol: AnyProtocol,

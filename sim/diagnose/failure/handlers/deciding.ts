@@ -7,6 +7,10 @@
  * change of one entry of that state. The slice (`slice.ts`) has the calls that the failure depends on, and `Start`
  * (`start.ts`) those at which that search began. A history's counterexample is typically a write, and then a read that
  * misses it.
+ *
+ * In `Start`, `last` is the call at which the check failed, `remembered` has the earlier calls whose data the invariant
+ * had stored in its memory, and `answers` has the calls that responded to the counterexample's operations.
+ * `outside(part, name)` is the name of a part's event or field in the whole protocol.
  */
 import { equal } from "../../../protocol.ts";
 import { outside } from "../../../protocol/parts.ts";
@@ -62,26 +66,27 @@ function violationDeciders(failure: Failure, slice: Slice, { last, remembered = 
       return method === "reply" && onReply;
     });
 
-  const written = writesBehindCheck(failure, slice);
-  // The check remembered the earlier calls through the same entries as the failing one, or else through their outputs.
-  const paths = new Set(written.map(({ write }) => pathOf(write)));
+  const checkWrites = writesBehindCheck(failure, slice);
+  // Of each earlier call that the invariant remembered, keep the writes to the same paths as the deciding writes. If it
+  // has none, the invariant must have seen its outputs.
+  const paths = new Set(checkWrites.map(({ write }) => pathOf(write)));
   const earlier = remembered.map((call) => {
     const writes = call.writes.filter((write) => paths.has(pathOf(write)));
     return { call, writes, outputs: writes.length > 0 ? [] : checkedOutputs(call) };
   });
 
-  const lastWrote = written.some(({ call }) => call === last);
+  const lastWrote = checkWrites.some(({ call }) => call === last);
   const outputs = last === undefined || lastWrote ? [] : checkedOutputs(last);
-  if (outputs.length === 0) return [...written.map(asDecider), ...earlier];
+  if (outputs.length === 0) return [...checkWrites.map(asDecider), ...earlier];
 
   // The check failed on an output of the last call, so add the most direct write behind that call.
   const behind = writesBehind(last!, slice).slice(0, 1);
-  return [{ call: last!, writes: [], outputs }, ...written.map(asDecider), ...earlier, ...behind.map(asDecider)];
+  return [{ call: last!, writes: [], outputs }, ...checkWrites.map(asDecider), ...earlier, ...behind.map(asDecider)];
 }
 
 /**
- * The earlier writes without which a call acts differently: first the entries that it asks for, and then the
- * latest.
+ * The earlier writes without which a call acts differently. The entries that the call's input names come first, and
+ * then the latest writes.
  */
 function writesBehind(call: Call, slice: Slice): Written[] {
   const { deciding, causes } = slice.need(call);
@@ -94,8 +99,8 @@ function writesBehind(call: Call, slice: Slice): Written[] {
 }
 
 /**
- * The writes without which the invariant passes on a node's final state, the latest first. The check sees a state
- * through `inspect`, so any field may count.
+ * The writes that make the invariant fail on a node's final state, the latest first. Each is found by undoing one write
+ * and checking again (`passesWith`). The check sees a state through `inspect`, so a write to any field may count.
  */
 function writesBehindCheck({ calls, protocol, invariant }: Failure, slice: Slice): Written[] {
   const { fields, passesWith } = invariant;
@@ -105,12 +110,14 @@ function writesBehindCheck({ calls, protocol, invariant }: Failure, slice: Slice
   const latest = new Map(checkedCalls.map((call) => [call.owner, call]));
   const found = [...latest.values()].flatMap((final) => {
     const { node, owner, part, after } = final;
-    const read = fields.get(node)!;
+    const checkedFields = fields.get(node)!;
     // The fields that the check read, and that have another value in this state.
     const checkedChangesIn = (state: State): State => {
       const shown = Object.entries(shownBy(codeOf(protocol, final), state));
       const named = shown.map(([field, value]) => [part === undefined ? field : outside(part, field), value] as const);
-      return Object.fromEntries(named.filter(([field, value]) => field in read && !equal(value, read[field])));
+      return Object.fromEntries(
+        named.filter(([field, value]) => field in checkedFields && !equal(value, checkedFields[field])),
+      );
     };
 
     const decides = ({ write }: Written): boolean => {
@@ -158,7 +165,10 @@ function historyDeciders({ operations, calls }: Failure, slice: Slice, answers: 
   return [...responses, ...[...lost, ...writesEnabling(reading, slice)].map(asDecider)];
 }
 
-/** Whether `data` contains an update's value under its key. `isOfKey`: `data` itself is stored under that key. */
+/**
+ * Whether `data` contains an update's value under its key, as `{ k1: 5 }` and `{ key: "k1", value: 5 }` do for k1 = 5.
+ * `isOfKey` says that `data` itself is stored under that key.
+ */
 export function carries(data: unknown, update: { key: string; value: unknown }, isOfKey: boolean): boolean {
   if (isOfKey && equal(data, update.value)) return true;
   if (Array.isArray(data)) return data.some((item) => carries(item, update, isOfKey));
@@ -186,7 +196,7 @@ function lossesOf(update: { key: string; value: unknown; operation: number }, sl
     .sort((a, b) => b.call.index - a.call.index);
 }
 
-/** Omits the values, so that a read with another result counts as the same response. */
+/** The types of a call's outputs. It omits their values, so a read with another result counts as the same response. */
 const kindsOfOutputs = (call: Pick<Call, "effects">): string =>
   String([...new Set(outputsOf(call).map(({ method, args }) => `${method} ${args[1]?.type}`))]);
 
@@ -197,6 +207,8 @@ const kindsOfOutputs = (call: Pick<Call, "effects">): string =>
 function writesEnabling(reading: readonly Call[], slice: Slice): Written[] {
   const found = reading.flatMap((call) =>
     writesBehind(call, slice).filter(({ call: writer, write }) => {
+      // Skip a write that the read's own calls led to. `rootOf` is the call at the start of the writer's chain of
+      // inputs.
       if (reading.includes(rootOf(writer, slice))) return false;
       const again = repeatCall(call, withEntry(call.booted, write, write.before));
       return again.error === undefined && kindsOfOutputs(again) !== kindsOfOutputs(call);

@@ -17,7 +17,7 @@ type Collection = Map<unknown, unknown> | Set<unknown>;
 const ITERATORS = new Set<unknown>([Symbol.iterator, "keys", "values", "entries"]);
 
 export class MemoryReads {
-  /** The reads of the current evaluation, in order. Entries that the same event wrote are left out. */
+  /** The reads of the current evaluation, in order. Reads of what this evaluation itself wrote are left out. */
   reads: MemoryRead[] = [];
   #event = -1;
   /** The event that last wrote each entry, by container and key. */
@@ -73,7 +73,7 @@ export class MemoryReads {
     },
   };
 
-  /** The methods of a Map or Set need the collection itself as their receiver. */
+  /** A Map's or a Set's property. A method is wrapped, to record the call and to run it on the original collection. */
   #member(collection: Collection, name: string | symbol): unknown {
     const member: unknown = Reflect.get(collection, name);
     if (name === "size") this.#readAll(collection);
@@ -91,7 +91,7 @@ export class MemoryReads {
     };
   }
 
-  /** A loop that stops at a conflict has read the conflicting entry last. */
+  /** Records each entry as the loop reaches it. So if the check stops at a conflict, that entry is its last read. */
   *#iterate(collection: Collection, items: Iterable<unknown>): Generator<unknown> {
     const keys = collection.keys();
     for (const item of items) {

@@ -1,12 +1,15 @@
 /**
- * Finds the calls that a failure can do without, by replaying the others. The replay is strict: a call runs only if its
- * recorded input was produced again, with the same values. It only selects calls, and none of its states is shown.
- * It saves only about 4% of the steps of long explanations, because it cannot omit a call that advances a counter which
- * later messages carry, such as the id of a Kafka fetch.
+ * Shortens the explanation of a failure, by finding handler calls that the failure does not need. A *call* is one
+ * recorded execution of a handler, with the state before and after it. The search removes a call, replays the others,
+ * and keeps the removal if the *pinned* calls, which must stay, still do what led to the failure.
  *
- * The slice has the calls that the failure depends on, and a call's `Need` says for which writes and outputs. Pinned
- * calls must be kept. A call's `owner` is the node and part whose state it has, and its origin is the call that sent
- * its message or set its timer.
+ * - The `Slice` has the calls that the failure depends on. `needs` says which writes and outputs of each one matter.
+ * - A call's `owner` is the node, or the part of a node, whose state it changes.
+ * - A call's *origin* is the call that sent its message or set its timer.
+ *
+ * The replay is strict: a call runs only if its recorded input was produced again, with the same values. So it cannot
+ * omit a call that advances a counter which later messages carry, such as the id of a Kafka fetch, and it saves only
+ * about 4% of the steps of long explanations. The replayed states are never shown.
  */
 import { equal, type AnyProtocol } from "../../../protocol.ts";
 import { repeatCall, type Repeated } from "../../calls/repeat.ts";
@@ -24,7 +27,9 @@ type ReplayedCall = Repeated & { readonly before: State };
 /** The calls that are kept, in order, each with what it does now. */
 type Schedule = ReadonlyMap<Call, ReplayedCall>;
 
-/** The calls without which the `pinned` ones still do what the failure needs. Later calls are tried first. */
+/**
+ * Returns the calls that can be removed. It tries all calls outside the slice at once, then each call, latest first.
+ */
 export function dispensable(calls: readonly Call[], slice: Slice, pinned: ReadonlySet<Call>, protocol: AnyProtocol) {
   if (calls.length > MOST_CALLS) return [];
   const replay = new Replay(calls, slice, pinned, protocol);
@@ -52,6 +57,7 @@ class Replay {
     this.#pinned = pinned;
     this.#protocol = protocol;
     this.schedule = new Map(calls.map((call) => [call, call]));
+    // In a Map the last entry for a key wins, so reversing keeps each owner's first call.
     this.#initial = new Map(calls.toReversed().map(({ owner, before }) => [owner, before]));
     this.#origins = new Map(calls.map((call) => [call, slice.originOf(call)]));
   }
@@ -67,16 +73,16 @@ class Replay {
     const replayed = new Map<Call, ReplayedCall>();
     // The owners whose state may differ from the schedule's. Only their calls need to run again.
     const diverged = new Set<string>();
-    for (const [call, previous] of this.schedule) {
-      const state = states.get(call.owner)!;
+    for (const [call, scheduled] of this.schedule) {
+      const stateBefore = states.get(call.owner)!;
       if (isRemoved(call) || !this.#hasInput(call, replayed)) {
         if (this.#pinned.has(call)) return;
         diverged.add(call.owner);
         continue;
       }
 
-      if (diverged.has(call.owner) && equal(state, previous.before)) diverged.delete(call.owner);
-      const outcome = diverged.has(call.owner) ? this.#repeat(call, state) : previous;
+      if (diverged.has(call.owner) && equal(stateBefore, scheduled.before)) diverged.delete(call.owner);
+      const outcome = diverged.has(call.owner) ? this.#repeat(call, stateBefore) : scheduled;
       if (outcome === undefined) return;
       replayed.set(call, outcome);
       states.set(call.owner, outcome.after);
@@ -88,6 +94,7 @@ class Replay {
   #hasInput(call: Call, replayed: Schedule): boolean {
     const origin = this.#origins.get(call);
     if (origin === undefined) return true;
+    // A timer that set itself again counts as present, so that one tick can be removed without all later ones.
     const isRecurringTimer = call.hook === "onTimer" && origin.call.name === call.name;
     if (isRecurringTimer) return true;
 
@@ -104,6 +111,7 @@ class Replay {
     this.#replayed += 1;
     const need = this.#slice.needs.get(call);
     const neededWrites = need?.isWhole ? call.writes : need?.writes;
+    // Whether each value that the call must overwrite is still what it was in the recording.
     const overwritesSame = (): boolean =>
       [...(neededWrites ?? [])].every((write) => equal(entryAt(before, write), write.before));
     if (isRestart(call)) return overwritesSame() && this.#recoversSame(call, before) ? { ...call, before } : undefined;

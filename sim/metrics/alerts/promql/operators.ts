@@ -33,7 +33,10 @@ export const AGGREGATIONS = [...Object.keys(statistics), "group", "quantile", "t
 
 const groupCache = new WeakMap<Grouping, WeakMap<Labels, Labels>>();
 
-/** A node's label `node` repeats `instance`. A real target has no such label, so it must not keep series apart. */
+/**
+ * The simulator gives each node a label `node` that repeats `instance`. A real target has no such label. So wherever
+ * a query drops `instance`, as `sum without (instance)` does, this alias must be dropped too.
+ */
 const isAlias = (name: string, labels: Labels): boolean =>
   name === "node" && labels.get(name) === labels.get("instance");
 
@@ -45,7 +48,7 @@ function isKept(name: string, labels: Labels, { keeps, labels: listed }: Groupin
 
 /**
  * The labels that identify a series' group. `isMatching` is true for a binary operator, and false for an aggregation.
- * Every evaluation sees the same series, so they are cached.
+ * The result is cached, because every evaluation of a rule sees the same series.
  */
 function groupOf(labels: Labels, grouping: Grouping, isMatching = false): Labels {
   const cache = groupCache.get(grouping) ?? new WeakMap<Labels, Labels>();
@@ -106,7 +109,10 @@ function countValues(vector: Vector, grouping: Grouping, label: string): Vector 
   return groupsOf(labelled, byValue).map(({ labels, samples }) => ({ labels, value: samples.length }));
 }
 
-/** A comparison without `bool` is a filter: it gives `kept`, or undefined to drop the sample. */
+/**
+ * Applies an operator to two numbers. A comparison with `bool` gives 0 or 1. One without it is a filter: `up > 0`
+ * returns the sample's own value (`kept`) if it is true, and otherwise undefined, which drops the sample.
+ */
 function operate({ operator, isBool }: Binary, a: number, b: number, kept: number): number | undefined {
   const compare = comparisons[operator];
   if (compare === undefined) return arithmetic[operator]!(a, b);
@@ -133,6 +139,7 @@ export function binary(expr: Binary, left: Vector | number, right: Vector | numb
   return SET_OPERATORS.includes(expr.operator) ? combineSets(expr, left, right) : matchVectors(expr, left, right);
 }
 
+/** `and`, `or` and `unless` compare labels only. The `true` passed to `groupOf`, here and below, is `isMatching`. */
 function combineSets({ operator, matching }: Binary, left: Vector, right: Vector): Vector {
   const keyOf = ({ labels }: Sample): string => seriesKey(groupOf(labels, matching, true));
   const keys = new Set((operator === "or" ? left : right).map(keyOf));
@@ -181,6 +188,7 @@ function matchVectors(expr: Binary, left: Vector, right: Vector): Vector {
   });
 }
 
+/** A one-to-one match keeps the matching labels. `group_left(a)` keeps all, and copies `a` from the "one" side. */
 function resultLabels(expr: Binary, manySide: Labels, oneSide: Labels): Labels {
   const { matching, group } = expr;
   const labels = withResultName(expr, manySide);

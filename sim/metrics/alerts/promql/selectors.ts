@@ -1,4 +1,7 @@
-/** Reads selectors, label lists and durations from the syntax tree. */
+/**
+ * Reads selectors, label lists and durations from PromQL's syntax tree. A selector is an expression such as
+ * `up{job="api"}`. `NAME` is the label `__name__`, which holds the metric's name.
+ */
 import { NAME } from "../../series/labels.ts";
 import { PromQLError, UnsupportedError, type Matcher, type Selector } from "./ast.ts";
 import { numberOf, patternOf, stringOf } from "./literals.ts";
@@ -16,7 +19,8 @@ function matcher(label: string, operator: Matcher["operator"], value: string): M
   const isPositive = operator.startsWith("=");
   const accepts = (text: string): boolean => pattern?.test(text) ?? text === value;
 
-  // Prometheus 2 stores a bucket's bound as the exporter wrote it, such as "1". Prometheus 3 stores "1.0".
+  // `le` is a histogram bucket's bound. Prometheus 2 stores it as the exporter wrote it, such as "1", and Prometheus 3
+  // as "1.0". A query in either form matches.
   const acceptsBound = (text: string): boolean => accepts(text) || (/^\d+$/.test(text) && accepts(`${text}.0`));
   const test = label === "le" ? acceptsBound : accepts;
   return { label, operator, value, matches: (text) => test(text) === isPositive };
@@ -45,7 +49,7 @@ export function selectorAt(node: Syntax): Selector {
   return { kind: "selector", name, matchers, offsetMs: 0 };
 }
 
-/** A range, step or offset in milliseconds. */
+/** A range, step or offset in milliseconds. Only an offset may be 0. Negative and computed ones are unsupported. */
 export function durationAt(node: Syntax, isOffset = false): number {
   const isLiteral = node.children.length === 1 && node.children[0]?.type === "NumberDurationLiteralInDurationContext";
   const ms = isLiteral ? Math.round(numberOf(node.text) * 1000) : NaN;

@@ -8,6 +8,7 @@
 import type { Change, TraceEvent } from "../../../trace/event.ts";
 import { gauge, counter, histogram, replyType, type Collector, type Exporter, type Member } from "./exporter.ts";
 
+/** The fields of a node's latest `inspect` result that the gauges use. */
 interface Shown {
   readonly role: string;
   readonly leader: string | null;
@@ -57,7 +58,10 @@ function methodOf(operation: string): (typeof METHODS)[number] {
 
 const grpcLabelsOf = (grpc_method: string) => ({ grpc_method, grpc_service: "etcdserverpb.KV", grpc_type: "unary" });
 
-/** Where the model redirects a client, etcd forwards the request. So it counts once, at the last member that got it. */
+/**
+ * One client request, as etcd would count it. Our Raft redirects a client to the leader, whereas etcd forwards the
+ * request. So a redirected request counts once, and `node` is the last member that received it.
+ */
 interface Call {
   readonly method: string;
   readonly sinceNs: number;
@@ -66,13 +70,13 @@ interface Call {
 
 class EtcdCollector implements Collector {
   readonly #members: readonly Member<Shown>[];
-  /** By operation. */
+  /** By operation id: the requests that have reached a member and have not ended. */
   readonly #calls = new Map<number, Call>();
   /** The operations that a client still waits for, and that no member has completed. */
   readonly #open = new Set<number>();
-  /** By node: the times of the events that can have started its current sync. */
+  /** For each node, by event id: the times of the disk events that may have started its current sync. */
   readonly #syncStarts: readonly Map<number, number>[];
-  /** By message between members that is in flight. */
+  /** By message id: when each message in flight between members was sent. */
   readonly #sentNs = new Map<number, number>();
   /** By sender and receiver: the latency of the last message since the previous scrape. */
   readonly #latenciesNs: readonly Map<number, number>[];
@@ -89,7 +93,8 @@ class EtcdCollector implements Collector {
       this.#open.add(operation);
       return;
     }
-    // If no member has completed the call by now, its client has given up.
+    // These events end an operation at its client ("info" is an unknown outcome). If a member had responded, the call
+    // would have ended already, so the client has given up.
     if (kind === "ok" || kind === "fail" || kind === "info") return this.#endCall(event, "Unknown");
 
     const isAtMember = node >= 0 && node < this.#members.length;
@@ -161,7 +166,7 @@ class EtcdCollector implements Collector {
     for (const [operation, call] of this.#calls) if (call.node === node) this.#calls.delete(operation);
   }
 
-  /** A sync's cause is the save that started it, or the end of the previous sync. */
+  /** Times each fsync. The `cause` of a "synced" event is the "persist" that started it, or the previous "synced". */
   #followDisk({ kind, node, id, cause, time }: TraceEvent): void {
     const starts = this.#syncStarts[node]!;
     const startNs = starts.get(cause);

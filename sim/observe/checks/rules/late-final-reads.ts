@@ -28,8 +28,11 @@ import type { Run } from "../../../run/run.ts";
 import { runningOf } from "../../judge.ts";
 import type { Repeat } from "../../../run/observer.ts";
 
-/** The longer run may take ten times the original's events plus this many. An exchange of messages may never end. */
+/**
+ * The longer run may take ten times the original's events plus this many. It needs a limit, as it may never go quiet.
+ */
 const SPARE_STEPS = 1_000_000;
+/** The longer run gets one more second for every so many keys to read. */
 const KEYS_PER_SECOND = 100;
 
 interface AddedReads {
@@ -50,7 +53,10 @@ export class LateFinalReads {
     this.#run = run;
   }
 
-  /** Undefined if the run cannot be repeated with reads, or its own final reads cover the written keys. */
+  /**
+   * The history with the added reads, computed once. Undefined if the run cannot be repeated with reads, or its own
+   * final reads cover the written keys.
+   */
   added(): AddedReads | undefined {
     const { scenario, options, isOver, isStopped } = this.#run;
     const f = this.#readOperation;
@@ -93,13 +99,13 @@ export class LateFinalReads {
     if (this.#readOperation === undefined) return check();
 
     // The run's own final reads decide, unless they pass without reaching every written key.
-    const original = workload.final && check();
-    if (original !== undefined && (original.verdict !== "pass" || !this.#lacksKeys)) return original;
+    const ownVerdict = workload.final && check();
+    if (ownVerdict !== undefined && (ownVerdict.verdict !== "pass" || !this.#lacksKeys)) return ownVerdict;
 
     const canRepeat = options.host === undefined && isOver && !isStopped;
-    if (!canRepeat) return original ?? (workload.script === undefined ? withoutFinalReads(check()) : check());
+    if (!canRepeat) return ownVerdict ?? (workload.script === undefined ? withoutFinalReads(check()) : check());
     const operations = this.added()?.operations;
-    if (operations === undefined) return original ?? withoutFinalReads(check());
+    if (operations === undefined) return ownVerdict ?? withoutFinalReads(check());
 
     const verdict = withUnreadKeys(check(operations), operations);
     // A witness order would refer to the longer run, so it is dropped.
@@ -107,7 +113,7 @@ export class LateFinalReads {
 
     // The counterexample refers to the longer run, so the failure is placed at the last event of this one.
     const active = faults.lasting.length === 0 ? "" : `, and a fault was active at its end (${faults.lasting[0]})`;
-    const setting = original === undefined ? "set `workload.final` to choose their time and" : "raise `duration` to";
+    const setting = ownVerdict === undefined ? "set `workload.final` to choose their time and" : "raise `duration` to";
     const advice = `${setting} see them in the replay`;
     const detail = `${verdict.detail}. The final reads were added after the run (${formatInstant(world.now)})${active}; ${advice}`;
     const failure = { ...verdict.failure, operations: [], event: world.events - 1, time: world.now };
@@ -134,7 +140,11 @@ function withUnreadKeys(verdict: Verdict, operations: readonly Operation[]): Ver
   return length === 0 ? verdict : { ...verdict, detail: `${verdict.detail}; ${unread}` };
 }
 
-/** The written keys, each at the nodes that hold it. A node that is down now may be back by then, and gets all keys. */
+/**
+ * The keys to read: the written ones, or all that were used if none was written. If the protocol says which keys a node
+ * `holds`, each node reads only those, and any that no node holds. A node that is down (without `acting`) may be back
+ * by then, and reads all keys.
+ */
 function keysToRead({ world }: Run, operations: readonly Operation[]): Pick<FinalConfig, "keys" | "keysByNode"> {
   const written = writtenKeys(operations);
   const keys = [...(written.size > 0 ? written : new Set(operations.map(({ key }) => key)))];
@@ -163,7 +173,10 @@ function withoutFinalReads({ consistency, model, algorithm, operations }: Verdic
   return { verdict: "unknown", consistency, model, algorithm, operations, explored: 0, detail };
 }
 
-/** The longer run. Unless the scenario sets their time, its reads wait for the replicas to converge after the last fault. */
+/**
+ * The configuration of the longer run. Unless the scenario sets their time, its reads begin after the workload and the
+ * last fault, once every deadline for convergence has passed, including those that the protocol guarantees.
+ */
 function configWithFinalReads(
   scenario: Scenario,
   f: string,
@@ -192,7 +205,7 @@ function configWithFinalReads(
   };
 }
 
-/** An event after the run's end triggers no fault. */
+/** Limits an event-triggered fault to the original run, so that an event in the added time cannot start it. */
 function untilEnd(fault: FaultConfig, endNs: number): FaultConfig {
   const { start } = fault;
   return start.type === "when" ? { ...fault, start: { ...start, between: start.between ?? [0, endNs] } } : fault;

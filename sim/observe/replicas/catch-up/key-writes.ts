@@ -14,7 +14,7 @@ export interface Write {
   readonly argument: unknown;
   readonly invoked: number;
   acknowledged: number;
-  /** When it was acknowledged, or until then, when a replica was first seen with it. */
+  /** The event at which it was acknowledged. Until then, the first event at which a replica was seen with it. */
   applied?: number;
   /** For a register whose protocol shows versions: its version, or an upper bound. */
   version?: number | undefined;
@@ -34,7 +34,10 @@ export interface KeyWrites {
   read(value: unknown, now: number, oldest: number, version?: number): Reflects | undefined;
 }
 
-/** `source` may have replaced any write that was invoked before it was applied. Without a source, none is replaced. */
+/**
+ * The writes that `source` may have replaced: any that was invoked before `source` was applied. Without a source, none.
+ * This also records `now` as the time at which `source` was applied, if none is known yet.
+ */
 function replacedBy(source: Write | undefined, now: number): Reflects {
   if (source !== undefined) source.applied ??= now;
   const applied = source?.applied ?? -1;
@@ -71,7 +74,10 @@ class Register implements KeyWrites {
   }
 }
 
-/** `replace` has the argument `[seen, new]`, and `write` replaces everything. */
+/**
+ * A multi-value register, whose value is a list of concurrent values (siblings). `replace([seen, new])` replaces only
+ * the siblings in `seen`, and `write` replaces all of them.
+ */
 class Siblings implements KeyWrites {
   readonly #sources = new Map<unknown, Write>();
 
@@ -116,7 +122,9 @@ class Elements implements KeyWrites {
   }
 }
 
-/** A sum does not show which increments it lacks, so it is taken to lack the latest ones. */
+/**
+ * A sum does not show which increments it lacks, so assume the latest: a sum of 3 reflects the first three of 1 each.
+ */
 class Counter implements KeyWrites {
   #total = 0;
 
