@@ -1,5 +1,7 @@
-/** Last write wins, as in Cassandra: the coordinator's clock timestamps each write, and the later version is kept. */
-// A null value is a tombstone. An item's `past` lists the writes that it depends on, for session guarantees.
+/**
+ * Last write wins, as in Cassandra: the coordinator's clock timestamps each write, and the later version is kept.
+ * A null value is a tombstone. An item's `past` lists the writes that it depends on, for session guarantees.
+ */
 import type { Request, Value } from "../../sim/protocol.ts";
 import type { Versioning } from "./invariants.ts";
 import { isLater, tokenUpdate } from "./sessions.ts";

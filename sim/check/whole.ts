@@ -45,8 +45,8 @@ const MARKED = new RegExp(`"${MARK}(-?\\d+)"`, "g");
 export function jsonText(value: unknown, indent?: number): string {
   try {
     return JSON.stringify(value, null, indent) ?? "null";
-    // It throws on a bigint. Write each as a marked string, and then remove the quotes and the mark.
   } catch {
+    // `JSON.stringify` throws on a bigint. Write each as a marked string, and then remove the quotes and the mark.
     return JSON.stringify(value, (_, inner: unknown) => marked(inner), indent).replace(MARKED, "$1");
   }
 }

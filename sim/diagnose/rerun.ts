@@ -71,8 +71,8 @@ export class Rerun {
     if (trouble.kind !== "wait" || first === undefined || outcome.result.givenUp !== undefined) {
       return remainsIn(outcome, trouble, before);
     }
-    // An outage remains if the rerun is unavailable for more than half of its period.
-    // The post-mortem is about the first outage, and other faults may cause later ones.
+    // The post-mortem is about the first outage, and other faults may cause later ones. So the outage remains if the
+    // rerun is unavailable for more than half of that first one's period.
     const overlapNs = (outcome.result.outages ?? []).reduce(
       (sum, { fromNs, untilNs }) =>
         sum + Math.max(0, Math.min(untilNs, first.untilNs) - Math.max(fromNs, first.fromNs)),

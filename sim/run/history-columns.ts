@@ -90,7 +90,7 @@ export class HistoryColumns {
     const id = block.ids[row] as number;
     const event = id === (id | 0) ? id | 0 : id; // V8 stores a small integer without allocating.
     const notes = this.notes?.get(event);
-    // Of the notes, only these two belong in an event.
+    // An event carries its notes only if they have one of these two fields.
     if (notes?.servedBy ?? notes?.timesReceived) return { process, client, type, f, key, value, time, event, notes };
     const version = block.versions?.[row];
     if (version !== undefined) return { process, client, type, f, key, value, time, event, version };

@@ -14,8 +14,8 @@ import { eventsOf } from "../workerHistory.ts";
 const LEVEL = "linearizable";
 
 /**
- * The run's failures ("troubles"). Such a read is added to them if the checker's violation precedes every fault.
- * A fault's `cuts` are the links that it breaks.
+ * The run's failures ("troubles"). A read that missed a write is added to them if the checker's violation precedes
+ * every fault. A fault's `cuts` are the links that it breaks.
  */
 export function troublesUnderCuts(trace: Trace, desk: Desk, story: Story): readonly Trouble[] {
   const checkerViolation = story.troubles.find(({ type, title }) => type === "expectation" && title === LEVEL);

@@ -45,8 +45,8 @@ export function handlerGuard(budget: Budget, spending: Spending): Guard {
       // All nodes boot within the first call, so there the limit applies to each boot.
       const spentMs = isStart ? runningMs - baseline.runningMs : runningMs;
       if (spentMs >= wallLimitMs(budget.stallMs, scenario)) return stalled(budget, place);
-      // Let Ctrl-C end the process during a long handler, except with real programs.
-      // Real programs must be cleaned up, and their code does not run in this thread.
+      // Let Ctrl-C end the process during a long handler, except with real programs: they must be cleaned up, and
+      // their code does not run in this thread.
       if (process.cpuUsage(baseline.cpu).user > SIGNAL_WAIT_MS * 1000 && !(scenario && hasRealPrograms(scenario))) {
         restoreSignals ??= releaseSignals();
       }

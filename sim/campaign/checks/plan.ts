@@ -1,9 +1,7 @@
 /**
- * Decides which checks a run has, and their deadlines. A check is dropped or relaxed only with a reason.
- * A check is an entry of `expect`, or an invariant. A gap records that a run skipped a check or extended its
- * deadline, and why. For example, a run whose faults come after the workload drops `progress`, with the reason
- * `clientsStop`. This file is step 1 of the following:
- *
+ * Decides which checks a run has, and their deadlines. A check is an entry of `expect`, or an invariant. It is dropped
+ * or relaxed only with a reason, which a *gap* records. For example, a run whose faults come after the workload drops
+ * `progress`, with the reason `clientsStop`. This file is step 1 of the following:
  *
  * 1. `planChecks` decides the checks and deadlines of every run that a search generates or derives from a scenario. Its
  *    rules are in `generated.ts` and `written.ts`. Dropping or extending a check takes a reason from the table in
@@ -17,12 +15,13 @@
  * 5. After a pass, `probeChecks` (`app/probe`) records some runs again, and tries each user's invariant on damaged
  *    states.
  *
- * Each invariant has one `CheckRecord` (`protocol/invariants/check-record.ts`) with its origin and form, which `derivedFrom`
- * passes to a wrapper. The probe and the explanation call it with `callHook`, and record its reads with `watchedView`.
+ * Each invariant has one `CheckRecord` (`protocol/invariants/check-record.ts`) with its origin and form, which
+ * `derivedFrom` passes to a wrapper. The probe and the explanation call it with `callHook`, and record its reads with
+ * `watchedView`.
  *
  * `campaign/long-faults` watches a seed's timers, and may add a run that outlasts one. `services/hunt/additional`
- * does the same for services: `Profiler` watches the seed's run, `chooseFaults`
- * picks the faults, and `lengthened` makes room for them.
+ * does the same for services: `Profiler` watches the seed's run, `chooseFaults` picks the faults, and `lengthened`
+ * makes room for them.
  */
 import { isMap } from "yaml";
 import { implies } from "../../check/index.ts";

@@ -64,9 +64,9 @@ export function pooledPercentile(runs: readonly RunSample[], perMille: number): 
 }
 
 /**
- * Half the width of the interval, in ranks.
- * Woodruff's method (JASA 47(260), 1952), with runs as clusters: one outage delays many operations, so only the runs
- * are independent. The margin is never less than for independent operations.
+ * Half the width of the interval, in ranks. It uses Woodruff's method (JASA 47(260), 1952), with runs as clusters: one
+ * outage delays many operations, so only the runs are independent. The margin is never less than for independent
+ * operations.
  */
 function rankMargin(runs: readonly RunSample[], value: number, operations: number, quantile: number): number {
   const below = runs.map(({ finished }) => countUpTo(finished, value));

@@ -1,6 +1,6 @@
 /**
- * Skips the code around a history that was copied out of a program: `[…]`, `(def h (h/history […]))`, `{"history":
- * […]}` or `const h = […];`.
+ * Skips the code around a history that was copied out of a program: `[…]`, `(def h (h/history […]))`,
+ * `{"history": […]}` or `const h = […];`.
  *
  * The `head` is the start of the file's text. Its "opening" is everything before the first operation. In EDN, Clojure's
  * data format, an operation is a map such as `{:type :invoke}`, and `#_` comments out the next form.

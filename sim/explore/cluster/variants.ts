@@ -44,8 +44,8 @@ export function separatedStart({ state, input }: Start): Start {
 
 /**
  * The start with the module's constants in place of the values that equal them, or undefined if none does.
- * Handlers modify a field's own object in place, so a field that is not frozen
- * gets a mutable constant only if it is among `holders`, the fields that have held one.
+ * Handlers modify a field's own object in place, so a field that is not frozen gets a mutable constant only if it is
+ * among `holders`, the fields that have held one.
  */
 export function startWithConstants(
   start: Start,

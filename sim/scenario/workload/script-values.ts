@@ -1,6 +1,6 @@
 /**
- * Reads and validates `value`, `index` and `returns` in a step of `workload.script`, such as `{ write: x, value: 1
- * }`.
+ * Reads and validates `value`, `index` and `returns` in a step of `workload.script`, such as
+ * `{ write: x, value: 1 }`.
  */
 import { isMap, isSeq } from "yaml";
 import { models, type Operation } from "../../check/index.ts";

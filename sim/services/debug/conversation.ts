@@ -4,9 +4,11 @@
  */
 import { MessageReader, type Message } from "./framing.ts";
 
-/** Requests that resume the program, and that may make it stop later. Then the events that confirm each state. */
+/** The requests that resume the program. */
 const RESUMES = /^(Debugger\.(resume|step\w+|continueToLocation|restartFrame|disable)|continue|next|stepIn|stepOut)$/;
+/** The requests that may make it stop later. */
 const MAY_STOP = /^(Debugger\.(setBreakpoint(ByUrl|OnFunctionCall)?|pause)|pause)$/;
+/** The events that confirm each state. */
 const PAUSED = ["Debugger.paused", "stopped"];
 const RESUMED = ["Debugger.resumed", "continued"];
 

@@ -1,7 +1,4 @@
-/**
- * Decides whether a Raft cluster is stable, from the state that it has reported, so that
- * a hunt's run can end early.
- */
+/** Decides from its reported state whether a Raft cluster is stable, so that a hunt's run can end early. */
 import { seconds } from "../../kernel/time.ts";
 import type { ReportedState } from "../../runtime/assertions.ts";
 import type { Orchestrator } from "../../runtime/process.ts";

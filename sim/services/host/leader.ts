@@ -42,10 +42,7 @@ export class LeaderWatch {
     return now - this.#unsettledNs < UNSETTLED_NS ? POLL_NS.unsettled : POLL_NS.settled;
   }
 
-  /**
-   * Takes the result of a call that started at `askedNs`, and sets the ROLE timer of each
-   * instance whose role changes.
-   */
+  /** Takes the result of a call that started at `askedNs`. Sets the ROLE timer of each instance whose role changes. */
   onResult(leader: string | undefined, askedNs: number): void {
     const { orchestrator, members } = this.#run;
     if (askedNs < this.#askedNs) return;

@@ -8,7 +8,7 @@ import { Invariants } from "../../runtime/invariants/invariants.ts";
 import type { ExpectationResult } from "../../result/result.ts";
 import type { NoteOf, ServicesFacts } from "../verdict/facts.ts";
 
-/** Why an invariant's pass shows nothing, if it does not. */
+/** Why an invariant's pass is no evidence. Empty if it was evaluated, and every field that it reads was reported. */
 function gapIn({ name, evaluations, missingFields }: InvariantEvidence): string[] {
   if (evaluations === 0) return [`“${name}” was never evaluated: with services, only \`onChange\` is called.`];
   const fields = listOf(missingFields.map((field) => `\`${field}\``));

@@ -8,8 +8,8 @@ import type { StatementResult } from "../../result/services.ts";
 const MAX_STATEMENTS = 100;
 
 /**
- * No fault starts once `check` has, so the statements of `check` are left out. `delayNs` is how long a late `setup` has
- * postponed it.
+ * No fault starts once `check` has begun, so the statements of `check` are left out. `delayNs` is how long a late
+ * `setup` has postponed `check`.
  */
 export function statementsOf(
   allRequests: readonly RequestRecord[],

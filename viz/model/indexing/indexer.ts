@@ -12,8 +12,9 @@
  * Call `read` for each block in order, and then `finish`.
  *
  * In the replay, `viz/worker.ts` reads the trace or runs the scenario, indexes it once (`model/indexing/`) and
- * answers the page's queries. `viz/viewer.ts` redraws the `panels/` once per frame in which something changed. Both
- * workers read one moment's state with `shownIn`, and both pages render it with `StatePanel` and `nodeParts`.
+ * answers the page's queries. `viz/viewer.ts` redraws the `panels/` once per frame in which something changed. The
+ * replay and the live page both read one moment's state with `shownIn`, and render it with `StatePanel` and
+ * `nodeParts`.
  */
 import type { Trace } from "../../../sim/trace/decode.ts";
 import { eventKinds, TraceEvent, type Violation } from "../../../sim/trace/event.ts";

@@ -9,9 +9,16 @@
  * and `round` (context, such as the rest of a broadcast). The result, a `Mechanism`, is drawn as a sequence diagram.
  *
  * In a `CausalEvent`, `node` is where it happened, and a send's `peer` is the receiver. `trace.endOf(send)` is the
- * delivery or the drop. A hop is one link of the path, such as a message in flight or a sync. `found` is the
- * diagnosis of the wait that the anchor ended, such as a timeout or a split vote. It has the timer that fired, the
- * messages that were missing, and in `rounds`, the handlers that started elections.
+ * delivery or the drop. A hop is one link of the path, such as a message in flight or a sync.
+ *
+ * The `diagnosis` (from `causeAt`) says why there was a wait. It is undefined if none was found, and for a stale read.
+ * Its `cause` is the summary for the report, and its other fields have the events to draw:
+ *
+ * - `timer`: the timer that ended the wait.
+ * - `missing`: the awaited messages. Each one's `fate` is the reason for its absence, such as `lost` or `late`.
+ * - `rounds`: the handlers that started the elections. It is set only for a split vote, with one for each candidate,
+ *   and for an election whose replies were late, with that election and the candidate's next.
+ * - `hops`: the longest hops of a slow operation. `cause.hops` describes the same hops, in the same order.
  */
 import { awaited, fateOf, hopsOf, mainMissing, MOST_MESSAGES, pathTo, type Missing } from "../../causes/causes.ts";
 import type { CausalEvent, CausalTrace } from "../../causes/trace.ts";
@@ -39,20 +46,20 @@ export function mechanismOf(trace: CausalTrace, query: MechanismQuery, grantOf: 
   const anchor = trace.at(query.example ?? query.event);
   if (anchor === undefined) return undefined;
 
-  const found = missed === undefined ? causeAt(trace, operation?.id ?? anchor.id) : undefined;
-  const selection = new Selection(trace, found);
+  const diagnosis = missed === undefined ? causeAt(trace, operation?.id ?? anchor.id) : undefined;
+  const selection = new Selection(trace, diagnosis);
   if (operation !== undefined) selection.addOperation(operation);
-  else if (found?.rounds !== undefined) selection.addElections(found.rounds);
+  else if (diagnosis?.rounds !== undefined) selection.addElections(diagnosis.rounds);
   else selection.addEvent(anchor);
 
   const isLostElection = operation === undefined && startsLostElection(trace, anchor.id);
-  if (isLostElection && found?.rounds === undefined) {
+  if (isLostElection && diagnosis?.rounds === undefined) {
     selection.addElections([anchor.cause]);
     selection.removeEndingAfter(anchor.id, endOfElection(trace, anchor.id));
   }
 
   if (operation !== undefined && missed !== undefined) selection.addAbsence(operation, missed);
-  selection.addMissing(found?.timer?.cause ?? operation?.id ?? anchor.id);
+  selection.addMissing(diagnosis?.timer?.cause ?? operation?.id ?? anchor.id);
 
   const messages = selection.messages(grantOf);
   const timers = [...selection.timers.values()];
@@ -71,25 +78,28 @@ export function mechanismOf(trace: CausalTrace, query: MechanismQuery, grantOf: 
     messages,
     syncs,
     timers,
-    cause: found?.cause,
-    earlier: found?.earlier,
+    cause: diagnosis?.cause,
+    earlier: diagnosis?.earlier,
     isLostElection,
     handler,
   };
 }
 
-/** Collects a mechanism's parts, each by its event. A message keeps its first role, unless `addMissing` changes it. */
+/**
+ * Collects a mechanism's parts, each by its event. A message keeps its first role, unless `addMissing` changes it.
+ * So call `addMissing` after the other `add…` methods, and `messages` last.
+ */
 class Selection {
   readonly syncs = new Map<number, SyncWait>();
   readonly timers = new Map<number, TimerWait>();
   readonly #trace: CausalTrace;
-  readonly #found: FoundCause | undefined;
+  readonly #diagnosis: FoundCause | undefined;
   readonly #sends = new Map<number, Partial<Missing> & { send: CausalEvent; role: CausalMessage["role"] }>();
 
-  constructor(trace: CausalTrace, found: FoundCause | undefined) {
+  constructor(trace: CausalTrace, diagnosis: FoundCause | undefined) {
     this.#trace = trace;
-    this.#found = found;
-    if (found?.timer !== undefined) this.#addTimer(found.timer, /* isWait */ true);
+    this.#diagnosis = diagnosis;
+    if (diagnosis?.timer !== undefined) this.#addTimer(diagnosis.timer, /* isWait */ true);
   }
 
   /** Adds the path to an event at a node, and the timer that started the path, if one did. */
@@ -105,19 +115,24 @@ class Selection {
     if (start?.kind !== "timer") return;
     this.#addTimer(start, start.node === anchor.node);
     if (start.node === anchor.node) this.#addHeld(start.cause, start.id, start.node);
-    const cause = this.#found?.cause;
+    const cause = this.#diagnosis?.cause;
     if (cause?.type === "timeout" && cause.heard !== undefined) this.#add("heard", this.#sendBefore(start.cause));
   }
 
-  /** Adds each handler's requests and their replies. The rounds after one that timed out are only context. */
+  /**
+   * Adds the requests of each handler that started an election, and their replies. If the first election's replies
+   * were late, the next election is only context.
+   */
   addElections(handlers: readonly number[]): void {
     for (const [index, handler] of handlers.entries()) {
-      const role = index > 0 && this.#found?.cause.type === "lateElection" ? "round" : "path";
+      const role = index > 0 && this.#diagnosis?.cause.type === "lateElection" ? "round" : "path";
       const event = this.#trace.at(handler);
       if (event?.kind === "timer") this.#addTimer(event, /* isWait */ false);
       for (const request of this.#sentBy(handler)) {
+        // A split vote or a late election is explained by requests that arrived, so dropped ones are left out.
+        // An election without such a diagnosis (no `rounds`) keeps them as context.
         const isDropped = this.#trace.endOf(request)?.kind === "drop";
-        if (!isDropped || !this.#found?.rounds) this.#addExchange(role, request);
+        if (!isDropped || !this.#diagnosis?.rounds) this.#addExchange(role, request);
       }
     }
   }
@@ -135,12 +150,13 @@ class Selection {
   }
 
   /** Adds an operation's path, each attempt of its client, and the messages that the receiving handlers sent. */
-  addOperation({ id, endEvent, fate }: CausalOperation): void {
+  addOperation({ id, endEvent, fate: outcome }: CausalOperation): void {
     const invoke = this.#trace.at(id);
     if (invoke === undefined) return;
     this.#addPath(endEvent, invoke);
 
-    const isUnserved = fate === "failed" || fate === "timedOut";
+    // An operation's `fate` is how it ended. If it was not served, a slow sync may have held back a reply.
+    const isUnserved = outcome === "failed" || outcome === "timedOut";
     for (const attempt of this.#trace.courseOf(invoke).attempts) {
       this.#add("round", attempt);
       const arrival = this.#trace.endOf(attempt);
@@ -192,13 +208,13 @@ class Selection {
 
   /** Adds the awaited messages that did not arrive in time. If they are few, also adds their causes back to `start`. */
   addMissing(start: number): void {
-    const missing = this.#found?.missing ?? [];
+    const missing = this.#diagnosis?.missing ?? [];
     const areFew = missing.length <= FEW_MISSING;
-    for (const { send, fate } of areFew ? missing : mainMissing(missing)) {
-      // A message on the path stays there, unless it was late or belongs to an election.
+    for (const { send, fate: absenceReason } of areFew ? missing : mainMissing(missing)) {
+      // A message on the path keeps that role, unless it was late or the diagnosis is of an election (`rounds`).
       const isOnPath = this.#sends.get(send.id)?.role === "path";
-      if (!isOnPath || fate === "late" || this.#found?.rounds) {
-        this.#sends.set(send.id, { send, role: "missing", fate });
+      if (!isOnPath || absenceReason === "late" || this.#diagnosis?.rounds) {
+        this.#sends.set(send.id, { send, role: "missing", fate: absenceReason });
       }
       if (!areFew) continue;
 
@@ -214,24 +230,29 @@ class Selection {
   /** The selected messages in the order of their sends, each reply paired with its request. */
   messages(grantOf: GrantOf): CausalMessage[] {
     const trace = this.#trace;
+    // The delivered messages that no reply has been paired with yet.
     const unanswered = new Set<CausalEvent>();
     const entries = [...this.#sends.values()].sort((a, b) => a.send.id - b.send.id);
     const names = [...new Set(entries.map(({ send }) => send.name))];
-    const hopCauses = this.#found?.cause.type === "slow" ? this.#found.cause.hops : [];
+    const slowHopDescriptions = this.#diagnosis?.cause.type === "slow" ? this.#diagnosis.cause.hops : [];
 
-    return entries.map(({ send, role, fate }) => {
+    return entries.map(({ send, role, fate: absenceReason }) => {
       const end = trace.endOf(send) ?? send;
       // A request may look like a reply, as when AppendEntries goes back to the node that forwarded a write.
       // So a message is taken for a request if its name begins another's, as AppendEntries begins
       // AppendEntriesReply.
       const isRequest = names.some((name) => name !== send.name && name.startsWith(send.name));
-      const mayAnswer = !isRequest && (role !== "missing" || fate === "late");
-      const request = mayAnswer ? [...unanswered].findLast((candidate) => this.#answers(send, candidate)) : undefined;
+      // A missing message is paired with a request only if it was merely late, and not if it was lost, for example.
+      const mayBeReply = !isRequest && (role !== "missing" || absenceReason === "late");
+      const request = mayBeReply ? [...unanswered].findLast((candidate) => this.#answers(send, candidate)) : undefined;
       if (request !== undefined) unanswered.delete(request);
       else if (end.kind === "deliver" && role !== "heard") unanswered.add(send);
 
-      const endFate = end.kind === "drop" ? "dropped" : "delivered";
-      const hopIndex = this.#found?.hops?.findIndex(({ from, isMessage }) => isMessage && from.id === send.id) ?? -1;
+      // The result's `fate` is what finally became of the message. Its `absence` is why it was missing during the wait.
+      const delivery = end.kind === "drop" ? "dropped" : "delivered";
+      // `diagnosis.hops` has the events by which to find the hop, and `cause.hops` its description at the same index.
+      const hopIndex =
+        this.#diagnosis?.hops?.findIndex(({ from, isMessage }) => isMessage && from.id === send.id) ?? -1;
       return {
         role,
         name: send.name,
@@ -240,9 +261,9 @@ class Selection {
         events: [send.id, end.id],
         fromNs: send.time,
         untilNs: end.time,
-        fate: end === send ? "inFlight" : endFate,
-        absence: fate,
-        slow: hopCauses[hopIndex],
+        fate: end === send ? "inFlight" : delivery,
+        absence: absenceReason,
+        slow: slowHopDescriptions[hopIndex],
         replyTo: request?.id,
         grants: grantOf(send.id),
       };
@@ -265,8 +286,8 @@ class Selection {
     const path = pathTo(this.#trace, last, undefined, invoke && (({ id }) => id <= invoke.id));
     const hops = hopsOf(path.filter(({ id }) => id >= (invoke?.id ?? 0)));
     const messageHops = hops.filter(({ isMessage }) => isMessage);
-    const slowHops = this.#found?.hops?.filter(({ isMessage }) => isMessage) ?? [];
-    const sends = [...messageHops.slice(0, MOST_HOPS), ...slowHops].map(({ from }) => from);
+    const slowMessageHops = this.#diagnosis?.hops?.filter(({ isMessage }) => isMessage) ?? [];
+    const sends = [...messageHops.slice(0, MOST_HOPS), ...slowMessageHops].map(({ from }) => from);
     const isTruncated = messageHops.length > MOST_HOPS;
     for (const send of sends) this.#add("path", send);
 
@@ -276,9 +297,11 @@ class Selection {
     }
 
     // Add the rest of each broadcast, unless there are slow messages, which would be hard to see among them.
-    const hasSlowHop = this.#found?.cause.type === "slow" && this.#found.cause.hops.some(isLong);
+    const hasSlowHop = this.#diagnosis?.cause.type === "slow" && this.#diagnosis.cause.hops.some(isLong);
     for (const send of hasSlowHop ? [] : sends) {
-      // Only a round that was waited for counts. Otherwise one heartbeat would bring all the others.
+      // A round is the messages of one type that one handler sent. For an operation, it counts as awaited if it is
+      // neither to nor from the client (`invoke.node`). For an event, the event's own node
+      // (`path[0]`) must have sent it. Otherwise one received heartbeat would bring those to all other nodes.
       const isAwaitedRound = invoke
         ? send.node !== invoke.node && send.peer !== invoke.node
         : send.node === path[0]!.node;

@@ -29,10 +29,7 @@ const SERVER_PORTS: readonly (readonly [image: RegExp, port: string])[] = [
   [/^zookeeper$/, "2181"],
 ];
 
-/**
- * Whether it runs the server of a database's or broker's image. With another command it
- * may be a client, such as psql.
- */
+/** Whether it runs the server of a database's or broker's image. Another command may be a client, such as psql. */
 export function isStockServer(container: Container): boolean {
   const [program] = [...container.entrypoint, ...container.command];
   // The image starts its server if the command is absent, is only options, or names the server.

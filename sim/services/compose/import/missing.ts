@@ -35,10 +35,7 @@ export function programsIn(words: readonly string[]): string[] {
   return [program, ...(script.match(COMMAND) ?? []).flatMap((line) => programsIn(wordsOf(line)))];
 }
 
-/**
- * A note for each program that this machine lacks. A relative path, or one below /app, is
- * the project's and is skipped.
- */
+/** A note for each program that this machine lacks. The project's own (relative, or below /app) are skipped. */
 export function missingPrograms(words: readonly string[]): string[] {
   return [...new Set(programsIn(words))].flatMap((program) => {
     if (program.startsWith("/")) {
