@@ -128,6 +128,7 @@ export class Conversation<End> {
   /** Tries to identify the protocol. Returns the bytes that the current decoder has not seen. */
   #recognize(bytes: string, isRequest: boolean): string {
     const opening = isRequest ? this.#opening + bytes : bytes;
+    // A reply can identify the protocol only if the server speaks first.
     const isFirst = isRequest || this.#opening === "";
     // If the bytes match no protocol, the server's port decides: Redis also takes commands as plain lines, and MySQL
     // may greet with an error.
@@ -186,7 +187,10 @@ export class Conversations<End extends string | number> {
     return asServer && [asServer, false];
   }
 
-  /** Where a trace lacks the SYN, the type or the port of the first data says which end is the client. */
+  /**
+   * Starts following a connection. If the trace lacks its SYN, the first data decides which end is the client: the
+   * sender is, unless it sends an HTTP response, or sends to an ephemeral port.
+   */
   #open({
     type,
     from,
@@ -218,20 +222,21 @@ export class Conversations<End extends string | number> {
     if (conversation === undefined || !this.#isDecoded(conversation.client, conversation.server)) return undefined;
 
     const { requests, replies } = conversation;
-    const out = isRequest ? requests : replies;
-    const back = isRequest ? replies : requests;
-    // A repeated SYN may be answered by a later boot, whose connection it then is.
-    if (type === "SYN" || type === "SYN-ACK") back.incarnation = incarnation;
-    if (isRequest && (type === "FIN" || type === "RST")) back.isAbandoned = true;
+    const outgoing = isRequest ? requests : replies;
+    const incoming = isRequest ? replies : requests;
+    // The replies belong to the boot that sent the SYN, and the requests to the boot that sent the SYN-ACK. After a
+    // repeated SYN, that may be a later boot.
+    if (type === "SYN" || type === "SYN-ACK") incoming.incarnation = incarnation;
+    if (isRequest && (type === "FIN" || type === "RST")) incoming.isAbandoned = true;
 
     const { seq = 0, text, base64 } = segment;
-    const isRepeated = seq > 0 && seq < out.nextSent;
-    if (seq >= out.nextSent) {
-      out.onSent(seq);
+    const isRepeated = seq > 0 && seq < outgoing.nextSent;
+    if (seq >= outgoing.nextSent) {
+      outgoing.onSent(seq);
       const bytes = text ?? atob(base64 ?? "");
-      if (bytes !== "") out.carried.set(seq, this.#decode(conversation, bytes, isRequest, at));
+      if (bytes !== "") outgoing.carried.set(seq, this.#decode(conversation, bytes, isRequest, at));
     }
-    return { conversation, isRequest, isRepeated, transmission: out.carried.get(seq) };
+    return { conversation, isRequest, isRepeated, transmission: outgoing.carried.get(seq) };
   }
 
   #decode(conversation: Conversation<End>, bytes: string, isRequest: boolean, at: Moment): Transmission<End> {

@@ -1,6 +1,10 @@
 /**
  * Draws the messages that explain a selected event (its "mechanism") in the cluster. Each link shows its latest
  * message as an arrow, whose length is the message's progress. A vote also gets a tick: a mark for granted or denied.
+ *
+ * A message's `role` is `path` if it is in the event's chain of causes, `round` if it is another attempt, part of a
+ * broadcast or a reply to one, and `missing` if it was dropped or came too late. `along(a, b, share, pixels)` is the
+ * point at that share of a line, moved further by some pixels. `space` collects what the labels must not cover.
  */
 import type { CausalMessage, Mechanism } from "../../sim/explain/figure/mechanism/model.ts";
 import {
@@ -19,7 +23,7 @@ import type { Places } from "../panels/cluster.ts";
 import type { View } from "../view.ts";
 import { labelOn } from "./labels.ts";
 
-/** In a larger cluster only the path has arrows, and the other replies have their ticks. */
+/** In a cluster of more nodes, messages with the role `round` get no arrow, and only their ticks. */
 const ARROWS_UP_TO = 12;
 const MOST_NAMES = 4;
 

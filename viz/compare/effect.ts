@@ -20,7 +20,7 @@ export interface Effect {
   readonly differences: readonly Difference[];
 }
 
-/** The figures state these in their own terms, which a metric with another definition would seem to contradict. */
+/** Metrics that the figures also report. Their definitions differ, so stating both could look like a contradiction. */
 const SHOWN_IN_FIGURES = /^(availability|unavailable\.\w+|outages\.\w+|writes\.lost|staleness\.share)$/;
 
 const openings = { better: "The change helped", worse: "The change made it worse", mixed: "The change is a trade-off" };
@@ -39,11 +39,13 @@ export function effectOf(
   // A check that has a metric's name is a limit on that metric, so it is compared by value and not by verdict.
   const isMetric = (name: string): boolean => (measurementOf(a, name) ?? measurementOf(b, name)) !== undefined;
   const checkNames = [...new Set([...a.checks, ...b.checks].map(({ name }) => name))];
-  const losses = Object.keys({ ...a.metrics, ...b.metrics }).filter((name) => isLoss(name, a) || isLoss(name, b));
+  const harmCounts = Object.keys({ ...a.metrics, ...b.metrics }).filter(
+    (name) => isHarmCount(name, a) || isHarmCount(name, b),
+  );
   const differences = [
     ...checkNames.filter((name) => !isMetric(name)).flatMap((name) => verdictDifference(name, a, b)),
     ...figureDifferences,
-    ...[...new Set([...checkNames.filter(isMetric), ...losses])].flatMap((name) => metricDifference(name, a, b)),
+    ...[...new Set([...checkNames.filter(isMetric), ...harmCounts])].flatMap((name) => metricDifference(name, a, b)),
   ];
 
   const [first] = differences;
@@ -70,12 +72,12 @@ function unchangedHeadline(a: RunOutcome, b: RunOutcome, isChange: boolean): str
 }
 
 /** Whether a metric counts harmful events, such as duplicates, and is above zero in this run. */
-function isLoss(name: string, run: RunOutcome): boolean {
+function isHarmCount(name: string, run: RunOutcome): boolean {
   const { value, better } = measurementOf(run, name) ?? {};
   return /\.(count|falseAlarms)$/.test(name) && better === "lower" && (value ?? 0) > 0;
 }
 
-/** Whether the property held, regardless of what the scenario expected. */
+/** Whether the property held, regardless of what the scenario expected. `harm` is a violation that it expected. */
 function stateOf(check: Check | undefined): "holds" | "violated" | "unknown" | "not checked" {
   if (check === undefined) return "not checked";
   if (check.status === "unknown") return "unknown";

@@ -1,4 +1,7 @@
-/** Kafka's partitions in words: who leads them, their records, and how far each consumer has read. */
+/**
+ * Kafka's partitions in words: their leaders, their records, and how far each consumer has read. A broker's state has
+ * its view of each partition under `partitions`, and each partition's log under that partition's name.
+ */
 import { PARTITIONS_TAB } from "../drawing/partitions.ts";
 import { listText, plainText } from "../model/layout/plainText.ts";
 import {
@@ -68,6 +71,7 @@ function metadataText({ brokers, partitions }: Data): string {
 export const kafka: Display = {
   tables: { tab: PARTITIONS_TAB, of: tablesOf },
   notes: { [PARTITIONS_TAB]: "ISR: the in-sync replicas. Consumers can read only below the high watermark." },
+  // The text for one entry of a log in the state. Undefined if it is neither a metadata update nor a batch.
   entry(entry, field) {
     if (field === "metadata/log") return entry.command?.f === "update" ? metadataText(entry.command.value) : undefined;
     return entry.offset === undefined ? undefined : batchText(entry);
@@ -77,7 +81,8 @@ export const kafka: Display = {
     const claimed = keysOf(state["partitions"]).filter(
       (partition) => state["partitions"][partition].leader === name && !isInternal(partition),
     );
-    // A leader is replaced if some node knows a later epoch with another leader.
+    // A leader is replaced if some node knows a later epoch with another leader. A node without `partitions` may have
+    // them in its metadata `image`.
     const isReplaced = (partition: string): boolean =>
       nodes.some((other) => {
         const view = (other.state["partitions"] ?? other.state["image"]?.partitions)?.[partition];

@@ -18,6 +18,7 @@ import {
   type Table,
 } from "./display.ts";
 
+/** From the queue's state: `jobs` has the open jobs, and `settled` those that are done or dead-lettered. */
 function jobStatus(name: string, { jobs, leases, settled, deadLettering }: Data): Cell {
   if (jobs[name] === undefined) {
     return settled[name].isDead ? { text: "dead-lettered", tone: "bad" } : { text: "done", tone: "good" };
@@ -29,6 +30,7 @@ function jobStatus(name: string, { jobs, leases, settled, deadLettering }: Data)
   return { text: `leased to ${lease.by} until ${formatInstant(lease.until)}, token ${lease.token}`, tone: "active" };
 }
 
+/** How often a job's result was stored. The store keeps one fencing token for each time. */
 function timesStored(effect: Data | undefined): Cell {
   const times: number = effect?.["tokens"].length ?? 0;
   if (times > 1) return { text: `${times} times`, tone: "bad" };
@@ -108,12 +110,13 @@ const PHASES: { readonly [phase: string]: Cell } = {
 
 /** A row for each order: its phase at the orchestrator, and the status of its step at each service. */
 function sagaTables({ nodes: [orchestrator, ...services] }: Snapshot): Table[] {
-  const rows = Object.entries<Data>(orchestrator!.state["sagas"]).map(([order, { phase, at }]) => [
+  const rows = Object.entries<Data>(orchestrator!.state["sagas"]).map(([order, { phase, at: currentStep }]) => [
     `saga ${order}`,
     PHASES[phase] ?? phase,
     ...services.map(({ state: { steps, late } }, index): Cell => {
+      // `late` marks the orders whose step arrived after its undo.
       if (late?.[order] && steps[order] === "done") return { text: "ran after its undo", tone: "bad" };
-      const isAwaited = index === at && (phase === "doing" || phase === "undoing");
+      const isAwaited = index === currentStep && (phase === "doing" || phase === "undoing");
       if (!isAwaited) return PHASES[steps?.[order]] ?? "–";
       return {
         text: `${steps?.[order] ?? "not run"}; ${phase === "doing" ? "reply" : "undo"} awaited`,

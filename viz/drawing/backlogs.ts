@@ -22,6 +22,7 @@ type Nodes = readonly Fields[];
 
 const valuesOf = (nodes: Nodes, field: string): unknown[] => nodes.map((fields) => fields.get(field));
 const keysOf = (records: readonly unknown[]): string[] => [...new Set(records.filter(isRecord).flatMap(Object.keys))];
+/** The size of each value, or of its entry `key`. A number counts as its own size, and a missing value as 0. */
 const sizes = (values: readonly unknown[], key?: string): number[] => values.map((value) => sizeOf(inner(value, key)));
 const highest = (values: readonly unknown[], key?: string): number => Math.max(0, ...sizes(values, key));
 
@@ -38,8 +39,9 @@ function recordsBehind({ from, to }: ArchitectureArrow, brokers: Nodes, consumer
 }
 
 /**
- * How many changes of a store its readers have yet to read. Raft counts its changes. A primary's log must be filtered,
- * because it also has entries that are not writes, and initial rows with negative ids.
+ * How many changes of a store its readers have yet to read. A Raft store has a counter, `changes`. For a store with a
+ * primary, the committed log entries are counted. Only those with a positive id are writes: initial rows have
+ * negative ids.
  */
 function changesBehind(store: string, nodes: Nodes, readers: Nodes): number {
   const cursor = highest(valuesOf(readers, `${store} cursor`));

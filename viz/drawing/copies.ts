@@ -5,7 +5,9 @@
  * or else of their value.
  *
  * `drawn` is the protocol's declaration of where its copies are: the state `field` that maps keys to entries, and the
- * properties of an entry that have its `value` and `version`. A hint is a write that a node keeps for another replica.
+ * properties of an entry that have its `value` and `version`. With `siblings`, the value is a list of concurrent
+ * values. A hint is a write that a node keeps for another replica. `inner(entry, name)` reads a property, or gives
+ * the entry itself if `name` is undefined.
  */
 import type { AnyProtocol, DrawnReplicas } from "../../sim/protocol.ts";
 import type { Copy } from "./data.ts";
@@ -127,8 +129,8 @@ export function statesOf(
 }
 
 /**
- * Finds a key's replicas by calling the protocol's `holds` on a proxy for each node's recorded fields. If `holds` needs
- * a field that the trace lacks, the replicas are the nodes that have the key.
+ * Finds a key's replicas with the protocol's `holds`, which says whether a node should store a key. It gets a proxy for
+ * the node's recorded fields. If it needs a field that the trace lacks, the replicas are the nodes that have the key.
  */
 export function replicasBy(
   holds: NonNullable<AnyProtocol["holds"]>,

@@ -11,14 +11,17 @@ import { isRecord, numberIn } from "./fields.ts";
 
 export const GRAPH_TAB = "(graph)";
 
-/** The newest vertices are chosen for each node, so that the short branch of a fork stays in view. */
+/** The limit on the newest vertices of each node. It is per node so that the short branch of a fork stays in view. */
 const MAX_PER_NODE = 40;
 const MAX_VERTICES = 120;
 
 export interface Vertex {
   readonly id: string;
   readonly label: string;
-  /** The furthest status on any node, its position in `stages` (-1 if not listed), and the nodes that have it. */
+  /**
+   * The most advanced status that any node has for it. `stage` is that status's index in the protocol's `stages`,
+   * or -1, and `nodes` are those that have it.
+   */
   readonly status: string;
   readonly stage: number;
   readonly nodes: readonly string[];
@@ -47,7 +50,10 @@ const fieldOf = (vertex: unknown, name: string | undefined): unknown =>
 const textOf = (value: unknown): string | undefined =>
   ["string", "number", "boolean"].includes(typeof value) ? String(value) : undefined;
 
-/** Merges the nodes' values of the graph's field. */
+/**
+ * Merges the nodes' copies of the graph. `drawn` is the protocol's declaration of which fields have a vertex's edges,
+ * label and status. `shown` has each node's record of vertices by id.
+ */
 export function graphOf(drawn: DrawnGraph, shown: readonly (readonly [node: string, value: unknown])[]): Graph {
   const records: Records = shown.flatMap(([node, value]) => (isRecord(value) ? [[node, value] as const] : []));
   const ids = newestIds(records, drawn.order);
@@ -88,7 +94,10 @@ function merge(id: string, ids: ReadonlySet<string>, records: Records, drawn: Dr
   };
 }
 
-/** Each component comes after those that it has edges to, because it reaches more vertices than they do. */
+/**
+ * The strongly connected components, each after those that it has edges to. If A has an edge to B, A reaches more
+ * vertices than B does, so sorting by that number gives this order.
+ */
 function componentsOf(vertices: readonly Vertex[]): Vertex[][] {
   const edges = new Map(vertices.map((vertex) => [vertex.id, vertex.edges]));
   const closures = vertices.map((vertex) => {

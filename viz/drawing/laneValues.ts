@@ -1,6 +1,10 @@
 /**
  * Each replica's value of one key over a run, as spans for its lane in the timeline. It replays the trace's state
  * changes, keeps only this key and its hints for each node, and compares all copies whenever one of them changes.
+ *
+ * A copy's `state` is `older` if another has a newer version, `other` if it differs from the most common value, `none`
+ * if a replica lacks the key, and `foreign` if the node is not one of the key's replicas. `drawn` is the protocol's
+ * declaration of the state fields that have the keys and the hints.
  */
 import type { RoleSpan } from "../../sim/explain/figure/model.ts";
 import type { Trace } from "../../sim/trace/decode.ts";
@@ -52,7 +56,10 @@ function lookOf(key: string, { values, state, difference }: Copy): Look {
   return { type: state === "other" ? "differs" : "holds", label };
 }
 
-/** Keeps a node's hints for one key. True if they may have changed. */
+/**
+ * Applies a change of the hints' field to `fields`, keeping only the hints for `key`. True if those may have
+ * changed.
+ */
 function followHints(
   fields: Map<string, object>,
   field: string,

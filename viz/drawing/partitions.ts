@@ -22,7 +22,7 @@ export interface PartitionRow {
   readonly epoch: number;
   /** By node; undefined where the node has no replica. */
   readonly replicas: readonly (ReplicaCell | undefined)[];
-  /** The leader's. Undefined while there is none. */
+  /** The leader's high watermark and last stable offset. Undefined while there is no leader. */
   readonly highWatermark: number | undefined;
   readonly lastStable: number | undefined;
   /** By group, in the order of the overview's groups. */
@@ -49,7 +49,7 @@ const namesIn = (value: unknown): string[] => (Array.isArray(value) ? value.map(
 const byName = (a: string, b: string): number =>
   Number(a.startsWith("_")) - Number(b.startsWith("_")) || a.localeCompare(b, "en", { numeric: true });
 
-/** The view with the highest leader epoch, and among those the leader's own. */
+/** The view with the highest leader epoch. Among equal epochs, it prefers a node's view that names itself as leader. */
 function newestView(views: readonly Table[], names: readonly string[]): Table {
   // The epoch is doubled, so that the extra 1 for the leader's own view only breaks ties.
   const rank = (view: Table, node: number): number =>

@@ -1,6 +1,7 @@
 /**
  * The entries ("offers") in the menu of a node, a client or a message. An offer has a label and optional form fields,
- * and turns their contents into an action. A side is one of the compared clusters, and a slot is a node's position.
+ * and turns their contents into an action. `side` is the index of one of the compared clusters, and `slot` the index of
+ * a node in it. A `Frame` is the clusters' current state, with the `controls` that say what the user may do.
  */
 import { formatDuration } from "../../sim/text/units.ts";
 import { argumentFrom, fieldsOf, type Field } from "./arguments.ts";
@@ -104,7 +105,10 @@ function callOffers(
     });
 }
 
-/** Isolating the node, moving it to another side of the partition, and cutting or restoring single links. */
+/**
+ * Isolating the node, moving it to another group of the partition, and cutting or restoring single links. `groups` has
+ * each node's group. No node has the group `groups.length`, so moving there isolates it.
+ */
 function networkOffers({ sides, groups, controls }: Frame, side: number, slot: number): Offer[] {
   const { nodes } = controls[side]!;
   const { cutPeers } = nodes[slot]!;

@@ -12,7 +12,7 @@ const CLEARLY_SLOWER = 1.25;
 export const verbText = (verb: string): string =>
   verb === "cas" ? "CAS" : verb.charAt(0).toUpperCase() + verb.slice(1);
 
-/** Each side is named by what sets it apart. */
+/** Names each side by its protocol, its settings, or both, whichever distinguishes it. A repeated name gets `#2`. */
 export function sideNames(sides: readonly SideView[]): string[] {
   const names = sides.map(({ protocol, settings }) => {
     const { length } = sides.filter((other) => other.protocol === protocol);
@@ -33,6 +33,7 @@ export const GUARANTEE_TEXT: { readonly [Each in Guarantee]: { readonly stated: 
     undeclared: { stated: "The protocol declares no guarantees.", violated: "" },
   };
 
+/** Whether the check failed for a property that the protocol does not guarantee. */
 export const isAllowed = ({ verdict, guarantee }: CheckView): boolean => verdict === "fail" && guarantee === "none";
 
 /** `causalConvergence` as `causal convergence`. */
@@ -89,13 +90,13 @@ export function tallyText(side: SideView): string {
 
 /** The side's failed checks, as a phrase that follows its name. */
 function failuresText(side: SideView): string {
-  const harms = failuresOf(side).map(({ name }) => {
+  const phrases = failuresOf(side).map(({ name }) => {
     if (name === "invariants") return "violated an invariant";
     if (name === "writes.lost") return "lost an acknowledged write";
     if (name === "converged") return "did not converge";
     return name === "linearizable" && side.tally.stale > 0 ? "returned stale data" : `failed the check “${name}”`;
   });
-  return listOf(harms);
+  return listOf(phrases);
 }
 
 /**
@@ -172,6 +173,7 @@ export function caveatsOf(sides: readonly SideView[], setups: readonly Setup[]):
   const checkNames = sides.map((side) =>
     side.checks.flatMap(({ name }) => (name === "invariants" || name === "converged" ? [] : name)),
   );
+  // The sides that have custom latencies, but the protocol's default options.
   const untuned = sideNames(sides).filter((_, side) => sides[side]!.latencies.length > 0 && !sides[side]!.settings);
   const haveMixedClients = withClientProgram.length > 0 && withClientProgram.length < sides.length;
 

@@ -29,6 +29,7 @@ export function faultRow(event: TraceEvent, names: Names): ListRow | undefined {
   const { kind, name, incarnation, id } = event;
   // A `crash` or `kill` fault needs no row, because the crash that it causes has one.
   const isFault = (kind === "fault" || kind === "faultEnd") && name !== "crash" && name !== "kill";
+  // `incarnation` counts a node's boots from 1.
   const isRestart = kind === "boot" && incarnation > 1;
   if (!isFault && kind !== "crash" && !isRestart) return undefined;
 
@@ -76,6 +77,7 @@ export class Requests implements TraceSink {
     else if (kind === "send" && isSegment(event.data)) this.#onSegment(event, event.data);
     else if (kind === "write") this.#onFile(event);
     else if (kind === "invoke") this.#callTexts.set(event.operation, describeCall(event.name, event.key, event.data));
+    // An operation ends as `ok`, as `fail` if it had no effect, or as `info` if its outcome is unknown.
     else if (kind === "ok" || kind === "fail" || kind === "info") this.#onCompletion(event);
 
     // Notes which HTTP requests have now reached their server, and which responses have reached their client.
@@ -127,23 +129,26 @@ export class Requests implements TraceSink {
     const { kind, name, key, data, reason, operation } = event;
     const call = this.#callTexts.get(operation) ?? name;
     this.#callTexts.delete(operation);
-    // A test's successful `call` adds nothing to the rows of its requests.
+    // `call` is one call of the test's own code. If it succeeds, it adds nothing to the rows of its requests.
     if (kind === "ok" && call === "call") return;
 
     // A result that only repeats the call's argument is shown as "ok".
     const isEcho = name !== "read" && describeCall(name, key, data) === call;
+    // The result of a `send` is the offset of its record.
     const success = isEcho ? "ok" : `${name === "send" ? "offset " : ""}${formatValue(data)}`;
     const failure = kind === "fail" ? "failed" : "outcome unknown";
     const result = kind === "ok" ? success : `${failure}: ${reason}`;
     const row = this.#add(event, "operation", call, result, kind !== "ok");
 
+    // If the operation contacted exactly one instance, the row names it.
     const [instance, other] = this.#cluster?.calls.get(operation)?.peers ?? [];
     const hasOneInstance = instance !== undefined && other === undefined;
     if (name !== "call" && hasOneInstance) row.who += `→${instance}`;
   }
 
   /**
-   * Adds a row for a sent segment, unless it is a repeat or is listed as a statement. HTTP has one for each request.
+   * Adds a row for a sent TCP segment or UDP datagram. Retransmissions get none, and neither does traffic that
+   * `#statements` lists. An HTTP segment gets one row for each request that starts in it.
    */
   #onSegment(event: TraceEvent, segment: Segment): void {
     this.isService = true;

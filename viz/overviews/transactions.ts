@@ -14,6 +14,7 @@ import type { TraceEvent, TraceSink } from "../../sim/trace/event.ts";
 import type { Anomaly, AnomalyTransaction, ListRow } from "./data.ts";
 import { faultRow } from "./requests.ts";
 
+/** One step of a transaction. `f` is `r` for a read, `w` for a write, or `append`. */
 type MicroOperation = readonly [f: string, key: unknown, value: unknown];
 
 /** How many of a list's last elements are shown. They are enough to identify the version that was read. */
@@ -35,6 +36,7 @@ export class Transactions implements TraceSink {
     const fault = faultRow(event, this.#names);
     if (fault !== undefined) this.rows.push(fault);
     if (kind === "invoke") this.#invokedNs.set(operation, time);
+    // An operation ends as `ok`, as `fail` if it had no effect, or as `info` if its outcome is unknown.
     if (kind !== "ok" && kind !== "fail" && kind !== "info") return;
 
     const took = formatDuration(time - (this.#invokedNs.get(operation) ?? time));
@@ -58,8 +60,8 @@ function stepsOf({ outcome, input, output }: Operation): readonly MicroOperation
 }
 
 /** One step in words, such as `wrote 3` or `read [1, 2]`. An unfinished transaction's read has no result. */
-function stepText([f, , found]: MicroOperation, isDone: boolean, isList: boolean): string {
-  const value = isList ? (found ?? []) : found;
+function stepText([f, , rawValue]: MicroOperation, isDone: boolean, isList: boolean): string {
+  const value = isList ? (rawValue ?? []) : rawValue;
   if (f !== "r") {
     const writeVerb = f === "w" ? "wrote" : f;
     return `${f === "append" ? "appended" : writeVerb} ${formatValue(value, 24)}`;
@@ -74,7 +76,10 @@ function statusOf({ f, outcome }: Operation): AnomalyTransaction["status"] {
   return outcome === "ok" ? "committed" : "outcome unknown";
 }
 
-/** `nodeOf`: the node that completed an operation, by its last event. Undefined if the verdict names no transactions. */
+/**
+ * The table of the anomaly, or undefined if the verdict names no transactions. `nodeOf` gives the node that completed
+ * an operation, from the id of its last event. An operation that never returned has a negative `returnEvent`.
+ */
 export function anomalyOf(
   operations: readonly Operation[],
   { failure, consistency, detail }: Verdict,
@@ -93,6 +98,7 @@ export function anomalyOf(
   keys.sort((a, b) => String(a).localeCompare(String(b), "en", { numeric: true }));
 
   const isList = involved.some((operation) => stepsOf(operation).some(([f]) => f === "append"));
+  // Sorted by their start. Without `true`, `inTime` would keep the last one in place.
   const transactions = inTime(involved, true).map((operation): AnomalyTransaction => ({
     name: `T${operation.index}`,
     client: operation.client,

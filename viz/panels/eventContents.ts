@@ -11,7 +11,10 @@ import type { TraceEvent } from "../../sim/trace/event.ts";
 import { changedKeys, inWords, isRecord } from "../drawing/fields.ts";
 import type { FieldDifference } from "../model/wire.ts";
 
-/** The fields that a fault's sentence already mentions. It mentions the fault's distributions too. */
+/**
+ * The fields that a fault's sentence already mentions. It also mentions those that are records, such as
+ * distributions.
+ */
 const IN_FAULT_SENTENCE = ["name", "nodes", "did", "groups", "away", "text", "lose"];
 const OPERATION_KINDS = ["invoke", "ok", "fail", "info"];
 const MOST_KEYS = 6;
@@ -51,7 +54,10 @@ function withReadableBoolean([field, value]: [string, unknown]): [string, unknow
   return [inWords(field).replace(/^is /, ""), value ? "yes" : "no"];
 }
 
-/** Splits a changed record into its changed keys, because the start of a large one looks the same before and after. */
+/**
+ * Splits the change of a record into one for each changed key, such as `votes.n2`. A large record is truncated for
+ * display, and would otherwise look the same before and after.
+ */
 export function byKey(difference: FieldDifference, depth = 0): FieldDifference[] {
   const { before = {}, after, field } = difference;
   if (!isRecord(before) || !isRecord(after)) return [difference];

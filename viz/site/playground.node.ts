@@ -12,12 +12,13 @@ import { linkFrom, PLAYGROUND } from "./paths.ts";
 import { withNameLine } from "../../sim/text/name-line.ts";
 
 interface Offer {
+  /** What the playground opens. `addressOf` turns it into a URL's query or fragment. */
   readonly wanted: Wanted;
   /** As HTML. */
   readonly label: string;
 }
 
-/** Flags that change the run and that an address cannot express. */
+/** Flags that change the run, and that a link to the playground cannot express. */
 const CHANGING_FLAGS = /--(?:set|mutant|protocol|host|vary)\b/;
 /** A scenario's reference to another file, such as `./model` or `protocol.ts`. */
 const FILE_NAME = /\.\/|\w\.(?:[cm]?[jt]s|ya?ml|json|csv|sql)\b/;
@@ -40,6 +41,7 @@ export function playgroundLinks(md: MarkdownRenderer, scenarios: ReadonlySet<str
       });
 
     state.tokens = state.tokens.flatMap((token, index, tokens) => {
+      // Names in a heading are not linked.
       if (token.children !== null && tokens[index - 1]?.type !== "heading_open") {
         token.children = linkNames(token.children);
       }
@@ -63,7 +65,7 @@ function offersOf({ type, info, content }: Token, scenarios: ReadonlySet<string>
   });
 }
 
-/** One for each bundled scenario in the command. The label says what the playground cannot repeat of the command. */
+/** One for each bundled scenario in the command. If a flag cannot be passed on, the label ends in "without --set". */
 function commandOffers(command: string, scenarios: ReadonlySet<string>): Offer[] {
   const seed = /--seed[ =](\d+)(?!\S)/.exec(command)?.[1];
   const isSweep = command.startsWith("splitbrain sweep ");
@@ -82,7 +84,7 @@ function commandOffers(command: string, scenarios: ReadonlySet<string>): Offer[]
     });
 }
 
-/** A complete scenario travels in the link, unless it needs other files. */
+/** A complete scenario is compressed into the link itself. One that needs other files gets no link. */
 function scenarioOffer(source: string): Offer[] {
   const isComplete = /^version: /m.test(source) && /^protocol: [\w-]+\s*(#|$)/m.test(source);
   if (!isComplete || FILE_NAME.test(source.replace(/(^|\s)#.*/g, ""))) return [];

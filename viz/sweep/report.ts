@@ -101,6 +101,7 @@ function comparisonSection(page: SweepPage): HTMLElement {
 
 /** One of the plots that the experiment asks for, with its title, description and downloads. */
 function plotSection(page: SweepPage, plot: PlotData): HTMLElement {
+  // `plot.by` has the indexes of the axes that the plot varies. With `against`, the x axis is a second metric.
   const by = plot.by.map((axis) => page.axes[axis]!.path).join(" and ");
   const { metric, against } = plot;
   const name = metricTitle(metric);
@@ -137,11 +138,11 @@ function plotSection(page: SweepPage, plot: PlotData): HTMLElement {
   if (plot.kind === "cdf") {
     return withDownloads(figure, page, "Click a point to replay that run.", () => distributionCsv(page, metric));
   }
-  const others = plot.kind === "bars" ? slicesOf(page, metric) : [against ?? []].flat();
-  return withDownloads(figure, page, MEDIAN_HINT, () => estimatesCsv(page, [metric, ...others]));
+  const otherMetrics = plot.kind === "bars" ? slicesOf(page, metric) : [against ?? []].flat();
+  return withDownloads(figure, page, MEDIAN_HINT, () => estimatesCsv(page, [metric, ...otherMetrics]));
 }
 
-/** More lines would push the rest out of sight. */
+/** A table with more cells than this is folded, because it would push the rest out of sight. */
 const MOST_LINES = 12;
 
 function foldedIfLong(page: SweepPage, table: HTMLElement): HTMLElement {
@@ -159,7 +160,7 @@ function passedSection(page: SweepPage): HTMLElement[] {
 }
 
 /** The comparison with a reference distribution. */
-function publishedSection(page: SweepPage): HTMLElement[] {
+function referenceDistributionSection(page: SweepPage): HTMLElement[] {
   const { reference } = page;
   if (reference === undefined) return [];
   const sources = h(
@@ -180,7 +181,7 @@ function publishedSection(page: SweepPage): HTMLElement[] {
 }
 
 /** The comparison with published tables. */
-function besideSection({ published, ...page }: SweepPage): HTMLElement[] {
+function publishedTablesSection({ published, ...page }: SweepPage): HTMLElement[] {
   if (published === undefined) return [];
   const about = `${published.title}.${published.source === "" ? "" : ` ${published.source}.`} ${published.notes.join(" ")}`;
   return [
@@ -237,9 +238,12 @@ function designSections(page: SweepPage, design: DesignData): HTMLElement[] {
   const plot = section(`${design.objective} against ${design.against}`, about, drawTradeOff(page, design));
   const hint = "Click a point to replay the design's median run.";
 
-  const losses = afterLoss(design);
-  const which = "Only the designs that ran every loss are shown. (+2) means that two more share a point.";
-  const worst = losses && section(`${losses.objective} against ${losses.against}`, which, drawTradeOff(page, losses));
+  // A loss is a run of a design without some node or region. The second plot shows each design's worst.
+  const afterLosses = afterLoss(design);
+  const lossNote = "Only the designs that ran every loss are shown. (+2) means that two more share a point.";
+  const worst =
+    afterLosses &&
+    section(`${afterLosses.objective} against ${afterLosses.against}`, lossNote, drawTradeOff(page, afterLosses));
   return [...(worst ? [worst] : []), withDownloads(plot, page, hint, () => rankingCsv(page, design)), ranking];
 }
 
@@ -249,8 +253,8 @@ export function sections(page: SweepPage): HTMLElement[] {
     ...overTimeSection(page),
     comparisonSection(page),
     ...page.plots.map((plot) => plotSection(page, plot)),
-    ...publishedSection(page),
-    ...besideSection(page),
+    ...referenceDistributionSection(page),
+    ...publishedTablesSection(page),
     ...warningsSection(page),
     ...runsSection(page),
   ];

@@ -1,6 +1,7 @@
 /**
  * Plots every design of a design search as a point of two metrics, with the Pareto frontier. The objective is on the
- * vertical axis, and the metric that it is traded `against` on the horizontal one.
+ * vertical axis, and the metric that it is traded `against` on the horizontal one. A design is one combination of
+ * settings. Its `standing` is its result in the ranking, such as `tied` with the best, or `missed` a constraint.
  */
 import { curveStepBefore, extent, line, scaleLinear, scaleLog } from "d3";
 import type { DesignData, DesignRow } from "../../sim/campaign/design/page.ts";
@@ -34,7 +35,7 @@ const GROUPS = [
   { name: "best or tied", colour: "var(--good)" },
 ];
 
-/** An index into `GROUPS`. A design's standing decides it, and for any other standing its place on the frontier. */
+/** An index into `GROUPS`. A design that is only `qualified` or `behind` gets 3 if it is on the frontier, else 0. */
 function groupOf({ standing, isOnFrontier }: DesignRow): number {
   return { best: 4, tied: 4, unknown: 2, missed: 1 }[standing as string] ?? (isOnFrontier ? 3 : 0);
 }
@@ -57,13 +58,16 @@ function axisOf(values: readonly number[], range: readonly number[]): { scale: N
 
 const MOST_LABELS = 6;
 
-/** The same designs, with their worst case after a loss as the second metric. Undefined if too few have one. */
+/**
+ * The same designs, with their worst objective after a loss as the second metric. A loss is a run without some node
+ * or region. Undefined if fewer than two designs have that figure.
+ */
 export function afterLoss(design: DesignData): DesignData | undefined {
   const rows = design.rows.flatMap((row) => (row.afterLoss === undefined ? [] : [{ ...row, ...row.afterLoss }]));
   return rows.length < 2 ? undefined : { ...design, rows, against: "its worst case after a loss" };
 }
 
-/** The best design and the frontier are named. Designs that share a point are counted in its label. */
+/** Labels the notable designs. Those within 4 units of a labelled point are only counted, as in "name (+2)". */
 function labelsOf(points: readonly DesignRow[], placeOf: (row: DesignRow) => [number, number]): SVGElement[] {
   const isNear = (a: DesignRow, b: DesignRow): boolean =>
     Math.hypot(placeOf(a)[0] - placeOf(b)[0], placeOf(a)[1] - placeOf(b)[1]) < 4;
@@ -118,6 +122,7 @@ export function drawTradeOff(page: SweepPage, design: DesignData): HTMLElement {
     s("path", { class: "curve", stroke: "var(--accent)", d: line().curve(curveStepBefore)(frontier) ?? "" }),
   );
   box.marks.append(...labelsOf(points, placeOf));
+  // The rows are in ranking order, so the first is the best.
   scrollToBest(box, placeOf(points[0]!)[0]);
 
   // The better design is on top, and gets the click.

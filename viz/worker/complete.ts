@@ -36,10 +36,10 @@ export function completionsAt(text: string, at: number, registry: Registry): Com
   const shape = place.path.reduce<Shape>(shapeBelow, scenarioShape(protocol, Object.keys(registry)));
   if (shape === undefined) return undefined;
 
-  const candidates = place.isKey ? keysOf(shape, place.beside) : valuesOf(shape);
-  const fitting = candidates.filter((completion) => completion.name.toLowerCase().startsWith(word.toLowerCase()));
-  if (fitting.length === 0) return undefined;
-  return { from, to, after: place.isKey && !hasColon ? ": " : "", list: fitting };
+  const allowed = place.isKey ? keysOf(shape, place.beside) : valuesOf(shape);
+  const matching = allowed.filter((completion) => completion.name.toLowerCase().startsWith(word.toLowerCase()));
+  if (matching.length === 0) return undefined;
+  return { from, to, after: place.isKey && !hasColon ? ": " : "", list: matching };
 }
 
 interface Place {
@@ -76,7 +76,10 @@ function placeIn(text: string): Place | undefined {
 
 const nameOf = ({ key }: Pair): string => String(isScalar(key) ? key.value : key);
 
-/** The shape of the value under a key, or of a list's items. */
+/**
+ * The shape of the value under a key, or of a list's items if `name` is `*`. A shape of the type `either` allows a
+ * scalar or a map, and `oneOrMany` allows one item or a list of them.
+ */
 function shapeBelow(shape: Shape, name: string): Shape {
   switch (shape?.type) {
     case "fields":
@@ -92,7 +95,7 @@ function shapeBelow(shape: Shape, name: string): Shape {
       return name === "*" ? shape.of : shapeBelow(shape.of, name);
     case "fault":
       return shapeBelowFault(shape, name);
-    // Groups of selectors, and lists of them.
+    // A selector names nodes, as `leader` does. Each of these may be a list, whose items are selectors again.
     case "groups":
     case "link":
     case "selector":
@@ -102,7 +105,10 @@ function shapeBelow(shape: Shape, name: string): Shape {
   }
 }
 
-/** A fault's key is common to all faults, or names its kind, or is one that some kind allows beside its name. */
+/**
+ * A fault has three sorts of keys: those `common` to all faults, such as `at`; the name of its kind, such as `stall`;
+ * and those that a kind allows `beside` its name, such as `call` for a stall.
+ */
 function shapeBelowFault({ common, kinds }: ShapeOf<"fault">, name: string): Shape {
   if (Object.hasOwn(common, name)) return common[name];
   if (Object.hasOwn(kinds, name)) return kinds[name]?.params as Shape;
@@ -128,6 +134,7 @@ function keysOf(shape: FileShape, beside: readonly string[]): Completion[] {
     case "roles":
       return (shape.of ?? []).filter((name) => !beside.includes(name)).map(plain);
     case "fault": {
+      // Once the fault has a kind, that kind's own keys are offered instead of the other kinds.
       const kind = beside
         .map((name) => (Object.hasOwn(shape.kinds, name) ? shape.kinds[name] : undefined))
         .find((candidate) => candidate !== undefined);

@@ -1,6 +1,7 @@
 /**
  * A run's summary for the page: the steps that `explain` prints, the remarks on the run, and notes from its scenario.
- * Only the worker imports this.
+ * Only the worker imports this. A summary's `kind` is what its steps lead to: an invariant's `violation`, a consistency
+ * `level`, a `metric`, another `check`, or `none`.
  */
 import { summaryOfFacts } from "../../sim/explain/facts/summary.ts";
 import { isGeneratedDescription } from "../../sim/explain/free-text.ts";
@@ -59,11 +60,13 @@ export function runSummary(
     });
 
     const lost = (result.lostChanges ?? []).map(lostChangeText);
+    // The scenario is meant to catch a mutant (an injected bug), but this run does not have it.
     const absentBug = result.mutant === undefined ? caughtBy(trace.header.source, protocol) : undefined;
     return {
       ...summary,
       catchUps,
       ...(absentBug && { absentBug, headline: headlineWithout(absentBug.name, summary.headline) }),
+      // Remarks that the headline or a note already shows are omitted. `false` leaves out advice on `expect`.
       remarks: linesBesides(summaryOfFacts(result).remarks, [shownHeadline(summary), ...lost], false),
       notes: [
         ...lost.map((text) => ({ term: "Not persisted", text: `${text}.` })),
@@ -100,7 +103,10 @@ export function shownHeadline({ kind, verdict, facts, headline }: Omit<RunSummar
   return (isPass && facts?.text) || headline;
 }
 
-/** A metric that measures an event's field with a plural name, such as `records`, counts those. */
+/**
+ * Each metric's unit, guessed from the event field that it measures. A plural such as `records` is taken as the
+ * unit.
+ */
 function unitsOf(protocol: ReturnType<typeof protocolOf>): RunSummary["units"] {
   return Object.fromEntries(
     Object.entries(protocol?.metrics ?? {}).flatMap(([name, { field = "" }]) =>
@@ -109,7 +115,10 @@ function unitsOf(protocol: ReturnType<typeof protocolOf>): RunSummary["units"] {
   );
 }
 
-/** The options and the description. Without a description, also the other settings that are most likely to matter. */
+/**
+ * The notes on the scenario. With a description by its author: the options and that description. Otherwise: nothing for
+ * a `violation` or a `level`, the options, workload and network for a `metric`, and only the options for the rest.
+ */
 function scenarioNotes(source: string, kind: RunSummary["kind"]): RunSummary["notes"] {
   const { description, options, workload, network } = mappingOf(plainData(source));
   const { mutant: _, ...others } = mappingOf(options);

@@ -41,6 +41,7 @@ const JOURNAL = "fs";
 const BOOT_LIMIT_MS = 30_000;
 /** TCP segments that no line of the user's code sends, so they are not traced to one. */
 const CONTROL_SEGMENTS = new Set(["SYN-ACK", "ACK", "FIN", "RST"]);
+/** The limit on the rounds of `#finish` in one event. Beyond it, the process counts as being in an endless loop. */
 const MAX_NATIVE_ROUNDS = 100_000;
 
 /** A bundle, compiled once for all boots. */
@@ -50,7 +51,10 @@ export class Program {
   readonly computations: Computations;
   readonly environment = environmentScript();
   readonly script: Script;
-  /** Evaluating any script drains a context's native microtasks. Only code that is compiled at run time has any. */
+  /**
+   * An empty script. Evaluating it runs the context's native microtasks, which only code from `eval` or `Function` can
+   * queue. Undefined if the bundle uses neither.
+   */
   readonly drain: Script | undefined;
 
   /** `files` are the real paths of files and folders that every disk starts with. */
@@ -84,7 +88,7 @@ export class Guest {
   readonly #requests = new Map<number, Request>();
   readonly #diskFaults: DiskFaults | undefined;
   #requestCount = 0;
-  /** How often each fault point has been passed in the event in progress. */
+  /** How often each fault point (a named place for which a fault can wait) has been passed in the current event. */
   readonly #faultPoints = new Map<string, number>();
   #timer: string | undefined;
   #refusal: UnsupportedError | undefined;
@@ -187,6 +191,7 @@ export class Guest {
     if (this.#refusal !== undefined) throw this.#refusal;
   }
 
+  /** `copyOut` copies a value out of the context. Its second argument says whether that is a message. */
   #bridge(service: BootInfo["service"]): Bridge {
     const ctx = this.#ctx;
     const { machine } = ctx;

@@ -1,6 +1,6 @@
 /**
- * Presents an async node to the runtime as an ordinary protocol. Each boot creates a `Guest`, and every handler of the
- * protocol forwards its event to that guest.
+ * Presents an async node (a JavaScript program written with `defineNode`) to the runtime as an ordinary protocol. Each
+ * boot creates a `Guest`, which runs that program, and every handler of the protocol forwards its event to that guest.
  */
 import { describeHttp } from "../../wire/segments.ts";
 import type { AnyMessage, AnyProtocol, Request } from "../../protocol.ts";
@@ -41,6 +41,7 @@ const sockets: SocketLayer = {
 /** `name` selects one of a module's several nodes. Throws an InputError. */
 export function protocolOfNode(bundle: NodeBundle, name?: string): { protocol: AnyProtocol; program: Program } {
   const program = new Program(bundle);
+  // `probe` boots the module once, to learn what it declares and which operations it handles.
   const { declaration, operations } = probe(program, name);
   const handlerPart = handlerParts.find((part) => part in declaration);
   if (handlerPart !== undefined) {
@@ -134,6 +135,7 @@ function exit(state: GuestState): never {
     .split("\n")
     .map((frame) => frame.trim())
     .filter((frame) => frame !== "");
+  // `file:line` of the first frame, such as `node.ts:12` in `at main (node.ts:12:5)`.
   const place = /([^\s(]+?:\d+)(?::\d+)?\)?$/.exec(frames[0] ?? "")?.[1];
   const details = [message, ...frames.slice(0, MAX_FRAMES)].join(", ");
   throw new ProcessExit(reason, details, wasRequested ? 0 : undefined, place);

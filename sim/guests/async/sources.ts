@@ -3,6 +3,9 @@
  *
  * A script is the bundle, or a module that was compiled on demand. Its source map is an index map, with one section for
  * each module, in the order of their lines. Public methods count lines and columns from 1, and source maps from 0.
+ *
+ * The `Layout` maps the user's files to paths on the node's simulated disk. It is flat for `defineNode`, whose disk
+ * does not have the project's source files.
  */
 import type { Diagnostic } from "../../scenario/reading/diagnostics.ts";
 import { BUNDLE_FILE } from "./bridge.ts";
@@ -111,6 +114,7 @@ export class Sources {
   /** Points at the first frame of a source-mapped stack, or else at the call of `defineNode`. */
   diagnostic(stack: string, message: string, hint?: string): Diagnostic {
     const { basename, resolve } = builtin("path");
+    // Matches `    at run (file:12:5)` and `    at file:12:5`.
     const [, name, line, column] = /^ +at (?:.*? \()?(.+?):(\d+):(\d+)\)?$/m.exec(stack) ?? [];
     const fileName = name ?? basename(this.#bundle.path);
     const file = this.#files.find((candidate) => shortName(candidate.name) === fileName);

@@ -1,5 +1,6 @@
 /**
- * A Maelstrom node on virtual time: an async node or a real program whose stdin and stdout are connected to a link.
+ * Runs a node written for Maelstrom (Jepsen's workbench) on virtual time. It is a simulated Node.js program or a real
+ * one. Its stdin and stdout are connected to a `NodeLink`, which speaks Maelstrom's protocol of JSON lines.
  *
  * This wraps the protocol of the process. Network messages become lines of its stdin, and lines of its stdout become
  * network messages. A node that violates Maelstrom's protocol is marked as failed, and gets no further events.
@@ -18,12 +19,15 @@ type State = { shown: Shown };
 
 const INIT_TIMER = "init";
 export const INIT_SECONDS = 10;
-/** In one event. */
+/** The most output in one event. */
 const MAX_OUTPUT_CHARS = 16 * 1024 * 1024;
-/** In one second of virtual time. It is the burst that a node may send in real time. */
+/** The most lines in one second of virtual time. */
 const MAX_LINES = 50_000;
 
-/** The messages of the async node's environment are its streams: it receives stdin, and sends stdout. */
+/**
+ * One node's streams. The wrapped protocol receives stdin as messages, and its `send` of `stdout` is intercepted
+ * here.
+ */
 class Pipes {
   readonly link: NodeLink;
   /** What the async node gets in place of the runtime's context. */
@@ -84,7 +88,7 @@ function trySend(ctx: Context, to: string, message: Body): boolean {
 
 const pipesOf = new WeakMap<State, Pipes>();
 
-/** `node` is the protocol of the process. `advice` is for one that does not answer `init`. */
+/** `node` is the protocol of the process. `advice` is added to the error if it does not answer `init` in time. */
 export function asMaelstromGuest(node: AnyProtocol, name: WorkloadName, advice: string): AnyProtocol {
   /** Runs one event, and then moves data through the pipes until both are empty. */
   function step(state: State, act: (pipes: Pipes) => void): void {

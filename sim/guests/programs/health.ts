@@ -16,7 +16,7 @@ export const HEALTH_TIMER = "healthcheck";
 
 /** Docker's defaults. */
 const DEFAULTS = { interval: seconds(30), timeout: seconds(30), retries: 3, startPeriod: 0, startInterval: seconds(5) };
-/** Longer than a program's start is delayed, so that no check precedes it. */
+/** The least interval or timeout. It exceeds the random delay of a program's start, so that no check precedes that. */
 const MIN_INTERVAL_NS = ms(10);
 const MAX_OUTPUT_LENGTH = 300;
 const SIGKILL = 9;
@@ -43,6 +43,7 @@ export function healthPlan(ofService: HealthCheck | false | undefined, ofImage?:
 
 /** How a command failed, with its last line of output. */
 export function failureText({ status, output }: ExecutionResult): string {
+  // A status of wait(2) has a signal in the low 7 bits, or else an exit code in the second byte.
   const signal = status & 127;
   const ending = signal === 0 ? `exited with code ${status >> 8}` : `was ended by ${signalName(signal)}`;
   const line = output.trim().split("\n").at(-1)?.slice(0, MAX_OUTPUT_LENGTH);
@@ -73,7 +74,7 @@ export class HealthWatch {
     if (!isFirstBoot && run.isStarting !== true) return;
 
     const { interval, timeout, retries, startPeriod } = this.#plan;
-    // Restarts do not prolong the run, or one that restarts for ever would never end.
+    // The run waits this long for the service. Only the first boot asks, or a crash loop would extend the run for ever.
     if (isFirstBoot) this.#orchestrator.awaitStart(startPeriod + retries * (interval + timeout));
     this.#wait();
   }

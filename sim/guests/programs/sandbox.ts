@@ -67,9 +67,9 @@ function isolate(supervisor: Pick<Supervisor, "request">): boolean {
 export class Sandbox {
   readonly supervisor = new RequestTree();
   readonly folder = this.supervisor.folder;
-  /** Whether namespaces back up the shim's own checks. */
+  /** Whether Linux namespaces isolate the programs, besides our own checks of their system calls. */
   readonly hasNamespaces: boolean;
-  /** The real folder of the private layer. While runs branch, it may be behind or ahead of the run. */
+  /** The real folder of the private layer. While replies come from the cache, it may be behind or ahead of the run. */
   readonly disk = `${this.folder}/disk`;
   readonly #machine = `${this.folder}/machine`;
   readonly #image: Image;
@@ -124,14 +124,17 @@ export class Sandbox {
   #resetOperations(): Operation[] {
     return [
       { kind: "kill" },
-      // With `true`, no unsynced change is lost.
+      // `lose` applies a crash to the disk. With `true`, no unsynced change is lost.
       { kind: "lose", values: [0, true] },
       ...(this.#layout === this.#firstLayout ? [] : operationsFor(this.#firstLayout)),
       { kind: "mirror", data: ["template", "disk"] },
     ];
   }
 
-  /** Between two boots: the paths of Python's bytecode, if that is all that differs from the first image. */
+  /**
+   * Between two boots: the paths of Python's bytecode files, if nothing else on the disk differs from the first
+   * image.
+   */
   onlyBytecode(ignored: readonly string[]): readonly string[] | undefined {
     if (this.#layout !== this.#firstLayout) return undefined;
     const { supervisor, disk, layout } = this;
@@ -165,7 +168,8 @@ export class Sandbox {
   }
 
   /**
-   * As when a container is replaced, only volumes and mounts keep their changes. The old container's writes are kept.
+   * Switches to another image. As when a container is replaced, only volumes and mounts keep their changes. No unsynced
+   * write to them is lost.
    */
   switchRoot(root: Root): void {
     this.supervisor.leave();
@@ -221,7 +225,7 @@ export class Sandbox {
     }
 
     this.#writeMachineFiles({ ...commonFiles, ...containerFiles });
-    // Servers do not have their threads switched.
+    // The preloaded library lets threads be switched when they release a mutex. Built-in servers do not get it.
     if (runsUsersCode(image)) copyFileSync(`${buildFolder()}/unlock.so`, this.#machine + PRELOADED);
     else this.#writeMachineFiles({ "etc/ld.so.preload": "" });
     if (image.links !== undefined) writeLinks(this.#machine, image.links);

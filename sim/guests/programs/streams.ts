@@ -5,7 +5,7 @@
  * are held.
  *
  * Reports and operations are the messages from and to the program's supervisor. An observer watches the connections
- * that other machines make to a built-in server.
+ * that other machines make to a built-in server. `#world` is the simulated machine: its address, clock and network.
  *
  * Not modelled: IPv6 beyond its loopback address, and Linux's hash for SO_REUSEPORT (the peer's port picks the
  * listener).
@@ -32,7 +32,7 @@ interface Stream {
   readonly observer: Observer | undefined;
   /** The program has not read what it was given. */
   isFull: boolean;
-  /** It has unread input, or was not accepted, so its end would reset the connection. */
+  /** It has unread input, or was not accepted yet, so killing the program would reset the connection. */
   wouldReset: boolean;
   /** What has arrived for a paused program. */
   heldBytes: number;
@@ -43,9 +43,9 @@ const errorNumbers: { readonly [Code in ConnectionError]: number } = {
   ETIMEDOUT: 110,
   ECONNREFUSED: 111,
 };
-/** `IPV6_LOOPBACK` in `native/common/network.h`. */
+/** The IPv4 address that stands for `::1`. It is `IPV6_LOOPBACK` in `native/common/network.h`. */
 const IPV6_LOOPBACK = "127.0.0.6";
-/** Below the ports that programs are given. */
+/** The local ports for `connectLocally`. They are below the ephemeral ports that programs get. */
 const INTERNAL_PORTS = { first: 20_000, count: 10_000 };
 
 const ignore = (): void => undefined;
@@ -123,7 +123,10 @@ export class Streams {
     if (!this.#held.release(segment)) this.#take(segment, from);
   }
 
-  /** `receive` follows when the node resumes. No timer fires until then, so the acknowledgement is not delayed. */
+  /**
+   * Lets TCP handle a segment while the program is paused. The same segment is passed to `receive` when it resumes. No
+   * timer fires until then, so `urgent` asks for an immediate acknowledgement.
+   */
   receiveWhilePaused(segment: Segment, from: string): void {
     this.#held.holdFor(segment);
     this.#take({ ...segment, urgent: true }, from);
@@ -159,8 +162,8 @@ export class Streams {
   }
 
   /**
-   * Tells the program how much was acknowledged. Only a blocked writer is worth a request, so this is usually
-   * batched.
+   * Queues an operation that tells the program how many bytes were acknowledged. This usually waits until the program
+   * runs anyway. Only a blocked writer is woken for it.
    */
   requestAcknowledgements(): void {
     if (this.#acknowledged.size === 0) return;

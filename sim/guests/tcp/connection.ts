@@ -62,7 +62,10 @@ export interface KeepAlive {
   readonly probes: number;
 }
 
-/** What a connection needs from its machine: the simulated Node.js, or the host of a real program. */
+/**
+ * What a connection needs from its machine: the simulated Node.js, or the host of a real program. An alarm is a
+ * one-shot timer, and `steadyNs` reads the monotonic clock.
+ */
 export interface TcpHost<Alarm = unknown> {
   /** The simulated Node.js has its own class. */
   readonly Buffer: Pick<typeof Buffer, "from" | "concat">;
@@ -100,6 +103,7 @@ const DELAYED_ACK_NS = 40 * MS;
  */
 const REORDERING_NS = 10 * MS;
 const MAX_TIMEOUT_NS = 120_000 * MS;
+/** The first timeout, which doubles with each retry, and the number of retries before ETIMEDOUT. */
 const retransmission = { handshake: { firstNs: 1_000 * MS, times: 6 }, data: { firstNs: 200 * MS, times: 15 } };
 
 /** `id` distinguishes connections between the same ports. */
@@ -160,6 +164,7 @@ export class Connection {
   #isRemoved = false;
   /** Timeouts since an acknowledgement last made progress. */
   #retries = 0;
+  /** Set from a retransmission timeout until all is acknowledged. It has the congestion window, and new data waits. */
   #recovery: Recovery<Segment> | undefined;
   #retransmitAlarm: unknown;
   #ackAlarm: unknown;
@@ -169,7 +174,7 @@ export class Connection {
   /** When the current wait for an acknowledgement began, for `userTimeoutNs`. */
   #waitingSinceNs = 0;
 
-  /** `SYN` opens a connection. */
+  /** Sends the `opening` at once: `SYN` to connect, or `SYN-ACK` to accept the peer's SYN. */
   constructor(host: TcpHost, address: string, ends: Ends, opening: "SYN" | "SYN-ACK") {
     this.#host = host;
     this.address = address;
@@ -420,6 +425,7 @@ export class Connection {
     this.endpoint?.onConnect();
     this.#host.whenIdle(() => {
       this.#flush();
+      // Only the SYN has been numbered, so no data has carried the acknowledgement.
       if (this.#nextSeq === 1 && !this.#isRemoved) this.#acknowledge();
     });
   }
@@ -565,12 +571,13 @@ export class Connection {
 
     // Both sides have ended and no write is waiting, so the error concerns no one.
     if (this.#hasPeerEnded && this.#fin !== "no" && this.#onRoom === undefined) return;
+    // A real program's socket gets its unread data and the error even while it does not read.
     if (this.#isPaused && this.#isProgram) {
       this.#isPaused = false;
       this.#error = code;
       return this.#deliver();
     }
-    // A socket that neither reads nor writes does not notice.
+    // A socket that neither reads nor writes gets the error only at its next read or write.
     if (this.#isPaused && this.#onRoom === undefined) this.#error = code;
     else this.endpoint?.onError(code);
   }

@@ -58,6 +58,7 @@ export function imageOf(dockerfile: string, build: Build): Image {
     if (keyword === "FROM") {
       const hasFinishedTarget = stage === build.target?.toLowerCase();
       if (hasFinishedTarget) break;
+      // `FROM base AS name`
       const [base = "", , name = ""] = operands;
       image = stages.get(base.toLowerCase()) ?? publicImage(base);
       stage = name.toLowerCase();
@@ -126,6 +127,7 @@ const commandWords = (text: string): string[] => jsonList(text) ?? ["sh", "-c", 
 function copiedMounts(operands: readonly string[], { workdir }: Image, { context }: Build): Mount[] {
   const destination = operands.at(-1) ?? ".";
   const target = posix.resolve(workdir, destination);
+  // The destination ends in `/`, is `.` or `dir/.`, or is the working directory. A file copied there keeps its name.
   const isIntoFolder = /(^|\/)\.?$/.test(destination) || target === workdir;
   return operands.slice(0, -1).map((name) => {
     const source = join(context, name);

@@ -21,7 +21,7 @@ export interface Scope {
 const MAX_CHAIN = 32;
 
 export class ModelLoader {
-  /** The last place of each key, by paths such as `services.api.volumes`. */
+  /** The file position at which each key was last written, by paths such as `services.api.volumes`. */
   readonly places = new Map<string, Place>();
   /** The scope of the file that defines each service. */
   readonly scopes = new Map<string, Scope>();
@@ -37,6 +37,7 @@ export class ModelLoader {
     for (const path of paths) {
       for (const document of documentsOf(readSource(path), scope.variables, this.#onProblem)) {
         const included = this.#included(document, scope, [...including, path]);
+        // `cleared` has the paths of the keys that are tagged `!reset` or `!override`.
         const { data, cleared, places } = document;
         for (const [key, place] of places) this.places.set(key, place);
         for (const name of Object.keys(fieldsOf(data["services"]))) {
@@ -56,7 +57,10 @@ export class ModelLoader {
     return model;
   }
 
-  /** A service in long form, merged into the one that it extends. `chain` has the services that extend this one. */
+  /**
+   * A service with Compose's short syntax expanded, merged over the service that it extends. `chain` has the services
+   * whose `extends` led here.
+   */
   #service(
     name: string,
     document: ComposeDocument,

@@ -39,7 +39,11 @@ export interface Translation {
   readonly findings: readonly Finding[];
 }
 
-/** Translates a Compose project, with paths relative to `folder`. Throws an InputError if it cannot be read. */
+/**
+ * Translates a Compose project, with paths relative to `folder`. Throws an InputError if it cannot be read. The
+ * services in `without` do not run, and those in `replaced` run without their image's keys. `validName` turns a
+ * Compose service's name into its name in the scenario.
+ */
 export function translate(request: ComposeRequest, folder: string): Translation {
   const { files, profiles, env, without = [], unshared = [], counts = {}, replaced = [] } = request;
   const project = readProject({ paths: files.map((path) => hostPath(folder, path)), profiles, variables: env });
@@ -97,6 +101,7 @@ function startOrderOf(
     const refuse = (reason: string, hint?: string): void => {
       findings.push(refusal(service, "depends_on", `depends on \`${name}\`, ${reason}`, hint));
     };
+    // `project.services` has it, although it does not run, if it is scaled to 0.
     const mayBeAbsent = !isRequired || without.includes(name) || project.services.has(name);
 
     if (!Object.hasOwn(CONDITIONS, condition)) {

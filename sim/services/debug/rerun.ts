@@ -25,7 +25,7 @@ export const SLICE_STEPS = 200;
 const LOADING_NS = ms(100);
 const READY_POLL_NS = ms(10);
 
-/** For each event, a checksum of the run up to it. */
+/** For each event, a checksum of the run up to it. Two runs diverge at the first event whose checksums differ. */
 export class Checksums implements TraceSink {
   readonly sums: number[] = [];
 
@@ -43,7 +43,10 @@ export interface FaultInEffect {
   readonly nodes: readonly string[];
 }
 
-/** While a command runs, the network, disks and services' timers continue. The test, faults and restarts do not. */
+/**
+ * Whether an event is suspended while a debugging command runs. The network, disks and services' timers continue, and
+ * the list has their event types. The test, faults and restarts are suspended.
+ */
 function isHeldBack(event: WorldEvent, world: World): boolean {
   if (event.type === "timer") return world.isClient(event.node);
   if (event.type === "deliver") return world.isClient(event.to);

@@ -30,7 +30,7 @@ export class LateWrites {
   #reads: Operation[] = [];
   /** The services' writes since `check` passed. */
   #writes: Write[] = [];
-  /** The earlier writes that only assign. Repeating one is taken to change nothing, as in a periodic sync. */
+  /** The earlier writes that only set values. Repeating one, as a periodic job may, is assumed to change nothing. */
   readonly #assigned: Operation[] = [];
 
   onAttempt(): void {
@@ -62,11 +62,12 @@ export class LateWrites {
     const testIds = new Set(this.#testRequests.flatMap(({ values }) => tokensIn(values).filter(isIdentifier)));
     const isSameItem = (a: Access, b: Access): boolean => a.store === b.store && a.name === b.name;
     const changesRead = (operation: Operation): boolean => {
-      // A write with one of the test's ids need only be to the same item, such as a table. Others must overlap a read.
+      // If the write has an id that the test sent, such as `order-7`, it is enough that `check` read the same table or
+      // key. Any other write must be to rows that it may have read.
       const hasTestId = tokensIn(operation.values).some((token) => testIds.has(token));
       const affects = (write: Access, read: Access): boolean => {
         if (hasTestId) return isSameItem(write, read);
-        // A script may only be polling, which its reply does not show.
+        // A server-side script counts as a write, but it may only be polling.
         return operation.script === undefined && overlaps(write, read);
       };
       return writesOf(operation).some((write) => readAccesses.some((read) => affects(write, read)));

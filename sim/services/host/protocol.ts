@@ -3,7 +3,9 @@
  * `scenario/services` reads the services, and `world/node/supervisor.ts` restarts, stops and deploys them.
  *
  * Each instance is a node whose handlers forward to its `ServiceProcess`, and the test is the client program. Processes
- * are not part of a node's state, so they are found through the WeakMaps below.
+ * are not part of a node's state, so they are found through the WeakMaps below. A `Member` is one instance's record
+ * across its boots. The orchestrator is the simulator's side of all services in one run, and takes notes for the
+ * report.
  */
 import { markAsync, type Crash, type GuestCtx, type GuestState } from "../../guests/common/guest.ts";
 import { ms } from "../../kernel/time.ts";
@@ -97,7 +99,10 @@ function useCaches(loader: Loader, run: RunningServices): void {
   }
 }
 
-/** The process for this boot. It is a stand-in for an inspection, a finished job, or a service that still waits. */
+/**
+ * The process for this boot. The real one is replaced by a stand-in for an inspection, for a job that has finished
+ * already, and for a service whose dependencies (`after`) are not ready.
+ */
 function processOf(loader: Loader, run: RunningServices, state: GuestState, ctx: GuestCtx): ServiceProcess {
   const member = run.members.get(ctx.self) as Member;
   const { service } = member;
@@ -209,6 +214,7 @@ function onExit(state: GuestState, ctx: GuestCtx): never {
   if (member.job === "failed") orchestrator.note({ type: "failedJob", node: ctx.self, message, stack });
   member.hasExitedForGood = !isTerminating && !restarts;
 
+  // The delay before the restart, in nanoseconds.
   let restart: number | "never" = "never";
   if (isTerminating) restart = 0;
   else if (restarts) restart = member.nextRestartDelay(orchestrator.now);

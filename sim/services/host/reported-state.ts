@@ -1,7 +1,9 @@
 /**
  * Collects the state that instances report, in records or in log lines that match the service's `state` patterns.
  * An update such as `{ role: "leader", term: 3 }` is merged into the state of the current boot, and null removes a
- * field. Elections and snapshots become events. The checks are in `../state`.
+ * field. Elections and snapshots become events. The checks are in `../state`, and read the notes that are made here.
+ *
+ * A record is a `state` update, an `entry` of a replicated log, or a value on which instances must `agree`.
  */
 import type { GuestCtx } from "../../guests/common/guest.ts";
 import type { StateRecord } from "../../guests/contract/records.ts";
@@ -50,7 +52,7 @@ function changesIn(before: ReportedState, { role, term, snapshots }: ReportedSta
 const termOf = ({ term }: ReportedState): ReportedState => (typeof term === "number" ? { term } : {});
 
 export class ReportedStates {
-  /** Whether a report may fail the run at any time. */
+  /** Whether the scenario declares state reports, or one has arrived. A report may then fail the run at any time. */
   isInUse: boolean;
   /** The instances that have reported a role, in any boot. */
   readonly withRole = new Set<string>();
@@ -85,7 +87,10 @@ export class ReportedStates {
     return this.#services.find(({ instances }) => instances.includes(name))?.instances ?? [];
   }
 
-  /** An Openraft leader restarts as the leader of its old term. If it has a successor by then, that is no election. */
+  /**
+   * Whether it claims a term that it led before, although a peer has since led a later one. An Openraft leader restarts
+   * that way, and it must not count as an election.
+   */
   #resumesStaleTerm(name: string, { term }: ReportedState): boolean {
     if (typeof term !== "number" || this.#led.get(name) !== term) return false;
     return this.#peersOf(name).some((peer) => (this.#led.get(peer) ?? 0) > term);

@@ -1,8 +1,9 @@
 /**
- * Fault patterns for a cluster, in rounds. The window is divided into rounds, and each has one outage of one
- * instance, the victim. The test's `actions` and bursts of operations are aimed at that victim too. A run uses few
- * kinds of each, because a restart or an opposite action would undo what the others led to. Times are in
- * milliseconds.
+ * Fault patterns for a cluster, in rounds. The window (the time in which faults may be active) is divided into
+ * rounds, and each has one outage of one instance, the victim. The target `VICTIM` is resolved during the run, to the
+ * instance that a fault has singled out, so that later faults, the test's `actions` and bursts of operations can
+ * follow an outage of "leader". A run uses only a few kinds of faults and actions, because a restart or an opposite
+ * action would undo the effects of the others. Times are in milliseconds.
  *
  * A pattern takes a `Stage` (the targets, the window and the random source) and returns items of `faults`. `timed`
  * makes one at a fixed time, and `triggered` one that waits for an event. The target `emitter` is the instance at which
@@ -61,6 +62,7 @@ function sampleFaultTypes(
   { dice, members, programs, failsSyncs }: Stage,
   weights: { [Type in FaultType]?: number },
 ): FaultType[] {
+  // Stalls are sampled only if every member is a real program.
   const isReal = members.every((member) => programs.includes(member));
   const isPossible = (faultType: string): boolean => {
     if (faultType === "diskError") return failsSyncs === true;
@@ -70,6 +72,7 @@ function sampleFaultTypes(
   return Array.from({ length: dice.whole(1, 3) }, () => dice.weigh(usable) as FaultType);
 }
 
+/** One item of `faults`, without its time. `mute` blocks the target's outgoing traffic, and `deaf` its incoming. */
 function faultOf(faultType: FaultType, target: string, dice: Dice): Fields {
   if (faultType === "mute") return { block: { from: target, to: "rest" } };
   if (faultType === "deaf") return { block: { from: "rest", to: target } };
@@ -108,6 +111,7 @@ function actionsIn(rounds: readonly Round[], run: string): Fields[] {
   const leader = leaderOf(rounds[0] as Round);
   const actionTargets = dice.pick([[VICTIM], [VICTIM], [VICTIM], [VICTIM], [VICTIM, leader], [leader], members]);
 
+  // `starts` spreads up to `most` times over a window, here about 200 ms apart. `action` names the target instance.
   const series = (stage: Stage, most: number, targets: readonly string[]): Fields[] =>
     starts(stage, 200, most).map((at) => ({ at: time(at), action: dice.pick(targets), run }));
   const during = (round: Round): Fields[] =>
@@ -188,6 +192,7 @@ function withActions(stage: Stage, divide: (stage: Stage) => Round[], faultsIn: 
   ];
 }
 
+/** One of the `roles`, such as "leader". If the cluster has no leader, one of its members. */
 const targetOf = ({ dice, hasLeader, members }: Stage, roles: readonly string[]): string =>
   dice.pick(hasLeader ? roles : members);
 

@@ -4,6 +4,9 @@
  * `--pull` allows it. A tool is Docker, Podman, Buildah or Skopeo.
  *
  * Unlike Docker, it never pulls or builds without a flag. Even `--pull` does not update a named image that is here.
+ *
+ * An alias records the digest to which a name or path last resolved, with a `version` that changes when the image does.
+ * A draft is a temporary folder in the cache. An `external` build is one that only another tool can make.
  */
 import type { Build, Container } from "../../scenario/services/config.ts";
 import { isImagePath, parseImageName, type ImageName } from "../../scenario/services/image-names.ts";
@@ -38,7 +41,10 @@ const SERVER_KEYS = new Map([
   ["mysql", "mariadb"],
 ]);
 
-/** As messages and failure files name it. */
+/**
+ * The image's name in messages and failure files. For a build, that is its Dockerfile with the target and
+ * arguments.
+ */
 export function labelOf({ image, build }: ImageSource): string {
   if (image !== undefined || build === undefined) return image ?? "";
   const file = builtin("path").posix.join(build.context, build.dockerfile);
@@ -49,7 +55,7 @@ export function labelOf({ image, build }: ImageSource): string {
 export const resolvePath = (folder: string, path: string): string =>
   builtin("path").resolve(folder, path.replaceAll("\\", "/"));
 
-/** The name under which the tools know it. */
+/** The name under which the tools know the image. A build without an `image` is named by a hash of its settings. */
 export function nameOf({ image, build }: ImageSource, folder: string): string {
   if (image !== undefined || build === undefined) return image ?? "";
   return `splitbrain-build/${shortHash(JSON.stringify({ ...build, context: resolvePath(folder, build.context) }))}`;
@@ -86,6 +92,7 @@ function fromStore(tool: Tool, name: string, label: string, { say }: ImageOption
 
   const exportImage = (draft: string): string => {
     say?.(`Exporting ${label} from ${tool.name}`);
+    // `false`: the tool's output is not shown.
     runTool(tool, tool.store?.save(id, `${draft}/image.tar`) ?? [], false, `cannot export ${label}`);
     return unpack(`${draft}/image.tar`, label, say !== undefined);
   };
@@ -192,7 +199,7 @@ export function isSameImage(first: ImageSource, second: ImageSource): boolean {
   return a === b;
 }
 
-/** Throws the ProgramError of `findImage` for an image that is missing, and exports nothing. */
+/** Checks that `findImage` can get a named image, without exporting it. Throws the same ProgramError if not. */
 export function requireImage(source: ImageSource, folder: string, options: ImageOptions): void {
   requirePlatform("`image`");
   const name = nameOf(source, folder);

@@ -51,19 +51,20 @@ function interruptionsOf(request: RequestRecord, wasKilled: boolean, { services 
 
   return [
     ...(wasKilled ? [{ request, fault: { when: triggerAt("sent"), kill: "emitter" }, lengthNs: DOWNTIME_NS }] : []),
+    // `from in services`: the sender is a service's instance, and not the test.
     ...(isBefore === true && from in services ? [block("sent", to)] : []),
     ...(isAfter === true && !wasKilled ? [block("received", from)] : []),
   ];
 }
 
-/** For each process that a fault ended, the last request of each call that it was serving. */
+/** For each process that a fault ended: the last request that it sent, and the last for each call then in progress. */
 function lastBeforeKills(data: ScenarioData, { faults }: Observation, evidence: Evidence): Set<RequestRecord> {
   const kills = faultsOf(data).flatMap((fault, position) =>
     hasEffect(kindOf(fault), "shutdown") ? (faults[position] ?? []) : [],
   );
   const last = kills.flatMap(({ nodes, fromNs }) => {
-    // A fault that started as the request was being sent kept it from leaving.
     const active = evidence.calls.filter((call) => call.fromNs <= fromNs && fromNs <= call.untilNs);
+    // A fault that started as the request was being sent kept it from leaving.
     const sent = evidence.requests.filter(({ from, sentNs, faults: started }) => {
       const wasWithheld = sentNs === fromNs && started?.some(({ step }) => step === "sending") === true;
       return nodes.includes(from) && sentNs <= fromNs && !wasWithheld;
@@ -73,7 +74,10 @@ function lastBeforeKills(data: ScenarioData, { faults }: Observation, evidence: 
   return new Set(last.filter((request) => request !== undefined));
 }
 
-/** One episode for each kind of interruption, those of the suspects first. The times in `seen` are the scenario's. */
+/**
+ * One episode for each kind of interruption. Those of the suspects (the calls that explain the failure) come first.
+ * `seen` is the observed run of `data`.
+ */
 export function episodesOf(data: ScenarioData, seen: Observation, evidence: Evidence): Episode[] {
   const { calls, requests, suspects } = evidence;
   const killed = lastBeforeKills(data, seen, evidence);

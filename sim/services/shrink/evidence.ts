@@ -15,14 +15,17 @@ import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import { outsiders } from "../../world/endpoints.ts";
 
 export interface Call {
+  /** The number that identifies the call. Its requests and events have it too. */
   readonly operation: number;
   readonly client: string;
   readonly fromNs: number;
   readonly untilNs: number;
+  /** What a candidate must fix for the call to behave as it did: its iteration number and its random values. */
   readonly iteration?: number | undefined;
   readonly random?: readonly number[] | undefined;
 }
 
+/** One occurrence of an event for which some fault waits. */
 export interface Emission {
   readonly event: string;
   readonly operation: number;
@@ -39,7 +42,7 @@ export interface Evidence {
   readonly emissions: readonly Emission[];
   /** The service of each instance. */
   readonly services: { readonly [instance: string]: string };
-  /** The calls that explain the failure, and all that wrote what the failed assertion read. */
+  /** As `operation` numbers: the calls that explain the failure, and all calls that wrote what the assertion read. */
   readonly suspects: readonly number[];
   readonly touching: readonly number[];
   /** The faults that affected the suspects, by the `fault` of their events. */
@@ -68,6 +71,10 @@ export class EvidenceRecorder {
     this.sinks = [this.#data, { takesAnnotations: false, event }];
   }
 
+  /**
+   * `failed` names the failed expectation. `delayNs`, by which a late startup postponed the run, is subtracted from
+   * all times.
+   */
   finish({ world, scenario }: Run, { services }: RunResult, failed: string): Evidence {
     const { notes, delayNs } = world.supervisor;
     const failure = services?.failures.find(({ name }) => name === failed);
@@ -102,8 +109,8 @@ export class EvidenceRecorder {
 }
 
 /**
- * The calls that sent or received an identifier in the user's message, such as `job-7`. A lost job may have no
- * writer.
+ * The calls that sent or received an identifier in the assertion's message: a word with a digit and some other
+ * character, such as `job-7`. This finds the call behind a lost job, which may have no write to be found by.
  */
 function callsNamedIn(message: string, { works }: Recording): readonly Work[] {
   const words = new Set(

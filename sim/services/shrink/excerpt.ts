@@ -5,7 +5,8 @@
  * the remaining calls.
  *
  * The target `emitter` is the instance at which a fault's `when` occurs. The suspects are the calls that explain the
- * failure. A request's `operation` is the call that caused it, or -1 for background work. The entry point is `of`.
+ * failure. A request's `operation` is the call that caused it, or -1 for background work. A request's `step` is the
+ * point at which a fault starts, such as when it is `sent` or `received`. The entry point is `of`.
  */
 import { hasEffect } from "../../faults/kinds.ts";
 import { ms } from "../../kernel/time.ts";
@@ -20,6 +21,7 @@ import type { Observation, ObservedFault } from "../../campaign/shrink/observe.t
 
 /** One occurrence of a fault. */
 interface Occurrence extends ObservedFault {
+  /** The fault's index in the scenario's `faults`. */
   readonly position: number;
   readonly fault: Fields;
   readonly endNs: number;
@@ -34,7 +36,10 @@ interface Planned {
 
 export interface Choice {
   readonly calls: readonly Call[];
-  /** `tied`: to statements, where possible. `timed`: only those that waited for an event are. */
+  /**
+   * With `tied`, each fault waits for the statement that it affected, where possible. With `timed`, a fault keeps its
+   * fixed time, or the event that it waited for.
+   */
   readonly faults: "none" | "tied" | "timed";
   /** How long after a call has ended a fault may still affect its work. */
   readonly reachNs?: number;
@@ -44,6 +49,7 @@ export interface Choice {
 const LEAD_NS = ms(100);
 /** A statement may come this much later in the excerpt. */
 const SLACK_NS = ms(1_500);
+/** The bounds on the length of a partition that `#delay` creates. */
 const DELAY_NS = { min: ms(250), max: ms(10_000) };
 
 const roundedUp = (ns: number, unit: number): number => Math.ceil(ns / unit) * unit;
@@ -70,7 +76,10 @@ export class Excerpts {
       .sort((a, b) => a.id - b.id);
   }
 
-  /** The excerpt for a choice, moved to the start of the run. Its `duration` is left to the caller. */
+  /**
+   * The excerpt for a choice, moved to the start of the run. Its `duration` is left to the caller. `pinsOf` gives the
+   * keys that make a call repeat its iteration and its random values.
+   */
   of({ calls, faults, reachNs = 0 }: Choice, pinsOf: (call: Call) => Fields): ScenarioData {
     const relevant = faults === "none" ? [] : this.#occurrencesOn(calls, reachNs, faults === "timed");
     const planned =
@@ -115,7 +124,10 @@ export class Excerpts {
     return calls.find((call) => call.operation === operation) ?? calls.findLast(({ fromNs }) => fromNs <= atNs);
   }
 
-  /** Waits for the occurrence of a statement that `request` would be if only `calls` were made. */
+  /**
+   * A fault that waits for the statement of `request`. `nth` counts only the kept calls' requests, from the start
+   * of its own call: if that call sent the same UPDATE once before, the fault waits for the second.
+   */
   #at(request: RequestRecord, step: RequestStep, calls: readonly Call[], fields: Fields, statement?: string): Planned {
     statement ??= request.statements[0] as string;
     const call = this.#callAt(calls, request.sentNs, request.operation);
@@ -137,7 +149,7 @@ export class Excerpts {
     const { step = "sent", statement } = request?.faults?.find((started) => started.fault === position) ?? {};
     const call = this.#callAt(calls, atNs);
 
-    // It waited for a step of a recovery, or for a statement.
+    // It waited for a step of a recovery, or for a statement. `recoveryRank` numbers the first writes after a restart.
     if (fault["when"] === anyStep.recovery) {
       return { atNs, call, fields: { when: fault["when"], ...nthField(Number(fault["nth"] ?? 1)), ...rest } };
     }
@@ -146,7 +158,7 @@ export class Excerpts {
     }
     if (request !== undefined) return this.#at(request, step, calls, this.#withPeer(rest, request, step), statement);
 
-    // It waited for another event, or else it keeps its time.
+    // It waited for another event, or else it keeps its time. `asItStruck` replaces selectors by the nodes' names.
     const { event: when = fault["when"], atNs: lastNs = atNs } = this.#stepBehind(occurrence) ?? {};
     const emissions = this.#evidence.emissions.filter((emission) => emission.event === when && emission.atNs <= lastNs);
     if (emissions.length === 0) return { atNs, fields: without(asItStruck(fault, occurrence, this.#seen.nodes), "at") };
@@ -171,7 +183,7 @@ export class Excerpts {
     return { ...fields, block: { from: "emitter", to: this.#evidence.services[peer] ?? peer } };
   }
 
-  /** Keeps only the faults that visibly met the calls' requests, each as the simplest fault with that effect. */
+  /** Keeps only the faults that visibly affected the calls' requests, each as the simplest fault with that effect. */
   #tied(occurrences: readonly Occurrence[], calls: readonly Call[]): Planned[] {
     const fromNs = calls[0]?.fromNs ?? 0;
     const isOfCalls = ({ operation }: RequestRecord): boolean => calls.some((call) => call.operation === operation);
@@ -210,7 +222,7 @@ export class Excerpts {
     );
   }
 
-  /** The partition that delays a request or its reply as the network faults at that time did. */
+  /** One partition or `hold` that delays a request or its reply as the faults at that time did. */
   #delay(request: RequestRecord, occurrences: readonly Occurrence[], calls: readonly Call[]): Planned[] {
     const { sentNs, delayNs = 0, isBefore } = request;
     const active = occurrences.filter(({ fromNs, endNs }) => fromNs <= sentNs + LEAD_NS && endNs >= sentNs);
@@ -221,6 +233,7 @@ export class Excerpts {
       ...occurrences.filter(({ fromNs }) => fromNs <= sentNs + delayNs).map(({ endNs }) => endNs),
     );
     const lengthNs = Math.min(DELAY_NS.max, Math.max(DELAY_NS.min, Math.min(delayNs - LEAD_NS, lastNs - sentNs)));
+    // `isBefore`: the request itself was delayed, and not only its reply.
     const step = isBefore === true ? "sent" : "received";
     const isHeld = ofNetwork.every(({ fault }) => kindOf(fault) === "hold");
     const delay = isHeld ? { hold: "emitter" } : { block: { from: "emitter" } };

@@ -4,11 +4,16 @@
  * same way. A call's pins are its `iteration` and `random` values, which make it do in the candidate what it did in
  * the run.
  *
- * - suspects: the calls that explain the failure. `touching` are all that wrote what the assertion read.
+ * - suspects: the calls that explain the failure. `touching` lists all calls that wrote what the assertion read. Both
+ *   are lists of `operation` numbers.
  * - story: the explanation of the failure, with the requests and faults that it shows.
- * - excerpt: a scenario with only some of the calls. Its faults are `tied` to the statements that they interrupted, or
- *   stay `timed`.
+ * - excerpt: a scenario with only some of the calls. With `tied`, a fault is triggered by the statement that it
+ *   interrupted, where possible. With `timed`, a fault that had a fixed time still has one. `reachNs` is how long
+ *   after a call's end a fault may still affect its work.
  * - episode: one call with one fault at one of its statements.
+ *
+ * `observe` runs a scenario, and returns undefined if it does not fail. `search.accepts` runs a candidate, and keeps
+ * it if it still fails.
  *
  * `search.data` is the smallest failing scenario so far. A method that returns a boolean says whether it replaced that.
  */
@@ -56,7 +61,7 @@ export class Focus {
   #mayPinIterations = true;
   #hasCheckedPins = false;
 
-  /** `bench` observes in the scenario's times, and `fitted` sets a candidate's duration. */
+  /** `fitted` sets a candidate's duration. */
   constructor(bench: Bench, fitted: (data: ScenarioData) => ScenarioData) {
     this.#bench = bench;
     this.#fitted = fitted;
@@ -193,8 +198,8 @@ export class Focus {
   }
 
   /**
-   * Delta debugging takes several runs for each call, and every cut reorders a real program's threads, so a race that
-   * two calls can show survives few cuts. The suspects alone make a short run, which is tried in place and with other seeds.
+   * Tries the suspects alone: first at their original times, then as an excerpt with other seeds. Delta debugging does
+   * badly on a race, because each removal of a call reorders a real program's threads, and the race disappears.
    */
   async #onSuspectsAgain(): Promise<void> {
     const { search, observe } = this.#bench;
@@ -202,15 +207,15 @@ export class Focus {
     const seen = observe(data);
     if (seen?.evidence === undefined || callsOf(data).length <= FEW_CALLS) return;
 
-    const { calls, suspects, touching } = seen.evidence;
-    const isCut = ({ length }: readonly unknown[]): boolean => length > 0 && length < callsOf(data).length;
-    const inPlace = [suspects, [...suspects, ...touching]]
+    const { calls, suspects, touching: writers } = seen.evidence;
+    const isProperSubset = ({ length }: readonly unknown[]): boolean => length > 0 && length < callsOf(data).length;
+    const inPlace = [suspects, [...suspects, ...writers]]
       .map((operations) => callsOf(data).filter((_, nth) => operations.includes(calls[nth]?.operation ?? -1)))
-      .filter(isCut)
+      .filter(isProperSubset)
       .map((script) => withScript(data, script));
 
     const excerpts = suspectsOnly(seen.evidence)
-      .filter((choice) => isCut(choice.calls))
+      .filter((choice) => isProperSubset(choice.calls))
       .map((choice) => new Excerpts(data, seen, seen.evidence!).of(choice, this.pinsOf))
       .flatMap((excerpt) => (callsOf(excerpt).length > 1 ? [spaced(excerpt, 0), excerpt] : [excerpt]));
     const reseeded = OTHER_SEEDS.flatMap((by) =>
@@ -228,6 +233,7 @@ export class Focus {
     const fewerCalls = (): Promise<void> =>
       search.reduce(callsOf, (data, rest) => (rest.length === 0 ? data : withScript(data, rest)));
     const fewerFaults = async (): Promise<void> => {
+      // A fault with no occurrences in the run never started.
       const started = faultsOf(search.data).filter(
         (_, position) => observe(search.data)?.faults[position]?.length !== 0,
       );

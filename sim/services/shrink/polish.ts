@@ -52,7 +52,7 @@ const shorterPauses: Change = (data) => {
     .map((item) => [startOf(item), timeOf(windowOf(item)[1]) ?? startOf(item) + latestOf(item["for"])] as const)
     .sort(([a], [b]) => a - b);
 
-  // With this start, the first call or fault comes no later than `STEP_NS`.
+  // Starting here makes the time before the first call or fault at most `STEP_NS` (100 ms).
   let busyUntilNs = STEP_NS - MAX_PAUSE_NS;
   const cuts = spans.map(([fromNs, untilNs]) => {
     const byNs = Math.max(0, fromNs - busyUntilNs - MAX_PAUSE_NS);
@@ -75,7 +75,10 @@ const rounder =
     return eachFault(withRoundLength)(retimed(data, round));
   };
 
-/** Renumbers the clients in use from `c1`. Not if calls pin an `iteration`, since two clients' can be equal. */
+/**
+ * Renumbers the clients in use from `c1`, and drops the others. It does nothing if the scenario names a client
+ * elsewhere, or if calls pin an `iteration`, because two clients' iterations can be equal.
+ */
 const fewerClients: Change = (data) => {
   const isNamed = /"c\d+"/.test(JSON.stringify([faultsOf(data), data.workload?.["at"], data["network"]]));
   if (isNamed || hasPins(data) || typeof data.workload?.["clients"] === "object") return data;
@@ -112,9 +115,10 @@ export async function polish({ search }: Bench, fitted: Change, maxAttempts = In
     const isAccepted = await search.accepts(applying(group));
     if (isAccepted || group.length === 1) return;
 
-    const useful = group.filter((change) => applying([change]) !== search.data || change === fewerClients);
-    const half = Math.floor(useful.length / 2);
-    const halves = [useful.slice(0, half), useful.slice(half)] as const;
+    // `applying` returns `search.data` itself for a change that has no effect.
+    const effective = group.filter((change) => applying([change]) !== search.data || change === fewerClients);
+    const middle = Math.floor(effective.length / 2);
+    const halves = [effective.slice(0, middle), effective.slice(middle)] as const;
     await tries(halves[0], halves[1]);
     await tries(halves[1], []);
   };

@@ -6,7 +6,7 @@
  *
  * An endpoint is one statement from one service to another, such as `POST /charges` from `api` to `payments`. A finding
  * (`UncheckedHarm`) is reported beside a pass. `serviceOf` is undefined for a machine of the test, and `isCalmAt` is
- * true while no fault is active or has just ended.
+ * true at a time when no fault is active, and none has just ended.
  */
 import { countOf, formatInstant } from "../../explain/index.ts";
 import type { RequestRecord } from "../../runtime/process.ts";
@@ -24,12 +24,13 @@ const UNUSABLE = [
   /does(n't| not) exist|unknown column|syntax|read-only|transaction is aborted/i,
 ];
 
-const isQuery = ({ statements }: RequestRecord): boolean => /^(GET|HEAD|OPTIONS|DELETE) /.test(statements[0] ?? "");
+const isLookupOrDelete = ({ statements }: RequestRecord): boolean =>
+  /^(GET|HEAD|OPTIONS|DELETE) /.test(statements[0] ?? "");
 const isServerError = ({ status = 0, error }: RequestRecord): boolean =>
   status >= 500 || (error !== undefined && UNUSABLE.some((pattern) => pattern.test(error)));
-/** A conflict, a rate limit, or a lookup that finds nothing, is an ordinary result. */
+/** Whether a 4xx status means that the request itself is wrong. A 409, a 429, or a 404 for a lookup, is ordinary. */
 function isRejected(request: RequestRecord): boolean {
-  if (request.status === 404) return !isQuery(request);
+  if (request.status === 404) return !isLookupOrDelete(request);
   return [400, 401, 403, 405, 415, 422].includes(request.status ?? 0);
 }
 
@@ -49,7 +50,13 @@ function byEndpoint({ requests, serviceOf }: ServicesFacts): RequestRecord[][] {
   return [...groups.values()];
 }
 
-/** A test may provoke an error, which a proxy passes on. A load balancer finds the leader by the others' 503. */
+/**
+ * Whether the error may be normal. There are three such cases:
+ *
+ * - It is a 503 from what may be a follower. A load balancer finds the leader that way.
+ * - It is between instances of one service.
+ * - The test got an error too, in the same call, or with the same status within 2 s. The test may have provoked it.
+ */
 function mayBeIntended(request: RequestRecord, run: ServicesFacts): boolean {
   const { status, operation, sentNs, from, to } = request;
   const isPassedOn = (other: RequestRecord): boolean => {
@@ -59,14 +66,14 @@ function mayBeIntended(request: RequestRecord, run: ServicesFacts): boolean {
     return other.status === status && Math.abs(other.sentNs - sentNs) < WAIT.hangNs;
   };
 
-  const isLeaderProbe = status === 503 && isQuery(request) && mayFollow(to, run);
+  const isLeaderProbe = status === 503 && isLookupOrDelete(request) && mayFollow(to, run);
   const isBetweenPeers = run.serviceOf(from) === run.serviceOf(to);
   return isLeaderProbe || isBetweenPeers || run.requests.some(isPassedOn);
 }
 
 /**
- * Whether a script of the test got an error that it cannot have meant. `redis-cli` and `psql -f` exit with 0 after an
- * error. A script that is otherwise served may test access rights.
+ * Whether a shell script of the test got an error that it cannot have meant. This matters because `redis-cli` and
+ * `psql -f` exit with 0 after an error. "Permission denied" may be meant, if the same server served another request.
  */
 function isUnwantedByScript(request: RequestRecord, { requests }: ServicesFacts): boolean {
   const { status, error, from, to } = request;
@@ -93,7 +100,10 @@ function hasNeverWorked(requests: readonly RequestRecord[], run: ServicesFacts):
   return requests.filter(({ sentNs }) => run.calls.isCalmAt(sentNs)).length >= MIN_FAILURES;
 }
 
-/** Empty unless an endpoint that worked has failed ever since a fault, or since a token expired or a store filled up. */
+/**
+ * The unbroken series of errors that ends an endpoint's requests, if the endpoint worked before. Empty if it is flaky,
+ * if the series is too short, or if no call of the test succeeded meanwhile.
+ */
 function lastingErrors(requests: readonly RequestRecord[], run: ServicesFacts): RequestRecord[] {
   const { calls, scenario } = run;
   // A service that has lost its session is refused from then on.
@@ -116,8 +126,10 @@ function lastingErrors(requests: readonly RequestRecord[], run: ServicesFacts): 
   if (counted.length < MIN_FAILURES || lastNs < limitNs) return [];
 
   const firstNs = counted[0]?.sentNs ?? 0;
-  const isHidden = calls.all.some(({ outcome, fromNs }) => outcome === "ok" && firstNs <= fromNs && fromNs < lastNs);
-  return isHidden && calls.isCalmAt(lastNs) ? errors : [];
+  const didCallsSucceed = calls.all.some(
+    ({ outcome, fromNs }) => outcome === "ok" && firstNs <= fromNs && fromNs < lastNs,
+  );
+  return didCallsSucceed && calls.isCalmAt(lastNs) ? errors : [];
 }
 
 /** Reports the first failing endpoint. One successful call is a recovery, so reads can hide that writes still fail. */
@@ -138,16 +150,19 @@ export function failingEndpoints(run: ServicesFacts): UncheckedHarm[] {
   return [];
 }
 
-/** Whether it may be a follower, which rightly refuses requests. It must talk to another machine to know that. */
+/**
+ * Whether the node may be a follower, which rightly refuses requests. A follower must talk to another machine to learn
+ * its role, so a node that never does is none.
+ */
 export function mayFollow(node: string, { traffic, requests, serviceOf, calls }: ServicesFacts): boolean {
   const early = requests.filter((request) => request.status && request.sentNs < calls.firstFaultNs);
   const toService = early.filter(({ to }) => serviceOf(to) === serviceOf(node));
   // If several instances served requests without errors before any fault, none is special.
-  const areEqual = new Set(toService.map(({ to }) => to)).size > 1 && !toService.some(isServerError);
+  const areInterchangeable = new Set(toService.map(({ to }) => to)).size > 1 && !toService.some(isServerError);
   const talksToOthers = traffic.links.some(
     ({ from, to, openedNs }) => from === node && (openedNs !== Infinity || serviceOf(to) === serviceOf(node)),
   );
-  return talksToOthers && !areEqual;
+  return talksToOthers && !areInterchangeable;
 }
 
 /** An instance that fails the HTTP requests which the other instances of its service still serve. */
@@ -172,10 +187,11 @@ export function failingInstances(run: ServicesFacts): UncheckedHarm[] {
       const othersServedNs = lastServedNs(toOthers);
       const failed = toNode.filter(({ statements: [statement], sentNs }) => {
         const isAfterLastSuccess = (nodeServedNs.get(statement) ?? 0) < sentNs;
-        const isAlone = isAfterLastSuccess && sentNs < (othersServedNs.get(statement) ?? 0);
-        return isAlone && sentNs >= calls.lastFaultEndNs && calls.isCalmAt(sentNs);
+        const failsAlone = isAfterLastSuccess && sentNs < (othersServedNs.get(statement) ?? 0);
+        return failsAlone && sentNs >= calls.lastFaultEndNs && calls.isCalmAt(sentNs);
       });
       const last = failed.at(-1);
+      // `settledNs` is when the faults had ended.
       if (!last || failed.length < MIN_FAILURES || last.sentNs < run.settledNs) continue;
 
       // An endpoint that fails now and then can do so three times in a row.

@@ -9,6 +9,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import type { TraceEvent } from "../../trace/event.ts";
 
 interface Read {
+  /** The value as JSON. */
   readonly text: string;
   readonly event: number;
   readonly time: number;
@@ -21,7 +22,10 @@ export class FinalReads {
   readonly #instances: readonly string[];
   readonly #nodes: readonly string[];
   readonly #keys: readonly string[];
-  /** The endpoint of the session that reads the first node. */
+  /**
+   * The endpoint of the session that reads the first node. Endpoints number the nodes, the clients, then these
+   * readers.
+   */
   readonly #firstReader: number;
   readonly #isSet: boolean;
   /** By instance and key. An instance that was down has no entry. */

@@ -1,6 +1,10 @@
 /**
  * Finds a moment at which a run of services is stuck, so that `debug --stacks` can show where its threads wait. That is
  * a failure that ended a long wait, the last moment at which a call still waited, or the end of the run.
+ *
+ * `notes` are what the processes and the test have reported. `calls.faultFree` are the test's calls that overlap
+ * neither a fault nor its recovery. A call `isTooYoung` if it is pending only because it began just before the run
+ * ended.
  */
 import type { Verdicts } from "../../observe/judge.ts";
 import { RECOVERS } from "../../scenario/services/config.ts";
@@ -19,14 +23,17 @@ export interface HangFacts extends Pick<ServicesFacts, "notes" | "calls">, Pick<
 
 const timedOut = ({ outcome, fromNs, untilNs }: Call): boolean => outcome === "error" && isTimeout(fromNs, untilNs);
 
-/** The last moment at which one of them was still waiting. */
+/** The last moment at which one of these calls was still waiting. Undefined if there are none. */
 const lastWaitNs = (calls: readonly Call[]): number | undefined =>
   calls.reduce<number | undefined>((ns, { untilNs }) => Math.max(ns ?? 0, untilNs), undefined);
 
 const hasCrash = (notes: readonly TimedNote[]): boolean =>
   notes.some((note) => note.type === "failedJob" || (note.type === "exit" && note.isCrash));
 
-/** A program that is stuck before it listens looks like an idle worker, so the test starts, and is refused. */
+/**
+ * Whether no call succeeded, and a program that was connected to before any fault never listened. If a program is stuck
+ * before it listens, it is taken for a worker, so the test starts anyway and its connections are refused.
+ */
 function hasNeverListened({ calls, notes, traffic: { links, listeners } }: HangFacts): boolean {
   const hasServedCall = calls.all.some(({ outcome }) => outcome === "ok");
   if (hasServedCall || hasCrash(notes)) return false;

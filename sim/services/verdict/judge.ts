@@ -5,7 +5,9 @@
  *
  * A judgement has the results of the expectations, and those that were skipped (`notAsked`). Harm is a problem that no
  * expectation covers, which is reported beside a pass. A search is a run of which a hunt mainly needs the verdict, so
- * it may end as soon as that is certain. The overtime is the time that is added to wait for a recovery.
+ * it may end as soon as that is certain. The overtime is the time that is added to wait for a recovery. An account is
+ * the explanation of a failure in terms of a cluster's replicas. Notes are what the processes and the test have
+ * reported.
  */
 import { ClusterRecorder } from "../../explain/cluster/recorder.ts";
 import { formatDuration } from "../../explain/index.ts";
@@ -55,13 +57,19 @@ import { judgeServices } from "./test.ts";
 import { warningsOf, FUTURE_DATE } from "./warnings.ts";
 import { abandonedServices, brokenSpares } from "./idle-parts.ts";
 
-/** Whether nothing that happens after the test's `check` has passed can change the verdict or the coverage. */
+/**
+ * Whether the scenario expects nothing beyond its test and invariants. Then nothing after a passed `check` can change
+ * the verdict or the coverage.
+ */
 export function checksOnlyTest({ expect, sometimes = [], stop, monitoring, world }: Scenario): boolean {
   const hasOthers = sometimes.length > 0 || (stop ?? monitoring ?? world.workload.final) !== undefined;
   return !hasOthers && expect.every(({ type }) => type === "invariants");
 }
 
-/** The same for the time after one final read of each key. A queue or a log takes an unknown number of reads. */
+/**
+ * Whether nothing after one final read of each key can change the verdict or the coverage. False for a queue or a log,
+ * which takes an unknown number of reads.
+ */
 export function checksOnlyHistory({ expect, sometimes = [], stop, monitoring, world, deployment }: Scenario): boolean {
   const { final, servers } = world.workload;
   if (servers === undefined || final === undefined || final.drains || final.f === "poll") return false;
@@ -94,7 +102,7 @@ export class ServicesJudge implements Judge, TraceSink {
   readonly #cluster: ClusterRecorder | undefined;
   readonly #overtime: RecoveryOvertime | undefined;
   readonly #options: RunOptions;
-  /** The harm that reruns have found in idle parts. */
+  /** The harm that reruns have found in services and instances that the run left idle. */
   readonly #idle: UncheckedHarm[] = [];
   #nowNs = 0;
   /** The input of `judge`, for judging again once a control has excused a failure. */
@@ -162,14 +170,14 @@ export class ServicesJudge implements Judge, TraceSink {
     return { values: { ...values, ...ofProcesses }, lowerBounds };
   }
 
-  judge(given: RunFacts): Judgement {
+  judge(runFacts: RunFacts): Judgement {
     const {
       own: scenarioResults,
       facts: { metrics },
       tallies,
       operations,
-    } = given;
-    this.#judged = given;
+    } = runFacts;
+    this.#judged = runFacts;
 
     const { model, expect } = this.#run.scenario;
     const data = { model, operations, settledNs: this.#faults.lastEndNs };
@@ -178,19 +186,24 @@ export class ServicesJudge implements Judge, TraceSink {
       (expectation, index) => [expectation, scenarioResults[index] as ExpectationResult] as const,
     );
 
-    const unanswered =
+    // A pass becomes unknown if no operation of some kind completed. `true` is `hasDefaultExpectations`.
+    const nothingCompleted =
       this.#finalReads && verdictOf(results) === "pass" && judgeAnswers(metrics, tallies, judged, true);
     const recovery = this.#overtime && judgeRecovery(this.facts, this.#overtime);
-    const expectations = [...results, ...(unanswered ? [unanswered] : []), ...(recovery?.expectations ?? [])];
+    const expectations = [
+      ...results,
+      ...(nothingCompleted ? [nothingCompleted] : []),
+      ...(recovery?.expectations ?? []),
+    ];
     return { expectations, notAsked: recovery?.notAsked ?? [] };
   }
 
-  control(given: Judgement): Judgement {
+  control(firstJudgement: Judgement): Judgement {
     const run = this.#run;
     const { facts } = this;
     const { purpose, findsHarm } = this.#options;
     const isSearch = purpose === "search";
-    const current = this.#judged && excuseOptionalActions(run, facts) ? this.judge(this.#judged) : given;
+    const current = this.#judged && excuseOptionalActions(run, facts) ? this.judge(this.#judged) : firstJudgement;
     const judgement = withAdviceOnFakes(withControls(withLaterEnding(current, run, facts), run, facts), facts);
 
     if (verdictOf(judgement.expectations) !== "pass" || !facts.isComplete || facts.isCluster) return judgement;

@@ -1,11 +1,15 @@
-/** What the verdict on a replicated store says about its test: no first write, unread replies, no known leader. */
+/**
+ * Warnings and advice about the test of a replicated store: no first write succeeded, replies could not be parsed, only
+ * one replica was compared, or no leader was known. `isServer` is true for a built-in server such as PostgreSQL. An
+ * `UncheckedHarm` is a problem that no expectation covers, which is reported beside a pass.
+ */
 import { countOf, formatDuration, formatInstant, listOf } from "../../explain/index.ts";
 import type { ExpectationResult, FaultResult, UncheckedHarm } from "../../result/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { isServer } from "../../scenario/services/kinds.ts";
 import type { ServicesFacts } from "./facts.ts";
 
-/** Advice on services outside the cluster. The primary may be a different program, which is not found as part of it. */
+/** Names the user's services that the client did not try. The primary may be one of them, if it is another program. */
 function adviceOnOthers({ scenario: { deployment }, services }: ServicesFacts): string {
   const members = deployment?.cluster?.instances ?? [];
   const others = services.filter(
@@ -68,6 +72,7 @@ export function whyMissed({ name, nodes, fromNs }: FaultResult, { deployment, wo
 /** Advice for a fault that selects `leader` or `follower`, if nothing reveals which instance leads. */
 export function unknownLeader({ scenario: { deployment, world }, faults, notes }: ServicesFacts): string[] {
   const { hasLeader, hasPrimary, client } = deployment?.cluster ?? {};
+  // `did` is false for a fault that had no effect.
   const hasMissed = faults.some(({ did }) => !did) && world.faults.some(({ params }) => namesRole(params));
   const isLeaderKnown = hasLeader === true || hasPrimary === true || notes.some(({ type }) => type === "foundLeader");
   if (!hasMissed || isLeaderKnown) return [];

@@ -68,8 +68,8 @@ function byTarget(calls: readonly Call[]): Call[][] {
 }
 
 /**
- * The start of the first successful call from `ns` on. In a cluster, the latest among the instances that failed
- * first.
+ * When calls succeeded again after `ns`, or 0 if none did. `groups` has each instance's calls. If one instance succeeds
+ * at once at 5 s, and another fails first and succeeds at 8 s, the result is 8 s.
  */
 function servedAgainNs(groups: readonly (readonly Call[])[], ns: number): number {
   const firsts = groups.flatMap((calls) => {
@@ -81,7 +81,10 @@ function servedAgainNs(groups: readonly (readonly Call[])[], ns: number): number
   return Math.max(earliestNs, ...firsts.flatMap((first) => (first.wasFailing ? first.ns : [])));
 }
 
-/** The failed final reads after the first. A drain retries until the run ends, and could outnumber all other calls. */
+/**
+ * The failed final reads other than the first. They are not counted, because draining a queue retries until the run
+ * ends, and those retries could outnumber all other calls.
+ */
 const retriesIn = (calls: readonly Call[]): Call[] => calls.filter((call) => call.isFinal && hasFailed(call)).slice(1);
 
 export class TestCalls {
@@ -92,7 +95,10 @@ export class TestCalls {
   readonly firstFaultNs: number;
   /** 0 without faults, and Infinity if one never ended. */
   readonly lastFaultEndNs: number;
-  /** A call hangs after this time, which the calls before the first fault decide. Undefined if none succeeded. */
+  /**
+   * How long a call must wait to count as hanging, from the successful calls before the first fault. Undefined
+   * without any.
+   */
   readonly hangNs: number | undefined;
   readonly #faults: readonly Span[];
   readonly #byTarget: readonly (readonly Call[])[];
@@ -102,7 +108,8 @@ export class TestCalls {
 
   /**
    * `downtimes`: when processes were down, for any reason.
-   * `waitsForRecovery`: `recovers` judges how long a recovery takes, so a fault explains all until calls succeed again.
+   * `waitsForRecovery`: the expectation `recovers` judges how long a recovery takes. A fault then explains all failures
+   * until calls succeed again.
    */
   constructor(
     calls: readonly Call[],
@@ -112,6 +119,7 @@ export class TestCalls {
   ) {
     // oxlint-disable-next-line id-denylist -- Other modules read this field.
     this.all = calls;
+    // `did` is false for a fault that had no effect. One without an end either `stays` for ever or was instantaneous.
     this.#faults = faults
       .filter(({ did, fault }) => did && fault !== "heal")
       .map(({ fault, fromNs, untilNs }) => ({ fromNs, untilNs: untilNs ?? (stays(fault) ? Infinity : fromNs) }));
@@ -141,7 +149,7 @@ export class TestCalls {
     this.faultFree = [...this.#undisturbed].filter((call) => !retries.has(call) && !call.isAdded);
   }
 
-  /** A call that started just before the end of the run is pending through no fault of the system. */
+  /** Whether the call is pending only because it started just before the end of the run. */
   isTooYoung({ outcome, fromNs, untilNs }: Call): boolean {
     return outcome === "pending" && untilNs - fromNs < (this.hangNs ?? WAIT.hangNs);
   }
@@ -185,12 +193,12 @@ export class TestCalls {
     return length > this.faultFree.length / 2 && (length >= MIN_FAILURES || this.#faults.length === 0);
   }
 
-  /** Whether all failures without a fault came after one. */
+  /** Whether every fault-free failure came after the first fault, so that a slow recovery may explain them all. */
   get mayRecoverSlowly(): boolean {
     return this.faultFreeFailures.every(({ fromNs }) => fromNs >= this.firstFaultNs);
   }
 
-  /** The failures that no fault explains. */
+  /** The failures that no fault explains. Fewer than `MIN_FAILURES` count as 0, unless one preceded the first fault. */
   get unexplained(): { readonly count: number; readonly isBeforeFaults: boolean } {
     const failures = this.faultFreeFailures.filter((call) => !this.isTooYoung(call));
     const isBeforeFaults = failures.some(({ untilNs }) => untilNs < this.firstFaultNs);

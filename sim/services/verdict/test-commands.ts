@@ -22,6 +22,7 @@ export const REPEAT = "repeat";
 const endedIn = (notes: readonly TimedNote[], ...stages: Ended["stage"][]): Ended[] =>
   notes.filter((note): note is Ended => note.type === "commandEnded" && stages.includes(note.stage));
 
+/** Whether the test sent any data. The note `overlooked` records that. */
 const hasSent = ({ notes }: ServicesFacts): boolean => notes.some((note) => note.type === "overlooked" && note.hasSent);
 
 /** Whether the test is a suite, in which one more run of `client` takes the place of `check`. */
@@ -32,7 +33,10 @@ export function isSuite({ scenario }: ServicesFacts): boolean {
 
 const isTemplate = ({ scenario }: ServicesFacts): boolean => commandsOf(scenario.deployment)?.template !== undefined;
 
-/** The service that began to listen only after the start of every call that failed without a fault. */
+/**
+ * The note on a service that refused a connection, and listened only after every early failure of the suite had
+ * begun.
+ */
 function lateListener(run: ServicesFacts) {
   const failed = endedIn(run.notes, "client").filter(({ error, atNs }) => error && atNs < run.calls.firstFaultNs);
   if (failed.length === 0 || !isSuite(run)) return undefined;
@@ -55,8 +59,12 @@ function startedEarly(run: ServicesFacts): ExpectationResult | undefined {
 }
 
 /**
- * Whether a failed command fails the run, which the driver cannot know when it reports one. It must not have met a
- * fault. Unless it is a template's, it must also have run alone, or else no run of it has passed.
+ * Whether a failed command fails the run. That can be decided only at the end. A failure of `client` never counts after
+ * the first fault, or if a service listened late. Otherwise it counts:
+ *
+ * - for a template, always;
+ * - for a suite, if no other run of it had started by the time that this one failed;
+ * - in any case, if no run of it passed.
  */
 export function failsRun({ stage, atNs }: Failed, run: ServicesFacts): boolean {
   const { scenario, notes, calls } = run;
@@ -94,6 +102,7 @@ function unrepeatable({ notes, calls }: ServicesFacts): ExpectationResult | unde
   return { name: REPEAT, verdict: "unknown", detail };
 }
 
+/** Words the result of `check`. It becomes unknown if the command never ended, or if it ran no test. */
 function judgeCheck(result: ExpectationResult, run: ServicesFacts): ExpectationResult {
   const { notes, checks: attempts } = run;
   const [first] = attempts;
@@ -116,12 +125,12 @@ function judgeCheck(result: ExpectationResult, run: ServicesFacts): ExpectationR
   return { ...result, detail: `${subject} ${what} at ${formatInstant(last.atNs)}${attempt}.${earlier}` };
 }
 
-/** Empty for a template that sent data without completing a call, which another result then judges. */
+/** Words the result of `client`. There is none for a template that sent data but never completed a call. */
 function judgeClient(result: ExpectationResult, run: ServicesFacts): ExpectationResult[] {
   const calls = run.notes.filter((note) => note.type === "call");
   const succeeded = calls.filter(({ outcome }) => outcome === "ok").length;
   const share = `${formatCount(succeeded)} of ${countOf(calls.length, "call")} succeeded`;
-  // Drivers that ran until `eventually_` stopped them have neither failed nor succeeded.
+  // A template's workload commands may run until its `eventually_` command stops them. They neither fail nor succeed.
   if (calls.length === 0 && isTemplate(run) && hasSent(run)) return [];
 
   // A suite may be so long that faults affect each of its calls. Its last run shows that it works.
@@ -145,8 +154,10 @@ export function judgeCommands(results: readonly ExpectationResult[], run: Servic
   }
 
   const hasFailedAtOnce = results.some(({ name, verdict }) => name === "client" && verdict === "fail");
-  const problem = isSuite(run) && !hasFailedAtOnce ? (startedEarly(run) ?? unrepeatable(run)) : undefined;
-  if (problem !== undefined) return [problem, ...results.filter(({ name }) => name !== "client" && name !== "check")];
+  const inconclusive = isSuite(run) && !hasFailedAtOnce ? (startedEarly(run) ?? unrepeatable(run)) : undefined;
+  if (inconclusive !== undefined) {
+    return [inconclusive, ...results.filter(({ name }) => name !== "client" && name !== "check")];
+  }
 
   return results.flatMap((result) => {
     const isFirstCommand = result.name === "setup" || (result.name === "client" && isSuite(run));

@@ -43,6 +43,7 @@ interface Message {
 }
 
 function messageOf(bytes: string): Message {
+  // The first four bytes are the message's length.
   const header = new Cursor(bytes.slice(4));
   const id = header.int32();
   const responseTo = header.int32();
@@ -54,6 +55,7 @@ function messageOf(bytes: string): Message {
   let main: Document = new Map();
   const sequences: [string, Value][] = [];
   while (sections.left > 0) {
+    // A section of kind 0 is the main document. Kind 1 has a size that includes itself, a name, and documents.
     const isMainDocument = sections.unsigned(1) === 0;
     if (isMainDocument) main = readDocument(sections);
     else {
@@ -91,7 +93,7 @@ function accessOf(name: string, verb: Access["verb"], [filter, change]: ReturnTy
   const access = { store: "table", name, verb, where: Array.isArray(filter) ? {} : equalitiesIn(filter) } as const;
   if (verb !== "set" || !isDocument(change)) return access;
 
-  // An operator such as `$inc` depends on the stored value.
+  // An operator such as `$inc` depends on the stored value, so the access is a `change`, with no known new values.
   const operators = [...change.keys()].filter((key) => key.startsWith("$") && key !== "$setOnInsert");
   if (operators.some((key) => key !== "$set")) return { ...access, verb: "change" };
   return { ...access, values: equalitiesIn(change.get("$set") ?? change) };
@@ -101,6 +103,7 @@ function operationOf({ opcode, flags, body }: Message): Operation {
   if (opcode === OP.compressed) return message("mongodb", "a compressed command", "compressed", { isUndecoded: true });
   // The first key is the command, and its value is usually the collection: `{find: "users"}`.
   const [name = "", first] = [...body][0] ?? [];
+  // Housekeeping is marked as one-way, so its reply is not tracked.
   if (HOUSEKEEPING.test(name)) return message("mongodb", name || "hello", undefined, { isSetup: true, isOneWay: true });
 
   const collection = [first, body.get("collection")].find((value) => typeof value === "string") ?? "";
@@ -122,6 +125,7 @@ function replyOf({ opcode, body }: Message): Reply {
 
   const [cursor] = documentsIn(body.get("cursor"));
 
+  // A query's documents are in its cursor's batch, `findAndModify` has its one in `value`, and `n` counts a write's.
   const batch = cursor?.get("firstBatch") ?? cursor?.get("nextBatch");
   const found = batch ?? body.get("value");
   const count = body.get("n");
@@ -164,6 +168,7 @@ export class MongoDecoder implements Decoder {
       const reply = replyOf(messageOf(frame));
       if (!request.isInTransaction) return answer(request.operation, reply, at);
       // A transaction may commit on another connection, so it is unknown when its writes become visible.
+      // With `false`, they are not marked as applied.
       return answer(request.operation, reply.type === "done" ? { type: "done" } : reply, at, false);
     });
   }

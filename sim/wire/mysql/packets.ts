@@ -2,11 +2,13 @@
  * The client protocol of MySQL and MariaDB: its packets, and the values in them. Compression is not decoded.
  *
  * A packet is a length (3 bytes), a sequence number (1 byte) and the payload. Rows come in the text protocol, where
- * every cell is a string, or for prepared statements in the binary protocol, where a column's type decides.
+ * every cell is a string, or for prepared statements in the binary protocol, where a column's type decides. Bytes are
+ * passed as strings, with one character for each byte.
  */
 import { hexOf, isBinary, utf8 } from "../bytes.ts";
 
 export const MYSQL_PORT = 3306;
+/** The first byte of a command from the client. */
 export const COM = { quit: 1, query: 3, ping: 0x0e, prepare: 0x16, execute: 0x17, longData: 0x18, close: 0x19 };
 /** The first byte of a packet from the server. */
 export const MARKERS = { OK: "\0", LOCAL_INFILE: "\xfb", EOF: "\xfe", ERR: "\xff" };
@@ -34,10 +36,10 @@ export function readPackets(bytes: string): { packets: Packet[]; rest: string } 
   return { packets, rest: bytes.slice(at) };
 }
 
-/** A column's or parameter's type in the low byte, and this bit if it is an unsigned integer. */
+/** A type has its number in the low byte, and this bit set if it is an unsigned integer. */
 export const UNSIGNED = 0x8000;
 
-/** TINY, SHORT, LONG, LONGLONG, INT24 and YEAR. */
+/** The size in bytes of each integer type, by its number: TINY, SHORT, LONG, LONGLONG, INT24 and YEAR. */
 const INTEGER_BYTES: { readonly [type: number]: number } = { 1: 1, 2: 2, 3: 4, 8: 8, 9: 4, 13: 2 };
 const TYPES = { float: 4, double: 5, null: 6, timestamp: 7, date: 10, time: 11, dateTime: 12 };
 const NULL_CELL = 0xfb;
@@ -74,7 +76,7 @@ export class Reader {
     return [...this.take(count)].reduceRight((sum, byte) => sum * 256 + byte.charCodeAt(0), 0);
   }
 
-  /** A length-encoded integer. */
+  /** A length-encoded integer: one byte below 0xfc, or else 0xfc, 0xfd or 0xfe followed by 2, 3 or 8 bytes. */
   length(): number {
     const first = this.int(1);
     if (first < 0xfc) return first;
@@ -158,6 +160,7 @@ export const errorOf = (payload: string): { readonly code: number; readonly mess
 
 /** Strings, quoted names, comments and placeholders. */
 const TOKEN = /'(?:[^'\\]|\\[^]|'')*'?|"(?:[^"\\]|\\[^]|"")*"?|`[^`]*`|(?:#|--\s)[^\n]*|\/\*[^]*?(?:\*\/|$)|\?/g;
+/** Backslash escapes in a string. NUL, backspace and Ctrl-Z are dropped. */
 const ESCAPES: { readonly [letter: string]: string } = { n: "\n", r: "\r", t: "\t", "0": "", b: "", Z: "" };
 /** A longer statement is a bulk load, whose start names its table. */
 const MAX_SQL = 100_000;

@@ -18,7 +18,10 @@ import { MAX_ALL_ROWS, type Access, type Decoder, type Moment, type Operation, t
 export const MAX_ELEMENTS = 200;
 const MAX_STRING = 2_000;
 
-/** Any other command with a key changes it. */
+/**
+ * What each command does to its key. `take` removes what it returns. Any other command with a key is a `change`, whose
+ * result depends on the stored value, as with INCR.
+ */
 const VERBS: readonly (readonly [Access["verb"], RegExp])[] = [
   [
     "read",
@@ -31,9 +34,9 @@ const VERBS: readonly (readonly [Access["verb"], RegExp])[] = [
 ];
 const WITHOUT_KEY =
   /^(PING|INFO|HELLO|AUTH|SELECT|QUIT|CLIENT|CONFIG|COMMAND|SCRIPT|CLUSTER|SENTINEL|ROLE|READONLY|TIME|MULTI|EXEC|DISCARD|(UN)?WATCH|WAIT\w*|[PS]?(UN)?SUBSCRIBE|SCAN|KEYS|DBSIZE|FLUSH\w+|XGROUP|XINFO)$/;
-/** Their second argument selects a part of the key. */
+/** Commands whose second argument selects a field or member of the key, as in `HGET key field`. */
 const WITH_MEMBER = /^(H(GET|EXISTS|SETNX|INCRBY\w*)|SISMEMBER|ZSCORE)$/;
-/** They return 0 if they changed nothing. */
+/** Commands that return 0 if they changed nothing. */
 const COUNTING = /^(H?SETNX|SADD|DEL|UNLINK|[HX]DEL|[LSZ]REM|XACK|P?EXPIRE)$/;
 const SCRIPT = /^(EVAL|FCALL)/;
 
@@ -49,6 +52,7 @@ function keysOf(name: string, words: readonly string[]): readonly string[] {
   // A blocking pop ends with its timeout.
   if (/^B([LR]POP|ZPOP...)$/.test(name)) return words.slice(0, -1);
   if (name === "MSET") return words.filter((_, at) => at % 2 === 0);
+  // Commands that move data have a source key and a destination key.
   return words.slice(0, /MOVE$|POPLPUSH$|^RENAME/.test(name) ? 2 : 1);
 }
 
@@ -187,6 +191,7 @@ export class RedisDecoder implements Decoder {
     this.#output = rest;
     return values.flatMap((value) => {
       const [oldest] = this.#pending;
+      // A message on a subscribed channel is no reply to any command.
       const isReply = this.#subscriptions.isReply(value, oldest && nameOf(oldest), oldest?.values.length);
       const command = isReply ? this.#pending.shift() : undefined;
       if (command === undefined) return [];

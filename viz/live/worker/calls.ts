@@ -16,7 +16,7 @@ import type { Outcome } from "../wire.ts";
 import { obstacleOf } from "../../../sim/observe/clients/obstacles.ts";
 import { briefText } from "../../model/layout/plainText.ts";
 
-/** Until then a pending operation needs no explanation: a store may respond despite a partition. */
+/** A pending operation gets an explanation only after this time, because a store may respond despite a partition. */
 const OVERDUE_NS = 50e6;
 
 export interface Call {
@@ -90,6 +90,7 @@ function reasonOf(call: Call, world: World): string | undefined {
   const latest = completion === undefined ? obstacleNow(call, world) : whenEnded;
   // A client program retries, so an obstacle that has gone no longer explains its wait.
   if (completion === undefined && world.topology.hasPrograms) return latest;
+  // The fault began after the request was sent.
   if (whenEnded && !whenSent) return `When it ended: ${whenEnded}`;
   return latest ?? (whenSent && `When it was sent: ${whenSent}`);
 }
@@ -124,7 +125,9 @@ export function outcomeOf(call: Call, world: World): Outcome {
   }
 
   const { kind, reason } = completion;
+  // A compare-and-set whose comparison failed was still served.
   if (reason === "mismatch") return { state: "ok", text: "compare-and-set failed" };
+  // `refusals` has the protocol's explanation for each of its reasons to fail.
   const { refusals = {} } = world.protocol;
   const refusal = Object.hasOwn(refusals, reason) && refusals[reason];
   if (kind === "fail") {
@@ -136,6 +139,7 @@ export function outcomeOf(call: Call, world: World): Outcome {
   return {
     state: "unknown",
     text: reason === "timeout" ? "timed out" : `unknown: ${reason}`,
+    // An operation without an argument, such as a read, gets no warning about its effect.
     why: sentences(why, invocation.data !== null && "The client cannot tell whether it took effect."),
   };
 }

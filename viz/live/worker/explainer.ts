@@ -26,6 +26,7 @@ const FORECAST_STEPS = 3000;
 /** These kinds of events get no entry, because the step that caused them describes them. */
 const EFFECT_KINDS = ["send", "persist", "write", "emit", "fault", "faultEnd"];
 
+/** The limit on the steps of one `stepPastIdle`. */
 const MOST_IDLE_STEPS = 100;
 
 /** Whether the entry is a timer whose handlers all did nothing. */
@@ -59,7 +60,7 @@ export class Explainer {
     this.#eventCount = world.events;
   }
 
-  /** Oldest first. None after events that were not followed, as in a skip. */
+  /** The latest steps, oldest first. Empty if the world has advanced outside `follow`, as when the user skips ahead. */
   lines(world: World): StepLine[] {
     return this.#current(world).map(({ event, sentence }) => ({ event: event.id, timeNs: event.time, sentence }));
   }
@@ -77,6 +78,7 @@ export class Explainer {
     const world = original.copy({ sinks: [this.recorder, { event }], invariants: false });
 
     let steps = 0;
+    // `withoutMachine` denies the protocol access to the real machine.
     const run = () => withoutMachine(() => world.runWhile(() => end === undefined && steps++ < FORECAST_STEPS));
     const { events, calls } = this.recorder.record(world, run, { wants: (id) => id === end });
     const [entry] = this.#entriesOf({ events: events.filter(({ id }) => id === end), calls });
@@ -89,6 +91,7 @@ export class Explainer {
   }
 
   #explained(entry: Entry | undefined): ExplainedStep | undefined {
+    // `true` is `hasSource`.
     return (
       entry && { ...explainStep(entry.event, entry.calls, this.recorder.protocol, true), sentence: entry.sentence }
     );
@@ -99,6 +102,7 @@ export class Explainer {
     const { protocol } = this.recorder;
     const handled = new Set(allCalls.map(({ event }) => event));
     const steps = events.filter(({ kind, cause }) => {
+      // A crash that a handler caused is part of that handler's step.
       const isCausedByHandler = kind === "crash" && handled.has(cause);
       return !EFFECT_KINDS.includes(kind) && !isCausedByHandler;
     });

@@ -82,13 +82,17 @@ const FEW_MESSAGES = 400;
 /** The window of a violation reaches back to earlier steps as long as their messages can be drawn as arrows. */
 const MESSAGES_WITH_STEPS = 1_200;
 
-/** The first and the last event that the timeline shows at first. Undefined: the surroundings of the opening event. */
+/**
+ * The first and the last event that the timeline shows at first. Undefined means the events around the opening
+ * event.
+ */
 export function openingSpanOf(run: Run): readonly [first: number, last: number] | undefined {
   const { summary } = run.story;
   const lastEvent = run.count - 1;
   if (summary?.kind === "metric" || run.story.result?.alerts !== undefined) return [0, lastEvent];
 
   const stepEvents = (summary?.steps ?? []).map(({ event }) => event).filter((event) => event < lastEvent);
+  // `flights` are the run's messages.
   if (run.flights.count <= FEW_MESSAGES) {
     // The end of a run may come long after its last message.
     const lastSend = run.flights.start.at(-1) ?? lastEvent;
@@ -114,7 +118,7 @@ export function stepCaption({ story: { summary } }: Run, at: number): string | u
   return text.startsWith(measured) ? text : `${measured}: ${text}`;
 }
 
-/** Whether the story's headline and last step state a violation at this event, so that no other panel has to. */
+/** Whether the summary's headline and focus already state the failure at this event, so that no other panel has to. */
 export function statesFailureAt({ story: { summary, troubles } }: Pick<Run, "story">, event: number): boolean {
   if (summary === undefined || summary.steps[summary.focus]?.event !== event) return false;
   const { kind, verdict } = summary;

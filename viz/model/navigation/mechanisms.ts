@@ -41,7 +41,7 @@ function stalestIn(run: Run, { fromNs, untilNs, ageNs }: Period & { ageNs: numbe
   );
 }
 
-/** The id of the slowest operation that was sent in the period. */
+/** The id of the slowest operation that was sent in the period. Those outside the workload have the `row` -1. */
 function slowestIn(run: Run, { fromNs, untilNs }: Period): number | undefined {
   return operationsBetween(run, run.eventAt(fromNs - 1), run.eventAt(untilNs))
     .filter(({ sentNs, row }) => row >= 0 && sentNs >= fromNs && sentNs <= untilNs)
@@ -105,8 +105,10 @@ function causesOfStep(run: Run, at: number): MechanismQuery | undefined {
 }
 
 /**
- * Whether a replay opens on its step's drawing. Alerts and a metric are about the whole run, and so is the path to a
- * violation, unless the step follows a write, or a script has too few operations for a plot.
+ * Whether a replay opens on the diagram of its opening step, rather than on the plot of the whole run. A divergence
+ * always does. Otherwise a run with alerts or without operations never does. The rest do if they have too few
+ * operations for a plot, if the summary is about no failure or metric, or if the step follows a write to the
+ * replicas.
  */
 export function opensOnMechanism({ story }: Run, opening: MechanismQuery | undefined): boolean {
   const { figure, result, summary } = story;

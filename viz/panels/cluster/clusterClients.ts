@@ -1,6 +1,8 @@
 /**
  * The clients in the cluster's picture. Each is a small labelled box (a "chip") on its side of a partition, or else in
  * a row below the nodes. If a row has too many clients, its last chip represents the rest, as `+5`.
+ *
+ * An endpoint is an index into all nodes followed by all clients. `Places.of` has each endpoint's position.
  */
 import { s, setAttribute } from "../../dom.ts";
 import { clientSpanAt, isOfWorkload } from "../../model/indexing/clientLanes.ts";
@@ -26,7 +28,7 @@ const ZONE_LABEL_WIDTH = 58;
 const OPERATIONS_SEARCHED = 500;
 
 export interface ClientRow {
-  /** Endpoints. */
+  /** The endpoint of each client. */
   readonly clients: readonly number[];
   /** The side of the partition; undefined for the row below all nodes. */
   readonly group: number | undefined;
@@ -62,6 +64,7 @@ export class ClusterClients {
     const { operations, clientLanes } = view.run;
     const active = new Set(clientLanes.map(({ endpoint }) => endpoint));
     operations.start.forEach((_, at) => active.add(view.run.clientOf(at)));
+    // If there is a workload, the final readers, the operator and clients that never act get no chip.
     const isShown = (name: string, at: number): boolean =>
       !hasWorkload || (isOfWorkload(name) && active.has(nodes.length + at));
     this.endpoints = clients.flatMap((name, at) => (isShown(name, at) ? [nodes.length + at] : []));
@@ -112,6 +115,7 @@ export class ClusterClients {
     }
   }
 
+  /** The rectangle that each chip covers. */
   footprints({ of }: Places): Rectangle[] {
     return this.#chips.map(({ clients, half }) => rectangleAt(of[clients[0]!]!, 2 * half, 22 + 2 * this.#zoneHeight));
   }
@@ -155,6 +159,7 @@ export class ClusterClients {
     const { start, end } = run.operations;
     if (staleReads === undefined) return false;
 
+    // `start` and `end` have each operation's first and last event. `begun` counts those that have started by now.
     const begun = firstAbove(start, session.event);
     for (let at = begun - 1; at >= Math.max(0, begun - OPERATIONS_SEARCHED); at -= 1) {
       if (run.clientOf(at) === client && end[at]! <= session.event) return staleReads.has(end[at]!);

@@ -1,7 +1,10 @@
 /**
  * A node's labels in the cluster's picture: its name, its role and term, and the length of its log. How many fit
  * depends on the space, so `NodeWords` offers the layout several sets of labels, from the richest to none. The
- * layout returns the index of the first that fits (`said`), or -1 if none does.
+ * layout returns the index of the first that fits (`setIndex`), or -1 if none does.
+ *
+ * A `Span` is a period in which a node has one status and role. A figure is a small drawing of a node's data, and
+ * `Said` is the space that a set of labels needs.
  */
 import type { Figures } from "../../drawing/figures.ts";
 import type { Said } from "../../model/layout/arrange.ts";
@@ -30,7 +33,8 @@ export function roleWords(role: string): string {
 export function roleTexts(span: Span | undefined): string[] {
   if (span?.status !== "up") return [statusWords(span)];
   const role = roleWords(span.roleName ?? span.role);
-  // Instances of a part have unrelated terms, so their names say more.
+  // A part is a protocol that is embedded in another. If it has numbered instances, their terms are unrelated, so a
+  // leader's label names the instance instead.
   const instance = role === "leader" && /-\d+$/.test(span.part ?? "") ? span.part : undefined;
   const { term, termName = "term" } = span;
   const withTerm = [`${role} · ${termName} ${term}`, `${role} ${termName.charAt(0)}${term}`, role];
@@ -76,7 +80,7 @@ export function shortened(text: string, room: number, size: number, weight = 400
 }
 
 interface LabelSet extends Omit<Said, "height"> {
-  /** The index of the longest of the `roleTexts` that may be used, or -1 for no role. */
+  /** The index of the first of the `roleTexts` to try: 0 for the longest, 1 to skip that, or -1 for no role. */
   readonly roleFrom: number;
   readonly hasProgress: boolean;
   /** Whether the name is below the disc. Otherwise only the short name in the disc is shown. */
@@ -176,13 +180,13 @@ export class NodeWords {
     this.#labelSets = sets;
 
     const sizes = this.#labelSets.map((set): Said => {
-      let lines = set.hasName ? this.#name.height : 0;
-      if (set.roleFrom >= 0) lines += LINE;
-      if (set.hasProgress) lines += LINE;
+      let textHeight = set.hasName ? this.#name.height : 0;
+      if (set.roleFrom >= 0) textHeight += LINE;
+      if (set.hasProgress) textHeight += LINE;
       const { width: figureWidth, height } = set.figure === "none" ? { width: 0, height: 0 } : figures[set.figure];
       return {
         width: Math.max(set.width, figureWidth),
-        height: lines + (height > 0 ? height + 3 : 0),
+        height: textHeight + (height > 0 ? height + 3 : 0),
         leastRadius: set.leastRadius,
       };
     });
@@ -190,35 +194,35 @@ export class NodeWords {
   }
 
   /** Whether roles are left out for lack of space, so that the picture should count them instead. */
-  hidesRoles(said: number): boolean {
-    if (said < 0) return true;
-    const roleFrom = this.#labelSets[said]?.roleFrom ?? -1;
+  hidesRoles(setIndex: number): boolean {
+    if (setIndex < 0) return true;
+    const roleFrom = this.#labelSets[setIndex]?.roleFrom ?? -1;
     return this.#has.role && roleFrom < 0;
   }
 
   /** Whether names are left out, or shortened to initials. */
-  hidesNames(said: number): boolean {
-    return said < 0 || (this.areNamesBelow && this.#labelSets[said]?.hasName !== true);
+  hidesNames(setIndex: number): boolean {
+    return setIndex < 0 || (this.areNamesBelow && this.#labelSets[setIndex]?.hasName !== true);
   }
 
   /** Whether the figures of the nodes' data are left out. */
-  hidesFigures(said: number): boolean {
-    return this.#has.figure && (this.#labelSets[said]?.figure ?? "none") === "none";
+  hidesFigures(setIndex: number): boolean {
+    return this.#has.figure && (this.#labelSets[setIndex]?.figure ?? "none") === "none";
   }
 
   /** Whether the richest set of labels is in use. */
-  isAllSaid(said: number): boolean {
-    return said === 0;
+  isAllSaid(setIndex: number): boolean {
+    return setIndex === 0;
   }
 
   /** The lines below a node, for the chosen set of labels. */
   linesOf(
-    said: number,
+    setIndex: number,
     name: string,
     span: Span | undefined,
     fields: readonly FieldShown[] | undefined,
   ): { name: string; role: string; progress: string; figure: LabelSet["figure"] } {
-    const set = this.#labelSets[said];
+    const set = this.#labelSets[setIndex];
     if (set === undefined) return { name: "", role: "", progress: "", figure: "none" };
 
     const texts = roleTexts(span);
@@ -242,7 +246,10 @@ export class NodeWords {
   }
 }
 
-/** The spans that last long enough to reserve space for their labels. A candidate's usually do not. */
+/**
+ * The spans that cover over 2% of the run's events, and so get space for their labels. A candidate's usually do
+ * not.
+ */
 function longSpans(run: Run): Span[] {
   const spans = [...run.story.spans, ...run.story.partSpans].flat();
   const long = spans.filter(({ from, until }) => until - from > run.count / 50);

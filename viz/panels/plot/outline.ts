@@ -1,6 +1,8 @@
 /**
  * A run's figure (its plot of operations, roles and faults), and what the index adds to it. The worker builds no figure
- * for a very long trace. Such a run gets an "outline" instead: a figure that is made from the index alone.
+ * for a very long trace. Such a run gets an "outline" instead: a figure that is made from the index alone. The index is
+ * the page's own table of the run's events and operations (`Run`). A lane is the row of one node or client, and a span
+ * is a period in it with one role or status.
  */
 import { buildFigure } from "../../../sim/explain/figure/build.ts";
 import {
@@ -19,10 +21,11 @@ import type { ValueSpan } from "../../drawing/laneValues.ts";
 import { faultLook } from "../../../sim/explain/figure/fault-look.ts";
 import { hasNoEnd } from "../../../sim/record/faults.ts";
 
+/** How each outcome is drawn. `mismatch` is a failed compare-and-set, and `info` an unknown outcome. */
 const FATES = { ok: "served", mismatch: "served", fail: "failed", info: "timedOut", pending: "inFlight" } as const;
 /** With more operations in view, the figure's sample is used instead. */
 const MOST_EXACT = 1_500;
-/** Names need the events themselves, which the page requests from its worker. */
+/** With more operations in view, they get no names. Names need the events, which the page requests from its worker. */
 const MOST_NAMED = 100;
 
 const outlines = new WeakMap<Run, RunFigure>();

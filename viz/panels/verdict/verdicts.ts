@@ -76,8 +76,8 @@ function summary(view: View, checks: readonly Check[]): HTMLElement {
     );
   });
 
-  const hasFailed = checks.some(({ status }) => status === "absent");
-  const className = classes[hasFailed ? "fail" : worstStatus(view.run.outcome)!];
+  const isViolationAbsent = checks.some(({ status }) => status === "absent");
+  const className = classes[isViolationAbsent ? "fail" : worstStatus(view.run.outcome)!];
   return menu(
     { class: `verdict-summary ${className}`, title: "Show each expectation and its result" },
     [h("span", {}, summaryText(view, checks))],
@@ -122,7 +122,10 @@ function markOf({ status }: Check): Node {
   return h("span", { class: "chip-mark", "aria-hidden": "true" }, status === "harm" ? "!" : "?");
 }
 
-/** The event that a check points to. If there are several, the one on which the replay opens. */
+/**
+ * The event to go to on a click. `troubles` are the run's noted failures and violations. An expectation's own entry
+ * there overrides the check's event, and failed invariants lead to the first entry.
+ */
 function targetOf({ run }: View, { name, status, event }: Check): number | undefined {
   if (event === undefined) {
     const isViolatedInvariant = status === "fail" && name === "invariants";

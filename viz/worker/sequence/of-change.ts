@@ -1,6 +1,7 @@
 /**
  * The story of a change in an architecture (how one update travelled through its services and stores), as a sequence
- * diagram with a lifeline for each box. Only the worker imports this.
+ * diagram with a lifeline for each box. A box is one service or store of the architecture, which may have several
+ * nodes. Only the worker imports this.
  */
 import {
   callText,
@@ -27,12 +28,15 @@ function rowOfStep(step: ChangeStep, box: string, boxes: readonly string[]): Box
   const note = (label: string, at = box): BoxRow => ({ type: "note", from: at, to: at, label });
   switch (step.type) {
     case "input": {
+      // An input that comes from no other box is a client's request, and is labelled with its handler.
       const label = `${step.from === null ? `${step.handler} ` : ""}${entry(step.key, step.value)}`;
       return { type: "message", from: step.from ?? CLIENT, to: box, label };
     }
     case "call": {
       const change = resultText(step).replace(/^: /, "");
+      // A call to something that has no lifeline is a note on the caller's. `change` is the call's result.
       if (!boxes.includes(step.target)) return { ...note(callText(step)), change };
+      // A rejection is a proper reply, so it is not drawn as a lost message.
       const hasFailed = step.ended !== undefined && step.ended.reply.type !== "ok" && !step.ended.isRejected;
       const keys = step.items?.map(({ key }) => key).join(", ");
       const label = `${step.method} ${keys ?? entry(step.key, step.method === "scan" ? null : step.value)}`;

@@ -1,6 +1,6 @@
 /**
  * Undoes what a boot's code did to the context's built-in objects, such as a polyfill on `Array.prototype` or a patched
- * `fs`, so that the context can be used for another boot.
+ * `fs`, so that the context (a JavaScript realm) can be used for another boot of a simulated process.
  *
  * A snapshot records each reachable object's prototype and property descriptors, in order. It does not cover internal
  * state, such as the entries of a `Map`, private fields or closures.
@@ -32,6 +32,7 @@ export function takeSnapshot(roots: readonly unknown[]): readonly SavedObject[] 
   const snapshot: SavedObject[] = [];
   // The loop also visits the objects that it adds.
   for (const object of reached as Set<object>) {
+    // Skips primitives.
     if (Object(object) !== object) continue;
     const keys = ownKeys(object);
     const descriptors = keys.map((key) => getOwnPropertyDescriptor(object, key) as PropertyDescriptor);
@@ -77,7 +78,7 @@ function isIntact({ object, prototype, wasExtensible, keys, descriptors }: Saved
     const descriptor = descriptors[at] as PropertyDescriptor;
     if (currentKeys[at] !== key) return false;
 
-    // Such a property cannot change, and reading a sloppy function's `caller` walks the stack.
+    // A frozen property cannot change. Skipping it also avoids a sloppy function's `caller`, which walks the stack.
     const isFrozen = descriptor.configurable === false && descriptor.writable !== true;
     if (isFrozen) continue;
 

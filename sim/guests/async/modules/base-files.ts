@@ -1,6 +1,7 @@
 /**
  * The files that a node's disk starts with: those of packages, the project's source files, and any that the scenario
- * lists. They are read on first use and never written. Their contents stay out of the journal, and so out of traces.
+ * lists. They are read on first use and never written. Their contents stay out of the journal (the log of the node's
+ * changes to its disk), and so out of traces.
  *
  * A `path` is on the node's disk, and a `real` path is on the host's. A path's kind is "file", "folder", "unlisted" (it
  * is in the project but left off the disk), or "" (it does not exist). The "flat" layout is that of `defineNode`, whose
@@ -30,7 +31,7 @@ export class BaseFiles {
 
   kindOf(path: string): BaseKind {
     const kind = this.#kinds.get(path) ?? this.#classify(path);
-    // Loading a package on demand may add its folder later.
+    // A missing path in a package is not cached, because loading that package on demand may add its folder later.
     if (kind !== "" || !isInPackage(path)) this.#kinds.set(path, kind);
     return kind;
   }
@@ -72,7 +73,8 @@ export class BaseFiles {
   }
 
   read(path: string): Uint8Array {
-    // graceful-fs, which a user's tests may have loaded, reads the clock whenever a file is closed.
+    // `withMachine` allows access to the real clock. graceful-fs, which a user's tests may have loaded, reads it
+    // whenever a file is closed.
     const bytes =
       this.#contents.get(path) ?? withMachine(() => builtin("fs").readFileSync(this.#layout.realOf(path) as string));
     this.#contents.set(path, bytes);
@@ -97,7 +99,10 @@ function entriesOf(real: string): { readonly name: string; isDirectory(): boolea
   }
 }
 
-/** A folder of data or reports must not appear, because its contents change between runs. */
+/**
+ * Whether a folder has source files at any depth. Folders of data or reports change between runs, so they stay off
+ * the disk.
+ */
 function hasSources(real: string, depth: number): boolean {
   const { basename, join } = builtin("path");
   if (depth > MAX_DEPTH || basename(real).startsWith(".")) return false;

@@ -3,6 +3,8 @@
  *
  * A dump is the raw report of one thread: the stack that its runtime printed, and the registers and memory from which a
  * native stack is unwound. Go prints all goroutines, so a Go dump can yield several stacks.
+ *
+ * Frames are listed innermost first. A frame `isOwn` if it is in the user's code, and not in a library or a runtime.
  */
 import { withMachine } from "../../../platform/guard.ts";
 import type { NoLine, Stack } from "../../../runtime/marks.ts";
@@ -49,7 +51,8 @@ const SERVER_FILE = /\/(asyncio\/runners\.py|(gunicorn|uvicorn|waitress)\/\w+\.p
 
 function filesOf({ sandbox, folder, cwd = APP }: Code): ProgramFiles {
   const { layers } = sandbox.layout;
-  // A file is in the private layer, or else in the innermost mount that contains it.
+  // Where a path that the program sees may be on this machine: in the instance's own disk, or else in the innermost
+  // mount that contains it.
   const realPathsOf = (given: string): string[] => {
     const path = builtin("path").resolve(cwd, given);
     const containing = layers.filter((mount) => isBelow(path, mount.path));
@@ -72,7 +75,7 @@ export class StackReader {
     this.#code = code;
   }
 
-  /** The code on whose behalf the thread made its system call. */
+  /** The stack behind a mark, which is a recorded system call such as a send or a file write. */
   atMark(dump: Dump): Stack {
     if (dump.runtime !== "go") {
       const stack = this.located(untilServerLoop(this.#framesOf(dump)), dump.runtime);
@@ -119,6 +122,7 @@ export class StackReader {
       // Each thread prints all goroutines, so repeats are skipped.
       return goroutinesIn(dump.text).flatMap(({ id, state, frames }) => {
         const key = `${process} ${id}`;
+        // Goroutine 0 is the Go runtime's own stack.
         if (id === 0 || frames.length === 0 || seen.has(key)) return [];
         seen.add(key);
         return [{ process, thread: id, name, state, ...this.located(frames, "go") }];
@@ -167,7 +171,10 @@ function untilServerLoop(frames: readonly RawFrame[]): readonly RawFrame[] {
   return end < 0 ? frames : frames.slice(0, end + 1);
 }
 
-/** Why none of these frames is in the project. */
+/**
+ * Why none of these frames is in the project: they are in a `library`, the program has `noDebugInfo`, or the dump is
+ * `unreadable`. A frame without debug information has an empty `file`.
+ */
 function whyNoLine(frames: readonly RawFrame[], runtime: Stack["runtime"]): NoLine {
   // The threads of Node.js that do its file operations have no stack of JavaScript.
   if (frames.length === 0) return runtime === "node" ? "library" : "unreadable";

@@ -3,12 +3,17 @@
  *
  * Python prints its message after the frames. Node.js and Java print it before them, and are recognized by their first
  * frame, so their message is searched for backwards.
+ *
+ * In `read(lines, at, from)`, the line `at` matches the format's `start`, and `from` is the first line that no earlier
+ * traceback has used. An empty message means that there is no traceback yet. `endOf(lines, at, pattern, gap)` is the
+ * index after the matching lines from `at` on, with up to `gap` other lines between them.
  */
 import { framesIn, FRAME } from "../stacks/printed.ts";
 import { endOf, kindOfException, type Format, type Traceback } from "./format.ts";
 
 const PYTHON = {
   start: /Traceback \(most recent call last\):$/,
+  // Such as `ValueError: bad input`. In an exception group, each line starts with `  | `.
   exception: /^(?: +\| )?(?<text>(?<type>[A-Za-z_][\w.<>]*)(?:: .*|:)?)$/,
   // What separates the exceptions of a chain or of a group.
   link: /^(?: +\| )?(The above exception was|During handling of the above)|^ +\+-/,
@@ -75,6 +80,7 @@ function messageBefore(lines: readonly string[], at: number, from: number, messa
 }
 
 const NODE = {
+  // Such as `TypeError: x is not a function` or `AssertionError [ERR_ASSERTION]: …`.
   exception: /\b(?<text>(?<type>(?:[A-Z]\w*)?(?:Error|Exception))(?: \[\w+\])?(?:: .*|$))/,
   // After the frames, Node.js prints the error's properties and its cause.
   continuation: /^ {2,}(at |\[cause\]|\.\.\. |\w+: |[}\]])|^Emitted 'error' event|^}$/,
@@ -91,6 +97,7 @@ const node: Format = {
 };
 
 const JAVA = {
+  // Such as `java.lang.IllegalStateException: closed`.
   exception: /(?<![\w$.])(?<text>(?<type>(?:[a-z_][\w$]*\.)+[A-Z][\w$]*|[A-Z][\w$]*(?:Exception|Error))(?:: .*|$))/,
   library:
     /^(javax?|jakarta|jdk|sun|kotlinx?|scala|com\.(sun|fasterxml|google|zaxxer|mysql)|org\.(springframework|eclipse|postgresql|hibernate|apache\.(catalina|tomcat|coyote|commons))|io\.(netty|grpc))\./,
@@ -119,6 +126,7 @@ const java: Format = {
 };
 
 const RUBY = {
+  // Such as `app.rb:3:in 'run': bad input (RuntimeError)`.
   exception: /^(?:\S+:\d+:in [`'][^']*': |.*? -- \S*: )?(?<text>.*) \((?<type>[A-Z][\w:]*)\):?$/,
 };
 

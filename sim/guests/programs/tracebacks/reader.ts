@@ -11,6 +11,7 @@ import { exceptionFormats } from "./exceptions.ts";
 import type { Format, Traceback } from "./format.ts";
 import { panicFormats } from "./panics.ts";
 
+/** An error that a program has printed. */
 export interface Logged extends ProgramErrorFacts {
   /** When its first line was printed. */
   readonly sinceNs: number;
@@ -38,7 +39,10 @@ function factsOf({ kind, message, frames }: Traceback): ProgramErrorFacts {
   return { kind, message: message.trim(), stack: stack.join("\n"), ...(shown[0] && { place: shown[0].place }) };
 }
 
-/** Structured logs keep a traceback in a string of their one line. */
+/**
+ * A JSON log line may have a traceback inside a string. Returns the lines of its multi-line strings, if it is such
+ * a line.
+ */
 function linesInJson(line: string): string[] | undefined {
   if (!line.startsWith("{") || !line.includes("\\n")) return undefined;
   const texts: string[] = [];

@@ -50,10 +50,12 @@ function ownersOf(steps: readonly Exchange[], batch: readonly Delivery[]): Map<o
     const isOfOtherMessage = (id: string): boolean =>
       !payloadOf(owner).has(id) && batch.some((message) => payloadOf(message).has(id));
     if (tokens.filter(isIdentifier).some(isOfOtherMessage)) return undefined;
+    // `begin` is the first statement of the step's transaction.
     if (step.begin && owners.get(step.begin) !== owner) return undefined;
     owners.set(step, owner);
 
-    // An acknowledgement ends a message, unless the consumer acknowledges before it handles.
+    // After an acknowledgement the next message begins, unless the consumer acknowledges each message before
+    // handling it.
     const endsMessage = step.acks !== undefined && !acksFirst;
     expected = endsMessage ? (batch[batch.indexOf(owner) + 1] ?? owner) : owner;
   }
@@ -79,6 +81,7 @@ export function jobsOfBatch(round: Work): Work[] {
 
   for (const job of jobs) for (const step of job.exchanges) step.work = job;
   for (const wait of round.waits) {
+    // A wait belongs to the job whose step was sent as it ended, or else to the last job that had begun.
     const resumed = steps.find(({ sent }) => sent.timeNs === wait.until.timeNs)?.work;
     const job = resumed ?? jobs.findLast(({ start }) => start.event <= wait.until.event);
     job?.waits.push(wait);

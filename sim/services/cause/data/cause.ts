@@ -55,6 +55,7 @@ function refocused(focus: Focus, { finding, wrong }: Choice): Focus {
 /** For two patterns that both fit: one story with the steps of both. */
 function storyOfRivals(first: Match, second: Match, focus: Focus): DataStory | undefined {
   const [firstStory, secondStory] = [first, second].map((match): PatternStory | undefined => {
+    // `true` narrows the suspects to the match's own work.
     const teller = new Teller(focus, suspectsOf(focus, match, true), match.name);
     const story = buildStory(teller, focus);
     return story && { pattern: match.name, story, works: teller.works };
@@ -82,7 +83,8 @@ function storyOfChoice(
   const isRepeat = pattern === "duplicate" || pattern === "retry";
   const mayBeStuck = pattern === undefined ? hangOf(focus) === undefined : isRepeat || pattern === "partial-write";
 
-  // A job that never finished explains no surplus.
+  // `wrong` has the values that differ from a passing rerun. A job that never finished cannot explain an extra or a
+  // repeated value, so in that case their ids are not used to look for one.
   const hasSurplus = wrong.some(({ fact }) => fact.type === "extra" || fact.type === "repeated");
   const jobFocus = hasSurplus ? originalFocus : focus;
   const unfinished = mayBeStuck ? unfinishedJob(jobFocus, () => faultFree().passed) : undefined;
@@ -90,6 +92,8 @@ function storyOfChoice(
   const job = unfinished && faultFree().outcome !== "same" ? unfinished : undefined;
   if (job) {
     const keepsPattern = pattern && concernsJob(finding.match, job, focus);
+    // `lastingError` is an error that keeps failing the test's calls. With `true`, any request that used to work
+    // counts.
     if (!keepsPattern) return stuckStory(focus, job, lastingError(focus, true));
   }
 
@@ -105,8 +109,10 @@ function storyOfChoice(
 /**
  * Whether the pattern is still worth naming, given an unfinished job. Postponing a fault also lets stuck work finish,
  * so that experiment alone does not support a repeat or a partial write.
+ *
+ * `job.missing` is the write that the job never made. A repeat is named only if the assertion did not read that write's
+ * data. A partial write is named if the assertion read the lost step's data, or if its first write was not a job's.
  */
-// `job.missing` is the write that the job never made. If the assertion reads its data, the job is the explanation.
 function concernsJob({ name, roles, missing }: Match, job: Unfinished, focus: Focus): boolean {
   if (name !== "partial-write") return !focus.writes(job.missing);
 
@@ -173,6 +179,7 @@ function withOverlap(story: DataStory, works: readonly Work[], focus: Focus, rer
   const requests = works.filter(
     ({ kind }, index) => kind === "request" && story.steps.some(({ lane }) => lane === index),
   );
+  // Two requests that serve the same call of the test, or the same job, do not count as a race.
   const areRivals = (a: Work, b: Work): boolean => areConcurrent(a, b) && ancestryOf(a).at(-1) !== ancestryOf(b).at(-1);
   const [pair] = requests.flatMap((earlier, index) => {
     const rivals = requests.slice(index + 1).filter((later) => areRivals(earlier, later));
@@ -227,8 +234,10 @@ function withoutRepeats(steps: readonly DataStep[]): DataStep[] {
   });
 }
 
-// Each tie-breaker returns 0 if it does not apply.
-/** Orders steps by time, and those of one instant by what is known about their causal order. */
+/**
+ * Orders steps by time, and those of one instant by what is known about their causal order. Each tie-breaker returns 0
+ * if it does not apply.
+ */
 function compareSteps(a: DataStep, b: DataStep): number {
   return a.timeNs - b.timeNs || blockedReadsLast(a, b) || byMark(a, b) || a.event - b.event || orderOf(a) - orderOf(b);
 }
@@ -244,7 +253,7 @@ function blockedReadsLast(a: DataStep, b: DataStep): number {
 const isBlockingRead = (step: DataStep): boolean =>
   step.type === "exchange" && step.protocol === "redis" && /^B[LRZ]|\bBLOCK \d/.test(step.text);
 
-/** Orders a wait and another step of the same real program by the sequence of its marks. */
+/** Orders a wait and another step of the same real program. A `mark` records a system call, and `index` its order. */
 function byMark(a: DataStep, b: DataStep): number {
   if (!a.mark || a.mark.node !== b.mark?.node) return 0;
   return a.type === "wait" || b.type === "wait" ? a.mark.index - b.mark.index : 0;

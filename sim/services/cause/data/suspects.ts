@@ -81,7 +81,7 @@ export function hasGoneWrong({ reply, received, isOneWay }: Exchange): boolean {
   return reply?.type === "error" || (reply?.type === "status" && reply.status >= 500);
 }
 
-/** Whether it found rows of a table while a write to that was still uncommitted. */
+/** Whether a query returned rows while `writer` had an uncommitted write to the same data, which it could not see. */
 export function hasMissed({ accesses, reply, arrived, replied }: Exchange, writer: Work): boolean {
   if (reply?.type !== "rows" || reply.count <= 0) return false;
 
@@ -94,8 +94,8 @@ export function hasMissed({ accesses, reply, arrived, replied }: Exchange, write
 }
 
 /**
- * The work whose result failed the assertion. In a call, that is its last request, or the call itself if it made
- * none.
+ * The work whose result failed the assertion. For `client`, that is the handler of the call's last request, or the call
+ * itself if it made none. For `always`, it is the work that asserted. `setup` and `check` have none.
  */
 function readerOf({ failed, failure }: Focus): Work | undefined {
   if (failure.name !== "client") return failure.name === "always" ? failed : undefined;
@@ -112,7 +112,7 @@ function scorerOf(focus: Focus): (work: Work, chosen: readonly Work[]) => number
   const { failed, reads, failure } = focus;
   const failedWorks = failed === undefined || failure.name === "check" ? [] : treeOf(failed);
   const reader = readerOf(focus);
-  const answer = reader?.request && replyValues(reader.request).join();
+  const readerResponse = reader?.request && replyValues(reader.request).join();
   const readAccesses = reads.flatMap(({ accesses }) => accesses);
   const wasRead = (write: Access): boolean => readAccesses.some((read) => overlaps(write, read));
 
@@ -128,7 +128,7 @@ function scorerOf(focus: Focus): (work: Work, chosen: readonly Work[]) => number
 
   return (work, chosen) => {
     const { request, exchanges, waits } = work;
-    const gaveSameAnswer = answer && request && replyValues(request).join() === answer;
+    const gaveSameAnswer = readerResponse && request && replyValues(request).join() === readerResponse;
     const wroteReadData = exchanges.some((step) => writesOf(step).some(wasRead));
     const hadError = exchanges.some(hasGoneWrong) || (request && hasGoneWrong(request));
     const overlapsChosen = chosen.some((other) => areConcurrent(other, work));
@@ -161,7 +161,10 @@ function mayInterfere(a: Work, b: Work): boolean {
   return a.node === b.node && !callsService(a) && !callsService(b);
 }
 
-/** What wrote the very item that the message names, even if it got no reply. None if there are too many to show. */
+/**
+ * The work that wrote the read data with an id from the message, even if it got no reply. Empty if there are too
+ * many.
+ */
 function directWriters(focus: Focus): Work[] {
   const works = focus.writers.filter(
     ({ kind, exchanges }) => kind !== "call" && exchanges.some((step) => focus.writes(step) && focus.names(step)),
@@ -187,14 +190,16 @@ function likeliestWorks(focus: Focus): Work[] {
   const fitting = [...new Set([...focus.writers, ...withIdentifier])];
   const inServices = fitting.filter(({ kind }) => kind !== "call");
   const shown = (inServices.length > 0 ? inServices : fitting).map(shownAs);
-  const named = shown
+  const concerned = shown
     .filter((work) => focus.mayConcern(work) && !focus.areOtherRows(work.exchanges))
     .slice(-MAX_CANDIDATES);
-  const near = shown.filter((work) => named.some((other) => areConcurrent(other, work))).slice(-MAX_CANDIDATES);
-  const recent = [...new Set([...named, ...near])];
+  const concurrent = shown
+    .filter((work) => concerned.some((other) => areConcurrent(other, work)))
+    .slice(-MAX_CANDIDATES);
+  const candidates = [...new Set([...concerned, ...concurrent])];
   // If nothing is chosen yet, work that overlaps another candidate gets an extra point.
   const overlapping = new Set(
-    chosen.length > 0 ? [] : recent.filter((a) => recent.some((b) => a !== b && areConcurrent(a, b))),
+    chosen.length > 0 ? [] : candidates.filter((a) => candidates.some((b) => a !== b && areConcurrent(a, b))),
   );
 
   // Each round adds the best remaining candidate.
@@ -203,7 +208,7 @@ function likeliestWorks(focus: Focus): Work[] {
   const isRelated = (work: Work): boolean => focus.mayConcern(work) || (chosen.length < 2 && interferes(work));
   let minScore = -Infinity;
   while (chosen.length < MAX_WORKS) {
-    const rest = recent.filter((work) => !chosen.includes(work) && isRelated(work));
+    const rest = candidates.filter((work) => !chosen.includes(work) && isRelated(work));
     const scored = rest.map((work) => ({ work, score: scoreOf(work, chosen) + (overlapping.has(work) ? 1 : 0) }));
     const [best] = scored.sort((a, b) => b.score - a.score);
     if (best === undefined || best.score < minScore) break;
@@ -266,7 +271,10 @@ function lastWriteBefore({ node, start, exchanges }: Work, focus: Focus): Exchan
     .at(-1);
 }
 
-/** Other work that changed what these wrote: the last that a crash interrupted, and the last that replaced or removed it. */
+/**
+ * Other work that later changed the data that `works` wrote. It returns at most two: the last that a crash interrupted,
+ * and the last that overwrote or deleted the data.
+ */
 function disturbersOf(works: readonly Work[], focus: Focus): Work[] {
   const writes = works.flatMap(({ exchanges }) => exchanges.filter((step) => step.applied !== undefined));
   const named = writes.filter((write) => focus.names(write));
@@ -285,7 +293,10 @@ function disturbersOf(works: readonly Work[], focus: Focus): Work[] {
   return [interrupted, focus.items.length > 0 ? replacing : undefined].filter((work) => work !== undefined);
 }
 
-/** The last other work that changed an item at a server while a reply about it was in flight from there to these. */
+/**
+ * The last other work whose write overtook a request of `works`. For example, the server replies to `GET order-7`, then
+ * runs `SET order-7`, and the reply to the SET arrives first.
+ */
 function overtakerOf(works: readonly Work[], focus: Focus): Work[] {
   const idsOf = ({ values }: Exchange): string[] => tokensIn(values).filter((token) => /\d/.test(token));
   const overtakes = (write: Exchange, read: Exchange): boolean => {

@@ -1,11 +1,14 @@
 /**
- * Turns the requests and jobs that a failure is about into the lanes and steps of its story. A lane is the column
- * of one work. Each step gets a weight, by which a long story is shortened: the heaviest steps stay, and those of
- * weight 0 are never shown. A step's role is its part in the pattern, such as the stale `read` of a lost update.
+ * Builds the lanes and steps of a story, which is the diagram that explains a failed assertion. Each `…Steps` method
+ * returns one kind of step, and the caller merges them by time.
  *
- * A story is the diagram that explains a failure, and a `Work` is a call of the test, a request or a job. The suspects
- * are the works to show in full. A landmark is a single step of any work that is shown too. The subjects are the ids in
- * the assertion's message. Each `…Steps` method returns one kind of step, and the caller merges them by time.
+ * - work: a call of the test, a request that a service handles, or a job. A lane is the column of one work.
+ * - exchange: one request that a work sent, with its reply.
+ * - suspects: the works to show in full. A landmark is a single exchange of any work that is shown too.
+ * - role: a step's part in the bug's pattern, such as the stale `read` of a lost update.
+ * - subjects: the first ids in the assertion's message, such as `order-7`.
+ * - weight: a step's priority when a long story is shortened. Steps of weight 0 are never shown.
+ * - mark: the record of which thread of a real program made a system call.
  */
 import { endpointName, isClient } from "../../../explain/names.ts";
 import { shortenAmong } from "../../../text/shorten.ts";
@@ -41,7 +44,7 @@ import {
 import { hasGoneWrong, hasMissed, isDuring, LOG_DELAY_NS, spanOf, type Suspects } from "./suspects.ts";
 
 const MAX_TEXT = 300;
-/** A long step is compared with so many others, to keep what tells them apart. */
+/** A long text is compared with at most this many others, so that shortening keeps the parts that differ. */
 const MAX_ALIKE = 30;
 const MAX_ERRORS = 2;
 const WEIGHT = {
@@ -57,7 +60,10 @@ const WEIGHT = {
   routine: ROUTINE,
 } as const;
 
-/** Drops the entries of a nested Redis list that precede the first with a subject, so that truncation keeps that. */
+/**
+ * In a nested Redis list, drops the entries before the first that has a subject, so that truncation keeps that
+ * entry.
+ */
 function fromSubject(list: string, { subjects }: Focus): string {
   const elements = list.split(", [");
   const index = elements.findIndex((element) => tokensIn([element]).some((token) => subjects.includes(token)));
@@ -87,6 +93,7 @@ function fateOf(exchange: Exchange): ExchangeStep["fate"] {
   if (replied === undefined) return applied === undefined ? "unanswered" : "unconfirmed";
 
   const affectedRows = reply !== undefined && "count" in reply && reply.count !== 0;
+  // `applied` is when the write took effect. A write that has a reply and never took effect was not committed.
   const hasChanged = affectedRows && writesOf(exchange).length > 0;
   if (hasChanged && applied === undefined) return "uncommitted";
   return received === undefined ? "replyLost" : undefined;
@@ -184,7 +191,7 @@ export class Teller {
     return { frames, ...markOf(mark), helpers: Math.max(0, firstCaller) };
   }
 
-  /** The lane whose uncommitted write this query missed, or -1. */
+  /** The index of the lane whose uncommitted write this query missed, or -1. */
   #unseenLane(exchange: Exchange): number {
     return this.works.findIndex((work) => work !== exchange.work && hasMissed(exchange, work));
   }
@@ -217,9 +224,10 @@ export class Teller {
     const focus = this.#focus;
     if (this.#roles.has(exchange)) return WEIGHT.role;
     if (this.#suspects.landmarks.has(exchange) || this.#isRevealingQuery(exchange)) return WEIGHT.fault;
+    // A write to data that the assertion read, which either sends one of its ids or got no reply, an error or a 5xx.
     if (focus.writes(exchange) && (focus.names(exchange) || hasGoneWrong(exchange))) return WEIGHT.fault;
 
-    // When a message is acknowledged decides whether it is lost or repeated.
+    // Deliveries and acknowledgements (`receipt` is set on both) show why a message was lost or repeated.
     const isDelivery = protocol === "http" && exchange.deliveries?.[0] !== undefined;
     if (receipt !== undefined || isDelivery || exchange.shape.startsWith("OffsetCommit")) return WEIGHT.fault;
 
@@ -253,10 +261,11 @@ export class Teller {
     const servedAt = replyOrigin?.frames[0];
     const unseenLane = this.#unseenLane(exchange);
 
-    // A request that wakes a flusher looks like the author of its sync, unless threads tell them apart.
+    // A request that only wakes a background flusher looks like the author of the sync, unless its thread is known.
     const isOfOtherGoroutine = role === "sync" && exchange.origin === undefined && exchange.work.kind === "request";
     const isLaneGuessed = lane !== undefined && (exchange.isGuessed === true || isOfOtherGoroutine);
     const isRepeat = role === "write" && (this.pattern === "retry" || this.pattern === "duplicate");
+    // The repeat sent other values than the first write did.
     const isVariant = isRepeat && exchange.values.join() !== this.#suspects.match?.roles.otherWrite?.values.join();
 
     return {
@@ -289,6 +298,7 @@ export class Teller {
   }
 
   #waitStep(wait: Wait, lane: number, weight: number): DataStep {
+    // A wait that ended because a connection was refused, or not established in time, is shown as `refused`.
     const { from, until, frames, mark, isDescheduled, refusedBy, unreached } = wait;
     const place = { lane, frames, ...markOf(mark) };
     const server = refusedBy ?? unreached;
@@ -405,13 +415,14 @@ export class Teller {
     const { recording, failure } = this.#focus;
     const earlier = recording.faults.filter(({ from }) => from.timeNs <= failure.atNs);
 
-    // The fault that caused a failover need not have met any request. Of one or two faults, each is assumed to have.
+    // The fault that caused a failover need not have affected any request. If there are only one or two faults, both
+    // count as causes. Otherwise a fault must have been active at the election.
     const isActiveAt = ({ from, until }: Fault, timeNs: number): boolean =>
       from.timeNs <= timeNs && timeNs <= (until?.timeNs ?? Infinity);
     const isOfFailover = (fault: Fault): boolean =>
       this.#failovers.some(({ timeNs }) => earlier.length <= 2 || isActiveAt(fault, timeNs));
 
-    // After shrinking, each of a few faults is needed.
+    // After shrinking, each of a few faults is needed. `isNarrow` means that the match alone shows the bug.
     const areFew = this.#suspects.isNarrow !== true && earlier.length <= 3;
     const mayMatter = (fault: Fault): boolean => {
       if (this.#suspects.faults.includes(fault)) return true;
@@ -439,10 +450,10 @@ export class Teller {
     });
   }
 
-  /** What their programs logged while the lanes ran. It may be another request's, so it has no lane. */
+  /** The errors that the lanes' programs logged meanwhile. One may belong to another request, so they get no lane. */
   errorSteps(): DataStep[] {
     const { recording, failure } = this.#focus;
-    // An error may also have ended the loop that a job is a round of.
+    // A job may be one iteration of a worker's loop. A later error on its node may be what ended that loop.
     const mayEnd = ({ node, timeNs }: LoggedError, work: Work): boolean =>
       this.pattern === undefined && work.kind === "job" && work.node === node && work.start.timeNs <= timeNs;
     const during = recording.errors.filter(
@@ -471,10 +482,12 @@ export class Teller {
       (step) => step.reply !== undefined && step.accesses.length > 0 && this.#focus.touches(step),
     );
 
+    // Prefer reads with a subject, then reads with any other id or number from the message, and then all of them.
     const named = answered.filter((step) => this.#focus.subjectsOf(step).length > 0);
     const mentioned = answered.filter((step) => this.#focus.isMentioned(step));
     const shown = [named, mentioned].find(({ length }) => length > 0) ?? answered;
 
+    // A request to a service is omitted if the query that the service made for it is shown.
     const isRelay = ({ handler }: Exchange): boolean =>
       handler?.exchanges.some((step) => shown.includes(step)) === true;
     const isLastOfItsText = (read: Exchange, index: number, steps: Exchange[]): boolean =>

@@ -1,12 +1,15 @@
 /**
- * Decides which call, request or job an output belongs to. The simulated Node.js reports that. For a real program it is
- * the request that its thread serves, or else the one whose values it has, or else the one that its cause continues.
+ * Decides which work an output belongs to. A work is a call of the test, a request that a service handles, or a
+ * job. The simulated Node.js reports the owner. For a real program it is inferred: first from the sending thread,
+ * then from the values in the output, and last from the event that caused it.
  *
  * - output: a statement, request or file operation that a process sends. Once it has an owner, it is a step of that.
  * - origin: the task and the stack behind an output. Only the simulated Node.js has them.
  * - mark: the system call behind a real program's output, with its thread.
  * - cause: the earlier event that made the process run, such as the delivery of a reply.
- * - identifier: a value such as `order-7`. A step's `shape` is its text without the values.
+ * - token: a word or number in a value. An identifier is a token such as `order-7`.
+ * - shape: a step's text without its values.
+ * - delivery: a broker's message, which starts a job. Its receipt also appears in its acknowledgement.
  *
  * For example, an event loop serves `POST /orders/order-7` and `POST /orders/order-8` at once, so its thread says
  * nothing. `UPDATE … 'order-8'` goes to the second request by its identifier. The COMMIT has none, and goes to the work
@@ -28,8 +31,8 @@ import { isIdentifier, tokensIn } from "./tokens.ts";
 
 /** The process number of the test, which all clients share. Nodes from `#nodeCount` on are clients. */
 const TEST = -1;
-/** Each output is compared with the inputs of so many requests and messages. */
-const MAX_RIVALS = 50;
+/** Each output is compared with the inputs of at most this many requests and messages. */
+const MAX_CANDIDATES = 50;
 
 /** Whether it is waiting for a reply. */
 const isBusy = ({ exchanges }: Work): boolean => {
@@ -235,13 +238,17 @@ export class Works {
     const hasEndedEarlier = work.end !== undefined && work.end.timeNs < event.time;
     if (hasEndedEarlier && isMainThread(mark)) return undefined;
 
-    // Until two requests meet in one thread, goroutines look like threads.
+    // Goroutines look like threads until two requests meet in one thread. So if another request caused the output,
+    // that request is the owner when the thread's own is awaiting a reply, or when the output has its identifiers.
     const cause = this.causeOf(event);
     if (cause?.kind !== "request" || cause === work) return work;
     return isBusy(work) || this.#ownerByValues(output, false) === cause ? cause : work;
   }
 
-  /** For a step that no request's own code took: the message, or the request that a thread for I/O sends it for. */
+  /**
+   * For an output of a background task: the work that it continues, by its open transaction or its cause. That counts
+   * only if it is a message's job, or an open request of a real program, whose I/O thread may be sending for it.
+   */
   #continued({ event, origin }: Output, session: Session | undefined): Work | undefined {
     const work = session?.transaction === undefined ? this.causeOf(event) : session.last;
     const isForRequest = origin === undefined && work?.kind === "request" && work.end === undefined;
@@ -277,8 +284,9 @@ export class Works {
 
     const cause = this.causeOf(event);
     const deliveries = this.#deliveries.get(event.node);
+    // The cause's message is acknowledged already, and this step belongs to the next message.
     if (cause !== undefined && deliveries?.isPast(cause, operation) === true) {
-      return soleOwner(identifiers, deliveries.recent.slice(0, MAX_RIVALS));
+      return soleOwner(identifiers, deliveries.recent.slice(0, MAX_CANDIDATES));
     }
 
     const isCauseOpen = cause !== undefined && cause.end === undefined;
@@ -292,15 +300,15 @@ export class Works {
     // A request that awaits a reply takes its next step only at a timeout.
     let requests: Work[] = [];
     if (!isBackground) requests = mayBeCause ? this.#idleOn(event.node) : [...this.openOn(event.node)];
-    const rivals = [...requests, ...(deliveries?.recent ?? [])];
-    return soleOwner(identifiers, rivals.slice(0, MAX_RIVALS));
+    const candidates = [...requests, ...(deliveries?.recent ?? [])];
+    return soleOwner(identifiers, candidates.slice(0, MAX_CANDIDATES));
   }
 
   /** The last resort, for an output whose thread and identifiers say nothing. */
   #guess({ event, operation }: Output, session: Session | undefined): Work | undefined {
     const cause = this.causeOf(event);
     const open = this.openOn(event.node);
-    const idle = this.#idleOn(event.node).slice(0, MAX_RIVALS);
+    const idle = this.#idleOn(event.node).slice(0, MAX_CANDIDATES);
     const { last, transaction } = session ?? {};
     const isInTransaction = transaction !== undefined && last !== undefined;
     if (isInTransaction && (open.has(last) || last.delivery)) return last;
@@ -314,9 +322,9 @@ export class Works {
     const isLoop = last?.kind === "job" && last.delivery === undefined && last.interruption === undefined;
     if (isLoop && this.#deliveries.get(event.node)?.hasWaiting !== true) return last;
 
-    const rivals = idle.filter(({ node }) => node === idle[0]?.node);
-    if (rivals.length > 1) this.guessed.add(operation);
-    return nextToStep(rivals, operation, event.time) ?? [...open][0];
+    const candidates = idle.filter(({ node }) => node === idle[0]?.node);
+    if (candidates.length > 1) this.guessed.add(operation);
+    return nextToStep(candidates, operation, event.time) ?? [...open][0];
   }
 
   /** Moves an acknowledgement to its message's job, if its receipt came in a later segment than its start. */
@@ -338,7 +346,10 @@ export class Works {
     work.exchanges.sort((a, b) => a.sent.event - b.sent.event);
   }
 
-  /** Gives an exchange to the work that its reply resumed. A pool often sends a statement from another's callback. */
+  /**
+   * Gives an exchange to the work that its reply resumed. The sender can mislead, because a connection pool often sends
+   * one request's statement from another request's callback.
+   */
   reassign(exchange: Exchange, origin: Origin, event: TraceEvent): void {
     exchange.origin = origin;
     const isOfMessage =

@@ -1,7 +1,12 @@
 /**
  * Compares a SQL query with the writes that may have produced its result. It covers the queries that return one row of
  * one table, or none. If the row has `n = 5`, then `SET n = 5` is the `same`, `SET n = 6` is an `other` value, and
- * `SET n = n + 1` by the same key has `computed` it.
+ * `SET n = n + 1` by the same key has `computed` it. A write is `unrelated` if it is to other rows or columns, and
+ * `unknown` if it may have changed the row in any way.
+ *
+ * An `Access` is a statement's use of one table. Its `where` has the equalities that select the rows, or the values
+ * of an INSERT, and its `values` has the constants that a SET assigns. A `shape` is the statement without its
+ * values.
  */
 import { overlaps, writesOf, type Access, type Exchange } from "../../../explain/data/exchange.ts";
 import type { Fit, ReadMatcher } from "./fit.ts";
@@ -20,7 +25,7 @@ function isEqual(returned: string, written: string): boolean {
 const assignedBy = ({ shape }: Exchange): string[] =>
   [...shape.matchAll(/(?:\bset|,) (\S+) =/g)].map(([, column]) => column as string);
 
-/** Drops the conditions on assigned columns, which are about their old values. */
+/** Drops the conditions on assigned columns. In `SET n = 6 WHERE id = 1 AND n = 5`, only `id` identifies the row. */
 const withKeyOnly = (access: Access, assigned: readonly string[]): Access => ({
   ...access,
   where: Object.fromEntries(Object.entries(access.where).filter(([column]) => !assigned.includes(column))),
@@ -30,8 +35,8 @@ const hasSameColumns = (a: Cells, b: Cells): boolean =>
   Object.keys(a).length > 0 && Object.keys(a).sort().join() === Object.keys(b).sort().join();
 
 /**
- * How a write fits the returned row. `cells` are the row's values other than NULL, and `columns` are the returned ones
- * that the query does not select by.
+ * How a write fits the returned row. `cells` are the row's values other than NULL. `columns` are the returned columns
+ * that are not in the query's WHERE.
  */
 function rowFit(write: Exchange, access: Access, read: Access, cells: Cells, columns: readonly string[]): Fit {
   const row = { ...read.where, ...cells };
@@ -66,6 +71,7 @@ function emptyFit({ verb, where }: Access, read: Access): Fit {
   return verb === "delete" && hasSameColumns(where, read.where) ? "same" : "unknown";
 }
 
+/** Undefined unless the query read one table, without calling a function, and returned at most one row. */
 export function sqlMatcher({ reply, accesses: [read, second], shape }: Exchange): ReadMatcher | undefined {
   if (reply?.type !== "rows" || reply.count > 1) return undefined;
   if (read?.verb !== "read" || second !== undefined) return undefined;

@@ -24,8 +24,9 @@ export function mayHaveAccount({ deployment }: Scenario): boolean {
 }
 
 /**
- * Whether the traffic would explain nothing: the test talks only to real programs, in unknown protocols or as a
- * cluster.
+ * Whether a diagram of the traffic would explain nothing. That is so if the test runs `operations` on a cluster. It is
+ * also so if the test talks only to real programs, with no database protocol, and either the traffic is unreadable or
+ * all those programs are members of the cluster.
  */
 function isOpaque({ calls, protocols }: ClusterRecorder, { deployment }: Scenario): boolean {
   const { cluster, services = [] } = deployment ?? {};
@@ -49,6 +50,7 @@ export function clusterAccount(
   { expectations, counterexample, endNs }: Verdicts,
 ): ClusterAccount | undefined {
   const { scenario, notes } = run;
+  // `absent` means that an expected violation did not occur, which leaves nothing to explain.
   const failed = expectations.filter(({ verdict, symptom }) => verdict === "fail" && symptom !== "absent");
   const first = failed.find(({ name }) => isLevel(name) || [...ABOUT_DATA, ...ABOUT_STATE].includes(name));
   if (first === undefined) return undefined;

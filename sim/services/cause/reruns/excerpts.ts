@@ -1,7 +1,8 @@
 /**
- * Copies the lines around a story's frames out of the user's files. A trace stores no other source code. Overlapping
- * ranges of one file merge into one excerpt, and each stored frame has the index of its excerpt. In a stored stack,
- * each run of library frames is collapsed into a count and one name.
+ * Copies source lines from the user's files into the explanation of a failure: a few around each stack frame. A trace
+ * stores no other source code. Overlapping ranges of one file merge into one excerpt, and each stored frame has the
+ * index of its excerpt. Stacks are innermost first, and a frame `isOwn` if it is in the user's code. In a stored stack,
+ * consecutive library frames are collapsed into a count and one name.
  */
 import type { Excerpt, LibraryFrames, OwnFrame, StepStack } from "../../../explain/data/source.ts";
 import type { StackFrame } from "../../../runtime/marks.ts";
@@ -104,8 +105,8 @@ export class Excerpts {
         stack.push(this.#stored(frame));
         start = index + 1;
       } else if (frames[index + 1]?.isOwn !== false) {
-        // A run of library frames ends here. It is named after the one that the user's code called, or else the
-        // innermost.
+        // This is the last of some consecutive library frames. They are named after the one that the user's code
+        // called, or after the innermost if the stack ends here.
         const names = frames.slice(start, index + 1).flatMap(({ name }) => (name === "" ? [] : name));
         const name = names.at(index + 1 < frames.length ? -1 : 0) ?? "";
         stack.push({ count: index + 1 - start, name: truncate(name, MAX_NAME_LENGTH) });

@@ -30,7 +30,11 @@ const bookkeepingOf = ({ steps, takes, enqueue }: Trail): Exchange[] =>
     return step.server === enqueue.server && !queuesOrHandsOut && hasWritten(step);
   });
 
-/** The finished job's write that this one lacks: its effect, or else the release, which is the last bookkeeping. */
+/**
+ * The write of the finished job that this one lacks. The release is the finished job's last write to the queue, such as
+ * an acknowledgement, and a job that has made it lacks nothing. Otherwise this is the job's effect (its real work), or
+ * the release if the effect is there.
+ */
 function lackingWrite(trail: Trail, finished: Trail, focus: Focus): Exchange | undefined {
   const release = bookkeepingOf(finished).findLast(({ order }) => order > (finished.takes[0]?.order ?? Infinity));
   const countIn = (job: Trail): number =>
@@ -47,6 +51,7 @@ function lackingWrite(trail: Trail, finished: Trail, focus: Focus): Exchange | u
 export function asTaken(trail: Trail, finished: Trail | undefined, focus: Focus): TakenJob | undefined {
   const take = trail.takes.at(-1);
   if (take === undefined) return undefined;
+  // `end` is set if the worker's process ended after the take.
   const end = endOfSender(take, focus.recording);
   if (end === undefined && focus.failure.atNs - executedAt(take).timeNs < MIN_AGE_NS) return undefined;
 

@@ -32,8 +32,8 @@ export interface FollowedJob {
 }
 
 /**
- * A take that names only a key of the job. Some queues hand out a key, such as a group, and then that key's next
- * job.
+ * Finds a take that returned only a key of the job, and not its id. Some queues first hand out a key, such as a group,
+ * and then that key's next job. The key must come from the test, and the reply must name no other job.
  */
 function sharedTake({ trail, steps }: Unfinished, focus: Focus): { step: Exchange; sharedKey: string } | undefined {
   const keys = tokensIn(trail.enqueue.values).filter(
@@ -48,17 +48,17 @@ function sharedTake({ trail, steps }: Unfinished, focus: Focus): { step: Exchang
   return undefined;
 }
 
-type Held = Pick<TakenJob, "trail" | "missing">;
+type HeldJob = Pick<TakenJob, "trail" | "missing">;
 
 /**
  * For the process that got the job by the step `held`: the fault that ended it (`end`), the first other fault that hit
  * it (`fault`), its last step for the job (`last`), and when it ended or else the assertion failed (`untilNs`).
  */
-export function faultsOnHolder(held: Exchange, { trail, missing }: Held, { recording, failure }: Focus) {
+export function faultsOnHolder(held: Exchange, { trail, missing }: HeldJob, { recording, failure }: Focus) {
   const ended = endOfSender(held, recording);
   const end = ended !== undefined && ended.timeNs <= failure.atNs ? ended : undefined;
 
-  // The steps of the same process: a restart gives the node another end.
+  // Steps belong to the same process if it has the same end. After a restart, the node's process has another.
   const holderSteps = trail.steps.filter(
     (step) => step.client === held.client && endOfSender(step, recording) === ended,
   );
@@ -79,7 +79,7 @@ export function faultsOnHolder(held: Exchange, { trail, missing }: Held, { recor
 }
 
 /** `held` is the step with which the process got the job. */
-function holderOf(held: Exchange, job: Held, focus: Focus): Holder {
+function holderOf(held: Exchange, job: HeldJob, focus: Focus): Holder {
   const { recording } = focus;
   const { names, closes, errors } = recording;
   const { end, fault, last, untilNs } = faultsOnHolder(held, job, focus);
@@ -125,7 +125,7 @@ function consumersOf(polling: Polling, trail: Trail, recording: Recording): Cons
   };
 }
 
-function takeOf(step: Exchange, { trail }: Held, recording: Recording): Take {
+function takeOf(step: Exchange, { trail }: HeldJob, recording: Recording): Take {
   const lostBefore = trail.takes.filter((take) => take !== step && take.received === undefined).length;
   return { ...stepFact(step, recording), isReceived: step.received !== undefined, lostBefore };
 }
@@ -197,21 +197,24 @@ export function followJob(job: Unfinished, focus: Focus): FollowedJob {
     ...(elsewhere.length > 0 && { isWrittenElsewhere: true }),
     ...(undecoded[0] && { undecoded: { count: undecoded.length, first: stepFact(undecoded[0], recording) } }),
     ...(visible !== lastWrite && { visibleWrite: stepFact(visible, recording) }),
+    // The counterpart has the same id only if it is this job in the rerun without faults.
     missing: { ...stepFact(missing, recording), source: finished.id === trail.id ? "rerun" : "peer" },
   };
 
-  const polls = polling === undefined || polling.state === "asking" ? [] : polling.requests.slice(-2);
+  // `asking` means that the consumers still poll.
+  const lastPolls = polling === undefined || polling.state === "asking" ? [] : polling.requests.slice(-2);
   const ofBlockers = blockers.flatMap((blocker) => [
     blocker.take,
     blocker.trail.steps.findLast(hasWritten) ?? blocker.take,
   ]);
   // What a worker did right after it saw the job, such as saving its offset, may be why it never came back to it.
   const [sighting] = sighted;
-  const sequel = sighting?.work.exchanges.filter(({ order }) => order >= sighting.order).slice(0, MAX_SEQUEL) ?? [];
+  const afterSighting =
+    sighting?.work.exchanges.filter(({ order }) => order >= sighting.order).slice(0, MAX_SEQUEL) ?? [];
   const removal = possibleWrites.filter((step) => mayRemove(step, lastWrite)).slice(0, 1);
   const mainSteps = [trail.enqueue, ...(take ? [take] : []), visible, lastWrite, ...removal];
   return {
     facts,
-    steps: [...mainSteps, ...sequel, ...sighted.slice(-1), ...elsewhere.slice(-1), ...polls, ...ofBlockers],
+    steps: [...mainSteps, ...afterSighting, ...sighted.slice(-1), ...elsewhere.slice(-1), ...lastPolls, ...ofBlockers],
   };
 }

@@ -1,9 +1,10 @@
 /**
- * Decides whether the job that an assertion names is unfinished: it lacks a write that background work makes otherwise.
- * For comparison it takes the same job in a rerun without faults, or else another job of the same queue.
+ * Decides whether the job that an assertion names is unfinished, which means that it lacks a write of a comparable job.
+ * That counterpart is the same job in a rerun without faults, or else another job of the same queue (a peer).
  *
  * If `job-7` has an INSERT and a claim, and its counterpart also has `UPDATE … 'done'`, then that UPDATE is `missing`.
- * A `Trail` has all steps (requests) of one job. Its `takes` are those that handed it to a worker.
+ * A `Trail` has all steps (requests) of one job. Its `takes` are those that handed it to a worker. The `Focus` has the
+ * failed assertion: what it read, and the ids in its message (`subjects`).
  */
 import type { Exchange, Work } from "../../../explain/data/exchange.ts";
 import { isRead } from "../../../wire/operation.ts";
@@ -30,10 +31,13 @@ export interface Unfinished extends NamedJob {
 
 const MAX_PEERS = 3;
 const MAX_MESSAGE = 2_000;
-/** Only `check` is retried, so another assertion may fail on a job that is still in progress. */
+/** `check` is retried, but other assertions are not. For those, a job younger than this may still be in progress. */
 export const MIN_AGE_NS = 2e9;
 
-/** A real program's reads for the test can look like background work, so those are left out by their text. */
+/**
+ * The steps before the failure. Those with the same text as one of the assertion's reads are left out, because in a
+ * real program they can look like background work.
+ */
 function stepsBefore(works: readonly Work[], { reads, failure }: Focus): Exchange[] {
   const ofTest = new Set(reads.filter(isRead).map(({ text }) => text));
   return stepsIn(works).filter((step) => executedAt(step).timeNs <= failure.atNs && !ofTest.has(step.text));
@@ -58,6 +62,7 @@ export function missingWrite(
   };
 
   const deferred = writes.filter((step) => step !== enqueue && isDeferred(step));
+  // The candidates are the writes to data that the assertion read, or else only the last write.
   const visible = deferred.filter((step) => focus.writes(step));
   const lacking = (visible.length > 0 ? visible : deferred.slice(-1)).filter(isLacking);
   // The job's effect says more than the queue's bookkeeping.
@@ -110,7 +115,7 @@ export function unfinishedJob(
     .filter(({ takes }) => faultFreeRun !== undefined || takes.length > 0);
   const finished = same ?? queued.sort((a, b) => b.steps.length - a.steps.length)[0];
 
-  // What the test stored is a job only if workers take such things.
+  // Data that only the test has touched is a job only if a worker took its counterpart.
   if (isOfTest === true && finished?.takes.length === 0) return undefined;
   const missing = finished && missingWrite(trail, finished, focus);
   return finished && missing && { trail, finished, missing, steps };

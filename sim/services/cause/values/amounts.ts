@@ -4,7 +4,8 @@
  * a wrong number.
  *
  * A request's `shape` is its text without the values. For SQL it is in lower case with spaces between the tokens, as
- * in `select sum ( n ) from t`, which the regular expressions here rely on.
+ * in `select sum ( n ) from t`, which the regular expressions here rely on. An `Exchange` is a request with its reply,
+ * and an `Access` is its use of one table, key or service.
  */
 import { itemOf, writesOf, type Access, type Exchange } from "../../../explain/data/exchange.ts";
 
@@ -54,19 +55,23 @@ function assignsUnread({ shape }: Exchange, read: Exchange): boolean {
   return read.protocol === "sql" && assigned.length > 0 && ![...assigned, "*"].some((column) => used.includes(column));
 }
 
-/** Whether it is an upsert whose repeat finds the first attempt's row, and changes nothing that the query uses. */
+/**
+ * Whether repeating this upsert leaves the query's result unchanged. It must insert every column of its conflict
+ * target, so that the repeat finds the first row, and its `DO UPDATE` must assign no column that the query uses.
+ */
 export function isIdempotentFor(write: Exchange, read: Exchange): boolean {
   const [, inserted = "", target] = /^insert (.*) on conflict \( (.*?) \) do update /.exec(write.shape) ?? [];
   const isKeyed = target?.split(" , ").every((column) => inserted.split(" ").includes(column)) === true;
   return isKeyed && assignsUnread(write, read);
 }
 
-/** Whether it is an UPDATE that does not have the number's column. An alias hides which column that is. */
+/** Whether it is an UPDATE that cannot change the number, such as `SET name = …` for `SELECT sum(n)`. */
 export function isOfOtherColumns(write: Exchange, quantity: Quantity): boolean {
   const { read, column } = quantity;
   const { shape } = write;
   if (!shape.startsWith("update ")) return false;
 
+  // With an alias, arithmetic or an aggregate other than `sum`, the result's column does not name the table's column.
   const isPlainQuery =
     read.protocol === "sql" && !/^select .*(\b(as|count|min|max|avg)\b|[-+]).* from /.test(read.shape);
   const isColumnKnown = isPlainQuery && column !== "";
@@ -78,6 +83,7 @@ function sqlAmount({ text }: Exchange, { verb, where }: Access, { read, column }
   // A difference, such as `100 - sum(n)`, may turn the direction around.
   if (/ - .* from /.test(read.shape)) return undefined;
   const summed = summedIn(read);
+  // For an INSERT, `where` has the inserted values.
   if (verb === "insert") return summed === undefined ? undefined : Number(where[summed]);
 
   // Assignments of the form `n = n + 5`, with nothing after the number.
@@ -89,8 +95,8 @@ function sqlAmount({ text }: Exchange, { verb, where }: Access, { read, column }
 const numbersIn = ({ values }: Exchange): number[] => (values.join(" ").match(/\d+(\.\d+)?/g) ?? []).map(Number);
 
 /**
- * We cannot see what a service does with a request. But if the rerun's number is the count of such requests, or the sum
- * of one of their numbers, each request presumably adds that.
+ * Guesses the amount for a request whose effect we cannot see, from the passing rerun. Suppose that it had three such
+ * requests, with the numbers 2, 5 and 4. If it read 3, each request adds 1. If it read 11, each adds its number.
  */
 function inferredAmount(write: Exchange, { rerunValue, rerunWrites }: Quantity): number | undefined {
   const alike = rerunWrites.filter(({ shape }) => shape === write.shape).map(numbersIn);

@@ -11,7 +11,7 @@ export type Row = readonly string[];
 export interface Table {
   readonly columns: readonly string[];
   readonly rows: readonly Row[];
-  /** More than the rows, if only the first were kept. */
+  /** The result's number of rows. It exceeds `rows.length` if only the first rows were kept. */
   readonly length: number;
   /** `list`: any number of members. `map`: a name and a value in each row. `record`: one value or row, if it exists. */
   readonly form: "list" | "map" | "record";
@@ -31,6 +31,7 @@ const tableOf = (form: Table["form"], columns: readonly string[], rows: readonly
   length: rows.length,
 });
 
+/** A result that is a single table. */
 const asResult = (table: Table): Tables => new Map([["", table]]);
 const NOTHING: Tables = new Map();
 const isDocument = (text: string): boolean => /^\s*[[{]/.test(text);
@@ -77,6 +78,10 @@ function tablesOfText(text: string): Tables | undefined {
   return asResult(lines.length > 1 ? listOf(lines) : tableOf("record", [""], [lines]));
 }
 
+/**
+ * A Redis reply that is an array. `MGET a b` gives a map by the requested keys. `HGETALL` and `WITHSCORES` give a map
+ * from alternating names and values. Anything else is a list. `shape` is the command without its `values`.
+ */
 function tableOfRedis({ shape, values }: Exchange, elements: readonly string[]): Table {
   const mapOf = (names: readonly string[], valueAt: (index: number) => string | undefined): Table => {
     const rows = names.map((name, index) => [name, valueAt(index) ?? "nil"]).filter(([, value]) => value !== "nil");
@@ -89,13 +94,14 @@ function tableOfRedis({ shape, values }: Exchange, elements: readonly string[]):
   const names = elements.filter((_, index) => index % 2 === 0);
   if (isPaired) return mapOf(names, (index) => elements[2 * index + 1]);
 
-  // The id of a stream's entry is a time, so it is removed.
+  // A stream's entry is `[1700000000000-0, …]`. Its id is a time, which differs between runs, so it is removed.
   return listOf(elements.map((member) => documentIn(member) ?? member.replace(/^\[\d+-\d+, (.*)\]$/s, "$1")));
 }
 
 /** Undefined if the read failed, or its result is not known in full. */
 export function tablesOf(read: Exchange): Tables | undefined {
   const { reply, protocol, allRows } = read;
+  // `allRows` has more rows than `reply` if that was truncated, or the elements of a Redis list.
   if (reply?.type === "rows") {
     const rows = (allRows ?? reply.rows).map((row) => row.map((cell) => cell ?? "NULL"));
     return asResult({ form: reply.count === 1 ? "record" : "list", columns: reply.columns, rows, length: reply.count });

@@ -2,6 +2,10 @@
  * Maps a container that runs the project's code to a `command` that runs with this machine's programs.
  * Paths in the container are rewritten to the project's files. The image itself is not used, so its RUN steps and
  * installed packages are omitted; the result lists what this machine lacks.
+ *
+ * A path has four forms. For `/srv/db/schema.sql` in the container, `sourceOf` gives the project's file on this
+ * machine, or undefined. `paths.written` turns that into the scenario's `./db/schema.sql`, and `paths.seen` into
+ * `/app/db/schema.sql`, which the simulated program sees. `context` is the folder of the Docker build.
  */
 import { dirname, join, posix } from "node:path";
 import { isFile, isFolder } from "../files.ts";
@@ -35,7 +39,7 @@ export function programOf(container: Container, paths: Paths): Mapped | string {
 
   const withHostPaths = (text: string): string =>
     text.replace(ABSOLUTE_PATH, (path) => {
-      // `COPY . .` without a WORKDIR would make every path one of the project's.
+      // A working directory of `/` is not mapped to `folder`: a lone `/` is left to `sourceOf`, like any other path.
       const source = path === workdir && path !== "/" ? folder : sourceOf(path, container);
       return source === undefined ? path : paths.seen(source);
     });
@@ -93,6 +97,7 @@ function folderOf(container: Container): string | undefined {
  */
 function startCommand(container: Container, folder: string): string[] {
   const [first = "", ...rest] = container.entrypoint;
+  // A script of the project is kept, even if it is named `docker-entrypoint.sh`.
   const isInit = INIT_PROCESS.test(first) && sourceOf(posix.resolve(container.workdir, first), container) === undefined;
   const entrypoint = isInit ? rest.filter((word) => word !== "--") : container.entrypoint;
   const words = [...entrypoint, ...container.command];
@@ -110,7 +115,10 @@ function withoutWatcher(words: readonly string[]): readonly string[] {
   return words[0] === "nodemon" && at > 0 ? ["node", ...words.slice(at)] : words;
 }
 
-/** `envFile` reads a file as Node.js does. These are the variables that Compose reads differently. */
+/**
+ * A scenario's `envFile` is parsed by Node.js's rules, and Compose has its own. Returns Compose's value for each
+ * variable on which they differ.
+ */
 function correctionsOf({ service, envFiles }: Container): Variables {
   const asNode: Variables = Object.assign({}, ...envFiles.filter(isFile).map(readEnvFile));
   return Object.fromEntries(

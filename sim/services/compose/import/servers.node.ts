@@ -4,6 +4,9 @@
  *
  * Omitted: the image's version and extensions, password variables, configuration files, init scripts that are not
  * SQL, and settings for addresses and paths.
+ *
+ * The result has the service's `keys` for the scenario, `notes` for the user, and what is `missing` on this machine.
+ * `paths.written` gives a path in the scenario's form, such as `./db/schema.sql`.
  */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -16,6 +19,7 @@ import { imageName, type Container } from "./container.node.ts";
 import type { Mapped, Paths } from "./mapped.node.ts";
 
 const INIT_FOLDER = "/docker-entrypoint-initdb.d";
+/** The plain images. The others in `IMAGES`, such as `postgis`, add extensions. */
 const WITHOUT_EXTENSIONS = /^(postgres|postgresql|redis|valkey|mariadb)$/;
 const IMAGES: readonly (readonly [Product, RegExp])[] = [
   ["postgres", /^(postgres|postgresql|postgis|pgvector|timescaledb(-ha)?)$/],
@@ -29,6 +33,7 @@ const RESERVED_SETTINGS =
 /** Undefined for any other image, and for one that runs a client such as `psql`. */
 export function serverOf(container: Container, paths: Paths): Mapped | undefined {
   const name = imageName(container);
+  // The command line, with the script of `sh -c "…"` split into words.
   const words = [...container.entrypoint, ...container.command].flatMap((word, at, line) => {
     const isShellScript = line[at - 1] === "-c" && line[at - 2]?.endsWith("sh") === true;
     return isShellScript ? wordsOf(word) : [word];
@@ -112,7 +117,10 @@ function redisServer(words: readonly string[]): Mapped {
   return { keys: { redis: keys }, notes: [...notes, ...unread, ...durabilityNotes(new Map(pairs))] };
 }
 
-/** The installed server syncs every write unless the scenario says otherwise. */
+/**
+ * The installed Redis syncs every write by default, and a stock image does not. Says so, unless the command
+ * decides.
+ */
 function durabilityNotes(given: ReadonlyMap<string, string>): string[] {
   const appendOnly = given.get("appendonly")?.toLowerCase();
   if (appendOnly === "no") return [];

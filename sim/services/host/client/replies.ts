@@ -1,6 +1,8 @@
 /**
- * Decides what the reply to a template's request means. An outcome is certain only if the scenario declares it, or
- * the protocol does, as with a 2xx status. Any other is unknown, which can hide a bug but never invents one.
+ * Decides what a store's reply means. A template is the scenario's description of a request, such as `read` or `write`.
+ * Its lists `ok`, `refused`, `mismatch` and `missing` declare what replies mean. An outcome is certain only if the
+ * template declares it, or the protocol does, as with a 2xx status. Any other is unknown, which can hide a bug but
+ * never invents one.
  */
 import type { StoreReply, TestOutcome } from "../../../guests/async/service-bridge.ts";
 import type { Value } from "../../../protocol.ts";
@@ -14,10 +16,13 @@ export const PROBE_VALUE = 999_999;
 const MAX_QUOTED = 160;
 const MAX_DEPTH = 4;
 const NUMBER = /^-?\d+(\.\d+)?$/;
-/** Many stores report a failure with the status 200 or the exit code 0. */
+/** Text such as `"ok":false`, `error` or `not leader`. Many stores report a failure with status 200 or exit code 0. */
 const FAILURE =
   /"(ok|success)":false|"err(or)?":(?!null|false|0\b|""|"ok")|\b(err(or)?|fail(ed|ure)?)\b(?!":)|\bnot[ _]?(the )?leader/i;
-/** A warning may come with every reply. Listed under `missing`, it would turn every read into null. */
+/**
+ * For a read that printed only to stderr. Listing a recurring warning under `missing` would turn every read into
+ * null.
+ */
 const ADVICE_ON_STDERR =
   "that is standard error. If the command exits with 0 only when it succeeds, add `2>/dev/null` to it";
 
@@ -122,7 +127,7 @@ function valueTextInStderr(stderr: string, template: RequestTemplate, written: R
   const value = candidates.find((text) => written.has(text));
   if (value !== undefined) return value;
 
-  // The probe shows that this client logs its result, and that `value` does not select it.
+  // If stderr has the probe's value, the client logs its result, and the template's `value` fails to select it.
   const mentionsProbe = new RegExp(`(?<![\\d.])${PROBE_VALUE}(?!\\d)`).test(stderr);
   return mentionsProbe ? "?" : "";
 }
@@ -163,6 +168,7 @@ export function outcomeOfReply(
   const isHttp = template.request.type === "http";
   const isSuccess = status === undefined || (isHttp ? status >= 200 && status < 300 : status === 0);
 
+  // The `leader` request asks an instance whether it leads. Any reply that is not listed under `ok` means no.
   if (f === LEADER) return isDeclared(template.ok, reply) ? {} : { refusal: quoted(reply, template) };
   if (isDeclared(template.refused, reply)) return { refusal: quoted(reply, template) };
   if (isDeclared(template.mismatch, reply)) return { refusal: MISMATCH };

@@ -1,7 +1,8 @@
 /**
- * The workload of a test that is made of commands. A call is one operation of a client: it runs the `client` command,
- * or a driver, which is a workload command of an Antithesis template. Calls wait in order until they may start, and are
- * killed at their timeout. An exclusive call runs alone, and a singleton is the workload's only call.
+ * The workload of a test that is made of commands. Each operation of a client is a call, which runs one command (a
+ * driver). That is the test's `client` command, or one of the workload commands of an Antithesis test template. Calls
+ * wait in order until they may start, and are killed at their timeout. An exclusive call runs alone. A singleton is the
+ * workload's only call. The orchestrator generates the operations, and `orchestrator.start(false)` stops that.
  */
 import { ms } from "../../../kernel/time.ts";
 import type { Operation } from "../../../protocol.ts";
@@ -120,6 +121,7 @@ export class CommandCalls {
    * once, and an exclusive call starts only when all earlier calls have ended, and blocks all later ones.
    */
   #startWaiting(current: string): void {
+    // With the test's `overlap`, a client may start a call while its earlier ones still run.
     const callsPerClient = this.#test.overlap ? Math.floor(MAX_RUNNING_COMMANDS / this.#launcher.clients) : 1;
     const earlier = new Map<string, number>();
     for (const call of this.#calls) {
@@ -147,10 +149,11 @@ export class CommandCalls {
     ctx.cancelTimer(TIMEOUT, String(call.operation));
 
     const isLate = now - call.startedNs >= this.#run.options.timeoutNs;
-    // A test in a JUnit report may expect an error, and a recorded read of a missing key may get a 404.
+    // An HTTP error is noted only if the call passed without checking anything. A test in a JUnit report may expect the
+    // error, and a recorded read of a missing key may get a 404.
     const isUnchecked = error === undefined && tests === undefined && operations === 0;
     const ignoredStatus = isUnchecked ? this.#run.requests.errorStatusOf(call.invoked.operation) : undefined;
-    // A driver that is stopped for `eventually_` has neither failed nor succeeded.
+    // A driver that is killed to make way for a template's `eventually_` command has neither failed nor succeeded.
     if (exit !== undefined || isLate) {
       this.#note(call, error === undefined ? "ok" : "error", { error, ignoredStatus, doubt });
     }
@@ -167,7 +170,11 @@ export class CommandCalls {
     this.#onEnd();
   }
 
-  /** Stops the workload if a suite's first call, with no other client, failed without a packet or an active fault. */
+  /**
+   * For a call that failed without sending a packet. If it was the first call of the only client, with no fault active,
+   * the suite cannot start, and the workload stops. This applies only to a test whose `client` also serves as its
+   * `check`.
+   */
   #onSilentFailure({ isFirst }: Call): void {
     const isAlone = isFirst && this.#launcher.clients === 1 && !this.#test.overlap;
     if (!isAlone || !this.#plan.checksWithClient || this.#run.orchestrator.hasActiveFaults) return;

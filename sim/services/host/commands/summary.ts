@@ -19,14 +19,17 @@ const MAX_LINE_LENGTH = 200;
 const COUNTS =
   /^=* ?(\d+ (x?failed|x?passed|skipped|deselected|errors?|warnings?)(, \d+ \w+)*|no tests ran) in [\d.]+s\b|^\s*Tests:? +\d+ |^test result: |^\d+ (examples?|runs|tests?), \d|^\s+\d+ (passing|failing)\b/;
 
-/** A script without a runner has no summary. These end a traceback of Python, Node.js or Java, or are TAP's. */
+/** For a script without a runner: the AssertionError of Python, Node.js or Java, or TAP's `not ok 1` without a TODO. */
 const FAILED_ASSERTION = /^(Exception in thread ".*" java\.lang\.)?AssertionError\b|^not ok \d(?!.*# *todo)/i;
 
 /** A step of a script that could not run, or a script that prints `FAIL:` itself. */
 const FAILED_STEP =
   /^\S+: (line )?\d+: \S+: (command )?not found$|^(ModuleNotFound|Import|Syntax|Name|Reference)Error: |^\S+: can't open file |^Error: Cannot find module |^FAIL(ED)?: /;
 
-/** Jest and Vitest count files just above their tests. A file that cannot load has no test that could fail. */
+/**
+ * Jest and Vitest print a count of files just above the count of tests: `Test Suites: 1 failed`. A file that cannot
+ * load fails only in that first line, because none of its tests ran.
+ */
 const FAILED_FILES = /^\s*Test (Suites:|Files) .*\b[1-9]\d* failed\b/;
 /** These follow the count of passed tests: `node --test`'s cancelled tests, and Vitest's unhandled errors. */
 const FAILED_OUTSIDE_TESTS = /^[#ℹ] cancelled [1-9]|^\s+Errors +[1-9]\d* errors?$/;
@@ -34,6 +37,7 @@ const FAILED_OUTSIDE_TESTS = /^[#ℹ] cancelled [1-9]|^\s+Errors +[1-9]\d* error
 type SuiteResult = "passed" | "failed" | "skipped";
 
 function resultOfCounts(line: string): SuiteResult {
+  // The non-zero number before one of these words, or else 0.
   const count = (words: string): number => Number(new RegExp(`\\b([1-9]\\d*) (${words})\\b`).exec(line)?.[1] ?? 0);
   if (count("failed|failing|failures?|errors?") > 0) return "failed";
   // Some runners print the number that passed, and others a total that includes skipped tests.
@@ -53,7 +57,7 @@ function resultAt(lines: readonly string[], at: number): SuiteResult | undefined
     return result !== "failed" && followsFailedFiles ? undefined : result;
   }
 
-  // unittest, `go test` and `node --test` have other formats.
+  // unittest prints `FAILED (failures=1)`, `go test` prints `FAIL` or `ok  pkg`, and `node --test` prints `# pass 3`.
   if (/^FAILED \((failures|errors)=\d|^FAIL(\t|$)|^[#ℹ] fail [1-9]/.test(line)) return "failed";
   if (/^ok .*\[no tests to run\]$|^NO TESTS RAN|^[#ℹ] pass 0$/.test(line)) return "skipped";
   if (/^ok +\t|^[#ℹ] pass [1-9]/.test(line)) return "passed";
@@ -74,12 +78,12 @@ export function summaryIn(output: readonly string[]): Doubt | "passed" | undefin
   const lines = output.map((line) => plainText(line.slice(0, MAX_LINE_LENGTH)).trimEnd()).filter(Boolean);
   // `type` is what the line shows. Lines that are no summary are dropped.
   const found = lines.map((line, at) => ({ line, type: resultAt(lines, at) })).filter(({ type }) => type);
-  const last = found.findLast(({ type }) => type !== "skipped") ?? found.at(-1);
-  if (last?.type === undefined) {
+  const decisive = found.findLast(({ type }) => type !== "skipped") ?? found.at(-1);
+  if (decisive?.type === undefined) {
     const failure = lines.find((line) => FAILED_ASSERTION.test(line) || FAILED_STEP.test(line));
     return failure === undefined ? undefined : { type: "failed", line: failure };
   }
 
-  if (last.type === "passed") return "passed";
-  return { type: last.type, line: last.line.replace(/^[= ]+|[= ]+$/g, "") };
+  if (decisive.type === "passed") return "passed";
+  return { type: decisive.type, line: decisive.line.replace(/^[= ]+|[= ]+$/g, "") };
 }

@@ -4,6 +4,7 @@
  * result is renamed into the cache when complete.
  *
  * Omitted: devices and FIFOs are skipped, and sparse files are refused. Owners are recorded, not applied.
+ * A `Refusal` is an error that rejects the image because of its content.
  */
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";
@@ -67,6 +68,7 @@ class Staging {
     this.#count += 1;
     if (this.#count > MAX_ENTRIES) throw new Refusal("the image has over 2,000,000 files");
 
+    // A whiteout is an entry that deletes files of earlier layers.
     if (tree.applyWhiteout(name)) return;
     if (type === "directory") return tree.add(name, { type: "folder", children: new Map() }, attributes);
     if (type === "symlink") return tree.add(name, { type: "link", target }, { ...attributes, mode: 0o777 });
@@ -75,6 +77,7 @@ class Staging {
     if (type === null || Object.keys(Object(header.pax)).some((key) => key.startsWith("GNU.sparse."))) {
       throw new Refusal(`${shown(name)} is a sparse file, or of an unknown type`);
     }
+    // A device or FIFO is skipped, but it still replaces what was at its path.
     if (type !== "file" && type !== "contiguous-file") return tree.remove(name);
 
     const blob = `${this.#folder}/${this.#count}`;
@@ -88,7 +91,10 @@ class Staging {
   }
 }
 
-/** The real user can read and remove everything. Owners and the remaining bits are only recorded. */
+/**
+ * The mode on disk. The current user can always read and remove the file. Setuid, setgid and sticky bits are
+ * dropped.
+ */
 function realMode({ type, attributes: { mode } }: TreeNode): number {
   return (mode & 0o777) | (type === "folder" ? 0o700 : 0o600);
 }
@@ -164,6 +170,7 @@ export async function unpackImage(
   try {
     const archive = await asRefusal("", openArchive(path, draft));
     const folder = `${cache}/${archive.digest.slice("sha256:".length)}`;
+    // `isUnpacked` is false if a cached file has been removed or truncated.
     if (fs.existsSync(folder) && !isUnpacked(folder)) fs.rmSync(folder, { recursive: true, force: true });
     if (fs.existsSync(folder)) return archive.digest;
 

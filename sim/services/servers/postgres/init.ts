@@ -28,6 +28,7 @@ export interface Initial {
 
 /** psql commands that change only what psql prints or permits. */
 const IGNORED = /^\\(restrict|unrestrict|echo|timing|pset|encoding|set\s+(ON_ERROR_STOP|QUIET|VERBOSITY))\b/;
+/** `\c shop` or `\connect "my shop"`. The database is in group 1 if it is quoted, and otherwise in group 2. */
 const CONNECT = /^\\c(?:onnect)?\s+(?:"([^"]+)"|([^\s;=-][^\s;=]*))\s*;?\s*$/;
 
 const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
@@ -45,14 +46,14 @@ function placeOf({ file, line, lines }: StatementStart, sql: string, position: n
     .slice(0, position - 1)
     .join("")
     .split("\n");
-  // Both `line` and the length count from 1, and `lines` from 0.
+  // The statement's first line is `lines[line - 1]`, and the error is `linesBefore.length - 1` lines below it.
   const excerpt = lines[line + linesBefore.length - 2] ?? "";
   // On its first line, the statement may follow indentation or another statement.
   const indent = linesBefore.length === 1 ? Math.max(0, excerpt.indexOf(sql.split(/\r?\n/, 1)[0] ?? "")) : 0;
   return { file, line: line + linesBefore.length - 1, column: indent + (linesBefore.at(-1) ?? "").length + 1, excerpt };
 }
 
-/** ParameterStatus reports every change of the encoding, whichever command made it. */
+/** Whether it is a ParameterStatus (`S`) that reports an encoding other than UTF-8, whichever command has set it. */
 const leavesUtf8 = ({ type, body }: Frame): boolean =>
   type === "S" && body.startsWith("client_encoding\0") && body !== "client_encoding\0UTF8\0";
 
@@ -101,6 +102,7 @@ class InitSession {
 /** Checks that the server follows virtual time: sleeping advances it, and the server's clock agrees within 1 ms. */
 function checkClock(server: SetUp, session: InitSession, program: Installation): void {
   const frames = session.run({ text: "SELECT pg_sleep(0.5), extract(epoch FROM clock_timestamp())" });
+  // `D` is a DataRow. Its second column is the server's time, which should be `EPOCH_SECONDS` plus the virtual time.
   const seconds = Number(valuesOf(frames.find(({ type }) => type === "D")?.body ?? "")[1]);
   const clockError = Math.abs(seconds - EPOCH_SECONDS - server.nowNs / 1e9);
   requireVirtualTime(program, server.nowNs > 0 && clockError < 0.001);
@@ -128,6 +130,7 @@ function runFile(session: InitSession, { file, text }: InitFile, { user, databas
   if (session.status === "T") throw new ProgramError("the file ends inside a transaction", "Add COMMIT.", end);
 }
 
+/** `server` is PostgreSQL as it runs for this preparation, with a virtual clock of its own (`nowNs`). */
 export function initialize(server: SetUp, initial: Initial, program: Installation): void {
   const { user, database, files } = initial;
   const session = new InitSession(server);

@@ -26,8 +26,8 @@ interface Session {
 }
 
 /**
- * The tags of commands that change nothing, or no row. A function in a SELECT may still write, which its sync shows,
- * and so may a WITH clause.
+ * The command tags that show no write: those of commands that change nothing, and any with a count of 0, such as
+ * `UPDATE 0`. A SELECT may still write. For a function its disk sync shows that, and for a WITH clause `WRITING_TEXT`.
  */
 const READING_TAG =
   /^(SELECT|SHOW|SET|RESET|BEGIN|START|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|FETCH|MOVE|DECLARE|CLOSE|EXPLAIN|PREPARE|DEALLOCATE|DISCARD|LISTEN|UNLISTEN|LOCK|COPY|DO|CALL|CHECKPOINT)\b|\d* 0$/;
@@ -37,6 +37,7 @@ const WRITING_TEXT =
 const textOf = (statements: readonly Operation[] = []): string =>
   describeStatement(statements.map(({ summary }) => summary).join("; "));
 
+/** Whether it has sent statements for which ReadyForQuery has not come yet. */
 const isRunning = ({ decoder }: Session): boolean => decoder.batches.length > 0;
 
 export class PostgresObserver implements Observer {
@@ -97,7 +98,7 @@ export class PostgresObserver implements Observer {
     this.#sessions.get(connection)?.decoder.onReply(bytes.toString("latin1"), at);
   }
 
-  /** A backend that syncs during a statement has written. */
+  /** A backend (the server's process for one connection) that syncs during a statement has written. */
   onSync(process: number): void {
     for (const session of this.#sessions.values()) {
       session.hasWritten ||= session.decoder.process === process && isRunning(session);
@@ -148,6 +149,7 @@ export class PostgresObserver implements Observer {
     session.wait = row?.join() ?? "no lock";
     if (row === undefined || session.wait === previousWait) return;
 
+    // The fourth column has the process ids of the blocking backends.
     const holders = [...new Set((row[3] ?? "").split(" "))].map((pid) => {
       const holder = [...this.#sessions.values()].find((candidate) => candidate.decoder.process === Number(pid));
       return `${holder?.client ?? "a closed connection"} (process ${pid})`;

@@ -34,8 +34,10 @@ const defaults: Settings = {
 };
 const stockDefaults: Settings = { appendonly: "no", appendfsync: "everysec" };
 
+/** A scenario cannot change these. */
 const fixed: Settings = { port: PORT, dir: "/data" };
 
+/** The settings that a scenario may not give. */
 const RESERVED =
   /^(port|bind|tls-.*|dir|unixsocket.*|append(filename|dirname)|daemonize|supervised|include|.*file(name)?|replicaof|slaveof|cluster-(enabled|port|announce-.*)|sentinel|enable-protected-configs)$/i;
 
@@ -57,15 +59,15 @@ function checkClock(server: SetUp, program: Installation, password: unknown): vo
  */
 function noteDurability({ instance, crashedAtNs }: Observed, settings: Settings): void {
   const relevant = crashedAtNs === undefined ? ["appendonly"] : ["appendonly", "appendfsync"];
-  const changed = relevant.filter((name) => settings[name] === undefined);
+  const defaulted = relevant.filter((name) => settings[name] === undefined);
   // A scenario that sets `appendfsync` has chosen an append-only file, and how much a crash may lose.
-  if (changed.length === 0 || settings["appendfsync"] !== undefined) return;
+  if (defaulted.length === 0 || settings["appendfsync"] !== undefined) return;
 
-  const values = changed.map((name) => ({ name, ours: String(defaults[name]), stock: String(stockDefaults[name]) }));
+  const values = defaulted.map((name) => ({ name, ours: String(defaults[name]), stock: String(stockDefaults[name]) }));
   instance.ctx.machine.orchestrator?.note({ type: "keptByDefault", node: instance.ctx.self, settings: values });
 }
 
-/** Stock Redis delays a full sync by 5 seconds, and declares a cluster's node failed after 15. */
+/** Shorter delays for replication. Stock Redis delays a full sync by 5 seconds, and declares a node failed after 15. */
 function replicationDefaults({ settings, cluster }: RedisSpec): Settings {
   const password = settings?.["requirepass"];
   return {
@@ -131,6 +133,7 @@ export function redisEngine(spec: RedisSpec): Engine {
         const { crashedAtNs } = observed;
         if (replicaLagNs !== undefined && crashedAtNs !== undefined) {
           observed.emit("redis.failover", { lostWrites: log.discardAfter(crashedAtNs - replicaLagNs) });
+          // A graceful stop (`wasStopped`) needs no note on durability.
         } else if (log.hasWrites && !observed.wasStopped) noteDurability(observed, settings);
         log.onBoot();
         return new RedisObserver(observed, isReplicated ? new AofGrowth(sandbox.data) : log);

@@ -1,6 +1,7 @@
 /**
  * The synchronous calls of `node:fs`, without their `Sync` suffix. The other forms are derived from them. Each call
- * validates its arguments against the tree in `tree.ts`, and then records its changes in the journal.
+ * validates its arguments against the tree in `tree.ts`, and then calls `record`. That applies the change, and appends
+ * it to the journal, the log from which the files are rebuilt after a restart.
  *
  * Not modelled: symbolic links, owners and groups, access times, and a umask other than 022. Relative paths always
  * start at `/app`. Modification times are not journalled, so they do not survive a restart.
@@ -86,7 +87,7 @@ function pathInExistingFolder(path: unknown, syscall: string, source?: unknown):
   throw fileError(code, syscall, pathText(source), pathText(path));
 }
 
-/** The open file of a descriptor. It is `EBADF` if the file was opened with `forbiddenAccessMode`. */
+/** The open file of a descriptor. Throws `EBADF` if there is none, or if it was opened with `forbiddenAccessMode`. */
 function fileOf(fd: unknown, syscall: string, forbiddenAccessMode?: number): OpenFile {
   if (typeof fd !== "number") throw invalidType("fd", "of type number", fd);
   const file = files.get(fd);

@@ -1,6 +1,7 @@
 /**
  * The file system's contents in memory, as an overlay. The lower layer ("base") is the project's files, which are read
- * from the host on first use. The upper layer is the result of applying the journal's changes.
+ * from the host on first use. The upper layer is the result of applying the journal, which is the log of every `Change`
+ * that the service has made. Collections in `perBoot` are emptied before each boot.
  *
  * Directories hold no entries: `names` maps each absolute path to its inode, and a listing scans that map. There are
  * only regular files and directories, and an inode is never freed.
@@ -34,7 +35,7 @@ export type Change =
   /** Precedes the first change of a file of the project. */
   | { readonly op: "base"; readonly path: string };
 
-/** Also keeps a damaged entry from asking for a huge buffer. */
+/** The limit also keeps a damaged journal entry from allocating a huge buffer. */
 const MAX_FILE_BYTES = 2 ** 28;
 
 /** By absolute path. A file of the project is added when it is first looked up. */
@@ -65,9 +66,11 @@ function reportUnlisted(paths: readonly string[]): void {
 /** The inode of a file of the project. Its number is a hash of its path, and so the same in every boot. */
 function baseInode(path: string): Inode | undefined {
   const kind = host.baseKind(path);
+  // "unlisted": the project has the file, but the service's `files` option does not include it.
   if (kind === "unlisted") reportUnlisted([path]);
   if (kind !== "file" && kind !== "folder") return undefined;
 
+  // A polynomial hash. Adding 2 ** 32 keeps it apart from the numbers of created files, which count from 1.
   const pathHash = [...path].reduce((sum, letter) => (sum * 131 + letter.charCodeAt(0)) % (2 ** 45 - 55), 0);
   const number = 2 ** 32 + pathHash;
   const bytes = Buffer.from(new Uint8Array(kind === "file" ? host.baseBytes(path) : []).buffer);
@@ -93,7 +96,7 @@ export function children(folder: string): string[] {
   const notLoaded = projectPaths.filter((path) => !hidden.has(path) && !names.has(path));
 
   const unlisted = new Set(notLoaded.filter((path) => host.baseKind(path) === "unlisted"));
-  // The project's root always has files that the service does not need.
+  // No warning for dotfiles, or for the project's root (`/app`), which always has files that the service does not need.
   const missed = folder === "/app" ? [] : [...unlisted].filter((path) => !path.startsWith(`${prefix}.`));
   if (missed.length > 0) reportUnlisted(missed);
 

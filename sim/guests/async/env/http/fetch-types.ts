@@ -102,9 +102,13 @@ function contentOf(body: any, headers: Headers): Content {
   return blobBytes.get(body) ?? Buffer.from(String(body));
 }
 
+/** Decodes UTF-8, without a leading byte order mark. */
 const textOf = (bytes: Buffer): string => bytes.toString().replace(/^\uFEFF/, "");
 
-/** The web stream is created only on request, because its package takes a while to load. */
+/**
+ * The body of a request or a response. Its web stream is created on first use, because that package is slow to
+ * load.
+ */
 class Body {
   readonly headers: Headers;
   #content: Content;
@@ -128,6 +132,7 @@ class Body {
     const content = this.#content;
     if (content === null) return null;
     this.#stream ??= webStreamOf(content instanceof Buffer ? [new Uint8Array(content)] : content);
+    // From now on, the content is read through the stream.
     this.#content = this.#stream as unknown as Content;
     return this.#stream;
   }

@@ -44,6 +44,7 @@ export interface Framing {
   readonly extra: string;
 }
 
+/** `adoptable` lets old-style subclasses call the constructor on an existing object, as in `Parent.call(this)`. */
 export abstract class OutgoingMessage extends adoptable(stream.Stream) {
   socket: Socket | null = null;
   writable = true;

@@ -32,7 +32,7 @@ function codecOf(encoding: unknown): Codec {
   return codec;
 }
 
-/** As in Node.js. The package changes the prototype of each new `Uint8Array`, which is several times as slow. */
+/** A subclass, as in Node.js. The package instead changes each new `Uint8Array`'s prototype, which is much slower. */
 class FastBuffer extends Uint8Array {
   // oxlint-disable-next-line no-useless-constructor -- the implicit one spreads its arguments
   constructor(memory: ArrayBuffer, offset: number, length: number) {

@@ -15,7 +15,7 @@ type Callback = (...parameters: any[]) => void;
 const MAX_DELAY_MS = 2 ** 31 - 1;
 let lastId = 0;
 onReset(() => (lastId = 0));
-/** Only timers that were converted to a number. */
+/** The timers that were converted to a number, which `clearTimeout` also accepts. Emptied before each boot. */
 const timersById = perBoot(new Map<number, Timeout>());
 
 const referenceOf = Symbol("reference");
@@ -59,6 +59,7 @@ export class Timeout extends Handle {
     const delay = Number(delayMs);
     this._idleTimeout = delay >= 1 && delay <= MAX_DELAY_MS ? Math.trunc(delay) : 1;
     this.#kind = kind;
+    // A task is a callback with the asynchronous context in which it was created.
     this.#task = taskOf(() => {
       if (kind === "setInterval") this.refresh();
       else {
@@ -102,7 +103,10 @@ class Immediate extends Handle {}
 
 hiddenRoots.push(Timeout, Immediate);
 
-/** For Node.js's own timeouts. They are not reported, so a hunt does not choose its faults' durations from them. */
+/**
+ * For Node.js's own timeouts. A hunt chooses fault durations from the timers that are reported to it, and these are
+ * not.
+ */
 export const setInternalTimeout = (callback: Callback, delayMs: number): Timeout =>
   new Timeout("setTimeout", callback, delayMs, []);
 

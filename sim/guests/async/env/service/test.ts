@@ -26,6 +26,7 @@ type TestModule = { readonly [Name in TestFunction]?: Callable } & {
 
 const STAGES = ["setup", "client", "check"] as const;
 const KNOWN_EXPORTS = [...STAGES, "leader", "operations"] as const;
+/** How many client calls each machine of the test has made. A call's task is named `MACHINE#COUNT`. */
 const callCounts = perBoot(new Map<string, number>());
 let functions: TestModule = {};
 onReset(() => (functions = {}));
@@ -75,6 +76,7 @@ export async function loadTest(load: () => unknown): Promise<void> {
   }
 }
 
+/** Starts call number `call` on one of the test's machines. Its result is reported when it settles. */
 export function callTest(call: number, stage: TestFunction, machine: string, argumentJson: string): void {
   queueIo(() => {
     enterCall(call, machine);
@@ -122,7 +124,7 @@ class Refusal {
   }
 }
 
-/** Client libraries return different things for these, so the result is ignored. The history has the argument. */
+/** Client libraries return different things for these, so the result is ignored. The history records the argument. */
 const WITHOUT_RESULT = new Set(["write", "cas"]);
 
 /** Calls one of the test's `operations`. Its `signal` is created on first use, and aborts at the deadline. */
@@ -175,7 +177,10 @@ function isAssertion(error: unknown): boolean {
   return String(name).endsWith("AssertionError") || code === "ERR_ASSERTION" || matcherResult !== undefined;
 }
 
-/** No fault makes a name undefined. Other errors of the engine can come from an unexpected response. */
+/**
+ * Whether it is a bug in the test itself. No injected fault can cause a ReferenceError. A TypeError does not count,
+ * because an unexpected response can cause one.
+ */
 const isBug = (error: unknown): boolean => error instanceof ReferenceError && !isFromPackage(error);
 
 function messageOf(error: unknown): string {
@@ -197,4 +202,5 @@ function describe(thrown: unknown): TestError {
   return { kind, message: messageOf(error), stack: framesOf(error) };
 }
 
+/** The failed assertions that never reached the host, such as those that the test's own `catch` swallowed. */
 export const caughtAssertions = (): TestError[] => [...unreported].filter(isAssertion).map(describe);

@@ -1,9 +1,11 @@
 /**
- * Searches a run for known kinds of bugs. A match has all the conditions of one pattern, and an experiment later
- * decides whether it is named. Matches about other data than the assertion's are dropped, and the rest are ranked.
+ * Searches a run for known kinds of bugs, such as a lost update. A match is a set of steps that meet all conditions of
+ * one pattern. The report names it only if a rerun supports it, which is decided later. Matches about other data than
+ * the failed assertion's are dropped, and the rest are ranked.
  *
- * A `Work` is a call of the test, a request or a job. The `Focus` has what the failed assertion read, and scores work
- * by the tokens that it shares with the assertion's message (its relevance).
+ * A `Work` is a call of the test, a request or a job. Its `exchanges` are the requests that it sent, and `applied`
+ * returns those that took effect as writes. `ancestryOf` returns a work and its callers. The `Focus` has what the
+ * assertion read. A work's relevance is higher the more ids, numbers and words it shares with the assertion's message.
  */
 import type { Exchange, Work } from "../../../../explain/data/exchange.ts";
 import type { PatternName } from "../../../../explain/data/story.ts";
@@ -16,7 +18,7 @@ import { expiredLocks, races, staleFills } from "./races.ts";
 import { duplicates, retries } from "./repeats.ts";
 import { outsideTransactions, sharedTransactions, skippedRows } from "./transactions.ts";
 
-/** The event at which its last write took effect. */
+/** The event at which its last write took effect, or its start if it has none. */
 const endOf = (work: Work): number => Math.max(work.start.event, ...applied(work).map(appliedAt));
 
 /** Breaks ties between matches that fit the assertion equally well. A pattern precedes those that it explains. */
@@ -44,7 +46,7 @@ const PRECEDENCE: readonly PatternName[] = [
   "memory-only",
   "unsynced-response",
 ];
-/** Pairs are compared, so a long run is searched only in the work that fits the assertion best. */
+/** Work is compared in pairs, at quadratic cost, so only this much of a long run is searched. */
 const MAX_WORKS = 600;
 
 /** The `MAX_WORKS` that fit the assertion best, in that order. */
@@ -57,24 +59,26 @@ const mostRelevant = (works: readonly Work[], focus: Focus): Work[] =>
 
 /** The matches of every pattern, unfiltered. */
 function candidatesIn(focus: Focus): Match[] {
-  const withCallers = [...new Set(focus.writers.flatMap(ancestryOf))].filter(({ exchanges }) => exchanges.length > 0);
-  const senders = mostRelevant(withCallers, focus);
+  const writersAndCallers = [...new Set(focus.writers.flatMap(ancestryOf))].filter(
+    ({ exchanges }) => exchanges.length > 0,
+  );
+  const senders = mostRelevant(writersAndCallers, focus);
   const writers = mostRelevant(
-    withCallers.filter((work) => applied(work).length > 0),
+    writersAndCallers.filter((work) => applied(work).length > 0),
     focus,
   );
-  const inServices = focus.works.filter(
+  const requestsAndJobs = focus.works.filter(
     ({ kind, exchanges, request }) => kind !== "call" && (exchanges.length > 0 || request),
   );
 
   const ends = new Map(writers.map((work) => [work, endOf(work)]));
   const overlap = (a: Work, b: Work): boolean => a.start.event < ends.get(b)! && b.start.event < ends.get(a)!;
   // Each overlapping pair is tried in both orders. The patterns check that `late` is the one that wrote last.
-  const rivals = (late: Work): Work[] => writers.filter((other) => other !== late && overlap(other, late));
+  const concurrentWriters = (late: Work): Work[] => writers.filter((other) => other !== late && overlap(other, late));
 
   return [
     ...writers.flatMap((late) =>
-      rivals(late).flatMap((early) => [
+      concurrentWriters(late).flatMap((early) => [
         ...expiredLocks(late, early, focus),
         ...races(late, early, focus),
         ...staleFills(late, early),
@@ -86,7 +90,7 @@ function candidatesIn(focus: Focus): Match[] {
     ...staleMessages(writers, focus),
     ...duplicates(writers, focus),
     ...writers.flatMap((work) => [...missedWrites(work, focus)]),
-    ...mostRelevant(inServices, focus).flatMap((work) => [
+    ...mostRelevant(requestsAndJobs, focus).flatMap((work) => [
       ...earlyAcks(work, focus),
       ...partialWrites(work, focus),
       ...unsyncedWrites(work, focus),
@@ -98,6 +102,7 @@ function candidatesIn(focus: Focus): Match[] {
 
 /** Whether its steps came before the failure, and may be about the data that the assertion names. */
 function mayExplainFailure({ works, roles }: Match, focus: Focus): boolean {
+  // `roles` has the pattern's steps by their part in it, such as `read` and `write`.
   const steps = Object.values(roles);
   if (steps.length > 0 && steps.every((step) => focus.isAboutOthers(step))) return false;
 
@@ -111,6 +116,7 @@ function mayExplainFailure({ works, roles }: Match, focus: Focus): boolean {
  * each place in `PRECEDENCE` is worth 0.25.
  */
 function scoreOf({ name, works, roles }: Match, focus: Focus): number {
+  // `failed` is the work that was running the assertion.
   const { failed } = focus;
   const servesFailedWork = failed !== undefined && works.some((work) => ancestryOf(work).includes(failed));
   const writesReadItem = roles.write !== undefined && focus.touches(roles.write);
