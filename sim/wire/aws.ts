@@ -84,6 +84,7 @@ export function sqsResponse(request: Operation, requestJson: string, json: strin
     const id = entriesIn(input)[at]?.["Id"];
     return listIn(output["Successful"]).find((result) => result["Id"] === id);
   };
+  // `acks` are the messages that the request deletes, and `publications` those that it sends. Keep the successful ones.
   if (request.acks !== undefined) return { acks: request.acks.filter((_, at) => resultOf(at) !== undefined) };
 
   const confirmed = (publication: Publication, at: number): Publication[] => {
@@ -99,7 +100,7 @@ export function sqsResponse(request: Operation, requestJson: string, json: strin
     id: textIn(received["MessageId"]) || undefined,
     receipt: textIn(received["ReceiptHandle"]),
   }));
-  // The receipts and checksums would hide the bodies.
+  // Show only the messages' bodies as the reply. In the raw JSON, receipts and checksums would crowd them out.
   const body = deliveries.map((delivery) => delivery.body).join(", ");
   return {
     deliveries,

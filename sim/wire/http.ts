@@ -38,10 +38,11 @@ const LAST_CHUNK = /^(?:\r\n)?0+(?:[ \t]*;[^\r]*)?\r\n(?:[^\r]+\r\n)*\r\n/;
 /** One direction of a connection. */
 class MessageReader {
   maxBody = MAX_BODY;
+  /** The bytes that have arrived and are not parsed yet. */
   #rest = "";
   #head: string | undefined;
   #body = "";
-  /** The bytes that are left of the body, or of the chunk. */
+  /** The bytes that are left of the body, or of the chunk. Infinity for a body that ends with the connection. */
   #left = 0;
   #isChunked = false;
 
@@ -53,7 +54,7 @@ class MessageReader {
       const isNew = this.#head === undefined;
       if (isNew && !this.#readHead(lengthOf)) break;
 
-      // A stream, such as etcd's between its members, goes on long after the part that is kept.
+      // Stop reporting a message once `maxBody` is reached. A stream, as between etcd's members, may go on for long.
       const isKept = isNew || this.#body.length < this.maxBody;
       const isComplete = this.#readBody();
       const isPartial = !isComplete && this.#left !== Infinity;
@@ -61,6 +62,7 @@ class MessageReader {
       if (isKept) messages.push({ head: this.#head as string, body: printable(bytes), isNew, isPartial, bytes });
       if (!isComplete) break;
 
+      // After an upgrade, the remaining bytes are WebSocket frames. They stay in `unread`.
       const isLast = isUpgrade(this.#head as string);
       this.#head = undefined;
       if (isLast) break;
@@ -89,7 +91,10 @@ class MessageReader {
     return true;
   }
 
-  /** A response lasts until the connection closes. What follows a request is its body, unless it can start another. */
+  /**
+   * The length of a body whose head states none. A response lasts until the connection closes. After a request, the
+   * bytes that have arrived are its body, unless they look like the start of the next request.
+   */
   #unstatedLength(head: string): number {
     if (head.startsWith("HTTP/")) return Infinity;
     // A request starts with a method in capitals, such as `GET `.
@@ -153,6 +158,7 @@ export class HttpDecoder implements Decoder {
     this.#service = service;
   }
 
+  /** Reads bytes from the client, and returns the requests that begin in them. */
   onRequest(bytes: string): Operation[] {
     return this.#requests
       .read(bytes, () => undefined)
@@ -213,6 +219,7 @@ export class HttpDecoder implements Decoder {
     return { text: `${name} ${abridge(body, 200)}`.trim(), accesses: [access], values: [target, body] };
   }
 
+  /** Reads bytes from the server, and returns the requests that they answer. `at` is the trace event and its time. */
   onReply(bytes: string, at: Moment): Operation[] {
     const lengthOf = (head: string): number | undefined => {
       const isBodiless = /^\S+ (1..|204|304)/.test(head) || this.#pending[0]?.shape.startsWith("HEAD ");

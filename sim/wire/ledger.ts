@@ -96,11 +96,12 @@ export class MessageLedger {
   /** A request has reached the broker, which may deliver its messages before it confirms them. */
   onArrival(operation: Operation, link: Link): void {
     const { protocol, publications = [], acks = [], isOneWay } = operation;
-    // Only these two are tracked from their arrival. With the others, tracking starts at the broker's reply.
+    // Only NATS and AMQP messages are tracked from their arrival. For other brokers, tracking starts at the reply.
     if (protocol !== "nats" && protocol !== "amqp") return;
     for (const publication of publications) {
       this.#publish(publication, operation, link, protocol === "amqp" ? "queued" : "unconfirmed");
     }
+    // A one-way request gets no reply, so its acknowledgements take effect now.
     if (isOneWay === true) for (const ack of acks) this.#acknowledge(ack, operation, link);
   }
 
@@ -167,6 +168,7 @@ export class MessageLedger {
       return identified ?? candidates.find((message) => message.id === undefined && message.source === source);
     }
 
+    // Prefer a message that the group has not seen, unless the broker flags a redelivery.
     const undelivered = candidates.find(({ groups }) => !groups.has(group));
     if (delivery.isRedelivered === false) return undelivered;
     const unacknowledged = candidates.find(
@@ -193,6 +195,10 @@ export class MessageLedger {
     else entryOf(this.#unacknowledged, receiptKey(operation, receipt, link)).push({ offset, consumption });
   }
 
+  /**
+   * Acknowledges the deliveries with this receipt. With `below`, only those at lower offsets, as a Kafka commit
+   * does.
+   */
   #acknowledge({ receipt, below = Infinity }: Acknowledgement, operation: Operation, link: Link): void {
     const key = receiptKey(operation, receipt, link);
     const open = this.#unacknowledged.get(key) ?? [];

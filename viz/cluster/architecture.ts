@@ -106,19 +106,21 @@ export class ArchitectureMap {
     statusOf: (node: number) => string,
     cuts: readonly (readonly [from: number, to: number])[],
   ): void {
-    const { length } = this.#names;
-    const nodeCuts = cuts.filter(([from, to]) => from < length && to < length);
-    // An undirected link is stored in both directions, as `from * length + to`.
-    const cutLinks = new Set(nodeCuts.flatMap(([from, to]) => [from * length + to, to * length + from]));
+    const { length: nodeCount } = this.#names;
+    const nodeCuts = cuts.filter(([from, to]) => from < nodeCount && to < nodeCount);
+    // The set has each cut link in both directions, encoded as `from * nodeCount + to`.
+    const cutLinks = new Set(nodeCuts.flatMap(([from, to]) => [from * nodeCount + to, to * nodeCount + from]));
     // A running node counts as partitioned if it is outside the largest connected group.
-    const largestGroup = groupsUnder(cutLinks, length, length).reduce((a, b) => (b.length > a.length ? b : a));
+    const largestGroup = groupsUnder(cutLinks, nodeCount, nodeCount).reduce((a, b) => (b.length > a.length ? b : a));
     this.#drawBoxes(backlogs, (node) =>
       statusOf(node) === "up" && !largestGroup.includes(node) ? "partitioned" : statusOf(node),
     );
 
     const arrows = backlogs?.arrows.map((arrow): Arrow => {
       const others = this.#figure(arrow.to).nodes;
-      const areCut = this.#figure(arrow.from).nodes.flatMap(([a]) => others.map(([b]) => cutLinks.has(a * length + b)));
+      const areCut = this.#figure(arrow.from).nodes.flatMap(([a]) =>
+        others.map(([b]) => cutLinks.has(a * nodeCount + b)),
+      );
       if (!areCut.includes(true)) return { ...arrow, cut: "none" };
       return { ...arrow, cut: areCut.includes(false) ? "some" : "all" };
     });
@@ -159,7 +161,10 @@ export class ArchitectureMap {
     return this.#figure(name).box.kind === "service";
   }
 
-  /** Where an arrow between the columns meets a box. Such arrows share a side, in the order of their other ends. */
+  /**
+   * The point at which an arrow between the two columns meets the box `name`: on the right edge of a service, or the
+   * left edge of a model. Several arrows are spaced evenly along that edge, sorted by the height of their other box.
+   */
   #anchor(arrow: Arrow, name: string): Point {
     const { offsetLeft, offsetTop, offsetWidth, offsetHeight } = this.#figure(name).element;
     const otherEnd = ({ from, to }: Arrow): number => this.#figure(from === name ? to : from).element.offsetTop;

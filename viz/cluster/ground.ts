@@ -90,7 +90,10 @@ export function groundOf(scene: Scene, space: LabelSpace): { under: SVGElement[]
   return { under, over };
 }
 
-/** One line in place of a bridge's cut links, if it separates the ends of each of them, and of no other link. */
+/**
+ * One line to draw in place of the many links that a bridge fault cuts. Undefined unless the nodes are on a ring, and
+ * the line crosses exactly the links that are cut.
+ */
 function wallOf(
   { ring, points }: Scene,
   faults: readonly PlacedFault[],
@@ -141,6 +144,7 @@ function areaOf({ left, top, right, bottom, name }: Box, kind: string): SVGEleme
 function linesOf({ from, to, kind }: NodeLink, { points, radius }: Scene, space: LabelSpace): SVGElement[] {
   const a = along(points[from]!, points[to]!, 0, radius + 3);
   const b = along(points[from]!, points[to]!, 1, -radius - 3);
+  // The point at `share` of the way from a to b, moved `ahead` pixels along the link and `aside` pixels across it.
   const at = (share: number, ahead = 0, aside = 0): Point => along(a, b, share, ahead, aside);
   const path = (classes: string, ...parts: string[]) => s("path", { class: `link ${classes}`, d: parts.join("") });
   const bar = (ahead: number, aside = 0): string => polyline(at(0.5, ahead, aside - 6), at(0.5, ahead, aside + 6));

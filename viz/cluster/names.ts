@@ -11,7 +11,10 @@ const FITS_DISC = 4;
 /** Each word keeps the separator that follows it. */
 const wordsOf = (name: string): string[] => name.match(/[^\s\-_.:/]+[\s\-_.:/]*/g) ?? [name];
 
-/** Drops the words that a long name shares with every name that starts like it. A number keeps the word before it. */
+/**
+ * Drops the leading words that a long name shares with its "family": all names that have the same first word. The word
+ * before a number stays, so `payments-worker-1` and `payments-worker-2` become `worker-1` and `worker-2`.
+ */
 function withoutPrefix(name: string, names: readonly string[]): string {
   const words = wordsOf(name);
   const family = names.filter((other) => other.startsWith(words[0]!) && other !== name);
@@ -53,8 +56,8 @@ export function discNames(nodes: readonly string[], clients: readonly string[], 
 }
 
 /**
- * `frankfurt-database-1` as `fd1`. It takes more letters where it would read as another's name or initials; `c1` is
- * always a client.
+ * Abbreviates `frankfurt-database-1` as `fd1`. It takes up to three letters of each word if fewer could be mistaken for
+ * one of `others`. A lone `c` is always avoided, because `c1` is a client.
  */
 export function initialsOf(name: string, others: readonly string[] = []): string {
   const withoutDigits = (text: string): string => text.replace(/\d/g, "");

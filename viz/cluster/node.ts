@@ -13,6 +13,7 @@ import { rectangleAt, type Rectangle } from "../../sim/explain/figure/shapes.ts"
 import { labelBox } from "./ring.ts";
 import { textWidth } from "../theme.ts";
 
+/** The height of a line of labels, in pixels. */
 const LINE = 14;
 
 /** What is drawn of a node. */
@@ -25,7 +26,7 @@ export interface NodeLook {
   readonly shift?: number;
   /** The share of its timer that is left. */
   readonly timerLeft?: number;
-  /** Default: its term's. */
+  /** The colour, as the name of a CSS variable. By default it is the colour of the node's term. */
   readonly hue?: string | undefined;
   /** The node's status, role and term at this time. Without one, the node is drawn as down. */
   readonly span: Span | undefined;
@@ -81,7 +82,7 @@ export class NodeMark {
       select?.();
     };
 
-    const { name: long, role, progress } = this.#labelTexts;
+    const { name: nameLabel, role, progress } = this.#labelTexts;
     this.#disc = new NodeDisc(
       short,
       select ? { tabindex: 0, role: "button", "data-node": name, click: select, keydown: onKey } : {},
@@ -89,7 +90,7 @@ export class NodeMark {
     this.group = this.#disc.group;
 
     // The spaces separate the words for a screen reader.
-    this.#labels.append(" ", long, " ", role, " ", progress, " ", this.#figure);
+    this.#labels.append(" ", nameLabel, " ", role, " ", progress, " ", this.#figure);
     this.group.append(this.#labels, this.#inboxGround, this.#inbox);
   }
 
@@ -131,6 +132,7 @@ export class NodeMark {
     this.#drawFigure(look.figure, y + 5);
     this.#drawInbox(waiting, radius);
 
+    // Only a node that is a button has the ARIA attribute `role`.
     if (!this.group.hasAttribute("role")) return;
     setAttribute(this.group, "aria-label", this.#accessibleName(look));
     setAttribute(this.group, "aria-pressed", String(isSelected));
@@ -188,13 +190,13 @@ export class NodeMark {
     );
   }
 
-  /** A badge on the node's rim. */
+  /** Draws the number of waiting messages on a pill at the disc's lower right, or nothing for 0. */
   #drawInbox(waiting: number, radius: number): void {
     const text = waiting === 0 ? "" : String(waiting);
     setText(this.#inbox, text);
     const x = radius * 0.85;
     const y = radius * 0.7;
-    const half = 4 + text.length * 3.4;
+    const halfWidth = 4 + text.length * 3.4;
     setAttribute(this.#inbox, "x", x.toFixed(1));
     setAttribute(this.#inbox, "y", (y + 3.6).toFixed(1));
     setAttribute(
@@ -202,7 +204,7 @@ export class NodeMark {
       "d",
       waiting === 0
         ? ""
-        : `M${(x - half + 5).toFixed(1)} ${(y - 7.5).toFixed(1)}h${(2 * half - 10).toFixed(1)}a7.5 7.5 0 0 1 0 15h${(10 - 2 * half).toFixed(1)}a7.5 7.5 0 0 1 0 -15z`,
+        : `M${(x - halfWidth + 5).toFixed(1)} ${(y - 7.5).toFixed(1)}h${(2 * halfWidth - 10).toFixed(1)}a7.5 7.5 0 0 1 0 15h${(10 - 2 * halfWidth).toFixed(1)}a7.5 7.5 0 0 1 0 -15z`,
     );
   }
 }

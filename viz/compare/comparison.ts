@@ -240,6 +240,7 @@ export class Comparison {
     const { session, run } = this.#lead;
     const half = AROUND * run.story.typicalFlightNs;
     this.#goToRow(this.#merged.from);
+    // The divergence lies 30% from the left edge, so most of the window shows what follows it.
     session.setWindow(parting.timeNs - half * 0.6, parting.timeNs + half * 1.4);
   }
 
@@ -259,7 +260,10 @@ export class Comparison {
     return faults.filter(({ fromNs }) => fromNs > 0).sort((a, b) => a.fromNs - b.fromNs)[0];
   }
 
-  /** A fault that both runs meet before they diverge shows no difference, so the divergence stays in view then. */
+  /**
+   * Goes to the start of the fault, and fits the time window around it. It does nothing if the fault begins before the
+   * runs diverge: both runs are still the same then, so the divergence stays in view.
+   */
   #goToFault(fault: Period): void {
     if (fault.fromNs <= (this.#compared.parting?.timeNs ?? 0)) return;
     const { session, run } = this.#lead;
@@ -303,6 +307,7 @@ export class Comparison {
     const latest = this.#merged.latest(row);
     const { session } = this.#lead;
     session.playing = false;
+    // `at` has each run's event in this row, or -1 for none. `latest` has each run's last event up to this row.
     session.goToTime(at.a >= 0 ? a.run.timeOf(at.a) : b.run.timeOf(at.b));
     a.session.event = Math.max(0, latest.a);
     b.session.event = Math.max(0, latest.b);
@@ -358,7 +363,7 @@ export class Comparison {
     }
   }
 
-  /** A key that is chosen in one run has its replicas drawn in the other, too. */
+  /** If the user has chosen a data key in one run, both runs show the replicas of that key. */
   #drawKeyInBoth(): void {
     const changedSide = this.#sides.find(({ key }) => key !== this.#key);
     if (changedSide === undefined) return;

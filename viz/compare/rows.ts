@@ -12,6 +12,7 @@ import { glyph, likenessLegend, meanings, showLikeness } from "./glyph.ts";
 import type { Merged } from "./merged.ts";
 import type { Side, SideName } from "./side.ts";
 
+/** The height of a line, in pixels. */
 const LINE = 22;
 /** On a phone each event has two lines. */
 const NARROW_LINE = 36;
@@ -48,6 +49,7 @@ export class RowsPanel {
   readonly #sentences: { readonly [Name in SideName]: Sentences };
   /** The first row of each item, followed by the total number of rows. */
   #items: Int32Array;
+  /** The first row of each fold that the user has opened. */
   readonly #unfolded = new Set<number>();
   /** How many lines fit the panel. */
   #lineCount = 10;
@@ -109,6 +111,7 @@ export class RowsPanel {
     const row = this.#items[line.item] as number;
     const next = this.#items[line.item + 1] as number;
     const { a: eventA, b: eventB } = merged.at(row);
+    // -1 means that the run has no event in this row. A row that both runs have is shown from run a.
     const side = eventA >= 0 ? a : b;
     const event = eventA >= 0 ? eventA : eventB;
     const isFold = next > row + 1;

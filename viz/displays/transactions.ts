@@ -87,8 +87,8 @@ function recentRequests({ field }: Shard): Data[] {
 const signed = (amount: number): string => `${amount < 0 ? "−" : "+"}${Math.abs(amount)}`;
 
 /**
- * A transaction's steps, each `[function, key, value]`, as `read k1, k2 = 5`. Three or more reads alone are
- * counted.
+ * Formats a transaction's steps, each `[function, key, value]`, such as `read k1, k2 = 5`. Three or more reads without
+ * a write are only counted: `read 3 keys`.
  */
 function stepsText(steps: readonly any[]): string {
   if (steps.length > 2 && steps.every(([f]) => f === "r")) return `read ${countOf(steps.length, "key")}`;
@@ -133,7 +133,7 @@ function shardTables({ nodes }: Snapshot): Table[] {
   const allShards = shardsOf(nodes);
   const requests = allShards.map(recentRequests);
 
-  // Only a transfer adds, and an account stores its change since the opening balance.
+  // Only the bank workload's transfers use `add`. An account stores its change since the opening balance.
   const isBank = requests.flat().some(({ steps }) => steps?.some(([f]: string[]) => f === "add"));
   const opening = nodes.find(({ state }) => "openingBalance" in state)?.state["openingBalance"];
 

@@ -67,8 +67,13 @@ const SIBLINGS_SHOWN = 3;
 const VALUE_WIDE = 120;
 const SIBLING_WIDE = 34;
 
-/** A node's value in a frame (a chip) whose style shows whether it is stale. Siblings are side by side. */
+/**
+ * A node's value in a frame (a chip) whose style shows whether it is stale. Siblings, which are concurrent values of
+ * one key, are side by side.
+ */
 function copyLine({ values, state, liveness, briefDifference, keptFor }: Copy): Line {
+  // `briefDifference`: the elements that a set lacks or has in addition. `keptFor`: the node holds the value as a hint
+  // for these replicas. "foreign": the node is not a replica of the key. `liveness`: the value is a node's status.
   if (briefDifference !== undefined) return textLine(briefDifference, "is-different");
   if (keptFor !== undefined) return textLine(`${values.join(", ") || "empty"}, for ${keptFor.join(", ")}`);
   if (state === "foreign" && values.length === 0) return textLine("no replica", "is-none");

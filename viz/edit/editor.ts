@@ -20,6 +20,7 @@ export class Editor {
   readonly #lines = h("div", { class: "editor-lines", "aria-hidden": "true" });
   readonly #completion: Completion;
   #errors: readonly Diagnostic[] = [];
+  /** The text, split into lines. */
   #text: readonly string[] = [""];
 
   /** `complete` returns the completions at an offset. */
@@ -106,7 +107,7 @@ export class Editor {
     }
   }
 
-  /** Keeps the error marks of the other lines until the text has been validated again. */
+  /** After an edit, drops the error marks of the edited line. The others stay until the text is validated again. */
   #keepOtherErrors(): void {
     const { selectionStart, value } = this.field;
     const lines = value.split("\n").length;

@@ -35,6 +35,7 @@ export class Filter {
   matchCount = 0;
   shownCount = 0;
   readonly #run: Run;
+  /** The connection to the worker. */
   readonly #link: Pick<Link, "find">;
   readonly #onChange: () => void;
   #searches = 0;
@@ -116,6 +117,7 @@ export class Filter {
   }
 
   #parse(): void {
+    // `withIds` replaces the nodes' labels in the text by their ids.
     const reading: Reading = readQuery(withIds(this.text), this.vocabulary);
     this.problem = reading.type === "wrong" ? reading.message : undefined;
     this.isUnfinished = reading.type === "unfinished";

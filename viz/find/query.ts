@@ -84,6 +84,7 @@ export function readQuery(text: string, vocabulary: Vocabulary): Reading {
 
     const { values: knownValues, isWhole } = vocabulary[field];
     const values = valuesOf(value).map((typed) => knownSpelling(typed, knownValues) ?? typed);
+    // A value that is not in the vocabulary is an error only if the vocabulary lists all of the field's values.
     const invalid = values.find((typed) => typed === "" || (isWhole && !knownValues.includes(typed)));
     if (invalid !== undefined) {
       const isBeingTyped = isLast && invalid === values.at(-1);

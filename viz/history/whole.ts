@@ -31,7 +31,7 @@ export function historyPage(data: HistoryData, until?: AbortSignal): HistoryPage
   return { element, start: (listening = element) => picture.start(listening) };
 }
 
-function header(data: HistoryData, hasTheme: boolean): HTMLElement {
+function header(data: HistoryData, hasThemeButton: boolean): HTMLElement {
   return h(
     "header",
     {},
@@ -39,7 +39,7 @@ function header(data: HistoryData, hasTheme: boolean): HTMLElement {
       "div",
       { class: "title" },
       h("h1", {}, h("span", { class: `chip is-${data.verdict}` }, data.verdict), ` ${data.title}`),
-      hasTheme && themeButton(),
+      hasThemeButton && themeButton(),
     ),
     h("p", { class: "facts" }, ...data.facts.map((fact) => h("span", {}, fact))),
     h("p", { class: `detail is-${data.verdict}` }, data.cycle.length > 0 ? titleOf(data.anomaly) : data.detail),
@@ -55,10 +55,10 @@ function titleOf(name: string | undefined): string {
 }
 
 /** The maximum number of operations listed in an order. */
-const MOST_ORDERED = 400;
+const MAX_LISTED_OPERATIONS = 400;
 
 /** The explanation of a witness order for each level, and whether orders are per session. The first match is used. */
-const ABOUT: readonly (readonly [level: RegExp, isEach: boolean, about: string])[] = [
+const WITNESS_EXPLANATIONS: readonly (readonly [level: RegExp, isEach: boolean, about: string])[] = [
   [
     /^(read|monotonic|writes)(Your|Reads|Writes|Follow)/,
     true,
@@ -77,15 +77,16 @@ const ABOUT: readonly (readonly [level: RegExp, isEach: boolean, about: string])
 /** The explanation for levels at which a transaction may read from before its commit. */
 const COMMITS = [/^/, false, "The transactions could have committed in this order."] as const;
 
-/** Lists the witness orders that have no linearization points in the picture. */
+/** Lists the witness orders as text. That is not needed if the picture shows them as linearization points. */
 function orders({ witness, hasPoints, clients, operations, facts, shows }: HistoryData): HTMLElement | undefined {
   const size = witness.reduce((sum, { order }) => sum + order.length, 0);
   if (hasPoints || size === 0) return undefined;
 
   // The first of the header's facts is the level's name.
   const level = facts[0] ?? "";
-  const [, isPerSession, about] = shows === "commits" ? COMMITS : ABOUT.find(([pattern]) => pattern.test(level))!;
-  // A session's own order omits the reads of other sessions.
+  const [, isPerSession, about] =
+    shows === "commits" ? COMMITS : WITNESS_EXPLANATIONS.find(([pattern]) => pattern.test(level))!;
+  // Under `causalMemory` and `pram`, a session's order lists all writes ("change"), but only its own reads.
   const isListed = (at: number, part: string): boolean =>
     !/^(causalMemory|pram)$/.test(facts[0]!) ||
     operations[at]!.kind === "change" ||
@@ -109,7 +110,7 @@ function orders({ witness, hasPoints, clients, operations, facts, shows }: Histo
     {},
     h("h2", {}, witness.length === 1 ? "Witness order" : `${witness.length} witness orders`),
     h("p", { class: "about" }, about),
-    size <= MOST_ORDERED
+    size <= MAX_LISTED_OPERATIONS
       ? list
       : h(
           "p",

@@ -49,7 +49,8 @@ export class ClientLabel {
 
     this.#name = name;
     this.element.hidden = client === undefined;
-    // A node's menu has all that its plain client can do, and a message behind the label must stay clickable.
+    // Disable the label of a client that belongs to a node and has no status of its own. The node's menu offers all its
+    // actions, and a message behind the label must stay clickable.
     this.element.toggleAttribute("disabled", client?.status === undefined && client?.slot !== undefined);
     setAttribute(this.element, "class", `live-client is-${status === "up" ? (latest?.state ?? "idle") : status}`);
     setText(this.element, [name, outcome].filter(Boolean).join(" "));
@@ -93,6 +94,7 @@ export class NodeFigure {
     const inDisc = discNames(nodes, clients, drawn)[index]!;
 
     this.#mark = new NodeMark(name, inDisc);
+    // The name appears below the disc only if the disc abbreviates it.
     this.#name = inDisc === short ? "" : shortened(short, LABEL_WIDTH, NAME_SIZE, 650);
     this.#client = new ClientLabel(onClient);
     this.footprint = new MeasuredFootprint(this.#client.element, onGrowth);
@@ -143,6 +145,7 @@ export class NodeFigure {
     setAttribute(this.element, "style", placedAt(at));
     setAttribute(this.button, "aria-label", [name, label].filter(Boolean).join(", "));
     setAttribute(this.button, "title", timer && `The ring shows its ${timer.name} timer`);
+    // The mark's second rectangle is that of its labels.
     if (isNew) this.footprint.fitCaption(this.#mark.footprint[1]);
     this.#client.show(client);
   }

@@ -24,6 +24,7 @@ import { sideNames } from "./words.ts";
 /** Browsers limit how often a page may change its address. */
 const ADDRESS_DELAY_MS = 300;
 
+/** The draggable dividers between panes. */
 const SPLITS = {
   story: { name: "live-story", label: "Width of the story", pane: ".live-story", within: "main", edge: "left" },
   state: { name: "live-state", label: "Height of the state", pane: ".live-state-pane", within: "main", edge: "top" },
@@ -156,6 +157,7 @@ export class LivePage {
     }
     for (const [side, panel] of this.#panels.entries()) panel.show(frame.sides[side]!);
 
+    // `groups` has each node's side of the partition, and `cuts` are the single links that are cut.
     this.#heal.hidden = new Set(frame.groups).size < 2 && !frame.sides.some(({ cuts }) => cuts?.length);
     renderIfChanged(this.#key, frame.keys, () => frame.keys.map((key) => h("option", { value: key }, `Key ${key}`)));
     this.#key.hidden = frame.sides.every(({ clients }) => clients.length === 0);

@@ -115,6 +115,7 @@ export class Player {
     return this.#restore(() => this.#redoStack.pop(), this.#undoStack);
   }
 
+  /** Reopens the next recording, and pushes the current one on `stack`: the redo stack for an undo, and vice versa. */
   #restore(nextRecording: () => Recording | undefined, stack: Recording[]): Promise<unknown> {
     this.#restoring = this.#restoring.then(() => {
       const recording = nextRecording();
@@ -145,6 +146,7 @@ export class Player {
         return followsRemovedSide ? { ...action, side: action.side - 1 } : action;
       });
 
+    // Without actions or a scenario, the session starts afresh instead of at the current time.
     const now = actions.length === 0 && setups[0]?.takeover === undefined ? undefined : recording.now;
     return this.open({ setups, actions, now, challenge: side === 0 ? undefined : this.challenge });
   }
@@ -187,7 +189,7 @@ export class Player {
     return answer;
   }
 
-  /** The user's choice of speed lasts until the session changes between presets and other protocols. */
+  /** Resets the speed when the session gains its first preset, or loses its last. Otherwise the user's choice stays. */
   #fitSpeed({ hasPreset = this.#hasPreset }: LiveAnswer): void {
     if (hasPreset === this.#hasPreset) return;
     this.#hasPreset = hasPreset;

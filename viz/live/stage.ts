@@ -54,6 +54,7 @@ export class Stage {
 
     const { header } = this.#state.story;
     this.#boxes = header.architecture && new ArchitectureMap(header, (node, button) => this.#openMenu(node, button));
+    // `cover` sets this class again if the new session has an architecture.
     if (side === 0) document.body.classList.remove("on-boxes");
     this.#boxes?.cover(this.element);
 
@@ -183,6 +184,7 @@ export class Stage {
   }
 
   /** The groups if the dragged node were released here; undefined if they would not change. */
+  // Inside an island, the node joins that group. Outside all of them it is isolated, unless it is alone already.
   #groupsIfDropped(): number[] | undefined {
     if (this.#drag === undefined) return undefined;
     const { slot, at } = this.#drag;
@@ -270,7 +272,7 @@ export class Stage {
     element.firstElementChild!.append(h("button", { type: "button", class: "link live-inspect", click }, "Inspect"));
   }
 
-  /** A pressed message stops, so that the click which follows still hits it. */
+  /** While a message is pressed, `hold` pauses the playback, so that the click which follows still hits it. */
   #messageButton(id: number): HTMLElement {
     const pointerdown = ({ pointerId }: PointerEvent): void => {
       button.setPointerCapture(pointerId);

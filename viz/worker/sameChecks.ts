@@ -26,8 +26,9 @@ const MOST_EVENTS = 1_000_000;
 const DESCRIPTIVE = keysDroppedBy("compared");
 
 export function commonGround(a: Trace, b: Trace): CommonGround {
-  // Two seeds of one random schedule differ only in the seed. What if keeps the generated faults, so those are compared.
-  // `undrawn` is the scenario before its random faults were generated.
+  // `undrawn` is the scenario before its random faults were generated. If both runs have one, compare those, so that
+  // two seeds of one random schedule differ only in the seed. A What if run keeps the generated faults, so in that
+  // case the final sources are compared.
   const sourceField = a.header.undrawn !== undefined && b.header.undrawn !== undefined ? "undrawn" : "source";
   const [first, second] = [a, b].map(({ header }) => settingsOf(header[sourceField]!, header));
   return {
@@ -81,6 +82,7 @@ function missingChecks(trace: Trace, other: Trace): Check[] {
   const wanted = new Set(resultOf(other)?.expectations.map(({ name }) => name));
   for (const { name } of result.expectations) wanted.delete(name);
   return [...wanted].flatMap((name): Check[] => {
+    // A consistency level can be checked from the trace's history alone.
     const found = isLevel(name) ? levelVerdictIn(trace, name) : rerunWith(name, trace.header, other.header, result);
     if (found === undefined) return [];
     return [{ name, status: found.verdict, detail: found.detail, finding: found.detail, event: undefined }];

@@ -91,6 +91,7 @@ function sdkAssertion(fields: unknown): ChannelRecord {
 
   const common = { type: "assertion", name, details, place: placeOf(location) } as const;
   if (type === "reachability") {
+    // `must_hit: false` means "unreachable", so reaching that assertion makes it fail.
     const mustBeReached = mustHit !== false;
     return { ...common, kind: mustBeReached ? "reachable" : "unreachable", holds: hit ? mustBeReached : undefined };
   }
@@ -117,7 +118,10 @@ function operation(fields: Fields): ChannelRecord {
   return { ...common, step, f, key: String(key) };
 }
 
-/** As numbers, two 64-bit hashes that differ only in their last digits would be equal. */
+/**
+ * Matches whole strings too, so that digits inside a string are left alone. Large integers are then quoted, because as
+ * numbers two 64-bit hashes that differ only in their last digits would be equal.
+ */
 const STRING_OR_NUMBER = /"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g;
 const isInexact = (token: string): boolean => /^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token));
 
@@ -156,6 +160,7 @@ export function readRecord(line: string, isOfSdk: boolean): ChannelRecord {
   }
 
   const keys = ["always", "sometimes", "faultPoint"].filter((key) => key in fields);
+  // On the SDKs' path, an object is one of our records only if one of these keys has a string as its value.
   const isSdkEvent = isOfSdk && keys.every((key) => typeof fields[key] !== "string");
   if (isSdkEvent) return { type: "event" };
 
@@ -183,7 +188,7 @@ function stateRecord(fields: Fields, line: string): ChannelRecord {
   );
 }
 
-/** Python's `json.dumps` writes these numbers, which JSON lacks. */
+/** Finds `NaN` and `Infinity` outside strings. Python's `json.dumps` writes them, but JSON lacks them. */
 const STRING_OR_NON_FINITE = /"(?:[^"\\]|\\.)*"?|(NaN|-?Infinity)/g;
 
 /** Undefined if the text is not JSON. */

@@ -23,7 +23,7 @@ import type { Surroundings } from "./surroundings.ts";
 const HEADER_BYTES = 40;
 /** `MAX_WANTED_STACKS` in the C code. */
 const MAX_STACKS = 256;
-/** A program's clock is ahead of its request by less than this. */
+/** Stacks are requested this long before their mark, because a program's clock can be ahead by almost as much. */
 const LEAD_NS = 1e6;
 
 /** For a run that only shares its snapshots with one that reads marks. */
@@ -99,6 +99,7 @@ export class Marks {
   start(): Operation {
     const { supervisor, disk } = this.#code.sandbox;
     if (this.#tracer.hooksNode?.(this.#node) === true) {
+      // A rerun may be replaying recorded replies. `leave` brings the real instance up to date before we write to it.
       supervisor.leave();
       withMachine(() => builtin("fs").writeFileSync(disk + HOOK_PATH, HOOK));
     }
@@ -106,7 +107,10 @@ export class Marks {
     return { kind: "marks" };
   }
 
-  /** Stacks are requested as late as possible, so that until then a rerun is answered from an earlier run. */
+  /**
+   * Returns the operation that requests all wanted stacks, once the first is nearly due. That is as late as possible,
+   * because up to that point a rerun can replay an earlier run's replies without running the program.
+   */
   takeWanted(steadyNs: number): Operation[] {
     if (!this.#wanted.some(({ atNs }) => atNs - steadyNs <= LEAD_NS)) return [];
     const indexes = Uint32Array.from(this.#wanted, ({ index }) => index);
@@ -174,6 +178,7 @@ export class Marks {
     if (path !== "") return { ...mark, text, path };
 
     const port = field(4);
+    // The socket field is 0 if the peer is on the same machine.
     const peerPort = field(6);
     const peer = field(3) === 0 ? undefined : this.#nameOf(addressText(field(5)));
     const connection = this.#outboxes.get(`${port} ${peer} ${peerPort}`)?.id;

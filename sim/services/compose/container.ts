@@ -58,7 +58,10 @@ export function containerOf(service: Service, project: Project, relative: Relati
   };
 }
 
-/** An interpolated number is a string, and some projects write a huge one for no limit. */
+/**
+ * Converts a ulimit, or a map of its soft and hard limits, to numbers. After `${VAR}` interpolation it is a string.
+ * Some projects write a huge number for no limit, which becomes -1.
+ */
 function limitOf(value: unknown): unknown {
   if (isMap(value)) return mapValues(value, limitOf);
   return Number(value) > Number.MAX_SAFE_INTEGER ? -1 : Number(value);
@@ -90,7 +93,8 @@ function imageOf(service: Service, project: Project, relative: Relative): Transl
   const unsupportedKey = ["additional_contexts", "secrets", "ssh"].find((key) => key in build);
   if (isRemote(context) || unsupportedKey !== undefined) {
     const reason = unsupportedKey === undefined ? "has a remote build context" : `has \`build.${unsupportedKey}\``;
-    // An image that the project names may be in a registry. One with Compose's default name is not.
+    // If the project names the image, it may be in a registry. With Compose's default name it is not, so the scenario
+    // says that something else must build it (`external`).
     const text = `${reason}, so --build does not build ${image}; use \`docker compose build\``;
     return {
       keys: { image, ...(name === undefined && { build: { external: true } }) },
@@ -149,6 +153,7 @@ function durationOf(value: unknown): string | undefined {
   return `${Math.round(parts.reduce((sum, part) => sum + part))}ns`;
 }
 
+/** Compose's other names for the scenario's restart policies. */
 const RESTARTS: { readonly [word: string]: string } = {
   "unless-stopped": "always",
   any: "always",

@@ -16,6 +16,7 @@ const SIGPIPE = 13;
 /** The exit code of `timeout`. */
 const TIMED_OUT = 124;
 const NOT_FOUND = 127;
+/** Reading our standard input pauses while this much of it waits for the command. */
 const MAX_BACKLOG_BYTES = 1 << 20;
 const SHELL = "/bin/sh";
 
@@ -50,12 +51,14 @@ function prepareInstance(target: Target, terminal: DebugConsole): void {
 }
 
 export class CommandSession {
+  /** Input, its end, and interrupts, queued as actions that `#serve` applies inside the instance. */
   readonly #inbox = new Inbox<(execution: Execution) => void>();
   readonly #words: readonly string[];
   readonly #timeoutNs: number;
   readonly #terminal: DebugConsole;
   readonly #isInteractive: boolean;
   #execution: Execution | undefined;
+  /** The input that is still in `#inbox`. The execution's `backlogBytes` have left it, but were not taken yet. */
   #unsentBytes = 0;
   #result: ExecutionResult | undefined;
 
@@ -146,7 +149,10 @@ export class CommandSession {
     throw new AbortedError(`the program of ${target.name} ended at ${at}, and the command with it`);
   }
 
-  /** Offers pending input again, and returns whether any was taken. We cannot see that a reader waits in `epoll`. */
+  /**
+   * Offers pending input to the command again, and returns whether it took any. This must be retried, because a reader
+   * that waits in `epoll` does not show as waiting for input.
+   */
   #flushBacklog(target: Target, execution: Execution): boolean {
     const before = execution.backlogBytes;
     if (before > 0) target.act(() => execution.retryInput());

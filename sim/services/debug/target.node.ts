@@ -1,4 +1,9 @@
-/** The instance that `debug` inspects in a stopped run: its processes, its folders, and a way to act inside it. */
+/**
+ * The instance that `debug` inspects in a stopped run: its processes, its folders, and a way to act inside it.
+ *
+ * "Real" ids and paths are those of the machine that runs Splitbrain, as opposed to those that the instance sees.
+ * `withoutMachine` hides that machine from the simulation, as in a normal run.
+ */
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { formatInstant } from "../../explain/index.ts";
@@ -105,15 +110,17 @@ export class Target {
     if (!planEmptyBoot(this.#services, this.name)) return false;
     // A process that has just exited is closed in the same instant.
     rerun.step(rerun.world.now, () => !node.isUp);
+    // The arguments are the event that causes the boot, and the fault that does (-1 for none).
     withoutMachine(() => node.boot(rerun.world.events - 1, -1));
     return true;
   }
 
+  /** Ends every pause that a fault has put on the instance. */
   resume(): void {
     withoutMachine(() => this.rerun.faults.forEach(({ id }) => this.node.releasePaused(id)));
   }
 
-  /** Throws a UsageError if it has none. */
+  /** The running program. Throws a UsageError if the instance is down, or its program has not started. */
   requireProgram(): ProgramProcess {
     if (this.process?.hasStarted === true) return this.process;
     throw new UsageError(

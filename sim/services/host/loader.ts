@@ -1,6 +1,10 @@
 /**
  * Gives the scenario reader and the runs access to the files that a scenario's services name. It checks paths, reads
  * Compose projects, bundles programs and opens services. Its caches last as long as the scenario's protocol.
+ *
+ * A `run` service is JavaScript that is bundled for the simulated Node.js, and its `spec` is the entry file. A
+ * `command` service is a real program. A release is an entry file that a `deploy` fault installs. A workspace reads
+ * the files of one folder.
  */
 import type { CodeFacts, Deployment, DeploymentLoader, ServiceConfig } from "../../scenario/services/config.ts";
 import type { TestInterface } from "../../scenario/services/config.ts";
@@ -24,7 +28,9 @@ export class Loader implements DeploymentLoader {
   /** The scenario's folder. */
   readonly base: string;
   readonly cache: Cache;
-  /** The results of jobs.ts, by its key. Undefined means that those jobs cannot be cached. */
+  /**
+   * The results of setup jobs, by the key that `jobs.ts` computes. Undefined means that those jobs cannot be cached.
+   */
   readonly jobResults = new Map<string, JobResult | undefined>();
   readonly #workspaces = new Map<string, Workspace>();
   readonly #composed = new Map<string, Composed>();
@@ -69,9 +75,9 @@ export class Loader implements DeploymentLoader {
   secretsOf({ folder, services, test }: Deployment): readonly string[] {
     const workspace = this.workspace(folder);
     // A test that is an object is made of commands, and has env files as a service does.
-    const users = typeof test === "object" ? [...services, test, test.inherited] : services;
+    const envFileUsers = typeof test === "object" ? [...services, test, test.inherited] : services;
     // Each file is read separately, because a later one may override a value that another service uses.
-    const files = users.flatMap((user) => user?.envFile ?? []).map((path) => workspace.readEnv([path]));
+    const files = envFileUsers.flatMap((user) => user?.envFile ?? []).map((path) => workspace.readEnv([path]));
     const composeSecrets = [...this.#composed.values()].flatMap(({ secrets }) => secrets);
     return [...files.flatMap((variables) => Object.values(variables)), ...composeSecrets];
   }

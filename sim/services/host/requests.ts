@@ -6,6 +6,8 @@
  * - A transmission is the data of a segment, with the operations that it starts (`started`) or replies to (`answered`).
  * - A fault can wait for one of three steps: `sending` (before the request leaves), `sent` and `received`.
  * - A recovery is a process's first few distinct writes after a restart or a reconnection.
+ * - "Operation" has two meanings. An `Operation` is one decoded command on the wire. The number `request.operation`
+ *   is the id of the workload's call that caused the request, or -1.
  */
 import { ms } from "../../kernel/time.ts";
 import type { AnyMessage } from "../../protocol.ts";
@@ -100,6 +102,7 @@ export class RequestWatch {
     const { now } = this.#orchestrator;
     // The event's number is not needed here, so it is -1.
     const sent = this.#conversations.onSend({ type, from, to, segment: message }, { event: -1, timeNs: now });
+    // A retransmitted request means that the connection has stalled.
     const hasStalled = sent?.isRepeated === true && sent.isRequest && type !== "FIN";
     if (hasStalled) this.#lostPeers.get(from)?.add(to);
     if (sent?.transmission === undefined || sent.isRepeated) return true;
@@ -130,7 +133,7 @@ export class RequestWatch {
     }
   }
 
-  /** Set if all the HTTP responses to this operation's client were errors. */
+  /** The lowest HTTP status that this call of the workload received, if all its responses were errors. */
   errorStatusOf(operation: number): number | undefined {
     const status = this.#bestStatuses.get(operation) ?? 0;
     return status >= 400 ? status : undefined;
@@ -196,11 +199,12 @@ export class RequestWatch {
       for (const operation of started) this.lateWrites.onRequest(operation, sender && from, now);
     }
 
-    const stored = started.find(
+    const firstWrite = started.find(
       (operation) => operation.statement !== undefined && !isRead(operation) && !isReceive(operation),
     );
-    if (stored?.statement !== undefined) request.write = stored.statement;
+    if (firstWrite?.statement !== undefined) request.write = firstWrite.statement;
 
+    // Number the first distinct writes of a recovering process, so that a fault can wait for one of them.
     const recovery = this.#recoveries.get(from);
     if (recovery !== undefined && recovery.length < RECOVERY_WRITES) {
       const writes = started
@@ -229,6 +233,7 @@ export class RequestWatch {
   #trigger(step: RequestStep, watched: Watched, node: string): void {
     if (this.#named.length === 0 && !this.#steps.awaitsAny) return;
     const { request } = watched;
+    // A kill takes effect only after this event, so `#killed` holds back the sender's remaining segments.
     const emit = (event: string, statement: string, key?: string): void => {
       for (const { fault, isKill } of this.#orchestrator.trigger(event, node, key)) {
         request.faults = [...(request.faults ?? []), { fault, step, statement }];
@@ -247,12 +252,13 @@ export class RequestWatch {
       }
     }
 
-    // `received` counts for requests of services and of the workload. The other steps need a sender that faults target.
+    // The remaining triggers name no particular request. `received` applies if a service or the workload sent it.
+    // `sending` and `sent` apply only if the sender is a service that faults may target.
     const sender = this.#services.get(request.from);
     const isTarget = sender !== undefined && !sender.isReliable && !sender.isJob;
     const isFromWorkload = request.operation >= 0;
-    const counts = step === "received" ? sender !== undefined || isFromWorkload : isTarget;
-    if (!counts) return;
+    const isEligible = step === "received" ? sender !== undefined || isFromWorkload : isTarget;
+    if (!isEligible) return;
 
     for (const statement of request.statements) {
       emit(triggerText({ step, type: DISTINCT }), statement, `${sender?.name} ${statement}`);

@@ -39,9 +39,10 @@ export function testInterfaceOf(program: Program, wantsCluster: boolean): TestIn
 /**
  * The exports that are meant as an interface. `wantsCluster`: the scenario asks for a cluster.
  *
- * - `operations` counts unless the test has `client`. If it has `check`, the scenario must also ask for a cluster, or
- *   the test must export a `model` or have an operation of a common one, such as `read`.
- * - `leader` alone counts unless the test calls it itself and the scenario asks for no cluster.
+ * - `operations` is ignored if the test exports `client`. If the test exports `check`, it counts only with a further
+ *   sign: the scenario asks for a cluster, the test exports a `model`, or an operation has a standard name such as
+ *   `read`.
+ * - Without `operations`, `leader` is ignored if the test calls it itself and the scenario asks for no cluster.
  */
 function intendedInterface(found: Exported, text: string, wantsCluster: boolean): TestInterface | undefined {
   const { operations, model, hasLeader, hasClient, hasCheck } = found;
@@ -80,7 +81,7 @@ function exportsByLoading(program: Program): Exported | undefined {
       report,
     });
   } catch (error) {
-    // The run reports it.
+    // Ignore the use of an unsupported feature here, because the real run reports it.
     if (!(error instanceof UnsupportedError)) throw error;
   }
 

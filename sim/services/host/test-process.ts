@@ -19,6 +19,7 @@ type Action = (ctx: ClientCtx) => void;
 
 /** Runs what another machine's event has queued for this one. */
 const WAKE = "wake";
+/** Completes the test's disk syncs. Its disk stores nothing, so they take no time. */
 const SYNCED = "synced";
 /** How many random numbers of a call are recorded for replay. */
 const MAX_SAMPLES = 12;
@@ -37,7 +38,7 @@ export class TestProcess {
   readonly #openers = new Map<number, number | undefined>();
   /** For each call that has opened a connection or sent data: whether it has sent data. */
   readonly #hasSent = new Map<number | undefined, boolean>();
-  /** The tokens of the disk syncs that the next SYNCED timer completes. */
+  /** The pending disk syncs, each by the id that the guest gave it. The next SYNCED timer completes them. */
   readonly #syncs: number[] = [];
   /** The context of the event in progress. */
   #ctx: ClientCtx;
@@ -78,7 +79,11 @@ export class TestProcess {
     if (queue.length === 1) this.#run.orchestrator.setTimer(machine, WAKE, 0);
   }
 
-  /** The call's first random numbers are `random`, which also receives any further ones until the call waits. */
+  /**
+   * Starts the test function `stage` as the call with the id `call`. `random` makes its randomness repeatable: the call
+   * gets these numbers first, and fresh ones are appended to the array. That ends when the call first waits, or after
+   * `MAX_SAMPLES` numbers.
+   */
   call(call: number, stage: TestFunction, argument: object, random?: number[]): void {
     this.#samples = random && { values: random, used: 0 };
     this.guest.enter(({ service }) => service.call(call, stage, this.#ctx.self, JSON.stringify(argument)));
@@ -119,6 +124,7 @@ export class TestProcess {
     this.#hasSent.set(this.#openers.get(port), true);
   }
 
+  /** Sends a packet from the machine that owns its local port, which may not be that of the current event. */
   #send(to: string, message: AnyMessage): void {
     const { fromPort } = message as AnyMessage & { readonly fromPort: number };
     this.#count(message.type, fromPort);
@@ -132,7 +138,10 @@ export class TestProcess {
     });
   }
 
-  /** The test has one exact clock, and a disk that no fault affects. */
+  /**
+   * The one context that the test's code sees on all machines. It has an exact clock, and a disk that no fault affects.
+   * The orchestrator lets it set timers on a machine other than that of the current event.
+   */
   #sharedCtx(): GuestCtx {
     const { orchestrator } = this.#run;
     const { machine, nodes } = this.#ctx;

@@ -114,6 +114,7 @@ const oneFailover: Pattern = (stage) => {
   return fault(stage, start, (until - start) * dice.between(0.5, 1), { [kind]: leaders[0] ?? anyTarget(stage) });
 };
 
+/** What the patterns need to know of the cluster. Its window is divided by `scale`, and the results are scaled back. */
 function stageOf(plan: ClusterPlan, scale: number, dice: Dice): Stage {
   const { instances: nodes, hasLeader } = plan;
   const events = hasLeader ? [ELECTED] : [];
@@ -139,8 +140,8 @@ function stageOf(plan: ClusterPlan, scale: number, dice: Dice): Stage {
 }
 
 /**
- * Resolves `random(2)`, and a relative target under `nodes`, to members. They could otherwise mean a `reliable`
- * service.
+ * Replaces a target that could pick a `reliable` service by names of the cluster's members. Such targets are
+ * `random(2)`, and one of `RELATIVE` under the key `nodes`.
  */
 function withinCluster(value: unknown, plan: ClusterPlan, dice: Dice): unknown {
   if (value === "random(2)") return dice.some(plan.instances, 2);
@@ -150,8 +151,9 @@ function withinCluster(value: unknown, plan: ClusterPlan, dice: Dice): unknown {
 }
 
 /**
- * Adapts a protocol's fault. A process has no handlers for `amid` to wait for, and the cluster may be only some
- * nodes.
+ * Adapts a fault that was generated for a protocol to the cluster, or returns none if the cluster cannot have it.
+ * `amid` is dropped, because it waits for a protocol's handler, and a process has none. If there are other nodes, a
+ * target such as `majority` is replaced by names of members. With `isKilling`, a crash becomes a `kill`.
  */
 function adapted(item: Fields, plan: ClusterPlan, isKilling: boolean, { kinds, dice }: Stage): Fields[] {
   const kind = kinds.find((name) => name in item);

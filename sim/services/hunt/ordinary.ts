@@ -28,26 +28,29 @@ const MAX_MIXED_FAULTS = 12;
 export function ordinaryRuns({ deployment, expect }: Scenario, windowMs: number): Ordinary[][] {
   const longRunning = deployment?.services.filter(({ isJob }) => !isJob) ?? [];
   const mortal = longRunning.filter(({ isReliable }) => !isReliable);
-  // A program may exit or abort when a sync fails or a worker dies, and that must not fail the run.
+  // A program may exit when a sync fails or a child process dies, and that must not fail the run. So `diskError` and
+  // `killChild` target only programs that are restarted. It may also abort, so a limit on defects rules out
+  // `diskError`.
   const restarted = mortal.filter(({ kind, restart, mayFinish }) => kind === "command" && restart && !mayFinish);
   const mayAbort = !expect.some((expectation) => expectation.type === "metric" && expectation.metric === DEFECTS);
   const userServices = mortal.filter((service) => !isServer(service));
   const programs = userServices.filter(({ kind }) => kind === "command");
-  // The members of a cluster often know each other by their addresses.
+  // A deploy gives an instance a new address. Cluster members are spared, as they often know each other by address.
   const members = deployment?.cluster?.instances ?? [];
   const movable = userServices.filter(({ instances }) => instances.length === 1 || instances[0] !== members[0]);
 
   const perRun = Math.max(2, Math.floor(windowMs / SLOT_MS));
   const each = (kind: Ordinary["kind"], services: readonly ServiceConfig[]): Ordinary[] =>
-    // The faults of one run come from one group.
     services.map(({ instances }) => ({ kind, instances }));
+  // The faults of one run come from one group.
   const groups = [
     [...each("stop", mortal), ...each("pause", longRunning)],
     [...each("diskError", mayAbort ? restarted : []), ...each("killChild", restarted)],
     [...each("kill", mortal), ...each("deploy", movable), ...each("silentClient", deployment?.test ? programs : [])],
   ];
 
-  // Callers come first: a later restart would repair one that its database's outage has broken permanently.
+  // Inject into callers before the servers that they call. A database's outage may break a caller permanently, and
+  // restarting the caller afterwards would hide that.
   const order = longRunning.toSorted(
     (a, b) => Number(isServer(a)) - Number(isServer(b)) || b.after.length - a.after.length,
   );
@@ -71,7 +74,8 @@ function faultOf(stage: Stage, kind: string, target: string, atMs: number, lengt
   if (kind === "killChild" || kind === "silentClient") return [{ at: time(Math.floor(atMs)), [kind]: target }];
   if (kind === "deploy") return [{ at: time(Math.floor(atMs)), deploy: target, address: "new", keep: "files" }];
   if (kind !== "diskError") return timed(stage, atMs, length, { [kind]: target });
-  // With `pages: clean`, even a program that exits at once can later read data that its disk does not have.
+  // Keep the unwritten pages dirty. With `pages: clean`, even a program that exits at once after a failed sync can
+  // later read data that its disk does not have.
   return timed(stage, atMs, length, {
     diskError: target,
     pages: "dirty",

@@ -7,6 +7,8 @@
  * - ordinary faults: stops, kills, pauses and deploys, each injected into each service that it suits.
  * - the `random` item: the entry of `faults` that asks for random faults. A run keeps it unless it gets other faults.
  * - aimed: a cluster that has actions or reports its state, so that faults can be timed by those.
+ * - `mortal`: the instances that may lose their memory, which a `reliable` service may not. `own` are those of them
+ *   that are not built-in servers, and `programs` those that are real programs. `members` are the cluster's instances.
  *
  * With `calmSeed` 1 and no cluster, seed 1 has no faults, seed 2 a long outage, seed 3 a power cut, and seed 4 the
  * first entry of `TURNS`. `searchPlan` is called once for a hunt, and `searchFaults` for each seed.
@@ -99,7 +101,7 @@ const RESET_RUN = 9;
 const LATER_TURN = 24;
 /** One in this many of a cluster's later runs has rounds. */
 const ROUNDS_EVERY = 3;
-/** After the first runs, one in this many of a store's has bursts. */
+/** If the plan has `bursts`, one in this many runs after the first ones has dense bursts of operations. */
 const BURSTS_EVERY = 4;
 
 function targetsOf(deployment: Deployment, clients: number): Targets {
@@ -201,15 +203,17 @@ function faultsOf(stage: Stage, turn: number): Fields[] {
   const turns = (members.length > 0 ? CLUSTER_TURNS : TURNS).filter(
     (candidate) => candidate === undefined || suits(candidate, stage),
   );
-  const later = turn - 1 - SINGLE_FAULTS.length;
-  const pattern = turns.at(later % turns.length);
+  const turnIndex = turn - 1 - SINGLE_FAULTS.length;
+  const pattern = turns.at(turnIndex % turns.length);
   if (pattern === undefined) return [];
 
-  const isFirstPass = later >= 0 && later < turns.length;
+  const isFirstPass = turnIndex >= 0 && turnIndex < turns.length;
   const second = !isFirstPass && dice.chance(probabilities.secondPattern) ? dice.pick(turns) : undefined;
   const hasLastCrash = members.length === 0 && dice.chance(probabilities.lastCrash) && suits(lastCrash, stage);
-  const sharer = addedPatternOf(turns, later % turns.length, stage);
-  return [pattern, second, hasLastCrash ? lastCrash : undefined, sharer].flatMap((chosen) => chosen?.(stage) ?? []);
+  const addedPattern = addedPatternOf(turns, turnIndex % turns.length, stage);
+  return [pattern, second, hasLastCrash ? lastCrash : undefined, addedPattern].flatMap(
+    (chosen) => chosen?.(stage) ?? [],
+  );
 }
 
 export function stageOf({ targets, fromMs, untilMs }: SearchPlan, stream: string): Stage {
@@ -269,7 +273,8 @@ function scheduleOf(plan: SearchPlan, cluster: ClusterPlan | undefined, seed: nu
   const pattern = AIMED_TURNS[(run - FIRST_RUNS) % AIMED_TURNS.length];
   if (pattern !== undefined) return { faults: pattern(stage) };
 
-  // The usual runs keep their order, so this counts only the turns that were theirs.
+  // An `undefined` turn takes the next run of `usualRun`. Every fourth turn is one, and only those are counted
+  // here, so that the usual runs keep their order.
   const usualShare = AIMED_TURNS.filter((turn) => turn === undefined).length / AIMED_TURNS.length;
   const { faults } = usualRun(plan, cluster, FIRST_RUNS + Math.floor((run - FIRST_RUNS) * usualShare));
   return { faults: faults.length === 0 ? [] : [...faults, ...scatteredActions(stage)] };

@@ -44,7 +44,10 @@ function readJson<T>(path: string): T | undefined {
 
 const folderOf = (digest: string): string => `${imageCache()}/${DIGEST.exec(digest)?.[1] ?? "none"}`;
 
-/** False if a cleaner or a crash has removed or truncated any file of the image in this folder. */
+/**
+ * Whether the folder has a complete image. A cleaner or a crash may have removed or truncated files, so their names and
+ * sizes are compared with the recorded hash (`listing`). Images from earlier versions have none.
+ */
 export function isUnpacked(folder: string): boolean {
   const description = readJson<Description>(`${folder}/image.json`);
   if (!description || statusOf(`${folder}/root`) === undefined) return false;
@@ -77,6 +80,7 @@ export function storeAlias(alias: Alias): void {
   builtin("fs").writeFileSync(aliasFile(alias.name), JSON.stringify(alias));
 }
 
+/** The built script that unpacks an image. This module runs either from `sim/` as source, or bundled in `.dist/`. */
 function unpackerPath(): string {
   const file = builtin("url").fileURLToPath(import.meta.url);
   const root = file.slice(0, file.lastIndexOf(file.endsWith(".ts") ? "/sim/services/" : "/.dist/"));
@@ -137,7 +141,10 @@ export function listImages(): Listed[] {
   });
 }
 
-/** Each image is renamed first, so that an interruption leaves no image with some of its files. */
+/**
+ * Moves everything into a draft folder, which is then removed. That way, an interruption leaves no half-deleted
+ * image.
+ */
 export function clearImages(): void {
   const { readdirSync, renameSync } = builtin("fs");
   const cache = imageCache();

@@ -32,10 +32,14 @@ import { redisEngine, sentinelEngine } from "./redis/engine.ts";
 
 /** The engines by configuration, so that scenarios with the same one share prepared servers. */
 const engines = new Map<string, Engine>();
+/** An `Image` says how an instance's sandbox is set up. It is not a Docker image. */
 const images = new Map<string, Image>();
 const observers = new WeakMap<Host, (observed: Observed) => Observer>();
 
-/** `afterJobs` is a folder with the server's data as the scenario's jobs left it. */
+/**
+ * The image for an engine's instances. Their data is copied from `afterJobs`, a folder with the server's data as the
+ * scenario's jobs left it. Without that, the engine prepares the data once, and later instances copy the result.
+ */
 function imageOf(key: string, engine: Engine, afterJobs: string | undefined, cpuLimitMs?: number): Image {
   let source = afterJobs;
   const prepare = (sandbox: Sandbox): void => {
@@ -76,6 +80,7 @@ function openServer(service: ServiceConfig, configuration: unknown, create: () =
       if (!engines.has(key)) engines.set(key, withMachine(create));
       return act(engines.get(key) as Engine);
     } catch (error) {
+      // `locate` turns a program's error into the error that ends the run, for this service.
       throw locate(service, error);
     }
   };

@@ -1,7 +1,8 @@
 /**
- * Shrinks a scenario with `services`. Its runs are slow, so it first guesses from the failing run's evidence
- * (`cluster.ts`, `focus.ts`), and prefers the cuts that leave the rest of a run as it was, such as an earlier end.
- * The services stay as they are, and `check` keeps all its time: with less, any test could fail.
+ * Shrinks a scenario with `services`. Its runs are slow, so it first guesses which calls and faults matter from what
+ * the failing run recorded (`cluster.ts`, `focus.ts`). It prefers reductions ("cuts") that leave the rest of a run as
+ * it was, such as an earlier end. The services are never changed. The test's `check` keeps all its time, because any
+ * test can fail if it has too little.
  *
  * `shrinkServices` has the order of the passes. A failure to recover has its own (`shrinkStall`). Any other tries
  * `shrinkCluster`, then `searchForCalls`, and ends with `keepEvidence`.
@@ -10,6 +11,8 @@
  *   same way, and `acceptsOne` by the first that does. `observe` runs a scenario, and returns its calls and faults.
  * - The quiet time lasts from the end of the workload and the faults (`settledNs`) to the end of the run.
  * - An operation whose `to` is empty is a call of the test's `client`. Any other went to that instance of a cluster.
+ * - A call's "pins" are the keys in a script, such as `iteration`, that make it do the same once others are removed.
+ * - `roundUp` returns the next higher multiple of `STEP_NS` (100 ms). `roundUp(t - 1)` leaves a multiple unchanged.
  */
 import { hasOtherMessage } from "../../campaign/shrink/message.ts";
 import type { Shrinking } from "../../campaign/shrink/shrink.ts";
@@ -61,7 +64,7 @@ const maxServicesEvents = ({ operations }: Observation): number =>
 /** With this few calls, other seeds are cheap enough to try. */
 const FEW_CALLS = 12;
 
-/** A script that is longer was not found by evidence, and needs all the passes. */
+/** A script of up to this many calls counts as narrowed down by `Focus`. A longer one needs all the general passes. */
 const MAX_FOCUSED = 48;
 
 /** A call that `keepEvidence` adds comes this long after the last fault, or else this long before everything. */
@@ -135,6 +138,7 @@ class Cuts {
     }
   }
 
+  /** Rounds the end of the workload and that of the run up to multiples of `STEP_NS`. */
   async rounderEnd(): Promise<void> {
     const { search } = this.#bench;
     if (search.data["test"] === undefined) return;
@@ -201,6 +205,7 @@ async function asCalls({ search, observe }: Bench, focus: Focus): Promise<void> 
     }));
     return withScript(data, script);
   };
+  // The second candidate starts every call 1 ns later.
   await search.acceptsOne([calls(0), calls(1)]);
 }
 
@@ -238,7 +243,7 @@ function leavesTimeForCheck(original: ScenarioData): (candidate: ScenarioData) =
   return (candidate) => durationOf(candidate) - settledNs(candidate) >= quietNs;
 }
 
-/** With the scenario's own times, which a late `setup` has postponed. */
+/** Converts an observation to the scenario's own times. A slow `setup` postpones everything in a run by `delayNs`. */
 function withoutDelay(seen: Observation | undefined): Observation | undefined {
   if (seen === undefined) return undefined;
   const delayNs = seen.services?.delayNs ?? 0;
@@ -255,8 +260,8 @@ function withoutDelay(seen: Observation | undefined): Observation | undefined {
 }
 
 /**
- * Makes sure that the shrunk scenario can pass once the bug is fixed. That takes a call that no fault can make
- * fail, and the time that `check` had. It adds `call` if there is none, and `cuts` has that time.
+ * Makes sure that the shrunk scenario can pass once the bug is fixed. For that it needs one call that no fault can make
+ * fail, so `call` is added if there is none. It also needs the original quiet time for `check`, which `cuts` restores.
  */
 async function keepEvidence({ search, observe }: Bench, cuts: Cuts, call: Fields): Promise<void> {
   if (search.data["test"] === undefined) return;
@@ -307,7 +312,8 @@ function withEarlierCall(data: ScenarioData, clients: number, first: Fields): Sc
 /** The general search, for a failure that `shrinkCluster` cannot guess. `timed` observes in the scenario's times. */
 async function searchForCalls(bench: Bench, timed: Bench, cuts: Cuts, focus: Focus): Promise<void> {
   const { search } = bench;
-  // A fault that waits for a fault point stays as it is, because that says more than a time.
+  // Hide the occurrences of each fault that waits for an event (`when`), so that no pass replaces it by a fixed time.
+  // The event says more about the bug than a time does.
   const observe: Bench["observe"] = (data) => {
     const seen = timed.observe(data);
     return (
@@ -385,7 +391,7 @@ async function shrinkServices(bench: Bench, failed: string): Promise<Limit | und
   const { search } = bench;
   const quietNs = Math.max(0, durationOf(search.data) - settledNs(search.data));
   // For a failure that does not need the end of the run, 5 s of quiet time suffice.
-  const short = new Cuts(bench, Math.min(quietNs, 5_000 * MS));
+  const shortCuts = new Cuts(bench, Math.min(quietNs, 5_000 * MS));
   await fewerKinds(bench);
   if (failed === RECOVERS) {
     await search.accepts(withoutReports(search.data));
@@ -393,11 +399,12 @@ async function shrinkServices(bench: Bench, failed: string): Promise<Limit | und
     return search.limit;
   }
 
-  // A consistency level may or may not need the final reads to fail.
+  // Whether the failure needs the whole quiet time. For a consistency level, a trial with a shorter one decides.
+  // Of the other expectations, the listed ones do not need it.
   const needsEnd = isLevel(failed)
-    ? !(await search.accepts(short.fitted(search.data)))
+    ? !(await search.accepts(shortCuts.fitted(search.data)))
     : !["setup", "client", "always", "agree", "raft", "state"].includes(failed);
-  const cuts = needsEnd ? new Cuts(bench, quietNs) : short;
+  const cuts = needsEnd ? new Cuts(bench, quietNs) : shortCuts;
   const call = harmlessCall(bench.observe(search.data)?.operations ?? []);
   const timed: Bench = { ...bench, observe: (data) => withoutDelay(bench.observe(data)) };
   const fitted = (data: ScenarioData): ScenarioData => cuts.fitted(data);
@@ -410,7 +417,7 @@ async function shrinkServices(bench: Bench, failed: string): Promise<Limit | und
   if (!search.isOver && faultsOf(search.data).some((fault) => "action" in fault)) await cuts.fewerFaults();
 
   const { limit } = search;
-  // `keepEvidence` runs even if the budget is spent.
+  // `share` is the fraction of the event budget that may be spent. `keepEvidence` must run even if none is left.
   search.share = Infinity;
   if (call !== undefined && failed !== "setup") await keepEvidence(bench, new Cuts(bench, quietNs), call);
   return limit;
@@ -451,6 +458,7 @@ export const servicesShrinking: Shrinking = {
   mostEvents: maxServicesEvents,
   async runPasses(bench, { target }, guard) {
     const limit = await shrinkServices(bench, target.name);
+    // If the result is still large, shrink again, and this time accept failures that have a different message.
     if (!guard.relax()) return limit;
     bench.search.reconsider();
     bench.search.share = 1;

@@ -25,16 +25,16 @@ export function loggedOutages(run: ServicesFacts): UncheckedHarm[] {
   const { complaints, calls, serviceOf, settledNs } = run;
   const lastCallNs = calls.all.at(-1)?.fromNs ?? run.lifetimes.nowNs;
   const mustLastUntilNs = Math.max(settledNs, lastCallNs - WAIT.hangNs);
-  const recent = complaints.filter(({ node, atNs }) => serviceOf(node) && atNs >= settledNs && calls.isCalmAt(atNs));
-  const last = recent.at(-1);
+  const calmLines = complaints.filter(({ node, atNs }) => serviceOf(node) && atNs >= settledNs && calls.isCalmAt(atNs));
+  const last = calmLines.at(-1);
   if (last === undefined || last.atNs < mustLastUntilNs) return [];
 
   // The lines of one interval of `WAIT.longNs` count as one.
-  const linesOfNode = recent.filter(({ node }) => node === last.node);
+  const linesOfNode = calmLines.filter(({ node }) => node === last.node);
   const intervals = new Set(linesOfNode.map(({ atNs }) => Math.floor(atNs / WAIT.longNs)));
   if (intervals.size < WAIT.calls) return [];
 
-  // A standby, or an instance that may not restart, explains refusals.
+  // Refusals are expected if a node that was contacted does not listen, such as a standby.
   const wasContacted = (node: string): boolean =>
     run.traffic.links.some((link) => link.to === node && link.openedNs !== Infinity);
   if (run.notesOf("notListening").some(({ node }) => wasContacted(node))) return [];
@@ -61,6 +61,7 @@ function unreachedServices(run: ServicesFacts): UncheckedHarm[] {
       return [{ name: "connections", text: `${server.name} refused every connection from ${client.name}` }];
     }
 
+    // The service did accept connections once. Report it only if it has shown no sign of life since the first refusal.
     const firstNs = refusalsNs[0] ?? 0;
     const lastNs = refusalsNs.at(-1) ?? 0;
     const isFromServer = (link: Link): boolean => serviceOf(link.from) === server && serviceOf(link.to) === client;
@@ -78,7 +79,10 @@ function unreachedServices(run: ServicesFacts): UncheckedHarm[] {
   return [];
 }
 
-/** A service that hangs, behind its client's timeout. A notification or a long poll may have no reply in any case. */
+/**
+ * A service that hangs, which its client's timeout hides from the test. Only kinds of request that it used to answer
+ * count, because a notification or a long poll may never get a reply.
+ */
 function silentServices(run: ServicesFacts): UncheckedHarm[] {
   const { requests, serviceOf, traffic, calls, lifetimes } = run;
   const isOverdue = (sentNs: number): boolean => sentNs < lifetimes.nowNs - WAIT.hangNs;
@@ -113,8 +117,13 @@ function unusedSinceRestart({ scenario, traffic: { links }, lifetimes }: Service
 }
 
 /**
- * An instance that runs but does not listen. A standby may listen only once it leads, so then one listener is
- * enough.
+ * An instance that runs but has no open port at the end, long after its boot and the last fault. It is reported if:
+ *
+ * - no instance of its service listens, and it accepted connections before its last restart;
+ * - others listen, and it cannot be a standby or follower (`mayFollow`), which may listen only once it leads; or
+ * - all instances of its service listened when the test began (`haveAllListened`).
+ *
+ * The last two do not apply to a cluster.
  */
 function closedInstances(run: ServicesFacts): UncheckedHarm[] {
   const { traffic, lifetimes } = run;
@@ -147,7 +156,10 @@ export const hiddenOutages = (run: ServicesFacts): UncheckedHarm[] => [
   ...closedInstances(run),
 ];
 
-/** Clients keep their connections to the other instances. A sound instance looks the same, so this is only a note. */
+/**
+ * A note on instances that got no connection after their restart. This is no finding, because a healthy instance looks
+ * the same when clients keep their connections to the others.
+ */
 export function untestedRestarts(run: ServicesFacts): string[] {
   const nodes = unusedSinceRestart(run)
     .map(({ node }) => node)

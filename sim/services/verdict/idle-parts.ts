@@ -1,7 +1,8 @@
 /**
- * A part that does nothing may be broken, or only have nothing to do. A rerun tells which. A dependency that fell
- * silent after a fault is broken if it stays in use without the faults. An unused instance is broken if calls fail
- * once they are all sent to it.
+ * Finds parts of a system that are idle because they are broken, and not because they have no work. A rerun decides:
+ *
+ * 1. A worker sends nothing to its database after a fault. It is broken if it keeps sending in a rerun without faults.
+ * 2. No client has connected to an instance. It is broken if calls fail in a rerun that sends them all there.
  *
  * `abandonedServices` makes the first check, and `brokenSpares` the second. Both are for a run that passed, and their
  * findings (`UncheckedHarm`) are reported beside the pass. A link is the traffic from one machine to another, and
@@ -24,7 +25,7 @@ import { WAIT } from "./waits.ts";
 import { OBSERVERS } from "../../observe/index.ts";
 import type { RunOptions } from "../../run/options.ts";
 
-/** Segments within this time are one use of a link. */
+/** The rerun is sampled at this interval. All traffic on a link within one interval counts as one use. */
 const TICK_NS = ms(200);
 /** How many unused instances are tested. Each costs a run. */
 const MAX_INSTANCES = 3;
@@ -50,7 +51,11 @@ function lastUseNs({ clients, server }: Dependency, { traffic, serviceOf }: Serv
   return Math.max(0, ...traffic.links.filter(isOfDependency).map(({ lastNs }) => lastNs));
 }
 
-/** Those that were in use until a fault, and never once it was over. */
+/**
+ * The dependencies whose traffic stopped around the faults. The last use must lie between `WAIT.hangNs` (2 s) before
+ * the first fault and `limitNs`. Jobs, built-in servers (`isServer`) and services with an instance that is still down
+ * at the end are not considered as clients.
+ */
 function silentDependencies(facts: ServicesFacts): Dependency[] {
   const { traffic, serviceOf, calls, services, settledNs } = facts;
   const opened = traffic.links.filter(({ openedNs }) => openedNs !== Infinity);
@@ -64,12 +69,13 @@ function silentDependencies(facts: ServicesFacts): Dependency[] {
       return new Set(links.flatMap(({ to }) => serviceOf(to)?.name || []));
     };
     const servers = serversBefore(calls.firstFaultNs);
-    // It has failed over to another service.
+    // After the first fault, the service connected to a service that it had not used before: a failover.
     if (serversBefore(Infinity).size > servers.size) return [];
-    // Peers talk to whichever of them leads.
+    // Ignore a service that also connects to this one. They are peers, which talk to whichever of them leads.
     for (const { from, to } of opened) if (serviceOf(to) === service) servers.delete(serviceOf(from)?.name ?? "");
 
-    // A worker that has reconnected may wait for a job or a lock, which another one gets.
+    // A worker only opens connections, and accepts none. Each is also checked alone, but only up to the end of the
+    // last fault: once it has reconnected, it may rightly be silent while another worker has the job or the lock.
     const workers = instances.filter((instance) => traffic.isOnlyClient(instance));
     const groups = [
       { name, clients: instances, limitNs: settledNs },
@@ -78,6 +84,7 @@ function silentDependencies(facts: ServicesFacts): Dependency[] {
     const dependencies = [...servers].flatMap((server) => groups.map((group) => ({ ...group, server })));
     return dependencies.filter((dependency) => {
       const lastNs = lastUseNs(dependency, facts);
+      // A single worker is suspected only if a fault hit the service that it depends on.
       const isAffected =
         dependency.name === name ||
         facts.faults.some(({ nodes }) => nodes.some((node) => serviceOf(node)?.name === dependency.server));
@@ -89,8 +96,8 @@ function silentDependencies(facts: ServicesFacts): Dependency[] {
 /** A worker that never reconnects, or a fallback that is never left. Without the faults, the traffic goes on. */
 export function abandonedServices(original: Run, facts: ServicesFacts): UncheckedHarm[] {
   const { calls, settledNs } = facts;
-  const later = calls.faultFree.filter(({ outcome, fromNs }) => outcome === "ok" && fromNs >= settledNs);
-  const silent = later.length < MIN_FAILURES ? [] : silentDependencies(facts);
+  const settledSuccesses = calls.faultFree.filter(({ outcome, fromNs }) => outcome === "ok" && fromNs >= settledNs);
+  const silent = settledSuccesses.length < MIN_FAILURES ? [] : silentDependencies(facts);
   if (silent.length === 0) return [];
 
   const found = watchRerun(original, withoutFaults(original.scenario), (run, faultFree) => {
@@ -101,7 +108,7 @@ export function abandonedServices(original: Run, facts: ServicesFacts): Unchecke
       for (const dependency of silent.filter((each) => lastUseNs(each, faultFree) > ns - TICK_NS)) {
         const count = (uses.get(dependency) ?? 0) + 1;
         uses.set(dependency, count);
-        if (count === Math.min(WAIT.calls, later.length)) return dependency;
+        if (count === Math.min(WAIT.calls, settledSuccesses.length)) return dependency;
       }
     }
     return undefined;
@@ -112,7 +119,7 @@ export function abandonedServices(original: Run, facts: ServicesFacts): Unchecke
   return [{ name: "connections", text: `${since}, although it keeps doing so without the faults` }];
 }
 
-/** Those that listen, and have accepted no connection since their last boot, unlike others of their service. */
+/** The listening instances that have accepted no connection since their last boot, while a sibling instance has. */
 function unusedInstances(facts: ServicesFacts): string[] {
   const { traffic, lifetimes, services } = facts;
   const closed = facts.notesOf("notListening").map(({ node }) => node);
@@ -133,21 +140,24 @@ export function brokenSpares(original: Run, facts: ServicesFacts): UncheckedHarm
   const { scenario } = original;
   const isBroken = (onlyInstance: string): boolean => {
     const world = { ...scenario.world, options: { ...scenario.world.options, onlyInstance } };
-    const other = watchRerun(original, { ...scenario, world }, (run, rerunFacts) => {
+    const redirected = watchRerun(original, { ...scenario, world }, (run, rerunFacts) => {
       advanceToEnd(run, Infinity);
       return rerunFacts;
     });
 
-    const last = other.requests.findLast(({ to }) => to === onlyInstance);
+    const last = redirected.requests.findLast(({ to }) => to === onlyInstance);
     if (last === undefined) return false;
     // A reply without an HTTP status counts as a possible refusal, and a missing reply does not.
     const status = last.status ?? (last.isAnswered ? 503 : 0);
     const mayBeRefusal = status >= 300 && status !== 500;
-    if (mayBeRefusal && mayFollow(onlyInstance, other)) return false;
+    // A follower in a replicated service rightly refuses or redirects requests.
+    if (mayBeRefusal && mayFollow(onlyInstance, redirected)) return false;
 
-    const calls = other.calls.all.filter((call) => call.fromNs >= facts.settledNs && !other.calls.isTooYoung(call));
+    const calls = redirected.calls.all.filter(
+      (call) => call.fromNs >= facts.settledNs && !redirected.calls.isTooYoung(call),
+    );
     return (
-      other.failure("setup") !== undefined ||
+      redirected.failure("setup") !== undefined ||
       (calls.length >= MIN_FAILURES && calls.every(({ outcome }) => outcome !== "ok"))
     );
   };

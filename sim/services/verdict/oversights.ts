@@ -24,6 +24,7 @@ import { failingEndpoints, failingInstances } from "./failing-requests.ts";
 /** The share of calls above which ignored errors are reported. */
 const MOST = 0.5;
 
+/** Why an assertion tests nothing. Each text follows "the assertion at <place>". */
 const FLAWS = {
   matcher: "calls no matcher",
   function: "tests a function without calling it",
@@ -32,7 +33,11 @@ const FLAWS = {
   array: "tests an array, which is truthy even when empty",
 } as const;
 
-/** A conflict or a rate limit can answer most calls of a sound test with a 4xx status, but not all of them. */
+/**
+ * The text of a finding if more than half of the calls ignored an HTTP error, or else false. A 5xx status always
+ * counts. A 4xx counts only if every call ignored an error, because conflicts or rate limits can hit most calls of a
+ * sound test.
+ */
 function ignoredErrors(calls: readonly Call[]): string | false {
   const statuses = calls.flatMap(({ ignoredStatus }) => ignoredStatus ?? []);
   const errors = statuses.length === calls.length ? statuses : statuses.filter((status) => status >= 500);
@@ -44,9 +49,10 @@ function ignoredErrors(calls: readonly Call[]): string | false {
 const named = (name: string, ...texts: (string | false)[]): UncheckedHarm[] =>
   texts.flatMap((text) => (text === false ? [] : [{ name, text }]));
 
+/** Flaws in the test itself: assertions that were ignored or test nothing, and calls that only seem to succeed. */
 function oversights(run: ServicesFacts): UncheckedHarm[] {
   const { swallowed = [], vacuous = [], uncalled = [], hasSent = true } = run.notesOf("overlooked")[0] ?? {};
-  // The history has the results of `operations`, where a 404 can be a read of nothing.
+  // Skip a test that exports `operations`. Its results are in the history, where a 404 can mean an absent key.
   const calls = run.hasOperations ? [] : run.calls.faultFree;
   const returnedFalse = calls.filter(({ hasReturnedFalse }) => hasReturnedFalse).length;
   return [
@@ -67,7 +73,10 @@ function oversights(run: ServicesFacts): UncheckedHarm[] {
   ];
 }
 
-/** A second `check` could itself change data, so the run only says that the first came too early. */
+/**
+ * Reports a write that came after `check` had passed, so `check` ran too early. It is not run again, because a second
+ * `check` could itself change data.
+ */
 function lateWrites(run: ServicesFacts): UncheckedHarm[] {
   const { lateWrite } = run.notesOf("requests")[0] ?? {};
   if (lateWrite === undefined) return [];
@@ -81,9 +90,12 @@ const stuckText = ({ instance, count, fromNs, untilNs }: StuckInstance): string 
 
 /** Failed calls. A hunt leaves out findings named `availability`, which a slow recovery from its faults can explain. */
 function failedCalls({ calls: testCalls, failedRestarts, hasOperations, callNoun }: ServicesFacts): UncheckedHarm[] {
+  // `stall` is the series of unsuccessful calls at the end of the run. `stuck` is the same for single instances.
   const { faultFree: calls, unexplained: failures, stall } = testCalls;
-  const running = testCalls.stuck.filter(({ instance }) => !failedRestarts.some(({ node }) => node === instance));
-  if (running.length > 0) return named("progress", ...running.map(stuckText));
+  const stuckButRunning = testCalls.stuck.filter(
+    ({ instance }) => !failedRestarts.some(({ node }) => node === instance),
+  );
+  if (stuckButRunning.length > 0) return named("progress", ...stuckButRunning.map(stuckText));
   if (stall !== undefined) {
     const text = `none of the last ${countOf(stall.count, callNoun)} succeeded, from ${formatInstant(stall.fromNs)} on`;
     return named(stall.outlastsRecovery ? "progress" : "availability", text);
@@ -96,6 +108,7 @@ function failedCalls({ calls: testCalls, failedRestarts, hasOperations, callNoun
   );
 }
 
+/** At most one finding: a failed restart, or else crashes without a fault, or else a crash with no restart after it. */
 function crashes(run: ServicesFacts): UncheckedHarm[] {
   const { exits, calls, failedRestarts } = run;
   const names = (list: typeof exits): string => listOf([...new Set(list.map(({ node }) => node))]);
@@ -104,12 +117,12 @@ function crashes(run: ServicesFacts): UncheckedHarm[] {
   }
 
   const crashesWithoutFault = exits.filter(({ isCrash, atNs }) => isCrash && calls.isCalmAt(atNs));
-  const lost = run.downAt(Infinity).flatMap(({ node, exit }) => {
+  const stayedDown = run.downAt(Infinity).flatMap(({ node, exit }) => {
     const crashedAfterFault = exit?.isCrash && exit.atNs >= calls.firstFaultNs;
     return crashedAfterFault && run.serviceOf(node)?.restart === false ? exit : [];
   });
-  if (crashesWithoutFault.length === 0 && lost.length > 0) {
-    return named("exit", `${names(lost)} crashed after a fault, and stayed down`);
+  if (crashesWithoutFault.length === 0 && stayedDown.length > 0) {
+    return named("exit", `${names(stayedDown)} crashed after a fault, and stayed down`);
   }
 
   const times = crashesWithoutFault.length === 1 ? "once" : `${formatCount(crashesWithoutFault.length)} times`;
@@ -123,9 +136,9 @@ function crashes(run: ServicesFacts): UncheckedHarm[] {
 export function harmToServices(test: ServicesFacts, run: EndState, idle: readonly UncheckedHarm[]): UncheckedHarm[] {
   const isCovered = expects(run, "availability", "operations.fail", "unavailable.total");
   const endpoints = doubtfulSuccesses(test).length > 0 ? [] : failingEndpoints(test);
-  const seen = [...hiddenOutages(test), ...endpoints, ...failingInstances(test)];
-  // These are often only further signs of the same outage.
-  const hidden = seen.length > 0 ? seen : [...idle, ...loggedOutages(test)].slice(0, 1);
+  const directSigns = [...hiddenOutages(test), ...endpoints, ...failingInstances(test)];
+  // Idle parts and logged errors often repeat the same outage, so one is reported only if there is no direct sign.
+  const hidden = directSigns.length > 0 ? directSigns : [...idle, ...loggedOutages(test)].slice(0, 1);
 
   const failed = [...hidden, ...failedCalls(test)].filter(({ name }) => !isCovered && !expects(run, name));
   const defects = expects(run, DEFECTS) ? [] : uncheckedDefects(test.errors);

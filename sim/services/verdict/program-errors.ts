@@ -12,7 +12,7 @@ import type { ProgramErrorResult } from "../../result/services.ts";
 import type { NoteOf, ServicesFacts } from "./facts.ts";
 import { withoutIds } from "./test-calls.ts";
 
-/** No fault excuses these. */
+/** No fault excuses these. `thread` means that a thread died. */
 const ALWAYS_DEFECTS: readonly ProgramErrorKind[] = ["signal", "sanitizer", "assertion", "panic", "thread"];
 
 /** An error explains an exit that follows within this time. */
@@ -23,6 +23,7 @@ const EXIT_DELAY_NS = seconds(2);
  * but none does it through a signal or a sanitizer's report.
  */
 function awaitsDependency({ node, kind, sinceNs }: NoteOf<"error">, facts: ServicesFacts): boolean {
+  // `wasTooEarly`: in the previous second, a machine that was still starting refused this node's connection.
   if (kind === "signal" || kind === "sanitizer" || !facts.traffic.wasTooEarly(node, sinceNs)) return false;
   const exits = facts.notesOf("exit").filter((exit) => exit.node === node);
   return exits.some(({ atNs }) => sinceNs <= atNs && atNs <= sinceNs + EXIT_DELAY_NS);
@@ -49,6 +50,7 @@ export function programErrorsOf(facts: ServicesFacts): ProgramErrorResult[] {
     if (service === undefined) continue;
 
     const defects = Number(isDefect(note, facts));
+    // Whether the instance also exited at this place in the code.
     const isExit = place !== undefined && exits.some((exit) => exit.node === node && exit.place === place);
     const error = {
       service,
@@ -86,14 +88,18 @@ export function programErrorText(error: ProgramErrorResult): string {
   return `${kind === "thread" ? `a thread of ${node} died of` : `${node} logged`} ${errorText(error)}`;
 }
 
+/** The finding for a run that has defects, but no expectation on them. It names the first, and counts the others. */
 export function uncheckedDefects(errors: readonly ProgramErrorResult[]): UncheckedHarm[] {
-  // An uncaught exception that ends an instance is among its crashes.
+  // Skip an uncaught exception that ended its instance, because that is reported as a crash.
   const [first, ...others] = errors.filter(({ defects, kind, isExit }) => defects > 0 && !(isExit && kind === "bug"));
   const more = others.length === 0 ? "" : `, and there were defects in ${countOf(others.length, "other place")}`;
   return first === undefined ? [] : [{ name: DEFECTS, text: programErrorText(first) + more }];
 }
 
-/** A failed limit on defects names the first one. Its place tells a hunt's failures apart. */
+/**
+ * If `result` is a failed limit on defects, adds the first defect to it. A hunt uses that defect's place in the code to
+ * distinguish failures.
+ */
 export function withFirstDefect(result: ExpectationResult, [first]: readonly ProgramErrorResult[]): ExpectationResult {
   if (result.name !== DEFECTS || result.verdict !== "fail" || !first?.defects) return result;
   const { event, atNs, place, service, kind } = first;

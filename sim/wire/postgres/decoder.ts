@@ -51,7 +51,7 @@ export interface SessionListener {
 
 export class PostgresDecoder implements Decoder {
   database = "";
-  /** The server's process for this connection. */
+  /** The id of the server's process for this connection, from BackendKeyData. */
   process = 0;
   /** The bytes of an incomplete message from the client, and from the server. */
   #input = "";
@@ -60,15 +60,22 @@ export class PostgresDecoder implements Decoder {
   /** The statements whose descriptions are due, and the one whose RowDescription comes next. */
   readonly #undescribed: (Prepared | undefined | typeof SYNC)[] = [];
   #described: Prepared | undefined;
+  /** For each Bind, its prepared statement and the formats (text or binary) of its result columns. */
   readonly #bound = new WeakMap<Operation, { readonly prepared: Prepared; readonly formats: readonly number[] }>();
-  /** By shape. A driver asks for the columns of a prepared statement only once. */
+  /**
+   * The result columns, by a statement's shape. A client library asks for them only once for each prepared
+   * statement.
+   */
   readonly #columns = new Map<string, Columns>();
+  /** The SQL of the latest Parse. */
   #lastParsed = "";
+  /** The statements that await their results. */
   readonly #pending: (Operation | typeof SYNC)[] = [];
   readonly #transaction = new Transaction();
   #rows: (string | null)[][] = [];
-  /** The statements before each ReadyForQuery that is due, and those since the last Sync. */
+  /** For each ReadyForQuery that is due, the statements that precede it. */
   readonly batches: Operation[][] = [];
+  /** The statements since the last Sync or Query. */
   readonly #batch: Operation[] = [];
   #lastType = "";
   readonly #listener: SessionListener | undefined;

@@ -29,6 +29,7 @@ export function readValue(bytes: string, at = 0, depth = 0): RedisValue | undefi
   const type = bytes.charAt(at);
   const line = bytes.slice(at + 1, lineEnd);
   let end = lineEnd + 2;
+  // RESP2 writes null as `$-1` or `*-1`.
   if (type === "_" || ("$*".includes(type) && line === "-1")) return { type, content: null, end };
 
   const count = /^\d+$/.test(line) ? Number(line) : undefined;

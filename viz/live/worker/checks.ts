@@ -36,6 +36,7 @@ function invariantsView(checks: InterimChecks, { protocol: { invariants = [] } }
 /** The chip for lost writes. Without a verdict, it appears only for a missing write or a replicated store. */
 function lossView(checks: InterimChecks, { protocol, model }: Scenario): CheckView | undefined {
   const name = "writes.lost";
+  // `missing` counts the acknowledged writes that the replicas lack at present. It is null if that cannot be known.
   const { verdict, lost, missing } = checks.loss();
   if (verdict === "fail") {
     const since = missing ? "" : " The replicas no longer show it, so a run that ended now would not count it.";
@@ -113,7 +114,8 @@ export function expectationsFor(views: readonly CheckView[]) {
       return [[name, verdict === "pass" || guarantee !== "none"]];
     }
     if (verdict === "pass") return name === "writes.lost" ? [[name, "== 0"]] : [];
-    // A scenario must end `within` after its last operation, even a read. These replicas differ at the very end.
+    // A scenario must run on for `within` after its last operation, even a read. The session ends now, with the
+    // replicas still different, so only the shortest limit fits.
     return [[name, name === "converged" ? { within: "1ns" } : "== 0"]];
   });
   return Object.fromEntries(entries);

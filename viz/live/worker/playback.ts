@@ -66,6 +66,7 @@ const OF_GENERATOR = ["rate", "think", "bursts", "arrivals", "keys", "operations
 export function playedData({ data }: Prepared, world: World, invocations: readonly TraceEvent[]): ScenarioData {
   const unstarted = new Set(world.schedules.unstarted.map(({ index }) => index));
   const served = operationsOf(world.protocol);
+  // Operations that came from the scenario's own script, by id. All others were generated.
   const stepByOperation = new Map(
     world.clients.flatMap(({ scripted }) => [...scripted].map(([step, id]) => [id, step] as const)),
   );
@@ -79,6 +80,7 @@ export function playedData({ data }: Prepared, world: World, invocations: readon
       // A scripted step keeps its value. A generated one needs its input written out only if the operation takes one.
       const takesValue = name === "transfer" || world.protocol.takes?.[name] !== undefined;
       const value = step === undefined && takesValue ? input : step?.value;
+      // A script writes a transaction as a list of steps, such as `r k1`, and any other operation as its key.
       const argument = name === "txn" && Array.isArray(input) ? input.map(([f, stepKey]) => `${f} ${stepKey}`) : key;
       const target = to === undefined ? undefined : world.nameOf(to);
       return { at: formatDuration(time), client: world.nameOf(node), [name]: argument, to: target, value, index };

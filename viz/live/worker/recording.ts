@@ -1,6 +1,9 @@
 /**
  * Validates a recording, which comes from a link and so may contain anything. Each action may have only the fields
  * of its type, and must come more than `ACTION_NS` after the previous one.
+ *
+ * A recording is a live session as it is shared: the setup of each compared cluster (a "side"), and the user's actions.
+ * A slot is a node's position. A setup's `takeover` is the time at which its scenario stops and the user takes control.
  */
 import { MOST_NODES, MOST_SIDES, type Action, type Recording } from "../wire.ts";
 import { LiveError, LONGEST_NS } from "./setup.ts";

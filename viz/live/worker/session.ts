@@ -38,6 +38,7 @@ const ROUND_NS = 1e6;
 /** A scenario opens this long before its first step. */
 const LEAD_NS = 20e6;
 /** How far to look for the story's next step. Kafka's session timeout is 45 s. */
+/** The limits on the scenario's keys that the user can select, and on the later steps that are listed. */
 const HORIZON = { ns: 60e9, events: 150_000 };
 const MOST_KEYS = 20;
 const MOST_LATER = 30;
@@ -132,7 +133,7 @@ export class LiveSession {
       ];
       next = Math.min(...times.filter((time) => time > from));
     }
-    // Go back to just before it, so that only that instant is explained.
+    // Rewind to just before that step, and then cross it with `explained`, which records the handler calls.
     const searchedNs = this.#now - from;
     this.seek(next === Infinity ? from : next - 1);
     if (next !== Infinity) explained(this.clusters, () => this.seek(Math.max(next, this.#now)));
@@ -170,6 +171,8 @@ export class LiveSession {
       if (misfits.length > 0 && !misfits.includes(undefined)) throw new LiveError(misfits[0]);
     }
 
+    // An action with a `side` is on a message or a timer of that cluster. `ACTION_NS` (1 µs) is how long an action
+    // takes.
     const grid = "side" in action ? ACTION_NS : ROUND_NS;
     const at = (Math.floor(this.#now / grid) + 1) * grid;
     const before = this.#actions;
@@ -218,13 +221,16 @@ export class LiveSession {
     };
   }
 
-  /** The steps need the checks, which the views bring up to date. */
+  /** The sides' views and the story's steps. The views come first, because they update the checks that steps read. */
   #story() {
     const views = this.#sides.map((side) => side.view(this.key));
     return { views, steps: stepsOf(this.#actions.slice(0, this.#applied), this.#sides) };
   }
 
-  /** The steps after now. Those that were never shown, as in a session opened in the middle, are only its actions. */
+  /**
+   * The steps that lie ahead after a rewind. For a time that was never shown, as when a shared session opens in the
+   * middle, only the user's actions are known.
+   */
   #laterSteps(): Step[] {
     const seen = this.#furthest.steps.filter(({ at }) => at > this.#now);
     const nameOf = (slot: number) => this.clusters.map((cluster) => cluster.nodeAt(slot)).find(Boolean) ?? "a twin";

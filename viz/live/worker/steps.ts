@@ -18,6 +18,7 @@ export function stepsOf(actions: readonly TimedAction[], sides: readonly Side[])
   const actionSteps = actions.slice(-MOST_ACTIONS).map((action): Step => {
     const { at } = action;
     const affectedSides = "side" in action ? [sides[action.side]!] : sides;
+    // A slot is a node's position, which is the same in every side.
     const nameOf = (slot: number) =>
       affectedSides.map(({ cluster }) => cluster.nodeAt(slot)).find(Boolean) ?? "no node";
     const outcomes = action.type === "call" && sides.map((side) => side.outcomeOf(side.cluster.calls.get(at)));
@@ -32,6 +33,7 @@ export function stepsOf(actions: readonly TimedAction[], sides: readonly Side[])
     };
   });
 
+  // `playedSteps` are those that a scenario took before the user took over.
   const actionsTaken = [...actionSteps, ...playedSteps(sides)].toSorted((a, b) => a.at - b.at);
   // Each action starts a period, whose events are abridged separately. Events before the first listed action are shown
   // only if no earlier action was left out.
@@ -55,7 +57,10 @@ function withKeyText(action: TimedAction, sides: readonly Side[]): TimedAction {
   return { ...action, key: [...new Set(texts)].join(" or ") };
 }
 
-/** A client program chooses its own nodes, so its operation is not "at" the one that was clicked. */
+/**
+ * Names the client of a call if the protocol has client programs. Such a client chooses its own nodes, so the story
+ * must not say that the operation ran at the node that was clicked.
+ */
 function withClient(action: TimedAction, sides: readonly Side[]): TimedAction {
   if (action.type !== "call" || !sides.every(({ cluster }) => cluster.world.topology.hasPrograms)) return action;
   const { calls, world } = sides[0]!.cluster;

@@ -19,12 +19,14 @@ export function withRejection(outcome: Outcome, call: Call, rejections: readonly
   if (worst === undefined) return outcome;
   const { isStale, level, guarantee } = worst;
   return {
+    // The state only says whether the protocol allows the violation. The text says whether the read was stale.
     state: guarantee === "none" ? "stale" : "wrong",
     text: `${outcome.text} (${isStale ? "stale" : `not ${levelText(level)}`})`,
     why: `${causeOf(worst)} ${GUARANTEE_TEXT[guarantee].violated}`.trim(),
   };
 }
 
+/** One sentence on why the call was rejected. `missed` is a completed write that the read did not see. */
 function causeOf({ missed, detail, isMerged, guarantee }: Rejection): string {
   if (missed) return `The write of ${formatValue(missed.input)} had completed at ${formatInstant(missed.returnedAt)}.`;
   const merged = "The replicas agree, but applying the updates in real-time order gives another value.";

@@ -3,8 +3,9 @@
  * holds its disc and labels. The cells are placed on an ellipse, or in rows if there are too many, and the discs shrink
  * until they fit.
  *
- * A "group" (or side) is one side of a partition, and a `Section` is a zone or role within it. "Offers" are the
- * candidate sets of labels (`Said`). A `Cut` has the settings for dividing a rectangle among groups or sections.
+ * A "group" (or side) is one side of a partition, and a `Section` is a zone or role within it. `offers` are the
+ * candidate sets of labels (`Said`), such as name and role, or the name alone. A `Cut` has the settings for dividing a
+ * rectangle among groups or sections. A node's `homeAngle` is its direction in the unpartitioned cluster.
  */
 import { areasFor, RIM, TITLE, type Area, type Cut } from "./areas.ts";
 import { homeAngle, type Point } from "./cluster.ts";
@@ -59,10 +60,14 @@ const TURNS = 4;
 const LEAST_AREA = 8;
 /** How much wider than high an ellipse is, unless the nodes need more. */
 const WIDE = 1.8;
-/** The ways to divide the space among groups, and among a group's sections. The first that fits is used. */
+/**
+ * A rectangle is split into left and right, unless its height exceeds `maxAspect` times its width. So `FLAT` stacks
+ * areas sooner than `UPRIGHT`. `extraWeight` is added to each count of nodes, so `EVEN` gives more equal areas.
+ */
 const UPRIGHT: Cut = { extraWeight: 1.5, maxAspect: 1.3 };
 const FLAT: Cut = { extraWeight: 1.5, maxAspect: 0.5 };
 const EVEN: Cut = { extraWeight: 4, maxAspect: 1.3 };
+/** The ways to divide the space among groups, and among a group's sections. The first that fits is used. */
 const SPLIT_SETTINGS: readonly (readonly [ofGroups: Cut, ofSections: Cut])[] = [
   [
     { extraWeight: 0.5, maxAspect: 1.3 },
@@ -77,8 +82,10 @@ const SPLIT_SETTINGS: readonly (readonly [ofGroups: Cut, ofSections: Cut])[] = [
 const ELLIPSE_UP_TO = 16;
 
 /**
- * Uses the first set of labels in `offers` that fits, so the richest should come first. Rows are preferred to an
- * ellipse with the last set. With `isTiered`, the sections are stacked vertically, each in rows.
+ * Tries an ellipse and then rows. For each shape it tries the `offers` in order, so the richest should come first, and
+ * for each offer ever smaller discs. The first fit is returned. The last of several offers is tried only in rows,
+ * because rows with good labels are better than an ellipse with the poorest. With `isTiered`, the sections are stacked
+ * vertically, each in rows.
  */
 export function arrange(
   sections: readonly Section[],
@@ -118,10 +125,10 @@ export function placeCells(
   cell: Cell,
   shape: Shape,
 ): { readonly places: Point[]; readonly sides: Area[] } | undefined {
-  for (const cut of sections.length === 1 ? SPLIT_SETTINGS.slice(0, 1) : SPLIT_SETTINGS) {
-    const areas = areasOf(sections, bounds, cut, shape === "tiers" ? cell : undefined);
+  for (const settings of sections.length === 1 ? SPLIT_SETTINGS.slice(0, 1) : SPLIT_SETTINGS) {
+    const areas = areasOf(sections, bounds, settings, shape === "tiers" ? cell : undefined);
     const places = placesIn(sections, areas, cell, shape === "ellipse" ? onEllipse : onGrid);
-    if (places !== undefined) return { places, sides: sidesOf(sections, bounds, cut[0]) };
+    if (places !== undefined) return { places, sides: sidesOf(sections, bounds, settings[0]) };
   }
   return undefined;
 }
@@ -215,6 +222,9 @@ function weightAndDirection(
 
 const mean = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length;
 
+/**
+ * Positions one section's nodes in its area, or returns undefined if they do not fit. `count` is the cluster's size.
+ */
 type Place = (
   nodes: readonly number[],
   area: Area,

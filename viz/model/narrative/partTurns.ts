@@ -6,7 +6,7 @@
 import { isTurn, type SkimmedChange } from "../../../sim/trace/skim-changes.ts";
 import type { Span } from "./story.ts";
 
-/** A change of status, role or term at an event. */
+/** `from` is the index of the event at which the change happens. */
 type Turn = Pick<Span, "from"> & Partial<Pick<Span, "status" | "role" | "term">>;
 
 /** Whether a field is the role or the term of a part. */
@@ -32,7 +32,10 @@ export class PartTurns {
     else byNode[node].push({ from, term: typeof value === "number" ? value : -1 });
   }
 
-  /** A list for each part of each node. `nodeSpans` say when the nodes were up. */
+  /**
+   * The spans of every pair of a part and a node, as one list for each pair. `nodeSpans` say when each node was up, and
+   * `events` is the length of the run.
+   */
   spans(nodeSpans: readonly (readonly Span[])[], events: number): Span[][] {
     return [...this.#turns].flatMap(([part, byNode]) =>
       nodeSpans.map((spans, node) => {

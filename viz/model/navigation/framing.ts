@@ -25,6 +25,7 @@ export function periodOfStep(run: Run, { kind, event, timeNs }: Step): Period | 
   if (fault !== undefined && kind !== "harm") {
     period = { fromNs: run.timeOf(fault.begin), untilNs: run.timeOf(Math.min(fault.end, run.count - 1)) };
   } else {
+    // Prefer a harm that begins at this step. Otherwise take the harm or leaderless gap that contains the step.
     const candidates = kind === "harm" ? harms : (result?.leaderGaps ?? []);
     period = harms.find(({ fromNs }) => fromNs === timeNs);
     period ??= candidates.find(({ fromNs, untilNs }) => fromNs <= timeNs && timeNs <= untilNs);
@@ -32,7 +33,10 @@ export function periodOfStep(run: Run, { kind, event, timeNs }: Step): Period | 
   return period && period.untilNs > period.fromNs ? period : undefined;
 }
 
-/** The first harm since the first fault, extended back to the start of the fault before it. */
+/**
+ * The first harm that follows a fault, together with the latest fault before it. For a crash at 2 s and an outage
+ * from 3 s to 5 s, that is 2 s to 5 s. In a run without faults, it is simply the first harm.
+ */
 export function firstHarmOf(run: Run): Period | undefined {
   const steps = run.story.summary?.steps ?? [];
   const faults = steps.filter(({ kind }) => kind === "fault");

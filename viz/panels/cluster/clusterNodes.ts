@@ -21,6 +21,7 @@ import { rectangleAt, type Rectangle } from "../../../sim/explain/figure/shapes.
 /** The distance in pixels within which the pointer hovers over a mark. */
 const REACH = 7;
 
+/** How a node's copy of the drawn key compares with the other nodes' copies. */
 const copyWords = { newest: "latest", older: "stale", same: "most common", other: "different" } as const;
 
 export class ClusterNodes {
@@ -125,11 +126,14 @@ export class ClusterNodes {
   #faultsOf(node: number): string {
     const { run, session } = this.#view;
     if (this.spanOf(node)?.status !== "up") return "";
-    return run
-      .faultsAt(session.event)
-      .filter(({ cuts, did, nodes }) => did && cuts.length === 0 && nodes.includes(node))
-      .map(({ name }) => name)
-      .join(", ");
+    return (
+      run
+        .faultsAt(session.event)
+        // `did`: the fault took effect. `cuts` are the links that it cuts.
+        .filter(({ cuts, did, nodes }) => did && cuts.length === 0 && nodes.includes(node))
+        .map(({ name }) => name)
+        .join(", ")
+    );
   }
 
   /** Whether it follows a leader of its own term. Its disc then has that leader's colour, so it needs no role label. */

@@ -25,6 +25,7 @@ export class GraphTable implements StateTable {
   readonly #scroll: HTMLElement;
   readonly #note = h("p", { class: "table-note" });
   readonly #view: StateView;
+  /** How many statuses the protocol declares for a vertex to pass through. */
   readonly #stages: number;
   #rendered = "";
 
@@ -115,7 +116,9 @@ function arrowPath(from: PlacedVertex, to: PlacedVertex): string {
   // An arrowhead that points left.
   const head = "m5 -3l-5 3l5 3";
 
+  // The target is in the next column to the left: one curve.
   if (from.column === to.column + 1) return `M${x1} ${y1}C${x1 - GAP / 2} ${y1} ${x2 + GAP} ${y2} ${x2} ${y2}${head}`;
+  // It is further left: follow the gap below the target's row.
   if (from.column > to.column) {
     const lane = top(to.row + 1) - GAP / 2;
     const offset = HEIGHT / 4;
@@ -124,6 +127,7 @@ function arrowPath(from: PlacedVertex, to: PlacedVertex): string {
   // Both are in one column, as in a cycle.
   const rowsDown = to.row - from.row;
   if (Math.abs(rowsDown) > 1) return `M${x2} ${y1 - HEIGHT / 4}h${GAP / 2}V${y2 - HEIGHT / 3}H${x2}${head}`;
+  // They are vertical neighbours. The two directions are offset sideways, so that they do not overlap.
   const start = `M${x1 + WIDTH / 5 + 8 * rowsDown} ${y1 + (rowsDown * HEIGHT) / 2}`;
   return `${start}v${rowsDown * GAP}m-3 ${-5 * rowsDown}l3 ${5 * rowsDown}l3 ${-5 * rowsDown}`;
 }

@@ -48,6 +48,7 @@ export class MemberMatrix implements StateTable {
     this.#view = view;
     this.#field = field;
     const { header } = view.run.story;
+    // Once nodes can join during the run, a missing entry may also mean a member that the observer does not know yet.
     this.#isSparse = SPARSE.has(header.protocol) && !view.run.hasNewcomers;
     const { nodes, endpoints } = view.run;
     this.#names = discNames(nodes, endpoints.slice(nodes.length));
@@ -91,6 +92,7 @@ export class MemberMatrix implements StateTable {
     if (shown?.open?.field !== this.#field || shown === this.#drawn) return;
     this.#drawn = shown;
 
+    // `shown.open` is the state field that is displayed, and `of` has its value on each node.
     this.#views = shown.open.of.map((field) => (field.type === "record" ? field.record : undefined));
     const isUp = run.nodes.map((_, node) => (run.spanAt(node, shown.event)?.status ?? "down") !== "down");
     this.#summary = membershipSummary(this.#views, run.nodes, isUp);
@@ -119,6 +121,7 @@ export class MemberMatrix implements StateTable {
     const columns = new Map(nodes.map((name, member) => [name, member]));
     this.#views.forEach((view = {}, observer) => {
       const y = top + observer * height;
+      // The row's background is what a missing entry means. The row of a node that is down is marked as stale.
       paths
         .get(this.#isSparse ? "alive" : "none")!
         .push(rectanglePath(left, y, nodes.length * width - gap, height - gap));
@@ -128,6 +131,7 @@ export class MemberMatrix implements StateTable {
       if (!isUp[observer]) paths.get("stale")!.push(rectanglePath(left, y, nodes.length * width, height));
     });
 
+    // The top row, with the actual statuses.
     isUp.forEach((up, member) => addCell(up ? "alive" : "dead", member, LABEL_ROW, LABEL_ROW - 2));
     return [...paths].map(([kind, parts]) => s("path", { class: `is-${kind}`, d: parts.join("") }));
   }

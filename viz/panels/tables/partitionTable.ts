@@ -83,6 +83,10 @@ export class PartitionTable implements StateTable {
   }
 }
 
+/**
+ * A replica's log end offset and status. The ISR is Kafka's set of in-sync replicas. A "deposed" replica has been
+ * replaced as leader, but still considers itself the leader.
+ */
 function replicaCell(replica: ReplicaCell | undefined, isDown: boolean): HTMLElement {
   if (replica === undefined) return cell("–", "", "is-missing");
   const { status, end } = replica;
@@ -96,6 +100,7 @@ function replicaCell(replica: ReplicaCell | undefined, isDown: boolean): HTMLEle
   return cell(formatCount(end), status, status === "leader" ? "is-leader" : followerStyle);
 }
 
+/** The high watermark, and the last stable offset if that differs. */
 function watermarkCell({ highWatermark, lastStable = highWatermark }: PartitionRow): HTMLElement {
   if (highWatermark === undefined) return cell("–", "no leader", "is-down");
   return cell(

@@ -20,12 +20,14 @@ class SourcePanel implements Panel {
   readonly element: HTMLElement;
   readonly #view: View;
   readonly #excerpts: readonly Excerpt[];
+  /** The steps of the failure's explanation, in order. */
   readonly #rows: readonly SequenceRow[];
   readonly #caption = h("p", { class: "panel-caption" });
   readonly #code = h("div", { class: "source-code", tabindex: 0, role: "group", "aria-label": "Code" });
   readonly #stack = h("ol", { class: "source-stack", "aria-label": "Stack, the innermost frame first" });
   readonly #previous = iconButton("left", "Previous step", "", () => this.#move(-1));
   readonly #next = iconButton("right", "Next step", "", () => this.#move(1));
+  /** The index of the row that is displayed. */
   #shown: number | undefined;
 
   constructor(view: View, excerpts: readonly Excerpt[]) {
@@ -59,7 +61,7 @@ class SourcePanel implements Panel {
     this.#stack.replaceChildren(...items);
 
     const ownFrames = frames.filter(isOwnFrame);
-    // `site` is the first of the user's frames that is not in a shared helper.
+    // `site` is the index of the first of the user's frames that is not in a shared helper.
     const initialFrame = ownFrames[row?.site ?? 0] ?? ownFrames[0];
     if (initialFrame === undefined) this.#code.replaceChildren(h("p", { class: "hint" }, ...withCode(whyNoLine(row))));
     else this.#open(initialFrame, items[frames.indexOf(initialFrame)]!);

@@ -55,6 +55,7 @@ export function whatIfMenu(view: View, actions: WhatIfActions): Panel {
 
   const branch: Branch = (change, form = foot) =>
     void applyChange(change, form, (scenario) => {
+      // "luck" is a reseed. The next one gets another seed.
       if (change.type === "luck") nextLuck();
       // The menu closes when the branch opens. It stays open to offer the files, if only the command line can run them.
       element.open = scenario.isForCommandLine === true;
@@ -62,9 +63,9 @@ export function whatIfMenu(view: View, actions: WhatIfActions): Panel {
       void applyChange(undefined, foot, (unchanged) => showFiles(problem, scenario, unchanged, actions.saveText));
     });
 
-  // `link.changed(undefined)` returns the scenario without a change.
   /** Fills the menu. If the run cannot be repeated, it says so instead of offering choices. */
   const fill = async (): Promise<void> => {
+    // With no change, the worker returns the scenario as it is.
     const unchanged = await link.changed(undefined);
     const cannotRerun = "problem" in unchanged;
     fromBeginning.hidden = cannotRerun;
@@ -141,6 +142,7 @@ function choicesNow({ run, session }: View, offer: (choice: Choice) => HTMLEleme
   if (isTooLate(run, session)) return [h("p", { class: "menu-note" }, HAS_ENDED)];
 
   const nodeFaults = troublesOfNode(run, session);
+  // Reseed, end an active fault, inject a fault into the selected node, or drop the current message.
   const choices = [otherLuck(session), ...healings(run, session), ...nodeFaults, lossOfMessage(run, session)];
   const note = h("p", { class: "menu-note" }, "Select a node to crash or isolate it");
   return [...choices.filter((choice) => choice !== undefined).map(offer), ...(nodeFaults.length === 0 ? [note] : [])];

@@ -12,6 +12,7 @@ import { GENERAL_HINT } from "../builtins.ts";
 import { codedError } from "./errors.ts";
 import { onReset } from "./reset.ts";
 
+/** The calls into the simulator, and the settings of this boot. Both are empty until `connect` fills them. */
 export const host = {} as Bridge;
 export const boot = {} as BootInfo;
 export const status = { hasEnded: false };
@@ -40,7 +41,10 @@ onReset(() => {
   loading.isPackage = false;
 });
 
-/** Wraps each call, so that the user's code never holds an error object of the host. */
+/**
+ * Fills `host` and `boot` for a new boot. Each host call is wrapped, so that it throws once the process has ended, and
+ * so that the user's code never holds an error object of the host.
+ */
 export function connect(bridge: Bridge, info: BootInfo): void {
   for (const key of Object.keys(boot)) Reflect.set(boot, key, undefined);
   Object.assign(boot, info);
@@ -80,7 +84,10 @@ export function framesOf(error: unknown): string {
   return typeof stack === "string" ? (stack.match(/^ +at .*$/gm) ?? []).join("\n") : "";
 }
 
-/** Reports the end of the process, once. If an error ends it, `how` is a text that must be the same in every engine. */
+/**
+ * Reports the end of the process, once. If an error ends it, `how` is a text that must be the same in every JavaScript
+ * engine. `origin` is the error whose stack is reported.
+ */
 export function endProcess(
   how: ProcessEnding | string,
   message: string,
@@ -109,8 +116,10 @@ export function halt(): never {
 const pendingRefusals = new WeakMap<object, () => void>();
 
 /**
- * Ends the run with an input error, even if the code catches the exception. The exception is a package that is being
- * loaded: many try an optional feature and fall back, so they get an ordinary error first.
+ * Ends the run with an input error, even if the user's code catches what is thrown.
+ *
+ * While a package is being loaded, it only throws an ordinary error, because many packages try an optional feature and
+ * fall back. If the package does not catch that error, `reportRefusal` ends the run.
  */
 export function refuse(what: string, hint = GENERAL_HINT): never {
   const error = Object.assign(new Error(`${what} is not simulated`), { code: "ERR_FEATURE_UNAVAILABLE_ON_PLATFORM" });

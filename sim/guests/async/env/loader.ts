@@ -3,6 +3,8 @@
  *
  * ES modules arrive compiled to functions, so there is no link phase, and both kinds of module share `require.cache`.
  * A module's format is "cjs" for CommonJS, and "async" if it has a top-level `await`.
+ * A "provided" module is one that the simulated Node.js supplies, such as `node:fs`. A "refusal" is the error for a
+ * feature that is not simulated (see `host.ts`).
  *
  * Not modelled: native addons, loader hooks, `new Module`, and handlers in `require.extensions` (they are never
  * called).
@@ -54,6 +56,7 @@ class Registry {
   readonly definitions = new Map<string, ModuleDefinition>();
   /** `require.cache`. */
   readonly cache: { [path: string]: Module | undefined } = Object.create(null);
+  /** The `exports` objects of ES modules. */
   readonly namespaces = new WeakSet<object>();
   /** The evaluation of each module that waits for a top-level `await`, its own or a dependency's. */
   readonly evaluations = new Map<string, Promise<unknown>>();
@@ -66,6 +69,7 @@ onReset(() => (loaded.registry = new Registry()));
 
 const mainPath = (): string => loadModule("process").argv[1];
 
+/** What the compiled code of a bundle receives from the environment. */
 export const helpers = {
   __modules: defineModules,
   __refuel: refuel,
@@ -165,9 +169,11 @@ function exportsAt(path: string, parent: Module | null, isRequire: boolean): unk
   if ((definitions.get(path)?.format ?? "cjs") === "cjs") return exports;
   // In a cycle, the module has not finished yet.
   namespaces.add(exports);
+  // An ES module can choose what `require` returns, with an export named "module.exports".
   return isRequire && "module.exports" in exports ? exports["module.exports"] : exports;
 }
 
+/** `require.extensions`. The values are only placeholders, and are never called. */
 const extensions = { ".js": Object, ".json": Object, ".node": Object };
 
 /** As in Node.js, `require` goes through these members, so that packages such as module-alias can replace them. */
@@ -193,7 +199,10 @@ Module.prototype.require = function (this: Module, specifier: string): unknown {
 
 provide("module", () => (require("./library/module.ts") as typeof import("./library/module.ts")).completed(Module));
 
-/** The module of `createRequire` has no code, and is never the main one. */
+/**
+ * A module's `require`. `hasCode` is false for the stand-in module of `createRequire`, which is never
+ * `require.main`.
+ */
 function requireOf(module: Module, hasCode = true): (specifier: string) => unknown {
   const { cache } = loaded.registry;
   const require = (specifier: string): unknown => module.require(specifier);
@@ -235,7 +244,7 @@ function metaOf(definition: ModuleDefinition, { filename, path }: Module): objec
 
 const isNamespace = (value: object): boolean => loaded.registry.namespaces.has(value);
 
-/** `__load` in the code that `modules/rewrite.ts` writes. */
+/** The helpers that a compiled module calls as `__load`. `modules/rewrite.ts` writes those calls. */
 function hooksOf(definition: ModuleDefinition, module: Module, deferBody: unknown): object {
   return {
     later: deferBody,

@@ -20,6 +20,7 @@ export interface Definition {
   readonly declaration: { readonly [part: string]: unknown };
 }
 
+/** The results of `defineNode`. A `perBoot` collection is emptied before each boot. */
 export const definitions = perBoot<Definition[]>([]);
 
 /** Takes a main function and an optional declaration, in either order. */
@@ -122,6 +123,7 @@ function send(to: string, message: any): void {
   host.send(to, needsWrapping ? { type: WRAPPED, body: message } : message);
 }
 
+/** Called by the host with a message from another node's `node.send`. */
 export function onUserMessage(sent: any, from: string): void {
   const message = copyIn(sent.type === WRAPPED ? sent.body : sent);
   queueIo(() => deliver({ from, message }));
@@ -133,7 +135,10 @@ function deliver(received: Received): void {
   else for (const handler of messageHandlers) handler(received.message, received.from);
 }
 
-/** Runs a request's handler and replies. An `Outcome` may be returned or thrown; any other error stays unhandled. */
+/**
+ * Runs a request's handler and replies. `number` identifies the request to the host. An `Outcome` may be returned or
+ * thrown; any other error stays unhandled.
+ */
 export function serve(number: number, request: NodeRequest): void {
   const handler = requestHandlers.get(request.f);
   if (handler === undefined) {

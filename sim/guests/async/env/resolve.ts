@@ -83,6 +83,7 @@ export function resolveFilename(
 ): string {
   const knownImporter = parent ? importers.get(parent) : undefined;
   const importer = knownImporter ?? importerAt(parent?.filename ?? "/app/index.js");
+  // A module of the simulated Node.js, such as `node:fs`, resolves to its own name.
   if (isProvided(specifier) && !Object.hasOwn(importer.imports, specifier)) return specifier;
 
   // With the option `paths`, the search starts in each of those folders, and not at the importer.
@@ -93,7 +94,8 @@ export function resolveFilename(
     if (found) return found;
   }
 
-  // The simulated machine is Linux on x64, for which the package may have installed no file.
+  // Treat a missing `.node` file as a failed native addon. The simulated machine is Linux on x64, for which the
+  // package may have installed no binary.
   if (specifier.endsWith(".node") && addon.failure === undefined) noteAddonFailure(specifier);
   const error = codedError("MODULE_NOT_FOUND", `Cannot find module '${specifier}'\nRequire stack:\n- ${importer.path}`);
   throw Object.assign(error, { requireStack: [importer.path] });

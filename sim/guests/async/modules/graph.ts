@@ -155,13 +155,15 @@ const BUNDLING_ERROR =
 function defer({ text, location, notes }: Message, root: string, { deferred }: Workarounds): boolean {
   if (location === null) return false;
   const { file } = location;
+  // A tsconfig setting has made esbuild treat a JavaScript file as strict, which Node.js would not.
   const isMadeStrict = !isTypeScript(file) && notes.some((note) => /^TypeScript's "\w+" setting/.test(note.text));
   if (isMadeStrict || BUNDLING_ERROR.test(text)) {
     deferred.add(file);
     return true;
   }
 
-  // tsc drops the export of a type. One file alone does not show that a name is a type.
+  // A TypeScript file re-exports a name that its source file has only as a type. tsc drops such an export, but
+  // esbuild sees one file at a time, and cannot know that the name is a type.
   const [, target, name = ""] = /^No matching export in "(.+)" for import "(.+)"$/.exec(text) ?? [];
   if (target === undefined || !isTypeScript(file) || !isTypeScript(target)) return false;
   const source = builtin("fs").readFileSync(builtin("path").resolve(root, file), "utf8");

@@ -53,7 +53,10 @@ function advance(consumer: Consumer, batches: Batches): void {
   consumer.positions = { ...consumer.positions, ...Object.fromEntries(advanced) };
 }
 
-/** An ordinary poll that received messages goes on to commit their offsets. A final read commits nothing. */
+/**
+ * Handles a `poll_ok`. An ordinary poll that received messages goes on to commit their offsets: `then` sends that
+ * request before the operation completes with `value`. A final read commits nothing.
+ */
 function onPolled({ key }: Operation, reply: Body, consumer: Consumer, isFinal: boolean): Next {
   const batches = batchesIn(reply);
   if (isFinal) {
@@ -81,6 +84,7 @@ export const kafka: Workload = {
     commit_offsets_ok: {},
     list_committed_offsets_ok: { offsets: mapOf("integers", (offset) => offset === null || integer.test(offset)) },
   },
+  // `below(n)` is a random integer below n. The history gets `key: ""`, because the logs are named in the value.
   generator:
     (_, keys) =>
     ({ f, key, value }, below) => {

@@ -10,7 +10,7 @@
 import type { Elf } from "./elf.ts";
 
 export interface FrameRules {
-  /** The frame's address is this register plus this offset. */
+  /** The canonical frame address (CFA) is this register plus this offset. The register is -1 if it is not known. */
   register: number;
   offset: number;
   /** By register, its offset from the frame's address. `lost` if it cannot be restored; unset if it is unchanged. */
@@ -59,7 +59,7 @@ class CallFrameBytes {
     }
   }
 
-  /** By the low bits of a `DW_EH_PE` encoding. */
+  /** Reads a `DW_EH_PE` value. The low three bits give its size (0: 8 bytes, 1: LEB128, 2 to 4: 2, 4 or 8 bytes). */
   encoded(encoding: number): number {
     const format = encoding & 7;
     const isSigned = (encoding & 8) !== 0;
@@ -112,6 +112,7 @@ class Interpreter {
   /** The rules after the CIE's program, to which a `restore` returns. */
   initial: FrameRules["saved"] = new Map();
   readonly #common: CommonEntry;
+  /** The stack of `DW_CFA_remember_state` and `DW_CFA_restore_state`. */
   readonly #remembered: FrameRules[] = [];
 
   constructor(common: CommonEntry) {
@@ -119,7 +120,7 @@ class Interpreter {
     this.rules = { register: -1, offset: 0, saved: new Map(), returnRegister: common.returnRegister };
   }
 
-  /** Stops at the row for the instruction at this distance from the function's start. */
+  /** Runs a program until the rules apply to the instruction that is `distance` bytes after the function's start. */
   run(program: Buffer, distance: number): void {
     const { codeFactor, dataFactor } = this.#common;
     const cursor = new CallFrameBytes(program, 0);

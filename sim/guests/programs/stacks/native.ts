@@ -84,9 +84,10 @@ export class NativeStacks {
     const memoryStart = values[STACK_POINTER] ?? 0;
     const places: Place[] = [];
 
+    // The dump's last register is the program counter.
     let programCounter = values.at(-1);
     while (programCounter !== undefined && places.length < MAX_FRAMES) {
-      // Each program counter is that of the instruction after a call.
+      // The program counter points after the call, so subtract 1 to get an address inside the call instruction.
       const inCall = programCounter - 1;
       const mapping = mappings.find(({ start, end }) => start <= inCall && inCall < end);
       if (mapping === undefined) break;
@@ -116,6 +117,7 @@ export class NativeStacks {
     const tool = findIn(["addr2line", "llvm-addr2line"]);
     if (tool === undefined) return;
 
+    // -a prints each address, -f function names, -i inlined frames, and -C demangles.
     const toolArguments = ["-afiC", "-e", path, ...addresses.map((address) => `0x${address.toString(16)}`)];
     // The environment is empty, because DEBUGINFOD_URLS would make the tool download debug information.
     const options = { encoding: "utf8", env: {}, timeout: 60_000, maxBuffer: 1 << 24 } as const;

@@ -117,7 +117,11 @@ export class Project {
     return { file, line, name, isOwn: found !== undefined, ...found };
   }
 
-  /** The project itself may lie in a folder such as `vendor`, and its own `internal` is not that of Go or Node.js. */
+  /**
+   * Whether the frame belongs to a runtime or an installed package. A file in the project is tested by its relative
+   * path, because the project itself may lie in a folder such as `vendor`. The `./` keeps the project's own `internal/`
+   * from matching that of Go or Node.js.
+   */
   isLibrary({ file, isLibrary }: RawFrame): boolean {
     if (isLibrary === true || file === "") return true;
     const relative = this.#relative(file);
@@ -145,12 +149,12 @@ export class Project {
       .toSorted((a, b) => commonEnding(b.file, path) - commonEnding(a.file, path));
   }
 
-  /** An interpreter has read the file, so the program's own view has it. */
+  /** For an interpreted language. The interpreter read the file, so it normally exists in the program's file system. */
   #findScript(path: string): ProjectFile | undefined {
     const paths = this.#files.realPathsOf(path);
     const real = paths.find((candidate) => this.#read(candidate) !== undefined);
     const source = real === undefined ? undefined : this.#read(real);
-    // A source map may name a file that the image lacks.
+    // A source map may name a file that the image lacks. Then the file's name and its folder must match.
     if (source === undefined) return this.#bestMatch(path, () => true, 2);
 
     const file = this.#relative(paths.at(-1) as string);

@@ -12,7 +12,10 @@ import type { Crash, GuestCtx } from "../../common/guest.ts";
 import { isOfSurroundings } from "./format.ts";
 import { TracebackReader, type Logged } from "./reader.ts";
 
-/** A runtime prints a traceback in many writes, and the seed may delay its thread between two of them. */
+/**
+ * A traceback counts as complete after this much silence. A runtime prints it in many writes, and the simulated
+ * scheduler may delay its thread between two of them.
+ */
 const QUIET_NS = ms(20);
 /** An error explains the end of a process within this time, and with at most so many lines after it. */
 const RECENT = { ns: ms(2_000), lines: 12 };
@@ -72,7 +75,7 @@ export class ErrorWatch {
     }
   }
 
-  /** Reports the tracebacks that are complete. */
+  /** Reports the tracebacks that are complete. With `isQuiet`, no more lines are expected, so the last one is too. */
   collect(isQuiet = this.deadlineNs <= this.#ctx.machine.steadyNow): void {
     if (!this.#reader.isPending) return;
     if (!isQuiet && !this.#hasNewLines) return;
@@ -96,7 +99,8 @@ export class ErrorWatch {
     if (isFatal) this.#errorAtLastSignal = this.#lastError;
     if (isExplained || ROUTINE_SIGNALS.has(signal)) return;
 
-    // PostgreSQL, for one, aborts on purpose when it cannot write its log.
+    // An abort right after a fatal line about the environment (`isOfSurroundings`) is deliberate. PostgreSQL, for one,
+    // aborts when it cannot write its log. It gets the kind "killed", because a "signal" is always a defect.
     const ioFailureLine = this.#reader.linesSince
       .slice(-3)
       .find((line) => /\b(panic|fatal)\b/i.test(line) && isOfSurroundings(line));

@@ -12,6 +12,8 @@
  *
  * A `Work` is a call of the test, a request or a job, and an `Exchange` is one request that it sent, with the reply.
  * The `Focus` has what the failed assertion read. A fault with a negative number was not injected, and is not changed.
+ * `treeOf` is a work with all that it requested from services, and `ancestryOf` is the chain of works that requested
+ * it.
  */
 import type { PatternName, Experiment } from "../../../explain/data/story.ts";
 import { endpointName } from "../../../explain/names.ts";
@@ -83,6 +85,7 @@ const usesNetwork = ({ protocol }: Exchange): boolean => protocol !== "file";
 /** The trial for a race: the later work waits until the other has ended. None if they did not overlap. */
 function inSequence({ works }: Pick<Match, "works">): Trial[] {
   const firstRequests = works.flatMap((work) => work.request ?? work.exchanges.find(usesNetwork) ?? []);
+  // `early` and `late` are the first requests of two works, in the order in which they arrived.
   const [early, late] = firstRequests.toSorted((a, b) => (a.arrived ?? a.sent).event - (b.arrived ?? b.sent).event);
   if (early === undefined || late === undefined) return [];
 
@@ -92,7 +95,10 @@ function inSequence({ works }: Pick<Match, "works">): Trial[] {
   return [{ type: "sequence", delayNs, hold: holdOf(late, endNs + MARGIN_NS) }];
 }
 
-/** The time to allow for the work: twice that of the fastest similar work that got further, up to a limit. */
+/**
+ * How long the work would have needed without its interruption. This is twice the time of the fastest work that began
+ * with the same request and took more steps, plus a margin, but at most `USUAL_LENGTH_NS`.
+ */
 function usualLengthOf(work: Work, focus: Focus): number {
   const shapeOf = ({ request, exchanges }: Work): string | undefined => (request ?? exchanges[0])?.shape;
   const isPeer = (other: Work): boolean =>
@@ -128,8 +134,9 @@ function postponing(faults: readonly Fault[], work: Work, focus: Focus): Trial[]
 }
 
 /**
- * Keeps the newer message from overtaking the older. Any fault between the older one's publish and its write may have
- * held it back, even if no job received it first.
+ * The trials for a stale message, in which a newer message overtook an older one. They postpone every fault that was
+ * active between the older one's publish and its write, since any of them may have delayed it. If the older one's job
+ * began first, another trial runs the two jobs in sequence.
  */
 function withoutOvertaking(match: Match, focus: Focus): Trial[] {
   const [older, newer] = match.works as [Work, Work];
@@ -247,6 +254,7 @@ function failsWithoutSteps({ name, works }: Match, focus: Focus, rerun: Rerun): 
     endpointName(endpoint, focus.recording.names),
   );
   const isCrashOfMachine = ({ fault, losesData, from, nodes }: Fault): boolean => {
+    // `losesData` is set only for a crash.
     const isInjectedCrash = fault >= 0 && losesData !== undefined;
     return isInjectedCrash && from.timeNs >= start.timeNs && machines.includes(nodes.join());
   };
@@ -283,7 +291,10 @@ export function testOverlap(works: readonly Work[], focus: Focus, rerun: Rerun):
   return stillFails ? { type, delayNs: change.delayNs } : undefined;
 }
 
-/** How many other works lost an update of what the assertion read. Each such loss is wrong, whatever a rerun shows. */
+/**
+ * For a lost update, how many other works also overwrote an update of what the assertion read. Each of those is a bug
+ * too, so a rerun that removes only this race may still fail.
+ */
 function repeatsOf({ name, works }: Match, matches: readonly Match[], focus: Focus): number {
   if (name !== "lost-update") return 0;
 

@@ -7,16 +7,20 @@ import type { Exchange, Work } from "../../../explain/data/exchange.ts";
 import { isReceive } from "../../../wire/operation.ts";
 import { jobsOfBatch } from "./batches.ts";
 
-/** A real program's steps have no lines yet, so the path tells its operations on files apart. */
+/**
+ * Where a step was sent from: its stack. A real program's steps (those with a `mark`) have no stack yet, so its
+ * operations on files are distinguished by their path instead.
+ */
 const placeOf = ({ origin, protocol, mark, values }: Exchange): string | undefined =>
   protocol === "file" && mark !== undefined ? values[0] : origin?.frames.join();
 
 /**
- * Identifies a step across rounds. A client may send a loop's first receive from another stack, once it has
- * connected.
+ * Identifies a step across rounds, by its `shape` (its text without the values) and its place. A receive's place is
+ * ignored, because a client library may send the first one from another stack, once it has connected.
  */
 const keyOf = (step: Exchange): string => `${step.shape} ${isReceive(step) ? "" : (placeOf(step) ?? "")}`;
 
+/** A step that accesses no data only prepares a connection, and cannot be the loop's head. */
 const isSetUp = ({ accesses, protocol }: Exchange): boolean => accesses.length === 0 && protocol !== "sql";
 
 /** The key of the loop's head: the first step that occurs at least `minCount` times. */
@@ -42,8 +46,8 @@ export function roundsOf(work: Work): Work[] {
 }
 
 /**
- * Tests whether a step starts a round. A consumer may poll several sources before it handles what the first
- * returned.
+ * Returns a test for the steps that start a consumer's round. Every poll does, except an empty one right after a poll
+ * that returned messages: a consumer may poll several sources before it handles what the first returned.
  */
 function startsRound({ exchanges }: Work): (step: Exchange) => boolean {
   const polls = new Set(exchanges.flatMap(({ deliveries, shape }) => (deliveries ? [shape] : [])));

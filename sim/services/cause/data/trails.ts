@@ -16,7 +16,10 @@ const MAX_ANSWER = 24;
 
 const byOrder = (a: Exchange, b: Exchange): number => a.order - b.order;
 
-/** Tells the processes of one node apart, by the crash or kill that ended each. */
+/**
+ * Identifies the process that sent a step, by its node and the crash or kill that ended it (`interruption`). For one
+ * round of a background loop, that is recorded on the whole `loop`.
+ */
 const processOf = ({ client, work }: Exchange): string => `${client} ${(work.loop ?? work).interruption?.event}`;
 
 function firstOfEach(exchanges: readonly Exchange[], keyOf: (step: Exchange) => string): Exchange[] {
@@ -43,7 +46,10 @@ function identifierSteps(steps: readonly Exchange[], focus: Focus): Exchange[] {
   return trail.filter((_, index) => index < KEPT.first || index >= trail.length - KEPT.last);
 }
 
-/** What later processes did with the files that these wrote. It follows a file through renames. */
+/**
+ * What became of the first file that the suspects wrote, if their process was then killed: its renames, removals and
+ * truncations, and the reads of later processes. It follows the file through renames.
+ */
 function fileSteps(works: readonly Work[], steps: readonly Exchange[], focus: Focus): Exchange[] {
   const writes = works.flatMap(({ exchanges }) => exchanges).filter((step) => step.protocol === "file" && step.applied);
   const named = writes.filter((step) => focus.subjectsOf(step).length > 0 || focus.relevanceOf(step.work) >= 1);
@@ -69,7 +75,10 @@ function fileSteps(works: readonly Work[], steps: readonly Exchange[], focus: Fo
 const takesLock = ({ lockNs, protocol, shape }: Exchange): boolean =>
   lockNs !== undefined || (protocol === "sql" && /\b(pg_(try_)?advisory_lock|get_lock)\b/.test(shape));
 
-/** A lock can outlive the job that took it, as a leader's does. These are the last attempts before each job. */
+/**
+ * For each suspect job, its node's last attempt to take a lock before the job began. A lock can outlive the job that
+ * took it, as a leader's does.
+ */
 function lockSteps(works: readonly Work[], steps: readonly Exchange[]): Exchange[] {
   const locks = steps.filter(takesLock);
   return works.flatMap(({ kind, node, start }) =>
@@ -77,7 +86,10 @@ function lockSteps(works: readonly Work[], steps: readonly Exchange[]): Exchange
   );
 }
 
-/** The first request with each idempotency key that these sent. It decides what a repeat does. */
+/**
+ * For each idempotency key that the suspects sent, the first request that arrived with it. That one decides what a
+ * repeat does.
+ */
 function idempotencyKeySteps(works: readonly Work[], steps: readonly Exchange[]): Exchange[] {
   const keys = new Set(
     works.flatMap(({ exchanges }) => exchanges.flatMap(({ idempotencyKey }) => idempotencyKey || [])),

@@ -15,8 +15,9 @@ function pairedWith(words: readonly string[], name: string | undefined): string 
 }
 
 /**
- * The value of the key or of its member after the write, which is null if it is removed. Otherwise "unrelated" if the
- * write leaves it as it is, or "unknown". `words` are the command's arguments, from the key on.
+ * What a write leaves in the key or member that was read: `{ value }`, with null if the write removes it. Returns
+ * "unrelated" if the write does not change it, and "unknown" if its effect cannot be derived from the command. `words`
+ * are the command's arguments, from the key on.
  */
 function storedBy(write: Exchange, { name: key, where: { member } }: Access): { value: string | null } | Fit {
   const { values: words, reply } = write;
@@ -35,10 +36,11 @@ function storedBy(write: Exchange, { name: key, where: { member } }: Access): { 
   return words.includes(member, 1) ? { value: name === "SADD" ? member : null } : "unrelated";
 }
 
+/** For a pop that returned `popped`. A write is the `same` if it pushed that element to the same key. */
 function popMatcher(popped: string, { accesses }: Exchange): ReadMatcher {
   const fitOf = (write: Exchange): Fit => {
     const [key, ...elements] = write.values;
-    // By command, the reply is the element, a list of it, or the key and the element.
+    // Depending on the command, the reply is the element, a list of it, or the key and the element.
     const isPopped = (element: string): boolean => [element, `[${element}]`, `[${key}, ${element}]`].includes(popped);
     const isPush = /^([LR]PUSHX?|SADD)$/.test(nameOf(write)) && accesses.some(({ name }) => name === key);
     return isPush && elements.some(isPopped) ? "same" : "unrelated";

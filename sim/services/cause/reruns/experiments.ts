@@ -41,7 +41,9 @@ function advanced(fault: FaultConfig, node: string, atNs: number): FaultConfig {
   return { ...fault, params, start: { type: "at", at: [atNs, atNs] } };
 }
 
-/** The scenario with the change. `check` and the end move back by the change's delay, and the end by `extraNs` more. */
+/**
+ * The scenario with the change. `check` and the end come later by the change's delay, and the end by `extraNs` more.
+ */
 function changedScenario(
   { scenario, world: { schedules, postponement } }: Run,
   change: Change,
@@ -58,6 +60,7 @@ function changedScenario(
   const faults = world.faults.map((fault, index) => {
     if (includes(change.lossless, index)) return { ...fault, params: { ...fault.params, lose: "nothing" } };
     if (change.advanced !== undefined && includes([change.advanced.fault], index)) {
+      // `atNs` is a time of the run. The scenario's times do not include the postponement.
       return advanced(fault, change.advanced.node, Math.max(0, change.advanced.atNs - postponement.delayNs));
     }
     return includes(change.postponed, index) ? postponed(fault, delayNs) : fault;
@@ -104,7 +107,8 @@ export function rerunOf(failure: Pick<TestFailure, "name" | "message">, original
     if (hasPassed) return hasFaults ? "passed" : "unknown";
     if (extraNs > 0 || change.isFaultFree) return "unknown";
 
-    // A shrunk run ends just after its failure, and a test that passes may need longer. The control gets as long.
+    // The rerun neither passed nor failed. A shrunk run ends just after its failure, and a passing test may need
+    // longer, so try again with more time.
     extraNs = original.scenario.world.duration;
     return attempt(change);
   };

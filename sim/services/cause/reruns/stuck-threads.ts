@@ -1,7 +1,7 @@
 /**
- * Finds where the threads of a service that hangs are waiting. A rerun takes all their stacks twice: while the
- * process is idle, and at the failure. A thread that has moved is either the one that serves a stuck request, or is
- * reported in a group with the others at its place.
+ * Finds where the threads of a hanging service are waiting. A rerun takes all their stacks twice: while the process is
+ * idle, and at the failure. Threads that are in the same place both times are ignored. A thread that serves a stuck
+ * request is shown with that request. The others are grouped by their place.
  *
  * A place is a thread's stack in the user's code (the frames with `isOwn`). The result goes into the story, the diagram
  * that explains the failure. That has a lane (a column) for each request, and a `stuck` step for each that hangs.
@@ -80,7 +80,7 @@ export function withStuckThreads(story: DataStory, original: Run) {
 
   const groups = new Map<string, ThreadFrames[]>();
   for (const thread of unassigned) groups.set(placeOf(thread), [...(groups.get(placeOf(thread)) ?? []), thread]);
-  // The few threads that hold something say more than the many that queue for it.
+  // Show the smallest groups first: the one thread that holds a lock says more than the many that wait for it.
   const added = [...groups.values()]
     .toSorted((a, b) => a.length - b.length)
     .slice(0, MAX_GROUPS)

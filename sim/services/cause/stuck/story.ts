@@ -28,6 +28,7 @@ function lanesOf(steps: readonly Exchange[], { recording }: Focus): Map<Exchange
   const laneOf = (step: Exchange): Work => {
     const { work, client, sent } = step;
     if (work.kind !== "job") return work;
+    // The event that ended the sender's process distinguishes the boots of one node.
     const key = `${client} ${endOfSender(step, recording)?.event}`;
     if (!lanes.has(key)) lanes.set(key, { kind: "job", node: client, start: sent, exchanges: [], waits: [] });
     return lanes.get(key) as Work;
@@ -57,11 +58,12 @@ export function stuckStory(focus: Focus, job: Unfinished | undefined, error: Fou
   const shown = inOrder([...new Set([...mentioned, ...(job ? contextOf(job) : [])])]);
 
   const holders = [holder, ...(blockers?.first ?? []).map((blocker) => blocker.holder)];
+  // The faults that the report's sentences blame.
   const blamed = [...holders.flatMap((other) => [other?.end, other?.fault]), consumers?.fault, error?.facts.fault];
   const isBlamed = (name: string, ns: number): boolean =>
     blamed.some((fault) => fault?.name === name && fault.atNs === ns);
 
-  // The queue's server may have lost the job.
+  // A crash of the queue's server after the enqueue may have lost the job. `losesData` is set only for a crash.
   const { enqueue } = job?.trail ?? {};
   const mayHaveLostJob = (fault: Fault): boolean => {
     if (enqueue === undefined || fault.losesData === undefined) return false;
@@ -70,6 +72,7 @@ export function stuckStory(focus: Focus, job: Unfinished | undefined, error: Fou
   const restart = recording.faults.find(mayHaveLostJob);
   const faults = recording.faults.filter((fault) => fault === restart || isBlamed(fault.name, fault.from.timeNs));
 
+  // The `Teller` turns works and faults into the story's steps. `landmarks` are the steps to show, with their lanes.
   const teller = new Teller(focus, { match: undefined, works: [], landmarks: lanesOf(shown, focus), faults });
   const isMentioned = (step: DataStep): boolean =>
     step.type === "fault"

@@ -41,6 +41,8 @@ export const lastCheckOf = ({ works }: Recording): Work | undefined =>
 
 /** Returns a function that compares one read with the rerun's. That gives undefined if the read cannot be compared. */
 function comparerOf(focus: Focus, rerun: Recording): (read: Exchange) => WrongValue[] | undefined {
+  // A read of the final `check` is paired with the rerun's last such read. Any other is paired with the first one at
+  // or after the same time.
   const isFinal = focus.failure.name === "check";
   const fromEvent = isFinal ? (lastCheckOf(rerun)?.start.event ?? Infinity) : 0;
   const rerunReads = rerun.works.flatMap(({ exchanges }) => exchanges).filter(({ sent }) => sent.event >= fromEvent);
@@ -68,8 +70,10 @@ function comparerOf(focus: Focus, rerun: Recording): (read: Exchange) => WrongVa
 }
 
 /**
- * The wrong values that the assertion's message names, with the named ids first; or all, if it names none. A message
- * that also has members which are right may be a dump of the result, and then selects only missing ones.
+ * The wrong values that the assertion's message names, with the named ids first; or all, if it names none.
+ *
+ * A message that also names correct members may just print the whole result, so it does not single out an extra or
+ * changed value. A missing member is not in the result, so naming it always counts.
  */
 function namedIn(message: string, wrong: readonly WrongValue[]): readonly WrongValue[] {
   const words = new Set(tokensIn([message]));
@@ -107,7 +111,7 @@ export function wrongValuesOf(focus: Focus, rerun: Recording | undefined): reado
   const found = reads.flatMap((read) => {
     const outer = compare(read);
     if (outer?.every(({ fact }) => fact.type !== "changed")) return outer;
-    // The data behind a service's count or sum says more than that number.
+    // A service returned a changed value, such as a count or a sum. Prefer the differences in the data that it read.
     const inner = innerReadsOf(read).flatMap((step) => compare(step) ?? []);
     return inner.some(({ isDoubtful }) => !isDoubtful) ? inner : (outer ?? []);
   });
@@ -121,6 +125,7 @@ export function wrongValuesOf(focus: Focus, rerun: Recording | undefined): reado
   });
 
   const named = namedIn(failure.message, withPeers);
+  // For a failure before the final `check`, only dropped members count, together with any repeated ones.
   const wrong = varied(failure.name === "check" ? named : lostSoFar(named, failure.atNs), MAX_WRONG);
   return wrong.some(({ isDoubtful }) => !isDoubtful) ? wrong : [];
 }

@@ -17,7 +17,7 @@ import type { Row, Table } from "./tables.ts";
 
 export interface ComparedRead {
   readonly read: Exchange;
-  /** Its own, and those of the reads with which a service answered it. */
+  /** The data that the read accesses, and the data that a service read in order to answer it. */
   readonly accesses: readonly Access[];
   readonly failed: ComparedRun;
   readonly passed: ComparedRun;
@@ -52,7 +52,10 @@ const RANDOM = /^[\da-f-]{16,}$/i;
 export const shortValue = (value: string): string => abridge(value, MAX_VALUE) || '""';
 const readText = ({ read }: ComparedRead): string => abridge(read.text, MAX_TEXT);
 
-/** The id by which it selects a key, a row or a resource, as a list of none or one. */
+/**
+ * The id by which a read selects a key, a row or a resource, such as `order:7`, as a list of none or one. Only text
+ * with a digit counts as an id.
+ */
 export function selectorOf({ accesses }: Exchange): string[] {
   const parts = accesses.flatMap(({ store, name, where }) => [store === "key" ? name : "", ...Object.values(where)]);
   const selector = parts.filter((part) => /\d/.test(part)).join(" ");
@@ -65,8 +68,9 @@ function isBeyondCalls(excess: number, quantity: Quantity, { passed, fewerCalls,
   const amounts = passed.writes.flatMap((write) => amountOf(write, quantity) ?? []);
   if (amounts.length === 0) return false;
 
-  // The most that one write can move the number, in the direction of the excess and against it.
+  // The average number of such writes in one call.
   const perCall = Math.ceil(amounts.length / Math.max(1, passed.succeededCalls));
+  // The most that one write can move the number, in the direction of the excess and against it.
   const along = amounts.reduce((most, amount) => Math.max(most, amount * Math.sign(excess)), 0);
   const against = amounts.reduce((most, amount) => Math.max(most, -amount * Math.sign(excess)), 0);
   return Math.abs(excess) > perCall * (moreCalls * along + fewerCalls * against);
@@ -125,7 +129,8 @@ function columnOrder(
     columns.length > 1 && inserts.length > 0 && inserts.every(({ where }) => !Object.hasOwn(where, "id"));
   const kept = [...columns.keys()].filter((index) => !(isSerial && columns[index] === "id"));
 
-  // A key has many distinct values, some of which the other run has too, and is no time.
+  // A key column has many distinct values, some of which the other run has too, and contains no times. Values such
+  // as `user7` are the best sign, and then a column name that ends in `id`.
   const scoreOf = (index: number): number => {
     const values = new Set(rows.map((row) => row[index] ?? ""));
     const isName = [...values].every((value) => /\d/.test(value) && !isNumber(value));
@@ -157,12 +162,13 @@ function differentMembers(source: ComparedRead, keys: readonly string[], rerunKe
   const absent = [...rerunCounts.keys()].filter((key) => !counts.has(key));
   const added = [...counts.keys()].filter((key) => !rerunCounts.has(key));
 
-  // A key that a run never wrote may be random, or come from a call that failed there. Such keys count only if they
-  // are all on one side, and more than the differing calls explain.
-  const failedUnsent = absent.filter((key) => !failed.hasWritten(key));
-  const rerunUnsent = added.filter((key) => !passed.hasWritten(key));
-  const areAllAbsentWrong = rerunUnsent.length === 0 && failedUnsent.length > source.fewerCalls;
-  const areAllAddedWrong = failedUnsent.length === 0 && rerunUnsent.length > source.moreCalls;
+  // A key that the failed run wrote and did not return is certainly missing. A key that it never wrote may be random,
+  // or come from a call that failed there. Such keys count only if the opposite kind does not occur too, and if they
+  // outnumber the calls in which the runs differ. The same holds for extra keys, with the runs swapped.
+  const absentNeverWritten = absent.filter((key) => !failed.hasWritten(key));
+  const addedNeverWritten = added.filter((key) => !passed.hasWritten(key));
+  const areAllAbsentWrong = addedNeverWritten.length === 0 && absentNeverWritten.length > source.fewerCalls;
+  const areAllAddedWrong = absentNeverWritten.length === 0 && addedNeverWritten.length > source.moreCalls;
   const missing = areAllAbsentWrong ? absent : absent.filter((key) => failed.hasWritten(key));
   const extra = areAllAddedWrong ? added : added.filter((key) => passed.hasWritten(key));
   const repeated = [...counts].flatMap(([key, count]) => (count > 1 && (rerunCounts.get(key) ?? 1) === 1 ? key : []));
@@ -175,7 +181,9 @@ function differentMembers(source: ComparedRead, keys: readonly string[], rerunKe
     ...memberDifference(source, "extra", extraOnce, present),
   ];
 
-  const areIds = rerunCounts.size > rerunKeys.length / 2 && (failedUnsent.length === 0 || rerunUnsent.length === 0);
+  // The keys are reliable ids if most are distinct, and the runs do not both have keys that the other never wrote.
+  const areIds =
+    rerunCounts.size > rerunKeys.length / 2 && (absentNeverWritten.length === 0 || addedNeverWritten.length === 0);
   return areIds && found.length > 0 ? found : [...found, ...differentLength(source, keys.length, rerunKeys.length)];
 }
 
@@ -211,7 +219,10 @@ function differentRows(source: ComparedRead, table: Table, rerunTable: Table): W
   return [...differentMembers(source, keys, rerunRows.map(keyOf)), ...changes];
 }
 
-/** For a lookup that finds something in only one run. What it finds may be a word such as `paid`, and no id. */
+/**
+ * For a lookup that finds something in only one run. The report names the lookup's `ids`, because the value that it
+ * found may be a mere word such as `paid`.
+ */
 function differentPresence(source: ComparedRead, ids: string[], isMissing: boolean): WrongValue[] {
   const lacking = isMissing ? source.failed : source.passed;
   const differingCalls = isMissing ? source.fewerCalls : source.moreCalls;

@@ -84,6 +84,7 @@ function goSuite(suite: Suite, root: string): Pick<OwnSuite, "test" | "notes"> {
  */
 function testFolders(folder: string, container: Container): string[] {
   const { context, image, mounts } = container;
+  // `mounts` starts with the files that the image has. The rest are the service's bind mounts.
   const bindMounts = mounts.slice(image.mounts.length);
   const isBound = containerPathOf(folder, { ...container, mounts: bindMounts }) !== undefined;
   if (context === undefined || isBound) return [];

@@ -20,6 +20,7 @@ const TAKES_VALUE = /^(-[cmkpt]|--(ignore|rootdir|configuration|junit-?xml|setti
 const EXCLUDES = /(^| )(not|~|--(ignore|exclude|deselect)[\w-]*( \w+)*)$/;
 
 const pathTo = (from: string, to: string): string => relative(from, to).replaceAll(sep, "/");
+/** Whether `path` is `folder` itself, or lies below it. */
 const contains = (folder: string, path: string): boolean => !/^\.\.(\/|$)/.test(pathTo(folder, path));
 
 /** The folder of the package that a suite belongs to. */
@@ -43,7 +44,7 @@ const textOf = ({ runner, args }: DeclaredCommand): string => [runner, ...args].
  */
 function preferenceOf({ args, usesCompose }: DeclaredCommand): number {
   const words = args.flatMap((word) => unquoted(word).match(/~|[\w-]+/g) ?? []);
-  // Whether a word matches `isName`, and is excluded or selected as `isExcluded` says.
+  // Whether the command mentions such a name: as excluded (`not e2e`) if `isExcluded`, and otherwise as selected.
   const mentions = (isName: (word: string) => boolean, isExcluded: boolean): boolean =>
     words.some((word, at) => isName(word) && EXCLUDES.test(words.slice(0, at).join(" ")) === isExcluded);
   const isEndToEnd = (word: string): boolean => END_TO_END.test(word);
@@ -74,7 +75,8 @@ function withCommand(suite: Suite, declared: DeclaredCommand, packageFolder: str
   const namesMissingPath = operands.some((word) => word.includes("/") && !paths.includes(word));
   if (namesMissingPath) return undefined;
 
-  // A command for part of a suite is accepted if the project runs that part against its services.
+  // A command must cover the whole suite. For a suite that is not end-to-end, it may also cover only a part, if it
+  // seems to use the services: it selects end-to-end tests, or runs through Compose.
   const mayBePart = !suite.isEndToEnd && preferenceOf(declared) > 0;
   const matches = (target: string) => contains(target, suite.folder) || (mayBePart && contains(suite.folder, target));
   if (targets.length > 0 && !targets.some(matches)) return undefined;

@@ -25,12 +25,12 @@ const LIMIT_NS = seconds(600);
 const STEPS = 20;
 const QUOTED = { lines: 2, length: 160 };
 /**
- * The workload and the time after it each last at least this many calls, and at least `leastNs`. The time after it has
- * room for a call in flight, the last run and its retries.
+ * The workload, and the time after it (`END`), each last as long as this many calls, and at least `leastNs`. The time
+ * after it must fit a call that is still in flight, the final run of the suite, and its retries.
  */
 const WORKLOAD = { calls: 3, leastNs: seconds(5) };
 const END = { calls: 4, leastNs: seconds(5) };
-/** A fast suite would otherwise cost its start-up hundreds of times in a run. */
+/** Lower limits on the pace of calls. Without them, a fast suite would start hundreds of times in a run. */
 const PACE_NS = { leastPeriod: ms(500), leastPause: ms(100) };
 
 /** Rounds up to 100 ms. */
@@ -96,18 +96,19 @@ export function measuredSettings(scenario: Scenario, parse: (overrides: readonly
   const test = commandsOf(scenario.deployment);
   if (test?.client === undefined || scenario.experiment !== undefined) return [];
 
+  // The file as the user wrote it, before any random faults were generated.
   const written = scenario.random?.undrawn ?? scenario.written ?? scenario.source;
   const { yaml } = new ScenarioDocument(written, scenario.file);
   const workloadHas = (key: string): boolean => yaml.hasIn(["workload", key]);
   if (yaml.has("duration") || workloadHas("script")) return [];
-  // Any of these keys may have been written for the default duration.
+  // Apply this to a Compose project only if it has none of these keys, which may rely on the default duration.
   const usesOnlyDefaults = test.check === undefined && !["workload", "faults", "expect"].some((key) => yaml.has(key));
   const runsProjectSuite = test.service !== undefined || (yaml.has("compose") && usesOnlyDefaults);
   if (!runsProjectSuite) return [];
 
   const { callNs, realNs } = timeOfFirstCall(parse([durationSetting("duration", LIMIT_NS)]));
   const { faults, duration, workload } = scenario.world;
-  // Its faults were checked against the default duration.
+  // The scenario's faults were validated against the default duration, so the workload must last that long.
   const faultsNs = faults.length > 0 ? duration : 0;
   const neededNs = workload.from + Math.max(WORKLOAD.leastNs, WORKLOAD.calls * callNs, faultsNs);
   const untilNs = workloadHas("until") ? workload.until : neededNs;

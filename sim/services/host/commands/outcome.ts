@@ -1,6 +1,7 @@
 /**
  * Decides whether a test's command passed, and words its error. JUnit reports take precedence, and then the exit code.
- * After an exit with 0, output that suggests a failure or skipped tests is only a `Doubt`.
+ * A `Doubt` is a sign that a command failed although it exited with 0, such as output that mentions a failure or
+ * skipped tests. It does not fail the command.
  */
 import { countOf } from "../../../text/units.ts";
 import type { Doubt } from "../../../runtime/assertions.ts";
@@ -111,7 +112,10 @@ function placeAround(output: readonly string[], at: number): string | undefined 
   return frames.findLast(Boolean)?.slice(1).join(":");
 }
 
-/** A failed test in a report counts even after an exit with 0, which `pytest | tee log` always has. */
+/**
+ * Judges a command that has ended. A failed test in a report counts even after an exit with 0, because a pipeline such
+ * as `pytest | tee log` hides the exit code. `trafficDoubt` is used if the output says nothing either way.
+ */
 export function outcomeOf(command: Command, ending: Omit<Ending, "hasSent">, trafficDoubt?: Doubt): Outcome {
   const { exit, output } = ending;
   const name = `\`${commandText(command)}\``;
@@ -121,11 +125,13 @@ export function outcomeOf(command: Command, ending: Omit<Ending, "hasSent">, tra
   const tests = reports.length === 0 ? undefined : reports.reduce((sum, report) => sum + report.tests, 0);
   const isSuccess = exit.ending.type === "exit" && exit.ending.code === 0;
   const failed = reports.flatMap(({ failures }) => failures);
+  // After an exit with 0, ignore a failure if a retry of the same test passed.
   const [first, ...others] = failed.filter(({ hasPassedLater }) => !(isSuccess && hasPassedLater));
   if (first !== undefined) return { error: errorOfTests([first, ...others]), tests };
 
   if (isSuccess) {
-    // A test that its runner reports as passed may expect an error, and a recorded operation may have failed.
+    // Do not search the output if there is a report or a recorded operation. A passing test may print an error that
+    // it expects, and so may an operation that is recorded as failed.
     const summary = tests || ending.operations > 0 ? "passed" : summaryIn(output);
     return { error: undefined, tests, doubt: summary === "passed" ? undefined : (summary ?? trafficDoubt) };
   }

@@ -24,7 +24,10 @@ interface NeededImage {
   readonly users: readonly ImageUser[];
 }
 
-/** The distinct images of the services, the test and the releases. Builds come first, because another may name one. */
+/**
+ * The distinct images of the services, the test and the releases. Those that are built come first, because another
+ * service may refer to such an image by name.
+ */
 function imagesOf(deployment: Deployment): NeededImage[] {
   const { services, imageReleases = [] } = deployment;
   const owners = [...services, ...[programsOfTest(deployment) ?? []].flat()];

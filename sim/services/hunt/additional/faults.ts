@@ -8,6 +8,8 @@
  * the job of a dead worker. A `Stage` has the targets, the window of the faults (`from`, `until`) and the random source
  * (`dice`). Its `members` are those of a cluster. The target `emitter` is the instance at which the awaited event
  * occurs.
+ *
+ * The "profile" is what the first run showed: its timers, its requests and its late writes.
  */
 import { time, type Fields } from "../../../campaign/swarm/data.ts";
 import type { ProtocolTimer } from "../../../explain/remarks/checks.ts";
@@ -63,8 +65,8 @@ const SLACK_MS = { before: 1_000, after: 10_000 };
 const msOf = (ns: number): number => Math.ceil(ns / NS_PER_MS);
 
 /**
- * The timer that the fault is to outlast. `USUAL_TIMEOUT` is a candidate too, unless a timer of 30 to 120 s is
- * known.
+ * Picks the timer that the fault is to outlast, among those that the usual faults are too short for. `USUAL_TIMEOUT` is
+ * a candidate too, unless a timer of 30 to 120 s is known.
  */
 function chooseTimer({ dice, from, until }: Stage, { timers }: RunProfile): ProtocolTimer {
   const leastMs = Math.min(USUAL_FAULT_MS, (until - from) / 2);
@@ -116,7 +118,10 @@ function longOutage(stage: Stage, profile: RunProfile, timer: ProtocolTimer): Ad
   return { name: "longFaults", faults: [fault], endMs, recoveryMs: length, rest, cause: { longFault: timer } };
 }
 
-/** Kills a process in the middle of its work, and then whichever does something new until the timer has fired twice. */
+/**
+ * Two kills. The first hits a process in the middle of its work, at a statement. The second is armed after the
+ * workload, until the timer has fired twice, and hits a process that then takes a step, as a recovery does.
+ */
 function awaitedRecovery(stage: Stage, profile: RunProfile, timer: ProtocolTimer): AddedFaults | undefined {
   const { dice, from, until } = stage;
   const trigger = statementTrigger(stage, profile);
@@ -148,6 +153,7 @@ function chooseLateWrite(
     requests.flatMap(({ from, statements }) => (userInstances.includes(from) ? [] : statements)),
   );
 
+  // Walk backwards, so that `nextNs` has each sender's next write. A write's weight is the gap until that.
   const nextNs = new Map<string, number>();
   const choices = new Map<string, { item: RequestRecord; weight: number }>();
   for (const item of lateWrites.filter(({ write }) => !ofOthers.has(write!)).reverse()) {
@@ -208,7 +214,7 @@ export function chooseFaults(stage: Stage, profile: RunProfile, seed: number): A
   const late = isLate && faultInLateRecovery(stage, profile);
   if (late) return late;
 
-  // Evenly spread, so that a dozen seeds have most kinds.
+  // Multiples of an irrational number are evenly spread modulo 1, so that a dozen seeds cover most kinds.
   const quantile = (seed * Math.SQRT2) % 1;
   const timer = chooseTimer(stage, profile);
   if (quantile < SHARES.resets) return resetsOfReliable(stage, profile) ?? longOutage(stage, profile, timer);

@@ -150,6 +150,7 @@ export class Tree {
       else if (node?.type === "link") {
         linksFollowed += 1;
         if (linksFollowed > MAX_LINKS) throw new Refusal(`the path ${shown(path)} has a loop of links`);
+        // An absolute target starts again at the image's root.
         if (node.target.startsWith("/")) folders.length = 1;
         remaining.push(...partsOf(node.target).toReversed());
       } else if (creates) throw new Refusal(`the path ${shown(path)} passes through a file`);

@@ -3,6 +3,9 @@
  * follow a new primary. The fork is the WAL position at which the current primary was promoted. A term counts the
  * primaries, and a node's term is that of the primary that it follows.
  *
+ * `#node` is this server's record in `Failover`. `aliveNs` is when its agent last ran, `heardNs` when it last had a
+ * heartbeat, and `position` the end of its WAL, if that was read since the heartbeat.
+ *
  * Omitted: pg_rewind and pg_basebackup. A server that cannot follow the new primary is stopped and gets a copy of the
  * primary's data folder, which takes no time and does not use the network.
  */
@@ -21,6 +24,7 @@ import { PORT, SUPERUSER } from "./init.ts";
 import { framesOf, message, query, startup } from "./messages.ts";
 
 const HEARTBEAT = "Heartbeat";
+/** Subtracting `'0/0'` turns a WAL position into a number. */
 const REPLAYED = "pg_last_wal_replay_lsn() - '0/0'";
 const WAL_END = "SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0'";
 const IS_STREAMING = "SELECT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming')";
@@ -59,7 +63,10 @@ export class PostgresMember extends MemberProcess {
     this.tickAfter(0);
   }
 
-  /** A clean shutdown would wait for standbys that it may never reach, and its files are about to be replaced. */
+  /**
+   * A server that is to be rebuilt is killed at once. A clean shutdown would wait for standbys that it may never reach,
+   * and its files are about to be replaced anyway.
+   */
   override terminate(): void {
     if (!this.#node.needsCopy) return super.terminate();
     const message = `was stopped, to rejoin as a standby of ${this.#failover.primary}`;
@@ -73,6 +80,7 @@ export class PostgresMember extends MemberProcess {
     this.#writeUpstream();
   }
 
+  /** One step of the agent. Returns the delay until the next. */
   protected override tick(): number {
     const failover = this.#failover;
     const node = this.#node;
@@ -127,6 +135,7 @@ export class PostgresMember extends MemberProcess {
     if (!this.isListening) return;
     const hasFailoverTimeout = afterNs < Infinity;
     for (const [name, node] of nodes) {
+      // Without automatic failover, a heartbeat is needed only to tell a node about a new primary.
       const needsHeartbeat = hasFailoverTimeout || node.term < term;
       if (name !== this.self && needsHeartbeat) this.instance.ctx.send(name, { type: HEARTBEAT });
     }
@@ -185,6 +194,7 @@ export class PostgresMember extends MemberProcess {
       if (typeof value === "string") onValue(value);
       return row !== undefined;
     };
+    // One whole session: startup, query and Terminate (`X`). `true` means that the connection is not reused.
     this.ask(PORT, Buffer.concat([startup(SUPERUSER, "postgres"), query(sql), message("X")]), onReply, true);
   }
 }

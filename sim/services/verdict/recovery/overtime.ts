@@ -67,6 +67,7 @@ export class RecoveryOvertime implements Overtime {
     world.supervisor.prolongBy(this, Math.max(workload.until, ...starts));
   }
 
+  /** Whether `check` and the final reads must wait for the overtime, as after a fault or in a control run. */
   get isHolding(): boolean {
     return !this.#isOver && (this.isControl || this.#faults.lastChangeNs > 0);
   }
@@ -78,8 +79,10 @@ export class RecoveryOvertime implements Overtime {
 
   /** The instances with `restart: no` that a fault has ended, also through a signal or a command. */
   get lost(): string[] {
-    const mortal = this.#run.downAt(Infinity).filter(({ node }) => this.#run.serviceOf(node)?.restart === false);
-    return mortal.flatMap(({ node, life, exit }) => {
+    const downWithoutRestart = this.#run
+      .downAt(Infinity)
+      .filter(({ node }) => this.#run.serviceOf(node)?.restart === false);
+    return downWithoutRestart.flatMap(({ node, life, exit }) => {
       const hasEnded = ({ fault, nodes, fromNs }: FaultResult): boolean =>
         MAY_END_PROCESS.has(fault) && nodes.includes(node) && life.fromNs < fromNs && fromNs <= life.untilNs;
       return exit === undefined || this.#faults.results().some(hasEnded) ? node : [];
@@ -89,6 +92,7 @@ export class RecoveryOvertime implements Overtime {
   /** Returns the delay until the next tick, or undefined once the overtime is over. */
   onTick(hasWorkload: boolean): number | undefined {
     const { now, supervisor } = this.#world as World;
+    // First wait until all faults have ended.
     if (this.#start === undefined && supervisor.hasUnendedFaults) {
       if (supervisor.isAnyStopping && this.#graceNs < MAX_GRACE_NS) this.#graceNs += TICK_NS;
       this.addedNs = this.#graceNs;
@@ -96,6 +100,7 @@ export class RecoveryOvertime implements Overtime {
     }
 
     this.#start ??= { atNs: now, calls: this.#waits.attempts.length };
+    // Further calls are pointless while a fault lasts, or after an instance is lost for good.
     const mayRecover = hasWorkload && this.isHolding && this.#faults.lasting.length === 0 && this.lost.length === 0;
     const isInTime = this.addedNs - this.#graceNs < MAX_LIMITS * (this.withinNs + WAIT.calls * this.#waits.hangNs);
     const continues = isInTime && (supervisor.hasUnendedFaults || (mayRecover && this.#callAgain(now)));
@@ -114,23 +119,29 @@ export class RecoveryOvertime implements Overtime {
       return true;
     }
 
-    const open = isControl ? this.added : this.#waits.stalled;
-    const hasRecovered = isControl ? open.some(({ isOk }) => isOk) : open.length === 0;
+    // The calls that decide: those since the last success, or in a control run all the added ones.
+    const undecided = isControl ? this.added : this.#waits.stalled;
+    const hasRecovered = isControl ? undecided.some(({ isOk }) => isOk) : undecided.length === 0;
     if (hasRecovered) return false;
 
-    // An open call has failed if it has returned, or has waited for this long.
+    // Such a call has failed if it has returned, or has waited for `patienceNs`.
     const hasFailed = (patienceNs: number) => (attempt: Attempt) =>
       attempt.untilNs !== undefined || now - attempt.fromNs >= patienceNs;
-    if (!isControl && !open.some(hasFailed(this.#waits.hangNs))) return true;
+    if (!isControl && !undecided.some(hasFailed(this.#waits.hangNs))) return true;
 
-    const late = isControl ? open : open.filter(({ fromNs }) => fromNs >= this.#faults.lastChangeNs + withinNs);
+    const late = isControl
+      ? undecided
+      : undecided.filter(({ fromNs }) => fromNs >= this.#faults.lastChangeNs + withinNs);
     this.hasGivenUp = late.length >= WAIT.calls && late.every(hasFailed(Math.max(WAIT.hopelessNs, this.#waits.hangNs)));
-    const inFlight = open.length - open.filter(hasFailed(this.#waits.hangNs)).length;
+    const inFlight = undecided.length - undecided.filter(hasFailed(this.#waits.hangNs)).length;
     if (late.length < WAIT.calls && this.#isDue(now, inFlight)) this.#call();
     if (this.hasGivenUp) this.links = this.#run.traffic.links.map((link) => ({ ...link }));
     return !this.hasGivenUp;
   }
 
+  /**
+   * Whether the gap since the last call has passed, and few enough calls are in flight. `think` means a closed loop.
+   */
   #isDue(now: number, inFlight: number): boolean {
     const { clients, think, from, until } = this.#run.scenario.world.workload;
     const usualNs = (until - from) / Math.max(1, this.#start?.calls ?? 0);
@@ -139,7 +150,10 @@ export class RecoveryOvertime implements Overtime {
     return hasRoom && now - (this.#waits.attempts.at(-1)?.fromNs ?? -Infinity) >= gapNs;
   }
 
-  /** A command's call boots a program, and a stuck store keeps a thread for each, so those calls become rarer until the limit. */
+  /**
+   * A growing gap between calls, for a test that consists of commands or request templates. Such calls are costly: a
+   * command boots a program, and a stuck store keeps a thread for each call. After the limit there is no backoff.
+   */
   #backoffNs(now: number): number {
     const { test, requests } = this.#run.scenario.deployment ?? {};
     const isCostly = typeof test === "object" || requests !== undefined;
@@ -149,6 +163,7 @@ export class RecoveryOvertime implements Overtime {
 
   #call(): void {
     const { nodes, workload } = this.#run.scenario.world;
+    // The clients take turns. Their endpoint numbers follow those of the nodes.
     this.#world?.schedule(0, { type: "arrival", client: nodes.length + (this.added.length % workload.clients) });
   }
 }

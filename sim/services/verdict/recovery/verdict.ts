@@ -54,6 +54,8 @@ function refusedService(facts: RecoveryFacts): Suspect | undefined {
   const { requests, serviceOf, traffic } = facts.run;
   const fromNs = traffic.waits.stalled.at(-WAIT.calls)?.fromNs ?? Infinity;
   const called = serviceOf(lastCall(facts)?.to ?? "");
+  // The services' statements during the last few failing calls. Each belongs to a call (`operation` is otherwise
+  // negative), or comes from the service that the test called last.
   const late = requests.filter(({ from, operation, sentNs, statements }) => {
     if (sentNs < fromNs || statements.length === 0 || !serviceOf(from)) return false;
     return operation >= 0 || serviceOf(from) === called;
@@ -67,14 +69,24 @@ function refusedService(facts: RecoveryFacts): Suspect | undefined {
   return { service: serviceName(facts.run, first.from), evidence };
 }
 
-/** A worker that still polls, and that the fault did not hit, has nothing to pass on while the calls fail. */
+/**
+ * Whether a silent link is harmless. That is so if its sender is a worker that still polls on some link, and the fault
+ * hit neither end. Such a worker has no work to pass on while the calls fail.
+ */
 function isIdleWorker({ from, to }: Link, fault: FaultResult, { run, overtime }: RecoveryFacts): boolean {
   const lateNs = run.calls.lastFaultEndNs + overtime.withinNs / 2;
   const isPolling = overtime.links.some((link) => link.from === from && link.lastNs > lateNs);
   return isPolling && run.traffic.isOnlyClient(from) && !fault.nodes.includes(from) && !fault.nodes.includes(to);
 }
 
-/** An instance that has exited, keeps getting an error, or no longer uses a service; or else the one that is called. */
+/**
+ * The service that seems to be stuck. The first of these that exists is taken:
+ *
+ * 1. one with an instance that exited and stayed down;
+ * 2. one whose statements keep failing;
+ * 3. one that has stopped using a dependency, preferably one that the fault hit;
+ * 4. the one that the test called last, for which there is no evidence.
+ */
 function suspectOf(facts: RecoveryFacts, fault: FaultResult, first: Attempt): Suspect {
   const { run } = facts;
   const { links } = facts.overtime;
@@ -132,6 +144,7 @@ function isAnswering(facts: RecoveryFacts): boolean {
  */
 function suspectedFaults(run: ServicesFacts, faults: readonly FaultResult[], first: Attempt): readonly FaultResult[] {
   const exitNs = lastingExit(run)?.atNs ?? Infinity;
+  // The outage began between `workedNs`, when the last successful call started, and `brokenNs`.
   const brokenNs = Math.min(first.untilNs ?? first.fromNs + run.traffic.waits.hangNs, exitNs);
   const workedNs = run.traffic.waits.attempts.findLast(({ isOk }) => isOk)?.fromNs ?? 0;
   const early = faults.filter(({ fromNs }) => fromNs <= brokenNs);
@@ -145,8 +158,9 @@ function failure(facts: RecoveryFacts, faults: readonly FaultResult[]): Expectat
   const { stalled, ignoresReads } = facts.run.traffic.waits;
   const noun = ignoresReads ? "write" : "call";
   const first = stalled[0] as Attempt;
-  const [fault, ...later] = suspectedFaults(facts.run, faults, first) as [FaultResult, ...FaultResult[]];
-  const cause = faultText(fault) + (later.length === 0 ? "" : ` and ${countOf(later.length, "later fault")}`);
+  const [fault, ...laterFaults] = suspectedFaults(facts.run, faults, first) as [FaultResult, ...FaultResult[]];
+  const cause =
+    faultText(fault) + (laterFaults.length === 0 ? "" : ` and ${countOf(laterFaults.length, "later fault")}`);
   const { service, evidence } = suspectOf(facts, fault, first);
 
   const lastNs = (stalled.at(-1) as Attempt).fromNs;
@@ -225,41 +239,48 @@ export function judgeRecovery(run: ServicesFacts, overtime: RecoveryOvertime): J
   const { lost } = overtime;
   const { waits } = run.traffic;
   const endNs = run.calls.lastFaultEndNs;
+  // A control run has no faults. It only shows that the overtime's calls (`added`) can succeed at all.
   if (overtime.isControl && overtime.added.some(({ isOk }) => isOk)) {
     return judged({ name: RECOVERS, verdict: "pass", detail: "A further call succeeded." });
   }
 
+  // `did`: the fault took effect. `stays`: a fault of this kind lasts until something ends it.
   const faults = run.faults.filter(({ did, fault }) => did && fault !== "heal");
   if (faults.length === 0) return skipped("no fault affected any node");
   const lasting = faults.find(({ fault, untilNs }) => untilNs === null && stays(fault));
   if (lasting !== undefined) return skipped(`${faultText(lasting)} never ended`);
 
   const { requests, mustRestart } = run.scenario.deployment ?? {};
-  const [dead] = mustRestart === true ? run.failedRestarts : [];
-  if (dead !== undefined) {
+  const [failedRestart] = mustRestart === true ? run.failedRestarts : [];
+  if (failedRestart !== undefined) {
     return judged({
       name: RECOVERS,
       verdict: "fail",
-      detail: `${failedRestartText(dead)}.`,
+      detail: `${failedRestartText(failedRestart)}.`,
       symptom: NO_RESTART,
-      atNs: dead.atNs,
+      atNs: failedRestart.atNs,
     });
   }
 
   if (overtime.hasGivenUp) {
-    const hasSent = (lastCall(facts)?.lastNs ?? 0) >= endNs + overtime.withinNs;
+    // Blame the services only if the test's own client is not what is stuck. `requests` is set if the test consists of
+    // request templates, and so has no client code.
+    const hasSentAfterLimit = (lastCall(facts)?.lastNs ?? 0) >= endNs + overtime.withinNs;
     const hasExit = run.downAt(Infinity).some(({ exit }) => exit?.isCrash && exit.atNs >= run.calls.firstFaultNs);
-    if (requests !== undefined || hasSent || hasExit || isUnanswered(run)) return judged(failure(facts, faults));
+    if (requests !== undefined || hasSentAfterLimit || hasExit || isUnanswered(run)) {
+      return judged(failure(facts, faults));
+    }
     return skipped("the last calls failed without sending anything, so the test's own client may be stuck");
   }
 
-  // The last run of a suite is one more call.
+  // A suite has no `check`, and runs `client` once more in its place. That run counts as a call.
   const lastRuns = run.notesOf("commandEnded").filter(({ stage }) => stage === "check" && isSuite(run));
   const later = [
     ...waits.attempts.filter(({ untilNs = Infinity }) => untilNs >= endNs),
     ...lastRuns.map(({ startedNs, atNs, event, error }) => ({ fromNs: startedNs, untilNs: atNs, event, isOk: !error })),
   ];
   const successes = later.filter(({ isOk }) => isOk).sort((a, b) => (a.untilNs as number) - (b.untilNs as number));
+  // `lost` are the instances with `restart: no` that a fault has ended.
   if (lost.length > 0 && (successes.length === 0 || waits.stalled.length > 0)) {
     return skipped(`a fault ended ${listOf(lost)}, which may not restart`);
   }
@@ -268,8 +289,11 @@ export function judgeRecovery(run: ServicesFacts, overtime: RecoveryOvertime): J
   if (first === undefined) return skipped("no call succeeded or failed for long after the last fault");
   const returned = run.calls.all.filter(({ fromNs, outcome }) => fromNs >= endNs && outcome === "ok");
   const doubts = [...returned.map(doubtOf), ...lastRuns.filter(({ error }) => !error).map(({ doubt }) => doubt)];
-  // A doubt contradicts a call's success. If every success has one, none shows a recovery.
-  const last = doubts.includes(undefined) ? undefined : doubts.at(-1);
-  if (last !== undefined) return skipped(`no call since the last fault shows a recovery: the last ${doubtText(last)}`);
+  // A doubt is a sign that a successful call really failed, such as an ignored HTTP 500. If every success has one,
+  // none shows a recovery.
+  const lastDoubt = doubts.includes(undefined) ? undefined : doubts.at(-1);
+  if (lastDoubt !== undefined) {
+    return skipped(`no call since the last fault shows a recovery: the last ${doubtText(lastDoubt)}`);
+  }
   return judged(judgeSuccess(facts, later, first));
 }

@@ -33,6 +33,7 @@ function inThreadPool(call: () => unknown, callback: Callback): void {
 
   const run = (): void => {
     const { scope } = current;
+    // While `deferred.syncs` is set, an fsync only adds its inode to that list, and is carried out below.
     const syncs: NonNullable<typeof calls.deferred.syncs> = [];
     calls.deferred.syncs = syncs;
     let outcome: Parameters<Callback>;

@@ -27,7 +27,7 @@ function remove<Item>(table: Table<Item>, name: string, item: Item | undefined):
   else delete table[name];
 }
 
-/** The test's clients share their agents, and must not share connections. */
+/** The test's clients run on different machines but share their agents, so each machine gets its own pool. */
 const poolNameOf = (agent: Agent, options: any): string =>
   agent.getName(options) + (options.machine === undefined ? "" : `@${options.machine}`);
 
@@ -141,6 +141,7 @@ export class Agent extends adoptable(EventEmitter) {
     }
 
     const idleCount = this.freeSockets[name]?.length ?? 0;
+    // If requests wait in other pools, close the socket to free a slot for them.
     const hasRoom = idleCount < this.maxFreeSockets && Object.keys(this.requests).length === 0;
     const staysOpen = this.keepAlive && hasRoom && this.keepSocketAlive(socket);
     if (!staysOpen) {

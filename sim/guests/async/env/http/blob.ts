@@ -8,6 +8,7 @@ import { Buffer, toBuffer } from "../library/buffer.ts";
 import { webStreamOf } from "../library/stream.ts";
 import { URLSearchParams } from "../library/url.ts";
 
+/** Each blob's bytes, kept outside the object so that the user's code cannot see them. */
 export const blobBytes = new WeakMap<object, Buffer>();
 const bytesOf = (blob: Blob): Buffer => blobBytes.get(blob) as Buffer;
 
@@ -62,6 +63,7 @@ export class File extends Blob {
 
 type Field = [name: string, value: string | File];
 
+/** A blob becomes a `File` with the same type, and any other value a string. */
 function fieldOf(name: string, value: unknown, filename?: string): Field {
   if (!(value instanceof Blob)) return [String(name), String(value)];
   const fieldName = String(name);
@@ -154,6 +156,7 @@ export function formOf(body: Buffer, contentType: string): FormData {
   if (boundary === undefined) throw new TypeError("Could not parse content as FormData.");
 
   // Latin-1 maps each byte to one character, so binary content survives the split.
+  // The first piece precedes the first boundary, and the last is the closing `--`. Each part ends in CRLF.
   for (const part of body.toString("latin1").split(`--${boundary}`).slice(1, -1)) {
     const headEnd = part.indexOf("\r\n\r\n");
     const head = Buffer.from(part.slice(0, headEnd), "latin1").toString();

@@ -91,6 +91,7 @@ function exchange(hop: Hop, signal: AbortSignal): Promise<Reply> {
 
 function responseOf(reply: Reply, { url, method }: Hop, redirected: boolean, signal: AbortSignal): Response {
   const { statusCode: status, statusMessage: statusText, headers: rawHeaders } = reply.head as Head;
+  // Records the status for the test's current call, so that a report can say that the test ignored an HTTP error.
   noteResponse(status);
   // Names and values alternate in the list.
   const isEncodingValue = (_: string, at: number): boolean =>

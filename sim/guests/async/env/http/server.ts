@@ -165,6 +165,7 @@ class Session implements MessageListener {
 
   onHead(request: IncomingMessage, keepsAlive: boolean): boolean {
     this.#headsReceived += 1;
+    // Attribute what the handler does from here on to this request.
     beginTask(`${this.#socket.remotePort}#${this.#headsReceived}`, this.#socket);
 
     const response = new (this.#server.options.ServerResponse ?? ServerResponse)(request);
@@ -181,7 +182,10 @@ class Session implements MessageListener {
     return false;
   }
 
-  /** Returns false if the server, or a listener for an expectation, answers the request instead. */
+  /**
+   * Applies the HTTP/1.1 checks: the `Host` header, the limit of requests for a socket, and `Expect`. Returns whether
+   * to emit `request`. Otherwise the server, or a `checkContinue` or `checkExpectation` listener, answers.
+   */
   #admits(request: IncomingMessage, response: ServerResponse): boolean {
     const server = this.#server;
     const { host, expect } = request.headers;

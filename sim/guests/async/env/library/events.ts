@@ -13,9 +13,10 @@ const errorMonitor = Symbol("events.errorMonitor");
 const captureRejectionSymbol = Symbol.for("nodejs.rejection");
 const { emit } = Base.prototype;
 
-/** The package's constructor ignores its options. */
+/** Wraps the package's constructor, which ignores its options, to support `captureRejections`. */
 export const EventEmitter = function EventEmitter(this: any, options?: { captureRejections?: boolean }) {
-  // A query builder such as Knex's runs only once it is awaited, when its line is no longer on the stack.
+  // Record the user's current line. A query builder such as Knex's is an emitter, and runs only once it is awaited.
+  // By then the line that created it is no longer on the stack.
   watchers.onCallback?.();
   Reflect.apply(Base, this, []);
   if (options?.captureRejections === true || Reflect.get(EventEmitter, "captureRejections") === true) {

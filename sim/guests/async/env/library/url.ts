@@ -30,7 +30,8 @@ const pairsOf = (query: string): Pair[] =>
   });
 
 /**
- * Sets the parameters from a URL's query, and has them report changes. The class defines it, to reach private fields.
+ * Ties a `URLSearchParams` to its URL: it loads the pairs from `query`, and calls `onChange` with the new query after
+ * each change. It is assigned inside the class, which alone can reach the private fields.
  */
 let attachToUrl: (parameters: URLSearchParams, query: string, onChange: (query: string) => void) => void;
 
@@ -132,7 +133,7 @@ type Parts = { readonly [field: string]: string };
 /** Parsing is a pure function, so this cache can outlast a boot. */
 const parseCache = new Map<unknown, Parts>();
 
-/** With `field` and `value`, returns the parts that the URL has after that assignment. */
+/** Splits a URL into its parts. With `field` and `value`, it returns the parts after `url[field] = value`. */
 function parse(input: unknown, base?: unknown, field?: string, value?: string): Parts {
   const isCacheable = typeof input === "string" && base === undefined && field === undefined;
   if (!isCacheable) return parseInHost(input, base, field, value);
@@ -190,6 +191,7 @@ export class URL {
     return URL.canParse(input, base) ? new URL(input, base) : null;
   }
 
+  /** Loads the parameters from this URL's query, and makes their changes update the URL. */
   #link(parameters: URLSearchParams): URLSearchParams {
     attachToUrl(parameters, this.search, (query) => (this.#parts = parse(this.href, undefined, "search", query)));
     return parameters;
@@ -224,6 +226,7 @@ export function urlToHttpOptions(address: unknown): object {
   return { ...location, path: `${pathname}${search}`, href, ...(port !== "" && { port: Number(port) }), ...auth };
 }
 
+/** The npm package `url`, which has Node.js's legacy API. */
 const legacyUrlPackage = (): any => require("url/");
 
 export const url = {

@@ -34,6 +34,7 @@ export function optionsOf(parameters: any[]): [options: any, callback: Callback 
   return [options, callback];
 }
 
+/** `adoptable` lets old-style code call the constructor on an existing object, as in `net.Socket.call(this)`. */
 export class Socket extends adoptable(stream.Duplex) {
   /** Every stream has it, but its types do not. */
   declare private readonly _undestroy: () => void;
@@ -56,6 +57,7 @@ export class Socket extends adoptable(stream.Duplex) {
   readonly #onread:
     | { buffer: Uint8Array | (() => Uint8Array); callback(size: number, buffer: Uint8Array): unknown }
     | undefined;
+  /** Keeps the process alive while the socket is active, unless the user has called `unref`. */
   readonly #reference = new Reference();
 
   constructor(options: any = {}) {
@@ -122,6 +124,7 @@ export class Socket extends adoptable(stream.Duplex) {
       <Value, Result>(act: (value: Value) => Result) =>
       (value?: Value): Result => {
         current.scope = scope;
+        // Tracks which request the socket's events belong to (see `service/origins.ts`).
         enterSocket(this);
         return act(value as Value);
       };

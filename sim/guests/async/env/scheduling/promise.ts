@@ -253,7 +253,10 @@ function collect(
   if (remaining === 0) onAll(results);
 }
 
-/** V8 gives each generator function a prototype of its own, and a lowered async function creates one per call. */
+/**
+ * V8 gives each generator function a prototype of its own, and a lowered async function creates such a function in
+ * every call. `runAsync` makes them all share this prototype instead.
+ */
 const sharedPrototype: Generator = Object.create(Object.getPrototypeOf(function* () {}).prototype);
 const { next: resume, throw: resumeWithError } = sharedPrototype;
 

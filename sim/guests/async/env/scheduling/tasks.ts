@@ -10,7 +10,10 @@ import { onReset } from "../reset.ts";
 
 /** The values of every `AsyncLocalStorage`. Each callback runs with the scope in which it was registered. */
 export type Scope = ReadonlyMap<object, unknown> | undefined;
-/** `callers` are those of the async function that has been resumed, in a traced run. */
+/**
+ * The context of the code that is running. `callers` is set only in a traced run, while an async function continues
+ * after an `await`: it has the callers of that function.
+ */
 export const current: { scope: Scope; callers: Task["callers"] } = { scope: undefined, callers: undefined };
 
 export interface Task {
@@ -19,15 +22,17 @@ export interface Task {
   run(): void;
 }
 
-/** Set by `service/places.ts` and `service/origins.ts`. */
+/** Optional hooks that track where the user's code is. `service/places.ts` and `service/origins.ts` set them. */
 export const watchers = {
   /** Called before a callback captures the current scope. */
   onCallback: undefined as (() => void) | undefined,
   /** Called with the promise of an async function before it starts. Returns its callers. */
   onCall: undefined as ((result: any) => readonly string[]) | undefined,
-  /** Called when it first returns to its caller, with the scope in which it started. */
+  /** Called when that function first returns to its caller, with the scope in which it started. */
   onReturn: undefined as ((scope: Scope) => void) | undefined,
+  /** Called before a task that has `callers` runs. */
   onResume: undefined as (() => void) | undefined,
+  /** Wraps the executor of each `new Promise`, and must call `runExecutor`. */
   onExecutor: undefined as ((promise: object, runExecutor: () => void) => void) | undefined,
 };
 
@@ -69,7 +74,7 @@ export function noteClockRead(): void {
   }
 }
 
-/** The bundle's loops call this after every `FUEL` iterations. */
+/** Compiled loops count down from `FUEL`, and then call this. It checks the limits, and returns the next count. */
 export function refuel(): number {
   spent.iterations += FUEL;
   if (spent.iterations > MAX_ITERATIONS) {
@@ -163,7 +168,10 @@ function reportRejections(): void {
   }
 }
 
-/** An engine words these errors differently in each version, so only their names may reach the digest. */
+/**
+ * JavaScript engines word these errors differently in each version. The run's digest must not depend on the engine, so
+ * only the error's name goes into it.
+ */
 const engineErrors = new Set(["TypeError", "RangeError", "ReferenceError", "SyntaxError", "EvalError", "URIError"]);
 
 /** Crashes the process, unless a listener for `uncaughtException` handles the error without throwing. */

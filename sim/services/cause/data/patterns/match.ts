@@ -30,7 +30,7 @@ export interface Match {
   readonly missing?: Exchange;
 }
 
-/** Its writes that took effect. */
+/** The work's writes that took effect. */
 export const applied = (work: Work): Exchange[] => work.exchanges.filter((exchange) => exchange.applied !== undefined);
 
 /** The server may have run a script or a function, whose writes the traffic does not show. */
@@ -71,7 +71,10 @@ export function selects(read: Exchange, write: Exchange): boolean {
   });
 }
 
-/** Whether a query selects by more than equality, so that no unique constraint can stand in for it. */
+/**
+ * Whether a query selects by more than equality, such as `WHERE id > ?`, so that no unique constraint could replace
+ * it. The lookbehind skips the JSON operators `->` and `->>`, whose characters are separate tokens in a shape.
+ */
 export const isRange = ({ protocol, shape }: Exchange): boolean =>
   protocol === "sql" && / where .* (<=?|(?<![->] )>=?|between|overlaps|& &|like) /.test(shape);
 

@@ -9,6 +9,8 @@
  * A work is a call of the test, a request or a job. A step's `shape` is its text without the values, and a token is a
  * word or number in those. A token's author is the work that sent it before any other had it. In a match, `otherWrite`
  * is the first write and `write` is the repeat.
+ * `focus.writes` says that a step writes data that the assertion read, and `focus.mentions` that a value is in the
+ * assertion's message. A step's `handler` is the work that served it.
  */
 import { writesOf, type Exchange, type Work } from "../../../../explain/data/exchange.ts";
 import { shortPath } from "../files.ts";
@@ -40,7 +42,7 @@ function isVisible(write: Exchange, focus: Focus): boolean {
   return counters.length === 0 || focus.reads.some(readsCounter);
 }
 
-/** What took effect because of it, among the data that the assertion read. */
+/** The writes that this step caused, itself or through its handler, which the assertion could see. */
 function effectsOf(exchange: Exchange, focus: Focus): Exchange[] {
   const inner = exchange.handler === undefined ? [] : treeOf(exchange.handler).flatMap(({ exchanges }) => exchanges);
   return [exchange, ...inner].filter((step) => mayHaveApplied(step) && isVisible(step, focus));
@@ -70,7 +72,7 @@ const MIN_KEY_LENGTH = 6;
 /** How many earlier writes each is compared with. */
 const MAX_EARLIER = 20;
 
-/** Whether it is part of a file's new contents, which replace the old ones. */
+/** Whether the write fills a file that its work also truncates or renames, and so replaces the old contents. */
 const isRewrite = ({ protocol, values: [path], work }: Exchange): boolean =>
   protocol === "file" &&
   work.exchanges.some(({ shape, values }) => /^(truncate|rename)$/.test(shape) && values[0] === path);
@@ -79,7 +81,10 @@ const isRewrite = ({ protocol, values: [path], work }: Exchange): boolean =>
 const addsTo = (first: Exchange, second: Exchange): boolean =>
   !isRewrite(second) && (accumulates(second) || !meet(writesOf(first), writesOf(second)));
 
-/** Whether both writes persist. Another machine has its own files, and a crash or a replacement undoes the first. */
+/**
+ * Whether both writes persist. Only writes to files may not: they must be on the same machine, and no crash or
+ * replacement of the file may undo the first before the second.
+ */
 function areBothKept(first: Exchange, second: Exchange, { recording }: Focus): boolean {
   if (first.protocol !== "file") return true;
   if (first.client !== second.client) return false;
@@ -100,14 +105,20 @@ function areBothKept(first: Exchange, second: Exchange, { recording }: Focus): b
 
 const hasFailed = ({ reply }: Exchange): boolean => reply?.type === "status" && reply.status >= 500;
 
-/** One process sends the same request to several instances, and the first confirms it. */
+/**
+ * Whether this is replication and no retry: one process sends the request to several servers, and the first
+ * confirms.
+ */
 function isReplication(first: Exchange, write: Exchange): boolean {
   const goesToOtherServer = first.client === write.client && first.server !== write.server;
   const { received } = (first.commit ?? first) as Exchange;
   return goesToOtherServer && received !== undefined && !hasFailed(first);
 }
 
-/** Whether `write` was sent after the end of the first attempt, but without a confirmation of that. */
+/**
+ * Whether `write` was sent without a confirmation of the first attempt: its reply had not arrived, or was a 5xx. For a
+ * statement in a transaction, the commit's reply counts.
+ */
 function isUnconfirmed(first: Exchange, write: Exchange): boolean {
   const { sent, received } = (first.commit ?? first) as Exchange;
   if (isReplication(first, write) || sent.timeNs >= write.sent.timeNs) return false;
@@ -156,7 +167,10 @@ function isSameItem(token: string, first: Exchange, write: Exchange, focus: Focu
   return !(hasOwnInput(first.work, write.work) && hasOwnInput(write.work, first.work));
 }
 
-/** A statement before the write that changed no row, whereas it changed one for the other work. */
+/**
+ * A guard whose result the work ignored: a statement before `write` that changed no row, although the same statement
+ * changed one for the `other` work. An example is an `INSERT … ON CONFLICT DO NOTHING` that is meant to deduplicate.
+ */
 const ignoredGuard = (write: Exchange, other: Work): Exchange | undefined =>
   write.work.exchanges.findLast((step) => {
     const returnedBeforeWrite = (step.received?.event ?? Infinity) < write.sent.event;

@@ -15,7 +15,10 @@ import type { Focus } from "../focus.ts";
 import { hasChanged } from "../../../../wire/sql/transaction.ts";
 import { applied, appliedAt, isRange, readAt, selects, type Match } from "./match.ts";
 
-/** Matches a write whose transaction another request ended. It needs an origin, or else its work is only a guess. */
+/**
+ * Matches a write whose transaction another request ended. The write must have an `origin`, because without one it is
+ * only a guess which work sent it. `focus.writes`: the step writes data that the assertion read.
+ */
 export function* sharedTransactions(work: Work, focus: Focus): Generator<Match> {
   for (const write of work.exchanges.filter((step) => step.origin !== undefined && focus.writes(step))) {
     const end = write.commit as Exchange | undefined;
@@ -26,7 +29,10 @@ export function* sharedTransactions(work: Work, focus: Focus): Generator<Match> 
   }
 }
 
-/** While its transaction was open, it wrote to the same server on another connection, and only that write stayed. */
+/**
+ * Matches a work that had a transaction open, and meanwhile wrote to the same server on another connection. The
+ * transaction's changes were lost, and only that autocommitted write stayed.
+ */
 export function* outsideTransactions(work: Work, focus: Focus): Generator<Match> {
   const statements = work.exchanges.filter(({ protocol, origin }) => protocol === "sql" && origin !== undefined);
   const transactional = statements.filter(({ begin }) => begin !== undefined);
@@ -35,7 +41,7 @@ export function* outsideTransactions(work: Work, focus: Focus): Generator<Match>
 
   for (const write of autocommitted) {
     // The lost statements of the transactions that were open at the write.
-    const around = lost.filter((step) => {
+    const lostWhileOpen = lost.filter((step) => {
       const begin = step.begin as Exchange;
       const beganEarlier = begin.work === work && begin.order < write.order;
       if (!beganEarlier || step.server !== write.server) return false;
@@ -47,7 +53,7 @@ export function* outsideTransactions(work: Work, focus: Focus): Generator<Match>
       const last = statements.findLast((other) => other.begin === begin) as Exchange;
       return write.order < last.order || isNext(last, write);
     });
-    const failed = around.findLast((step) => focus.writes(step)) ?? around.at(-1);
+    const failed = lostWhileOpen.findLast((step) => focus.writes(step)) ?? lostWhileOpen.at(-1);
     if (failed !== undefined) yield { name: "outside-transaction", works: [work], roles: { write, failed } };
   }
 }
@@ -60,7 +66,7 @@ function isNext({ work, order, received, reply }: Exchange, write: Exchange): bo
 }
 
 /** Whether a result has an inserted row: by the columns that both name, or else by its first value. */
-function shows({ reply }: Exchange, write: Exchange): boolean {
+function returnsRow({ reply }: Exchange, write: Exchange): boolean {
   if (reply?.type !== "rows") return false;
 
   const inserted = Object.entries(writesOf(write)[0]?.where ?? {});
@@ -73,7 +79,10 @@ function shows({ reply }: Exchange, write: Exchange): boolean {
 const countOf = ({ reply }: Exchange): number => (reply?.type === "rows" ? reply.count : 0);
 const isTruncated = (read: Exchange): boolean => read.reply?.type === "rows" && read.reply.rows.length < countOf(read);
 
-/** A poll of a range ran while an insert was uncommitted, the next began further on, and none ever returned the row. */
+/**
+ * Matches the example at the top of this file. A poll (`read`) ran while an insert (`otherWrite`) was uncommitted. The
+ * next poll began after a row that the first had returned, and no later poll returned the inserted row.
+ */
 export function* skippedRows(focus: Focus): Generator<Match> {
   const exchanges = focus.works.flatMap((work) => work.exchanges).sort((a, b) => a.order - b.order);
   const polls = exchanges.filter((step) => isRange(step) && step.reply?.type === "rows");
@@ -96,9 +105,9 @@ export function* skippedRows(focus: Focus): Generator<Match> {
       if (position === undefined) continue;
 
       // The row's absence means something only if such rows can be recognized in a result.
-      const isRecognizable = inserts.some((insert) => insert.shape === otherWrite.shape && shows(read, insert));
+      const isRecognizable = inserts.some((insert) => insert.shape === otherWrite.shape && returnsRow(read, insert));
       if (!isRecognizable) continue;
-      const mayHaveBeenReturned = series.some((poll) => isTruncated(poll) || shows(poll, otherWrite));
+      const mayHaveBeenReturned = series.some((poll) => isTruncated(poll) || returnsRow(poll, otherWrite));
       if (mayHaveBeenReturned) continue;
 
       const cursor = applied(read.work).findLast((step) => step.order > read.order && step.values.includes(position));
