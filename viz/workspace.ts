@@ -1,6 +1,9 @@
 /**
  * The runs that are open, in tabs. One is shown, or two side by side. A "paper" is an open document that is not a run,
  * such as a checked history. Each is identified by its address: the URL fragment that opens it.
+ *
+ * A run's parent is the nearest open run that it was derived from, by a change to the scenario. Its tab follows the
+ * parent's.
  */
 import { addressBeside } from "./compare/address.ts";
 import { compareIn } from "./compare/ask.ts";
@@ -27,7 +30,7 @@ interface OpenRun {
 export interface Paper {
   readonly address: string;
   readonly title: string;
-  /** In a few words. */
+  /** The tab's subtitle. */
   readonly facts: string;
   readonly element: HTMLElement;
   close(): void;
@@ -100,7 +103,7 @@ export class Workspace {
     return [...this.#runs, ...this.#papers].some((open) => open.address === address);
   }
 
-  /** Shows a run that is open. */
+  /** Shows a run or a paper that is open. */
   show(address: string): void {
     const run = this.#runs.find((open) => open.address === address);
     const paper = this.#papers.find((open) => open.address === address);
@@ -114,7 +117,7 @@ export class Workspace {
     this.#showPaper(paper);
   }
 
-  /** The run that is shown alone. */
+  /** The latest shown run, unless a paper covers it. */
   get #front(): OpenRun | undefined {
     return this.#paper === undefined ? this.#shown : undefined;
   }
@@ -134,11 +137,11 @@ export class Workspace {
     if (a === undefined || b === undefined || a === b) return;
 
     this.#leaveComparison();
-    const { signal: closed } = this.#comparing;
-    const compared = await compareIn(this.#options.startWorker(), a.trace, b.trace, closed).catch(
+    const { signal: abortSignal } = this.#comparing;
+    const compared = await compareIn(this.#options.startWorker(), a.trace, b.trace, abortSignal).catch(
       (error: Error) => error.message,
     );
-    if (closed.aborted) return;
+    if (abortSignal.aborted) return;
     if (typeof compared === "string") {
       this.#choose(b);
       this.#tabs.prepend(h("p", { class: "beside-note", role: "alert" }, `These runs cannot be compared: ${compared}`));
@@ -161,14 +164,14 @@ export class Workspace {
       compared,
       choices,
       choose: (chosen, other) => this.#compare(chosen, other),
-      closed,
+      closed: abortSignal,
     });
     this.#beside = { runs: [a, b], comparison };
     this.#place(comparison.element);
     comparison.show();
   }
 
-  /** Closes every run. */
+  /** Closes every run and paper. */
   clear(): void {
     this.#leaveComparison();
     for (const open of [...this.#runs, ...this.#papers]) open.close();
@@ -258,7 +261,10 @@ export class Workspace {
     this.#options.onShow(run.address);
   }
 
-  /** A run's title is only its change if the run that it was derived from is open as well. */
+  /**
+   * The title of a run's tab. If its parent is open, the title says only what was changed. Otherwise the protocol is
+   * put in front if the open runs differ in it, and the scenario's name does not start with it.
+   */
   #titleOf(run: OpenRun): string {
     const parent = parentAmong(run, this.#runs, nameOf);
     const { protocol } = nameOf(run);
@@ -272,8 +278,9 @@ export class Workspace {
   #tab(run: OpenRun): HTMLElement {
     const { header, result } = run.viewer.run.story;
     const parent = parentAmong(run, this.#runs, nameOf);
-    const side = this.#beside?.runs.indexOf(run) ?? -1;
-    const isOpen = this.#beside === undefined ? run === this.#front : side >= 0;
+    // 0 for run a of the comparison, 1 for run b, and -1 for a run that is not compared.
+    const comparedIndex = this.#beside?.runs.indexOf(run) ?? -1;
+    const isShown = this.#beside === undefined ? run === this.#front : comparedIndex >= 0;
     const facts = [`seed ${header.seed}`, ...(result?.mutant === undefined ? [] : [result.mutant])].join(", ");
     const from =
       parent === undefined
@@ -281,12 +288,12 @@ export class Workspace {
         : h("span", { class: "run-from", title: `Derived from: ${parent.viewer.run.story.header.scenario}` }, "↳");
     return h(
       "div",
-      { class: `run-tab${isOpen ? " is-open" : ""}` },
+      { class: `run-tab${isShown ? " is-open" : ""}` },
       h(
         "button",
-        { type: "button", "aria-current": isOpen && "true", title: header.scenario, click: () => this.#choose(run) },
+        { type: "button", "aria-current": isShown && "true", title: header.scenario, click: () => this.#choose(run) },
         from,
-        side >= 0 && h("span", { class: `run-side of-${"ab"[side]}` }, "ab"[side]),
+        comparedIndex >= 0 && h("span", { class: `run-side of-${"ab"[comparedIndex]}` }, "ab"[comparedIndex]),
         h("strong", {}, this.#titleOf(run)),
         h("span", {}, facts),
       ),
@@ -295,17 +302,17 @@ export class Workspace {
   }
 
   #paperTab(paper: Paper): HTMLElement {
-    const isOpen = paper === this.#paper;
+    const isShown = paper === this.#paper;
     const choose = (): void => {
       this.#showPaper(paper);
       this.#options.onShow(paper.address);
     };
     return h(
       "div",
-      { class: `run-tab${isOpen ? " is-open" : ""}` },
+      { class: `run-tab${isShown ? " is-open" : ""}` },
       h(
         "button",
-        { type: "button", "aria-current": isOpen && "true", click: choose },
+        { type: "button", "aria-current": isShown && "true", click: choose },
         h("strong", {}, paper.title),
         h("span", {}, paper.facts),
       ),
@@ -347,6 +354,7 @@ export class Workspace {
       return this.#place(this.#beside.comparison.element);
     }
 
+    // If the run was compared, show its counterpart. If it was shown alone, show the newest remaining run.
     const other = this.#beside?.runs.find((candidate) => candidate !== run);
     this.#leaveComparison();
     run.close();

@@ -51,11 +51,12 @@ const STARTUP = ["startup", "health", "jobs", "setup"];
 function remarksOf(result: RunResult, { world, random }: Scenario, plan?: CampaignPlan): Remark[] {
   // Faults that are listed beyond the scenario's own were added by the hunt.
   const listedCount = world.faults.filter((_, at) => random?.isGenerated[at] !== true).length;
-  const hasHuntFaults = plan?.search ? listedCount > plan.search.ownFaults.length : plan?.cluster !== undefined;
+  const hasFaultsFromHunt = plan?.search ? listedCount > plan.search.ownFaults.length : plan?.cluster !== undefined;
   const hasEffectiveFault = (): boolean => result.faults.some(({ did: tookEffect }) => tookEffect);
-  const keepsEveryRemark = !hasHuntFaults && (random === undefined || hasEffectiveFault());
+  const keepsEveryRemark = !hasFaultsFromHunt && (random === undefined || hasEffectiveFault());
 
   const others = (result.remarks ?? []).filter((entry) => {
+    // Summary remarks are for one run's report. A campaign counts the findings below.
     if (entry.kind === "services.summary") return false;
     return keepsEveryRemark || entry.severity === "harm" || appliesTo("generated", entry);
   });
@@ -92,10 +93,11 @@ export const servicesSubject: Subject = {
     judge: (...given) => new ServicesJudge(...given),
   },
   hunting: {
-    // Real programs take far longer for each event.
+    // The seeds that test whether a failure needs its faults. They are few, as real programs are slow.
     faultFreeSeeds: 3,
     keptMetrics: ["writes.lost", DEFECTS],
     faultsFor: ({ search, cluster }, seed) => searchFaults(search, cluster, seed),
+    // A lean run observes less than one that is to be reported.
     isSameWhenLean: (scenario) => !checksOnlyTest(scenario) && !checksOnlyHistory(scenario),
     busyNodeOf: ({ services }) => services?.busyInstance,
     delayNsOf: ({ services }) => services?.delayNs,

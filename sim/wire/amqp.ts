@@ -2,12 +2,12 @@
  * Decodes AMQP 0-9-1, which RabbitMQ speaks: publishes with their confirms, deliveries, and acknowledgements. Message
  * properties and the methods that `METHODS` does not list are not decoded, and bodies are truncated.
  *
- * A frame is a type (1 byte), a channel (2), a size (4), the payload and an end byte. A method's arguments are read
+ * A frame is a type (1 byte), a channel (2), a size (4), the payload and an end byte. A *method* is AMQP's word for a
+ * command, such as `basic.publish`. Its arguments are read in order from its cursor, so the order of the reads matters.
+ * A tag numbers a delivery or a publish on its channel. A receipt, "channel tag", pairs a delivery with its ack.
  *
- * A *method* is AMQP's word for a command, such as `basic.publish`. `message(protocol, text, statement, facts)`
- * creates an `Operation`, whose statement is its text without the values that vary. `answer` records an operation's
- * reply. in order from its cursor, so the order of the reads matters. A tag numbers a delivery or a publish on its
- * channel.
+ * `message(protocol, text, statement, facts)` creates an `Operation`, whose statement is its text without the values
+ * that vary. `answer` records an operation's reply.
  */
 import { printable, utf8, withoutDottedIds } from "./bytes.ts";
 import { Cursor, Framer } from "./cursor.ts";
@@ -126,7 +126,9 @@ const queueAccess = (name: string, verb: Access["verb"]): Access[] => [{ store: 
 /** RabbitMQ names an exclusive queue at random. */
 const masked = (name: string): string => (name.startsWith("amq.gen-") ? "?" : withoutDottedIds(name));
 
-/** Removes the entry with a tag, or all up to it. With `multiple`, the tag 0 means all. */
+/**
+ * Removes and returns the entry with this tag. With `isMultiple`, all up to that tag, and every entry for the tag 0.
+ */
 function settle<Value>(entries: Map<number, Value>, tag: number, isMultiple: boolean): Value[] {
   const tags = isMultiple ? [...entries.keys()].filter((entryTag) => entryTag <= tag || tag === 0) : [tag];
   const values = tags.flatMap((entryTag) => (entries.has(entryTag) ? [entries.get(entryTag) as Value] : []));
@@ -213,6 +215,7 @@ export class AmqpDecoder implements Decoder {
       const error = `${args.unsigned(2)} ${shortText(args)}`;
       const failed = [
         ...channel.pending.splice(0).map(({ operation }) => operation),
+        // With these arguments, `settle` takes every unconfirmed publish.
         ...settle(channel.unconfirmed, 0, true),
       ];
       if (failed.length === 0) return [message("amqp", `${name} ${error}`, undefined, { isPushed: true })];

@@ -21,14 +21,14 @@ import { labelNear } from "./labels.ts";
 
 /** More links than this cannot be distinguished, so their nodes get a badge instead. */
 const MOST_LINKS = 15;
-/** In a larger cluster, only the first node of a fault has its words. */
+/** In a cluster of more nodes, a fault's label appears only beside its first node. */
 const MOST_LABELLED = 10;
 const BADGE_RADIUS = 10;
 
 export interface ActiveFault {
   readonly kind: string;
   readonly data?: FaultData;
-  /** Its nodes' own labels name it already. */
+  /** The labels of its nodes name the fault already, so it needs no label itself. */
   readonly isNamed?: boolean;
 }
 
@@ -63,7 +63,7 @@ export function placedFaults({ faults, header: { nodes, clients }, points, isCut
     const links = distinctLinks.length > MOST_LINKS ? [] : distinctLinks;
     const placed = { ...look, ...(isNamed && { words: "" }), kind, links, targets: endpointNumbers(look.at) };
 
-    // A link that is blocked in both directions gets one label, from the lower endpoint's fault.
+    // A link that is blocked in both directions has two faults. Only the one from the lower endpoint is drawn.
     const [from, to] = links[0] ?? [0, 0];
     const isCutBothWays = kind === "block" && links.length === 1 && isCut?.(to, from);
     if (isCutBothWays) return from < to ? [{ ...placed, words: "link cut" }] : [];
@@ -96,6 +96,7 @@ export function faultyLinks({ link, links }: PlacedFault, { points, radius }: Sc
     const from = along(points[a]!, points[b]!, 0, radius + 3);
     const to = along(points[a]!, points[b]!, 1, -radius - 3);
     const { half, path } = SHAPES[link!];
+    // The shape goes at the first of these positions along the link that has 20 by 20 free pixels.
     const candidates = [0.5, 0.35, 0.65, 0.25].map((share) => along(from, to, share));
     const middle = space.take(candidates, 20, 20) ?? along(from, to, 0.5);
     const at = (ahead: number, aside = 0): Spot => along(middle, to, 0, ahead, aside);

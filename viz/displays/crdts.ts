@@ -2,6 +2,8 @@
  * The tables of the CRDT protocols: each replica's value, beside the counts, tags or timestamps by which it merges.
  * A tag (or dot) identifies one update by its replica and a counter. Each CRDT lists its columns, and a column turns
  * one replica's payload for one key into the lines of a cell.
+ *
+ * A payload is the CRDT's internal state for a key, such as a counter's count for each replica.
  */
 import { listText, plainText } from "../model/layout/plainText.ts";
 import {
@@ -28,7 +30,10 @@ const MOST_LINES = 8;
 const FEW_ELEMENTS = 4;
 const MOST_ELEMENTS = 40;
 
-/** A replica's id is its node and a random number. The number matters only if a node has had several. */
+/**
+ * A replica's id is its node and a random number, such as `n1.4711`. The number is kept only if the node has had
+ * several ids. `seen` has the ids that a replica knows.
+ */
 function tagsIn({ nodes }: Snapshot): TagShortener {
   const ids = [...new Set(nodes.flatMap(({ state }) => keysOf(state["seen"])))];
   const nodeOf = (id: string): string => id.replace(/\.\d+$/, "");
@@ -46,7 +51,7 @@ function tablesOf(columns: Columns, snapshot: Snapshot): Table[] {
   if (chosen.length === 0) return [{ title: "Replicas", columns: [], rows: [], empty: "No updates yet." }];
 
   // `values` has what a read returns, and `objects` has the payloads. Without payloads, only the values are shown.
-  const recorded = nodes.some(({ state }) => state["objects"]) ? columns : {};
+  const shownColumns = nodes.some(({ state }) => state["objects"]) ? columns : {};
   const tables = chosen.map((key) => {
     const rows = nodes.map((node) => {
       const { values, objects } = node.state;
@@ -57,10 +62,10 @@ function tablesOf(columns: Columns, snapshot: Snapshot): Table[] {
         return listText(column(payload, tag), "\n", MOST_LINES) || "–";
       };
       const value = values?.[key] === undefined ? "no update yet" : plainText(values[key]);
-      return [nameOf(node), value, ...Object.values(recorded).map(cell)];
+      return [nameOf(node), value, ...Object.values(shownColumns).map(cell)];
     });
     const title = keys.length > MOST_KEYS ? `${key} (one of ${keys.length} keys)` : key;
-    return { title, columns: ["replica", "value", ...Object.keys(recorded)], rows };
+    return { title, columns: ["replica", "value", ...Object.keys(shownColumns)], rows };
   });
 
   const firstKeyValues = nodes.map(({ state }) => state["values"]?.[chosen[0]!]);
@@ -89,7 +94,7 @@ const additions: Column = (added, tag) =>
 
 const TAGS = "The tag n1#2 names n1’s second update.";
 
-/** Replicas that exchange operations have one count, `all`. */
+/** The note below a counter's table. Replicas that exchange operations, not states, keep one count under `all`. */
 const counterNote =
   (value: string) =>
   ({ nodes }: Snapshot): string => {
@@ -121,7 +126,10 @@ function sequenceDisplay(placeText: (place: any, valueAt: (dot: string) => strin
   return crdt(`${note} ${TAGS}`, { "elements (tag)": inserted });
 }
 
-/** A bounded counter's rights, keyed `from>to`. A replica's increments are rights that it grants to itself. */
+/**
+ * A bounded counter's rights to decrement, keyed `from>to`. An increment is a right that a replica grants to itself,
+ * so `rights(true)` lists the increments, and `rights(false)` the transfers between replicas.
+ */
 const rights =
   (areSelfGranted: boolean): Column =>
   (escrow, tag) =>

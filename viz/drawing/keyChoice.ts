@@ -1,6 +1,6 @@
 /**
- * The selector for the key whose copies are drawn. By default it follows the key that the current event is about.
- * The user can choose a fixed key instead (`view.chosenKey`).
+ * The selector for the key whose value is drawn on each replica. By default it follows the key that the current event
+ * is about. The user can choose a fixed key instead (`view.chosenKey`). `view.key` is the key in effect either way.
  */
 import { h, setAttribute } from "../dom.ts";
 import { evidenceAt, keysNamed } from "../model/narrative/evidence.ts";
@@ -35,6 +35,7 @@ export class KeyChoice {
     if (chosen === undefined) this.#followEvent(drawing.key, drawing.keys);
     setAttribute(this.element, "hidden", undefined);
 
+    // In a membership protocol a key is a node's name, and each replica's value is its view of that node.
     const nameOf = (key: string): string => (drawing.isAboutNode ? `views of ${key}` : `key ${key}`);
     const label = chosen === undefined ? nameOf(drawing.key) : "follow the event";
     if (this.#follow.textContent !== label) this.#follow.textContent = label;
@@ -49,9 +50,9 @@ export class KeyChoice {
   }
 
   /** Switches to the current event's key, if it has one. During playback the key stays, so that it can be read. */
-  #followEvent(drawn: string, keys: readonly string[]): void {
+  #followEvent(drawnKey: string, keys: readonly string[]): void {
     const { session, details, run } = this.#view;
-    this.#view.key ??= drawn;
+    this.#view.key ??= drawnKey;
     if (session.playing) return;
     const hasDetails = details !== undefined && details.event.id === session.event;
     if (!hasDetails || this.#followed === session.event) return;
@@ -63,18 +64,19 @@ export class KeyChoice {
     const subjects = details.event.kind === "emit" ? Object.values(Object(details.event.data)).map(String) : [];
     // These are the keys that the event may be about, best first.
     // Some protocols key their state by the operation's number.
-    const touched = [details.event.key, ...subjects, operationKey, String(details.event.operation), ...changed];
+    const eventKeys = [details.event.key, ...subjects, operationKey, String(details.event.operation), ...changed];
 
-    // If the keys are nodes, a sentence also names the observer, which is not the key that it is about.
+    // The evidence is what the step or failure at this event mentions. In "n1 suspects n2" both nodes may be keys, so a
+    // node counts only if the event is about it too.
     const named = keysNamed(evidenceAt(run, session.event), keys).filter(
-      (candidate) => touched.includes(candidate) || !run.nodes.includes(candidate),
+      (candidate) => eventKeys.includes(candidate) || !run.nodes.includes(candidate),
     );
     const mechanismKey = (session.mechanism?.spread?.write ?? session.mechanism?.operations[0])?.key;
 
     // In order of preference: the selected mechanism's key, a key that the evidence names, and any key of the event.
     let key = keys.find((candidate) => candidate === mechanismKey);
-    key ??= named.find((candidate) => touched.includes(candidate)) ?? named[0];
-    key ??= touched.find((candidate) => keys.includes(candidate));
+    key ??= named.find((candidate) => eventKeys.includes(candidate)) ?? named[0];
+    key ??= eventKeys.find((candidate) => keys.includes(candidate));
     if (key === undefined || key === this.#view.key) return;
     this.#view.key = key;
     session.onChange();

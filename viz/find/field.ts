@@ -22,7 +22,7 @@ export class FindField {
   #suggestions: readonly Suggestion[] = [];
   /** The index of the highlighted suggestion, or -1. */
   #chosen = -1;
-  /** The filter before the user began to type what may become a time. */
+  /** The filter to restore if the input turns out to be a jump target. */
   #filterBeforeTarget = "";
 
   constructor(view: View) {
@@ -60,6 +60,7 @@ export class FindField {
   #onFocus(): void {
     const { filter } = this.#view.find;
     this.#filterBeforeTarget = beginsLikeTarget(filter.text) ? "" : filter.text;
+    // This loads the run's words, for completions.
     filter.learn();
     this.#suggest();
   }
@@ -74,11 +75,11 @@ export class FindField {
     this.#suggest();
   }
 
-  /** Updates the suggestions. After a complete word they would hide the results, so they appear only if `isAsked`. */
-  #suggest(isAsked = false): void {
+  /** Updates the suggestions. After a word and a space they would hide the results, so they then need `isRequested`. */
+  #suggest(isRequested = false): void {
     const { value } = this.#input;
     this.#chosen = -1;
-    const isSuppressed = value.startsWith("#") || (!isAsked && /\S\s+$/.test(value));
+    const isSuppressed = value.startsWith("#") || (!isRequested && /\S\s+$/.test(value));
     const caret = this.#input.selectionStart ?? value.length;
     this.#suggestions = isSuppressed ? [] : suggestionsFor(value, caret, this.#view.find.filter.vocabulary);
     this.#list.replaceChildren(...this.#suggestions.map((suggestion, at) => this.#option(suggestion, at)));
@@ -125,6 +126,7 @@ export class FindField {
 
   /** Moves the highlight, wrapping around. If none is highlighted, Up goes to the last suggestion. */
   #choose(by: 1 | -1): void {
+    // An arrow key on a closed list requests the suggestions.
     if (this.#suggestions.length === 0) return this.#suggest(true);
 
     const count = this.#suggestions.length;
@@ -149,9 +151,9 @@ export class FindField {
     ArrowDown: () => this.#choose(1),
     ArrowUp: () => this.#choose(-1),
     Tab: ({ shiftKey }) => {
-      const offer = this.#completion;
-      if (offer === undefined || shiftKey) return false;
-      this.#accept(offer);
+      const completion = this.#completion;
+      if (completion === undefined || shiftKey) return false;
+      this.#accept(completion);
     },
     Enter: ({ shiftKey }) => this.#enter(shiftKey ? -1 : 1),
     Escape: () => (this.#list.hidden ? this.#input.blur() : this.#close()),
@@ -171,8 +173,8 @@ export class FindField {
 
   /** Accepts a suggestion, or jumps to the typed target, or else to the next match. */
   #enter(by: 1 | -1): void {
-    const offer = this.#completion;
-    if (offer !== undefined) return this.#accept(offer);
+    const completion = this.#completion;
+    if (completion !== undefined) return this.#accept(completion);
 
     const { value } = this.#input;
     const { find } = this.#view;

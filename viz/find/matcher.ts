@@ -6,13 +6,13 @@ import type { Sought, SoughtWord } from "./wire.ts";
 type Test = (event: TraceEvent) => boolean;
 
 /** The kinds of events whose peer is the receiver. In all others, the peer is the sender. */
-const LEAVING: ReadonlySet<string> = new Set(["send", "duplicate", "corrupt", "wait"]);
+const KINDS_AT_SENDER: ReadonlySet<string> = new Set(["send", "duplicate", "corrupt", "wait"]);
 
 /** Whether the search needs the events' data: for their descriptions, or for the keys of transactions. */
 export const needsData = ({ words }: Sought): boolean => words.some(({ field }) => field === "text" || field === "key");
 
 /** The returned test must see every event of the run in order, because it remembers which operations match a key. */
-export function matcherOf({ words }: Sought, header: TraceHeader, inWords: Words): Test {
+export function matcherOf({ words }: Sought, header: TraceHeader, vocabulary: Words): Test {
   const endpoints = [...header.nodes, ...header.clients];
   // Test text last, because describing an event is slowest.
   const sorted = [...words].sort((a, b) => Number(a.field === "text") - Number(b.field === "text"));
@@ -20,7 +20,7 @@ export function matcherOf({ words }: Sought, header: TraceHeader, inWords: Words
   let sentence: { readonly id: number; readonly text: string } | undefined;
   const sentenceOf = (event: TraceEvent): string => {
     if (sentence?.id !== event.id) {
-      sentence = { id: event.id, text: describeEvent(event, header, inWords).toLowerCase() };
+      sentence = { id: event.id, text: describeEvent(event, header, vocabulary).toLowerCase() };
     }
     return sentence.text;
   };
@@ -42,19 +42,21 @@ function testOf(word: SoughtWord, endpoints: readonly string[], sentenceOf: (eve
   const { field, spans = [] } = word;
   const faults = new Set(word.faults);
   const values = new Set(word.values);
-  const numbers = new Set(word.values.map((name) => endpoints.indexOf(name)));
+  const endpointNumbers = new Set(word.values.map((name) => endpoints.indexOf(name)));
   switch (field) {
     case "node":
-      return ({ id, node }) => numbers.has(node) || faults.has(id);
+      // `faults` has the events of the faults that affect these nodes.
+      return ({ id, node }) => endpointNumbers.has(node) || faults.has(id);
     case "from":
-      return ({ kind, node, peer }) => peer >= 0 && numbers.has(LEAVING.has(kind) ? node : peer);
+      return ({ kind, node, peer }) => peer >= 0 && endpointNumbers.has(KINDS_AT_SENDER.has(kind) ? node : peer);
     case "to":
-      return ({ kind, node, peer }) => peer >= 0 && numbers.has(LEAVING.has(kind) ? peer : node);
+      return ({ kind, node, peer }) => peer >= 0 && endpointNumbers.has(KINDS_AT_SENDER.has(kind) ? peer : node);
     case "kind":
       return ({ kind }) => values.has(kind);
     case "type":
       return ({ name }) => values.has(name);
     case "term":
+      // `spans` has the ranges of events in which a node was in one of these terms.
       return ({ id, node }) => spans.some(([spanNode, from, until]) => spanNode === node && from <= id && id < until);
     case "key":
       return testOfKeys(values);

@@ -17,6 +17,7 @@ import { type MarkColumns, type Marks, PARTS } from "./wire.ts";
 const REACH = 9;
 
 interface MarksRequest {
+  /** The id of the search, and the first and last visible event. */
   readonly search: number;
   readonly from: number;
   readonly to: number;
@@ -26,10 +27,14 @@ interface MarksRequest {
 
 export class MatchPainter {
   readonly #view: View;
+  /** Sends one request to the worker at a time. Of those that come up meanwhile, only the newest is sent next. */
   readonly #latest: Latest<MarksRequest, Marks>;
+  /** The latest request as a string, so that it is not sent twice. */
   #asked = "";
   #marks: Marks | undefined;
-  /** The positions of the painted events, for hit testing. */
+  /**
+   * The positions of the painted events, for hit testing. `token` is a CSS variable for the colour, such as `--bad`.
+   */
   #places: { readonly event: number; readonly x: number; readonly y: number; readonly token: string }[] = [];
   /** Changes when there is something new to paint. */
   arrivals = 0;
@@ -52,9 +57,14 @@ export class MatchPainter {
     this.#places = [];
     if (!filter.isOn) return undefined;
 
-    const asked = { search: filter.search, from: picture.firstEvent, to: picture.lastEvent, shown: filter.shownCount };
-    const key = Object.values(asked).join(" ");
-    if (key !== this.#asked) this.#latest.want(asked);
+    const request = {
+      search: filter.search,
+      from: picture.firstEvent,
+      to: picture.lastEvent,
+      shown: filter.shownCount,
+    };
+    const key = Object.values(request).join(" ");
+    if (key !== this.#asked) this.#latest.want(request);
     this.#asked = key;
 
     if (this.#marks?.marks !== undefined) this.#paintMessageLines(picture, this.#marks.marks);
@@ -85,10 +95,10 @@ export class MatchPainter {
       const x = picture.xOf(event);
       const y = markY(picture, event, marks.node[at] as number);
       if (y === undefined) return;
-      const token = colorOf(this.#view, marks, at);
-      context.strokeStyle = picture.color(token);
+      const cssColor = colorOf(this.#view, marks, at);
+      context.strokeStyle = picture.color(cssColor);
       paintMessageLine(picture, marks, at, x, y);
-      this.#places.push({ event, x, y, token });
+      this.#places.push({ event, x, y, token: cssColor });
     });
     context.globalAlpha = 1;
   }
@@ -96,11 +106,12 @@ export class MatchPainter {
   /** Paints a dot for each event, over the nodes' bars. */
   paintDots(picture: Picture): void {
     const { context } = picture;
-    for (const { event, x, y, token } of this.#places) {
+    for (const { event, x, y, token: cssColor } of this.#places) {
       const isMatch = this.#view.find.filter.isMatch(event);
       context.beginPath();
+      // An end angle of 7 exceeds 2π, and so gives a full circle.
       context.arc(x, y, isMatch ? 3.2 : 1.8, 0, 7);
-      context.fillStyle = picture.color(token);
+      context.fillStyle = picture.color(cssColor);
       context.fill();
       context.strokeStyle = picture.color("--panel");
       context.lineWidth = 1;
@@ -109,7 +120,7 @@ export class MatchPainter {
   }
 }
 
-/** Paints the line to the other end of an event's message. */
+/** Paints the line to the event at the message's other end (`other`), in the lane of `peer`. Both are -1 for none. */
 function paintMessageLine(picture: Picture, marks: MarkColumns, at: number, x: number, y: number): void {
   const other = marks.other[at] as number;
   const end = laneY(picture, marks.peer[at] as number);
@@ -121,6 +132,7 @@ function paintMessageLine(picture: Picture, marks: MarkColumns, at: number, x: n
   context.stroke();
 }
 
+/** A fault's event is painted in that fault's band, and any other in its node's lane. */
 function markY(picture: Picture, event: number, node: number): number | undefined {
   const fault = picture.view.run.faultOf(event);
   if (fault < 0) return node < 0 ? undefined : laneY(picture, node);
@@ -136,11 +148,11 @@ function colorOf({ palette }: View, marks: MarkColumns, at: number): string {
   if (isFailure) return "--bad";
   if (peer < 0) return "--ink-2";
 
-  const isLeaving = kind === "send" || kind === "duplicate" || kind === "corrupt" || kind === "wait";
+  const isAtSender = kind === "send" || kind === "duplicate" || kind === "corrupt" || kind === "wait";
   return palette.styleOf(
     marks.names[marks.name[at] as number] as string,
-    isLeaving ? node : peer,
-    isLeaving ? peer : node,
+    isAtSender ? node : peer,
+    isAtSender ? peer : node,
   ).color;
 }
 
@@ -152,18 +164,18 @@ function paintCounts(picture: Picture, { counts, from, to }: Marks & { readonly 
   const { context, lanes } = picture;
   // Scale by the 95th percentile, so that one spike does not flatten the rest.
   const sortedCounts = counts.filter((count) => count > 0).sort();
-  const most = Math.max(1, sortedCounts[Math.floor(sortedCounts.length * 0.95)] ?? 1);
-  const eventOf = (part: number): number => Math.min(to, Math.floor(from + ((to - from + 1) * part) / PARTS));
+  const fullBarCount = Math.max(1, sortedCounts[Math.floor(sortedCounts.length * 0.95)] ?? 1);
+  const eventOf = (bin: number): number => Math.min(to, Math.floor(from + ((to - from + 1) * bin) / PARTS));
 
   context.fillStyle = picture.color("--accent");
   context.globalAlpha = 0.6;
   context.beginPath();
-  for (let part = 0; part < PARTS; part += 1) {
-    const left = picture.xOf(eventOf(part));
-    const right = picture.xOf(eventOf(part + 1));
+  for (let bin = 0; bin < PARTS; bin += 1) {
+    const left = picture.xOf(eventOf(bin));
+    const right = picture.xOf(eventOf(bin + 1));
     lanes.nodes.forEach(({ top, height }, node) => {
-      const count = counts[node * PARTS + part] as number;
-      const barHeight = Math.min(1, Math.sqrt(count / most)) * (height / 2 - 5);
+      const count = counts[node * PARTS + bin] as number;
+      const barHeight = Math.min(1, Math.sqrt(count / fullBarCount)) * (height / 2 - 5);
       if (count > 0) context.rect(left, top + height - 1 - barHeight, Math.max(1, right - left), barHeight);
     });
   }

@@ -1,6 +1,8 @@
 /**
  * The panel beside the live clusters. It shows the challenge, if there is one; the "story", which lists each action
  * and event with what the clients got; and, for several clusters, a summary that compares them.
+ *
+ * A "side" is one of the compared clusters. A `Frame` is the state of all sides at the current time.
  */
 import { h, icon, setAttribute } from "../dom.ts";
 import { challengeOf, challenges, type Challenge } from "./challenges.ts";
@@ -63,11 +65,13 @@ export class StoryPanel {
   show(frame: Frame): void {
     const { sides, steps, actions } = frame;
     const names = sides.length > 1 ? sideNames(sides) : [];
+    // The tips are hidden after the user's second action, and in a session that started from a scenario (`takeover`).
     this.#tips.hidden = this.#player.setups[0]?.takeover !== undefined || actions.length > 1;
     this.#offer.hidden = this.#player.challenge !== undefined;
     const isSolvedNow = this.#showChallenge(frame);
     this.#intro.show(frame);
 
+    // A side's `tally` counts its operations. There is nothing to compare until one has ended.
     const isCompared = sides.length > 1 && sides.some(({ tally }) => tally.ended > 0);
     const tallies = isCompared ? sides.map(tallyText) : [];
     const verdict = isCompared ? tradeOff(sides) : undefined;
@@ -86,7 +90,10 @@ export class StoryPanel {
     markSolved(this.#player.challenge!);
   }
 
-  /** Returns whether a new step should be scrolled into view. Events do not count while the pointer is on the list. */
+  /**
+   * Renders the steps, and returns whether to scroll to the end. A new step that is only an event does not scroll the
+   * list while the pointer is on it.
+   */
   #showSteps(steps: readonly Step[], names: readonly string[]): boolean {
     const items = steps.map((step) => ({ step, names }));
     const added = renderList(this.#list, items, ({ step }) => this.#item(step, names));
@@ -110,7 +117,7 @@ export class StoryPanel {
     );
   }
 
-  /** Returns whether the challenge has just been solved. */
+  /** Renders the challenge, and returns whether it has just been solved. */
   #showChallenge({ sides, actions, now }: Frame): boolean {
     const challenge = challengeOf(this.#player.challenge);
     const applied = actions.filter(({ at }) => at <= now);
@@ -129,6 +136,7 @@ export class StoryPanel {
     return renderIfChanged(this.#challenge, [challenge?.id, isSolved, sides.length, remaining], build) && isSolved;
   }
 
+  /** The lesson of a solved challenge. `contrast` is a design that the same actions do not break. */
   #solved(challenge: Challenge): HTMLElement[] {
     const { title, lesson, contrast } = challenge;
     const player = this.#player;

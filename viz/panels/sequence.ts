@@ -1,7 +1,9 @@
 /**
  * A failure as a sequence diagram. A lifeline is the vertical line of one participant. The diagram is a CSS grid with
- * two tracks (columns) for each lifeline, which runs between them. Services have long labels, which wrap
- * between two lifelines so that none crosses them. A protocol's labels may cross lifelines.
+ * two tracks (columns) for each lifeline, and the lifeline is the grid line between them. A fold is a row that sums up
+ * omitted messages.
+ *
+ * Services have long labels, which wrap between two lifelines so that none crosses them. A protocol's labels may cross.
  */
 import { formatStepTimes } from "../../sim/text/times.ts";
 import { SERVICES } from "../../sim/trace/service-names.ts";
@@ -14,7 +16,7 @@ import { sequenceSvg } from "../worker/sequence/svg.ts";
 import { figureIn } from "./plot/outline.ts";
 import { saveButton } from "./plot/save.ts";
 
-/** The grid line of a lifeline. The first track is the gutter. */
+/** The CSS grid line of a lifeline. Lines count from 1, and the first track is the gutter with the times. */
 const lineOf = (column: number): number => 3 + 2 * column;
 
 const spanning = (a: number, b: number): string => `grid-column: ${Math.min(a, b)} / ${Math.max(a, b)}`;
@@ -55,9 +57,9 @@ export function sequencePanel(view: View, panes: Panes): Panel | undefined {
   const scrollToCurrent = (): void => {
     const button = buttons[currentIndex];
     if (button === undefined) return;
-    const highest = button.offsetTop - names.offsetHeight;
-    const lowest = button.offsetTop + button.offsetHeight;
-    box.scrollTop = Math.min(highest, Math.max(box.scrollTop, lowest - box.clientHeight));
+    const maxScrollTop = button.offsetTop - names.offsetHeight;
+    const rowBottom = button.offsetTop + button.offsetHeight;
+    box.scrollTop = Math.min(maxScrollTop, Math.max(box.scrollTop, rowBottom - box.clientHeight));
   };
   // A long caption below the diagram takes some of its height.
   new ResizeObserver(scrollToCurrent).observe(box);
@@ -123,14 +125,14 @@ function tracksAround({ run }: View, { from, to }: SequenceRow, reach: number): 
   return spanning(Math.max(2, lineOf(Math.min(from, to)) - reach), Math.min(end, lineOf(Math.max(from, to)) + reach));
 }
 
-/** A shorter note stays in its column, where it is centred even on an outer lifeline. */
+/** In characters. A note that is no longer stays in its column, where it is centred even on an outer lifeline. */
 const LONG_NOTE = 24;
 
 /** A row that stays on one lifeline, or that has none and spans them all. */
 function noteElement(view: View, row: SequenceRow, ...texts: HTMLElement[]): HTMLElement {
   const isWide = !isOfServices(view) && row.label.length + row.change.length > LONG_NOTE;
   const style = row.from < 0 ? "grid-column: 2 / -1" : tracksAround(view, row, isWide ? 2 : 1);
-  // A wide note covers other lifelines, too.
+  // A wide note covers other lifelines too, so it starts with the name of its own.
   const owner = isWide && row.type !== "fault" ? view.run.story.lifelines?.[row.from]?.name : undefined;
   if (owner !== undefined && !row.label.startsWith(owner)) {
     texts[0]!.prepend(h("strong", {}, owner), row.type === "note" ? " " : " to itself: ");
@@ -141,9 +143,9 @@ function noteElement(view: View, row: SequenceRow, ...texts: HTMLElement[]): HTM
 /** A message between two lifelines: its label, its arrow, and the remarks below it. */
 function arrowElements(view: View, row: SequenceRow, label: HTMLElement, remarks: HTMLElement): HTMLElement[] {
   const { from, to } = row;
-  const beside = spanning(lineOf(from), lineOf(from + Math.sign(to - from)));
+  const firstGapStyle = spanning(lineOf(from), lineOf(from + Math.sign(to - from)));
   for (const text of [label, remarks]) {
-    setAttribute(text, "style", isOfServices(view) ? beside : tracksAround(view, row, 1));
+    setAttribute(text, "style", isOfServices(view) ? firstGapStyle : tracksAround(view, row, 1));
   }
   const style = spanning(lineOf(from), lineOf(to));
   return [label, h("span", { class: `flow-arrow ${to < from ? "to-left" : "to-right"}`, style }), remarks];

@@ -75,10 +75,12 @@ function spreadHeading(mechanism: Mechanism, words: string | undefined, run: Vie
   const { nodes } = run;
   const spread = mechanism.spread!;
   const title = capital(spreadTitle(spread), [...nodes, spread.write.key]);
+  // The spread of a write or a divergence replaces the step's title. That of a stale read or a catch-up keeps it.
   if (hasOwnTitle(spread)) return [title, spreadDetail(spread)];
 
   const detail = followedText(spread);
   const [operation] = mechanism.operations;
+  // Such as "c1's read k1 → 3, from n2, misses k1 = 4, …". Undefined if the spread is not about a read.
   const staleReadText = missText(spread, operation);
   if (words === undefined && staleReadText !== undefined) return [staleReadText, detail];
 
@@ -123,8 +125,8 @@ function headingOf(view: View, words: string, handlerSentence: HandlerSentence):
   const isCurrent = mechanism !== undefined && (playing || mechanism.event === event || mechanism.example === event);
   if (isCurrent && mechanism.spread) {
     const isOperation = !isStep || session.operation !== undefined;
-    const isReadAlone = isOperation && mechanism.spread.query.type === "read";
-    return spreadHeading(mechanism, isReadAlone ? undefined : words, run);
+    const isReadWithoutStep = isOperation && mechanism.spread.query.type === "read";
+    return spreadHeading(mechanism, isReadWithoutStep ? undefined : words, run);
   }
 
   // A step's first clause is the title, and the rest begins the detail. An event's sentence is all title.
@@ -134,7 +136,8 @@ function headingOf(view: View, words: string, handlerSentence: HandlerSentence):
   const restOfStep = rest === "" ? "" : `${capital(rest.slice(2), run.nodes)}.`;
   if (!isCurrent) return [title, restOfStep];
 
-  // The headline and the list of steps have an outage's length, so its title is the operation that the diagram shows.
+  // The headline and the list of steps already give the outage's length. So the title names the example operation,
+  // which the diagram shows.
   const hasExample = mechanism.example !== undefined;
   const exampleText = hasExample ? operationText(mechanism) : undefined;
   if (isStep && exampleText !== undefined && isOutageStep(view)) {
@@ -166,9 +169,9 @@ export function headingPanel(view: View): Panel {
       const hasSentence = !playing && details?.event.id === event;
       const words = caption ?? (hasSentence ? details.sentence : undefined);
       if (words === undefined) return;
-      const [first, rest] = headingOf(view, words, handlerSentence);
-      setText(title, first);
-      setText(detail, rest);
+      const [titleText, detailText] = headingOf(view, words, handlerSentence);
+      setText(title, titleText);
+      setText(detail, detailText);
     },
   };
 }

@@ -11,6 +11,7 @@ import { folderPage, isPicture, stagedPath } from "./paths.ts";
 import { linkedPaths, type Pages } from "./sidebar.ts";
 
 export interface Manual {
+  /** The Markdown files as written, by their paths in the repository. */
   readonly pages: Pages;
   /** The input of VitePress, by staged path. */
   readonly files: ReadonlyMap<string, string | Uint8Array>;
@@ -20,6 +21,7 @@ export interface Manual {
 
 const FOLDERS = ["sim", "protocols", "scenarios", "viz", "test"];
 const HIGHLIGHTED = /\.(ts|js|json|yaml|yml|sql|sh|c)$/;
+/** The pages whose text is transformed for the site. */
 const REWRITES: Readonly<Record<string, (text: string) => string>> = {
   "README.md": homePage,
   [GLOSSARY]: glossaryPage,
@@ -34,6 +36,7 @@ export function readManual(root: string): Manual {
   );
   const scenarios = paths.flatMap((path) => /^scenarios\/(.*)\.yaml$/.exec(path)?.[1] ?? []);
 
+  // Generate a page for each link to something other than Markdown. A broken link gets none.
   for (const path of new Set([...pages].flatMap(([page, text]) => linkedPaths(page, text)))) {
     const stat = statSync(join(root, path), { throwIfNoEntry: false });
     if (stat === undefined || path.endsWith(".md")) continue;
@@ -78,6 +81,6 @@ function fileBody(root: string, path: string, scenarios: readonly string[]): str
   // The fence must be longer than any run of backticks in the text.
   const fence = "`".repeat(Math.max(2, ...(text.match(/`+/g) ?? []).map((run) => run.length)) + 1);
   const scenario = scenarioAt(path, scenarios);
-  const run = scenario === undefined ? "" : `\`\`\`sh\nsplitbrain run ${scenario}\n\`\`\`\n\n`;
-  return `${run}${fence}${HIGHLIGHTED.exec(path)?.[1] ?? "text"}\n${text}\n${fence}`;
+  const runCommand = scenario === undefined ? "" : `\`\`\`sh\nsplitbrain run ${scenario}\n\`\`\`\n\n`;
+  return `${runCommand}${fence}${HIGHLIGHTED.exec(path)?.[1] ?? "text"}\n${text}\n${fence}`;
 }

@@ -32,6 +32,7 @@ export function glimpseOf({ story, time, operations }: Indexed): Glimpse {
   const columnOf = (event: number): number =>
     event >= time.length ? COLUMNS : Math.min(COLUMNS - 1, Math.floor((time[event]! / endNs) * COLUMNS));
 
+  // An operation counts in the bin of its end. One that never ended counts in that of its start.
   const succeeded = new Array<number>(COLUMNS / BIN).fill(0);
   const others = new Array<number>(COLUMNS / BIN).fill(0);
   operations.end.forEach((end, at) => {
@@ -47,6 +48,7 @@ export function glimpseOf({ story, time, operations }: Indexed): Glimpse {
     counts.map((count) => Math.ceil((9 * count) / fullestBin)).join("");
   return {
     lanes: lanesOf(story).map((node) => laneOf(story.spans[node]!, story.faults, columnOf)),
+    // `did` says that the fault took effect.
     faults: mergePeriods(
       story.faults.filter(({ did }) => did).map(({ begin, end }) => [columnOf(begin), columnOf(end)]),
     ),
@@ -85,7 +87,7 @@ function laneOf(spans: readonly Span[], faults: readonly FaultSpan[], columnOf: 
     columns.fill(letter, columnOf(from), Math.max(columnOf(from) + 1, columnOf(until)));
   };
   for (const span of spans) paint(span.from, span.until, letterOf(span));
-  // A node that is merely up is marked as cut off while a partition has it outside the largest group.
+  // A node that is up, and neither leads nor is a candidate, gets `o` while it is outside a partition's largest group.
   const node = spans[0]?.node ?? -1;
   for (const { begin, end, groups } of faults) {
     const nodeGroup = groups.find((group) => group.includes(node));

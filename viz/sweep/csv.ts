@@ -1,6 +1,8 @@
 /**
  * The numbers behind each figure of a sweep's report, as CSV. A cell is one combination of the sweep's settings.
  * Durations are in nanoseconds, as in the sweep's own table.
+ *
+ * An axis is one setting that the sweep varies, and `cell.at` has the cell's index on each axis.
  */
 import type { DesignData } from "../../sim/campaign/design/page.ts";
 import type { CellData, SweepPage } from "../../sim/campaign/sweep/page-data.ts";
@@ -15,7 +17,7 @@ const lineOf = (row: Row): string => `${row.map((value) => csvCell(String(value 
 /** A table whose first columns are each cell's settings, followed by `head`. */
 function csvOf({ axes, cells }: SweepPage, head: Row, rowsOf: (cell: CellData) => Row[]): string {
   const rows = cells.flatMap((cell) => {
-    const settings = cell.at.map((value, axis) => axes[axis]!.values[value]);
+    const settings = cell.at.map((valueIndex, axis) => axes[axis]!.values[valueIndex]);
     return rowsOf(cell).map((row) => [...settings, ...row]);
   });
   const settingNames = axes.map(({ path }) => path);
@@ -26,7 +28,7 @@ function unitOf({ metrics }: SweepPage, metric: string): string {
   return metrics[metric]!.unit === "duration" ? "ns" : metrics[metric]!.unit;
 }
 
-/** A row for each cell and metric. */
+/** A row for each cell and metric. The value is the mean of the runs, or a percentile of their pooled samples. */
 export function estimatesCsv(page: SweepPage, metrics: readonly string[]): string {
   const head = ["metric", "unit", "runs", "measured", "statistic", "value", "ci95Low", "ci95High", "isLowerBound"];
   return csvOf(page, head, (cell) =>
@@ -41,7 +43,7 @@ export function estimatesCsv(page: SweepPage, metrics: readonly string[]): strin
   );
 }
 
-/** A row for each step of each cell's curve. */
+/** A row for each step of each cell's cumulative distribution: a value, and the share that is at most that value. */
 export function distributionCsv(page: SweepPage, metric: string): string {
   return csvOf(page, ["metric", "unit", "seed", "value", "share"], ({ figures }) => {
     const { values = [], shares, seeds } = figures[metric]?.curve ?? {};
@@ -49,7 +51,9 @@ export function distributionCsv(page: SweepPage, metric: string): string {
   });
 }
 
-/** A row for each design of a design search. */
+/**
+ * A row for each design of a design search, with its two criteria: the `objective`, and what it is traded `against`.
+ */
 export function rankingCsv({ metrics }: SweepPage, { rows, objective, against, settingUnit }: DesignData): string {
   const units = [settingUnit ?? metrics[objective]?.unit, metrics[against]?.unit];
   const names = [objective, against].map((name, at) => (units[at] === "duration" ? `${name}Ns` : name));

@@ -56,7 +56,7 @@ function call(state: State, ctx: Context, request: Body, context: Pick<PendingCa
   ctx.send(nodeOf(ctx), { ...request, msg_id: id });
 }
 
-/** How an operation ends after any reply but `_ok`. Only a definite error is a "fail"; others leave it unknown. */
+/** How an operation ends after any reply but `_ok`. Only a definite error is a "fail". "info" is an unknown outcome. */
 function failure(workload: Workload, operation: Operation, reply: Body): Completion {
   if (reply.type !== "error") return { type: "info", error: `unexpected ${reply.type}` };
   const name = errorName(reply["code"]);
@@ -76,6 +76,7 @@ function onReply(workload: Workload, state: State, reply: Body, ctx: Context): v
   else if (reply.type === `${type}_ok`) next = workload.onReply(operation, reply, state, isFinalReader(ctx.self));
   else next = failure(workload, operation, reply);
 
+  // "then" asks for a follow-up call, which carries the operation's result until its own reply arrives.
   if (next.type === "then") return call(state, ctx, next.request, { operation, value: next.value });
   if (next.type === "ok") workload.onDone?.(operation, next.value ?? null, state);
   ctx.complete(operation, next);
@@ -96,6 +97,7 @@ function serve(state: State, request: Body, from: string, ctx: Context): void {
 }
 
 export function clientProgram(workload: Workload): ClientProgram<State, any, never, Options> {
+  // A workload without `keys` has a single set or counter.
   const hasOneObject = workload.keys === undefined;
   const onOperation = (state: State, operation: Operation, ctx: Context): void => {
     const isFinal = isFinalReader(ctx.self);

@@ -46,7 +46,9 @@ export class NodeLink {
   readonly #host: LinkHost;
   /** The setup requests that have not been answered. The first has been sent. */
   readonly #handshake: Body[];
+  /** Incoming messages that wait for the handshake. */
   #held: Envelope[] = [];
+  /** The node has sent a message other than a reply of the handshake. */
   #hasSent = false;
   #nextId = 0;
   /** The last request that each client sent to this node. */
@@ -113,12 +115,14 @@ export class NodeLink {
     this.#release();
   }
 
+  /** Writes a message to stdin if the node may get it yet, and holds it otherwise. */
   #offer(envelope: Envelope): void {
     const mayPass = isClient(envelope.src) ? this.#handshake.length === 0 : this.isActive;
     if (mayPass) this.#write(envelope);
     else this.#held.push(envelope);
   }
 
+  /** Offers the held messages again. Those that still may not pass are held again. */
   #release(): void {
     for (const envelope of this.#held.splice(0)) this.#offer(envelope);
   }
@@ -181,7 +185,7 @@ export class NodeLink {
     return request && workload.mismatch?.(request, reply);
   }
 
-  /** Once for each kind of problem, and for a few kinds only. */
+  /** Warns once of each problem, and of five at most. Texts that are equal up to their first colon are one problem. */
   #warn(text: string): void {
     const kind = text.split(":")[0] as string;
     if (this.#warned.has(kind) || this.#warned.size >= 5) return;
@@ -189,7 +193,10 @@ export class NodeLink {
     this.#host.warn(text);
   }
 
-  /** The name by which the node knows an endpoint of the simulated network. `#endpointName` is the inverse. */
+  /**
+   * The name by which the node knows an endpoint: the first final reader is `c100000`. `#endpointName` is the
+   * inverse.
+   */
   #wireName(endpoint: string): string {
     if (!isFinalReader(endpoint)) return endpoint;
     return `c${FIRST_FINAL_READER + this.#setup.nodes.findIndex((node) => endpoint === `final-${node}`)}`;

@@ -25,6 +25,7 @@ import { APP } from "./view.ts";
 type Variables = { readonly [name: string]: string };
 
 const SIGTERM = 15;
+/** A path of two or more parts, such as `/opt/app.jar` in `--jar=/opt/app.jar`. The path of a URL does not match. */
 const ABSOLUTE_PATH = /(?<![\w.:/-])\/[\w.@+-]+(\/[\w.@+-]+)+/g;
 /** Variables that say where something is installed, such as PYTHONPATH and JAVA_HOME. */
 const NAMES_INSTALLATION = /(PATH|_HOME|PREFIX|ROOT|LIB|_DIR)$/;
@@ -60,6 +61,7 @@ export function machineVariables({ service, ctx }: Instance): Variables {
   };
 }
 
+/** The files, PATH and environment that a service's instances share. `releases` are what `deploy` faults install. */
 class Program {
   readonly image: Image;
   readonly #service: ServiceConfig;
@@ -67,7 +69,7 @@ class Program {
   readonly #env: Variables;
   /** The real folders of its PATH. */
   readonly #folders: string[];
-  /** There are none if the service sets its own PATH. */
+  /** Symbolic links that make FIXED_PATH find the same programs as `#folders`. None if the service sets its PATH. */
   readonly #links: Links;
 
   constructor(service: ServiceConfig, folder: string, env: Variables, releases: readonly string[]) {
@@ -88,6 +90,7 @@ class Program {
     const command = call?.command ?? ctx.machine.orchestrator?.deployedOn(ctx.self) ?? (spec as Command);
 
     const env = { ...machineVariables(instance), ...this.#env };
+    // With `mayPreempt`, the seed may also switch away from a thread that is not blocked.
     const common = { env, stopSignal: SIGTERM, mayPreempt: true };
     if (typeof command !== "string") {
       return { ...common, path: this.#find(command[0] ?? ""), argv: [...command, ...args] };
@@ -123,7 +126,10 @@ class Program {
   }
 }
 
-/** The program is looked up only at the first boot, so a trace can be opened where its programs are not installed. */
+/**
+ * Returns the function that starts the service's process at each boot. The program is looked up only at the first
+ * boot, so a trace can be opened where its programs are not installed.
+ */
 export function programStarter(
   service: ServiceConfig,
   folder: string,
@@ -133,6 +139,7 @@ export function programStarter(
   return (instance, onStdout) => {
     try {
       requirePermission();
+      // A run bans access to the real machine. `withMachine` lifts that ban while the files are looked up.
       program ??= withMachine(() => new Program(service, folder, env, instance.run.releases));
       const launch = program.launch(instance);
       return new ProgramProcess(instance, hostOf(instance, program.image), {
@@ -141,6 +148,7 @@ export function programStarter(
         health: service.isJob ? undefined : healthPlan(service.healthcheck),
       });
     } catch (error) {
+      // This adds the service's position in the scenario file to the error.
       throw locate(service, error);
     }
   };

@@ -11,7 +11,7 @@ import { posixQuoted } from "../../text/shell.ts";
 
 export const LINKS_ROOT = "/splitbrain";
 const LINKS = `${LINKS_ROOT}/bin`;
-/** The same without the shims of version managers. */
+/** Like LINKS, but for the user's PATH without the folders of shims. */
 const UNSHIMMED = `${LINKS_ROOT}/unshimmed`;
 const STANDARD = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 export const FIXED_PATH = [LINKS, ...STANDARD].join(":");
@@ -66,7 +66,8 @@ function wrapperOf(folder: string, seenFolder: string, name: string): string | u
   const isVirtualPython = /^(python|pypy)/.test(name) && statusOf(`${folder}/../pyvenv.cfg`) !== undefined;
   if (shebang === undefined && !isVirtualPython && !hasShims(folder)) return undefined;
 
-  // A shim removes its own folder from the PATH and searches again. It must not find this link then.
+  // A shim removes its own folder from the PATH and searches again, so it would find this wrapper and loop. To prevent
+  // that, the wrapper replaces LINKS in the PATH by the shim's folder and UNSHIMMED.
   const unshim = `PATH="\${PATH%%${LINKS}*}"${posixQuoted(`${seenFolder}:${UNSHIMMED}`)}"\${PATH#*${LINKS}}"`;
   return [
     shebang ?? "#!/bin/sh",
@@ -86,8 +87,10 @@ function foldersByProgram(folders: readonly string[]): Map<string, { folder: str
   return places;
 }
 
-/** With these links, FIXED_PATH finds the same programs as `folders`. `seen` gives the path that a program sees. */
-export function linksFor(folders: readonly string[], seen: (real: string) => string): Links {
+/**
+ * With these links, FIXED_PATH finds the same programs as `folders`. `seenPathOf` maps a real path to the program's.
+ */
+export function linksFor(folders: readonly string[], seenPathOf: (real: string) => string): Links {
   const standard = foldersByProgram(STANDARD);
   const links = new Map<string, Link>();
   const addLinks = (linkFolder: string, sources: readonly string[]): void => {
@@ -100,7 +103,7 @@ export function linksFor(folders: readonly string[], seen: (real: string) => str
       if (firstMatch === undefined || firstMatch.real === standardFolder) continue;
 
       const { folder } = firstMatch;
-      const link = { target: `${seen(folder)}/${name}`, wrapper: wrapperOf(folder, seen(folder), name) };
+      const link = { target: `${seenPathOf(folder)}/${name}`, wrapper: wrapperOf(folder, seenPathOf(folder), name) };
       links.set(`${linkFolder}/${name}`, link);
     }
   };
@@ -111,7 +114,7 @@ export function linksFor(folders: readonly string[], seen: (real: string) => str
   return links;
 }
 
-/** The link that the first process must be started through, if any. */
+/** The path of the wrapper script for this program. Undefined if it has a plain link or none. */
 export const wrapperFor = (links: Links, name: string): string | undefined =>
   links.get(`${LINKS}/${name}`)?.wrapper === undefined ? undefined : `${LINKS}/${name}`;
 

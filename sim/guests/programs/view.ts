@@ -76,7 +76,7 @@ export const mountFlags = [
 ] as const;
 type Flag = (typeof mountFlags)[number];
 
-/** The root's path is empty, and so is the source of the machine's root. */
+/** One mount. The `path` of the root is "", and so is its `source` if the root is this machine's. */
 export interface Layer {
   readonly path: string;
   readonly source: string;
@@ -97,6 +97,7 @@ export interface Layout {
 /** A path as the program sees it, and the real one. */
 type OutsidePath = readonly [seen: string, real: string];
 
+/** The most symbolic links that one path may lead through. */
 const MAX_LINKS = 40;
 /** As in `tree.h`. About 35 are our own. */
 const MAX_MOUNTS = 256;
@@ -188,7 +189,7 @@ function parentPackages(project: string): OutsidePath[] {
     : [["/node_modules", builtin("fs").realpathSync(packages)]];
 }
 
-/** Reversed, so that of two mounts at one path the later one counts. */
+/** The layers for the user's mounts. Among layers the first at a path counts, so reversing lets the last mount win. */
 function mountLayers(mounts: readonly Mount[], root: string | undefined): Layer[] {
   const layers = mounts.map(({ path, source, isReadOnly = false, uid = USER_ID, gid = USER_ID }) => {
     const flags: Flag[] = isReadOnly ? ["volume", "readOnly"] : ["volume"];
@@ -199,7 +200,7 @@ function mountLayers(mounts: readonly Mount[], root: string | undefined): Layer[
 
 const isInstanceFolder = (path: string): boolean => [APP, ...PRIVATE_FOLDERS].some((folder) => isBelow(path, folder));
 
-/** The machine's links do not count in the instance's own folders. */
+/** Resolves a path's links as on this machine, except in /app and the private folders, which hide the machine's. */
 function canonicalOnMachine(path: string): string {
   const plain = builtin("path")
     .resolve("/", path)
@@ -238,18 +239,21 @@ function foldersFor(layers: readonly Layer[]): string[] {
 }
 
 /** The project at /app, the targets of its outward links, and an alias from its real path to /app. */
-function projectLayers(project: string, outside: readonly OutsidePath[]): Layer[] {
+function projectLayers(project: string, externalFolders: readonly OutsidePath[]): Layer[] {
   // Scripts in a Python virtual environment name the project by its real path.
-  const isDistinct = project !== "/" && !isBelow(project, APP) && !PRIVATE_FOLDERS.includes(project);
+  const needsAlias = project !== "/" && !isBelow(project, APP) && !PRIVATE_FOLDERS.includes(project);
   const isHidden = PRIVATE_FOLDERS.includes(builtin("path").dirname(project));
   return [
     layer(APP, project, ["project"], USER_ID),
-    ...outside.map(([seen, real]) => layer(seen, real, ["project"], USER_ID)),
-    ...(isDistinct ? [layer(project, APP, isHidden ? ["alias", "unlisted"] : ["alias"])] : []),
+    ...externalFolders.map(([seen, real]) => layer(seen, real, ["project"], USER_ID)),
+    ...(needsAlias ? [layer(project, APP, isHidden ? ["alias", "unlisted"] : ["alias"])] : []),
   ];
 }
 
-/** Servers keep their state and logs here. What the machine's own servers have left must not reach a run. */
+/**
+ * The folders of /var in which servers keep their state and logs. They show only what is public, or only folders, so
+ * that data of this machine's own servers does not reach a run. The `needed` paths in /var/lib stay visible.
+ */
 function stateLayers(needed: readonly string[]): Layer[] {
   return [
     ...treesOf(needed, ["/var/lib"]).map((path) => layer(path, path, MACHINE)),
@@ -261,14 +265,14 @@ function stateLayers(needed: readonly string[]): Layer[] {
 /** The layout of a program that runs on this machine's files. */
 function machineLayout(machine: string, { project, installed, mounts = [], volumes = [] }: View): Layout {
   const writable = volumes.map((path) => mountPoint(undefined, path));
-  const outside = project === undefined ? [] : [...outwardLinks(project), ...parentPackages(project)];
-  const needed = [...(project === undefined ? [] : [project]), ...outside.map(([, real]) => real)];
+  const externalFolders = project === undefined ? [] : [...outwardLinks(project), ...parentPackages(project)];
+  const needed = [...(project === undefined ? [] : [project]), ...externalFolders.map(([, real]) => real)];
 
   const layers = [
     layer("", "", MACHINE),
     ...mountLayers(mounts, undefined),
     ...writable.filter((path) => !isInstanceFolder(path)).map((path) => layer(path, "", ["empty"], USER_ID)),
-    ...(project === undefined ? [layer(APP, "", ["empty"], USER_ID)] : projectLayers(project, outside)),
+    ...(project === undefined ? [layer(APP, "", ["empty"], USER_ID)] : projectLayers(project, externalFolders)),
     // A private folder hides the real one, in which a program or a runtime may be installed.
     ...treesOf([...installed, ...needed], PRIVATE_FOLDERS).map((path) => layer(path, path, [...MACHINE, "unlisted"])),
     ...PRIVATE_FOLDERS.map((path) => layer(path, "", ["empty"], USER_ID)),
@@ -288,11 +292,11 @@ function machineLayout(machine: string, { project, installed, mounts = [], volum
   };
 }
 
-/** The layout of a program in an image. `kept` has the volumes of an earlier root, which still start from its files. */
-function imageLayout(machine: string, root: Root, mounts: readonly Mount[], kept: Layout | undefined): Layout {
-  const ours = (path: string, flags: Flag[]) => layer(path, machine + path, ["fixedModes", ...flags]);
+/** The layout of a program in an image. After a switch of images, the volumes of the `earlier` layout stay. */
+function imageLayout(machine: string, root: Root, mounts: readonly Mount[], earlier: Layout | undefined): Layout {
+  const machineFileLayer = (path: string, flags: Flag[]) => layer(path, machine + path, ["fixedModes", ...flags]);
   const declaredVolumes = (root.volumes ?? []).map((path) => mountPoint(root.folder, path));
-  const existingVolumes = kept === undefined ? mountLayers(mounts, root.folder) : volumesOf(kept);
+  const existingVolumes = earlier === undefined ? mountLayers(mounts, root.folder) : volumesOf(earlier);
   const newVolumes = declaredVolumes.filter((path) => !existingVolumes.some((volume) => volume.path === path));
 
   const layers = [
@@ -300,12 +304,12 @@ function imageLayout(machine: string, root: Root, mounts: readonly Mount[], kept
     ...existingVolumes,
     ...newVolumes.map((path) => layer(path, root.folder + path, ["keepsTimes", "volume"])),
     ...deviceLayers(),
-    ours("/proc", ["readOnly"]),
+    machineFileLayer("/proc", ["readOnly"]),
     layer("/sys", `${machine}/${CONTAINER_SYS}`, ["fixedModes", "readOnly"]),
-    ...["hosts", "hostname", "resolv.conf", "ld.so.preload"].map((name) => ours(`/etc/${name}`, [])),
+    ...["hosts", "hostname", "resolv.conf", "ld.so.preload"].map((name) => machineFileLayer(`/etc/${name}`, [])),
   ];
 
-  // An owner applies to a file only if the layer that shows the file comes from the same root.
+  // Each entry gives a file's owner. It applies only if the file still comes from the image that the entry came from.
   const deepestFirst = layers.slice(1).toSorted((a, b) => b.path.length - a.path.length);
   const mountOf = (path: string) => deepestFirst.find((mount) => isBelow(path, mount.path));
   const isFromImage = ({ path }: RootEntry): boolean => {
@@ -314,7 +318,7 @@ function imageLayout(machine: string, root: Root, mounts: readonly Mount[], kept
   };
   const entries = [
     ...root.entries.filter(isFromImage),
-    ...(kept?.entries ?? []).filter(({ path }) => existingVolumes.some((volume) => volume === mountOf(path))),
+    ...(earlier?.entries ?? []).filter(({ path }) => existingVolumes.some((volume) => volume === mountOf(path))),
     sticky(SHARED_MEMORY),
   ];
   return { layers, entries, folders: foldersFor(layers), links: DEVICE_LINKS };

@@ -53,7 +53,8 @@ const cas = withRequiredFields(["key", "from", "to"], async (request, invoke) =>
   const swap = (from: Value): Promise<Result> => invoke("cas", key, [from, to]);
   const isMismatch = (result: Result): boolean => result.type === "fail" && result.error === "mismatch";
 
-  // Keys are never deleted, so a key that existed for the first attempt still does for the second.
+  // With `create_if_not_exists`, first expect a missing key, and on a mismatch expect `from`. The two attempts act as
+  // one, because keys are never deleted.
   let result = request["create_if_not_exists"] === true ? await swap(null) : undefined;
   if (result === undefined || isMismatch(result)) result = await swap(textOf(request, "from"));
   if (!isMismatch(result)) return replyOf(result, () => ({ type: "cas_ok" }));
@@ -81,6 +82,7 @@ const txn: Handler = async (request, invoke) => {
   );
   return replyOf(result, (results) => ({
     type: "txn_ok",
+    // Each step of the result is [f, key, value]. The reply takes its value, and the request's original key.
     txn: steps.map(([f, key], at) => [f, key, (results as readonly Step[])[at]?.[2] ?? null]),
   }));
 };
@@ -126,7 +128,7 @@ function setHandlers(): Handlers {
 
 /** The handlers by request type. Empty if the protocol fits none of Maelstrom's workloads. */
 export function handlersFor({ name, model, onRequest, client, roles }: AnyProtocol): Handlers {
-  // The bundled `counter` ignores the amount of an increment.
+  // The bundled `counter` is excluded because it ignores the amount of an increment.
   if (isProgram(client) || roles !== undefined || name === "counter") return {};
 
   const serves = (f: string): boolean => Object.hasOwn(onRequest, f);

@@ -1,7 +1,7 @@
 /**
- * Runs one of our protocols as a Maelstrom node: the real host's runtime, with JSON lines in place of the driver's
- * socket. Each node also has a gateway, an internal client that submits the requests of Maelstrom's clients to the
- * protocol. Endpoints are numbered with the nodes first, and then their gateways in the same order.
+ * Runs one of our protocols as a Maelstrom node. It uses the runtime for real processes (`ProcessHost`), but reads and
+ * writes JSON lines in place of a socket. Each node also has a gateway, an internal client that submits the requests of
+ * Maelstrom's clients to the protocol. With three nodes, the endpoints 0 to 2 are the nodes and 3 to 5 their gateways.
  */
 import { randomInt } from "node:crypto";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
@@ -67,6 +67,7 @@ export class MaelstromServer {
     }
 
     const { src, dest, body } = message;
+    // Replies and errors get no answer.
     if (body["in_reply_to"] !== undefined || body["type"] === "error") return;
 
     const answered = this.#answer(body as Body).then(
@@ -106,14 +107,15 @@ export class MaelstromServer {
 
     try {
       const setup = { index, seed: randomInt(2 ** 32), logFile: join(folder, `${encodeURIComponent(self)}.wal`) };
-      // A later process of the same node needs a higher incarnation.
+      // The incarnation numbers a node's boots, and must rise with each. The wall clock gives that without stored
+      // state.
       const boot = { incarnation: Date.now(), epoch: String(process.hrtime.bigint()), firstOperation: 0 };
       const onReports = (reports: readonly Report[]): void =>
         reports.forEach((report) => this.#onReport(index, report));
       const host = new ProcessHost(topology, setup, { type: "boot", ...boot }, onReports);
       return { self, topology, host, gateway: new Gateway(topology, index, (to, sent) => this.#route(to, sent)) };
     } finally {
-      // The log stays open, so nothing is left behind however the process ends.
+      // The host keeps the log file open, so its temporary folder can go now. Then even a kill leaves nothing behind.
       if (dataFolder === undefined) rmSync(folder, { recursive: true, force: true });
     }
   }

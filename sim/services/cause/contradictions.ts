@@ -21,9 +21,12 @@ import { writeTo } from "./values/amounts.ts";
 import type { WrongValue } from "./values/results.ts";
 import { includesValue } from "./values/runs.ts";
 
-const sends = ({ values }: Exchange, value: string): boolean => includesValue(new Set(tokensIn(values)), value);
+const sendsValue = ({ values }: Exchange, value: string): boolean => includesValue(new Set(tokensIn(values)), value);
 
-/** The writes that added a surplus member, or that replaced the right value. None if a missing write may be to blame. */
+/**
+ * The writes that produced a wrong value: those that added a surplus member, or the one that replaced the right value.
+ * Empty if there is no such write, or if a missing write may be to blame.
+ */
 export function producersOf({ fact, ids, number, source }: WrongValue): Exchange[] {
   if (fact.type === "missing") return [];
 
@@ -38,18 +41,18 @@ export function producersOf({ fact, ids, number, source }: WrongValue): Exchange
   if (fact.type !== "changed") {
     // The first write of a repeated member was correct.
     const correctWrites = fact.type === "repeated" ? 1 : 0;
-    return ids.flatMap((id) => writes.filter((write) => sends(write, id)).slice(correctWrites));
+    return ids.flatMap((id) => writes.filter((write) => sendsValue(write, id)).slice(correctWrites));
   }
 
   // A changed value. Only an id with a digit selects a row: any other may be the name of a field.
-  const rowWrites = writes.filter((write) => ids.every((id) => !/\d/.test(id) || sends(write, id)));
+  const rowWrites = writes.filter((write) => ids.every((id) => !/\d/.test(id) || sendsValue(write, id)));
   const last = rowWrites.pop();
-  if (last === undefined || !sends(last, fact.value)) return [];
+  if (last === undefined || !sendsValue(last, fact.value)) return [];
   if (writesOf(last).some(({ verb }) => verb !== "set")) return [];
 
-  // A write that adds to a number only passes an earlier error on.
+  // A number that was computed from a read may only carry an earlier error forward, so its write is not blamed.
   const isComputed = number !== undefined && last.work.exchanges.some((step) => meet(readsOf(step), writesOf(last)));
-  const replacedRightValue = !isComputed && rowWrites.some((write) => sends(write, fact.rerunValue));
+  const replacedRightValue = !isComputed && rowWrites.some((write) => sendsValue(write, fact.rerunValue));
   return replacedRightValue ? [last] : [];
 }
 
@@ -87,7 +90,8 @@ function undecodedAmong(later: readonly Exchange[], { trail, steps: exchanges }:
   );
   if (undecoded.length === 0) return [];
 
-  // If a statement shows some job's id, it would show this one's too. In an unknown protocol, we see no writes at all.
+  // A kind of request that shows some job's id would show this job's too, so it hides nothing. That does not hold for
+  // an unknown protocol ("tcp").
   const ids = new Set([trail.id, ...peersOf(trail, exchanges)]);
   const withJobId = exchanges.filter(
     (exchange) => exchange.protocol !== "tcp" && tokensOf(exchange).some((token) => ids.has(token)),
@@ -107,7 +111,7 @@ export function contradictionsOf(job: Unfinished, lastWrite: Exchange): Contradi
   const servers = new Set([lastWrite, ...handlerSteps].map(({ server }) => server));
   const tables = writesOf(lastWrite).flatMap(({ store, name }) => (store === "table" ? name : []));
 
-  // Such as a sweep of expired leases, which neither selects nor returns its rows by an id.
+  // A write to the job's table that selects and returns no id, such as a sweep of expired leases.
   const isBulkWrite = (exchange: Exchange): boolean => {
     if (exchange.reply?.type !== "done" || exchange.applied === undefined) return false;
     return writesOf(exchange).some(({ name, verb, where }) => {

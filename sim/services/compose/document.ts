@@ -12,7 +12,7 @@ import { overnestedKey } from "../../scenario/reading/nested-keys.ts";
 
 export interface ComposeDocument {
   readonly data: Fields;
-  /** The paths that are tagged `!reset` or `!override`. What earlier files have there is dropped. */
+  /** The paths that are tagged `!reset` or `!override`. When files are merged, earlier values there are dropped. */
   readonly cleared: readonly (readonly string[])[];
   /** Where keys are, by paths such as `services.api.volumes`. */
   readonly places: ReadonlyMap<string, Place>;
@@ -65,7 +65,7 @@ class Converter {
     this.#onProblem = onProblem;
   }
 
-  /** Converts the node at `path`. Returns undefined for a value that is tagged `!reset`. */
+  /** Converts the node at `path`, following an alias. Returns undefined for a value that is tagged `!reset`. */
   valueOf(written: unknown, path: string[], depth = 0): unknown {
     const node = isAlias(written) ? this.aliases.get(written) : (written as Node | null);
     if (node === undefined) throw errorAt(this.#placeOf(written), "cannot read this alias: its anchor is not above it");

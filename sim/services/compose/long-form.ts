@@ -33,6 +33,7 @@ export interface EnvFile {
   readonly format: string | undefined;
 }
 
+/** Whether a build context is a URL or a Git repository, and not a local path. */
 export const isRemote = (context: string): boolean => /^([a-z][\w+.-]*:\/\/|git@|github\.com\/)/i.test(context);
 
 /** Converts a list of names to a map with null values. A map is returned unchanged. */
@@ -45,6 +46,7 @@ function wordsOrText(value: unknown): unknown {
   return commandOf(value) ?? null;
 }
 
+/** By key of a service: the function that expands its value. `folder` is the base of relative paths. */
 const expanders: { readonly [key: string]: (value: unknown, folder: string) => unknown } = {
   build: buildOf,
   command: wordsOrText,
@@ -109,6 +111,7 @@ function volumeOf(value: unknown, folder: string): Volume {
   };
 }
 
+/** `folder` is the folder in the container to which a relative target is resolved. */
 function grantOf(value: unknown, folder: string): Grant {
   const source = textOf(value) ?? textOf(fieldsOf(value)["source"]) ?? "";
   const target = textOf(fieldsOf(value)["target"]) ?? source;

@@ -24,7 +24,7 @@ export interface Selection {
 
 export interface Service {
   readonly name: string;
-  /** In long form. */
+  /** Its keys, with Compose's short syntax expanded: `./data:/data:ro` has become an object (see long-form.ts). */
   readonly fields: Fields;
   /** The variables that its Compose file can refer to. */
   readonly variables: Variables;
@@ -37,10 +37,10 @@ export interface Project {
   readonly folder: string;
   readonly files: readonly string[];
   readonly hasDotEnv: boolean;
-  /** The active ones. */
+  /** The active profiles. */
   readonly profiles: readonly string[];
   readonly services: ReadonlyMap<string, Service>;
-  /** Those whose profiles are not active. */
+  /** The services whose profiles are not active. */
   readonly inactive: ReadonlyMap<string, Service>;
   /** The top-level `volumes`, `secrets` and `configs`. */
   readonly definitions: Fields;
@@ -118,6 +118,8 @@ function loadModel(files: readonly string[], folder: string, variables: Variable
   const unset = new Set<string>();
   const problems = new Map<string, Diagnostic>();
   const loader = new ModelLoader((problem, place) => {
+    // `${X}` without a value is "unset", and `${X:?why}` is "required". Both go into `unset`. Only "required" and
+    // "malformed" are errors.
     if (problem.kind !== "malformed") unset.add(problem.name);
     if (problem.kind !== "unset") problems.set(`${place.source.file}:${place.from}`, diagnosticOf(problem, place));
   });
@@ -153,14 +155,17 @@ export function resolved(pairs: unknown, { variables }: Service): Variables {
 
 /** The variables of a service's `env_file`, without those that `environment` names. Missing files are skipped. */
 export function envFileVariables(service: Service): Variables {
-  const written = service.fields["environment"];
+  const environment = service.fields["environment"];
   let found: Variables = {};
   for (const { path, format } of envFilesOf(service).filter((file) => isFile(file.path))) {
-    const outer = { ...resolved(written, service), ...service.variables };
+    const visibleVariables = { ...resolved(environment, service), ...service.variables };
     const source = readSource(path);
-    found = { ...found, ...(format === "raw" ? parseRawEnv(source, outer) : parseDotEnv(source, outer, found)) };
+    found = {
+      ...found,
+      ...(format === "raw" ? parseRawEnv(source, visibleVariables) : parseDotEnv(source, visibleVariables, found)),
+    };
   }
-  return Object.fromEntries(Object.entries(found).filter(([name]) => !Object.hasOwn(fieldsOf(written), name)));
+  return Object.fromEntries(Object.entries(found).filter(([name]) => !Object.hasOwn(fieldsOf(environment), name)));
 }
 
 export const environmentOf = (service: Service): Variables => ({

@@ -14,6 +14,7 @@ import type { Project, Service } from "./project.ts";
 import { cannotSimulate, refusal, warning, type Finding } from "./support.ts";
 import { fieldsOf, listOf, textOf } from "./values.ts";
 
+/** `volumes` are paths in the container. `findings` are the warnings and errors for the user. */
 export interface Storage {
   /** With absolute paths. */
   readonly mounts: Mount[];
@@ -21,8 +22,9 @@ export interface Storage {
   readonly findings: Finding[];
 }
 
-/** A simulated machine has its own time zone, shared memory and randomness. */
+/** Bind mounts of these paths are skipped: a simulated machine has its own time zone, shared memory and randomness. */
 const PROVIDED = /^\/(etc\/(localtime|timezone)|dev\/(shm|u?random|null))$/;
+/** `/` itself, or a path in one of these folders. */
 const HOST_SYSTEM_PATH = /^\/((proc|sys|dev|run|var\/run|var\/lib\/docker)(\/.*)?)?$/;
 const ENGINE_SOCKET = /\/(docker|podman|containerd)\.sock$/;
 
@@ -57,10 +59,10 @@ export function storageOf(service: Service, project: Project): Storage {
     else storage.findings.push(cannotSimulate(service, "volumes", `mounts a volume of the type \`${volume.type}\``));
   }
 
-  const persistent = temporary.filter((path) => path !== "/dev/shm");
-  if (persistent.length > 0) {
+  const tmpfsPaths = temporary.filter((path) => path !== "/dev/shm");
+  if (tmpfsPaths.length > 0) {
     storage.findings.push(
-      warning(service, "tmpfs", `keeps its files in ${persistent.join(", ")} when it restarts, unlike a tmpfs`),
+      warning(service, "tmpfs", `keeps its files in ${tmpfsPaths.join(", ")} when it restarts, unlike a tmpfs`),
     );
   }
 
@@ -82,6 +84,7 @@ function addBindMount(storage: Storage, { source = "", target, read_only, create
   if (ENGINE_SOCKET.test(onLinux)) return refuse(`mounts the Docker socket ${onLinux}`);
   if (HOST_SYSTEM_PATH.test(onLinux) || kind === "other") return refuse(`mounts ${onLinux} of the host`);
 
+  // Where Docker would create a missing source as a folder (`creates`), a volume takes its place.
   if (kind !== undefined) storage.mounts.push({ from: source, to: target, readOnly: read_only });
   else if (creates) storage.volumes.push(target);
   else storage.findings.push(refusal(service, "volumes", `mounts ${displayPath(source)}, which does not exist`));
@@ -89,7 +92,7 @@ function addBindMount(storage: Storage, { source = "", target, read_only, create
 
 /** A volume starts with the image's files, even if it is `external`. Its `driver_opts` can make it a bind mount. */
 function addVolume(storage: Storage, volume: Volume, service: Service, { definitions, folder }: Project): void {
-  // Here the source of an anonymous volume starts with "/", and it needs no definition.
+  // An anonymous volume needs no definition. Its source is unset, or is its target path if `volumesOf` named it.
   const { source = "/", target } = volume;
   const definedVolumes = fieldsOf(definitions["volumes"]);
   const { o: options, device } = fieldsOf(fieldsOf(definedVolumes[source])["driver_opts"]);

@@ -2,7 +2,10 @@
  * Connects a port on this machine's loopback interface to a debugging server inside an instance.
  *
  * The run advances only while the debugger lets the program run. A paused program still needs time to reply, because
- * its threads sleep and poll. So its clocks alone move ahead of the run (`aheadNs`), up to a timeout per request.
+ * its threads sleep and poll. So that program's clocks move ahead of the run (`aheadNs`), up to a timeout per request.
+ *
+ * A `Conversation` follows the debugging protocol on one socket, to learn whether the program is paused. The inbox
+ * queues the debugger's input, and `target.act` runs each item as an event of the instance.
  */
 import { once } from "node:events";
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
@@ -39,6 +42,7 @@ async function listen(port: number): Promise<Server> {
 }
 
 export class Bridge {
+  /** The runtime's debugging server: its port, and the signal or script that starts it. */
   readonly #kind: DebugServer;
   readonly #server: Server;
   readonly #options: DebugOptions;
@@ -48,6 +52,7 @@ export class Bridge {
   #target!: Target;
   #program!: ProgramProcess;
   #isOver = false;
+  /** The debugger has set its first breakpoints, and the run has resumed. */
   #hasStarted = false;
   /** The real time of the debugger's last input. */
   #lastInputMs = 0;
@@ -111,6 +116,7 @@ export class Bridge {
     if (kind.script !== undefined) writePythonScript(chosen, this.#program.sandbox.folder, kind.script);
     target.act(() => boot.request({ kind: "signal", id: kind.signal, values: [false, chosen.id] }));
 
+    // The program prints `lastLine` when its server has started, or has failed to.
     const hasFinished = (): boolean => boot.tail.lines.some((line) => kind.lastLine.test(line));
     while (!hasFinished() && target.process === this.#program) {
       if (!this.#runAlone()) break;
@@ -131,6 +137,7 @@ export class Bridge {
     if (boot.aheadNs + waitNs > this.#maxAheadNs) return false;
     boot.aheadNs += waitNs;
     boot.deadlineNs -= waitNs;
+    // An empty event lets the program notice the new time.
     this.#target.act(() => undefined);
     return true;
   }
@@ -145,8 +152,8 @@ export class Bridge {
       return this.#target.act(action);
     }
 
-    const isHeld = !this.#hasStarted || conversations.some(({ isPaused }) => isPaused);
-    if (!isHeld) return this.#advance();
+    const isRunSuspended = !this.#hasStarted || conversations.some(({ isPaused }) => isPaused);
+    if (!isRunSuspended) return this.#advance();
 
     const isAwaitingReply = conversations.some((conversation) => conversation.isAwaitingReply);
     if (isAwaitingReply && this.#runAlone()) return nextTurn();

@@ -26,7 +26,10 @@ const EXPORTS_HINT = "A test exports `setup`, `client` or `operations`, `check` 
 export const helpersIn = (exports: Exports): string[] =>
   Object.keys(exports).filter((name) => exports[name] === "function" && !Object.hasOwn(EXPECTED_TYPES, name));
 
-/** A test with `client` or `check` may export `operations` or `leader` for itself. They are dropped unless in use. */
+/**
+ * A test with `client` or `check` may export helpers that happen to be named `operations` or `leader`. This drops them,
+ * unless they were detected as part of a cluster's interface.
+ */
 export function withoutUnrelated(exports: Exports, cluster: Cluster | undefined): Exports {
   const isPlainTest = "client" in exports || "check" in exports;
   if (cluster?.hasOperations === true || !isPlainTest) return exports;

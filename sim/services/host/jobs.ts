@@ -2,7 +2,8 @@
  * Runs the jobs that need only servers in a simulation of their own, and caches the servers' data afterwards. Every run
  * starts from that data, until a file that a job looked at changes.
  *
- * A job is a service that runs once, such as a migration. An early job waits only for servers and other early jobs.
+ * A job is a service that runs once, such as a migration. A server is a built-in kind of service, such as `postgres`.
+ * An early job waits only for servers and other early jobs.
  */
 import { seconds } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
@@ -23,6 +24,7 @@ import { OBSERVERS } from "../../observe/index.ts";
 
 /** What the simulation of the jobs reports back. */
 export interface JobSetUp {
+  /** The real files that the jobs looked at. A change to one invalidates the cached result. */
   readonly inputs: Set<string>;
   /** The host names that were looked up, in lower case. */
   readonly hosts: Set<string>;
@@ -30,7 +32,7 @@ export interface JobSetUp {
 }
 
 const JOB_LIMIT_NS = seconds(600);
-const STEPS = 50;
+const STEPS_BETWEEN_CHECKS = 50;
 const KEPT_LINES = 100;
 
 /** The early jobs. A job in an image is never one, and so is part of every run. */
@@ -66,6 +68,7 @@ function copyServers(run: Run, { members, orchestrator }: RunningServices, folde
   for (const [name, { service, process }] of members) {
     if (!isServer(service)) continue;
     orchestrator.setTimer(name, SIGTERM, 0);
+    // `crash` is also set by a clean exit, as after this SIGTERM.
     advanceUntil(run, 1, () => process?.crash !== undefined);
     builtin("fs").cpSync(process?.dataFolder as string, `${folder}/${name}`, { recursive: true });
   }
@@ -81,19 +84,19 @@ function runJobs(
 ): JobResult | undefined {
   const scenario = loadFor(protocol, text, "jobs");
   const output: { [instance: string]: string[] } = {};
-  const annotation = (entry: Annotation): void => {
+  const collectLog = (entry: Annotation): void => {
     if (entry.type !== "log" || entry.level === "debug") return;
     const instance = scenario.world.nodes[entry.node] as string;
     output[instance] ??= [];
     output[instance].push(entry.text);
   };
 
-  return probe(scenario, OBSERVERS, { purpose: "control", sinks: [{ event() {}, annotation }] }, (run) => {
+  return probe(scenario, OBSERVERS, { purpose: "control", sinks: [{ event() {}, annotation: collectLog }] }, (run) => {
     const services = setUp.run as RunningServices;
     const jobs = [...services.members].filter(([, { service }]) => service.isJob);
     const isOver = (): boolean =>
       jobs.every(([, { job }]) => job === "finished") || jobs.some(([, { job }]) => job === "failed");
-    interruptibly(() => advanceUntil(run, STEPS, isOver));
+    interruptibly(() => advanceUntil(run, STEPS_BETWEEN_CHECKS, isOver));
 
     const hasUnfinishedJob = jobs.some(([, { job }]) => job !== "finished");
     const usesOtherService = otherHosts.some((host) => setUp.hosts.has(host));
@@ -117,10 +120,12 @@ export function resultOfJobs(
   protocolFor: (setUp: JobSetUp) => AnyProtocol,
 ): JobResult | undefined {
   const jobs = earlyJobs(deployment);
+  // Replicas that all start from the same data are replaced by one server. Other replicated servers are left out.
   const included = deployment.services
     .map((service) => (startsFromOneCopy(service) ? withoutReplicas(service) : service))
     .filter((service) => (isServer(service) && service.replication === undefined) || jobs.includes(service));
   if (jobs.length === 0) return undefined;
+  // Give up if a server waits for another service, or if a job waits for one that was left out.
   const hasWaitingServer = included.some((service) => isServer(service) && service.after.length > 0);
   if (hasWaitingServer) return undefined;
   const isExcluded = (name: string): boolean => !included.some((service) => service.name === name);
@@ -143,6 +148,7 @@ export function resultOfJobs(
     .map((host) => host.toLowerCase());
 
   const workspace = loader.workspace(deployment.folder);
+  // `memoKey` is for the cache in this process. The key on disk adds each service's fingerprint.
   const memoKey = JSON.stringify([workspace.folder, text, otherHosts]);
   if (!loader.jobResults.has(memoKey)) {
     const key = memoKey + included.map((service) => loader.open(service, workspace).fingerprint()).join();

@@ -1,6 +1,6 @@
 /**
  * The service kind `run`: an unchanged Node.js program in a simulated context. The program is bundled once, and each
- * boot runs it in a new guest. No operating-system process or shell is involved.
+ * boot runs it in a new `Guest`, which is that context with its event loop. No real process or shell is involved.
  */
 import type { Crash } from "../../guests/common/guest.ts";
 import type { AnyMessage, LogLevel, Value } from "../../protocol.ts";
@@ -21,11 +21,13 @@ export const program: ServiceKind<Workspace> = {
   open(service, workspace) {
     const env = { ...workspace.readEnv(service.envFile), ...service.env };
     const { bundle } = workspace.program(service.spec as string, service.files);
+    // The fingerprint changes with anything that would invalidate the cached result of a job.
     const fingerprint = (): string =>
       JSON.stringify([bundle.text, env, service.files.map((path) => fileMetadataOf(workspace.resolve(path)))]);
 
     const start = (instance: Instance): ServiceProcess => {
       const { self, nodes, machine } = instance.ctx;
+      // A `deploy` fault may have replaced the service's entry file.
       const entry = machine.orchestrator?.deployedOn(self) ?? (service.spec as string);
       const code = workspace.program(entry, service.files);
       const instanceEnv = instanceVariables(
@@ -83,9 +85,10 @@ class SimulatedNodeProcess implements ServiceProcess {
     this.#orchestrator = ctx.machine.orchestrator as Orchestrator;
     this.#errors = new ErrorWatch(ctx, true);
 
-    const hooks = {
+    const guestHooks = {
       log: (level: LogLevel, text: string) => {
         ctx.log(level, text);
+        // A log line may report the instance's state, or start a fault that waits for it.
         for (const line of text.split("\n")) {
           run.states?.onLine(line, ctx);
           run.steps?.onStep(this.#node, "logged", line);
@@ -98,7 +101,7 @@ class SimulatedNodeProcess implements ServiceProcess {
       report: (json: string) => this.#onReport(JSON.parse(json) as ServiceReport),
     };
 
-    this.#guest = new Guest(code, ctx, state, { name: undefined, isProbe: false, service }, hooks);
+    this.#guest = new Guest(code, ctx, state, { name: undefined, isProbe: false, service }, guestHooks);
     this.#guest.maySend = (to, segment) => run.requests.onSend(this.#node, to, segment);
   }
 

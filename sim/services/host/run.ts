@@ -54,6 +54,7 @@ export class Member {
   hasExitedForGood = false;
   /** When the services in its `after` were first ready. */
   startedNs: number | undefined;
+  /** For a job, how it ended. Undefined while it runs, and for other services. */
   job: "finished" | "failed" | undefined;
   /** Set once a boot has had a health check. */
   #hasHealthCheck = false;
@@ -73,17 +74,14 @@ export class Member {
     return delayNs;
   }
 
-  /** Whether it listens on none of its declared ports. Projects also declare ports that they seldom open. */
+  /** Whether a `command` listens on none of its declared ports. One is enough: projects also declare unused ports. */
   get #lacksDeclaredPort(): boolean {
     const { kind, ports } = this.service;
     if (kind !== "command" || ports === undefined || this.hasExitedForGood) return false;
     return !ports.some(({ target }) => this.process?.ports?.includes(target));
   }
 
-  /**
-   * Whether it is expected to listen and does not yet. One that is down counts, and one
-   * with a health check does not.
-   */
+  /** Whether it is expected to listen and does not yet. This includes being down, but not having a health check. */
   get isAwaited(): boolean {
     if (this.isLate || this.process?.health !== undefined) return false;
     if (this.hasExitedForGood) return false;
@@ -91,9 +89,9 @@ export class Member {
   }
 
   /**
-   * Whether others may stop waiting for it. A job must have finished, and a health check must have a result. Any other
-   * process is ready when it listens, is idle and no server, or has used up its wait. `startupLimitNs` shortens that
-   * wait, except for a `command`.
+   * Whether others may stop waiting for this instance. A job must have finished, and a health check must have a result.
+   * Any other process is ready once it listens, or cannot listen and is idle, or has been waited for long enough
+   * (MAX_WAIT_NS). `startupLimitNs` shortens that wait, except for a `command`.
    */
   isReady(nowNs: number, startupLimitNs: number): boolean {
     const { process } = this;
@@ -167,9 +165,10 @@ export class RunningServices implements ServicesRun {
 
     for (const service of options.deployment.services) {
       for (const name of service.instances) this.members.set(name, new Member(service, orchestrator.isAway(name)));
-      const selected = service.instances.filter((name) => name === options.onlyInstance);
+      // With `onlyInstance`, its service's host names resolve to that instance alone.
+      const onlyInstances = service.instances.filter((name) => name === options.onlyInstance);
       for (const host of [service.name, ...service.hosts]) {
-        this.pointHost(host, selected[0] ? selected : service.instances);
+        this.pointHost(host, onlyInstances[0] ? onlyInstances : service.instances);
       }
     }
 
@@ -184,10 +183,7 @@ export class RunningServices implements ServicesRun {
     return this.options.deployment.commandReleases ?? [];
   }
 
-  /**
-   * Whether only Raft's properties can still fail the run after `check`, so that it may
-   * end once the leader is stable.
-   */
+  /** Whether the run may end once the leader is stable, because only Raft's properties can fail it after `check`. */
   get endsAtRest(): boolean {
     return String(this.options.deployment.invariants) === RAFT && !this.assertions.isInUse && !this.#hasAlways;
   }
@@ -199,7 +195,7 @@ export class RunningServices implements ServicesRun {
     return mayAssert || this.#hasAlways;
   }
 
-  /** Whether a `run` service calls `always`. With releases, it is assumed that one does. */
+  /** Whether a `run` service calls `always`. If `deploy` faults install other code (`releases`), that is assumed. */
   get #hasAlways(): boolean {
     const { services, releases } = this.options.deployment;
     return services.some(
@@ -309,7 +305,7 @@ export class RunningServices implements ServicesRun {
     this.#hosts.set(host.toLowerCase(), instances);
   }
 
-  /** Whether the instance belongs to the one replicated server whose primary has the role `leader`. */
+  /** Whether the instance belongs to the replicated server whose primary is shown as `leader`. There is at most one. */
   showsLeader(instance: string): boolean {
     const { cluster, services } = this.options.deployment;
     const leading = cluster?.hasPrimary === true ? cluster : services.find(hasPrimary);

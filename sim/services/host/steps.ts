@@ -27,7 +27,7 @@ export class StepWatch {
   readonly #services = new Map<string, string>();
   /** The instances whose steps can start a fault: all except jobs. The test's commands are not among them. */
   readonly #instances: ReadonlySet<string>;
-  /** The awaited steps that have a pattern. */
+  /** The triggers that have a pattern, such as `logged(committed)`. */
   readonly #named;
   /** Whether a fault waits for `step(…)`. */
   readonly #awaitsAny: boolean;
@@ -59,8 +59,7 @@ export class StepWatch {
   }
 
   /**
-   * Whether syncs and renames must be reported. False before the workload, so start-up
-   * does not depend on the faults.
+   * Whether syncs and renames must be reported. False before the workload, so startup does not depend on the faults.
    */
   watchesFiles(node: string): boolean {
     if (!this.#orchestrator.hasStarted || !this.#instances.has(node)) return false;
@@ -72,12 +71,12 @@ export class StepWatch {
     this.#booted.add(node);
   }
 
-  /** `subject` is a line or a path. Returns whether it starts a fault. */
+  /** Handles one step. `subject` is the logged line, or the file's path. Returns whether the step starts a fault. */
   onStep(node: string, kind: FileStep | "logged", subject: string): boolean {
     if (!this.#awaitsAny && this.#named.length === 0) return false;
     if (!this.#orchestrator.hasStarted || !this.#instances.has(node)) return false;
 
-    // The occurrences, by the event name under which they are recorded.
+    // By the name to record: a pattern such as `logged(committed)`, or the step's template.
     const events = new Map<string, Occurrence[]>();
     for (const trigger of this.#named) {
       if (trigger.kind !== kind || !matchesStep(trigger, subject)) continue;

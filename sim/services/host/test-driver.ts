@@ -32,6 +32,7 @@ import { checkedAgainstSource, mayThrow } from "./source-oversights.ts";
 import { TestProcess, type ClientCtx } from "./test-process.ts";
 
 const STAGES = ["setup", "client", "check"] as const;
+// The names of timers. CONCLUDE ends the run after the final reads.
 const READY = "ready";
 const CONCLUDE = "conclude";
 /** The longest that the workload waits for a first leader. */
@@ -103,7 +104,7 @@ export class TestDriver {
   #setupEndNs = 0;
   #hasFoundLeader = false;
   #leaderError: UserError | undefined;
-  /** Counts of evaluated assertions: those outside `setup` and `check`, and the total at the last `#newAssertions`. */
+  /** Counts of assertions: those outside `setup` and `check`, and the total when `#newAssertions` was last called. */
   readonly #assertions = { ofClients: 0, seen: 0 };
   /** How many messages the test had sent at the start of the workload, and at the first attempt of `check`. */
   readonly #sent: { atStart?: number | undefined; atCheck?: number | undefined } = {};
@@ -294,7 +295,10 @@ export class TestDriver {
     else this.#orchestrator.setTimer(TEST_MACHINE, LEADER_TIMER, 0);
   }
 
-  /** Calls may overlap, because one that asks a paused instance never returns. */
+  /**
+   * Polls the test's `leader`. A new call does not wait for the last, which never returns if it asks a paused
+   * instance.
+   */
   #askLeader(): void {
     const limitNs = Math.min(FIRST_LEADER_NS, startupLimitOf(this.#run.options));
     if (!this.#hasStarted && this.#orchestrator.now - this.#setupEndNs >= limitNs) this.#start();
@@ -308,7 +312,8 @@ export class TestDriver {
     const leader = instances.find((name) => name === result);
     const isInvalidName = leader === undefined && Boolean(result);
     const isFailure = error !== undefined && error.kind !== "other";
-    // If only its name suggests that the export finds the leader, misbehaving shows that it is an unrelated helper.
+    // `isGuessed`: only its name suggests that the export finds the leader. If it then fails or returns something else
+    // before it has ever named an instance, it is taken for an unrelated helper.
     const mayBeHelper = isGuessed && !this.#hasFoundLeader;
     if (mayBeHelper && (isInvalidName || isFailure)) return this.#stopAskingLeader();
 
@@ -320,7 +325,7 @@ export class TestDriver {
 
     this.#leaderError = error;
     this.#hasFoundLeader ||= leader !== undefined;
-    // An error says only that the test could not ask.
+    // An error does not mean that there is no leader, so the last result stays.
     if (error === undefined) this.leadership?.onResult(leader, startedNs);
     if (!this.#hasStarted && leader !== undefined) this.#start();
   }
@@ -399,10 +404,12 @@ export class TestDriver {
     const isFailure = error !== undefined && error.kind !== "other";
     if (isFailure) this.#fail("client", machine, error, isOperation ? `a ${operation.f}` : `iteration ${iteration}`);
 
-    // A follower may refuse a plain operation, but a cluster's client has tried every instance.
-    const isUnserved = this.#client !== undefined && isRefused(outcome);
-    if (isUnserved) this.#noteCall(call, "error", { ...outcome, ...unknownOutcome(`a refusal: ${outcome.refusal}`) });
-    else if (error === undefined) this.#noteCall(call, "ok", outcome);
+    // One instance's refusal is a normal result, as from a follower. But a cluster's client has tried every instance,
+    // so its refusal is noted as an error.
+    const isRefusedByAll = this.#client !== undefined && isRefused(outcome);
+    if (isRefusedByAll) {
+      this.#noteCall(call, "error", { ...outcome, ...unknownOutcome(`a refusal: ${outcome.refusal}`) });
+    } else if (error === undefined) this.#noteCall(call, "ok", outcome);
     else this.#noteCall(call, isFailure ? "failed" : "error", outcome);
 
     this.#process?.on(machine, (ctx) => ctx.complete(operation as Operation, completionOf(outcome, isOperation)));
@@ -417,6 +424,7 @@ export class TestDriver {
    */
   #afterFinalRead(): void {
     if (this.#orchestrator.hasFinalReads === undefined || "check" in (this.#exports as Exports)) return;
+    // The run must go on if an `always` assertion of a service could still fail it.
     const mayConclude = (): boolean => !this.#run.callsAlways || this.#run.endsAtRest;
     if (this.#pending("client").length === 0 && mayConclude()) {
       this.#orchestrator.setTimer(TEST_MACHINE, CONCLUDE, POLL_NS);
@@ -429,8 +437,8 @@ export class TestDriver {
   }
 
   /**
-   * A dequeue that timed out or threw may have removed a message. This emits what it removed if that is known after
-   * all: it returned after its timeout, or it threw without having sent data.
+   * A dequeue that timed out or threw may have removed a message. In two cases the result is known after all, and is
+   * emitted: the call returned a value after its timeout, or it threw without having sent data and so removed nothing.
    */
   #noteDequeued(callId: number, { machine, operation, startedNs, sentBefore }: Call, outcome: TestOutcome): void {
     const process = this.#process as TestProcess;

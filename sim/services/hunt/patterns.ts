@@ -6,7 +6,10 @@
  * A `timed` fault has a fixed start. Both return no item if the window has no room for it. A step is a statement, log
  * line, sync or rename. `starts(stage, gap, most)` spreads up to `most` times over the window. Among the targets,
  * `mortal` are those that may lose their memory (not `reliable`), `own` those of them that run the user's code, and
- * `members` those of a cluster. A value that a list repeats is picked more often.
+ * `members` those of a cluster. `programs` are the mortal ones that are real processes.
+ *
+ * A trigger fires at the `nth` occurrence of `when` from the time `from`, and the fault follows `after` milliseconds
+ * later. `dice.whole(a, b)` is a random integer. `dice.pick` picks a value more often if its list repeats it.
  */
 import { ELECTED } from "../../scenario/services/config.ts";
 import { anyStep } from "../../scenario/services/steps.ts";
@@ -50,8 +53,8 @@ function crashOf({ dice }: Stage, target: unknown): Fields {
 
 /** A crash of the machine, or a kill of the process. Crashes are likelier if there are real programs. */
 function shutdownOf(stage: Stage, target: unknown): Fields {
-  const share = stage.programs.length > 0 ? probabilities.crash : 1 - probabilities.crash;
-  return stage.dice.chance(share) ? crashOf(stage, target) : { kill: target };
+  const crashProbability = stage.programs.length > 0 ? probabilities.crash : 1 - probabilities.crash;
+  return stage.dice.chance(crashProbability) ? crashOf(stage, target) : { kill: target };
 }
 
 /** Ends a process at a random step of a recovery. */
@@ -84,16 +87,16 @@ export const interruptedRecoveries: Pattern = (stage) => {
       : timed(stage, from, dice.pick(DOWNTIMES), shutdownOf(stage, dice.pick(userInstances)));
 
     const firstStep = dice.pick([1, 1, 1, 3, 6]);
-    // A fault counts the steps of all these boots.
+    // Each fault counts steps across all these boots. To hit step 1, 2 and 3 of three boots, `nth` is 1, 3 and 6.
     let nth = 0;
-    const boots = Array.from({ length: dice.whole(3, 6) }, (_, boot) => {
+    const stepCounts = Array.from({ length: dice.whole(3, 6) }, (_, boot) => {
       nth += firstStep + boot;
       return nth;
     });
-    const others = boots.flatMap((count) =>
+    const laterShutdowns = stepCounts.flatMap((count) =>
       triggered(stage, { when: anyStep.recovery, from, nth: count }, 20, shutdownOf(stage, "emitter")),
     );
-    return [...first, ...others];
+    return [...first, ...laterShutdowns];
   });
 };
 
@@ -155,7 +158,10 @@ export function resetsAtStatements(
   });
 }
 
-/** Spares the connections of `reliable` services. Such a service can emit `received(distinct)`, but not `sent`. */
+/**
+ * The target of a reset. If some service is `reliable`, this is a link between mortal instances and clients only. The
+ * emitter can be one end at `sent`, but not at `received`, which a reliable service can emit too.
+ */
 function resetTarget({ all: instances, mortal, clients = [] }: Stage, step: "sent" | "received"): unknown {
   if (mortal.length === instances.length) return "emitter";
   return { link: [step === "sent" ? "emitter" : oneOrList(mortal), oneOrList([...mortal, ...clients])] };
@@ -183,8 +189,9 @@ export const earlyResets: Pattern = (stage) => {
 export function outageOf(stage: Stage, target: string): Fields {
   const { dice, all: instances, mortal } = stage;
   const ways = [{ pause: target }, ...(instances.length > 1 ? [{ isolate: target }, { isolate: target }] : [])];
-  const mayEnd = !instances.includes(target) || mortal.includes(target);
-  return mayEnd && dice.chance(0.45) ? shutdownOf(stage, target) : dice.pick(ways);
+  // A target that is no instance's name is a role, such as `leader` or `emitter`.
+  const mayShutDown = !instances.includes(target) || mortal.includes(target);
+  return mayShutDown && dice.chance(0.45) ? shutdownOf(stage, target) : dice.pick(ways);
 }
 
 export function anyTarget({ dice, all: instances, members, hasLeader }: Stage): string {
@@ -192,7 +199,10 @@ export function anyTarget({ dice, all: instances, members, hasLeader }: Stage): 
   return dice.pick(members.length > 0 ? members : instances);
 }
 
-/** A fault at the system's reaction to an outage from `start` to `end`, or at its recovery from that. */
+/**
+ * A second fault, aimed at the reaction to an outage that lasts from `start` to `end`. It waits for an event, such as
+ * an election or a step that was not seen before the faults (`anyStep.new`), or has a fixed time.
+ */
 function reactionTo(stage: Stage, start: number, end: number, timescale: number): Fields[] {
   const { dice, hasLeader, own: userInstances } = stage;
   const length = dice.pick([dice.pick(DOWNTIMES), timescale * dice.between(0.5, 1.5)]);

@@ -20,7 +20,8 @@ export function expectRecovery(document: ScenarioDocument, { deployment, world, 
   if (deployment?.test === undefined || world.workload.clients === 0) return;
   if (document.yaml.hasIn(["expect", RECOVERS])) return;
 
-  // A scenario with its own random faults keeps its limits on metrics, and the added calls would count against them.
+  // Waiting for a recovery adds calls. A scenario with its own random faults keeps its limits on calls, such as
+  // `availability`, and the added calls would count against those.
   const hasLimitOnCalls = expect.some(
     (expectation) => expectation.type === "metric" && CALL_METRIC.test(expectation.metric),
   );
@@ -29,7 +30,7 @@ export function expectRecovery(document: ScenarioDocument, { deployment, world, 
   applyOverrides(document, [{ path: `expect.${RECOVERS}`, value: `{ within: ${formatDuration(RECOVERS_WITHIN)} }` }]);
 }
 
-/** What only a run of a store shows. */
+/** What is known about a replicated store only after a run has started it. */
 export interface Startup {
   /** Whether exactly one instance accepts writes, or says that it leads. */
   readonly hasLeader: boolean;
@@ -48,7 +49,10 @@ export function observeStartup(scenario: Scenario): Startup {
   });
 }
 
-/** Says whether a store has a leader for faults to target. Without `startup`, this starts a run to find out. */
+/**
+ * Sets `hasLeader`, so that faults can target the leader. This is needed only for a store whose leader is inferred from
+ * which instance accepts writes. Without `startup`, it starts a run to find out.
+ */
 export function withObservedLeader(scenario: Scenario, startup?: Startup): Scenario {
   const { deployment } = scenario;
   if (deployment?.cluster?.client?.leaderFrom !== "write") return scenario;
@@ -67,11 +71,15 @@ export function assumeBootFilesSynced(document: ScenarioDocument, { deployment }
   if (!document.yaml.has("bootFiles")) applyOverrides(document, [{ path: "bootFiles", value: "synced" }]);
 }
 
-/** Whether all runs start the services with one seed. Built-in servers start quickly anyway, and a `bootSeed` stays. */
+/**
+ * Whether the hunt gives all runs one seed for the startup of the services. Only commands and images need that, because
+ * built-in servers start quickly. A scenario's own `bootSeed` is left as it is.
+ */
 export function sharesBoots({ deployment, world }: Scenario): boolean {
   if (world.waitsForSetup !== true || world.bootSeed !== undefined) return false;
   return deployment?.services.some(({ kind, container }) => kind === "command" || container !== undefined) === true;
 }
 
+/** Whether that shared startup is also saved. `savedBoots: false` or a `restartSeed` turns that off. */
 export const savesBoots = ({ yaml }: ScenarioDocument, scenario: Scenario): boolean =>
   sharesBoots(scenario) && scenario.world.restartSeed === undefined && yaml.toJS().savedBoots !== false;

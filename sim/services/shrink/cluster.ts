@@ -67,14 +67,15 @@ class Guesses {
   readonly #calls: readonly Fields[];
 
   constructor(data: ScenarioData, observed: Observation, pinsOf: Focus["pinsOf"]) {
-    const suspects = suspectsIn(observed);
+    const suspectIds = suspectsIn(observed);
     this.#seen = observed;
     this.#script = callsOf(scripted(data, observed)).map((item, nth) => {
+      // `to` is the node that got the operation. It is empty for a call of the test's `client`.
       const { id, to } = observed.operations[nth] ?? {};
       const call = observed.evidence?.calls.find(({ operation }) => operation === id);
       return to === "" ? { at: item["at"], client: item["client"], ...pinsOf(call) } : item;
     });
-    this.#calls = this.#script.filter((_, nth) => suspects.includes(observed.operations[nth]?.id ?? -1));
+    this.#calls = this.#script.filter((_, nth) => suspectIds.includes(observed.operations[nth]?.id ?? -1));
     this.#faults = faultsOf(data)
       .flatMap((fault, position) =>
         (observed.faults[position] ?? []).map((occurrence) => ({
@@ -101,20 +102,22 @@ class Guesses {
 
     const firstNs = startOf(calls[0]!);
     const lastNs = startOf(calls.at(-1)!);
+    // The faults that overlap the suspects, if each fault lasted `afterNs` longer.
     const within = (afterNs: number): Fields[] =>
       this.#faults.filter((fault) => startOf(fault) <= lastNs + REACH_NS && lastsUntil(fault) + afterNs >= firstNs);
     const active = within(0);
     const near = within(AFTERMATH_NS);
+    // Each excerpt has the suspects and some of the original faults, moved to the start of the run.
     const excerpts = [active, near].flatMap((faults) => (faults.length === 0 ? [] : this.#early({ calls, faults })));
 
     // An isolation in place of a fault that loses state would show another bug.
     const mayLoseState = near.some((fault) => hasEffect(kindOf(fault), "shutdown", "diskDamage"));
-    const plain = mayLoseState ? [] : [...this.#failover(), ...this.#isolation()];
+    const isolations = mayLoseState ? [] : [...this.#failover(), ...this.#isolation()];
 
     // Which packets are lost changes with every operation that is removed.
     const isRandom = active.some((fault) => kindOf(fault) === "flaky");
     const triesOriginalFirst = !isRandom && active.length === 1;
-    const ordered = triesOriginalFirst ? excerpts.toSpliced(1, 0, ...plain) : [...plain, ...excerpts];
+    const ordered = triesOriginalFirst ? excerpts.toSpliced(1, 0, ...isolations) : [...isolations, ...excerpts];
     return [...new Map([...ordered, inPlace].map((guess) => [JSON.stringify(guess), guess])).values()];
   }
 
@@ -125,6 +128,7 @@ class Guesses {
     if (!calls.some((call) => "to" in call)) return [];
 
     const keysOf = (call: Fields): readonly string[] => {
+      // A step of a transaction is a verb, a space and a key.
       const { key = "", steps } = this.#seen.operations[script.indexOf(call)] ?? {};
       return steps?.map((step) => step.slice(step.indexOf(" ") + 1)) ?? [key];
     };
@@ -148,7 +152,10 @@ class Guesses {
     return this.#script.filter((call, nth) => startOf(call) < firstNs && this.#seen.operations[nth]?.isOk).slice(0, 1);
   }
 
-  /** Moves a guess to the start of the workload. The first leader and the one that led at the time swap their names. */
+  /**
+   * Moves a guess to the start of the workload. Another node may lead there, so two names are swapped: if n1 was the
+   * first leader and n3 led during the failure, an isolation of n3 becomes an isolation of n1.
+   */
   #early(guess: Guess): Guess {
     const fromNs = Math.min(...[...guess.calls, ...guess.faults].map(startOf));
     const { elections = [] } = this.#seen;
@@ -166,8 +173,8 @@ class Guesses {
   }
 
   /**
-   * Replaces the faults by an isolation of the leader that was deposed nearest to the first suspect. That operation
-   * goes to it during the isolation, and the others follow once there is a successor.
+   * Finds the change of leader nearest to the first suspect, and replaces the faults by an isolation of the old leader.
+   * The first suspect is sent to the old leader during the isolation. The others follow after time for an election.
    */
   #failover(): Guess[] {
     const [first, ...others] = this.#calls as [Fields, ...Fields[]];
@@ -233,7 +240,10 @@ const shorterFaults: Change = (data) => {
   return withFaults(data, faultsOf(data).map(shorter));
 };
 
-/** The two steps of `bursts.ts`. False if the first does not fail the same way. */
+/**
+ * Tries the suspects repeated in a burst, and then only the last repeats before the failure (see `bursts.ts`). Returns
+ * false if the burst does not fail the same way.
+ */
 async function shrinkBurst(bench: Bench, base: ScenarioData, suspects: Guess | undefined, fitted: Change) {
   const { search, observe } = bench;
   const repeated = suspects && repeatedInBurst(search.data, suspects.calls);
@@ -253,7 +263,10 @@ async function shrinkBurst(bench: Bench, base: ScenarioData, suspects: Guess | u
   return true;
 }
 
-/** False if no guess fails the same way. `bench` observes in the scenario's times, and `fitted` sets a duration. */
+/**
+ * Tries the guesses, and then removes faults and calls from the first that fails the same way. Returns false if none
+ * does. `observe` runs a scenario and lists its operations and faults. `fitted` sets a candidate's duration.
+ */
 export async function shrinkCluster(bench: Bench, focus: Focus, fitted: Change): Promise<boolean> {
   const { search, observe } = bench;
   const observed = observe(search.data);

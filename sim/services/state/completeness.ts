@@ -1,10 +1,14 @@
 /**
- * Leader completeness (§5.4): a leader has every entry that an earlier term committed. A crash or a snapshot changes a
- * log without a report, so this rebuilds no logs. By log matching, it is enough to know where each term's entries
- * start, and which entry they follow.
+ * Leader completeness (§5.4): a leader has every entry that an earlier term committed. This does not rebuild the logs,
+ * because a crash or a snapshot changes a log without a report. By log matching, it is enough to know where each term's
+ * entries start, and which entry they follow.
  *
  * Each check compares evidence about one term with the commits of earlier terms: the length of its leader's log, the
  * index of its first entry, the entry before that one, and the entries that it committed.
+ * For example, if term 2 committed index 7, the first entry of term 3 must have an index of at least 8.
+ *
+ * A `Report` is an update of an instance's state, and an `Entry` says that it stored a log entry. `last` is the index
+ * at which its log ends. A finding's `count` is the number of comparisons that held.
  */
 import { at, listing, lists, ofLeaders, read, violated, type Finding } from "./property.ts";
 import type { Entry, Group, Report } from "./reports.ts";
@@ -34,7 +38,7 @@ const bootOf = ({ node, boot }: Report | Entry): string => `${node} ${boot}`;
 const leads = (report: Report | undefined, term: number): boolean =>
   report?.state["role"] === "leader" && report.state["term"] === term;
 
-/** Among commits with the same term and the same term of their entry, only the highest index matters. */
+/** A commit's kind is its term and its entry's term. Among commits of one kind, only the highest index matters. */
 const kindOf = ({ term, entry }: Commit): string => `${term} ${entry?.term}`;
 
 /** The commits that raise the highest index of their kind, in order. */
@@ -51,7 +55,8 @@ function commitsIn({ records }: Group): Commit[] {
       stored.set(`${bootOf(record)} ${record.index}`, record);
       newestTerms.set(record.node, Math.max(newestTerm, record.term));
     } else if (lists(record, "term", "commit")) {
-      // A re-elected leader of hashicorp/raft may send new entries from the replication thread of its earlier term.
+      // An instance counts as being in the newest term that it has stored an entry of: a re-elected leader of
+      // hashicorp/raft may send new entries from the replication thread of its earlier term.
       const term = Math.max(read(record, "term"), newestTerm);
       const index = read(record, "commit");
       const entry = stored.get(`${bootOf(record)} ${index}`);
@@ -183,11 +188,11 @@ export function leaderCompleteness(group: Group): Finding[] {
   if (commits.length === 0) return [];
 
   // A stale leader may lack what a later term has committed.
-  const before = (term: number): Commit[] => commits.filter((commit) => commit.term < term);
+  const commitsBefore = (term: number): Commit[] => commits.filter((commit) => commit.term < term);
   const starts = startsIn(group);
   const links = linksIn(group);
   const linksTo = ({ index, term }: Entry) => links.filter(({ next }) => next.term === term && next.index === index);
-  // A leader's log is shortest in its first report.
+  // A leader's log is shortest in its first report. Reversing makes that the one that stays in the map.
   const leaders = new Map(
     listing(ofLeaders(group.reports), "term", "last")
       .reverse()
@@ -196,11 +201,11 @@ export function leaderCompleteness(group: Group): Finding[] {
   const highest = new Map(commits.map((commit) => [kindOf(commit), commit]));
 
   return [
-    ...[...leaders].map(([term, leader]) => checkLength(leader, before(term))),
+    ...[...leaders].map(([term, leader]) => checkLength(leader, commitsBefore(term))),
     ...[...starts].flatMap(([term, start]) => [
-      checkStart(start, before(term), group),
-      checkLinks(linksTo(start), starts, before(term), group),
+      checkStart(start, commitsBefore(term), group),
+      checkLinks(linksTo(start), starts, commitsBefore(term), group),
     ]),
-    ...[...highest.values()].map((commit) => checkCommit(commit, starts, before(commit.term))),
+    ...[...highest.values()].map((commit) => checkCommit(commit, starts, commitsBefore(commit.term))),
   ];
 }

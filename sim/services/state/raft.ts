@@ -1,7 +1,11 @@
 /**
  * `invariants: raft`: the safety properties that reported state and entries show (Ongaro and Ousterhout, Figure 3).
- * A property reads only the reports that list all its fields. Otherwise a leader that reports a new term, and then its
- * new role, would seem to have led that term.
+ *
+ * A `Report` is one update of an instance's state. It may have only some of `role`, `term`, `commit` and `last` (the
+ * index of the log's last entry). A property reads only the reports that have all its fields, which `listing` selects.
+ * Otherwise a leader that reports a new term, and then its new role, would seem to have led that term.
+ *
+ * A `Finding` has a violation, or the `count` of comparisons that held. With a count of 0, nothing was checked.
  */
 import { countOf, listOf } from "../../explain/index.ts";
 import type { ExpectationResult } from "../../result/result.ts";
@@ -36,8 +40,8 @@ function electionSafety(reports: readonly Report[]): Finding {
 }
 
 /**
- * Checks that `field` never decreases, separately for each value of `within`. This holds only within one boot: a crash
- * loses the commit index, and whatever was not synced.
+ * Checks that `field` never decreases. With `within`, it does so separately for each value of that field: a leader's
+ * `last` within each `term`. Each boot is checked alone, because a crash loses the commit index and unsynced data.
  */
 function neverDecreases(reports: readonly Report[], field: Counter, within?: Counter): Finding {
   const latest = new Map<string, Report>();

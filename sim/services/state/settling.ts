@@ -4,6 +4,8 @@
  *
  * A loop is a series of elections or installs in the fault-free period, such as five new leaders. It is certain if a
  * correct cluster could not show it, and only then fails the run. Other loops are warnings.
+ *
+ * A `Report` is one update of an instance's state, such as its role, term or commit index.
  */
 import { countOf, formatDuration, formatInstant } from "../../explain/index.ts";
 import { seconds } from "../../kernel/time.ts";
@@ -36,7 +38,7 @@ interface Loop {
   readonly repeats: readonly Report[];
   /** False if a correct cluster could do the same. */
   readonly isCertain: boolean;
-  /** Set if no fault explains it, so that it counts even if it ends. */
+  /** No fault can explain the loop. It then counts even if it ends long before the run does. */
   readonly isUnprovoked?: boolean;
 }
 
@@ -63,6 +65,7 @@ function lastRoles(run: ServicesFacts, instances: readonly string[]): unknown[] 
   );
 }
 
+/** Whether the scenario has its own expectation on elections, which replaces this check of them. */
 const limitsElections = ({ scenario }: ServicesFacts): boolean =>
   scenario.expect.some((expectation) => expectation.type === "metric" && ELECTION_METRICS.includes(expectation.metric));
 
@@ -73,8 +76,8 @@ const limitsElections = ({ scenario }: ServicesFacts): boolean =>
 function electionLoops(run: ServicesFacts, { name, instances }: ServiceConfig, fromNs: number): Loop[] {
   if (limitsElections(run)) return [];
   const reports = reportsOf(run, instances);
-  const loop = (noun: string, repeats: readonly Report[], isEnough: boolean): Loop => {
-    const isCertain = isEnough && (repeats.at(-1)?.atNs ?? 0) > reconnectedNs(run);
+  const electionLoop = (noun: string, repeats: readonly Report[], hasEnoughRepeats: boolean): Loop => {
+    const isCertain = hasEnoughRepeats && (repeats.at(-1)?.atNs ?? 0) > reconnectedNs(run);
     return { name: "elections", claim: `${name} kept electing`, noun, repeats, isCertain };
   };
 
@@ -85,8 +88,8 @@ function electionLoops(run: ServicesFacts, { name, instances }: ServiceConfig, f
   const isLeaderless = lastRoles(run, instances).every((role) => role !== undefined && role !== "leader");
   // The last `REPEATS` leaders were all elected after the connections should have recovered.
   const isUnprovoked = (won.at(-REPEATS)?.atNs ?? 0) > reconnectedNs(run);
-  const loops: Loop[] = [{ ...loop("new leader", won, true), isUnprovoked }];
-  if (isLeaderless) loops.push(loop("failed election", failed, failed.length >= FAILED_ELECTIONS));
+  const loops: Loop[] = [{ ...electionLoop("new leader", won, true), isUnprovoked }];
+  if (isLeaderless) loops.push(electionLoop("failed election", failed, failed.length >= FAILED_ELECTIONS));
   return loops;
 }
 
@@ -115,7 +118,10 @@ function faultFreeSinceNs(run: ServicesFacts, { instances }: ServiceConfig): num
   return Math.max(run.calls.lastFaultEndNs, run.notesOf("state")[0]?.atNs ?? 0, ...bootsNs) + GRACE_NS;
 }
 
-/** The services that end without a leader. With pre-vote, failed elections keep the term, so only this shows them. */
+/**
+ * The services that end without a leader. With pre-vote, a failed election does not raise the term, so `electionLoops`
+ * would miss them.
+ */
 function leaderlessEnds(run: ServicesFacts): { text: string; isCertain: boolean; last: Report }[] {
   if (limitsElections(run)) return [];
   return run.services.flatMap((service) => {
@@ -153,7 +159,7 @@ function textOf({ claim, noun, repeats }: Loop): string {
   return `${claim} while no fault was active: ${countOf(repeats.length, noun)} from ${from} to ${to}`;
 }
 
-/** Passes if the run ends with a stable leader. One that ends during a fault or an election has no result. */
+/** Passes if the run ends with a stable leader. A run that ends during a fault or an election gets no result. */
 function judgeStableEnd(run: ServicesFacts): ExpectationResult[] {
   const groups = run.services.filter(({ instances }) => reportsOf(run, instances).length > 0);
   const reports = run.notesOf("state");

@@ -51,6 +51,7 @@ export class ServicesFacts {
   /** The logged lines that match `MISCONFIGURED`. */
   readonly complaints: { readonly node: string; readonly atNs: number; readonly text: string }[] = [];
 
+  /** With `explains`, a failure is to be explained, so all log lines are kept. */
   constructor(scenario: Scenario, explains: boolean) {
     this.scenario = scenario;
     this.services = scenario.deployment?.services ?? [];
@@ -66,6 +67,8 @@ export class ServicesFacts {
     // An operation is over at its timeout, whatever the test's code does after that.
     const timeoutNs = this.hasOperations ? this.scenario.world.workload.timeout : Infinity;
     const notes = this.notesOf("call");
+    // A final read is a read after the workload, by a client whose name starts with FINAL. It may be retried, and
+    // `isServedInTheEnd` says that some attempt on the same key succeeded.
     const served = notes.filter(({ outcome, startedNs, atNs }) => outcome === "ok" && atNs - startedNs < timeoutNs);
     const readOf = ({ node, key }: NoteOf<"call">): string => `${node} ${key}`;
     const servedFinalReads = new Set(served.filter(({ node }) => node.startsWith(FINAL)).map(readOf));
@@ -100,9 +103,13 @@ export class ServicesFacts {
    */
   downAt(ns: number): { node: string; life: Span; exit: ProcessExitResult | undefined }[] {
     return this.scenario.world.nodes.flatMap((node, index) => {
-      const life = this.serviceOf(node)?.isJob ? undefined : this.lifetimes.endedBefore(index, ns);
-      if (life === undefined) return [];
-      return { node, life, exit: this.exits.find((exit) => exit.node === node && exit.atNs === life.untilNs) };
+      const uptime = this.serviceOf(node)?.isJob ? undefined : this.lifetimes.endedBefore(index, ns);
+      if (uptime === undefined) return [];
+      return {
+        node,
+        life: uptime,
+        exit: this.exits.find((exit) => exit.node === node && exit.atNs === uptime.untilNs),
+      };
     });
   }
 
@@ -110,12 +117,17 @@ export class ServicesFacts {
     return this.scenario.deployment?.recoversWithinNs !== undefined;
   }
 
-  /** Its instances elect a leader, so they may rightly differ in what they serve and whom they talk to. */
+  /**
+   * Whether the services are treated as a cluster, whose instances may differ in what they serve and in their peers.
+   */
   get isCluster(): boolean {
     return this.hasOperations || this.scenario.deployment?.cluster?.hasLeader === true;
   }
 
-  /** When the parts that no call depends on should also have recovered. */
+  /**
+   * The time by which background work should have recovered too: the end of the last fault, plus an allowance of at
+   * least RECOVERY_NS. It is 0 in a run without faults.
+   */
   get settledNs(): number {
     const allowedNs = Math.min(this.scenario.deployment?.recoversWithinNs ?? 0, WAIT.hopelessNs / 2);
     return this.calls.firstFaultNs === Infinity ? 0 : this.calls.lastFaultEndNs + Math.max(RECOVERY_NS, allowedNs);
@@ -166,8 +178,8 @@ export class ServicesFacts {
   }
 
   /**
-   * Whether calls in flight may have made the last attempt of `check` fail. A fault can make a call hang for ever, so after
-   * one, a failure counts if it repeats exactly.
+   * Whether calls in flight (`racing` counts them) may have made the last attempt of `check` fail. A fault can make a
+   * call hang for ever. So in a run with a fault, two last attempts with the same message are not blamed on a race.
    */
   hasRaced({ racing = 0, message }: Failed): boolean {
     const previous = this.checks.at(-2);
@@ -180,7 +192,7 @@ export class ServicesFacts {
     return this.notesOf("asserted")[0]?.caught ?? [];
   }
 
-  /** A failed assertion that the test caught is no evidence. */
+  /** The number of assertions that the test made, less the failed ones that it caught. */
   get clientAssertions(): number {
     return Math.max(0, (this.notesOf("asserted")[0]?.count ?? 0) - this.caught.length);
   }

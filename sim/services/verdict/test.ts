@@ -24,13 +24,16 @@ import { commonErrors, type Call } from "./test-calls.ts";
 import { judgeCommands } from "./test-commands.ts";
 import { judgeMissingResults } from "./untested.ts";
 
-/** For the error that makes a run unknown. Only a whole page in a message is longer. */
+/**
+ * The length at which the error that makes a run unknown is truncated. Only a message with a whole web page is
+ * longer.
+ */
 const FULL_LENGTH = 4_000;
 const SLOW_RECOVERY =
   " A fault excuses failures for only 2s. To increase that, and wait for a recovery, add `expect: { recovers: true }`.";
 const HOW_TO_ASSERT = "Use `node:assert` or vitest's `expect`";
 
-/** The result of a part of the test that has not failed. `passed` and the evidence's gap are sentences. */
+/** The result of a stage that has not failed: unknown if the evidence has a gap, else a pass with the text `passed`. */
 function weighed(name: string, evidence: Evidence, passed: string): ExpectationResult {
   const { verdict, reason } = weigh(false, evidence);
   return { name, verdict, detail: reason ?? passed, examined: { count: evidence.count, noun: evidence.noun } };
@@ -52,10 +55,11 @@ export function judgeServices(
   scenarioResults: readonly ExpectationResult[],
   metrics: MetricValues,
 ) {
+  // A job that failed or did not finish, or a `read` that returns nothing, replaces all other results.
   const jobs = judgeJobs(run.notes);
   if (jobs.length > 0) return jobs;
-  const unread = scenarioResults.some(({ verdict }) => verdict === "fail") && judgeMissingResults(run);
-  if (unread) return [unread];
+  const missingResults = scenarioResults.some(({ verdict }) => verdict === "fail") && judgeMissingResults(run);
+  if (missingResults) return [missingResults];
 
   return [
     ...judgeStartup(run),
@@ -110,8 +114,8 @@ function judgeTest(run: ServicesFacts, invoked: number, succeeded: number): Expe
 
   const stages = run.notesOf("loaded")[0]?.stages ?? [];
   if (!run.notesOf("passed").some(({ stage }) => stage === "setup")) return [judgeSetup(run), ...always];
-  const unserved = judgeFirstWrite(run);
-  if (unserved !== undefined) return [unserved, ...always];
+  const noFirstWrite = judgeFirstWrite(run);
+  if (noFirstWrite !== undefined) return [noFirstWrite, ...always];
 
   const hasClient = stages.includes("client") || run.failure("client") !== undefined;
   const isCheckedElsewhere = stages.includes("check") || always.length > 0 || hasOwnExpectations(run);
@@ -156,22 +160,26 @@ function judgeClient(
   const count = run.clientAssertions;
   const gap = gapInCalls(run, invoked, succeeded);
   if (count === 0 && isCheckedElsewhere) return weighed(name, { count: succeeded, noun: "call", gap }, `${calls}.`);
-  const none = count === 0 ? `${calls}, but no assertion was evaluated. ${HOW_TO_ASSERT}.` : undefined;
+  const noAssertionGap = count === 0 ? `${calls}, but no assertion was evaluated. ${HOW_TO_ASSERT}.` : undefined;
   const passed = `${calls}, and ${countOf(count, "assertion")} held.`;
-  return weighed(name, { count, noun: "assertion", gap: gap ?? none }, passed);
+  return weighed(name, { count, noun: "assertion", gap: gap ?? noAssertionGap }, passed);
 }
 
-/** The scenario's expectations check the history, so this shows only what keeps them from meaning anything. */
+/**
+ * For a test with `operations`. The scenario's expectations check the history, so this has a result only for the
+ * test's own assertions, or for a gap such as no successful operation.
+ */
 function judgeOperations(run: ServicesFacts, invoked: number, isCheckedElsewhere: boolean): ExpectationResult[] {
   if (run.failure("client") !== undefined) return [judgeClient(run, invoked, 0, false)];
   if (run.scenario.world.workload.clients === 0 && isCheckedElsewhere) return [];
 
   const count = run.clientAssertions;
-  const none = "Nothing checks their history. Add an expectation, such as `expect: { linearizable: true }`.";
+  const noExpectationGap =
+    "Nothing checks their history. Add an expectation, such as `expect: { linearizable: true }`.";
   const completed = run.calls.all.filter(({ outcome }) => outcome === "ok").length;
   // Unlike `invoked`, the calls include the final reads.
   const calls = invoked === 0 ? 0 : Math.max(invoked, run.calls.all.length);
-  const gap = gapInCalls(run, calls, completed) ?? (count === 0 && !isCheckedElsewhere ? none : undefined);
+  const gap = gapInCalls(run, calls, completed) ?? (count === 0 && !isCheckedElsewhere ? noExpectationGap : undefined);
   if (gap === undefined && count === 0) return [];
   return [weighed("operations", { count, noun: "assertion", gap }, `${countOf(count, "assertion")} held.`)];
 }
@@ -192,7 +200,10 @@ function gapInCalls(run: ServicesFacts, invoked: number, succeeded: number): str
   return `${share} that ran while no fault was active failed.${commonestError(failures, run.callNoun)}${advice}`;
 }
 
-/** `wasUnreachable`: no call of `client` succeeded, so an ordinary error in `check` shows nothing new. */
+/**
+ * `wasUnreachable`: no call of `client` succeeded. An ordinary error in `check`, such as a refused connection, then
+ * gives "unknown". A failed assertion or an error in the test's own code still fails.
+ */
 function judgeCheck(run: ServicesFacts, wasUnreachable: boolean): ExpectationResult {
   const name = "check";
   const checks = run.checks;
@@ -208,8 +219,8 @@ function judgeCheck(run: ServicesFacts, wasUnreachable: boolean): ExpectationRes
   }
 
   if (last?.type === "failed") {
-    const isOpen = wasUnreachable && last.isOrdinary === true;
-    return { ...failedBy(last, `in ${attempts}`), verdict: isOpen ? "unknown" : "fail" };
+    const isInconclusive = wasUnreachable && last.isOrdinary === true;
+    return { ...failedBy(last, `in ${attempts}`), verdict: isInconclusive ? "unknown" : "fail" };
   }
   if (last !== undefined) return judgePassedCheck(run, last);
   const { reason } = unfinished(run, name) ?? {};

@@ -14,7 +14,7 @@ import { hasContact } from "./test-commands.ts";
 const MIN_CALLS = 3;
 
 /** Reports faults that affected only instances without any traffic, in a run that had some. */
-function idleVictims({ faults, traffic, serviceOf }: ServicesFacts): UncheckedHarm[] {
+function faultsOnIdleInstances({ faults, traffic, serviceOf }: ServicesFacts): UncheckedHarm[] {
   const effectiveFaults = faults.filter(({ did, fault }) => did && fault !== "heal");
   const faultedNodes = [...new Set(effectiveFaults.flatMap(({ nodes }) => nodes))];
   if (faultedNodes.length === 0 || traffic.links.length === 0) return [];
@@ -57,13 +57,14 @@ function silentOperations({ notes }: ServicesFacts): UncheckedHarm[] {
 }
 
 /**
- * A host name resolves to any instance, so a retry can pass by avoiding the instance that failed an assertion. An
- * instance that called another service may be stateless, and is not suspected.
+ * Reports a `check` that failed an assertion on one instance, and passed when a retry reached another instance of the
+ * same service. A host name resolves to any instance, so that can hide a wrong state. An instance that called another
+ * service during the attempt may be stateless, and is not suspected.
  */
 function evadedInstances({ checks: attempts, traffic, serviceOf }: ServicesFacts): UncheckedHarm[] {
   if (attempts.length < 2 || attempts.at(-1)?.type !== "passed") return [];
 
-  // An attempt's segments are those since the end of the attempt before it.
+  // `traffic.late` has the TCP segments with data from the time of `check`. An attempt gets those since the one before.
   const segmentsOf = (index: number): Segment[] => {
     const fromNs = attempts[index - 1]?.atNs ?? 0;
     const untilNs = attempts[index]?.atNs ?? 0;
@@ -76,6 +77,7 @@ function evadedInstances({ checks: attempts, traffic, serviceOf }: ServicesFacts
   const reachedInPass = reachedByTest(segmentsOf(attempts.length - 1));
 
   for (const [index, attempt] of attempts.entries()) {
+    // An ordinary error is not a failed assertion. `racing` counts the calls that were in flight during the attempt.
     const hasFailedAssertion = attempt.type === "failed" && attempt.isOrdinary !== true;
     if (!hasFailedAssertion || (attempt.racing ?? 0) > 0) continue;
 
@@ -102,7 +104,7 @@ export const untestedIn = (run: ServicesFacts): UncheckedHarm[] =>
     silentOperations,
     silentCommands,
     unreachedTargets,
-    idleVictims,
+    faultsOnIdleInstances,
     unreadReplies,
     loneReplica,
   ].flatMap((find) => find(run));

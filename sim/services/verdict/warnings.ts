@@ -23,7 +23,10 @@ import { hasContact, isSuite, warningsOfCommands } from "./test-commands.ts";
 
 const MAX_WARNINGS = 3;
 
-/** Those that ended before any fault. Final reads are sent all at once, so a healthy store may need retries. */
+/**
+ * The calls that ended before the first fault. A final read is left out if one of its attempts succeeded: final reads
+ * are sent all at once, so even a healthy store may need retries.
+ */
 const earlyCalls = ({ all: calls, firstFaultNs }: TestCalls): Call[] =>
   calls.filter(({ untilNs, isServedInTheEnd }) => untilNs < firstFaultNs && !isServedInTheEnd);
 
@@ -33,18 +36,19 @@ function hasStartedWell({ notes, calls }: ServicesFacts): boolean {
   const hasEarlyError = earlyCalls(calls).some(({ outcome }) => outcome === "error");
   const isServed = calls.all.length > 0 ? calls.all.some(({ outcome }) => outcome === "ok") : passed.includes("check");
   const hasFailed = notesOf(notes, "failed").some(({ stage, atNs }) => stage !== "check" && atNs < calls.firstFaultNs);
-  const failsCheck =
+  const failsCheckWithoutFault =
     calls.firstFaultNs === Infinity && !passed.includes("check") && notesOf(notes, "failed").length > 0;
-  return passed.includes("setup") && isServed && !hasEarlyError && !hasFailed && !failsCheck;
+  return passed.includes("setup") && isServed && !hasEarlyError && !hasFailed && !failsCheckWithoutFault;
 }
 
 /** The notes, without those on a slow start or a refused port if the test went well. A healthy server may have both. */
 function withoutHarmless(run: ServicesFacts): readonly TimedNote[] {
   if (!hasStartedWell(run)) return run.notes;
   return run.notes.filter((note) => {
-    // A refusal at a port on which it listens means that it is bound to the loopback interface only.
+    // `port` is the refused port, and `ports` are those that the program listens on. If it is among them, the program
+    // is bound to the loopback interface only, which is worth a warning.
     if (note.type === "refusedPort") return note.ports.includes(note.port);
-    // A worker that shares a module with a server looks like one.
+    // A worker that shares a module with a server is expected to listen, but never does. It only connects to others.
     if (note.type === "unready") return !run.traffic.listeners.has(note.node) && !run.traffic.isOnlyClient(note.node);
     return note.type !== "listenedLate";
   });
@@ -59,6 +63,7 @@ function warningsOfStartup(run: ServicesFacts, notes: readonly TimedNote[]): Wor
   const late = listOf(unready.map(({ node }) => node));
   const state = `${late} ${byCount(unready.length, "was", "were")} still down or not listening`;
   const services = [...new Set(unready.map(({ node }) => serviceName(run, node)))].sort().join();
+  // If the test went ahead, the services were only late. Otherwise it was still waiting when the run ended.
   if (notes.some((note) => note.type === "loaded" || ("stage" in note && note.stage !== "always"))) {
     return named(`late ${services}`, [`${state} at ${formatInstant(unready[0].atNs)}, so the test stopped waiting`]);
   }
@@ -74,6 +79,7 @@ function warningsOfStartup(run: ServicesFacts, notes: readonly TimedNote[]): Wor
 function wrongAnswers({ notes, calls }: ServicesFacts): string[] {
   const errors = notesOf(notes, "commandEnded").flatMap(({ stage, startedNs: fromNs, atNs: untilNs, ...command }) => {
     const isAfterFault = fromNs >= calls.firstFaultNs && !calls.isDisturbed({ fromNs, untilNs });
+    // An added call is one beyond the workload, made to wait for a recovery.
     const isAdded = calls.all.some((call) => call.isAdded && call.fromNs <= fromNs);
     const wasServedAfterFault = stage === "client" && command.wasServed && isAfterFault;
     return wasServedAfterFault && !isAdded ? (command.error ?? []) : [];
@@ -92,7 +98,10 @@ function futureDates({ hasLoggedFutureDate, calls, failures, scenario }: Service
   return [`a certificate or token was not yet valid. The run starts on ${date}; for a newer one, set \`date: today\``];
 }
 
-/** A suite that passes on a real machine may have fixtures that are newer than the default date. */
+/**
+ * Suggests `date: today` if a test of commands reached a service, and failed before any fault. Its fixtures may be
+ * too new.
+ */
 function defaultDate(run: ServicesFacts): string[] {
   const { deployment } = run.scenario;
   if (commandsOf(deployment) === undefined || deployment?.date !== undefined || futureDates(run).length > 0) return [];
@@ -102,20 +111,24 @@ function defaultDate(run: ServicesFacts): string[] {
   return [`the simulated date is ${DEFAULT_DATE}. If the test passes outside Splitbrain, try \`date: today\``];
 }
 
-/** TLS hides statements. That matters to a fault that waits for one, as a hunt's do, and to the cause of a failure. */
+/** Warns that TLS hides statements, if a fault waits for a statement or the run has a failure to explain. */
 function hiddenStatements(run: ServicesFacts): string[] {
-  const ends = run.notesOf("encrypted").map(({ node, port }) => `${serviceName(run, node)}:${port}`);
-  const isAwaited = run.scenario.world.faults.some(({ start }) => start.type === "when" && parseTrigger(start.event));
-  if (ends.length === 0 || (!isAwaited && run.failures.length === 0)) return [];
+  const endpoints = run.notesOf("encrypted").map(({ node, port }) => `${serviceName(run, node)}:${port}`);
+  const hasStatementTrigger = run.scenario.world.faults.some(
+    ({ start }) => start.type === "when" && parseTrigger(start.event),
+  );
+  if (endpoints.length === 0 || (!hasStatementTrigger && run.failures.length === 0)) return [];
   const effect = "so reports cannot show their statements, and no fault can wait for one";
-  return [`connections to ${listOf([...new Set(ends)])} use TLS, ${effect}. Turn it off in the client to see them`];
+  return [
+    `connections to ${listOf([...new Set(endpoints)])} use TLS, ${effect}. Turn it off in the client to see them`,
+  ];
 }
 
 /** The text for the first item, as a list of none or one. */
 const firstOf = <Item>(items: readonly Item[], textOf: (item: Item) => string): string[] =>
   items.slice(0, 1).map(textOf);
 const named = (subject: string, texts: readonly string[]): Worded[] => texts.map((text) => ({ subject, text }));
-/** A hunt counts these in another way, or expects them. */
+/** For warnings that a hunt expects, or counts in another way. */
 const uncounted = (warnings: readonly Worded[]): Remark[] =>
   warnings.slice(0, MAX_WARNINGS).map(({ subject, text }) => remark("services.summary", subject, text));
 const counted = (warnings: readonly Worded[]): Remark[] =>
@@ -123,8 +136,8 @@ const counted = (warnings: readonly Worded[]): Remark[] =>
 
 function warningsOfTest({ notes, calls, hasOperations, callNoun, caught }: ServicesFacts): Remark[] {
   const uncaught = notesOf(notes, "uncaught");
-  const before = calls.failMostlyWithoutFault ? [] : earlyCalls(calls);
-  const early = commonErrors(before);
+  const earlyCallsToReport = calls.failMostlyWithoutFault ? [] : earlyCalls(calls);
+  const early = commonErrors(earlyCallsToReport);
   const earlyCount = early.reduce((sum, { count }) => sum + count, 0);
   // The history has the timeouts of `operations`.
   const hung = hasOperations ? 0 : (notesOf(notes, "unfinished").find(({ stage }) => stage === "client")?.count ?? 0);
@@ -184,9 +197,9 @@ export function warningsOf(run: ServicesFacts): Remark[] {
     ({ node }) => `\`killChild\` found no worker process on ${node}`,
   );
 
-  const isExpected = ({ type, atNs }: TimedNote): boolean =>
+  const isUnhealthyByFault = ({ type, atNs }: TimedNote): boolean =>
     type === "unhealthy" && atNs >= calls.firstFaultNs && !calls.isCalmAt(atNs);
-  const unexpected = notes.filter((note) => !isExpected(note));
+  const unexpected = notes.filter((note) => !isUnhealthyByFault(note));
   return [
     ...uncounted(restarts),
     ...counted(named("future date", futureDates(run))),
@@ -202,7 +215,7 @@ export function warningsOf(run: ServicesFacts): Remark[] {
     ...counted(unmatchedPatterns(run)),
     ...uncounted(named("childless", childless)),
     ...counted(warningsOfPorts(run, unexpected)),
-    ...uncounted(warningsOfPorts(run, notes.filter(isExpected))),
+    ...uncounted(warningsOfPorts(run, notes.filter(isUnhealthyByFault))),
     ...counted(named("durable defaults", defaultsThatMattered(notes))),
     ...counted(warningsOfCommands(run)),
     ...counted(named("records", warningsOfRecords(notes))),

@@ -22,7 +22,10 @@ const FETCH = 1;
 const METADATA = 3;
 const OFFSET_COMMIT = 8;
 
-/** The first version with compact lengths, and the first that names a topic by its id. */
+/**
+ * By key: the first version that is "flexible" (KIP-482: lengths are varints, and structures end in tagged fields), and
+ * the first that names a topic by its id.
+ */
 const VERSIONS: { readonly [key: number]: { readonly flexible: number; readonly byId: number } } = {
   [PRODUCE]: { flexible: 9, byId: 13 },
   [FETCH]: { flexible: 12, byId: 13 },
@@ -110,7 +113,7 @@ function partitionText({ topic, index, offset, records = [] }: Partition): strin
 }
 
 /** The partitions of each request, until its response says what became of their records. */
-const requested = new WeakMap<Operation, readonly Partition[]>();
+const requestedPartitions = new WeakMap<Operation, readonly Partition[]>();
 
 /** Whether it stands for records that were not decoded, such as a compressed batch. */
 const isPlaceholder = ({ bytes, count }: KafkaRecord): boolean => bytes === undefined || count !== undefined;
@@ -136,7 +139,7 @@ function operationOf(
     isPoll: verb === "read",
     ...(partitions.some(({ records = [] }) => records.some(isPlaceholder)) && { isUndecoded: true }),
   });
-  requested.set(operation, partitions);
+  requestedPartitions.set(operation, partitions);
   return operation;
 }
 
@@ -151,13 +154,13 @@ function produceRequest(fields: Fields, names: TopicNames): Operation {
 
 function produceResponse(fields: Fields, names: TopicNames): Partition[] {
   return partitionsOf(PRODUCE, fields, names, () => {
-    const facts = { error: fields.signed(2), offset: fields.signed(8) };
+    const result = { error: fields.signed(2), offset: fields.signed(8) };
     fields.skip(8, 2); // The time of the append.
     fields.skip(8, 5); // The log's start offset.
-    if (fields.version < 8) return facts;
+    if (fields.version < 8) return result;
     fields.list(() => [fields.take(4), fields.text()]); // The errors of single records.
     fields.text(); // The error message.
-    return facts;
+    return result;
   });
 }
 
@@ -165,6 +168,7 @@ function produceResponse(fields: Fields, names: TopicNames): Partition[] {
 type Session = Map<string, Partition>;
 
 function fetchRequest(fields: Fields, names: TopicNames, session: Session): Operation {
+  // The third argument of `skip` is the last version that has the field.
   fields.skip(4, 0, 14); // The replica.
   fields.skip(8); // How long to wait, and for how much.
   fields.skip(4, 3); // The maximum size.
@@ -204,6 +208,7 @@ function fetchResponse(fields: Fields, names: TopicNames): Partition[] {
   });
 
   for (const partition of partitions) learnCreatedTopics(partition, names);
+  // An error of the whole request has no partition, so a placeholder carries it to `replyOf`.
   if (error !== 0) return [{ topic: "", index: 0, error }];
   return partitions.filter((partition) => partition.error !== 0 || partition.records?.length !== 0);
 }
@@ -264,7 +269,7 @@ const responses: ReadersByKey<Partition[]> = {
 };
 
 /** By key: the publications, deliveries or acknowledgements of a request that got its response. */
-const messages = new Map([
+const messageEventsByKey = new Map([
   [PRODUCE, produced],
   [FETCH, fetched],
   [OFFSET_COMMIT, committed],
@@ -287,8 +292,10 @@ function replyOf(key: number, partitions: readonly Partition[] | undefined): Rep
 }
 
 export class KafkaDecoder implements Decoder {
+  // Each frame starts with 4 bytes that give the length of the rest.
   readonly #requests = new Framer(4, (header) => 4 + header.signed(4));
   readonly #replies = new Framer(4, (header) => 4 + header.signed(4));
+  /** The requests that await a response, by correlation id. */
   readonly #pending = new Map<
     number,
     { readonly key: number; readonly version: number; readonly operation: Operation }
@@ -308,6 +315,7 @@ export class KafkaDecoder implements Decoder {
       const id = cursor.signed(4);
       cursor.take(cursor.signed(2)); // The client's name.
 
+      // A request that we cannot even name is marked `isSetup`, which leaves it out of reports' lists.
       const name = OTHER_REQUESTS[key];
       const operation =
         requests[key]?.(bodyOf(cursor, key, version), this.#names, this.#session) ??
@@ -327,7 +335,10 @@ export class KafkaDecoder implements Decoder {
 
       const { key, version, operation } = request;
       const partitions = responses[key]?.(bodyOf(cursor, key, version), this.#names, this.#session);
-      Object.assign(operation, messages.get(key)?.(requested.get(operation) ?? [], partitions ?? []));
+      Object.assign(
+        operation,
+        messageEventsByKey.get(key)?.(requestedPartitions.get(operation) ?? [], partitions ?? []),
+      );
       return answer(operation, replyOf(key, partitions), at);
     });
   }

@@ -1,6 +1,8 @@
 /**
  * Decodes PostgreSQL's binary values into the text that the server would write for them. Numbers are big-endian, and
  * dates and timestamps count from the year 2000. A type without a decoder is shown as text if it is readable.
+ *
+ * `bytes` is always a string with one character for each byte. An OID is the number of a type, such as 23 for `int4`.
  */
 import { hexOf, isBinary, utf8 } from "../bytes.ts";
 import { Cursor } from "../cursor.ts";
@@ -14,6 +16,7 @@ export interface Encoding {
 
 const EPOCH_MS = Date.UTC(2000, 0);
 const MAX_HEX_BYTES = 16;
+/** A `numeric` with more groups of four digits before or after its point is shown in hexadecimal. */
 const MAX_DIGIT_GROUPS = 50;
 const BYTEA = 17;
 
@@ -41,6 +44,7 @@ function timestamp(micros: bigint, zone = ""): string {
 /** Formats microseconds as a time of day. The hours of an interval may exceed 24. */
 function clock(micros: bigint): string {
   const size = micros < 0 ? -micros : micros;
+  // `timestamp` formats the minutes and seconds, without its date and hour.
   const hours = String(size / 3_600_000_000n).padStart(2, "0");
   return `${micros < 0 ? "-" : ""}${hours}${timestamp(size % 3_600_000_000n).slice("2000-01-01 00".length)}`;
 }
@@ -124,6 +128,7 @@ export function decodeValue(bytes: string, encoding: Encoding, onUndecoded?: () 
     return text ?? hex(value);
   };
 
+  // An unknown type may be an array, which `readArray` recognizes by its bytes.
   const array = type === BYTEA || type in TYPES ? undefined : readArray(bytes);
   if (array === undefined) return scalar(bytes, type);
   const texts = array.elements.map((element) => (element === null ? null : scalar(element, array.elementType)));

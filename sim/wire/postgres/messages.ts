@@ -18,6 +18,7 @@ export interface Frame {
   readonly body: string;
 }
 
+/** The version number in a startup message. The other first messages have a request code in its place. */
 export const PROTOCOL_3 = 0x30000;
 const CANCEL_REQUEST = 80877102;
 const requestCodes: { readonly [code: number]: string } = {
@@ -56,7 +57,10 @@ export function readFrames(bytes: string): { frames: Frame[]; rest: string } {
 /** The zero-terminated strings at the start of a body. */
 export const stringsOf = (body: string, count?: number): string[] => body.split("\0", count).map(utf8);
 
-/** Type OIDs, and format codes: none for text, one for all values, or one for each. */
+/**
+ * The types (as OIDs) and formats of a row's values or a statement's parameters. An empty `formats` means that all are
+ * text, and a single code applies to all.
+ */
 export interface Layout {
   readonly types: readonly number[];
   readonly formats: readonly number[];
@@ -163,7 +167,7 @@ function describeStartup(body: string): string {
 export function describePostgresRequest(bytes: string): string | undefined {
   const parts: string[] = [];
   const { frames } = readFrames(bytes);
-  let parsed: string | undefined;
+  let parsedStatement: string | undefined;
   let types: number[] = [];
   for (const { type, body } of frames) {
     if (type === "") parts.push(describeStartup(body));
@@ -171,20 +175,22 @@ export function describePostgresRequest(bytes: string): string | undefined {
     if (type === "X") parts.push("disconnect");
     if (type === "d") parts.push("COPY data");
     if (type === "P") {
-      parsed = describeStatement(stringsOf(body, 2)[1] ?? "");
+      parsedStatement = describeStatement(stringsOf(body, 2)[1] ?? "");
       types = typesOfParse(body);
-      parts.push(`prepare ${parsed}`);
+      parts.push(`prepare ${parsedStatement}`);
     }
     if (type !== "B") continue;
 
     // A Parse and its Bind are shown as one statement.
-    if (parsed !== undefined) parts.pop();
+    if (parsedStatement !== undefined) parts.pop();
+    // `false`: a binary parameter of unknown type is not guessed from its length.
     const parameters = describeParameters(readBind(body, types, false).values);
-    parts.push(`${parsed ?? "execute a prepared statement"}${parameters}`);
-    parsed = undefined;
+    parts.push(`${parsedStatement ?? "execute a prepared statement"}${parameters}`);
+    parsedStatement = undefined;
     types = [];
   }
   if (frames.length === 0) return undefined;
+  // A segment with nothing else to show, such as a lone Sync, is described as "sync".
   return abridge(parts.join("; "), 2 * MAX_STATEMENT) || "sync";
 }
 
@@ -203,6 +209,7 @@ function describeResult(tag: string, rows: readonly string[]): string {
 
 /** What the server sent, such as `1 row: (balance = 100)` or `ERROR 40P01 deadlock detected`. */
 export function describePostgresReply(bytes: string): string | undefined {
+  // The server declines an SSL request with this single byte.
   if (bytes === "N") return "no SSL";
   const parts: string[] = [];
   const { frames } = readFrames(bytes);

@@ -26,6 +26,7 @@ function literalOf(value: string | null): string {
 
 /** The statements of a query, without comments. */
 export function splitStatements(sql: string): string[] {
+  // Only a semicolon that is a token of its own separates statements, so not one in a string or a comment.
   const marked = sql.slice(0, 25 * MAX_LENGTH).replace(TOKEN, (text) => {
     if (isComment(text)) return " ";
     return text === ";" ? "\0" : text;
@@ -109,12 +110,12 @@ function conjunctsOf(condition: readonly Token[]): Token[][] {
 function equalities(condition: readonly Token[]): Access["where"] {
   const pairs = conjunctsOf(condition).flatMap((part): [string, string][] => {
     if (is(part[0], "(") && is(part.at(-1), ")")) return Object.entries(equalities(clause(part, 1)));
-    const [column, sign, value] = part;
+    const [column, sign, rightSide] = part;
     if (column?.type !== "word" || !is(sign, "=")) return [];
 
     const element = onlyElement(part.slice(2));
     if (element !== undefined) return [[column.text, element]];
-    return part.length === 3 && value?.type === "value" ? [[column.text, value.text]] : [];
+    return part.length === 3 && rightSide?.type === "value" ? [[column.text, rightSide.text]] : [];
   });
   return Object.fromEntries(pairs);
 }
@@ -126,15 +127,18 @@ const whereOf = (tokens: readonly Token[], start: number): Access["where"] =>
 /** The conjuncts of the form `column > number`. */
 function boundsOf(tokens: readonly Token[], start: number): Pick<Access, "bounds"> {
   const condition = clauseAfter(tokens, start, "where", ...CLAUSES);
-  const bounds = conjunctsOf(condition).flatMap(([column, sign, value, more]) => {
+  const bounds = conjunctsOf(condition).flatMap(([column, sign, value, extraToken]) => {
     if (column?.type !== "word" || !is(sign, "<", "<=", ">", ">=")) return [];
-    const isLoneNumber = more === undefined && /^\d+(\.\d+)?$/.test(value?.text ?? "");
+    const isLoneNumber = extraToken === undefined && /^\d+(\.\d+)?$/.test(value?.text ?? "");
     return isLoneNumber ? [[column.text, (sign as Token).text, Number(value?.text)] as const] : [];
   });
   return bounds.length === 0 ? {} : { bounds };
 }
 
-/** The constants that a SET clause assigns. With none, an assignment such as `n = n + 1` makes it a `change`. */
+/**
+ * The constants that a SET clause assigns, and its verb. `SET n = 5` is a `set`. `SET n = n + 1` is a `change`, as it
+ * depends on the stored value. A clause that has both kinds is a `set`.
+ */
 function assignmentsOf(tokens: readonly Token[], start: number): Pick<Access, "verb" | "values"> {
   const parts = split(clauseAfter(tokens, start, "set", "where", "from", "returning"), ",");
   // `n = n + 1` depends on the stored value. `n = excluded.n` does not, as it names the row that was to be inserted.
@@ -149,10 +153,11 @@ function assignmentsOf(tokens: readonly Token[], start: number): Pick<Access, "v
 function insertOf(tokens: readonly Token[], start: number, name: string): Access {
   const columns = is(tokens[start], "(") ? split(clause(tokens, start + 1), ",") : [];
   const rows = split(clauseAfter(tokens, start, "values", "on", "returning"), ",");
+  // Values are recorded only for an insert of one row.
   const cells = rows.length === 1 ? split(clause(rows[0] as Token[], 1), ",") : [];
   const pairs = columns.flatMap(([column], at) => {
-    const [value, more] = cells[at] ?? [];
-    const isConstant = value?.type === "value" && more === undefined;
+    const [value, extraToken] = cells[at] ?? [];
+    const isConstant = value?.type === "value" && extraToken === undefined;
     return column !== undefined && isConstant ? [[column.text, value.text]] : [];
   });
   const row = Object.fromEntries(pairs) as Access["where"];
@@ -200,8 +205,9 @@ function accessesOf(tokens: readonly Token[]): Access[] {
 const MAX_LENGTH = 4_000;
 /** The write of a WITH statement may come last. */
 const MAX_WITH_LENGTH = 16_000;
+/** A statement that starts with WITH, possibly after comments. */
 const WITH = /^\s*(?:(?:--.*\n|\/\*(?:(?!\*\/)[^])*\*\/)\s*)*WITH\s/i;
-/** Its rows follow in other messages. */
+/** `COPY … FROM STDIN`. Its rows follow in other messages, so it counts as undecoded. */
 const COPY = /^\s*COPY\b[^]*\bFROM\s+STDIN\b/i;
 
 /** Keeps only the writes of a WITH statement: `WITH … UPDATE jobs SET taken = true`. Other SQL is unchanged. */
@@ -246,7 +252,10 @@ function maskedOf(sql: string): string | undefined {
   return HOUSEKEEPING.test(statement) ? undefined : statement;
 }
 
-/** Decodes one statement, with its parameters filled in. */
+/**
+ * Decodes one statement. `text` has its parameters filled in. `shape` is its tokens with `?` for each value, and
+ * `statement` is the abridged form from `maskedOf`.
+ */
 export function sqlOperation(sql: string, parameters: readonly (string | null)[] = []): Operation {
   const prefix = sql.slice(0, WITH.test(sql.slice(0, MAX_LENGTH)) ? MAX_WITH_LENGTH : MAX_LENGTH);
   const filled = prefix.replace(TOKEN, (text) => {

@@ -1,6 +1,9 @@
 /**
  * The arguments of the operations that the user starts: which ones the menu asks for (`argumentsAt`), how a script
  * writes them (`argumentOf`), and whether a cluster accepts them (`misfitOf`).
+ *
+ * `f` is an operation's name, such as `write`. `scripted` are the calls of the scenario's script, and `calls` those
+ * that the user started.
  */
 import { models, type Operation } from "../../../sim/check/index.ts";
 import type { Value } from "../../../sim/protocol.ts";
@@ -27,6 +30,7 @@ export function argumentsAt(cluster: LiveCluster, node: number, key: string): Ar
   const { world, prepared } = cluster;
   if (prepared.writeStep !== undefined) return {};
   const client = world.protocol.client as ClientSide | undefined;
+  // The node's visible state, from which the protocol may offer choices.
   const shown = () => (world.isUp(node) ? world.simulated(node).show() : undefined) ?? {};
   const declared = { ...modelArguments(cluster, key), ...client?.arguments?.(key, shown(), world.config.options) };
   const bounded = (argument: Argument): Argument =>
@@ -82,8 +86,8 @@ const numbersIn = (operations: readonly Given[]): number[] =>
     .filter((value): value is number => Number.isSafeInteger(value));
 
 /**
- * The lowest number that no operation has used. The workload counts from 1, so it could repeat a number that the user
- * or the script chose. Undefined if none was chosen.
+ * The lowest number that no operation has used, as the value of a new one. The workload's own values count from 1, so
+ * they could repeat a number that the user or the script chose. Undefined if the workload's value is safe to use.
  */
 export function unusedValue(
   { world, scripted, calls }: LiveCluster,
@@ -111,7 +115,7 @@ export function misfitOf(cluster: LiveCluster, action: CallAction): string | und
   const { f, key, value, index } = action;
   const hasArgument = value !== undefined || index !== undefined;
   if (!hasArgument || !operations.includes(f)) return undefined;
-  // Beside a counter that takes an amount, another may ignore it.
+  // The same action may go to several clusters, and one protocol may take an amount where another takes none.
   if (argumentsAt(cluster, 0, key)[f] === undefined) return `${f} takes no value`;
 
   const model = typeof scenario.model === "string" ? models[scenario.model] : undefined;

@@ -1,6 +1,9 @@
 /**
  * Which consistency levels a live session checks, and which operations violate them. A "rejection" is one violation of
  * a level, and its "culprit" is the operation whose completion revealed it, if the checker names one.
+ *
+ * A level is a consistency model such as `linearizable`. A data model (`model`) is what the operations act on, such as
+ * `kv` or `counter`.
  */
 import { guaranteedLevels } from "../../../sim/campaign/sweep/held.ts";
 import { operationsOf, type HistoryEvent, type Operation } from "../../../sim/check/history.ts";
@@ -35,6 +38,8 @@ export function levelsOf(sides: readonly Prepared[]): string[][] {
   const wanted = sides.flatMap(({ scenario, writeStep }) => {
     const { model } = scenario;
     const guaranteed = promisedLevels(scenario);
+    // Only a protocol with nothing but transactions has a `writeStep`. The levels in AT_END need final reads or a
+    // fault-free end, which a live session does not have.
     let usual = writeStep === undefined ? [] : ["serializable"];
     if (STORES.includes(model)) usual = ["linearizable"];
     return [...usual, ...guaranteed.filter((level) => !AT_END.includes(level))];
@@ -56,7 +61,10 @@ function acceptsLevel({ parseWith }: Prepared, level: string): boolean {
   }
 }
 
-/** Whether the protocol guarantees the level, or one that implies it, and whether this cluster's options keep that. */
+/**
+ * "undeclared": the protocol lists no guarantees. "none": none of them implies the level. "given": one does.
+ * "weakened": one does, but not with this cluster's options.
+ */
 function guaranteeOf(level: string, scenario: Scenario): Guarantee {
   const { protocol, mutant } = scenario;
   if ((protocol.promises ?? protocol.promisesWith) === undefined) return "undeclared";
@@ -71,8 +79,9 @@ export interface Rejection {
   /** From when on the history violates the level. */
   readonly at: number;
   readonly culprit: Operation | undefined;
+  /** A read returned a value that was written, but is out of date. */
   readonly isStale: boolean;
-  /** The replicas of a counter or a set agreed when it was read. */
+  /** A read of a counter or set was rejected although the replicas agreed, so merging explains it and not lag. */
   readonly isMerged: boolean;
   readonly guarantee: Guarantee;
   /** The completed write that a stale read did not see, if the counterexample has one. */
@@ -138,6 +147,7 @@ export class Consistency {
       // Provisional: it is withdrawn below if this pass finds another violation.
       if (isViolated) this.#searched.set(level, ended);
 
+      // There is nothing to check until an operation other than a write succeeds, or a compare-and-set fails.
       const hasResultToCheck = rest.some(
         ({ type, f, error }) => (type === "ok" && f !== "write") || error === "mismatch",
       );
@@ -177,7 +187,7 @@ export class Consistency {
   }
 }
 
-/** Once a level is violated, only the calls need a verdict. A workload may have hundreds of stale reads. */
+/** Drops the generated workload's reads. They may include hundreds of stale ones, and only `calls` need a verdict. */
 function withoutGeneratedReads(history: readonly HistoryEvent[], calls: readonly Call[]): HistoryEvent[] {
   if (calls.length === 0) return [];
   const shown = new Set(calls.flatMap(({ invocation, completion }) => [invocation.id, completion?.id]));

@@ -75,6 +75,7 @@ export function standingOf(shown: Shown, node: number, { protocol, config }: Wor
   const role = shown[`${prefix}role`];
   const term = shown[`${prefix}term`];
 
+  // A protocol such as chain replication names its roles by position: the first node, the last, and the others.
   const { first, others, last } = protocol.drawn?.roles ?? {};
   let byPosition: string | undefined;
   if (node === 0) byPosition = first;
@@ -108,6 +109,8 @@ const replicaText = (key: string, value: unknown): string =>
 
 /** The node's value of the key, or undefined if the protocol has no keyed store to read it from. */
 function replicaOf({ acting }: SimulatedNode, shown: Shown, key: string, { prepared }: LiveCluster) {
+  // `acting` is the node's running protocol and state. `drawn.replicas` names the field of the state that has the
+  // store, and the property of an entry that has its value.
   if (acting === undefined || prepared.operations.length === 0) return undefined;
   const { protocol } = acting;
   const { field, value = "value" } = protocol.drawn?.replicas ?? {};
@@ -125,8 +128,8 @@ function replicaOf({ acting }: SimulatedNode, shown: Shown, key: string, { prepa
 }
 
 /**
- * The values that a read would be stale with: those whose write completed before the latest acknowledged write began.
- * After `write 1` and then `write 2` have succeeded, they are null and 1.
+ * The values that would now be stale for a read: those whose write completed before the latest acknowledged write
+ * began. After `write 1` and then `write 2` have succeeded, they are null and 1.
  */
 function overwrittenValues({ scripted, calls }: LiveCluster, key: string): Set<unknown> {
   const ofKey = [...scripted, ...calls.values()].filter(({ invocation }) => invocation.key === key);

@@ -19,7 +19,7 @@ import type { Look, LiveState } from "../stateWire.ts";
 import type { LiveCluster } from "./cluster.ts";
 import { attempt, holds, standingOf } from "./nodes.ts";
 
-/** By endpoint: what it showed last, and the same as a trace would have it. A frame converts only the changes. */
+/** By node or client: its last shown state, and that state in a trace's encoding. Only changes are converted again. */
 const valuesCache = new WeakMap<object, { readonly snapshot: Values; readonly values: Values }>();
 
 function valuesOf({ world }: LiveCluster, endpoint: number): Values {
@@ -46,6 +46,7 @@ function spanOf({ world }: LiveCluster, values: Values, node: number): Span {
   const { part, ...standing } = standingOf(values, node, world);
   const stopped = isUp ? "paused" : "down";
   const status = isRunning ? "up" : stopped;
+  // `incarnation` counts the node's boots.
   const away = incarnation === 0 ? "not joined" : "left";
   return { node, from: 0, until: Infinity, status, ...standing, ...(part && { part }), ...(!isThere && { away }) };
 }
@@ -59,6 +60,7 @@ function newestLeader(nodes: readonly Values[], field: string): Leader | undefin
     if (!isLog(log)) return [];
     const shownTerm = values[`${part}term`];
     const term = typeof shownTerm === "number" ? shownTerm : -1;
+    // `last` is the term or epoch of the log's last entry.
     return [{ node, term, role: String(values[`${part}role`]), last: epochOf(log.at(log.length - 1)) }];
   });
 
@@ -71,8 +73,9 @@ function newestLeader(nodes: readonly Values[], field: string): Leader | undefin
 }
 
 /**
- * The caption of a node that runs a part: the part's name, or else `title`, a preset's word for the node's role. The
- * leader of the controllers' log is not drawn as a leader, because it does not lead the data.
+ * The caption of a node that runs a part. For a single part, such as the controllers' Raft, it is the part's name (or
+ * `title`, a preset's name for the role) and the node's role in it. That part's leader is not drawn as a leader,
+ * because it does not lead the data. For shards, the caption lists those that the node claims to lead.
  */
 function partCaption({ part, role, term }: Span, values: Values, nodes: readonly Values[], title?: string): Caption {
   if (part === undefined) return {};
@@ -86,13 +89,13 @@ function partCaption({ part, role, term }: Span, values: Values, nodes: readonly
   }
 
   const fields = Object.keys(values).filter((field) => field.endsWith("/role") && values[field] === "leader");
-  const claimed = fields.map((field) => field.split("/")[0]!);
+  const ledShards = fields.map((field) => field.split("/")[0]!);
   const isReplaced = (shard: string): boolean =>
     nodes.some(
       (other) =>
         other[`${shard}/role`] === "leader" && Number(other[`${shard}/term`]) > Number(values[`${shard}/term`]),
     );
-  return claimed.length === 0 ? { role } : leaderCaption(claimed, isReplaced);
+  return ledShards.length === 0 ? { role } : leaderCaption(ledShards, isReplaced);
 }
 
 /** The fields of the trace header that the panels read. */

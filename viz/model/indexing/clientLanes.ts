@@ -36,7 +36,9 @@ export interface ClientLane {
 interface Track {
   readonly changes: Omit<ClientSpan, "until">[];
   group?: string;
+  /** The client has shown a field of its state. */
   hasState?: boolean;
+  /** It has crashed or been paused at some time. */
   wasStopped?: boolean;
 }
 
@@ -63,11 +65,15 @@ export class ClientLanes {
     const track = this.#tracks[node - this.#header.nodes.length];
     const status = statuses[kind];
     if (track === undefined || status === undefined) return;
-    // A client that a fault boots, and that never stopped, was not there before.
+    // A client that is booted by a fault (`fault` is -1 otherwise) without having stopped has joined late.
     const isNewcomer = kind === "boot" && fault >= 0 && track.wasStopped !== true;
     if (isNewcomer) track.changes.splice(0, Infinity, { from: 0, status: "not joined", label: "" });
     track.wasStopped ||= status !== "up";
-    change(track, event, { status: reason === LEAVES ? "left" : status, ...(status === "down" && { label: "" }) });
+    // A client that leaves for good is recorded as a crash with the reason LEAVES.
+    recordChange(track, event, {
+      status: reason === LEAVES ? "left" : status,
+      ...(status === "down" && { label: "" }),
+    });
   }
 
   /** Follows the fields of a client's state that the lane shows: `group`, `owned` and `role`. */
@@ -78,8 +84,8 @@ export class ClientLanes {
     if (changed.type !== "set") return;
     const { value } = changed;
     if (field === "group" && typeof value === "string") track.group = value;
-    if (field === "owned" && Array.isArray(value)) change(track, event, { label: value.join(", ") });
-    if (field === "role" && typeof value === "string") change(track, event, { label: value });
+    if (field === "owned" && Array.isArray(value)) recordChange(track, event, { label: value.join(", ") });
+    if (field === "role" && typeof value === "string") recordChange(track, event, { label: value });
   }
 
   emit(name: string, event: number): void {
@@ -92,7 +98,7 @@ export class ClientLanes {
     const { nodes, clients } = this.#header;
     const rebalances = this.#rebalances(count, eventAt);
 
-    // If a fault stops some of a workload's clients, the others are their peers, such as the worker that takes over.
+    // Once a fault stops one client, all may get a lane, so that the worker that takes over is visible too.
     const isAnyStopped = this.#tracks.some(({ wasStopped }) => wasStopped);
     const rank = ({ wasStopped, group }: Track): number => {
       if (wasStopped === true) return 0;
@@ -133,7 +139,7 @@ export class ClientLanes {
 }
 
 /** Begins a new span, if the status or the label changes. */
-function change({ changes }: Track, from: number, to: Partial<ClientSpan>): void {
+function recordChange({ changes }: Track, from: number, to: Partial<ClientSpan>): void {
   const last = changes.at(-1)!;
   const next = { ...last, ...to, from };
   if (next.status !== last.status || next.label !== last.label) changes.push(next);

@@ -1,7 +1,9 @@
 /**
  * Finds the log entries to mark as conflicting: those that differ from the committed entry at their position, or from
- * the newest leader's. The majority does not decide that: see Raft's Figure 8. `variants` numbers the distinct entries
- * at one position, so two nodes agree if they have the same variant.
+ * the newest leader's. The entry that most nodes have may still be the one that is overwritten: see Raft's Figure 8.
+ *
+ * `variants` numbers the distinct entries at one position from 0: for the entries A, A, B it gives 0, 0, 1. A `Span` is
+ * a period in which a node has one role and term, and its `from` is an event number.
  */
 import type { Span } from "../narrative/story.ts";
 import type { Run } from "../run.ts";
@@ -15,12 +17,13 @@ export interface Leader {
   readonly term: number;
 }
 
-/** An old primary that restarts or resumes in its old role has not become the newest. */
+/** Whether the node became a leader in this span. One that restarts or resumes with its old role and term did not. */
 const isPromotion = ({ role, term }: Span, before: Span | undefined): boolean =>
   isLeading(role) && (before?.role !== role || before.term !== term);
 
 /** The periods in which a node became the leader of the log in this field. */
 function leadersOf({ story, partitionLeaders }: Run, field: string): (Leader & { readonly from: number })[] {
+  // In a protocol that is composed of parts, a field is named `part/field`, and each part has its own leaders.
   const isLogOfPart = field.includes("/");
   if (isLogOfPart) return story.partLeaders.filter(({ part }) => field.startsWith(`${part}/`));
 
@@ -78,9 +81,10 @@ export function conflictsAt(position: number, { of, top, parting }: LogRows, lea
     if (leader !== undefined && entries[leader.node] !== undefined) return variant[node] !== variant[leader.node];
 
     const isPastLeaderLog = leader !== undefined && leaderLog?.type === "log" && position >= leaderLog.length;
-    if (!isPastLeaderLog) return variant.some((number) => number > 0);
+    if (!isPastLeaderLog) return variant.some((variantNumber) => variantNumber > 0);
 
-    // Past the end of the leader's log, it will overwrite the entries of earlier terms.
+    // The leader's log ends before this position. It will overwrite an entry here that has a lower term than its own.
+    // Without terms, every entry from the point of divergence on is marked.
     const hasTerms = termOf(entry) >= 0 && leader.term >= 0;
     return hasTerms ? termOf(entry) < leader.term : position >= (parting ?? Infinity);
   });

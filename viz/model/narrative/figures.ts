@@ -30,6 +30,7 @@ const BUILT_IN_UNITS = Object.entries({ "completed per second": "ops/s", through
 export function figuresOf(run: Run): readonly Figure[] {
   // Results of older versions have no unit.
   const protocolMetrics = Object.entries(run.story.result?.courses ?? {}).map(
+    // `true` is `isPeak`: the protocol's series have each period's maximum.
     ([name, { everyNs, unit = "number", values }]) => figure(name, unit, everyNs, values, true),
   );
   const others = [...protocolMetrics, throughputOf(run)].filter(({ greatest }) => greatest > 0);
@@ -38,6 +39,7 @@ export function figuresOf(run: Run): readonly Figure[] {
 
   const { name, unit, everyNs, values, type } = course;
   const main = { ...figure(name, unit, everyNs, values, type === "peak"), course };
+  // Constant series go last, but the main one stays first if the run is about that metric (`kind: "metric"`).
   return run.story.summary?.kind === "metric" ? [main, ...flatLast(others)] : flatLast([main, ...others]);
 }
 
@@ -73,6 +75,7 @@ function throughputOf(run: Run): Figure {
     const end = run.operations.end[operation] as number;
     if (end === NEVER || isOfWorkload[run.clientOf(operation)] !== true) continue;
     const period = Math.min(PERIODS - 1, Math.floor(run.timeOf(end) / everyNs));
+    // "info" is an unknown outcome, such as a timeout.
     const outcome = run.outcomeOf(operation);
     if (outcome !== "info" && outcome !== "fail") completions[period]! += 1;
   }

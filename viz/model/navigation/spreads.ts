@@ -33,7 +33,7 @@ function divergenceSpread({ story: { result, summary } }: Run, at: number): Spre
 const catchUpsIn = ({ story: { result, summary } }: Run) =>
   summary?.catchUps ?? (result === undefined ? [] : catchUpsOf(result));
 
-/** For the step at which lagging replicas have caught up. */
+/** For the step at which lagging replicas have caught up: how the writes that they lacked reached them. */
 function catchUpSpread(run: Run, { kind, timeNs }: Step): SpreadQuery | undefined {
   const finished = kind === "recovery" ? catchUpsIn(run).find(({ untilNs }) => untilNs === timeNs) : undefined;
   if (finished === undefined || timeNs === finished.sinceNs) return undefined;
@@ -42,7 +42,10 @@ function catchUpSpread(run: Run, { kind, timeNs }: Step): SpreadQuery | undefine
   return { type: "catchUp", replicas, sinceNs: finished.sinceNs, untilNs: timeNs };
 }
 
-/** A step during a catch-up, such as a read repair, is about what its message brought. */
+/**
+ * For a delivery to a replica that is still behind, such as a read repair: the writes that it brought in that
+ * instant.
+ */
 function repairSpread(run: Run, { kind, timeNs, event }: Step): SpreadQuery | undefined {
   if (kind !== "recovery") return undefined;
 
@@ -57,8 +60,8 @@ function repairSpread(run: Run, { kind, timeNs, event }: Step): SpreadQuery | un
 }
 
 /**
- * For a step about a write or a stale read. The example of a period shows only its own messages. So does a write that
- * waited or failed, unless it has a conflict.
+ * For a step about a write or a stale read. A step that sums up a period (it has an `example`) gets no spread. A write
+ * that was not served promptly gets one only if it has a conflict (`isOnlyConflict`).
  */
 function operationSpread(
   run: Run,

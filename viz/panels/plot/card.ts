@@ -1,6 +1,7 @@
 /**
- * The card that explains the selected operation or item of work. Below that, it lists the other operations in the same
- * category, that is, with the same outcome ("fate").
+ * The card that explains the selected operation, or item of work such as a queued job. Below that, it lists the other
+ * operations in the same category, that is, with the same outcome ("fate"). A category's `mark` is its symbol in the
+ * plot, such as `served` or `stale`.
  */
 import { fateLabel, markLabels, type FigureOperation } from "../../../sim/explain/figure/model.ts";
 import { categoriesOf, LOOKS, type Category } from "../../../sim/explain/figure/rows.ts";
@@ -22,12 +23,14 @@ export class OperationCard {
   readonly element = h("section", { class: "operation-card", "aria-label": "Operations", hidden: true });
   readonly #session: Session;
   readonly #categories: readonly Category[];
+  /** The id of the operation that the card shows. */
   #shown: number | undefined;
 
   constructor(session: Session) {
     this.#session = session;
     this.#categories = categoriesOf(figureIn(session.run)).map((category) => {
       const { mark, operations } = category;
+      // In these categories, the slowest or stalest operation comes first.
       if (mark !== "served" && mark !== "delayed" && mark !== "stale") return category;
       return { ...category, operations: operations.toSorted((a, b) => amountOf(b) - amountOf(a)) };
     });
@@ -89,9 +92,10 @@ export class OperationCard {
 
     const category = this.#categories.find((candidate) => candidate.operations.some((other) => other.id === id));
     const { label, operations = [operation] } = category ?? {};
-    const from = Math.max(0, operations.findIndex((candidate) => candidate.id === id) - PAGE / 2);
+    const firstListed = Math.max(0, operations.findIndex((candidate) => candidate.id === id) - PAGE / 2);
+    // If ages are only lower bounds, the label says so.
     const staleBy = mayBeStaler(figureIn(run)) ? "stale by ≥" : "stale by ";
-    const rows = operations.slice(from, from + PAGE).map((candidate) => {
+    const rows = operations.slice(firstListed, firstListed + PAGE).map((candidate) => {
       const attributes = {
         type: "button",
         "aria-current": String(candidate.id === id),
@@ -108,7 +112,7 @@ export class OperationCard {
 
     const row = list.querySelector<HTMLElement>("[aria-current=true]")!;
     list.scrollTop = row.offsetTop - list.clientHeight / 2;
-    // Its tab opens in the next frame.
+    // The card's tab opens only in the next frame, so the row cannot get the focus before that.
     requestAnimationFrame(() => row.focus({ preventScroll: true }));
   }
 

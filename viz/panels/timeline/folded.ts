@@ -1,7 +1,9 @@
 /**
- * The timeline while it shows a selection's mechanism: the messages that caused the selected event, on a folded time
- * axis. If the mechanism has a `spread`, it shows how a write reached the replicas. It changes only with the selection,
- * so it is SVG rather than a canvas. Call `draw` for a new selection, before `update` moves the playhead.
+ * The timeline while it shows a selection's mechanism: the messages that caused the selected event. Its time axis is
+ * folded: long waits are compressed. If the mechanism has a `spread`, it shows how a write reached the replicas.
+ *
+ * It changes only with the selection, so it is SVG rather than a canvas. Call `draw` for a new selection, before
+ * `update` moves the playhead.
  */
 import { drawMechanism, type MechanismArea } from "../../../sim/explain/figure/mechanism/draw.ts";
 import type { Mechanism } from "../../../sim/explain/figure/mechanism/model.ts";
@@ -45,7 +47,7 @@ export class FoldedTimeline {
     const drawOn = mechanism.spread ? drawSpread : drawMechanism;
     this.#drawn = drawOn(canvas, figure, mechanism, { ...area, nameOf });
 
-    // The canvas escapes every text.
+    // `canvas` builds SVG markup, and escapes every text in it.
     this.#svg.innerHTML = canvas.markup;
     const rounds = roundsOf(mechanism).map(({ text }) => text);
     this.#svg.ariaLabel = `The selection's messages: ${rounds.join(", ") || "none"}`;
@@ -66,6 +68,7 @@ export class FoldedTimeline {
       .map(({ from, to, events }) => ({ events, ...toSegment(x, y, from.x, from.y, to.x, to.y) }))
       .filter(({ distance }) => distance < REACH)
       .sort((a, b) => a.distance - b.distance);
+    // `share` is the pointer's position along the message's line, from 0 at its start to 1 at its end.
     return pointAt(points, x, y)?.operation ?? nearest?.events[nearest.share < 0.5 ? 0 : 1];
   }
 
@@ -81,6 +84,7 @@ export class FoldedTimeline {
 
     session.playing = false;
     if (step !== undefined) session.showStep(step.at);
+    // Left of the frame are the lanes' names. A click there selects that node, or deselects it.
     else if (x < frame.left) session.select(node < 0 || node === session.selectedNode ? undefined : node);
     else if (typeof target === "number") session.goTo(target);
     else if (target !== undefined) session.showOperation(target);

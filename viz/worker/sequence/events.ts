@@ -11,7 +11,7 @@ import { EventLookup } from "../../../sim/trace/lookup.ts";
 
 /** In a run with more events, only the steps and their causes are read. */
 const MOST_EVENTS = 200_000;
-/** A run with at most this many rows shows all of them, and so does an explicit schedule with up to `MOST_SCHEDULED`. */
+/** A run with at most this many rows shows all of them. One with an explicit `schedule` may have `MOST_SCHEDULED`. */
 const FEW_ROWS = 14;
 const MOST_SCHEDULED = 40;
 /** How many inputs before each step are shown, while there is room. */
@@ -23,8 +23,8 @@ const MOST_LIFELINES = 6;
 const SLOW = 3;
 /** A type of message is routine if it has at least this many arrivals, and at least this share of them. */
 const ROUTINE = { count: 30, share: 0.2 };
-/** Segments without a payload, and the timers of an async node's environment. */
-const PLUMBING =
+/** The events to leave out: TCP segments without a payload, and the timers of the simulated environment. */
+const INTERNAL_EVENT =
   /^(SYN|SYN-ACK|ACK|FIN|RST|fs|tcp|execve|nanosleep|output|faultPoint|ready|wake|setTimeout|setImmediate)$/;
 /** Besides messages, timers and restarts, these kinds of events get a row. */
 const NOTED = new Set(["crash", "pause", "resume", "info", "damage", "diskError", "recover"]);
@@ -33,9 +33,9 @@ export const hasSchedule = ({ source }: TraceHeader): boolean => source.includes
 
 export const isArrival = ({ kind }: Pick<TraceEvent, "kind">): boolean => kind === "deliver" || kind === "drop";
 
-/** A node also sends requests to its own parts. */
-const isPlumbing = (event: TraceEvent): boolean =>
-  PLUMBING.test(event.name) || (isArrival(event) && event.node === event.peer);
+/** Those events, and the messages that a node sends to itself, such as requests to a protocol that it embeds. */
+const isInternal = (event: TraceEvent): boolean =>
+  INTERNAL_EVENT.test(event.name) || (isArrival(event) && event.node === event.peer);
 
 export type Arrival = Pick<TraceEvent, "id" | "kind" | "name" | "message" | "node" | "peer">;
 
@@ -57,7 +57,7 @@ export class StoryEvents {
     const latencies: number[] = [];
     const event = (traceEvent: TraceEvent): void => {
       const { id, kind, name, message, time, node, peer } = traceEvent;
-      if (id > last || isPlumbing(traceEvent)) return;
+      if (id > last || isInternal(traceEvent)) return;
       if (kind === "send") sentAt.set(message, time);
       if (kind === "deliver") latencies.push(time - (sentAt.get(message) ?? time));
       if (isArrival(traceEvent)) this.#arrivals.push({ id, kind, name, message, node, peer });
@@ -161,13 +161,14 @@ export class StoryEvents {
 
   /** The message or the node's timer whose handler led to the event. */
   #inputBefore(effect: TraceEvent): TraceEvent | undefined {
-    const isInput = (event: TraceEvent): boolean => /^(deliver|timer)$/.test(event.kind) && !isPlumbing(event);
+    const isInput = (event: TraceEvent): boolean => /^(deliver|timer)$/.test(event.kind) && !isInternal(event);
     const isStart = (event: TraceEvent): boolean => isInput(event) || /^(invoke|boot|fault)$/.test(event.kind);
     return pathTo(this.#lookup, effect.cause, Infinity, isStart).find(isInput);
   }
 
   #isRow(event: TraceEvent): boolean {
     const { kind, incarnation } = event;
+    // `incarnation` counts the node's boots, so only a restart gets a row.
     if (kind === "boot") return incarnation > 1;
     if (isArrival(event) || NOTED.has(kind) || kind === "timer") return true;
     return kind === "synced" && hasSchedule(this.header);

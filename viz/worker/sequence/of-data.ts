@@ -22,7 +22,7 @@ function serverOf(step: DataStep): string | undefined {
   return step.type === "missing" || step.type === "refused" ? step.server : undefined;
 }
 
-/** The first request, then the servers and files, then the other requests. */
+/** The order of the lifelines: the first request, then the servers and files, then the other requests. */
 class Columns {
   readonly lifelines: Lifeline[];
   readonly #servers: string[];
@@ -44,7 +44,7 @@ class Columns {
     return lane === 0 ? 0 : lane + this.#servers.length;
   }
 
-  /** -1 if only the test used it. */
+  /** The server's column, or -1 if no request used it. */
   ofServer(name: string): number {
     const at = this.#servers.indexOf(name);
     return at < 0 ? at : 1 + at;
@@ -64,6 +64,7 @@ function rowOf(step: DataStep, { lanes, steps }: DataStory, columns: Columns): S
   const server = serverOf(step);
   const target = server === undefined ? undefined : columns.ofServer(server);
 
+  // A step without a lane, such as a fault, goes to its server's column or to that of its node.
   let nodes: readonly string[] = [];
   if (step.type === "fault") nodes = step.nodes;
   else if ("node" in step) nodes = [step.node];

@@ -2,6 +2,9 @@
  * A protocol's failure as the rows of a sequence diagram. `StoryEvents` chooses the events, and this file words them.
  * A row's `from` and `to` are endpoint numbers until `onEndpoints` turns them into lifelines, and -1 means all of them.
  * Only the worker imports this.
+ *
+ * A step is one line of the run's summary, and `summary.focus` is the index of the step at which it fails. A step's
+ * anchor is the event whose row gets its number. A fold is a row that sums up the messages between two other rows.
  */
 import { describeServiceTimer } from "../../../sim/explain/services/files.ts";
 import { describeEvent, describeSent, faultPhrase, lossText, type Words } from "../../../sim/explain/event.ts";
@@ -41,8 +44,8 @@ export function sequenceOf(trace: Trace, summary: Summary, words: Words): Diagra
     const row = rowOf(event, before, events, words);
     // For an event that the protocol emitted, the step's text reads better than the event's own description.
     const firstStep = anchored[0]?.step;
-    const worded = event.kind === "emit" && firstStep?.kind === "event" ? { ...row, label: firstStep.text } : row;
-    rows.push(...withSteps(worded, anchored, summary));
+    const labelledRow = event.kind === "emit" && firstStep?.kind === "event" ? { ...row, label: firstStep.text } : row;
+    rows.push(...withSteps(labelledRow, anchored, summary));
   }
   return rows.length < 2 ? undefined : { ...onEndpoints(rows, trace.header), routine: events.routineTypes(anchors) };
 }
@@ -69,7 +72,7 @@ function rowOf(event: TraceEvent, before: TraceEvent | undefined, events: StoryE
   if (isArrival(event)) {
     const sent = events.sendOf(event);
     const text = sent === undefined ? name : describeSent(sent, header, words)[1];
-    // A message's row is placed at its arrival, which would hide that other rows overtook it.
+    // A message's row is placed at its arrival. If other rows came since it was sent, its label may say how long ago.
     const isLate = sent !== undefined && before !== undefined && sent.id < before.id && !hasSchedule(header);
     const remarks = [
       kind === "drop" && lossText(event.reason),
@@ -82,6 +85,7 @@ function rowOf(event: TraceEvent, before: TraceEvent | undefined, events: StoryE
   if (kind === "fault" || kind === "faultEnd") {
     return { ...noteOn(event, soleTargetOf(event, header)), type: "fault", label: faultPhrase(event, header) };
   }
+  // `incarnation` counts the node's boots, from 1.
   if (kind === "boot") return { ...note, label: event.incarnation > 1 ? "restarts" : "starts" };
   if (kind === "synced") return { ...note, label: "disk synced" };
   if (kind === "timer") {
@@ -89,6 +93,7 @@ function rowOf(event: TraceEvent, before: TraceEvent | undefined, events: StoryE
   }
 
   const text = describeEvent(event, header, words);
+  // The row is on the node's lifeline already, so its name is removed from the start of the text.
   const subject = node < 0 ? "" : `${endpointName(node, header)} `;
   const label = text.startsWith(subject) ? text.slice(subject.length) : text;
   return { ...note, type: FAULTS.has(kind) ? "fault" : "note", label };

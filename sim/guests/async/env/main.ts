@@ -2,6 +2,9 @@
  * The entry of the script that every context evaluates. `install` sets up the simulated Node.js, and returns the
  * functions through which the host delivers events: a boot, a message, a request, a timer or a completed fsync.
  * After an event the host calls `finish`, which runs the event loop. A context can be reset and used for another boot.
+ *
+ * A context is a JavaScript realm in which one process of the user's runs. The host is the simulator outside it, and
+ * `boot` is the host's description of this boot.
  */
 import { socketTypes, type Entries, type Install, type LoadBundle } from "../bridge.ts";
 import { copyIn } from "./copy-in.ts";
@@ -74,6 +77,7 @@ async function start(load: LoadBundle): Promise<void> {
   const exports = (await load(bundleScope())) as { default?: Definition } | undefined;
   definition = chosenDefinition(exports?.default);
   if (definition !== undefined) {
+    // A probe only reads the node's declaration, and does not run it.
     if (!boot.isProbe) await runMain(definition);
     return;
   }
@@ -140,6 +144,7 @@ export const install: Install = (bridge, bootJson, isReusable): Entries | undefi
     boot: (load) => queueIo(() => void start(load)),
     message: onMessage,
     request(number, request) {
+      // The host's `token` is not passed to the user's handler.
       const { token: _, ...copy } = copyIn(request);
       queueIo(() => serve(number, copy));
     },

@@ -22,7 +22,10 @@ export interface Compiled extends SourceFile {
   readonly format: "cjs" | "esm" | "async";
 }
 
-/** Without native async functions, every promise is the environment's, which can tell whether it was handled. */
+/**
+ * The syntax that esbuild must rewrite. Without native async functions, every promise is an instance of the simulated
+ * environment's own class, which can tell whether a rejection was handled.
+ */
 const LOWERED_FEATURES = {
   "async-await": false,
   "async-generator": false,
@@ -51,20 +54,21 @@ const commonOptions = (root: string): BuildOptions => ({
 export function compile(files: readonly SourceFile[], root: string): Compiled[] {
   const { resolve } = builtin("path");
   const packages = files.filter(({ file }) => isInPackage(file));
-  const alone: Compiled[] = [];
+  const compiledAlone: Compiled[] = [];
   const userFiles: SourceFile[] = [];
   for (const source of files) {
     if (isInPackage(source.file)) continue;
+    // `withDecoratorMetadata` gives generated JavaScript for a file that needs it, and undefined for any other.
     const text = source.text ?? withDecoratorMetadata(resolve(root, source.file));
     if (text === undefined) userFiles.push(source);
-    else alone.push(compileAlone({ ...source, text }, root, source.text === undefined ? "js" : "ts"));
+    else compiledAlone.push(compileAlone({ ...source, text }, root, source.text === undefined ? "js" : "ts"));
   }
 
   // Node.js ignores tsconfig.json, whose `strict` would otherwise put JavaScript files in strict mode.
   const isPlainJs = ({ file }: SourceFile): boolean => /\.c?js$/.test(file);
   const usingTsconfig = userFiles.filter((source) => !isPlainJs(source));
   return [
-    ...alone,
+    ...compiledAlone,
     ...compileTogether(usingTsconfig, root, {}),
     ...compileTogether(userFiles.filter(isPlainJs), root, { tsconfigRaw: {} }),
     ...compileTogether(packages, root, { sourcesContent: false }),
@@ -153,7 +157,8 @@ function finalize(source: SourceFile, root: string, code = "", map = "", format:
 }
 
 /**
- * Whether Node.js would load the file as an ES module. TypeScript in a CommonJS package follows `__esModule` instead.
+ * Whether Node.js would load the file as an ES module: by its extension, or else by the `type` of the nearest
+ * package.json. Other TypeScript files are treated as tsc compiles them to CommonJS.
  */
 function isNativeModule(path: string): boolean {
   if (/\.[cm][jt]s$/.test(path)) return /\.m[jt]s$/.test(path);

@@ -40,7 +40,7 @@ export function pythonFrames(text: string): RawFrame[] {
   return framesIn(linesOf(currentThread), FRAME.python).map((frame) => ({ ...frame, file: unescaped(frame.file) }));
 }
 
-/** A method written in C is printed with the line of its caller, so of equal places only the outermost is kept. */
+/** Ruby prints a method written in C with the line of its caller. Such a frame is dropped, and the caller's is kept. */
 export function rubyFrames(text: string): RawFrame[] {
   const frames = framesIn(linesOf(text), FRAME.ruby).toReversed();
   const isAtCallersPlace = ({ file, line }: RawFrame, at: number): boolean => {
@@ -63,7 +63,7 @@ export const nodeFrames = (text: string): RawFrame[] => framesIn(linesOf(text), 
 
 /** From `[app//shop.Store.put(Store.java:12), …]`. The file gets the folders of its package. */
 export function javaFrames(text: string): RawFrame[] {
-  // A compiler's thread cannot call Java, so the JVM prints a crash report.
+  // In place of a list, a thread of the JIT compiler gives a crash report, because it cannot call Java.
   if (!text.startsWith("[")) return [];
 
   // Rewrites the list as the lines of a traceback.
@@ -117,7 +117,7 @@ export function goFrames(lines: readonly string[], goRoot?: string): Goroutine["
   });
 }
 
-/** The first is the one that the thread was running. It has the id 0 if that is the scheduler. */
+/** The goroutines of a dump. The first is the one that the thread was running. Its id is 0 if that is the scheduler. */
 export function goroutinesIn(text: string): Goroutine[] {
   const goRoot = /^\t(\/.*\/)runtime\/proc\.go:/m.exec(text)?.[1];
   return text.split("\n\n").flatMap((block) => {
@@ -132,9 +132,9 @@ export function goroutinesIn(text: string): Goroutine[] {
  * Finds the goroutine on whose behalf the first one is writing. `net/http` and other clients write from a goroutine
  * of the connection, while the caller waits in a method of the same object (the same receiver).
  *
- * The result is undefined unless exactly one goroutine waits so, in a call from the user's code. `calleesOf` returns
- * the frames inside the user's innermost one. That excludes a handler that the connection has called, and its read
- * loop.
+ * The result is undefined unless exactly one goroutine waits in such a method, called from the user's code. `calleesOf`
+ * returns the frames that the user's innermost frame has called. Searching only those rules out the connection's read
+ * loop, and a handler that the connection has called.
  */
 export function callerOf(
   goroutines: readonly Goroutine[],

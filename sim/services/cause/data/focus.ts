@@ -77,9 +77,9 @@ export class Focus {
   readonly failure: FailedAssertion;
   /** The work whose assertion failed. */
   readonly failed: Work | undefined;
-  /** Its exchanges before the failure, and those of the requests that it made. */
+  /** The failed work's exchanges before the failure, including those of the requests that it made. */
   readonly reads: readonly Exchange[];
-  /** The work that wrote or tried to write what those touched, in order of its start. */
+  /** The work that wrote or tried to write an item that `reads` touched, in order of its start. */
   readonly writers: readonly Work[];
   /** All work before the failure, other than the test's `setup` and `check`. */
   readonly works: readonly Work[];
@@ -124,7 +124,7 @@ export class Focus {
     this.#findLabels();
   }
 
-  /** A word is a label if the message follows it with a value by which some access selects its rows. */
+  /** Fills in `#labels`. If the message says "SKU 8" and some statement has `WHERE sku = 8`, then `sku` is a label. */
   #findLabels(): void {
     const words = this.#words;
     const pairs = new Set(words.slice(1).map((value, index) => `${labelOf(words[index] as string)} ${value}`));
@@ -168,17 +168,21 @@ export class Focus {
     return this.#authors.get(token);
   }
 
-  /** Its accesses, or none if it is a request to a service that only passes it on to a database. */
+  /** The exchange's accesses. None if its handler queried a database: the accesses of those queries count instead. */
   #innermost({ accesses, handler }: Exchange): readonly Access[] {
     const isQuery = (step: Exchange): boolean =>
       /^(sql|redis|mongodb)$/.test(step.protocol) && step.accesses.length > 0;
     return handler?.exchanges.some(isQuery) ? [] : accesses;
   }
 
-  /** Whether it writes what the assertion read. Any work of a service that keeps that state itself may change it. */
+  /**
+   * Whether the work writes an item that the assertion read. If that item is a service, its state is not visible in the
+   * traffic, so all work of that service counts.
+   */
   isWriter(work: Work): boolean {
-    const isOwnState = work.kind !== "call" && this.#items.has(`service ${serviceOf(work.node, this.recording.names)}`);
-    return isOwnState || work.exchanges.some((exchange) => this.writes(exchange));
+    const isServiceReadByAssertion =
+      work.kind !== "call" && this.#items.has(`service ${serviceOf(work.node, this.recording.names)}`);
+    return isServiceReadByAssertion || work.exchanges.some((exchange) => this.writes(exchange));
   }
 
   /** Whether it accesses a table, key or service that the assertion read. */
@@ -193,7 +197,7 @@ export class Focus {
     return exchange.accesses.some(isWrite) && this.touches(exchange);
   }
 
-  /** The tokens that it sent or received. Of a batch of messages, only its own message counts. */
+  /** The tokens that the work sent or received. Of a batch of messages, only the work's own message counts. */
   #tokensOf(work: Work): ReadonlySet<string> {
     const { exchanges, request, message } = work;
     if (!this.#tokens.has(work)) {
@@ -203,7 +207,7 @@ export class Focus {
     return this.#tokens.get(work) as ReadonlySet<string>;
   }
 
-  /** Its values that have a digit, except small numbers that the assertion does not name. */
+  /** The work's tokens that have a digit. A number of up to three digits counts only if it is a clue. */
   identifiersOf(work: Work): string[] {
     return [...this.#tokensOf(work)].filter((token) =>
       /^\d{1,3}$/.test(token) ? this.#clues.has(token) : /\d/.test(token),
@@ -231,7 +235,7 @@ export class Focus {
     }
   }
 
-  /** How well its data matches the assertion's message. */
+  /** The sum of the weights of the clues that any of the works sent or received. */
   relevanceOf(...works: Work[]): number {
     const has = (token: string): boolean => works.some((work) => this.#tokensOf(work).has(token));
     return [...this.#clues].reduce((sum, [token, weight]) => sum + (has(token) ? weight : 0), 0);
@@ -247,7 +251,7 @@ export class Focus {
     return tokensIn(values).some((token) => (this.#clues.get(token) ?? 0) >= IDENTIFIER);
   }
 
-  /** The subjects that it sends or receives. */
+  /** The subjects that the exchange sends or receives. */
   subjectsOf(exchange: Exchange): string[] {
     const tokens = this.subjects.length === 0 ? [] : tokensOf(exchange);
     return this.subjects.filter((subject) => tokens.includes(subject));
@@ -282,7 +286,7 @@ export class Focus {
     return tokensIn(values).some((token) => (this.#clues.get(token) ?? 0) >= 1);
   }
 
-  /** False if the message names an identifier, and none of this work has any of those that it names. */
+  /** False if the message names identifiers, and neither the works nor those that requested them have any. */
   mayConcern(...works: Work[]): boolean {
     const identifiers = [...this.#clues].filter(([, weight]) => weight >= IDENTIFIER);
     if (identifiers.length === 0) return true;

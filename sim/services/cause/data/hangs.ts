@@ -16,7 +16,7 @@ import { faultsOn, hasGoneWrong, type Suspects } from "./suspects.ts";
 
 export interface Hang {
   readonly node: number;
-  /** The oldest first. Empty if none has reached it since it restarted. */
+  /** The open requests, the oldest first. Empty if the service has restarted and got no request since. */
   readonly requests: readonly Work[];
   /** When its process got its first request. Its threads were idle until then. */
   readonly idleNs?: number;
@@ -31,7 +31,7 @@ const MAX_PREDECESSORS = 3;
 const endOf = ({ end, abandoned, interruption }: Work): number =>
   Math.min(...[end, abandoned, interruption].map((moment) => moment?.timeNs ?? Infinity));
 
-/** Whether a fault that no event ends stays active. */
+/** Whether a fault of this kind is still active if no event has ended it. A repair, such as `heal`, is not. */
 function isPermanent(name: string): boolean {
   const { isMomentary, effect } = faultRecord(name) ?? {};
   return isMomentary !== true && effect !== "repair" && name !== "deploy";
@@ -43,9 +43,10 @@ function waitingRequests({ recording: { works }, failure: { atNs }, failed }: Fo
   const open = works.filter(isOpen);
   const oldestOn = (work: Work | undefined): Work | undefined => open.find(({ node }) => node === work?.node);
 
-  // Start at the test's last open request, and follow the oldest request on its node to the innermost open one.
-  const lastOfTest = open.findLast((work) => failed === undefined || treeOf(failed).includes(work));
-  const outer = oldestOn(lastOfTest);
+  // Take the node of the test's last open request, and that node's oldest request. If that waits for another service,
+  // follow it to the innermost open request, and take the oldest on that node.
+  const lastRequestOfTest = open.findLast((work) => failed === undefined || treeOf(failed).includes(work));
+  const outer = oldestOn(lastRequestOfTest);
   const oldest = oldestOn(outer && treeOf(outer).findLast(isOpen));
   if (oldest === undefined || !isTimeout(oldest.start.timeNs, atNs)) return undefined;
 
@@ -89,7 +90,7 @@ export function hangOf(focus: Focus): Hang | undefined {
   return waitingRequests(focus) ?? silentRestart(focus);
 }
 
-/** Whether it locked rows in a transaction that never ended. */
+/** Whether the statement locked rows in a transaction that never ended. */
 function keepsLock(step: Exchange): boolean {
   if (step.protocol !== "sql" || step.replied === undefined || step.reply?.type === "error") return false;
   if (writesOf(step).length > 0) return step.applied === undefined && step.isRolledBack !== true;
@@ -152,6 +153,7 @@ export function suspectsOfHang(hang: Hang, focus: Focus): Suspects {
   const { requests } = hang;
   if (requests.length === 0) return asSuspects(aroundRestart(hang, focus), focus);
 
+  // A request has begun if it took a step, waited for something, or got a thread. Otherwise it is only queued.
   const hasBegun = ({ exchanges, waits, thread }: Work): boolean => exchanges.length + waits.length > 0 || !!thread;
   const waiters = requests.filter((work, index) => index === 0 || hasBegun(work)).slice(0, MAX_WAITERS);
 
@@ -161,7 +163,7 @@ export function suspectsOfHang(hang: Hang, focus: Focus): Suspects {
   return asSuspects([...new Set([...holders, ...(leaker ? [leaker] : []), ...waiters])], focus, blockers);
 }
 
-/** For a service that responds with errors for good: the first and the last request that failed since `fromNs`. */
+/** For a service that keeps responding with errors: the first and the last request that failed since `fromNs`. */
 export function suspectsOfErrors(fromNs: number, focus: Focus): Suspects {
   const hasEndedSince = (work: Work): boolean => endOf(work) >= fromNs && endOf(work) < Infinity;
   const isFailure = (work: Work): boolean => work.request !== undefined && hasEndedSince(work) && hasFailed(work);

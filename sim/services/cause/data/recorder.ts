@@ -11,6 +11,9 @@
  * it caused. An input is an event that runs a process's code, such as a delivery or a timer. What its handler left
  * pending is recorded when the next input begins.
  *
+ * A `Work` is a call of the test, a request that a service handles, or a background job. A task is the simulated
+ * Node.js's name for the asynchronous code of one work. A conversation is the decoded traffic of one connection.
+ *
  * Nodes are numbered with the services' instances first, so an index of `names.nodes.length` or more is the test's.
  */
 import type { TraceEvent, TraceSink } from "../../../trace/event.ts";
@@ -78,6 +81,7 @@ export { serviceOf } from "../../../explain/services/traffic.ts";
 /** The kinds of event that run a process's code. */
 const INPUT_KINDS: ReadonlySet<TraceEvent["kind"]> = new Set(["deliver", "timer", "invoke", "synced", "boot", "crash"]);
 
+/** `isSetup` marks an operation that reports leave out, such as a handshake. */
 const isShown = ({ isSetup }: Operation): boolean => isSetup !== true;
 
 /** Each request that is shown became an exchange when it was sent. */
@@ -100,6 +104,7 @@ function polledBy({ isPoll, reply, text, deliveries = [] }: Exchange): NonNullab
 export class DataRecorder implements TraceSink {
   readonly takesAnnotations = false;
   readonly #names: Names;
+  /** The nodes that run unmodified servers. `finish` drops their file operations. */
   readonly #stockNodes: readonly number[];
   readonly #works: Works;
   readonly #faults: Fault[] = [];
@@ -180,7 +185,10 @@ export class DataRecorder implements TraceSink {
     work.suspended = { at: momentOf(event), frames };
   }
 
-  /** The event in progress resumes code that has waited at `origin`. Callers follow their callees, and add nothing. */
+  /**
+   * The event in progress resumes code that has waited at `origin`. Only a task's first resume in an event counts: the
+   * later ones are just the callers of that function.
+   */
   onResume(origin: Origin, waitedNs: number): void {
     const { event, resumed } = this.#input ?? {};
     const work = event && this.#works.known(origin.task, event.node);
@@ -213,6 +221,8 @@ export class DataRecorder implements TraceSink {
       // One segment has one origin, but a client may batch the commands of several requests.
       const isBatch = replies.length > 1 && replies.length === waiters.length;
 
+      // With as many resumed tasks as replies, they are paired in order. A single reply goes to the task that sent the
+      // request, or else to the first that resumed.
       let waiter = senderTask;
       if (isBatch) waiter = waiters[index];
       else if (replies.length === 1) waiter ??= waiters[0];
@@ -288,18 +298,18 @@ export class DataRecorder implements TraceSink {
   /** Begins and ends the work of the test: its calls, `setup` and `check`. */
   #onTest(event: TraceEvent): void {
     const { kind, name, operation, node } = event;
-    const open = [...this.#works.openOn(node)];
+    const openWorks = [...this.#works.openOn(node)];
     if (kind === "invoke") {
       this.#works.begin(this.#nextTask(endpointName(node, this.#names)), event, { kind: "call", operation });
     }
     if (kind === "ok" || kind === "fail" || kind === "info") {
-      for (const work of open) if (work.operation === operation) this.#works.end(work, momentOf(event));
+      for (const work of openWorks) if (work.operation === operation) this.#works.end(work, momentOf(event));
     }
 
     if (kind !== "timer" || (name !== "check" && name !== "ready")) return;
     const stage = name === "check" ? "check" : "setup";
     // The timer of `check` also fires while it has to wait.
-    for (const work of open) {
+    for (const work of openWorks) {
       if (work.kind === stage && work.exchanges.length === 0) this.#works.openOn(node).delete(work);
     }
     this.#works.begin(stage, event, { kind: stage });
@@ -360,7 +370,8 @@ export class DataRecorder implements TraceSink {
 
     // A crash event is named after what the node loses.
     fault.losesData = event.name !== "nothing";
-    // Each file that a real program loses has an event, unless the whole disk is gone.
+    // For a real program, each lost file gets its own event, so an empty list means that none was lost. The loss of the
+    // whole disk has no such events, and leaves the list undefined.
     const isProgram = this.#programs.has(event.node) || this.#traffic.servers.has(event.node);
     if (isProgram && event.name !== "disk") fault.lostFiles ??= [];
   }
@@ -416,8 +427,8 @@ export class DataRecorder implements TraceSink {
   #send(output: Output, server: number): Exchange {
     const { event, operation, mark } = output;
     const work = this.#works.ownerOf(output);
-    const isByThread = mark !== undefined && this.#works.threads.workOf(event.node, mark) === work;
-    const origin = isByThread ? { task: "", frames: [], atNs: mark.atNs } : output.origin;
+    const isOwnedByThread = mark !== undefined && this.#works.threads.workOf(event.node, mark) === work;
+    const origin = isOwnedByThread ? { task: "", frames: [], atNs: mark.atNs } : output.origin;
     return Object.assign(this.#add(operation, event, work, server), {
       origin,
       mark,
@@ -474,17 +485,17 @@ export class DataRecorder implements TraceSink {
   /** A request has reached its server. One of HTTP or gRPC begins a work there. */
   #onArrival(exchange: Exchange, conversation: Conversation<number>, event: TraceEvent): void {
     exchange.arrived = momentOf(event);
-    // A broker confirms no such message.
+    // The broker does not confirm a one-way publish, so it counts as applied when it arrives.
     if (exchange.isOneWay === true && writesOf(exchange).some(({ store }) => store === "queue")) {
       exchange.applied = exchange.arrived;
     }
     if (exchange.protocol !== "http" && exchange.protocol !== "grpc") return;
-    // The later messages of a stream.
+    // The later messages of a stream begin no work.
     if (exchange.isOneWay === true) return;
 
     const count = (this.#served.get(conversation) ?? 0) + 1;
-    // The task's name is the one that the simulated Node.js reports in `Origin.task`.
     this.#served.set(conversation, count);
+    // The task's name is the one that the simulated Node.js reports in `Origin.task`.
     const task = `${conversation.clientPort}#${count}`;
     exchange.handler = this.#works.begin(task, event, { kind: "request", request: exchange });
     this.#handlers.set(conversation, exchange.handler);
@@ -520,12 +531,12 @@ export class DataRecorder implements TraceSink {
     // Each machine has its own files.
     for (const { where } of exchange.accesses) Object.assign(where, { node: String(exchange.client) });
 
-    // A real program reads and writes a file in pieces, of which the first stands for all.
+    // A real program reads and writes a file in pieces. Only the first piece of an instant is kept as a step.
     const { exchanges } = exchange.work;
     const previous = exchanges.at(-2);
     if (output.mark === undefined || previous === undefined || previous.values[0] !== exchange.values[0]) return;
 
-    // The first write says as much as the creation.
+    // A `create` that is followed by a write to the same file is dropped, because the write implies it.
     if (previous.shape === "create" && exchange.shape === "write") exchanges.splice(-2, 1);
     const isPiece = previous.shape === exchange.shape && previous.sent.timeNs === exchange.sent.timeNs;
     if (isPiece) exchanges.pop();

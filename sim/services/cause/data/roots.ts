@@ -12,7 +12,10 @@ import type { DataStep, DataStory, Lane } from "../../../explain/data/story.ts";
 const rootOf = ({ mark, frames }: DataStep): string | undefined =>
   mark === undefined || frames.length === 0 ? undefined : `${mark.node} ${frames.at(-1)}`;
 
-/** The roots of jobs. An instance counts only if some request of it has another root, so that roots tell them apart. */
+/**
+ * The roots that identify background jobs, such as "api-1 relay.go:20". They count only on an instance where some
+ * request's step has a root that no job has. Otherwise jobs and requests may simply share their outermost frame.
+ */
 function backgroundRoots({ steps, lanes }: DataStory): Set<string> {
   const stepsOf = (kind: Lane["kind"]): DataStep[] =>
     steps.filter((step) => lanes[step.lane ?? -1]?.kind === kind && rootOf(step) !== undefined);
@@ -25,7 +28,7 @@ function backgroundRoots({ steps, lanes }: DataStory): Set<string> {
   return new Set(backgroundSteps.flatMap((step) => rootOf(step) ?? []));
 }
 
-/** Leaves out the lanes without steps, and puts the others in the order of their first. */
+/** Drops the lanes without steps, and orders the others by their first step. */
 export function renumbered(story: DataStory): DataStory {
   const used = [...new Set(story.steps.flatMap(({ lane }) => lane ?? []))];
   const steps = story.steps.map((step) => {
@@ -51,6 +54,7 @@ export function withTrueLanes(story: DataStory): DataStory {
   if (!story.steps.some(isMisplaced)) return story;
 
   const lanes = [...story.lanes];
+  // A job's lane is identified by its root and boot, so the job gets a new lane after a restart.
   const keyOf = (step: DataStep): string => `${step.mark?.boot} ${rootOf(step)}`;
   const jobSteps = story.steps.filter((step) => kindOf(step) === "job");
   const jobLanes = new Map(jobSteps.map((step) => [keyOf(step), step.lane]));

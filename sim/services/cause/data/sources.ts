@@ -5,6 +5,9 @@
  *
  * A job gets its message in one of three ways: as one of a batch (`work.message`), from a broker that started the job
  * with it (`work.delivery`), or by a step of its own, such as a pop (`receiveOf`).
+ *
+ * A job is a `Work`: the handling of one message, or one round of a background loop. Its steps are `Exchange`s, each a
+ * request with its reply. A token is a word or number in their data.
  */
 import { writesOf, type Exchange, type Work } from "../../../explain/data/exchange.ts";
 import { isReceive, type Delivery } from "../../../wire/operation.ts";
@@ -42,7 +45,10 @@ const deliveriesOf = (work: Work): readonly Delivery[] | undefined =>
 const earlierJobs = (work: Work, { works }: Focus): Work[] =>
   works.filter(({ kind, start }) => kind === "job" && start.event < work.start.event);
 
-/** Without ids of messages, the publish is the last write to the same server whose whole payload the job received. */
+/**
+ * For a queue without message ids, such as a Redis list. The publish is a write by another node to the same server,
+ * whose last value has an identifier, and only tokens that the job received. Example: `LPUSH jobs order-7`.
+ */
 function sourceByContent(work: Work, receive: Exchange, focus: Focus): Source | undefined {
   const contentOf = ({ values }: Exchange): string[] => tokensIn(values.slice(-1));
   const hasPayload = (job: Work, payload: readonly string[]): boolean => {
@@ -69,7 +75,10 @@ function sourceByContent(work: Work, receive: Exchange, focus: Focus): Source | 
   return { publish, attempt: earlier.length + 1, earlier };
 }
 
-/** All that its node had received before the step was sent. One thread may receive the messages that others handle. */
+/**
+ * The messages that a step's node had received before it sent the step. All its jobs count, because one thread may
+ * receive the messages that others handle.
+ */
 const deliveriesBefore = ({ client, sent }: Exchange, { works }: Focus): Delivery[] =>
   works
     .flatMap(({ exchanges, node }) => (node === client ? exchanges : []))
@@ -97,7 +106,7 @@ export function sourceOf(work: Work, focus: Focus, write?: Exchange): Source | u
   const deliveries = deliveriesOf(work);
   const receive = receiveOf(work);
   if (deliveries === undefined && receive !== undefined) {
-    // A round that ends with a receive has got the next round's message.
+    // The job wrote before it received, so this message is for the next round of its loop.
     if (write !== undefined && write.order < receive.order) return undefined;
     return sourceByContent(work, receive, focus);
   }

@@ -20,6 +20,7 @@ function matcherOf(read: Exchange): ReadMatcher | undefined {
   return read.protocol === "sql" ? sqlMatcher(read) : undefined;
 }
 
+/** `begin` is the statement that opened an exchange's transaction. */
 const isInSameTransaction = (write: Exchange, read: Exchange): boolean =>
   read.begin !== undefined && write.begin === read.begin;
 
@@ -46,7 +47,7 @@ function writesBefore(read: Exchange, exchanges: readonly Exchange[]): Exchange[
     .sort((a, b) => visibleNs(b) - visibleNs(a) || executedAt(b).event - executedAt(a).event || b.order - a.order);
 }
 
-/** No snapshot, replica or restart can have hidden the write from the read. */
+/** Whether the read must have seen the write: no snapshot, replica or restart can have hidden it. */
 function isCertainlyVisible(write: Exchange, read: Exchange, recording: Recording): boolean {
   if (isInSameTransaction(write, read)) return true;
 
@@ -75,6 +76,7 @@ export function writeSeenBy(
     const isInsert = last.write.protocol === "sql" && writesOf(last.write).some(({ verb }) => verb === "insert");
     if (last.fit === "same" && !isInsert) return last.write;
 
+    // A computed value cannot be compared with the result, so an undecoded request in between may be the real source.
     const mayHideWrite = ({ isUndecoded, server, order }: Exchange): boolean => {
       const isBetween = last.write.order < order && order < read.order;
       return isUndecoded === true && server === read.server && isBetween;
@@ -86,7 +88,7 @@ export function writeSeenBy(
   const [only, second] = related.filter(({ fit }) => fit !== "other");
   if (only?.fit !== "same" || second !== undefined) return undefined;
 
-  // An empty result may also be from before any write.
+  // An empty result, or 0, may also be from before any write. So the matching write must be the latest one.
   const { reply } = read;
   const hasNoRows = reply?.type === "rows" && reply.count === 0;
   const hasNoValue = reply?.type === "value" && /^0?$/.test(reply.value ?? "");

@@ -2,6 +2,8 @@
  * Shows where the threads of a stuck cluster wait. A rerun takes all stacks twice: when the workload starts, and
  * when the cluster is stuck. Places that occur both times are idle threads. The other threads are grouped by their
  * place.
+ *
+ * A thread's place is where its stack is in the user's code (`placeOf`). It is "" if the stack has no such frame.
  */
 import { rerun, type Run } from "../../../run/run.ts";
 import { EXPLAINING } from "../../../run/snapshots.ts";
@@ -29,7 +31,7 @@ function stuckAtNs({ services, expectations, verdict }: RunResult, facts: Servic
   return noFirstWrite?.atNs ?? (verdict === "unknown" ? services?.hangAtNs : undefined);
 }
 
-/** The threads in the user's code, without those at a place where one waited before the workload. */
+/** Reruns up to `atNs`. Returns each instance's threads, except those at a place that was idle before the workload. */
 function waitingThreads(original: Run, instances: readonly string[], atNs: number): Map<string, ThreadFrames[]> {
   const readers = new Map<string, () => readonly ThreadFrames[]>();
   const tracer: CodeTracer = {
@@ -61,7 +63,7 @@ function groupsOf(node: string, threads: readonly ThreadFrames[], atNs: number):
   const byPlace = new Map<string, ThreadFrames[]>();
   for (const thread of threads) byPlace.set(placeOf(thread), [...(byPlace.get(placeOf(thread)) ?? []), thread]);
 
-  // The few threads that hold something say more than the many that queue for it.
+  // A few threads that hold a lock explain more than the many that wait for it.
   const groups = [...byPlace.values()].toSorted((a, b) => a.length - b.length);
   return [...new Set([...groups.slice(0, MAX_GROUPS - 1), ...groups.slice(-1)])].map((group) => {
     const first = group[0] as ThreadFrames;
@@ -74,14 +76,16 @@ function groupsOf(node: string, threads: readonly ThreadFrames[], atNs: number):
 /** Adds the waiting threads to the result, if a cluster of real programs got stuck. This takes one rerun. */
 export function withClusterStacks(result: RunResult, original: Run, facts: ServicesFacts): RunResult {
   const { services } = result;
-  const real = facts.scenario.deployment?.cluster?.instances.filter((instance) =>
+  const realInstances = facts.scenario.deployment?.cluster?.instances.filter((instance) =>
     services?.realInstances?.includes(instance),
   );
-  if (services === undefined || real?.[0] === undefined) return result;
+  if (services === undefined || realInstances?.[0] === undefined) return result;
   if (!facts.hasOperations || !facts.isComplete) return result;
   const atNs = stuckAtNs(result, facts);
   if (!atNs) return result;
 
-  const stacks = [...waitingThreads(original, real, atNs)].flatMap(([node, threads]) => groupsOf(node, threads, atNs));
+  const stacks = [...waitingThreads(original, realInstances, atNs)].flatMap(([node, threads]) =>
+    groupsOf(node, threads, atNs),
+  );
   return stacks.length === 0 ? result : { ...result, services: { ...services, stacks } };
 }

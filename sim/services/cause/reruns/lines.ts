@@ -53,8 +53,9 @@ function capture(original: Run, tracerOptions: MarkTracer, isDone: (seen: Captur
 }
 
 /**
- * A Node.js program needs a second rerun, `hooked`, with a hook that follows asynchronous calls. That run may differ
- * from the `exact` one, so its stack is used only if all operations with the same content come from one line.
+ * The stack of a Node.js program's mark. `exact` is the rerun that repeats the original. `hooked` is a second rerun
+ * with a hook that follows asynchronous calls, and may differ from it. So the mark is looked up there by its content,
+ * and the stack is used only if all operations with that content come from one line.
  */
 function hookedStack(mark: Mark, exact: Capture, hooked: Capture): Stack | undefined {
   const withSameContent = ({ marks }: Capture): Mark[] =>
@@ -133,17 +134,20 @@ export function withLines(given: DataStory, original: Run, assertionStack = ""):
     const stack = stacks.get(step);
     return stack === "diverged" ? undefined : stack?.frames;
   };
-  const bundled: SourceOf = (file) => deployment && loaderOf(protocol)?.sourceOf(deployment, file);
+  const bundledSource: SourceOf = (file) => deployment && loaderOf(protocol)?.sourceOf(deployment, file);
   // A log line can name any file, so a real program's traceback gets only the files that were on its stacks.
   const sourcesFor = (step: DataStep): SourceOf => {
-    if (step.type !== "error" || !realInstances(deployment).includes(step.node)) return bundled;
+    if (step.type !== "error" || !realInstances(deployment).includes(step.node)) return bundledSource;
     const seen = story.steps.flatMap((other) => (other.mark?.node === step.node ? (capturedFrames(other) ?? []) : []));
     return (file) => seen.find((frame) => frame.isOwn && frame.file === file)?.source;
   };
 
   const frames = story.steps.map((step) => capturedFrames(step) ?? framesAt(step.frames, sourcesFor(step)));
   const places = placesIn(assertionStack).filter((place) => !place.includes("node_modules/"));
-  const asserted = framesAt([...new Set(places)], typeof deployment?.test === "string" ? bundled : () => undefined);
+  const asserted = framesAt(
+    [...new Set(places)],
+    typeof deployment?.test === "string" ? bundledSource : () => undefined,
+  );
   const excerpts = new Excerpts([...frames, asserted]);
 
   const steps = story.steps

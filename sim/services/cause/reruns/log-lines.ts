@@ -33,12 +33,14 @@ const isDuring = ({ node, atNs }: Pick<LogLine, "node" | "atNs">, { lanes }: Dat
   });
 
 export class LogLines {
-  /** Older lines are dropped, except those that precede a failure. */
+  /** The latest lines. */
   #last: LogLine[] = [];
+  /** All lines, if a failure is to be explained. */
   readonly #kept: LogLine[] | undefined;
+  /** By failure: the latest lines at that time. */
   readonly #before = new Map<TimedNote, readonly LogLine[]>();
   #seenNotes = 0;
-  /** By their text without numbers. Undefined until the first call. */
+  /** The first distinct lines, by their text without digits. Undefined until the test's first call. */
   #first: Map<string, LogLine> | undefined;
 
   /** `keepsAll`: a failure is to be explained. */
@@ -80,7 +82,7 @@ export class LogLines {
     return this.#before.get(failure) ?? [];
   }
 
-  /** What the instances of a story's requests logged while those ran. */
+  /** The lines that instances logged during the requests of a story, which is the diagram that explains a failure. */
   during(story: DataStory, failedNs: number): LogLine[] {
     if (story.job !== undefined && story.pattern === undefined) return this.#ofWorkers(story.job, failedNs);
 
@@ -91,7 +93,10 @@ export class LogLines {
       .slice(-MAX_RELATED_LINES);
   }
 
-  /** The first distinct lines since a job got stuck. A traceback's own frames say where the job was. */
+  /**
+   * The first distinct lines since a queued job got stuck, from the worker that took it (`holder`) or else from the
+   * queue's consumers. Traceback lines in the user's code are kept, because they say where the job was.
+   */
   #ofWorkers({ holder, consumers, lastWrite }: StuckJob, failedNs: number): LogLine[] {
     const nodes = holder === undefined ? (consumers?.nodes ?? []) : [holder.node];
     const fromNs = Math.min(lastWrite.atNs, consumers?.fault?.atNs ?? Infinity);
@@ -111,7 +116,7 @@ export class LogLines {
   }
 }
 
-/** Defects come first, and then the errors that the story has as steps. */
+/** Errors that no fault excuses (`defects`) come first, and then those that the story has as steps. */
 export function byRelevance(
   errors: readonly ProgramErrorResult[],
   story: DataStory | undefined,

@@ -27,7 +27,8 @@ function grouped(steps: readonly Exchange[], keyOf: (step: Exchange) => string):
   return [...groups.values()];
 }
 
-const endpointOf = (step: Exchange): string => `${step.client} ${step.server} ${kindOf(step)}`;
+/** Requests are in one series if they have the same client, server and kind. */
+const seriesOf = (step: Exchange): string => `${step.client} ${step.server} ${kindOf(step)}`;
 const hasError = (step: Exchange): boolean => errorOf(step) !== undefined;
 /** Whether the request's handler got an error itself, which is then the one to report. */
 const isPassedOn = ({ handler }: Exchange): boolean => handler?.exchanges.some(hasError) === true;
@@ -36,17 +37,19 @@ const failsCall = ({ work }: Exchange): boolean =>
   work.request === undefined ? work.kind === "call" : hasError(work.request) && failsCall(work.request);
 
 /**
- * The innermost error that fails the test's calls. With `ofWorkers`, it may be that of any request that used to
- * work.
+ * The error that keeps failing the test's calls, at the innermost request that has it. If an API returns 500 because
+ * its query fails, this is the query's error. With `ofWorkers`, if no error fails a call, it is the most frequent error
+ * of any series that used to succeed.
  */
 export function lastingError({ works, recording, failure }: Focus, ofWorkers: boolean): FoundError | undefined {
   const answered = stepsIn(works).filter(({ replied }) => replied !== undefined && replied.timeNs <= failure.atNs);
+  // `fault` is -1 for a process that crashed by itself, which does not count.
   const faultsEndNs = Math.max(
     0,
     ...recording.faults.map(({ fault, from, until }) => (fault < 0 ? 0 : (until ?? from).timeNs)),
   );
 
-  const lasting = grouped(answered, endpointOf).flatMap((steps) => {
+  const lasting = grouped(answered, seriesOf).flatMap((steps) => {
     const errors = steps.slice(steps.findLastIndex((step) => !hasError(step)) + 1);
     const hasWorked = errors.length < steps.length;
     const innermost = errors.filter((step) => step.statement !== undefined && !isPassedOn(step));
@@ -64,7 +67,8 @@ export function lastingError({ works, recording, failure }: Focus, ofWorkers: bo
   const earlierSuccesses = answered.filter(
     (step) => step.client === first.client && step.order < first.order && !hasError(step),
   );
-  const success = earlierSuccesses.findLast((step) => endpointOf(step) === endpointOf(first));
+  const success = earlierSuccesses.findLast((step) => seriesOf(step) === seriesOf(first));
+  // For a Redis script that is called by its digest, the step that returned this digest is shown too.
   const scriptLoad = earlierSuccesses.findLast((step) => replyValues(step).join() === first.script?.digest);
 
   // The fault to blame was active between the last success and the first error.

@@ -44,7 +44,10 @@ function siblingsIn({ values }: Exchange, id: string): string[] {
   return tokensIn(values).filter((token) => token !== id && formOf(token) === formOf(id));
 }
 
-/** The ids that first appear when the job is queued, that no other job has, and by which workers select it. */
+/**
+ * Other ids of the job, such as a UUID that a queue library gave it. An alias first appears in the enqueue, no other
+ * job has it, and the enqueue or a worker uses it as a key.
+ */
 function aliasesOf(enqueue: Exchange, id: string, allSteps: readonly Exchange[]): string[] {
   const kind = kindOf(enqueue);
   const isEarlier = ({ work, replied }: Exchange): boolean =>
@@ -61,7 +64,7 @@ function aliasesOf(enqueue: Exchange, id: string, allSteps: readonly Exchange[])
     .filter((token) => isKey(token) && !others.some(({ values }) => hasAny(values, [token])));
 }
 
-/** `TABLE ID` for each returned row of the job. A serial number means the job only in its table. */
+/** The job's rows in a reply, each as "TABLE ID", such as "jobs 12". A serial number is unique only in its table. */
 function rowsOf({ reply, accesses, values }: Exchange, ids: readonly string[]): string[] {
   if (reply?.type !== "rows" || !reply.columns.includes("id")) return [];
   const jobRows = reply.rows.filter((row) => hasAny([...row.map(String), ...(reply.count === 1 ? values : [])], ids));
@@ -103,23 +106,24 @@ function callsWithRowOf(take: Exchange, ids: readonly string[], allSteps: readon
 }
 
 /**
- * The steps that handed the job to a worker. A receive does. So may a background step that returns the job without
- * asking for it (`sends` tells), but that may only list it. It counts if it is a claim, or if its client writes next.
+ * The steps that handed the job to a worker. A receive, such as a pop, always does. A background step whose reply has
+ * the job, although its request did not name it (`namesJob`), may have only listed it. Such a step counts if it also
+ * writes, as `UPDATE … RETURNING` does, or if the job's next step is a write by the same client.
  */
-function takesIn(steps: readonly Exchange[], sends: (step: Exchange) => boolean): Exchange[] {
+function takesIn(steps: readonly Exchange[], namesJob: (step: Exchange) => boolean): Exchange[] {
   // The kinds of request that have returned the job on each connection, since the last write that named it.
   const listed = new Set<string>();
   return steps.filter((step, index) => {
     if (isReceive(step)) return step.replied !== undefined;
-    if (sends(step) && hasWritten(step)) listed.clear();
-    if (sends(step) || !isBackground(step)) return false;
+    if (namesJob(step) && hasWritten(step)) listed.clear();
+    if (namesJob(step) || !isBackground(step)) return false;
 
     const key = `${step.connection} ${kindOf(step)}`;
     const isRepeat = listed.has(key) && step.protocol !== "sql";
     listed.add(key);
     if (hasWritten(step) || step.protocol === "http") return !isRepeat;
 
-    const next = steps.find((other, later) => later > index && (hasWritten(other) || !sends(other)));
+    const next = steps.find((other, later) => later > index && (hasWritten(other) || !namesJob(other)));
     return next?.client === step.client && hasWritten(next);
   });
 }
@@ -145,17 +149,19 @@ export function trailOf(id: string, allSteps: readonly Exchange[]): Trail | unde
   );
   const calls = new Set([...named].flatMap((step) => callsWithRowOf(step, ids, allSteps)));
 
+  // A step can also refer to the job without its id: by its row's serial number, or by acknowledging its delivery.
   const selects = (step: Exchange): boolean =>
     calls.has(step) ||
     step.accesses.some(({ name, where }) => rows.has(`${name} ${where["id"]}`)) ||
     (step.acks ?? []).some(({ receipt }) => receipts.has(receipt));
 
-  // If the job's row has the id as a value, a row that only quotes it belongs to another job, such as a child.
+  // If the enqueue has the id as a whole value, a row that has it only inside a longer text is another job's, such as
+  // a child's.
   const isExact = (step: Exchange): boolean =>
     [...step.values, ...replyValues(step)].some((text) => ids.includes(text));
-  const isKeyed = enqueue.protocol === "sql" && enqueue.values.includes(id);
+  const isIdAColumnValue = enqueue.protocol === "sql" && enqueue.values.includes(id);
   const isOfJob = (step: Exchange): boolean => {
-    const needsExactId = isKeyed && step.server === enqueue.server;
+    const needsExactId = isIdAColumnValue && step.server === enqueue.server;
     const hasId = named.has(step) && (!needsExactId || isExact(step));
     return hasId || selects(step);
   };

@@ -59,18 +59,21 @@ function fitting(matches: readonly Match[], wrong: readonly WrongValue[]): Fitte
   return best.sort((a, b) => matches.indexOf(a.match) - matches.indexOf(b.match));
 }
 
-/** Whether the second is another explanation, and not the same steps under another name or a result of the first. */
+/**
+ * Whether `second` is a separate explanation, and not the same steps under another name or a consequence of `first`.
+ * It is if it explains a value that `first` cannot. Otherwise it must fit some value exactly, and share no step.
+ */
 function isRival(first: Fitted, second: Fitted): boolean {
   // How the first fits the values that the second explains.
-  const fits = first.fits.filter((_, index) => second.fits[index] === "yes");
-  if (fits.includes("no")) return true;
+  const firstFits = first.fits.filter((_, index) => second.fits[index] === "yes");
+  if (firstFits.includes("no")) return true;
 
   const family = FAMILIES[first.match.name];
   const otherFamily = FAMILIES[second.match.name];
   const steps = Object.values(first.match.roles);
   const sharesStep = Object.values(second.match.roles).some((step) => steps.includes(step));
   if (!isExact(second) || sharesStep) return false;
-  if (family === otherFamily) return family === "race" && fits.includes("maybe");
+  if (family === otherFamily) return family === "race" && firstFits.includes("maybe");
 
   const sharesWork = second.match.works.some((work) => first.match.works.includes(work));
   return !sharesWork || (family === "race" && otherFamily !== "repeat");
@@ -85,7 +88,10 @@ const textOf = ({ name, roles }: Match): string =>
       .sort(),
   ]);
 
-/** Running two requests in sequence also moves one away from a fault. Their race is harmless if a passing run has it. */
+/**
+ * Whether the passing run has the same match. A trial that runs two requests in sequence may pass only because it moved
+ * one away from a fault. So a race that also occurs in a passing run is taken to be harmless.
+ */
 function occursIn(passed: Recording | undefined, match: Match): boolean {
   const atNs = passed && lastCheckOf(passed)?.start.timeNs;
   if (passed === undefined || atNs === undefined) return false;
@@ -112,6 +118,7 @@ export function chooseMatch(focus: Focus, rerun: Rerun | undefined, faultFree: F
   // A fault that was only moved may have hit other calls, so a run without any is the better baseline.
   const { recording } = likeliest;
   const wrong = recording && isComparable(focus) ? wrongValuesOf(focus, faultFree() ?? recording) : [];
+  // `controlled` runs a control, and keeps the experiment in the finding only if the control still fails.
   if (wrong.length === 0) return { finding: trials.controlled(likeliest), wrong };
 
   trials.allowMore();
@@ -124,10 +131,11 @@ export function chooseMatch(focus: Focus, rerun: Rerun | undefined, faultFree: F
   const trial = first && trials.firstPassed([first.match]);
   if (first === undefined || trial === undefined) return withoutPattern(matches, trials, wrong);
 
-  const later = candidates.slice(candidates.indexOf(first) + 1);
-  const rival = later.find((candidate) => isRival(first, candidate) && isSupported(candidate));
+  const lessLikely = candidates.slice(candidates.indexOf(first) + 1);
+  const rival = lessLikely.find((candidate) => isRival(first, candidate) && isSupported(candidate));
 
-  // A value that the pattern cannot explain may have failed the test, unless that fails without its cause too.
+  // A wrong value that `first` cannot explain may be what failed the test. It is tolerated if another match explains
+  // it, and the test still failed in a rerun without that match.
   const isTolerated = (index: number): boolean =>
     candidates.some(({ match, fits }) => fits[index] === "yes" && trials.isRefuted(match));
   const isPartial = first.fits.some((fit, index) => fit === "no" && !isTolerated(index));

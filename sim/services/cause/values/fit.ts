@@ -52,15 +52,18 @@ export const FAMILIES: { readonly [name in PatternName]: Family } = {
 };
 
 /** The step, and those with which a service handled it. */
-const withInner = (step: Exchange): Exchange[] => [
+const withHandlerSteps = (step: Exchange): Exchange[] => [
   step,
   ...(step.handler ? treeOf(step.handler) : []).flatMap(({ exchanges }) => exchanges),
 ];
 
 const stepsOf = (works: readonly Work[]): Exchange[] =>
-  works.flatMap(({ request, exchanges }) => [...(request ? [request] : []), ...exchanges.flatMap(withInner)]);
+  works.flatMap(({ request, exchanges }) => [...(request ? [request] : []), ...exchanges.flatMap(withHandlerSteps)]);
 
-/** Whether the steps have a wrong member or row, only others, or none. */
+/**
+ * Which rows or members the steps mention: "wrong" if one that has the wrong value (`ids`), "other" if only correct
+ * ones (`otherIds`), and "none" otherwise.
+ */
 function subjectOf(steps: readonly Exchange[], { ids, otherIds, source }: WrongValue): "wrong" | "other" | "none" {
   const delivered = tokensIn(steps.flatMap(({ work }) => work.delivery?.values ?? []));
   const tokens = new Set([...steps.flatMap(dataOf), ...delivered]);
@@ -92,7 +95,10 @@ function byAmounts(steps: readonly Exchange[], sign: number, { number }: WrongVa
   return amounts.some((amount) => sign * amount * number.excess > 0) ? "yes" : "no";
 }
 
-/** Whether the failed run has fewer such writes than the rerun, although it repeated one. */
+/**
+ * Whether the failed run has fewer writes of this shape than the passing rerun, with no fewer calls. A repeat of such
+ * a write then cannot explain a surplus.
+ */
 function isOutnumbered({ shape }: Exchange, { source: { failed, passed, fewerCalls } }: WrongValue): boolean {
   const countIn = (writes: readonly Exchange[]): number => writes.filter((step) => step.shape === shape).length;
   return fewerCalls === 0 && countIn(failed.writes) < countIn(passed.writes);
@@ -100,22 +106,23 @@ function isOutnumbered({ shape }: Exchange, { source: { failed, passed, fewerCal
 
 function fitOfRepeat({ name, roles }: Match, wrong: WrongValue): Fit {
   const write = roles.write as Exchange;
-  const attempts = [write, roles.otherWrite as Exchange].flatMap(withInner);
+  const attempts = [write, roles.otherWrite as Exchange].flatMap(withHandlerSteps);
   // Duplicate work repeats its other steps too.
   const steps = name === "retry" ? attempts : [...attempts, ...stepsOf([write.work])];
 
+  // Sending the same idempotent write twice, such as `SET n = 5`, changes nothing.
   const isHarmless = (step: Exchange): boolean =>
     isIdempotentFor(step, wrong.source.read) && attempts.filter(({ text }) => text === step.text).length > 1;
   const writers = writersOf(steps, wrong).filter((step) => !isHarmless(step));
   const subject = subjectOf(wrong.fact.type === "changed" ? steps : attempts, wrong);
   if (subject === "other") return "no";
 
-  const stored = attempts.filter((step) => writesOf(step).length > 0 && !step.handler?.exchanges.length);
-  if (wrong.fact.type === "missing") return areInserts(stored) || writers.length === 0 ? "no" : "maybe";
+  const innermostWrites = attempts.filter((step) => writesOf(step).length > 0 && !step.handler?.exchanges.length);
+  if (wrong.fact.type === "missing") return areInserts(innermostWrites) || writers.length === 0 ? "no" : "maybe";
   if (wrong.fact.type !== "changed") return subject === "wrong" ? "yes" : "maybe";
 
   // Other work may have acted on what was inserted twice.
-  if (writers.length === 0) return subject === "wrong" && areInserts(stored) ? "maybe" : "no";
+  if (writers.length === 0) return subject === "wrong" && areInserts(innermostWrites) ? "maybe" : "no";
   const fit = byAmounts(writers, 1, wrong);
   if (fit !== "maybe" || !wrong.number) return fit;
   return writers.every((step) => isOutnumbered(step, wrong)) ? "no" : "maybe";
@@ -127,7 +134,7 @@ function fitOfLoss({ name, works, roles, missing }: Match, wrong: WrongValue): F
   const write = isOmission ? (roles.failed ?? missing) : (roles.otherWrite ?? roles.write);
   const affectsWholeWork = write === undefined || isOmission || write.protocol === "file";
   const affected = affectsWholeWork ? stepsOf(works) : [write];
-  const lostSteps = [...(write ? withInner(write) : []), ...(isOmission ? [] : affected)];
+  const lostSteps = [...(write ? withHandlerSteps(write) : []), ...(isOmission ? [] : affected)];
   const lost = writersOf(lostSteps, wrong);
 
   const subject = subjectOf(affected, wrong);
@@ -159,7 +166,7 @@ function fitOfRace(match: Match, wrong: WrongValue): Fit {
   if (name === "lost-update") return fitOfLostUpdate(match, wrong);
   if (FAMILIES[name] !== "race") return "maybe";
 
-  // Both requests went ahead, where one would have held back.
+  // Both requests wrote, where in a serial order only one would have. So a race acts like a surplus write.
   if (wrong.fact.type === "changed") return byAmounts(writers, 1, wrong);
   if (wrong.fact.type === "missing") return areInserts(writers) ? "no" : "maybe";
   return subject === "wrong" ? "yes" : "maybe";

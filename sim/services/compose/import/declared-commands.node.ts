@@ -27,7 +27,10 @@ export interface DeclaredCommand {
 
 export const DJANGO = "python manage.py test";
 
-/** What precedes a runner is dropped, such as `docker compose exec api` or `coverage run`. */
+/**
+ * Each runner's pattern, its language, and the command to use if that is not the matched text. What precedes the match
+ * is dropped, such as `docker compose exec api` or `coverage run`.
+ */
 const RUNNERS: readonly (readonly [RegExp, DeclaredCommand["language"], runner?: string])[] = [
   [/manage\.py test(?!\S)/, "python", DJANGO],
   [/(?<!\S)((uv|poetry|pipenv) run (python3? -m )?|python3? -m )(pytest|unittest)(?!\S)/, "python"],
@@ -42,7 +45,7 @@ const RUNNERS: readonly (readonly [RegExp, DeclaredCommand["language"], runner?:
 const IN_SERVICE = /\bdocker[ -]compose\b.* (exec|run) /;
 /** A command that names a runner without running tests. */
 const ONLY_MENTIONS = /^(echo|printf|which|command)\b| (install|add|require) |--(version|help|collect-only)\b/;
-/** Coverage only slows a run. */
+/** The options for coverage. They are removed, because they only slow a run. */
 const COVERAGE = / --(cov|cov-(report|config|fail-under)|coverage-\w+)(=\S*| [^\s-]\S*)?(?!\S)| --cov\S*/g;
 /** A script's or recipe's forwarded arguments, such as `"$@"` or `$(ARGS)`. */
 const FORWARDED = / "?\$([@*]|\{[@*]\}|\(\w*(args|opts|flags)\))"?/gi;
@@ -56,6 +59,7 @@ function commandsIn(script: string, source: string, start: string): DeclaredComm
   let workdir = start;
   const exported: string[] = [];
   return script.split(/\n|&&|[;|]/).flatMap((part) => {
+    // Remove comments and redirections of the output.
     const line = outsideSubshell(part.replace(/(^|\s)(#|\d?>).*/, ""))
       .replace(COVERAGE, "")
       .replace(FORWARDED, "")
@@ -73,8 +77,8 @@ function commandsIn(script: string, source: string, start: string): DeclaredComm
 
     const before = [...exported, ...(line.slice(0, found.index).match(WORD) ?? [])];
     const usesCompose = IN_SERVICE.test(line);
-    // An address in a variable is that of the developer's machine or of CI, unless it is passed into a service.
-    // The test reaches the published ports on localhost.
+    // A variable with an address is dropped, because that address belongs to the developer's machine or to CI. It is
+    // kept if it is passed into a service, or if it names localhost, where the test reaches the published ports.
     const variables = before.filter((word, at) => {
       if (!ASSIGNMENT.test(word) || /[$`]|^DOCKER_/.test(word)) return false;
       const isPassedToService = usesCompose && /^(-e|--env)$/.test(before[at - 1] ?? "");

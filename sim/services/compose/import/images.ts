@@ -27,7 +27,8 @@ export function imagesPlan(project: Project, hasChosenProfiles: boolean, choice?
   const files = project.files.map(pathsFrom(root).written);
   const containers = (services: ReadonlyMap<string, Service>) =>
     [...services.values()].map((service) => containerOf(service, project));
-  // The project's own test suite, and the profiles that its service needs.
+  // The project's own test suite, and the profiles that its service needs. `candidate.isRunner` says that this service
+  // exists only to run the tests.
   const suites = suitesIn(root, choice);
   const candidate = ownSuite(suites, containers(project.services), containers(project.inactive), root, Boolean(choice));
   const testService = candidate?.service;
@@ -39,8 +40,8 @@ export function imagesPlan(project: Project, hasChosenProfiles: boolean, choice?
   const fullTranslation = translate({ files, ...profileKeys }, root);
   const unsimulated = fullTranslation.findings.filter(({ severity }) => severity === "unsimulated");
   const runner = candidate?.isRunner ? testService?.name : undefined;
-  const runners = [...fullTranslation.project.services.keys()].filter((name) => name === runner);
-  const without = [...new Set([...unsimulated.map(({ service }) => service.name), ...runners])];
+  const excludedRunners = [...fullTranslation.project.services.keys()].filter((name) => name === runner);
+  const without = [...new Set([...unsimulated.map(({ service }) => service.name), ...excludedRunners])];
   const suite = unsimulated.some(({ service }) => service.name === testService?.name) ? undefined : candidate;
 
   // The second translation is of the services that remain.
@@ -48,7 +49,7 @@ export function imagesPlan(project: Project, hasChosenProfiles: boolean, choice?
   // A refusal about a volume means that several instances write to it. Listing it under `unshared` accepts that.
   const unshared = findings.flatMap(({ volume, severity }) => (severity === "warning" ? [] : (volume ?? [])));
   const settings = { ...profileKeys, ...(without.length > 0 && { without }), ...(unshared.length > 0 && { unshared }) };
-  const written = files.length === 1 ? files[0] : files;
+  const composeFiles = files.length === 1 ? files[0] : files;
   const inactive = [...fullTranslation.project.inactive.values()].filter(({ name }) => name !== suite?.service?.name);
 
   // A `testOnly` service lends its image to the test, and does not run.
@@ -60,7 +61,7 @@ export function imagesPlan(project: Project, hasChosenProfiles: boolean, choice?
   return {
     root,
     keys: {
-      compose: Object.keys(settings).length === 0 ? written : { files: written, ...settings },
+      compose: Object.keys(settings).length === 0 ? composeFiles : { files: composeFiles, ...settings },
       ...(hasWaits && { services: waits }),
     },
     test: suite?.test,

@@ -2,6 +2,8 @@
  * `splitbrain new services --from compose.yaml`: generates a scenario and a first test for an existing project.
  * A `Plan` has the scenario's keys, either for images or for installed programs. The first test calls each service's
  * port, and the scenario uses it unless the plan has found the project's test suite.
+ *
+ * With `hasImages`, the services run in their images. Otherwise they are mapped to programs that are installed here.
  */
 import { basename, dirname, resolve } from "node:path";
 import { Document, isMap, isScalar, visit } from "yaml";
@@ -41,18 +43,20 @@ function filesOf(path: string, hasImages: boolean): string[] {
   const absolute = resolve(path);
   const kind = kindAt(path);
   if (kind === undefined) throw new UsageError(`there is no file ${path}`, "--from takes a file such as compose.yaml.");
-  const usual = hasImages && USUAL_FILES.includes(basename(path)) ? filesIn(dirname(absolute)) : [];
-  return usual[0] === absolute ? usual : [absolute];
+  const defaultFiles = hasImages && USUAL_FILES.includes(basename(path)) ? filesIn(dirname(absolute)) : [];
+  return defaultFiles[0] === absolute ? defaultFiles : [absolute];
 }
 
 /** Generates the files `name`.yaml and `name`.sim.ts for the folder `out`. `choice` is the value of `--test`. */
 export function importCompose(path: string, name: string, out: string, hasImages = false, choice?: string): Imported {
   const paths = filesOf(path, hasImages);
+  // If every service has a Compose profile, none would start by default, so a profile is chosen.
   const profiles = firstProfiles(readProject({ paths }));
   const project = readProject({ paths, profiles });
   const plan = hasImages ? imagesPlan(project, profiles !== undefined, choice) : installedPlan(project, path);
   const { endpoints, unused } = endpointsOf(plan);
 
+  // `written` formats a path as a scenario file has it.
   const firstTestPath = pathsFrom(plan.root).written(resolve(out, `${name}.sim.ts`));
   const suites = suitesIn(plan.root, choice);
   const suiteAdvice = suites.flatMap((suite) => {

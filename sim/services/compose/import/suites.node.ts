@@ -70,6 +70,7 @@ function scriptSuites(root: string, folder: string, names: readonly string[]): S
     .map(([name]) => name);
   if (scripts.length === 0) return [];
 
+  // The words that follow `npm`, `pnpm` or `yarn` in the project's scripts, Makefile and CI.
   const called = declaredCommands(root, folder).flatMap(({ language, args }) => (language === "node" ? args : []));
   const isCalled = (name: string): boolean =>
     called.includes(name) && !/unit|lint|type|cov|setup|seed|migrat/.test(name);
@@ -108,6 +109,7 @@ function suiteOfFiles(
   const folder = join(root, ...path);
   const tags = goTags(folder, names);
   // Go keeps such tests beside the code, as in api_integration_test.go.
+  // The suite is end-to-end if a folder, a build tag or a Go file has such a name.
   const labels = [...path, ...tags, ...names.filter((name) => name.endsWith("_test.go"))];
   if (isChosen || labels.some((name) => END_TO_END.test(name))) {
     return { language, folder, command, tags, isEndToEnd: true };
@@ -144,7 +146,7 @@ function suitesBelow(root: string, path: readonly string[], hasScript: boolean):
 export const commandFrom = (root: string, { command, folder }: Suite): string =>
   command(relative(root, folder).replaceAll(sep, "/"));
 
-/** One command may run several folders, such as all apps of a Django project. */
+/** One suite for each distinct command. A command may run several folders, such as all apps of a Django project. */
 function distinctSuites(root: string): Suite[] {
   const suites = suitesBelow(root, [], false);
   const commands = suites.map((suite) => commandFrom(root, suite));
@@ -181,8 +183,8 @@ function chosenSuite(root: string, choice: string): Suite {
   // The command may name the folder of a known suite, which then gives the language.
   const named = suites.find((suite) => suite.language !== "go" && choice.split(" ").includes(folderOf(root, suite)));
   const command = (path: string): string => {
-    const start = posix.join(path, relative(named?.folder ?? root, root).replaceAll(sep, "/"));
-    return start === "." ? choice : `cd ${posixQuoted(start)} && ${choice}`;
+    const rootPath = posix.join(path, relative(named?.folder ?? root, root).replaceAll(sep, "/"));
+    return rootPath === "." ? choice : `cd ${posixQuoted(rootPath)} && ${choice}`;
   };
   const language = named?.language ?? suites.find((suite) => suite.language !== "go")?.language ?? "python";
   return { language, folder: named?.folder ?? root, isEndToEnd: true, source: "--test", command };

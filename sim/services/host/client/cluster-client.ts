@@ -5,6 +5,9 @@
  *
  * A round is one probe to each instance. The leader is inferred from which instance accepts a certain operation, such
  * as a write or the `leader` request. If followers turn out to accept that too, the inference is switched off.
+ *
+ * `f` is the name of an operation, as in a Jepsen history. `leaderFrom` is the operation to infer the leader from, and
+ * LEADER is the `leader` request. `#writers` tracks the instances whose latest such operation was accepted.
  */
 import { ms, seconds } from "../../../kernel/time.ts";
 import type { Operation } from "../../../protocol.ts";
@@ -41,7 +44,7 @@ export class ClusterClient {
   /** The instances whose probe is in flight. */
   readonly #probed = new Set<string>();
   /** The operation that only the leader accepts, such as `write`. Undefined if there is none. */
-  #leaderSign: string | undefined;
+  #leaderOnlyOperation: string | undefined;
   #onProbeTimer = (): void => undefined;
 
   constructor(run: RunningServices, policy: ClientPolicy, sender: Sender, leadership: LeaderWatch | undefined) {
@@ -90,7 +93,9 @@ export class ClusterClient {
       const redirectsToItself = outcome.redirect?.node === request.node;
       // A delayed reply may come from the process before a restart.
       const isSameBoot = bootedNs === this.#bootedNsOf(request.node);
-      if (request.f === this.#leaderSign && !redirectsToItself && isSameBoot) this.#onLeaderSign(request.node, outcome);
+      if (request.f === this.#leaderOnlyOperation && !redirectsToItself && isSameBoot) {
+        this.#updateLeader(request.node, outcome);
+      }
       onEnd(outcome);
     });
   }
@@ -102,6 +107,7 @@ export class ClusterClient {
   /** Sends one probe to one instance. It is not retried on another. */
   #probe(f: string, node: string, onEnd: OnOutcome): void {
     const value = f === "write" ? PROBE.value : null;
+    // -1 stands for no operation of the history.
     const request = { f, key: PROBE.key, value, node, machine: TEST_MACHINE, operation: -1, ...this.#firstAttempt() };
     const route = { instances: [node], retries: false, leader: () => undefined, send: this.#send.bind(this) };
     attemptInTurn(request, route, ({ outcome }) => onEnd(outcome));
@@ -157,9 +163,9 @@ export class ClusterClient {
     const onRound = (round: Round): void => {
       const accepting = [...round].filter(([, outcome]) => isAccepted(outcome));
       if (accepting.length === 1 || leaderFrom === LEADER) {
-        this.#leaderSign = leaderFrom;
+        this.#leaderOnlyOperation = leaderFrom;
         for (const [node, outcome] of accepting) {
-          this.#onLeaderSign(node, outcome);
+          this.#updateLeader(node, outcome);
           this.#run.orchestrator.note({ type: "foundLeader", node });
         }
         this.#poll();
@@ -170,22 +176,27 @@ export class ClusterClient {
   }
 
   /** Updates the inferred leader with an outcome of the operation that shows it. */
-  #onLeaderSign(node: string, outcome: NodeOutcome): void {
+  #updateLeader(node: string, outcome: NodeOutcome): void {
     const { orchestrator } = this.#run;
     this.#writers.forgetRestarted();
     const isSecondWriter = isAccepted(outcome) && this.#writers.has(node) && node !== this.#writers.leader;
     // Without a fault, two instances that keep accepting mean that acceptance does not identify the leader.
-    if (isSecondWriter && this.#leaderSign !== LEADER && !orchestrator.hasHadFault) this.#leaderSign = undefined;
+    if (isSecondWriter && this.#leaderOnlyOperation !== LEADER && !orchestrator.hasHadFault) {
+      this.#leaderOnlyOperation = undefined;
+    }
 
     this.#writers.onOutcome(node, outcome);
     // The leader is unknown once the inference is switched off.
-    this.#leadership?.onResult(this.#leaderSign && this.#writers.leader, orchestrator.now);
+    this.#leadership?.onResult(this.#leaderOnlyOperation && this.#writers.leader, orchestrator.now);
   }
 
-  /** Writes go only to instances that should refuse them, so that probes do not repair or hide a fault's damage. */
+  /**
+   * Probes the instances periodically, to notice a new leader. A write is not sent to an instance that is known to
+   * accept writes, so that probes do not repair or hide a fault's damage.
+   */
   #poll(): void {
     const { orchestrator } = this.#run;
-    const f = this.#leaderSign;
+    const f = this.#leaderOnlyOperation;
     const leadership = this.#leadership;
     if (f === undefined || leadership === undefined) return;
 

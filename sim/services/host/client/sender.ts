@@ -2,6 +2,8 @@
  * Sends one attempt of an operation to one instance, through the scenario's request template or else the test's
  * `operations`. It does not retry or follow redirects. A redirect is returned as a refusal that names the next
  * instance.
+ *
+ * A refusal is a reply that says that the operation was not performed. `f` is the operation's name, such as `read`.
  */
 import type { StoreReply, TestFunction, TestOutcome } from "../../../guests/async/service-bridge.ts";
 import { addressFor } from "../../../guests/tcp/addresses.ts";
@@ -42,7 +44,7 @@ export type OnOutcome = (outcome: NodeOutcome) => void;
 
 const NEXT = "attempt";
 const REDIRECTS = [301, 302, 307, 308];
-/** After a write, this status means that it has been processed. */
+/** For a read this is a redirect. For a write it means that the write has been processed. */
 const SEE_OTHER = 303;
 
 const textOf = (value: Value | undefined): string =>
@@ -58,9 +60,9 @@ export class Sender {
   readonly #run: RunningServices;
   readonly #callTest: CallTest;
   readonly #commands: RequestCommands | undefined;
-  /** Each value that a template has sent, by its text. */
+  /** Each value that a template has sent, by its text, so that a read's text can be mapped back to the value. */
   readonly #written = new Map<string, Value>();
-  /** By machine: the requests that wait for their event. */
+  /** By machine: the requests that have yet to start. Each starts in its own timer event. */
   readonly #queued = new Map<string, ((ctx: ClientCtx) => void)[]>();
   #lastId = 0;
 
@@ -94,6 +96,7 @@ export class Sender {
     const { f, key, value, node, attempt, operation, deadlineNs } = request;
     const timeoutMs = Math.ceil((deadlineNs - orchestrator.now) / NS_PER_MS);
     if (timeoutMs <= 0) return onEnd(unknownOutcome("no reply in time"));
+    // This attributes the messages that follow to the operation.
     if (operation >= 0) orchestrator.serving = { operation, attempt };
 
     const template = options.deployment.requests?.templates[f];
@@ -133,6 +136,7 @@ export class Sender {
     }
 
     const outcome = outcomeOfReply(f, reply, template, this.#written);
+    // A template sends a missing expected value as the text `null`, so this mismatch says nothing about the key.
     const expectsNothing = f === "cas" && (value as readonly Value[])[0] === null;
     return outcome.refusal === MISMATCH && expectsNothing ? { refusal: NOTHING_TO_COMPARE } : outcome;
   }

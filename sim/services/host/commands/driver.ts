@@ -1,7 +1,10 @@
 /**
  * Schedules a test that is made of commands. When the services are ready it runs `setup`, then the workload, and then
  * `check`, which is retried. An Antithesis template's `anytime_` commands run beside the workload, and its
- * `eventually_` or `finally_` command runs once before `check`. It writes the same notes as a test in JavaScript.
+ * `eventually_` or `finally_` command runs once before `check`.
+ *
+ * The plan's `drivers` are the workload's commands: each call runs one. A note is a record for the verdict, such as
+ * "`setup` passed". This class writes the same notes as a test in JavaScript.
  */
 import { ms, seconds } from "../../../kernel/time.ts";
 import type { AnyMessage, Operation } from "../../../protocol.ts";
@@ -21,6 +24,7 @@ import { planOfCommands, planOfTemplate, type Plan } from "./plan.ts";
 import type { TestSite } from "./running-command.ts";
 import { SharedFolder } from "./shared-folder.ts";
 
+// The names of timers.
 const READY = "ready";
 const ANYTIME = "anytime";
 const ENDING = "ending";
@@ -43,11 +47,13 @@ export class CommandDriver {
   readonly #plan: Plan;
   readonly #calls: CommandCalls;
   readonly #schedule: CheckSchedule;
-  /** It is waiting for the services. Then the workload has started, and finally `check` has. */
+  /** True until the services are ready and `setup` starts. */
   #isWaiting = true;
+  /** `setup` has passed, and the workload has started. */
   #hasStarted = false;
+  /** The first attempt of `check` has begun. */
   #isEnding = false;
-  /** How many segments with data the test had sent at the start of the workload, and at the first attempt of `check`. */
+  /** The count of TCP segments with data that the test had sent, when the workload started and when `check` did. */
   readonly #sent: { atStart?: number; atCheck?: number } = {};
 
   constructor(run: RunningServices, test: TestCommands, loader: Loader, machine: ClientCtx["machine"]) {
@@ -91,9 +97,9 @@ export class CommandDriver {
   /** Polls until the services are ready, and then runs `setup`. */
   #onReady(ctx: ClientCtx): void {
     const { assertions } = this.#run;
-    const awaitsSdk = this.#test.template !== undefined && assertions.awaitsSetup === true;
-    const waitsForSdk = awaitsSdk && this.#orchestrator.now < MAX_SETUP_WAIT_NS;
-    if (!this.#run.isReady || waitsForSdk) return ctx.setTimer(READY, POLL_NS);
+    const needsSetupComplete = this.#test.template !== undefined && assertions.awaitsSetup === true;
+    const isStillWaiting = needsSetupComplete && this.#orchestrator.now < MAX_SETUP_WAIT_NS;
+    if (!this.#run.isReady || isStillWaiting) return ctx.setTimer(READY, POLL_NS);
 
     this.#isWaiting = false;
     this.#run.noteUnready();
@@ -171,23 +177,27 @@ export class CommandDriver {
     const machine = isOnClient ? FIRST_CLIENT : TEST_MACHINE;
     const iteration = checksWithClient ? this.#calls.takeIteration(FIRST_CLIENT) : undefined;
     const launch = { stage: "check", machine, iteration } as const;
+    // The first `checksOnce` commands are a template's. They may be destructive, so they are never retried.
     const once = this.#schedule.attempts === 1 ? check.slice(0, checksOnce) : [];
     const retried = check.slice(checksOnce);
 
-    const end = (outcome: Outcome, isFinal = this.#calls.cannotStart): void => {
+    const endAttempt = (outcome: Outcome, isFinal = this.#calls.cannotStart): void => {
       this.#report("check", machine, outcome);
       this.#schedule.onAttemptEnd(outcome.error, isFinal);
     };
     const startedNs = this.#orchestrator.now;
+    // `wake` runs the commands in a new event of that machine, at the current time.
     this.#launcher.machine(machine).wake(() =>
       this.#inTurn(once, launch, (outcome) => {
         if (outcome.error !== undefined) this.#orchestrator.note({ type: "failedEnding", node: machine, startedNs });
-        if (outcome.error !== undefined || retried.length === 0) end(outcome, true);
-        else this.#inTurn(retried, launch, end, outcome.tests);
+        // `true` makes this attempt the last.
+        if (outcome.error !== undefined || retried.length === 0) endAttempt(outcome, true);
+        else this.#inTurn(retried, launch, endAttempt, outcome.tests);
       }),
     );
   }
 
+  /** Writes the closing notes: the assertions made, whether the workload sent anything, and what is unfinished. */
   #onRunEnd(): void {
     const orchestrator = this.#orchestrator;
     const node = TEST_MACHINE;

@@ -1,6 +1,7 @@
 /**
  * Some seeds have an additional run: with an outage that outlasts a timer, with a fault in a late recovery, or with
- * resets at a `reliable` service. The seed and its own run decide, so the choice is the same in every worker and shard.
+ * resets at a `reliable` service. The choice depends only on the seed and its usual run, so it is the same in every
+ * worker and shard.
  *
  * `withAdditionalRun` is called with the result of the seed's usual run. If that passed and the budget allows it, it
  * chooses faults from that run's profile, runs them, confirms any failure, and merges the two results.
@@ -30,7 +31,9 @@ const BUDGET = 0.38;
 const SETUP_EVENTS = 2_000;
 /** A run is aborted at so many times its estimated events. */
 const MAX_OVERRUN = 10;
-/** Its multiples spread more evenly than random numbers, so that a short hunt keeps to the budget too. */
+/**
+ * The fractional parts of its multiples spread more evenly than random numbers, so a short hunt keeps the budget too.
+ */
 const GOLDEN_RATIO = 0.618_033_988_75;
 /**
  * The least time that is added to confirm a failure. `fetch` and Redis give up on a dead connection after 5
@@ -40,7 +43,7 @@ const CONFIRMATION_MS = 400_000;
 /** More time cannot undo these failures. */
 const IMMEDIATE: readonly string[] = ["client", "always", ...ABOUT_STATE];
 
-/** The setting of the user's that rules out additional runs. */
+/** The scenario's key that rules out additional runs, if it has one. `luck` is the key for reseeding. */
 export function restrictionIn({ text }: CampaignPlan): string | undefined {
   const data = readData(text);
   if (faultsOf(data).some((fault) => "random" in fault && !isUnrestricted(fault))) return "random";
@@ -54,9 +57,10 @@ function estimatedEvents(usual: Result, { scenario, idleEventsPerSecond }: RunPr
   const runsToEnd = usual.virtualNs >= duration || workload.final !== undefined;
   const addedNs = runsToEnd ? durationNs - duration : settledNs - workload.until;
 
-  // A call may start a program, which takes long and has few events, so the whole cost grows with the calls.
-  const calls = canRest(workload) ? 1 : untilNs / workload.until;
-  return calls * (SETUP_EVENTS + usual.events) + (idleEventsPerSecond * addedNs) / seconds(1);
+  // A call may start a program, which takes long and has few events. So if the workload cannot pause during the outage
+  // (`canRest`), the whole cost grows with the workload's length.
+  const callsFactor = canRest(workload) ? 1 : untilNs / workload.until;
+  return callsFactor * (SETUP_EVENTS + usual.events) + (idleEventsPerSecond * addedNs) / seconds(1);
 }
 
 /** Runs `base` with the added faults. Undefined if that is rejected, or reaches something that is not simulated. */
@@ -82,15 +86,17 @@ function confirmed(runs: SeedRuns, base: Scenario, added: AddedFaults, found: Re
   const { settledNs, durationNs } = timesOf(base, added);
   const moreMs = Math.max(CONFIRMATION_MS, 2 * Math.max(...timersMs));
   const prolonged = { ...added, recoveryMs: Math.ceil((durationNs - settledNs) / NS_PER_MS + moreMs) };
-  const later = IMMEDIATE.includes(first.name) ? found : runWith(runs, base, prolonged, {});
-  if (later?.kind !== "fail") return later;
+  const prolongedResult = IMMEDIATE.includes(first.name) ? found : runWith(runs, base, prolonged, {});
+  if (prolongedResult?.kind !== "fail") return prolongedResult;
 
   if (added.name === "longFaults") {
     const control = runWith(runs, base, { ...added, faults: [{ at: time(added.endMs), heal: "all" }] }, {});
     if (control?.kind === "fail") return { ...control, kind: "unknown" };
   }
 
-  const isSame = later.failures[0]!.shape === first.shape && !hasOtherMessage(later.failures[0]!, first);
+  // Report the shorter run if it fails as the prolonged one does. `isFull` observes everything that a report needs.
+  const isSame =
+    prolongedResult.failures[0]!.shape === first.shape && !hasOtherMessage(prolongedResult.failures[0]!, first);
   return runWith(runs, base, isSame ? added : prolonged, { isFull: true });
 }
 
@@ -104,13 +110,16 @@ export const searches: readonly SearchRow[] = [
   { name: "longFaults", search: { applies: ({ plan }) => plan.longFaults !== undefined, run: withAdditionalRun } },
 ];
 
-/** A seed takes the run with the probability at which its expected cost is within the budget. */
+/**
+ * Decides whether the seed gets an additional run, and runs it. With a BUDGET of 0.38, a run that costs twice as much
+ * as the usual one is taken by 19% of the seeds. No run is taken by more than 38%.
+ */
 function withAdditionalRun(runs: SeedRuns, { profile, ...usual }: Result): Result {
   const { plan, job } = runs;
   // A number from 0 to 1 that stands in for a random sample.
-  const share = (job.seed * GOLDEN_RATIO) % 1;
+  const sample = (job.seed * GOLDEN_RATIO) % 1;
   if (profile === undefined || usual.kind !== "pass") return usual;
-  if (share >= BUDGET || restrictionIn(plan) !== undefined) return usual;
+  if (sample >= BUDGET || restrictionIn(plan) !== undefined) return usual;
 
   const ownFaults = faultsOf(readData(plan.text)).filter((fault) => !("random" in fault));
   const search = plan.search ?? searchPlan(profile.scenario, { ownFaults, calmSeed: 0, startsCalm: false });
@@ -118,9 +127,9 @@ function withAdditionalRun(runs: SeedRuns, { profile, ...usual }: Result): Resul
 
   const added = chooseFaults(stageOf(search, `${job.seed}/campaign/additional`), profile, job.seed);
   const events = estimatedEvents(usual, profile, added);
-  const cost = events / (SETUP_EVENTS + usual.events);
-  // A costly run also waits until the seeds before it have paid for it.
-  if (share * cost >= BUDGET || 2 * cost > job.seed + 1) return usual;
+  const relativeCost = events / (SETUP_EVENTS + usual.events);
+  // The first seeds get no costly run: one that costs 5 usual runs needs a seed of at least 9.
+  if (sample * relativeCost >= BUDGET || 2 * relativeCost > job.seed + 1) return usual;
 
   // A late recovery repeats the profiled run, with its faults. The others start from the scenario's own faults.
   const base =

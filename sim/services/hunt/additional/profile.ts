@@ -1,6 +1,6 @@
 /**
- * What a seed's usual run shows of the services: their timers, their late recovery, and what an idle second costs. The
- * faults and the cost of the seed's additional run are derived from this profile.
+ * A hunt may give a seed an additional run, after its usual one. The faults and the cost of that run are derived from
+ * this profile of the usual run: the services' timers, their late writes, and the number of events in an idle second.
  *
  * `Profiler` gets the events of the usual run, and then `finish`. A slow startup postpones the workload and the faults
  * by `postponement.delayNs`. The scenario's times are the run's without that delay.
@@ -32,7 +32,7 @@ export interface RunProfile {
 
 declare module "../../../campaign/jobs/job.ts" {
   interface Outcome {
-    /** It never leaves its job. */
+    /** For the additional run in the same job. It is not passed on. */
     readonly profile?: RunProfile | undefined;
   }
 }
@@ -47,6 +47,7 @@ const ROUNDING_NS = ms(100);
 const WAKE_UPS = ["setTimeout", "setInterval", "nanosleep"];
 const EVENTS_PER_WAKE_UP = 5;
 
+/** Requests are in one series if the same instance sent the same statements. */
 const seriesOf = ({ from, statements }: RequestRecord): string => `${from} ${statements.join()}`;
 
 /**
@@ -119,23 +120,24 @@ export class Profiler implements RunProfiler {
       result.virtualTimeNs - delayNs,
     );
 
+    // `did` says that the fault took effect.
     const endsNs = result.faults.flatMap(({ did, fromNs, untilNs }) => (did ? (untilNs ?? fromNs) - delayNs : []));
     const lateNs = endsNs.length === 0 ? Infinity : Math.max(until, ...endsNs) + LATE_NS;
     const lateWrites = requests.filter(
       (request) => request.write && request.sentNs > lateNs && !periods.has(request.statements.join()),
     );
 
-    // The retries of `check` cause a request each second.
-    const slow = [...periods.values()].filter((period) => period.delayNs >= 2 * SECOND_NS);
-    const timers = this.#byService([...supervisor.timers.all, ...slow]);
+    // Periods under two seconds are ignored, because the retries of `check` cause a request each second.
+    const slowPeriods = [...periods.values()].filter((period) => period.delayNs >= 2 * SECOND_NS);
+    const timers = this.#byService([...supervisor.timers.all, ...slowPeriods]);
     const longestFaultNs = longestOutageNs(result);
-    const longer = timers.filter((timer) => timer.delayNs >= longestFaultNs);
+    const timersOutlastingFaults = timers.filter((timer) => timer.delayNs >= longestFaultNs);
 
     const idleEventsPerSecond = this.#idleRate(delayNs, result.virtualTimeNs);
     return {
       profile: { scenario, timers, requests, lateWrites, idleEventsPerSecond },
       ...(longestFaultNs > 0 && { longestFaultNs }),
-      ...(longer.length > 0 && { timers: longer }),
+      ...(timersOutlastingFaults.length > 0 && { timers: timersOutlastingFaults }),
     };
   }
 
@@ -143,7 +145,10 @@ export class Profiler implements RunProfiler {
     return this.#scenario.deployment?.services.find(({ instances, isJob }) => !isJob && instances.includes(node));
   }
 
-  /** Without the test's sleeps and the housekeeping of built-in servers. The test may well set a queue's timeout. */
+  /**
+   * The distinct timers, each with its service. Those of the test and of built-in servers are left out. An `expiry` is
+   * always kept, because the test may well be what sets a queue's timeout.
+   */
   #byService(logged: readonly LoggedTimer[]): ProtocolTimer[] {
     const timers = logged.flatMap(({ node, source, name, delayNs }) => {
       const service = this.#serviceOf(node);

@@ -2,6 +2,9 @@
  * Finds an image's configuration and layers in a docker-archive or an OCI layout, each as a tar file or a folder.
  * The archive is untrusted: malformed content throws a Refusal.
  *
+ * An `Extent` is a range of bytes in a real file. In OCI's terms, a descriptor points to a blob by its digest, an index
+ * lists manifests, and a manifest names one image's configuration and layers.
+ *
  * Omitted: archives with several images, digests other than SHA-256, and platforms other than this machine's.
  */
 import { createHash } from "node:crypto";
@@ -31,7 +34,7 @@ interface Manifest {
 const MAX_JSON_BYTES = 16 << 20;
 const MAX_NESTING = 8;
 const DIGEST = /^sha256:[\da-f]{64}$/;
-/** By `process.arch`. */
+/** This machine's architecture, by its name in OCI. */
 const ARCHITECTURE = process.arch === "x64" ? "amd64" : process.arch;
 
 const fieldsOf = (value: unknown): Json => Object(value) as Json;
@@ -114,7 +117,7 @@ function forThisMachine(descriptors: readonly unknown[]): unknown[] {
   return usable.filter(({ variant }) => variant === lowest).map(({ descriptor }) => descriptor);
 }
 
-/** The manifests for this machine, through nested indexes. Attestations have the platform `unknown`. */
+/** The manifests for this machine, through nested indexes. This skips attestations, whose platform is `unknown`. */
 async function ociManifests(members: Members, name: string, seen = new Set<string>(), depth = 0): Promise<Manifest[]> {
   if (seen.has(name) || depth > MAX_NESTING) return [];
   seen.add(name);

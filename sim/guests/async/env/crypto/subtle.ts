@@ -3,6 +3,9 @@
  *
  * Not modelled, and refused when used: the algorithms in `REFUSED_ALGORITHMS`, `wrapKey` and `unwrapKey`, generating
  * key pairs, importing raw elliptic-curve keys, and randomized signatures (ECDSA and RSA-PSS can only be verified).
+ *
+ * A refusal (`refuse`) ends the run with an input error, which says that the feature is not simulated. `host.hash` and
+ * `nativeValue` call the real `node:crypto` outside the simulated context.
  */
 import { hints } from "../../builtins.ts";
 import { host, refuse, withRefused } from "../host.ts";
@@ -82,6 +85,7 @@ function signatureParameters(
     padding: keys.RSA_PKCS1_PSS_PADDING,
     saltLength: algorithm.saltLength,
   };
+  // Web Crypto's ECDSA signatures are r and s concatenated (IEEE P1363), whereas `node:crypto` defaults to DER.
   const options = { key: keyFor(usage, algorithm, key), dsaEncoding: "ieee-p1363", ...padding };
   return [hashName(algorithm.hash ?? key.algorithm.hash), options];
 }

@@ -18,7 +18,10 @@ type Entry =
   | { readonly op: "fsync"; readonly inode: number }
   /** An fsync failed, and the kernel marked the file's unwritten pages as clean. */
   | { readonly op: "discard"; readonly inode: number }
-  /** A boot. `lost` says whether the crash before it lost the page cache. `WriteBack` explains the counts. */
+  /**
+   * A boot. `lost` says whether the crash before it lost the page cache. Both counts are positions in the journal: up
+   * to `names` it had committed the changes of names, and up to `data` it had written the data back.
+   */
   | { readonly op: "mount"; readonly lost: boolean; readonly names?: number; readonly data?: number };
 
 /** A torn write keeps whole pages. */
@@ -26,6 +29,7 @@ const PAGE_BYTES = 4096;
 
 /** Applies a change to the tree in memory, and appends it to the journal. */
 export function record(change: Change): void {
+  // A file of the project is not in the journal until its first change. A `base` entry then records its path.
   const base = "inode" in change ? inodes.get(change.inode)?.base : undefined;
   if (base !== undefined) record({ op: "base", path: base });
   apply(change);
@@ -47,6 +51,7 @@ export function recordWrite({ number: inode }: Inode, position: number, bytes: B
   }
 }
 
+/** The callbacks of asynchronous fsyncs, by the id (`token`) that the host passes to `onSynced`. */
 const pendingSyncs = perBoot(new Map<number, () => void>());
 let lastSyncToken = 0;
 let isMounted = false;
@@ -60,6 +65,7 @@ onReset(() => {
  * during such a call, so the node's outgoing messages wait for the disk instead.
  */
 export function sync(inode: Inode, done?: (error?: Error) => void): void {
+  // Undefined if the fsync succeeds. After a failure, "clean" pages are never written, and "dirty" ones still can be.
   const pagesAfterFailure = host.failSync();
   if (pagesAfterFailure !== undefined) {
     if (pagesAfterFailure === "clean") host.appendJournal({ op: "discard", inode: inode.number });
@@ -82,36 +88,40 @@ export function onSynced(token: number): void {
 }
 
 /**
- * The simulated disk syncs the whole journal, so it also holds data of files that were not synced. This drops that data
- * wherever a crash lost the page cache, unless it is old enough to have been written back. Entries after the last fsync
- * and the last commit of names are there only if the crash was torn, and stay.
+ * The changes that a boot replays. The simulated disk syncs the whole journal, so an fsync of file A also preserves
+ * the earlier writes to file B. A real crash would lose those, so they are dropped here. A write or truncation before
+ * a crash that lost the page cache is kept only if:
+ *
+ * - an fsync of its own file followed it,
+ * - it was old enough to have been written back, or
+ * - it follows the last fsync and the last commit of names. The disk keeps such an entry only in a torn crash.
  *
  * The scan runs backwards. At each entry, the variables describe what happened between that entry and the next crash
- * that lost the page cache. `synced` is undefined if there was no such crash.
+ * that lost the page cache. `syncedInodes` is undefined if there was no such crash.
  */
 function survivors(entries: readonly Entry[]): Change[] {
   const kept: Change[] = [];
-  const discarded = new Set<number>();
-  let synced: Set<number> | undefined;
+  const discardedInodes = new Set<number>();
+  let syncedInodes: Set<number> | undefined;
   let namesCommitted = 0;
   let dataWrittenBack = 0;
 
   for (const [at, entry] of [...entries.entries()].toReversed()) {
     if (entry.op === "mount") {
       if (!entry.lost) continue;
-      synced = new Set();
+      syncedInodes = new Set();
       ({ names: namesCommitted = 0, data: dataWrittenBack = 0 } = entry);
-      discarded.clear();
+      discardedInodes.clear();
     } else if (entry.op === "fsync") {
-      synced?.add(entry.inode);
-      discarded.delete(entry.inode);
-    } else if (entry.op === "discard") discarded.add(entry.inode);
-    else if (synced === undefined || (entry.op !== "write" && entry.op !== "truncate")) kept.push(entry);
+      syncedInodes?.add(entry.inode);
+      discardedInodes.delete(entry.inode);
+    } else if (entry.op === "discard") discardedInodes.add(entry.inode);
+    else if (syncedInodes === undefined || (entry.op !== "write" && entry.op !== "truncate")) kept.push(entry);
     else {
-      if (entry.op === "write" && discarded.has(entry.inode)) continue;
+      if (entry.op === "write" && discardedInodes.has(entry.inode)) continue;
       const isWrittenBack = at < dataWrittenBack;
-      const isInTornTail = synced.size === 0 && at >= namesCommitted;
-      if (isWrittenBack || isInTornTail || synced.has(entry.inode)) kept.push(entry);
+      const isInTornTail = syncedInodes.size === 0 && at >= namesCommitted;
+      if (isWrittenBack || isInTornTail || syncedInodes.has(entry.inode)) kept.push(entry);
     }
   }
   return kept.reverse();

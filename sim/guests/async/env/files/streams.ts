@@ -1,6 +1,8 @@
 /**
  * `fs.ReadStream` and `fs.WriteStream`, built on the callback forms of `node:fs`.
  *
+ * `adoptable` gives a parent class that `callable.ts` can also apply to an existing object, in place of a new one.
+ *
  * Not modelled: the options `fs` and `emitClose`.
  */
 import { adoptable } from "../callable.ts";

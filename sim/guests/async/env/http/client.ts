@@ -36,7 +36,9 @@ function agentOf({ agent, createConnection, protocol, _defaultAgent: defaultAgen
   throw codedError("ERR_INVALID_PROTOCOL", `Protocol "${requested}" not supported. Expected "${expected}"`, TypeError);
 }
 
-/** Returns the global agent, once `http.ts` has replaced it. */
+/**
+ * Gives the agent for a request that names none. `http.ts` replaces this function by one that gives the global agent.
+ */
 export const defaults = { agent: (): Agent => new Agent() };
 
 export class ClientRequest extends OutgoingMessage {
@@ -215,10 +217,12 @@ class Exchange implements MessageListener {
     }
 
     noteResponse(response.statusCode as number);
+    // A header such as `Keep-Alive: timeout=5` says how many seconds the server keeps an idle connection.
     const hint = /^timeout=(\d+)/.exec(response.headers["keep-alive"] ?? "")?.[1];
     if (hint !== undefined) keepAliveHints.set(this.#socket, Number(hint) * 1000);
     this.#keepsAlive = keepsAlive && request.shouldKeepAlive;
     request.res = Object.assign(response, { req: request });
+    // Without a listener for "response", the body is discarded.
     if (!request.emit("response", response)) response.resume();
     return request.method === "HEAD";
   }
@@ -226,6 +230,7 @@ class Exchange implements MessageListener {
   /** The whole response has arrived. Closes the socket, or returns it to the agent once the body has been read. */
   onComplete(response: IncomingMessage): void {
     const request = this.#request;
+    // An informational response, such as 100 Continue, is not the request's `res`.
     if (response !== request.res) return;
     const isReusable = this.#keepsAlive && request.finished && !request.destroyed;
     if (!isReusable) {

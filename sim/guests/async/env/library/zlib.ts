@@ -42,6 +42,7 @@ function withZlibErrors<Result>(act: () => Result): Result {
 function convert(method: string, data: unknown): Buffer {
   const bytes = new Uint8Array(toBuffer(data));
   if (method.startsWith("brotli")) return nativeValue("zlib", method, bytes);
+  // `mtime: 0` keeps the time out of gzip's header.
   return withZlibErrors(() =>
     Buffer.from(require("fflate")[method](bytes, method === "gzipSync" ? { mtime: 0 } : undefined)),
   );
@@ -73,13 +74,14 @@ const fflateStreamClasses: { readonly [method: string]: string } = {
  */
 function streamOf(method: string): object {
   const pendingInput: Buffer[] = [];
-  let engine: any;
+  let fflateStream: any;
 
+  // Passes the pending input to fflate's stream, which is created on first use. `isLast` ends that stream.
   const feed = (isLast: boolean): void => {
     const onData = (bytes: Uint8Array): unknown => bytes.length > 0 && transform.push(Buffer.from(bytes));
     const Engine = require("fflate")[fflateStreamClasses[method] ?? refuse("flushing a Brotli stream")];
-    engine ??= isDecompressor ? new Engine(onData) : new Engine({ mtime: 0 }, onData);
-    withZlibErrors(() => engine.push(new Uint8Array(Buffer.concat(pendingInput.splice(0))), isLast));
+    fflateStream ??= isDecompressor ? new Engine(onData) : new Engine({ mtime: 0 }, onData);
+    withZlibErrors(() => fflateStream.push(new Uint8Array(Buffer.concat(pendingInput.splice(0))), isLast));
   };
 
   const attempt = (act: () => void, done: (error?: any) => void): void => {
@@ -97,15 +99,16 @@ function streamOf(method: string): object {
       attempt(() => {
         pendingInput.push(chunk);
         if (isDecompressor || chunk === FLUSH) feed(false);
-        if (!isDecompressor && chunk === FLUSH) engine.flush(true);
+        if (!isDecompressor && chunk === FLUSH) fflateStream.flush(true);
       }, done),
     flush: (done) =>
-      engine === undefined
+      fflateStream === undefined
         ? convertInto(done as Callback, method, Buffer.concat(pendingInput))
         : attempt(() => feed(true), done),
   });
 
   return Object.assign(transform, {
+    // `Object` serves as a function that does nothing.
     close: (done?: () => void) => void transform.destroy().once("close", done ?? Object),
     flush(...parameters: any[]): void {
       const done = parameters.find((parameter) => typeof parameter === "function");
@@ -113,7 +116,7 @@ function streamOf(method: string): object {
       else if (done !== undefined) queueIo(done);
     },
     reset: () => {
-      engine = undefined;
+      fflateStream = undefined;
     },
     params: refusing("zlib.params"),
   });
@@ -157,6 +160,7 @@ function crc32(data: unknown, start = 0): number {
   let crc = ~start;
   for (const byte of toBuffer(data)) {
     crc ^= byte;
+    // 0xedb88320 is the CRC-32 polynomial, with its bits reversed.
     for (let bit = 0; bit < 8; bit += 1) crc = (crc >>> 1) ^ (0xedb88320 & -(crc & 1));
   }
   return ~crc >>> 0;

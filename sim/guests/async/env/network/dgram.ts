@@ -20,6 +20,7 @@ type Callback = (...parameters: any[]) => void;
 type Address = { address: string; family: string; port: number };
 
 const MAX_DATAGRAM_BYTES = 65_507;
+/** Only reported, as the size of a socket's buffers. */
 const BUFFER_BYTES = 212_992;
 const socketsByPort = perBoot(new Map<number, Socket>());
 
@@ -31,9 +32,11 @@ class Socket extends EventEmitter {
   #local: Address | undefined;
   #remote: Address | undefined;
   #isClosed = false;
+  /** Keeps the process alive while the socket is bound (`isActive`), unless `unref` was called (`isWanted`). */
   readonly #reference = new Reference();
 
   static {
+    // Receives each datagram for this machine. `address` is the sender's.
     transports.udp = (packet: Packet, address) => {
       const socket = socketsByPort.get(packet.port);
       if (socket === undefined || !accepts((socket.#local as Address).address, address)) {
@@ -113,6 +116,7 @@ class Socket extends EventEmitter {
     let bytes = Array.isArray(message)
       ? Buffer.concat(message.map((part) => toBuffer(part)))
       : toBuffer(message, undefined, "buffer");
+    // A number in the second place is a length, so the first two parameters select a part of the message.
     if (typeof parameters[1] === "number") {
       const [offset, length] = parameters.splice(0, 2);
       bytes = bytes.subarray(offset, offset + length);

@@ -22,11 +22,15 @@ const FLUSH_NS = 5e6;
 /** How many overwrites are examined. Each needs a search for its publish. */
 const MAX_OVERWRITES = 20;
 
-/** Whether the consumer's service may have stored the message, even in a step that was taken for other work. */
+/**
+ * Whether the consumer's service may have stored the message after all. A step of another job counts if it has one of
+ * the message's ids, because steps can be attributed to the wrong job.
+ */
 function mayBeStored(work: Work, focus: Focus): boolean {
   const { names } = focus.recording;
   const ids = tokensOfMessage(work).filter(isIdentifier);
-  const isOwn = (step: Exchange): boolean => step.work === work || tokensIn(step.values).some((id) => ids.includes(id));
+  const isAboutMessage = (step: Exchange): boolean =>
+    step.work === work || tokensIn(step.values).some((id) => ids.includes(id));
   const stores = (step: Exchange): boolean => {
     const isKnownWrite = step.applied !== undefined && !isOfBroker(step) && focus.writes(step);
     return isKnownWrite || mayHaveWrittenUnseen(step);
@@ -35,7 +39,7 @@ function mayBeStored(work: Work, focus: Focus): boolean {
   return focus.works
     .filter(({ kind, node }) => kind === "job" && serviceOf(node, names) === serviceOf(work.node, names))
     .flatMap(({ exchanges }) => exchanges)
-    .some((step) => step.sent.event >= work.start.event && stores(step) && isOwn(step));
+    .some((step) => step.sent.event >= work.start.event && stores(step) && isAboutMessage(step));
 }
 
 /** The broker got the acknowledgement of a message whose write had no reply yet, and that write never took effect. */
@@ -47,13 +51,14 @@ export function* earlyAcks(work: Work, focus: Focus): Generator<Match> {
 
   const usesData = (step: Exchange): boolean => step.accesses.length > 0 || isOpaque(step);
   const steps = work.exchanges.filter((step) => !isOfBroker(step) && usesData(step));
-  const followsAck = ({ sent, received }: Exchange): boolean => {
+  // The step had no reply when the acknowledgement was sent, and was not sent long before it.
+  const isUnconfirmedAtAckTime = ({ sent, received }: Exchange): boolean => {
     const isUnconfirmedAtAck = (received?.event ?? Infinity) > ack.sent.event;
     return isUnconfirmedAtAck && ack.sent.timeNs - sent.timeNs < FLUSH_NS;
   };
-  const failed = steps.find((step) => followsAck(step) && hasFailed(step) && focus.writes(step));
+  const failed = steps.find((step) => isUnconfirmedAtAckTime(step) && hasFailed(step) && focus.writes(step));
   // A consumer that looks something up first may have decided that the message needs no write.
-  if (failed === undefined && !steps.every(followsAck)) return;
+  if (failed === undefined && !steps.every(isUnconfirmedAtAckTime)) return;
   if (mayBeStored(work, focus)) return;
 
   // The evidence is a write that failed, a write that other jobs made, or the message's id in the assertion.
@@ -67,7 +72,7 @@ export function* earlyAcks(work: Work, focus: Focus): Generator<Match> {
   yield { name: "early-ack", works: [work], roles, ...(missing && { missing }) };
 }
 
-/** The last write of an item came from a message that was published before that of an earlier write. */
+/** An item's last write came from an older message than the write that it replaced. */
 export function* staleMessages(works: readonly Work[], focus: Focus): Generator<Match> {
   const writes = works
     .filter((work) => work.kind === "job" && focus.mayConcern(work))
@@ -90,6 +95,7 @@ export function* staleMessages(works: readonly Work[], focus: Focus): Generator<
     if (older === undefined || newer === undefined) continue;
     if (older.publish.order >= newer.publish.order) continue;
 
+    // If the older message was redelivered, its first delivery is shown too.
     const firstAttempt = older.earlier.filter((work) => work !== otherWrite.work).slice(0, 1);
     const involved = [write.work, otherWrite.work, ...firstAttempt];
     yield { name: "stale-message", works: involved, roles: { write, otherWrite } };

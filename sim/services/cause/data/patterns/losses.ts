@@ -9,6 +9,9 @@
  * Each generator yields the matches for one `Work`: a request or a job. Its `interruption` is the crash or kill of its
  * process, and `applied` gives its writes that took effect. For a step on a file, `shape` is the operation, such as
  * `write` or `fsync`, and `values` begins with the path, which a rename follows with the new path.
+ *
+ * Only a real program's steps have a `mark`. `focus.touches(step)` says that the failed assertion read what the step
+ * accessed. A request is `applied` once its service has confirmed it.
  */
 import type { LostFile } from "../../../../trace/lost-files.ts";
 import { endpointName } from "../../../../explain/names.ts";
@@ -29,6 +32,7 @@ import {
   type Match,
 } from "./match.ts";
 
+/** All file operations of this node. */
 const filesOn = (node: number, { recording }: Focus): Exchange[] =>
   recording.works
     .flatMap(({ exchanges }) => exchanges)
@@ -55,12 +59,13 @@ export function* unsyncedWrites(work: Work, focus: Focus): Generator<Match> {
   const renamed = new Set(files.filter(({ shape }) => shape === "rename").map(({ values }) => values[0]));
 
   // For a real program, the files that the crash changed are known, possibly under the name that a rename gave them.
-  const lost = crash.lostFiles?.map(({ path }) => shortPath(path));
+  const lostPaths = crash.lostFiles?.map(({ path }) => shortPath(path));
   const namesOf = ({ values: [path], order }: Exchange): (string | undefined)[] => [
     path,
     files.find((step) => step.shape === "rename" && step.order >= order && step.values[0] === path)?.values[1],
   ];
-  const isLost = (step: Exchange): boolean => lost === undefined || lost.some((path) => namesOf(step).includes(path));
+  const isLost = (step: Exchange): boolean =>
+    lostPaths === undefined || lostPaths.some((path) => namesOf(step).includes(path));
   const unsynced = files.filter((step) => !isSynced(step) && isLost(step));
   const write = unsynced.findLast(({ shape }) => shape === "write") ?? unsynced.at(-1);
   const truncation = files.findLast(({ shape, values: [path], order }) => {
@@ -93,7 +98,7 @@ function withLastSync(write: Exchange, focus: Focus): Match {
     .sort((a, b) => a.order - b.order)
     .at(-1);
 
-  // A service syncs its file at its start, whether or not it syncs its writes.
+  // An fsync before the first request does not count: a service may sync at startup and never again.
   const followsRequest = (step: Exchange): boolean =>
     focus.works.some(
       (other) => other.kind === "request" && other.node === work.node && other.start.event <= step.sent.event,
@@ -103,14 +108,18 @@ function withLastSync(write: Exchange, focus: Focus): Match {
   return { name: "unsynced-write", works: [...new Set([work, sync.work])], roles: { write, sync } };
 }
 
-/** A real program confirmed a change, and a crash then changed its files. The experiment shows whether that mattered. */
+/**
+ * A real program confirmed a change, and a crash then changed its files. This match is only a candidate: a later
+ * experiment shows whether the loss mattered.
+ */
 export function* unsyncedResponses(work: Work, focus: Focus): Generator<Match> {
   const { request, interruption } = work;
   if (request?.applied === undefined || interruption === undefined || !focus.touches(request)) return;
   const { lostFiles = [] } = focus.recording.faults.findLast(({ from }) => from.event <= interruption.event) ?? {};
   if (lostFiles.length === 0 || interruption.timeNs > focus.failure.atNs) return;
 
-  // The crash may have undone only a later request's changes. Those through a mapping are not recorded.
+  // The crash may have undone only a later request's changes. A file without recorded changes stays suspect, because
+  // writes through `mmap` are not recorded.
   const steps = filesOn(work.node, focus);
   const isSynced = syncedBefore(interruption.event, steps);
   const mayHoldChange = ({ path }: LostFile): boolean => {
@@ -148,9 +157,10 @@ export function* memoryOnly(work: Work, focus: Focus): Generator<Match> {
   if (!isFlushed) yield { name: "memory-only", works: [work], roles: {} };
 }
 
-/** Whether the result would have the written values, and not just a count, a page or other columns. */
+/** Whether the read would return the written values, and not just a count, a page or other columns. */
 function wouldList(read: Exchange, write: Exchange): boolean {
   const { reply, shape } = read;
+  // Redis commands such as LLEN, SCARD and SISMEMBER return a number and not the values.
   if (reply?.type !== "rows") return !/^\w*(LEN|CARD|COUNT|EXISTS|MEMBER|TTL|TYPE|SCORE|RANK) /.test(shape);
 
   const columns = writesOf(write).flatMap(({ where, values }) => Object.keys({ ...where, ...values }));
@@ -202,6 +212,7 @@ export function* missedWrites(work: Work, focus: Focus): Generator<Match> {
     if (isRemoved) continue;
 
     const hasCrashed = faults.some(({ nodes, from, losesData }) => {
+      // `losesData` is set, to true or false, only for a fault that ends a process.
       const isCrashOfServer = losesData !== undefined && nodes.includes(endpointName(write.server, names));
       return isCrashOfServer && from.event > appliedAt(write) && from.event < readAt(read);
     });

@@ -13,15 +13,16 @@ import { isEmptyPoll } from "../sources.ts";
 import { applied, isOfBroker, meet, type Match } from "./match.ts";
 
 /**
- * The write that follows `done` in other work of the same kind, and that this work never completed. Without `done`, any
- * write of theirs counts. It prefers a write to what the assertion read.
+ * The write that this work should have made next, learnt from other work of the same kind. If another transfer made a
+ * debit like `done` and then a credit, and this one completed no credit, the result is that credit. Without `done`, any
+ * write of the other work counts. A write to what the assertion read is preferred.
  */
 export function missingStep(work: Work, done: Exchange | undefined, focus: Focus): Exchange | undefined {
   const isPeer = (other: Work): boolean =>
     other !== work && other.kind === work.kind && other.request?.shape === work.request?.shape;
   const hasSucceeded = (step: Exchange): boolean =>
     step.replied !== undefined && step.reply?.type !== "error" && !isLost(step);
-  const hasTaken = ({ shape }: Exchange): boolean =>
+  const hasCompleted = ({ shape }: Exchange): boolean =>
     work.exchanges.some((step) => step.shape === shape && hasSucceeded(step));
 
   for (const other of focus.recording.works.filter(isPeer)) {
@@ -29,14 +30,14 @@ export function missingStep(work: Work, done: Exchange | undefined, focus: Focus
     const doneIndex = steps.findIndex(({ shape }) => shape === done?.shape);
     if (done !== undefined && doneIndex < 0) continue;
 
-    const rest = steps.slice(doneIndex + 1).filter((step) => !hasTaken(step));
+    const rest = steps.slice(doneIndex + 1).filter((step) => !hasCompleted(step));
     const next = rest.find((step) => focus.writes(step)) ?? rest[0];
     if (next !== undefined) return next;
   }
   return undefined;
 }
 
-/** A write that was refused, or whose transaction never committed. */
+/** Whether a write got an HTTP status of 500 or more, or changed rows in a transaction that never committed. */
 function isLost({ applied: appliedMoment, reply }: Exchange): boolean {
   if (appliedMoment !== undefined) return false;
   if (reply?.type === "status") return reply.status >= 500;
@@ -97,8 +98,8 @@ export function* partialWrites(work: Work, focus: Focus): Generator<Match> {
     write?.protocol === "file" && second.shape === "rename" && second.values[0] === write.values[0];
   if (renamesWrittenFile) return;
 
-  const isFirstRelevant = write !== undefined && isAbout(write, focus);
-  if (!isFirstRelevant && !isAbout(second, focus)) return;
+  const isFirstRelevant = write !== undefined && affectsAssertion(write, focus);
+  if (!isFirstRelevant && !affectsAssertion(second, focus)) return;
 
   // The role `end` is the work's acknowledgement of its message.
   const end = work.exchanges.find(({ receipt, isPushed }) => receipt !== undefined && isPushed !== true);
@@ -109,7 +110,7 @@ export function* partialWrites(work: Work, focus: Focus): Generator<Match> {
 /** Whether a fault kept the work from a step that other work took: its process died first, or the server was down. */
 function wasPrevented(work: Work, step: Exchange, { recording: { faults, names } }: Focus): boolean {
   const { start, end, interruption } = work;
-  // When this work would have taken the step, at the other's pace.
+  // When this work would have taken the step, had it been as fast as the work that `step` belongs to.
   const dueNs = start.timeNs + step.sent.timeNs - step.work.start.timeNs;
   const isAfterResponse = step.sent.event > (step.work.request?.replied?.event ?? Infinity);
   if (interruption !== undefined) {
@@ -119,6 +120,7 @@ function wasPrevented(work: Work, step: Exchange, { recording: { faults, names }
 
   const server = endpointName(step.server, names);
   return faults.some(({ nodes, from, until, losesData }) => {
+    // Only a crash or kill sets `losesData`.
     const isCrashOfServer = losesData !== undefined && nodes.includes(server);
     return isCrashOfServer && from.timeNs <= dueNs && dueNs <= (until?.timeNs ?? Infinity);
   });
@@ -128,7 +130,7 @@ function wasPrevented(work: Work, step: Exchange, { recording: { faults, names }
 const SLACK_NS = 1e8;
 
 /** Whether it writes the assertion's data, or a queue from which the writers of that data take their work. */
-function isAbout(write: Exchange, focus: Focus): boolean {
+function affectsAssertion(write: Exchange, focus: Focus): boolean {
   const feeds = (work: Work): boolean => work.exchanges.some((step) => meet(step.accesses, writesOf(write)));
   return focus.writes(write) || focus.writers.some((work) => work.kind === "job" && feeds(work));
 }

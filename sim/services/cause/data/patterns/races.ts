@@ -24,7 +24,10 @@ import { applied, appliedAt, isBefore, isEmpty, isRange, meet, readAt, selects, 
 const returnedBefore = (step: Exchange, write: Exchange): boolean =>
   (step.received?.event ?? Infinity) < write.sent.event;
 
-/** The last read before `write` of what `other` wrote, if it came too early to see that. */
+/**
+ * The stale read on which `write` was based: the last read before it, in the same work, of the data that `other` wrote.
+ * Undefined if there is none, or if it ran after `other` took effect.
+ */
 function staleRead(write: Exchange, other: Exchange): Exchange | undefined {
   const read = write.work.exchanges.findLast((step) => {
     if (!returnedBefore(step, write) || step.reply?.type === "error") return false;
@@ -44,8 +47,8 @@ function overwrites(write: Exchange, { reply }: Exchange): boolean {
 }
 
 /**
- * Whether it stores a number or a document, which is computed from the read. A flag or a status is only decided by
- * it.
+ * Whether the write stores a number or a JSON document. Such a value is probably computed from the read, as in
+ * `balance = 70`. A status such as `'paid'` is not: the read only decides whether it is written.
  */
 function isComputed(write: Exchange): boolean {
   const [access] = writesOf(write);
@@ -76,7 +79,7 @@ function isUpdate(read: Exchange, write: Exchange, other: Exchange, focus: Focus
     return !setsNewFlag;
   }
 
-  // Text need not look computed, but the assertion may name the value that was overwritten.
+  // Text may be computed too. It counts if the assertion names an id of the overwritten write, and none of this one.
   const isOnlyWrite = applied(write.work).length === 1;
   return isOnlyWrite && focus.namesOnly(other, write) && !focus.namesOnly(write, other);
 }
@@ -158,13 +161,13 @@ export function* staleFills(late: Work, early: Work): Generator<Match> {
     );
     if (invalidation === undefined) continue;
 
-    const cached = tokensIn(write.values.slice(1));
+    const cachedTokens = tokensIn(write.values.slice(1));
     const sourceWrites = applied(early).filter((step) => step.protocol !== "redis" && isBefore(step, write));
     for (const otherWrite of sourceWrites) {
       const read = late.exchanges.findLast((step) => returnedBefore(step, write) && selects(step, otherWrite));
       if (read === undefined || !predates(read, otherWrite)) continue;
 
-      const cachesThatRead = isEmpty(read) || tokensIn(replyValues(read)).some((token) => cached.includes(token));
+      const cachesThatRead = isEmpty(read) || tokensIn(replyValues(read)).some((token) => cachedTokens.includes(token));
       if (cachesThatRead) {
         yield { name: "stale-cache", works: [late, early], roles: { read, write, otherWrite, invalidation } };
       }
