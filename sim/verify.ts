@@ -79,7 +79,7 @@ export async function verify(scenario: string | URL, options: VerifyOptions = {}
     return passed(hunt.runs, hunt.remarks, gapTexts(gaps));
   }
 
-  // `original` is set if shrinking turned the failure that was found into a different one.
+  // `original` is set if the shrunk run fails with another message than the run that was found.
   const { original } = failure;
   const earlierFailure =
     original === undefined ? "" : ` Before that, ${original.scenario} failed otherwise: ${original.message}`;

@@ -182,10 +182,7 @@ function stateSentences(context: BlockContext): string[] {
   });
 }
 
-/**
- * Whether an invariant is a part's copy of `original`. It then has the part's name as a prefix: `config/log
- * matching`.
- */
+/** Whether an invariant is a part's copy of `original`, named with the part's prefix: `config/log matching`. */
 function isInherited(invariant: Listed, original: Listed): boolean {
   return invariant.name.endsWith(`/${original.name}`) && invariant.summary === original.summary;
 }

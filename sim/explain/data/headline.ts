@@ -143,7 +143,7 @@ function duplicateText(roles: Roles): string {
   return `Duplicate work: ${bothLanes(write, otherWrite)} both made the same write ${where(otherWrite, write)}${differenceText}.${reason ?? ""}`;
 }
 
-/** What happened, for each pattern. The roles `other…` belong to the second lane. */
+/** What happened, for each pattern. The roles `other…` belong to the competing request, or to the other attempt. */
 const SENTENCES: { readonly [name in PatternName]: (roles: Roles) => string } = {
   "lost-update": (roles) => {
     const { read, write, otherRead, otherWrite } = roles;

@@ -4,7 +4,7 @@
  * contain the values of its `.env`.
  *
  * An entry in the scenario's own `services` with the name of a Compose service is an *override*: its keys replace those
- * of that service.
+ * of that service, except that `env` adds to the service's variables.
  */
 import { isMap, isScalar, Pair, visit, YAMLMap, type Node } from "yaml";
 import type { AnyProtocol } from "../../protocol.ts";

@@ -80,7 +80,7 @@ export const scattered: Pattern = (stage) => independentFaults(stage, [1, 6]);
 /** The number of faults is sampled from `range`. */
 export function independentFaults(stage: Stage, range: readonly [number, number]): Fields[] {
   const { scene, dice, from, until } = stage;
-  // Disk damage can halt a node for good. These faults could do that to a majority, so they then leave it out.
+  // If disk damage halts a node for good, leave it out: independent faults could damage a majority.
   const usable = stage.kinds.filter((kind) => !hasEffect(kind, "diskDamage") || !scene.haltsOnDamage);
   if (usable.length === 0) return [];
 

@@ -19,8 +19,8 @@ export interface LivenessRun {
 }
 
 /**
- * A seed is a liveness run if `seed % 7` is 3 or 6. Other kinds of run are selected by periods that share no factor
- * with 7, so the selections are independent.
+ * By default, a seed is a liveness run if `seed % 7` is 3 or 6. The period shares no factor with those that select the
+ * kinds of run and the full runs.
  */
 const PERIOD = 7;
 const POSITIONS = [3, 6];
