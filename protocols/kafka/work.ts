@@ -18,8 +18,8 @@ interface Processed {
   readonly partition: string;
   readonly offsets: readonly number[];
   /** The offsets of records that the consumer could not decode. */
-  /** The consumer's position after these records. */
   readonly skipped?: readonly number[];
+  /** The consumer's position after these records. */
   readonly next: number;
   readonly tentative?: true;
 }

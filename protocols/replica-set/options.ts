@@ -20,7 +20,7 @@ export interface Options {
   readonly priorities?: { readonly [member: string]: number };
 }
 
-/** `weakens` marks an option whose other values may give up a guarantee, so generated scenarios keep its default. */
+/** `weakens` marks an option whose other values may give up a guarantee. A hunt varies it only as `swarm.ts` lists. */
 export const options: OptionShapes<Options> = {
   w: {
     type: "choice",

@@ -180,8 +180,8 @@ export function phraseOfMeaning(
 
   const remaining = fields.filter(([field, text]) => !used.has(field) && text !== emitter && text !== "null");
   const isNoted = ([field]: Field): boolean => laterSentences.split(/\W+/).includes(field);
-  // An identifier is a value such as `job-7`.
   const noted = remaining.filter(isNoted);
+  // An identifier is a value such as `job-7`.
   const identifiers = remaining.filter((field) => !noted.includes(field) && /^[a-z]\S*\d/i.test(field[1]));
   const unused = fields.some(isNoted) ? [...identifiers.slice(0, 1), ...noted] : remaining;
 

@@ -31,7 +31,6 @@ export function runAgenda(instance: Instance): void {
 
 export function accept(instance: Instance, handler: string, delivery: Delivery, source: Source): void {
   const { state, ctx, service, options } = instance;
-  // `last` is the counter for ids.
   state.last += 1;
   const task = state.last;
   const operation = source.type === "client" && { operation: source.request.operation };

@@ -54,7 +54,7 @@ function labelsOf(cells: readonly SweptCell[], room: number): { readonly labels:
 
 const linesOf = (rows: Rows): string[] => alignRows(rows).map((line) => `  ${line}`);
 
-/** A table that is too wide continues below, with its first `fixed` columns repeated. */
+/** A table that is too wide continues below, with its first `fixedColumns` columns repeated. */
 function folded(rows: Rows, fixedColumns: number, terminalWidth: number): string[][] {
   const upTo = (end: number): string[] => linesOf(rows.map((row) => row.slice(0, end)));
   let end = fixedColumns + 1;

@@ -109,7 +109,6 @@ export class Reports {
       return report.name === "" || report === sameName[0] || report === sameName.at(-1);
     });
 
-    // Lower ranks come first.
     const rank = (report: Report): number => {
       if (report.name !== "") return count(report);
       // The same line from two nodes, or at two times, may show a duplicate.

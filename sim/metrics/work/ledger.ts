@@ -146,9 +146,9 @@ export class Ledger {
   }
 
   /**
-   * The counts at the end of the run. An open item is `overdue` if it is older than twice the slowest completion,
-   * and `waiting` if it is older than twice the 10th percentile. Both limits are at least `MIN_OVERDUE_NS`. A
-   * declared deadline, `withinNs`, replaces both.
+   * The counts at the end of the run. An open item is `overdue` if it is older than twice the slowest completion (or
+   * less, during a stall), and `waiting` if it is older than twice the 10th percentile. Both limits are at least
+   * `MIN_OVERDUE_NS`. A declared deadline, `withinNs`, replaces both.
    */
   balance(endNs: number, withinNs: number | undefined, isFaultActive: boolean): WorkBalance {
     const open = [...this.#open.values()];

@@ -5,8 +5,7 @@
  * - its `replicated` always returns the same value, so `converged` cannot fail.
  *
  * `replicated` is the protocol's function that returns the state on which replicas should agree. A *part* is a protocol
- * The author can silence a warning by listing its name in `knownUntested`.
- * that another one is composed of.
+ * that another one is composed of. The author can silence a warning by listing its name in `knownUntested`.
  */
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import { withoutMachine } from "../../platform/guard.ts";
@@ -64,7 +63,7 @@ export function observeUntestedChecks(run: Run): Observer | undefined {
 
   let hasStarted = false;
 
-  /** Removes from `constant` each part for which this node returns a different value. */
+  /** Removes from `constantSoFar` each part for which this node returns a different value. */
   const sample = (node: number): void => {
     // `acting` is the node's protocol with its state, and is undefined while the node is down.
     const acting: (Keeper & { part?(part: string): Keeper | undefined }) | undefined =

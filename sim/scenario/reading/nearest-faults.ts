@@ -101,7 +101,7 @@ export function rewrittenFault(
   const defaultStart = times.every(([key]) => key === "for") && { at };
   const withTimes = (fault: object): string => flowText({ ...defaultStart, ...Object.fromEntries(times), ...fault });
 
-  // There is no fault that cuts a link. It is written as `flaky` with a loss of 100%.
+  // A link that is cut in both directions is written as `flaky` with a loss of 100%.
   const cutsLink = kind === "flaky" && wordsOf(name).some((word) => word === "cut" || word === "link");
   if (cutsLink) {
     const link = [linkEnds[0] ?? "n1", linkEnds[1] ?? (linkEnds.length === 0 ? "n2" : "rest")];
