@@ -1,6 +1,6 @@
 /**
  * What each group of faults did to the clients: their operations before, during and after it, and its outages.
- * observers/clients/impact.ts adds what it did to the replicas. A row is an operation's index in the run's log.
+ * impact.ts adds what it did to the replicas. A row is an operation's index in the run's log.
  */
 import { effectOn } from "../../metrics/impact/compare.ts";
 import type { FaultGroup } from "../../metrics/impact/groups.ts";

@@ -3,11 +3,11 @@
  * period, such as operations that failed, stale reads, lost writes, or messages that were processed late. There are
  * three sources:
  *
- *     operations     metrics/disruptions/find.ts finds them, and run/disruptions/explain.ts adds the reasons
+ *     operations     metrics/disruptions/find.ts finds them, and disruptions/explain.ts adds the reasons
  *     lost writes    `lostWriteDisruptions`, below
- *     late work      run/disruptions/late-work.ts
+ *     late work      disruptions/late-work.ts
  *
- * A store has only the first two, without reasons and control runs (see run/facts/basis.ts).
+ * A store has only the first two, without reasons and control runs (see observe/facts/basis.ts).
  */
 import { countBelow } from "../../data/count-below.ts";
 import { groupBy } from "../../data/group-by.ts";

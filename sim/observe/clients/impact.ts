@@ -3,7 +3,7 @@
  * or repeat are reported as one group, because their effects cannot be told apart.
  *
  * During the run, this observer tells a `LagTracker` when faults begin and end, and when to read the replicas. The
- * clients' side is computed afterwards from the log of operations, in run/client-impact.ts.
+ * clients' side is computed afterwards from the log of operations, in client-impact.ts.
  */
 import type { FaultData } from "../../explain/fault.ts";
 import type { Remark } from "../../explain/remarks/remark.ts";

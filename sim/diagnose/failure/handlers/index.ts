@@ -7,7 +7,7 @@
  * 2. `selectCalls`, in the same file, folds repeated calls and drops routine ones. `losses.ts` adds the senders of
  *    lost messages.
  * 3. `stepsOf` (`steps.ts`) words the rest as steps, among the run's faults and operations.
- * 4. `rowsOf` (`../../../app/explain/failure/rows`) chooses a few calls for the short form of the explanation.
+ * 4. `rowsOf` (`../rows`) chooses a few calls for the short form of the explanation.
  */
 import type { LostChange, TracedStory } from "../../../explain/lost-changes.ts";
 import type { Side, SourceLine, Step, ViolatedState } from "../../../explain/steps/index.ts";

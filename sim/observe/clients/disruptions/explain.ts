@@ -1,5 +1,5 @@
 /**
- * Adds the "why" to a disruption that clients saw (see observers/clients/disruptions.ts). Unserved operations get:
+ * Adds the "why" to a disruption that clients saw (see observe/clients/disruptions.ts). Unserved operations get:
  *
  * - a reason: what they were waiting for, such as a node that was down, or an election;
  * - a cause: the timeout or slow hop that the trace shows behind those waits;
