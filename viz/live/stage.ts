@@ -183,8 +183,10 @@ export class Stage {
     return [...under, ...latencies.map(({ x, y, text }) => s("text", { class: "live-latency", x, y }, text))];
   }
 
-  /** The groups if the dragged node were released here; undefined if they would not change. */
-  // Inside an island, the node joins that group. Outside all of them it is isolated, unless it is alone already.
+  /**
+   * The groups if the dragged node were released here; undefined if they would not change. Inside an island, the node
+   * joins that group. Outside all of them it is isolated, unless it is alone already.
+   */
   #groupsIfDropped(): number[] | undefined {
     if (this.#drag === undefined) return undefined;
     const { slot, at } = this.#drag;

@@ -125,7 +125,7 @@ function tracksAround({ run }: View, { from, to }: SequenceRow, reach: number): 
   return spanning(Math.max(2, lineOf(Math.min(from, to)) - reach), Math.min(end, lineOf(Math.max(from, to)) + reach));
 }
 
-/** In characters. A note that is no longer stays in its column, where it is centred even on an outer lifeline. */
+/** In characters. A note up to this length stays in its column, where it is centred even on an outer lifeline. */
 const LONG_NOTE = 24;
 
 /** A row that stays on one lifeline, or that has none and spans them all. */

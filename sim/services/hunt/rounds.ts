@@ -111,7 +111,7 @@ function actionsIn(rounds: readonly Round[], run: string): Fields[] {
   const leader = leaderOf(rounds[0] as Round);
   const actionTargets = dice.pick([[VICTIM], [VICTIM], [VICTIM], [VICTIM], [VICTIM, leader], [leader], members]);
 
-  // `starts` spreads up to `most` times over a window, here about 200 ms apart. `action` names the target instance.
+  // `starts` spreads up to `most` times over a window, here at most one per 200 ms. `action` is the target.
   const series = (stage: Stage, most: number, targets: readonly string[]): Fields[] =>
     starts(stage, 200, most).map((at) => ({ at: time(at), action: dice.pick(targets), run }));
   const during = (round: Round): Fields[] =>

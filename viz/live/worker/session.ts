@@ -38,8 +38,8 @@ const ROUND_NS = 1e6;
 /** A scenario opens this long before its first step. */
 const LEAD_NS = 20e6;
 /** How far to look for the story's next step. Kafka's session timeout is 45 s. */
-/** The limits on the scenario's keys that the user can select, and on the later steps that are listed. */
 const HORIZON = { ns: 60e9, events: 150_000 };
+/** The limits on the scenario's keys that the user can select, and on the later steps that are listed. */
 const MOST_KEYS = 20;
 const MOST_LATER = 30;
 

@@ -254,7 +254,7 @@ function failsWithoutSteps({ name, works }: Match, focus: Focus, rerun: Rerun): 
     endpointName(endpoint, focus.recording.names),
   );
   const isCrashOfMachine = ({ fault, losesData, from, nodes }: Fault): boolean => {
-    // `losesData` is set only for a crash.
+    // `losesData` is set only for a crash or kill.
     const isInjectedCrash = fault >= 0 && losesData !== undefined;
     return isInjectedCrash && from.timeNs >= start.timeNs && machines.includes(nodes.join());
   };

@@ -415,7 +415,7 @@ export class Teller {
     const { recording, failure } = this.#focus;
     const earlier = recording.faults.filter(({ from }) => from.timeNs <= failure.atNs);
 
-    // The fault that caused a failover need not have affected any request. If there are only one or two faults, both
+    // The fault that caused a failover need not have affected any request. If there are only one or two faults, they
     // count as causes. Otherwise a fault must have been active at the election.
     const isActiveAt = ({ from, until }: Fault, timeNs: number): boolean =>
       from.timeNs <= timeNs && timeNs <= (until?.timeNs ?? Infinity);

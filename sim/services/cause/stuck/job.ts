@@ -4,7 +4,7 @@
  * If no worker took it, the facts say what the consumers were doing, and which other jobs may block it.
  *
  * A job's `trail` has all its steps (requests), from the `enqueue` on. `finished` is the trail of a comparable job that
- * ran to its end, and `missing` is the write of that which this job lacks. A sighting is a request of background work
+ * ran to its end, and `missing` is a write that it made and this job lacks. A sighting is a request of background work
  * that has the job's id, although no take was found. The entry point is `followJob`.
  */
 import type { Exchange, Fault } from "../../../explain/data/exchange.ts";

@@ -63,7 +63,7 @@ export function stuckStory(focus: Focus, job: Unfinished | undefined, error: Fou
   const isBlamed = (name: string, ns: number): boolean =>
     blamed.some((fault) => fault?.name === name && fault.atNs === ns);
 
-  // A crash of the queue's server after the enqueue may have lost the job. `losesData` is set only for a crash.
+  // A crash or kill of the queue's server after the enqueue may have lost the job. Only those set `losesData`.
   const { enqueue } = job?.trail ?? {};
   const mayHaveLostJob = (fault: Fault): boolean => {
     if (enqueue === undefined || fault.losesData === undefined) return false;

@@ -110,7 +110,7 @@ function fitOfRepeat({ name, roles }: Match, wrong: WrongValue): Fit {
   // Duplicate work repeats its other steps too.
   const steps = name === "retry" ? attempts : [...attempts, ...stepsOf([write.work])];
 
-  // Sending the same idempotent write twice, such as `SET n = 5`, changes nothing.
+  // Sending the same upsert twice is harmless if its `DO UPDATE` assigns no column that the query uses.
   const isHarmless = (step: Exchange): boolean =>
     isIdempotentFor(step, wrong.source.read) && attempts.filter(({ text }) => text === step.text).length > 1;
   const writers = writersOf(steps, wrong).filter((step) => !isHarmless(step));
