@@ -45,8 +45,11 @@ const STARTUP = ["startup", "health", "jobs", "setup"];
 /**
  * The remarks (warnings and notes for the report) that a campaign keeps from one run.
  *
- * A hunt's faults often have no effect, which is not worth a remark. So if the hunt added faults, or the scenario has
- * random ones and no fault took effect, only remarks about harm and those that apply to generated runs are kept.
+ * A scenario that runs as written keeps every remark but its summary. Two kinds of run keep only the remarks about harm
+ * and those that apply to generated runs, because a random fault without effect is not worth a remark:
+ *
+ * - a run to which the hunt added faults;
+ * - a run of a scenario with random faults, in which no fault took effect.
  */
 function remarksOf(result: RunResult, { world, random }: Scenario, plan?: CampaignPlan): Remark[] {
   // Faults that are listed beyond the scenario's own were added by the hunt.
@@ -85,9 +88,12 @@ function outcomeOf(result: RunResult, scenario: Scenario): Partial<Outcome> {
 
 export const servicesSubject: Subject = {
   running: {
+    // A hunt's runs compute their digest too, so that repeating a failure can show that it is deterministic.
     keepsDigest: true,
     isNative: hasRealPrograms,
+    // What a report's facts can rest on: the clients' history at most, and never the replicas' states.
     factBasis: ({ deployment }) => (deployment?.cluster?.hasOperations === true ? "history" : "none"),
+    // Explains why a fault on `leader` affected no instance.
     whyMissed,
     secretsOf: secretValuesOf,
     judge: (...given) => new ServicesJudge(...given),
@@ -101,6 +107,7 @@ export const servicesSubject: Subject = {
     isSameWhenLean: (scenario) => !checksOnlyTest(scenario) && !checksOnlyHistory(scenario),
     busyNodeOf: ({ services }) => services?.busyInstance,
     delayNsOf: ({ services }) => services?.delayNs,
+    // The words of the test's error message, which shrinking tries to preserve.
     wordsOfFailure({ services }, name) {
       const thrown = services?.failures.find((failure) => failure.name === name);
       return thrown === undefined ? {} : { words: wordsOfMessage(thrown.message) };

@@ -1,4 +1,7 @@
-/** The runs that a failure gets besides shrinking. Workers and Ctrl-C are served meanwhile. */
+/**
+ * Reruns the scenario in which a hunt found a failure: to confirm it, to get the servers' versions, or without faults.
+ * The runs do not block this thread, so it still handles the workers' messages and Ctrl-C.
+ */
 import { firstFailing, isAlike, type FaultFree, type FaultFreeRun } from "../../campaign/hunt/fault-free.ts";
 import type { FoundFailure } from "../../campaign/hunt/tally.ts";
 import type { Failure, Outcome } from "../../campaign/jobs/job.ts";
@@ -17,26 +20,31 @@ import { OBSERVERS } from "../../observe/index.ts";
  * real programs, or if the run is abandoned.
  */
 export async function confirm(
-  found: Scenario,
+  failingScenario: Scenario,
   failure: FoundFailure,
   isAbandoned: () => boolean,
 ): Promise<Rerun | undefined> {
-  // The workers get their first attempt before this thread is busy.
+  // Shrinking starts at the same time. Yield, so that it sends the workers their first candidates before this run.
   await nextTurn();
-  if (!hasRealPrograms(found) || isAbandoned()) return undefined;
-  const { options, finish } = startRerun(found, failure);
-  const driven = await inTurns(drive(found, OBSERVERS, options, { isAbandoned }));
+  if (!hasRealPrograms(failingScenario) || isAbandoned()) return undefined;
+  const { options, finish } = startRerun(failingScenario, failure);
+  const driven = await inTurns(drive(failingScenario, OBSERVERS, options, { isAbandoned }));
   return driven.isAbandoned ? undefined : finish(driven.run);
 }
 
-/** For a file that a hunt has confirmed already: it runs only until the workload starts, for the servers' versions. */
-export async function versionsOnly(found: Scenario, failure: FoundFailure, isAbandoned: () => boolean) {
+/**
+ * Replaces `confirm` when shrinking continues from a file that a hunt has already confirmed. It only collects the
+ * servers' versions, so it stops at the first successful operation.
+ */
+export async function versionsOnly(failingScenario: Scenario, failure: FoundFailure, isAbandoned: () => boolean) {
   await nextTurn();
-  if (!hasRealPrograms(found) || isAbandoned()) return undefined;
-  const { options, versions } = startRerun(found, failure);
+  if (!hasRealPrograms(failingScenario) || isAbandoned()) return undefined;
+  const { options, versions } = startRerun(failingScenario, failure);
   let hasStarted = false;
   const sinks = [...options.sinks, { event: ({ kind }: TraceEvent) => void (hasStarted ||= kind === "ok") }];
-  await inTurns(drive(found, OBSERVERS, { ...options, sinks }, { isAbandoned: () => hasStarted || isAbandoned() }));
+  await inTurns(
+    drive(failingScenario, OBSERVERS, { ...options, sinks }, { isAbandoned: () => hasStarted || isAbandoned() }),
+  );
   return { versions: [...versions], mismatch: undefined } satisfies Rerun;
 }
 

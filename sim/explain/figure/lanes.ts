@@ -58,8 +58,9 @@ export function laneOf({ spans, impact }: RunFigure, nodes: readonly string[]): 
 }
 
 /**
- * The nodes of each lane. A node gets a lane if it has a span, a step or a lag in any of the figures. If there are too
- * many, the least affected share the last lane.
+ * The nodes of each lane, such as `[["n1"], ["n3"], ["n2", "n4"]]`. A node gets a lane if it has a span, a step or a
+ * lag above 1 in any of the figures. If there are too many, leaders have priority, then nodes with other spans, with
+ * steps, and with only a lag. The rest share the last lane. The separate lanes are in the cluster's order.
  */
 export function mainNodes(figures: readonly RunFigure[], maxLanes: number): string[][] {
   const spans = figures.flatMap((figure) => figure.spans);
@@ -88,7 +89,10 @@ export function sharedLanes(names: readonly string[], ranked: readonly string[],
 /** Whether a span shows what a node stores or believes, rather than its role or downtime. */
 export const isValue = ({ type }: RoleSpan): boolean => /^(holds|stale|differs|hint|suspect|dead)$/.test(type);
 
-/** The labels to try for a span, the longest first. */
+/**
+ * The labels to try for a span, until one fits: the full text, and then shorter forms. A span of a value (`isValue`)
+ * falls back to its type, such as `stale`. The exception is `holds`, which has its full text or no label.
+ */
 export function labelsOfSpan(span: RoleSpan, text = span.label): string[] {
   if (span.type === "hint") return [text, text.split(": ")[0]!, span.type];
   if (isValue(span)) return span.type === "holds" ? [text] : [text, span.type];

@@ -62,7 +62,13 @@ export function protocolOfNode(bundle: NodeBundle, name?: string): { protocol: A
   throw new InputError([program.sources.diagnostic("", `Maelstrom has no workload \`${maelstrom}\``, hint)]);
 }
 
-/** The parts of the protocol that the node declares. Its callbacks see the fields of `node.show` as the state. */
+/**
+ * The parts of the protocol that the node declares. Its callbacks see the fields of `node.show` as the state.
+ *
+ * - `replicated` returns the data that must be equal on all nodes in the end.
+ * - `holds` says whether this node should store a key, if each node stores only some.
+ * - `words` has a function for each type of message, which describes such a message as text.
+ */
 function declaredParts(declaration: NodeDeclaration, { path }: NodeBundle): Partial<AnyProtocol> {
   const { operations: _, maelstrom: __, diskErrors: ___, model, replicated, holds, words, ...others } = declaration;
   return {
@@ -77,9 +83,10 @@ function declaredParts(declaration: NodeDeclaration, { path }: NodeBundle): Part
 
 export const socketWords = { HTTP: describeHttp, HTTPResponse: describeHttp };
 
-type Boot = ConstructorParameters<typeof Guest>[3];
+/** Which of the module's nodes a guest runs, whether it is only probed, and whether disk faults reach its code. */
+type BootOptions = ConstructorParameters<typeof Guest>[3];
 
-function handlers(program: Program, boot: Boot, operations: readonly string[]): Partial<AnyProtocol> {
+function handlers(program: Program, boot: BootOptions, operations: readonly string[]): Partial<AnyProtocol> {
   const onMessage = (state: GuestState, message: AnyMessage, from: string, ctx: GuestCtx): void =>
     enter(state, ctx, (guest) => guest.onMessage(message, from));
   const onRequest = (state: GuestState, request: Request, ctx: GuestCtx): void =>
@@ -94,6 +101,7 @@ function handlers(program: Program, boot: Boot, operations: readonly string[]): 
       ctx.machine.orchestrator?.onEnd(() => noteUnserved(state, ctx));
       enter(state, ctx, (guest) => guest.boot());
     },
+    // The state's fields that `persist()` saves. Each `fsyncSync` increments `syncs`, so there is something to save.
     durable: ["syncs"],
     inspect: ({ shown }: GuestState) => shown,
     onMessage: forAnyMessage(onMessage),

@@ -16,6 +16,7 @@ export const observeLimits = ({ scenario }: Run): Observer | undefined =>
 function limitsOf(result: RunResult, { protocol, world, expect }: Scenario): Remark[] {
   const run: FinishedRun<unknown> = {
     options: world.options,
+    // `did` is false for a fault that matched no node or changed nothing.
     faults: result.faults.filter(({ did }) => did),
     metrics: result.metrics,
     expected: expect.flatMap((check) => (check.type === "metric" ? check.metric : [])),
@@ -38,6 +39,10 @@ function limitsOf(result: RunResult, { protocol, world, expect }: Scenario): Rem
       return `one of the \`limits\` of ${protocol.name} threw: ${error instanceof Error ? error.message : String(error)}`;
     }
   });
+  // The kind decides which runs report the remark:
+  // - `model.caveat`: only a scenario as written;
+  // - `model.limit`: also its runs under a hunt's random faults;
+  // - `checks.limit`, a limit on what is checked: also a hunt's generated scenarios.
   const kindOf = (index: number) => {
     const { isOfChecks, isOnlyAsWritten } = protocol.limits?.[index] ?? {};
     if (isOnlyAsWritten === true) return "model.caveat";

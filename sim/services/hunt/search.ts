@@ -1,7 +1,7 @@
 /**
  * Chooses the faults of each run in a hunt of services. The first run has none, the next have one each, and then the
- * patterns take turns with the ordinary faults, so that two dozen runs have tried most. The seed alone decides: a run's
- * turn is its distance from `calmSeed`, and indexes `TURNS`, `CLUSTER_TURNS` or `AIMED_TURNS`.
+ * patterns take turns with the ordinary faults, so that two dozen runs have tried most. The seed alone decides.
+ * `searchPlan` is called once for a hunt, and `searchFaults` for each seed.
  *
  * - pattern: a function that generates the faults of one run, such as `interruptions`.
  * - ordinary faults: stops, kills, pauses and deploys, each injected into each service that it suits.
@@ -9,9 +9,18 @@
  * - aimed: a cluster that has actions or reports its state, so that faults can be timed by those.
  * - `mortal`: the instances that may lose their memory, which a `reliable` service may not. `own` are those of them
  *   that are not built-in servers, and `programs` those that are real programs. `members` are the cluster's instances.
+ * - rounds: the patterns of `rounds.ts`, which divide the time for faults into rounds with one outage each.
+ * - burst run: one fault amid dense operations, planned by `plan.bursts`. The pattern `bursts` is unrelated: it pauses
+ *   instances repeatedly.
  *
- * With `calmSeed` 1 and no cluster, seed 1 has no faults, seed 2 a long outage, seed 3 a power cut, and seed 4 the
- * first entry of `TURNS`. `searchPlan` is called once for a hunt, and `searchFaults` for each seed.
+ * Four functions lead from a seed to its faults. The example is seed 10, with `calmSeed` 1, a cluster and burst runs.
+ *
+ * 1. `searchFaults` handles the burst runs (seeds 7, 11, …), and numbers the others without gaps: `scheduleSeed` is 9.
+ * 2. `scheduleOf` counts from `calmSeed`: `run` is 8. An aimed cluster now takes its pattern from `AIMED_TURNS`. All
+ *    remaining runs form the *base sequence*, and `turn` is a position in that. Unless aimed, `turn` equals `run`.
+ * 3. `baseRun` injects ordinary faults if they are due. In turn 8 they are not.
+ * 4. `faultsOf` skips the three `FIRST_RUNS` (no fault, a long outage, a power cut): `tableIndex` is 5. If all patterns
+ *    suit the scenario, that selects `CLUSTER_TURNS[5]`, which is `interruptions`.
  */
 import { Stream } from "../../kernel/stream.ts";
 import { NS_PER_MS } from "../../kernel/time.ts";
@@ -60,11 +69,17 @@ export interface SearchInput {
   /** The seed from which the turns count. Its run has no faults if `startsCalm` is set. */
   readonly calmSeed: number;
   readonly startsCalm: boolean;
-  /** Set if some runs have dense bursts of operations. */
+  /** Set if the hunt has burst runs. */
   readonly bursts?: BurstPlan;
 }
 
-/** `undefined` stands for the `random` item, or in a cluster for the patterns of `hunt PROTOCOL`. */
+/**
+ * An entry in a table of turns. `undefined` means no pattern, and the table decides what the run gets instead:
+ *
+ * - `TURNS`: the `random` item.
+ * - `CLUSTER_TURNS`: `clusterFaults`, which are the patterns of `hunt PROTOCOL`, or sometimes the `random` item.
+ * - `AIMED_TURNS`: the next turn of the base sequence.
+ */
 type Turn = Pattern | undefined;
 
 const { brokenConnections, chains, interruptedRecoveries, interruptions, longOutage, lostFiles } = patterns;
@@ -81,7 +96,7 @@ const CLUSTER_TURNS: readonly Turn[] = [
   [interruptedRecoveries, undefined, chains, lostFiles, undefined, chains, undefined, stalledThreads],
   [undefined, brokenConnections],
 ].flat();
-/** For a cluster that has actions or reports its state. `undefined` is the next run that any other cluster gets. */
+/** For an aimed cluster. Other clusters get a random entry in some of their later runs (see `ROUNDS_EVERY`). */
 const AIMED_TURNS: readonly Turn[] = [
   [outageRounds, missedTerms, undefined, outageRounds],
   [laggingLeader, interruptedChanges, undefined, missedTerms],
@@ -99,9 +114,9 @@ const ORDINARY_TURNS = { first: [10, 15], distance: 2 };
 const RESET_RUN = 9;
 /** From this turn on, each run leaves out some kinds of fault. */
 const LATER_TURN = 24;
-/** One in this many of a cluster's later runs has rounds. */
+/** From `LATER_TURN` on, one in this many turns has rounds, in a cluster that is not aimed. */
 const ROUNDS_EVERY = 3;
-/** If the plan has `bursts`, one in this many runs after the first ones has dense bursts of operations. */
+/** If the plan has `bursts`, one in this many runs after the first ones is a burst run. */
 const BURSTS_EVERY = 4;
 
 function targetsOf(deployment: Deployment, clients: number): Targets {
@@ -180,7 +195,7 @@ function suits(pattern: Pattern, { all: instanceNames, mortal, own: userInstance
 
 /**
  * With a `reliable` service, `lostFiles` and `brokenConnections` have no turns of their own. Each is added to another
- * pattern's last turn instead, so that the other seeds keep their faults.
+ * pattern's last turn instead, so that the other seeds keep their faults. Undefined if nothing is added at `index`.
  */
 function addedPatternOf(turns: readonly Turn[], index: number, targets: Targets): Turn {
   const { mortal, clients } = targets;
@@ -192,8 +207,8 @@ function addedPatternOf(turns: readonly Turn[], index: number, targets: Targets)
 }
 
 /**
- * The faults of the pattern whose turn it is. After the first pass through the turns, a second pattern may be
- * added.
+ * The faults of the pattern whose turn it is, or none if the turn has no pattern. After the first pass through the
+ * table, a second pattern may be added.
  */
 function faultsOf(stage: Stage, turn: number): Fields[] {
   const { dice, members } = stage;
@@ -203,14 +218,14 @@ function faultsOf(stage: Stage, turn: number): Fields[] {
   const turns = (members.length > 0 ? CLUSTER_TURNS : TURNS).filter(
     (candidate) => candidate === undefined || suits(candidate, stage),
   );
-  const turnIndex = turn - 1 - SINGLE_FAULTS.length;
-  const pattern = turns.at(turnIndex % turns.length);
+  const tableIndex = turn - 1 - SINGLE_FAULTS.length;
+  const pattern = turns.at(tableIndex % turns.length);
   if (pattern === undefined) return [];
 
-  const isFirstPass = turnIndex >= 0 && turnIndex < turns.length;
+  const isFirstPass = tableIndex >= 0 && tableIndex < turns.length;
   const second = !isFirstPass && dice.chance(probabilities.secondPattern) ? dice.pick(turns) : undefined;
   const hasLastCrash = members.length === 0 && dice.chance(probabilities.lastCrash) && suits(lastCrash, stage);
-  const addedPattern = addedPatternOf(turns, turnIndex % turns.length, stage);
+  const addedPattern = addedPatternOf(turns, tableIndex % turns.length, stage);
   return [pattern, second, hasLastCrash ? lastCrash : undefined, addedPattern].flatMap(
     (chosen) => chosen?.(stage) ?? [],
   );
@@ -243,8 +258,8 @@ function withSomeKinds(schedule: Schedule, stage: Stage, ordinary: readonly Ordi
     : { ...schedule, faults };
 }
 
-/** The ordinary faults that are due in this turn, or else a pattern. */
-function usualRun(plan: SearchPlan, cluster: ClusterPlan | undefined, turn: number): Schedule {
+/** One turn of the base sequence: the ordinary faults that are due in it, or else a pattern. */
+function baseRun(plan: SearchPlan, cluster: ClusterPlan | undefined, turn: number): Schedule {
   const { ordinary, calmSeed, targets, isAimed } = plan;
   if (ordinary === undefined) return patternRun(plan, cluster, turn);
 
@@ -264,27 +279,28 @@ function usualRun(plan: SearchPlan, cluster: ClusterPlan | undefined, turn: numb
   return withSomeKinds(patternRun(plan, cluster, turn), stage, ordinary.flat());
 }
 
+/** The faults of any run but a burst run. `seed` is the result of `scheduleSeedOf`. */
 function scheduleOf(plan: SearchPlan, cluster: ClusterPlan | undefined, seed: number): Schedule {
   const run = seed - plan.calmSeed;
   if (run === 0) return { faults: clusterFaults(cluster, seed) };
-  if (!plan.isAimed || run < FIRST_RUNS) return usualRun(plan, cluster, run);
+  if (!plan.isAimed || run < FIRST_RUNS) return baseRun(plan, cluster, run);
 
   const stage = stageOf(plan, `${seed}/campaign/rounds`);
   const pattern = AIMED_TURNS[(run - FIRST_RUNS) % AIMED_TURNS.length];
   if (pattern !== undefined) return { faults: pattern(stage) };
 
-  // An `undefined` turn takes the next run of `usualRun`. Every fourth turn is one, and only those are counted
-  // here, so that the usual runs keep their order.
-  const usualShare = AIMED_TURNS.filter((turn) => turn === undefined).length / AIMED_TURNS.length;
-  const { faults } = usualRun(plan, cluster, FIRST_RUNS + Math.floor((run - FIRST_RUNS) * usualShare));
+  // Every fourth entry is `undefined`, and only those advance the base sequence: runs 5, 9 and 13 take its turns 3, 4
+  // and 5.
+  const baseShare = AIMED_TURNS.filter((entry) => entry === undefined).length / AIMED_TURNS.length;
+  const { faults } = baseRun(plan, cluster, FIRST_RUNS + Math.floor((run - FIRST_RUNS) * baseShare));
   return { faults: faults.length === 0 ? [] : [...faults, ...scatteredActions(stage)] };
 }
 
 /**
- * The seed whose faults this run takes. Runs with bursts are inserted among the others, which keep their order, so it
- * lags behind `seed`. Undefined for a run with bursts.
+ * The seed whose faults this run takes. Burst runs are inserted among the others, which keep their order, so it lags
+ * behind `seed`. Undefined for a burst run.
  */
-function seedAmongOthers({ bursts: burstPlan, calmSeed }: SearchPlan, seed: number): number | undefined {
+function scheduleSeedOf({ bursts: burstPlan, calmSeed }: SearchPlan, seed: number): number | undefined {
   const laterRun = seed - calmSeed - FIRST_RUNS;
   if (burstPlan === undefined || laterRun < 0) return seed;
 
@@ -300,16 +316,18 @@ export function searchFaults(plan: SearchPlan | undefined, cluster: ClusterPlan 
   const { untilMs, ownFaults, calmSeed, startsCalm } = plan;
   if (seed === calmSeed && startsCalm) return [{ path: "faults", value: JSON.stringify(ownFaults) }];
 
-  const otherSeed = seedAmongOthers(plan, seed);
-  if (otherSeed === undefined) {
+  const scheduleSeed = scheduleSeedOf(plan, seed);
+  if (scheduleSeed === undefined) {
     const burstPlan = plan.bursts as BurstPlan;
     const faults = burstFaults(stageOf(plan, `${seed}/campaign/bursts`), burstPlan);
     return [...listed(faults, ownFaults.length), ...burstOverrides(burstPlan)];
   }
 
-  const { faults, endsEarly } = scheduleOf(plan, cluster, otherSeed);
+  const { faults, endsEarly } = scheduleOf(plan, cluster, scheduleSeed);
   const resets =
-    otherSeed - calmSeed === plan.resetRun ? patterns.earlyResets(stageOf(plan, `${otherSeed}/campaign/resets`)) : [];
+    scheduleSeed - calmSeed === plan.resetRun
+      ? patterns.earlyResets(stageOf(plan, `${scheduleSeed}/campaign/resets`))
+      : [];
   const marked = [...faults, ...resets].map((fault) =>
     plan.areActionsOptional && "action" in fault ? { ...fault, optional: true } : fault,
   );

@@ -9,6 +9,7 @@
  *
  * A call with `to` is an operation for that instance. Any other is a call of the test's `client`. `search.accepts`
  * keeps a candidate as `search.data` if it fails the same way, and `acceptsOne` keeps the first that does.
+ * A `Bench` has that `search`, and `observe`, which runs a scenario and lists its operations and faults.
  */
 import { hasEffect } from "../../faults/kinds.ts";
 import { scripted } from "../../campaign/shrink/script.ts";
@@ -58,27 +59,30 @@ function suspectsIn({ services, evidence, elections = [] }: Observation): readon
 }
 
 class Guesses {
-  readonly #seen: Observation;
-  /** All calls of the run, in the order of `#seen.operations`. */
+  /** The failing run that the guesses are derived from. */
+  readonly #observed: Observation;
+  /** All calls of the run, as items of a script, in the order of the observed operations. */
   readonly #script: readonly Fields[];
   /** Each occurrence of a fault, with its time and its nodes written out. */
   readonly #faults: readonly Fields[];
-  /** The suspects. */
-  readonly #calls: readonly Fields[];
+  /** The suspects: the items of `#script` that the explanation names. */
+  readonly #suspects: readonly Fields[];
 
+  /** `pinsOf` returns the keys (`iteration`, `random`) that make a call repeat what it did, whatever precedes it. */
   constructor(data: ScenarioData, observed: Observation, pinsOf: Focus["pinsOf"]) {
     const suspectIds = suspectsIn(observed);
-    this.#seen = observed;
+    this.#observed = observed;
     this.#script = callsOf(scripted(data, observed)).map((item, nth) => {
       // `to` is the node that got the operation. It is empty for a call of the test's `client`.
       const { id, to } = observed.operations[nth] ?? {};
       const call = observed.evidence?.calls.find(({ operation }) => operation === id);
       return to === "" ? { at: item["at"], client: item["client"], ...pinsOf(call) } : item;
     });
-    this.#calls = this.#script.filter((_, nth) => suspectIds.includes(observed.operations[nth]?.id ?? -1));
+    this.#suspects = this.#script.filter((_, nth) => suspectIds.includes(observed.operations[nth]?.id ?? -1));
     this.#faults = faultsOf(data)
       .flatMap((fault, position) =>
         (observed.faults[position] ?? []).map((occurrence) => ({
+          // The fault as it occurred, with the names of its nodes in place of selectors such as `leader`.
           ...asItStruck(fault, occurrence, observed.nodes),
           at: timeText(occurrence.fromNs),
         })),
@@ -89,14 +93,14 @@ class Guesses {
 
   /** The suspects and the faults, at their times. Undefined if there are no suspects, or too many. */
   inPlace(): Guess | undefined {
-    const calls = this.#calls;
+    const calls = this.#suspects;
     if (calls.length === 0 || calls.length > MAX_SUSPECTS) return undefined;
     return { calls: [...this.#before({ calls, faults: this.#faults }), ...calls], faults: this.#faults };
   }
 
   /** Every guess with only the suspects, the likeliest first. */
   likeliest(): Guess[] {
-    const calls = this.#calls;
+    const calls = this.#suspects;
     const inPlace = this.inPlace();
     if (inPlace === undefined) return [];
 
@@ -114,7 +118,8 @@ class Guesses {
     const mayLoseState = near.some((fault) => hasEffect(kindOf(fault), "shutdown", "diskDamage"));
     const isolations = mayLoseState ? [] : [...this.#failover(), ...this.#isolation()];
 
-    // Which packets are lost changes with every operation that is removed.
+    // The isolations normally come first. If exactly one fault was active, its excerpt precedes them, unless it is
+    // `flaky`: which packets are lost changes with every operation that is removed.
     const isRandom = active.some((fault) => kindOf(fault) === "flaky");
     const triesOriginalFirst = !isRandom && active.length === 1;
     const ordered = triesOriginalFirst ? excerpts.toSpliced(1, 0, ...isolations) : [...isolations, ...excerpts];
@@ -124,12 +129,12 @@ class Guesses {
   /** The suspects with the other operations on their keys, first only those nearby. The faults stay where they are. */
   withNeighbours(): Guess[] {
     const script = this.#script;
-    const calls = this.#calls;
+    const calls = this.#suspects;
     if (!calls.some((call) => "to" in call)) return [];
 
     const keysOf = (call: Fields): readonly string[] => {
       // A step of a transaction is a verb, a space and a key.
-      const { key = "", steps } = this.#seen.operations[script.indexOf(call)] ?? {};
+      const { key = "", steps } = this.#observed.operations[script.indexOf(call)] ?? {};
       return steps?.map((step) => step.slice(step.indexOf(" ") + 1)) ?? [key];
     };
     const keys = new Set(calls.flatMap(keysOf));
@@ -149,7 +154,9 @@ class Guesses {
   #before({ calls, faults }: Guess): Fields[] {
     const firstNs = Math.min(...[...calls, ...faults].map(startOf));
     if (calls.some((call) => "to" in call || startOf(call) < Math.min(...faults.map(startOf)))) return [];
-    return this.#script.filter((call, nth) => startOf(call) < firstNs && this.#seen.operations[nth]?.isOk).slice(0, 1);
+    return this.#script
+      .filter((call, nth) => startOf(call) < firstNs && this.#observed.operations[nth]?.isOk)
+      .slice(0, 1);
   }
 
   /**
@@ -158,7 +165,7 @@ class Guesses {
    */
   #early(guess: Guess): Guess {
     const fromNs = Math.min(...[...guess.calls, ...guess.faults].map(startOf));
-    const { elections = [] } = this.#seen;
+    const { elections = [] } = this.#observed;
     const firstLeader = elections[0]?.node;
     const leaderThen = elections.findLast(({ atNs }) => atNs <= fromNs)?.node;
     const swapped = (name: string): string => {
@@ -177,8 +184,8 @@ class Guesses {
    * The first suspect is sent to the old leader during the isolation. The others follow after time for an election.
    */
   #failover(): Guess[] {
-    const [first, ...others] = this.#calls as [Fields, ...Fields[]];
-    const { elections = [] } = this.#seen;
+    const [first, ...others] = this.#suspects as [Fields, ...Fields[]];
+    const { elections = [] } = this.#observed;
 
     const distance = (index: number): number => Math.abs((elections[index]?.atNs ?? 0) - startOf(first));
     const changes = [...elections.keys()].filter(
@@ -204,7 +211,7 @@ class Guesses {
 
   /** Replaces the faults by an isolation of the last operation's instance, so that it misses the update before that. */
   #isolation(): Guess[] {
-    const calls = this.#calls;
+    const calls = this.#suspects;
     const { to: reader } = calls.at(-1) as Fields;
     const write = calls.findLast(({ to }) => to !== reader);
     if (reader === undefined || write === undefined || this.#faults.length === 0) return [];
@@ -265,7 +272,7 @@ async function shrinkBurst(bench: Bench, base: ScenarioData, suspects: Guess | u
 
 /**
  * Tries the guesses, and then removes faults and calls from the first that fails the same way. Returns false if none
- * does. `observe` runs a scenario and lists its operations and faults. `fitted` sets a candidate's duration.
+ * does. `fitted` sets a candidate's duration.
  */
 export async function shrinkCluster(bench: Bench, focus: Focus, fitted: Change): Promise<boolean> {
   const { search, observe } = bench;
@@ -281,9 +288,11 @@ export async function shrinkCluster(bench: Bench, focus: Focus, fitted: Change):
 
   if (faultsOf(search.data).length > 1) await search.reduce(faultsOf, (data, rest) => fitted(withFaults(data, rest)));
   await search.accepts(fitted(shorterFaults(search.data)));
+  // A script of up to three calls is left as it is, unless the failure needs no fault.
   if (callsOf(search.data).length > 3 || faultsOf(search.data).length === 0) {
     await search.reduce(callsOf, (data, rest) => (rest.length === 0 ? data : withScript(data, rest)));
   }
+  // For readability, `polish` tries default settings, fewer clients, shorter pauses and round times.
   await polish(bench, fitted, POLISH_ATTEMPTS);
   return true;
 }

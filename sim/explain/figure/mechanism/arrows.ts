@@ -4,9 +4,13 @@
  * function that writes its label afterwards.
  *
  * A mechanism is the messages, syncs and timers that led to one event, drawn as a sequence diagram with time from left
- * to right. A message's `role` is `path` if it is in the chain of causes, `heard` if it set the timer that fired,
- * `missing` if it was awaited and did not arrive in time, and `round` if it is only context. Its `events` are the ids
- * of its send and its end.
+ * to right. A message has:
+ *
+ * - `role`, why it is shown: `path` if it is in the chain of causes, `heard` if it set the timer that fired, `missing`
+ *   if it was awaited and did not arrive in time, and `round` if it is only context;
+ * - `fate`, what became of it: `delivered`, `dropped` or `inFlight`;
+ * - `absence`, why a missing one had not arrived when the wait ended, such as `late` if it was still in flight;
+ * - `events`, the ids of its send and its end.
  */
 import { formatDuration } from "../../../text/units.ts";
 import type { Canvas, Colour, TextStyle } from "../canvas.ts";
@@ -218,8 +222,9 @@ function drawOperation(sheet: LaneSheet, operation: CausalOperation) {
 }
 
 /**
- * An hourglass, after a dotted line for its wait. `lateNs`: how long after the timer the awaited message arrived,
- * which is drawn as a red bar. Returns a function that writes the labels.
+ * Draws a timer as a dotted line while it waits, and an hourglass where it fires. If the awaited message arrived
+ * `lateNs` after that, a red bar shows the delay. Returns a function that writes the labels: the delay, and the timer's
+ * name if `isNamed`.
  */
 function drawTimer(sheet: LaneSheet, timer: TimerWait, isNamed: boolean, lateNs: number | undefined): () => void {
   const { canvas, frame, space, bar, lane } = sheet;

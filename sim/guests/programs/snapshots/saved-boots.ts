@@ -19,9 +19,12 @@ interface RecordedRequest {
   isDeclined?: boolean;
 }
 
-/** Fewer system calls are repeated sooner than they are saved. */
+/** A snapshot needs this many system calls since the previous one. Repeating fewer is faster than saving them. */
 const MIN_CALLS = 500;
-/** An input is likely to arrive during a wait of this length. The seed delays a thread for less. */
+/**
+ * A program that waits this long counts as idle, and is saved, because an input is likely to arrive during the wait.
+ * The random delays of its threads are shorter, so they do not count.
+ */
 const IDLE_NS = ms(5);
 const MAX_RECORDINGS = 64;
 
@@ -90,6 +93,7 @@ export class SavedBoot {
   }
 
   #catchUp(): void {
+    // This ends: a failed resume deletes its snapshot, and with none left `#restore` resets, which sets `#live` to 0.
     while (this.#live < 0) this.#restore();
     for (const step of this.#steps.slice(this.#live, this.#taken)) {
       requireSame(this.#supervisor.request(...step.request), step.reply);
@@ -98,6 +102,7 @@ export class SavedBoot {
     this.#live = this.#taken;
   }
 
+  /** Resumes the latest snapshot of the steps taken, or resets if there is none. A failed resume leaves `#live` at -1. */
   #restore(): void {
     const at = this.#steps.slice(0, this.#taken).findLastIndex(({ snapshot }) => snapshot?.exists === true);
     const step = this.#steps[at];

@@ -58,9 +58,12 @@ const neverText = ([f, { invoked }]: [string, Tally]): string =>
   `no \`${f}\` completed, in ${countOf(invoked, "attempt")}`;
 
 /**
- * Whether this expectation passed, and shows that the lack of service is intended. Examples are
- * `linearizable: false` and `operations.ok: "== 0"`. `harm` is set if the expectation demands a bad outcome, and
- * that outcome occurred.
+ * Whether this expectation passed, and shows that the lack of service is intended. That is so for:
+ *
+ * - a check that is expected to fail, such as `linearizable: false`;
+ * - `progress`, if it passed although no operation completed;
+ * - a metric of service that demands a bad outcome, which occurred (`harm`);
+ * - an exact count of operations, such as `operations.ok: "== 0"`, or a `!=` on `operations.ok` when none completed.
  */
 function expectsNoService([expectation, { verdict, harm }]: Judged, completed: number): boolean {
   if (verdict !== "pass") return false;

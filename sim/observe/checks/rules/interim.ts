@@ -61,6 +61,7 @@ export class InterimChecks implements TraceSink {
   readonly takesRoutine = false;
   readonly sinks: readonly TraceSink[];
   readonly worldOptions: WorldOptions;
+  /** Counts the events that the protocol's metrics declare harmful, such as duplicates. */
   readonly harm: InterimHarm;
   readonly milestones: Milestone[] = [];
   /** The ids of the `invoke` events at which the replicas had converged. */
@@ -68,7 +69,7 @@ export class InterimChecks implements TraceSink {
   /** Undefined unless the protocol guarantees convergence. */
   readonly convergence: ConvergenceCheck | undefined;
   readonly convergesWithinNs: number;
-  /** The checks that an architecture declares. */
+  /** The checks that an architecture declares. As a sink they follow the run, and `invariants` evaluates them. */
   readonly follows: ArchitectureChecks;
   /** The caller runs the world to this time, and then calls `sample`. */
   nextSampleNs = SAMPLING.ns;
@@ -111,7 +112,7 @@ export class InterimChecks implements TraceSink {
     const checker = converged ? convergenceOf(protocol, config.nodes.length, Infinity) : undefined;
     this.convergence = checker?.convergence;
     this.convergesWithinNs = converged?.within ?? Infinity;
-    // `told` has the callbacks through which the world reports the replicas' contents.
+    // `checker.told` is a set of world options: the callbacks that report the replicas' contents to the checker.
     this.worldOptions = checker === undefined ? {} : { ...checker.told, replicatedFromNs: 0 };
   }
 
@@ -135,7 +136,8 @@ export class InterimChecks implements TraceSink {
 
   /**
    * The verdict on the invariants. An architecture's end-of-run checks (`follows`) are evaluated as if the run ended
-   * now, so they are unknown during operations and faults.
+   * now, so they are unknown during operations and faults. The `true` passed to `judgeInvariants` means that the
+   * invariants are expected to hold.
    */
   invariants(): ExpectationResult {
     const world = this.#world();

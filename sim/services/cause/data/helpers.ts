@@ -15,6 +15,7 @@ export function helpersIn({ works }: Recording): Set<string> {
       const use = uses.get(frame) ?? { shapes: new Set(), callers: new Set() };
       uses.set(frame, use);
       use.shapes.add(shape);
+      // The outermost frame has "" as its caller.
       use.callers.add(origin?.frames[depth + 1] ?? "");
     }
   }
@@ -23,13 +24,16 @@ export function helpersIn({ works }: Recording): Set<string> {
     [...uses].flatMap(([frame, { shapes, callers }]) => (shapes.size > 1 && callers.size > 1 ? [frame] : [])),
   );
 
-  // In a short run, a helper that wraps another in its file may have only one caller.
+  // In a short run, a helper that wraps another in its file may have only one caller, so the rule above misses it. A
+  // line that calls a helper in its own file is therefore a helper too, if each of its callers is in another file and
+  // sends only one shape. The loop also visits the helpers that it adds.
   for (const inner of helpers) {
     for (const frame of uses.get(inner)?.callers ?? []) {
-      const isSite = (caller: string): boolean =>
+      const isOutsideCallSite = (caller: string): boolean =>
         fileOf(caller) !== fileOf(frame) && uses.get(caller)?.shapes.size === 1;
+      // Only the frame "" has no entry. The fallback keeps `every` from passing on an empty list.
       const callers = [...(uses.get(frame)?.callers ?? [""])];
-      if (fileOf(frame) === fileOf(inner) && callers.every(isSite)) helpers.add(frame);
+      if (fileOf(frame) === fileOf(inner) && callers.every(isOutsideCallSite)) helpers.add(frame);
     }
   }
   return helpers;

@@ -6,8 +6,12 @@
  * A round is one probe to each instance. The leader is inferred from which instance accepts a certain operation, such
  * as a write or the `leader` request. If followers turn out to accept that too, the inference is switched off.
  *
- * `f` is the name of an operation, as in a Jepsen history. `leaderFrom` is the operation to infer the leader from, and
- * LEADER is the `leader` request. `#writers` tracks the instances whose latest such operation was accepted.
+ * `f` is the name of an operation, as in a Jepsen history. LEADER is the `leader` request. The policy's `leaderFrom` is
+ * the operation that only the leader is expected to accept. `#leaderOnlyOperation` is that operation while the inference
+ * is on: `#findLeader` sets it, and `#updateLeader` may clear it.
+ *
+ * `#writers` tracks the instances that accept that operation. `#writers.leader` is the one that most recently began
+ * to, because a deposed leader may go on accepting while it is partitioned.
  */
 import { ms, seconds } from "../../../kernel/time.ts";
 import type { Operation } from "../../../protocol.ts";
@@ -43,7 +47,7 @@ export class ClusterClient {
   readonly #writers = new Writers((node) => this.#bootedNsOf(node));
   /** The instances whose probe is in flight. */
   readonly #probed = new Set<string>();
-  /** The operation that only the leader accepts, such as `write`. Undefined if there is none. */
+  /** `leaderFrom`, or undefined while the leader is not being inferred. */
   #leaderOnlyOperation: string | undefined;
   #onProbeTimer = (): void => undefined;
 
