@@ -110,7 +110,8 @@ function keepsAllMembers(scenario: PlannedScenario, { guard }: Means): boolean {
     if (isBetweenNodes) contacts.add(node, peer, isFromTimer);
   };
 
-  const { run } = driveNow(scenario, OBSERVERS, { purpose: "measurement", sinks: [{ event }] }, { guard });
+  const options = { purpose: "measurement", returnsHistory: true, sinks: [{ event }] } as const;
+  const { run } = driveNow(scenario, OBSERVERS, options, { guard });
   const writes = run.finish().history.filter(({ f }) => !isReadOnly(f));
   const lastWrite = writes.findLast(({ type }) => type === "invoke");
   // Whether the last write began after the faults, and succeeded.
