@@ -36,8 +36,8 @@ Replace <name> in {{ $labels.x }} and \`{{ $value }}\` { at: 3s }
 [The heading](#2-whats---set-abc-for) and [a file](../work-queue/sqs-visibility-timeout.yaml).
 
 <picture>
-  <source media="(prefers-color-scheme: dark)" srcset="../../../viz/picture/replay-dark.png">
-  <img src="../../../viz/picture/replay-light.png" alt="A replay">
+  <source media="(prefers-color-scheme: dark)" srcset="../../viz/picture/replay-dark.png">
+  <img src="../../viz/picture/replay-light.png" alt="A replay">
 </picture>
 `;
 
