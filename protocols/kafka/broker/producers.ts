@@ -13,7 +13,7 @@ import { DEDUPLICATED_BATCHES } from "../options.ts";
 import type { Node, ProducerState, State } from "../state.ts";
 import { withItem } from "../topics.ts";
 
-/** Rebuilds all of this from the partition's log. */
+/** Rebuilds the producers' state from the partition's log. */
 export function loadProducers(state: State, partition: string, ctx: Node): void {
   state.producers[partition] = {};
   state.unstable[partition] = [];

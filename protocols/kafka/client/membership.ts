@@ -166,7 +166,7 @@ export function revoke(state: Consumer, partitions: readonly string[], lost: boo
   state.fetches = {};
 }
 
-/** Without that commit, the next owner would process again what this consumer has finished. */
+/** A consumer commits before it gives up a partition, or the next owner would process its records again. */
 export const commitsBeforeRevoking = (): boolean => true;
 
 /** The partitions to give up now: those that have moved, or before a rejoin with "range" (the eager protocol), all. */
