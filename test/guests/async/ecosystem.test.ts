@@ -14,8 +14,8 @@ const operations = Object.entries(groups).flatMap(([group, table]) =>
 const packageOf = (specifier: string): string => /^(@[^/]+\/)?[^/]+/.exec(specifier)![0];
 const folderWith = folders();
 
-test("the manual lists the packages that have an operation", () => {
-  const table = /## Packages\n[^]*?\n(\|[^]*?)\n\n/.exec(read("../../../scenarios/manual/programs/node.md"))![1]!;
+test("the page on libraries lists the packages that have an operation", () => {
+  const table = /## Packages\n[^]*?\n(\|[^]*?)\n(?:\n|$)/.exec(read("../../libraries/README.md"))![1]!;
   const listed = [...table.matchAll(/`(.+?)`/g)].map(([, name]) => name);
   expect(listed.toSorted()).toEqual(operations.map(({ key }) => packageOf(key.split(" ")[0]!)).toSorted());
 });
