@@ -19,7 +19,7 @@ const MAX_LINE_LENGTH = 200;
 const COUNTS =
   /^=* ?(\d+ (x?failed|x?passed|skipped|deselected|errors?|warnings?)(, \d+ \w+)*|no tests ran) in [\d.]+s\b|^\s*Tests:? +\d+ |^test result: |^\d+ (examples?|runs|tests?), \d|^\s+\d+ (passing|failing)\b/;
 
-/** For a script without a runner: the AssertionError of Python, Node.js or Java, or TAP's `not ok 1` without a TODO. */
+/** For a script without a runner: the AssertionError of Python, Node.js or Java, or TAP's unexpected `not ok 1`. */
 const FAILED_ASSERTION = /^(Exception in thread ".*" java\.lang\.)?AssertionError\b|^not ok \d(?!.*# *todo)/i;
 
 /** A step of a script that could not run, or a script that prints `FAIL:` itself. */
