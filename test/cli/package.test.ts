@@ -103,6 +103,10 @@ describe("the package that npm pack makes, installed in an empty folder", () => 
     const ofPage = noticed(join(home, "pages/raft-steady-seed1.html"));
     expect(ofPage).toEqual(expect.arrayContaining(["d3-scale", "@lezer/lr", "yaml"]));
     expect(ofPage).not.toContain("bullmq");
+    // d3's packages share one text, which the page has once.
+    const page = readFileSync(join(home, "pages/raft-steady-seed1.html"), "utf8");
+    expect(page).toMatch(/^d3-array .*\n\nCopyright .* Mike Bostock\n\nPermission to use/m);
+    expect(page).toMatch(/^d3-scale .*\n\nThe same text as for d3-array /m);
     for (const page of ["sweep", "history"]) expect(noticed(join(installed, `.dist/${page}.html`))).toContain("d3-scale");
   });
 

@@ -53,6 +53,23 @@ function fileNotices(path) {
 }
 
 /**
+ * The entries in the order of their titles, with each text once. A dozen of d3's packages have the same text, and every
+ * exported page carries the notices.
+ * @param {readonly { title: string, text: string }[]} entries
+ */
+function withoutRepeats(entries) {
+  const sorted = entries.toSorted((a, b) => (a.title < b.title ? -1 : 1));
+  const written = sorted.map(({ title, text }) => {
+    const firstTitle = sorted.find((other) => other.text === text)?.title;
+    if (firstTitle === title) return `${title}\n\n${text}`;
+    return `${title}\n\nThe same text as for ${firstTitle}, above.`;
+  });
+
+  // One version of a package can be installed in several folders.
+  return new Set(written);
+}
+
+/**
  * Throws if a package states no licence.
  * @param {Iterable<string>} files absolute paths; outside `node_modules`, only the region data has a notice
  */
@@ -70,16 +87,17 @@ export function noticesOf(files) {
     if (texts.size === 0 && license === undefined) throw new Error(`the bundled package ${name} states no licence`);
     const authorName = author?.name ?? author;
     if (texts.size === 0) texts.add(`The package has no licence file.${authorName ? ` Author: ${authorName}` : ""}`);
-    return [`${name} ${version}${typeof license === "string" ? ` (${license})` : ""}`, ...texts].join("\n\n");
+    const title = `${name} ${version}${typeof license === "string" ? ` (${license})` : ""}`;
+    return { title, text: [...texts].join("\n\n") };
   });
   const regions = paths.find((path) => REGION_DATA.test(path));
   if (regions !== undefined) {
     const title = "Fantoch (https://github.com/vitorenesduarte/fantoch): the round trips between aws and gcp regions";
-    entries.push(`${title}\n\n${textOf(join(dirname(regions), "LICENSE-fantoch"))}`);
+    entries.push({ title, text: textOf(join(dirname(regions), "LICENSE-fantoch")) });
   }
   if (entries.length === 0) return "";
   const heading = "Splitbrain includes code from the following packages.";
-  return `${[heading, ...new Set(entries.toSorted())].join(`\n\n${RULE}\n\n`)}\n`;
+  return `${[heading, ...withoutRepeats(entries)].join(`\n\n${RULE}\n\n`)}\n`;
 }
 
 /**
