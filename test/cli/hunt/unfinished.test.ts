@@ -32,6 +32,13 @@ it("a hunt of a module that never finishes a job does not pass, and says why", a
   expect(stdout.replaceAll(/\s+/g, " ")).toMatch(/Every run left its work unfinished.*No job finished\./);
 });
 
+it("an added check does not hide that, but `progress: off` allows it", async () => {
+  const cwd = folderWith({ "queue.ts": queue("") });
+  const verdictWith = async (check: string) => (await huntJson([...hunt, "--set", check], cwd)).result.verdict;
+  expect(await verdictWith("expect.invariants=true")).toBe("unknown");
+  expect(await verdictWith("expect.progress=off")).toBe("pass");
+});
+
 it("a hunt passes if only some runs finish no job", slow, async () => {
   const cwd = folderWith({ "queue.ts": queue('if (ctx.nodes.length > 1) ctx.emit("job.done", {});') });
   const verdictWith = async (...flags: string[]) => (await huntJson([...hunt, ...flags], cwd)).result.verdict;

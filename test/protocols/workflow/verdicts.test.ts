@@ -32,6 +32,28 @@ describe("a run without expectations", () => {
   });
 });
 
+describe("a run whose workflows are stuck", () => {
+  const stuck = "options.steps.pay.failureRate=100%";
+  const verdictsOf = (...settings: string[]) => {
+    const { verdict, expectations } = resultOf(stuck, ...settings);
+    return [verdict, expectations.find(({ name }) => name === "work")?.verdict];
+  };
+
+  it.each(["invariants: true", "availability: '> 90%'", "progress: true"])("stays unknown beside %s", (check) => {
+    expect(verdictsOf(`expect={ ${check} }`)).toEqual(["unknown", "unknown"]);
+  });
+
+  it.each([
+    [["expect={ progress: off }"]],
+    [["expect={ invariants: true }", "guarantees=off"]],
+    [["expect={ work.workflows.overdue: '< 100' }"]],
+    [["expect={ workflows.stuck.last: '> 0' }"]],
+    [["expect={ invariants: true }", crash("role(worker)")]],
+  ])("passes with %j, which allows that", (settings) => {
+    expect(verdictsOf(...settings)).toEqual(["pass", undefined]);
+  });
+});
+
 it("the server's counts stay current while it is up", () => {
   const noneOpen = "expect={ workflows.open.last: '<1' }";
   expect(resultOf(noneOpen, crash("worker-1")).verdict).toBe("pass");

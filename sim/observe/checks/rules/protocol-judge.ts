@@ -62,7 +62,11 @@ function judgeProtocol(
   );
   const hasOnlyDefaults = hasOnlyDefaultChecks(scenario);
   const unanswered = checksAnswers && judgeAnswers(facts.metrics, tallies, judged, hasOnlyDefaults);
-  const undone = isFullRun && hasOnlyDefaults ? judgeWork(scenario, work, end) : [];
+
+  // Beside `expect`, undone work only has to prevent a pass. A limit that it left unknown already says so.
+  const wouldPass = [...expectationResults, ...results].every(({ verdict }) => verdict === "pass");
+  const checksWork = isFullRun && promised !== undefined && scenario.checksWork === true;
+  const undone = checksWork && (hasOnlyDefaults || wouldPass) ? judgeWork(scenario, work, end) : [];
   return {
     expectations: [...expectationResults, ...results, ...undone, ...(unanswered ? [unanswered] : [])],
     notAsked,

@@ -1,6 +1,6 @@
 /**
  * Reports on a run's work, that is, the items such as jobs that a protocol accepts and should complete. A run that
- * leaves its work undone does not show that the protocol works, so without `expect` its verdict is unknown.
+ * leaves its work undone does not show that the protocol works, so its verdict is unknown.
  *
  * A *balance* counts the items of one kind of work: accepted, completed, still open, and overdue. A *clause* is a
  * sentence without its capital and period.
@@ -9,9 +9,10 @@ import { completedText, openText } from "../../../explain/work.ts";
 import { labelledInfo, metricsJson, type MetricValues } from "../../../metrics/index.ts";
 import type { RunEnd } from "../../../metrics/kinds/gaps.ts";
 import { latencyInfo } from "../../../metrics/latency.ts";
-import { workValues, type WorkBalance } from "../../../metrics/work/balance.ts";
+import { workMetric, workValues, type WorkBalance } from "../../../metrics/work/balance.ts";
 import { WorkWatch } from "../../../metrics/work/watch.ts";
 import type { ExpectationResult, RunResult } from "../../../result/result.ts";
+import { hasOnlyDefaultChecks } from "../../../scenario/protocol/added-guarantees.ts";
 import { didYouMean, inputError } from "../../../scenario/reading/diagnostics.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
 import { outsiders } from "../../../world/endpoints.ts";
@@ -96,22 +97,35 @@ function unfinishedByProtocol({ protocol, protocolName }: Scenario, values: Metr
   return withoutPeriod.replace(/^\p{Lu}(?=\p{Ll}+ )/u, (first) => first.toLowerCase());
 }
 
-/** The verdict on the work of a run without `expect`. Nothing if the work got done. */
-export function judgeWork(
-  { protocol }: Scenario,
-  { undone, balances }: WorkDone,
-  { servesClients, isFaultActive }: RunEnd,
-): ExpectationResult[] {
+/** The verdict on a run's work. Nothing if the work got done. */
+export function judgeWork(scenario: Scenario, work: WorkDone, end: RunEnd): ExpectationResult[] {
+  const { protocol } = scenario;
   if (protocol.unfinished === undefined && protocol.work === undefined) return [];
 
+  const clause = hasOnlyDefaultChecks(scenario) ? untestedWork(work, end) : stalledWork(scenario, work, end);
+  if (clause === undefined) return [];
+
+  const detail = `${asSentence(clause)} The run does not show that the protocol works.`;
+  return [{ name: "work", verdict: "unknown", detail }];
+}
+
+/** Without `expect`, the work is the run's main evidence, so any reason to doubt it counts. */
+function untestedWork({ undone, balances }: WorkDone, { servesClients, isFaultActive }: RunEnd): string | undefined {
   // An active fault may have stopped the work. With clients, the `progress` check is skipped and already reports that.
   const mayHaveStopped = isFaultActive && !servesClients;
-  const what =
-    undone ?? neverCompletedText(balances) ?? (mayHaveStopped ? "a fault was still active at the end" : undefined);
-  if (what === undefined) return [];
+  return undone ?? neverCompletedText(balances) ?? (mayHaveStopped ? "a fault was still active at the end" : undefined);
+}
 
-  const detail = `${asSentence(what)} The run does not show that the protocol works.`;
-  return [{ name: "work", verdict: "unknown", detail }];
+/**
+ * Beside `expect`, only work that stays undone after the faults have ended counts. As for `progress`, no protocol has to
+ * advance during a fault. A limit of the user's own on the open items replaces this check.
+ */
+function stalledWork({ expect }: Scenario, { undone, balances }: WorkDone, end: RunEnd): string | undefined {
+  if (end.isFaultActive) return undefined;
+
+  const backlogMetrics = balances.flatMap(({ name }) => [workMetric(name, "open"), workMetric(name, "overdue")]);
+  const hasOwnLimit = expect.some((limit) => limit.type === "metric" && backlogMetrics.includes(limit.metric));
+  return hasOwnLimit ? undefined : undone;
 }
 
 /** Work of which no item completed, as a clause. */
