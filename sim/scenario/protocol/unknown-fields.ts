@@ -5,6 +5,7 @@
 import { PROTOCOL_FIELDS } from "./protocol-fields.ts";
 import type { PartMistake, PartsCheck } from "./protocol-parts.ts";
 import type { Invariant, Mutant, Role } from "../../protocol.ts";
+import type { Live } from "../../protocol/live.ts";
 import { didYouMean } from "../reading/diagnostics.ts";
 import { ofClient } from "./client-mistakes.ts";
 import { drawnFields } from "./drawn.ts";
@@ -12,7 +13,7 @@ import { isRecord } from "../../data/is-record.ts";
 
 type Fields = { readonly [name: string]: unknown };
 
-// The known fields of an invariant, a role and a mutant. The types make the compiler flag a missing one.
+// The known fields of an invariant, a role, a mutant and `live`. The types make the compiler flag a missing one.
 export const ofInvariant: { readonly [Name in keyof Required<Invariant>]: true } = {
   name: true,
   summary: true,
@@ -55,6 +56,18 @@ const ofMutant: { readonly [Name in keyof Required<Mutant>]: true } = {
   parts: true,
 };
 
+const ofLive: { readonly [Name in keyof Required<Live>]: true } = {
+  obstacle: true,
+  noLeader: true,
+  partitionOf: true,
+  staleReads: true,
+  members: true,
+  inSync: true,
+  nodes: true,
+  settings: true,
+  usesNearestNode: true,
+};
+
 /** An object of a protocol's definition, whose keys should all be keys of `known`. */
 export interface CheckedObject {
   /** How a message refers to it, such as "the mutant stale-read". */
@@ -80,7 +93,7 @@ export function checkUnknownFields(protocol: Fields): PartsCheck {
 
 /** The protocol, and the objects in it that have a fixed set of fields. */
 function objectsIn(protocol: Fields): CheckedObject[] {
-  const { invariants, client, roles, drawn } = protocol;
+  const { invariants, client, roles, drawn, live } = protocol;
   const objects: CheckedObject[] = [{ owner: "the protocol", fields: protocol, known: PROTOCOL_FIELDS }];
 
   for (const invariant of Array.isArray(invariants) ? invariants : []) {
@@ -88,6 +101,7 @@ function objectsIn(protocol: Fields): CheckedObject[] {
     objects.push({ owner: `the invariant ${String(invariant["name"])}`, fields: invariant, known: ofInvariant });
   }
   if (isRecord(client)) objects.push({ owner: "the protocol's `client`", fields: client, known: ofClient });
+  if (isRecord(live)) objects.push({ owner: "the protocol's `live`", fields: live, known: ofLive });
   for (const [name, role] of Object.entries(isRecord(roles) ? roles : {})) {
     objects.push({ owner: `the role ${name}`, fields: role as Fields, known: ofRole });
   }

@@ -51,6 +51,21 @@ test("a variant may declare an option again, but only with its type", () => {
   ]);
 });
 
+test("a variant that does not spread its base's options is an error", () => {
+  const mine = { type: "integer", default: 1 };
+  const { maxCommands, ...others } = paxos.options;
+
+  expect(errorsOf({ ...paxos, options: { ...others, maxCommands, mine } })).toEqual([]);
+  expect(errorsOf({ ...paxos, options: { ...others, mine } })).toEqual([
+    "`options` lacks `maxCommands`, which multi-paxos reads",
+  ]);
+});
+
+test("a field that `live` does not have is reported", () => {
+  const { warnings } = checkParts({ ...store, live: { ...store.live, story: {} } });
+  expect(warnings).toEqual(["the protocol's `live` has an unknown field `story`, which is ignored"]);
+});
+
 test.each(["copies", "tcp", "timing", "conflicts", "effects", "live"])("a wrong value of `%s` is an error", (field) => {
   expect(errorsOf({ ...store, [field]: 7 })).toEqual([`the protocol's \`${field}\` is invalid`]);
 });
