@@ -90,3 +90,14 @@ try {
 } catch (error) {
   log(error.code);
 }
+try {
+  a.remoteAddress();
+} catch (error) {
+  log(error.code);
+}
+// Node.js throws an error without a code here, if the socket was bound.
+try {
+  b.connect(1, HOST);
+} catch {
+  log("a closed socket does not connect");
+}

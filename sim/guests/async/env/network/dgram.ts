@@ -93,6 +93,7 @@ class Socket extends EventEmitter {
   }
 
   connect(port: number, ...parameters: any[]): void {
+    this.#requireOpen();
     const callback = popCallback(parameters);
     if (callback !== undefined) this.once("connect", callback);
     const address = resolveHost(parameters[0]);
@@ -169,6 +170,7 @@ class Socket extends EventEmitter {
   }
 
   remoteAddress(): Address {
+    this.#requireOpen();
     if (this.#remote === undefined) throw codedError("ERR_SOCKET_DGRAM_NOT_CONNECTED", "Not connected");
     return { ...this.#remote };
   }
