@@ -1,4 +1,4 @@
-/** How a long job talks to whoever started it. Nothing in `sim/app` knows a terminal or a signal. */
+/** How a long job reports to its caller. Nothing in `sim/app` depends on a terminal or on signals. */
 export interface Caller {
   /** Replaces the status line. An empty text removes it. */
   progress(text: string): void;

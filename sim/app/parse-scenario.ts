@@ -17,7 +17,7 @@ const CONTEXT_KEYS: OptionNames<ParseContext> = {
   datagrams: true,
 };
 
-/** Throws an InputError with every mistake at once. */
+/** Throws one InputError that lists all input errors. */
 export function parseScenario(text: string, given: ParseContext): Scenario {
   requireKnownOptions("parseScenario", given, CONTEXT_KEYS);
   return parse(text, given);

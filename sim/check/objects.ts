@@ -70,7 +70,7 @@ export function checkObjects(recorded: readonly Operation[], model: Model, optio
   const versioned = options.isBlackBox ? withoutVersions(recorded) : withUsableVersions(recorded, false);
   // A null result becomes the model's empty value, such as the empty set.
   const operations = asFound(versioned, model);
-  // Sets have a check of their own for common anomalies, which comes before the general search.
+  // Sets are checked for common anomalies first, before the general search.
   const anomaly = model === set ? setAnomaly(operations, model, consistency) : undefined;
   if (anomaly !== undefined) return anomaly;
 

@@ -28,10 +28,16 @@ interface Track {
   readonly ended: Map<string, Stall>;
 }
 
-/** A few failures that are far apart say nothing about the time between them. So many attempts are never bad luck. */
+/**
+ * With fewer failures, the time between them does not count towards a stall's length. A stall with this many attempts
+ * is never attributed to independent failures.
+ */
 const MIN_FAILURES = 10;
 export const MIN_ATTEMPTS = 3;
-/** A stall is bad luck if independent failures would give one with as many attempts in this share of runs. */
+/**
+ * A stall is significant only if independent failures would give one with as many attempts in less than this share of
+ * runs.
+ */
 export const MAX_FALSE_ALARMS = 0.001;
 
 function lengthOf(stall: Stall | undefined): number {

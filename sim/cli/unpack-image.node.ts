@@ -1,5 +1,5 @@
 /**
- * `node unpack-image.js ARCHIVE CACHE [LABEL]` unpacks an image and prints an `Unpacked`. It is a process of its own
+ * `node unpack-image.js ARCHIVE CACHE [LABEL]` unpacks an image and prints an `Unpacked`. It is a separate process
  * because the tar parser is asynchronous, and a run is not. With a label it shows its progress.
  */
 import type { Unpacked } from "../services/images/description.ts";

@@ -19,7 +19,9 @@ export function digestOf(key: string | number, value: unknown): { high: number; 
   return { high, low };
 }
 
-/** Tells apart what {@link canonicalJson} does, and is faster. Each kind of value has a byte of its own. */
+/**
+ * Distinguishes the same values as {@link canonicalJson}, and is faster. Each kind of value has a distinct tag byte.
+ */
 function write(value: unknown): void {
   if (typeof value === "string") {
     out.byte(1);

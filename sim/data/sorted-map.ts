@@ -26,7 +26,7 @@ export interface MapChange<K, V> {
   readonly after: V | undefined;
 }
 
-// Both modules are CommonJS: how a default export arrives depends on who loads it.
+// Both modules are CommonJS: how a default export arrives depends on the module loader.
 const Tree = EmptyBTree.constructor as typeof BTree;
 const { default: compareTrees } =
   typeof differ.default === "function" ? differ : (differ.default as unknown as typeof differ);

@@ -2,7 +2,7 @@
 import { listOf } from "./index.ts";
 
 const MOST_NAMED = 3;
-/** These are mistakes in a test or scenario, for which there is no expectation to add. */
+/** These are errors in a test or scenario, for which there is no expectation to add. */
 const MISTAKES = new Set<unknown>(["assertions", "client", "faults"]);
 
 /** Only these names are certain to be keys of `expect` that cover their harm. */

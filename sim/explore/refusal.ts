@@ -15,7 +15,7 @@ export class ExploreError extends Error {
 /** A value cannot be stored in an explored state. */
 export class NotPlainData extends TypeError {}
 
-/** Runs code of the protocol that only the explorer calls, so that its mistakes are not reported as ours. */
+/** Runs protocol code that only the explorer calls, so that its exceptions are not reported as internal errors. */
 export function declared<Result>(what: string, call: () => Result): Result {
   try {
     return call();

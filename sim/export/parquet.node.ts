@@ -142,7 +142,7 @@ export function* parquet(trace: Trace, { startMs }: ExportOptions, folder: strin
     const { kind, message, of, operation } = event;
     events.add(event);
     if (kind === "send") inFlight.sent(event, { ...event, data: null });
-    // A duplicate gets a row of its own: the original's send with a new message id. `of` is the original's id.
+    // A duplicate gets a separate row: the original's send with a new message id. `of` is the original's id.
     if (kind === "duplicate") inFlight.duplicated(event, (original) => ({ ...original, message, of }));
     if (kind === "deliver" || kind === "drop") addPair(messages, inFlight.take(message), event);
     if (kind === "invoke") pendingOperations.set(operation, { ...event });

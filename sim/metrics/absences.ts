@@ -5,7 +5,7 @@ const IS_THERE = -1;
 
 export class Absences {
   readonly #names: readonly string[];
-  /** By name: since when. Who has never started has been down from the beginning. */
+  /** When each node went down, by name. A node that has never started counts as down since time 0. */
   #since = new Map<string, number>();
   readonly #clients: readonly string[];
 

@@ -35,7 +35,10 @@ export interface Observer {
   readonly worldOptions?: Omit<WorldOptions, "sinks">;
   /** The world exists, and its nodes have booted. */
   start?(): void;
-  /** The run is over, and the world must stay as it is. Does so many steps of its own; true while there are more. */
+  /**
+   * Called once the run is over, and must not change the world. Takes up to `maxSteps` steps, and returns whether more
+   * remain.
+   */
   followUp?(maxSteps: number): boolean;
   /** The last chance to add to the trace. */
   beforeEnd?(): void;

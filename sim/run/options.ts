@@ -35,11 +35,11 @@ export interface RunOptions {
   readonly returnsHistory?: boolean | undefined;
   /** The number of configurations that each consistency check may explore. */
   readonly budget?: number | undefined;
-  /** Levels of consistency to judge, whether or not the scenario expects them. */
+  /** Consistency levels to check, whether or not the scenario expects them. */
   readonly levels?: readonly string[] | undefined;
   /** Metrics for which the result's `caveats` say what they leave out. */
   readonly measure?: readonly string[] | undefined;
-  /** True: the caller judges what the scenario's own invariants examined, over many runs. */
+  /** True: the caller evaluates what the scenario's own invariants examined, over many runs. */
   readonly poolsEvidence?: boolean | undefined;
   /** True: `convergence.time` is measured whatever it costs, as it is when the scenario expects convergence. */
   readonly measuresConvergence?: boolean | undefined;

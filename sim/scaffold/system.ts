@@ -1,4 +1,4 @@
-/** What `splitbrain new system` writes: nodes with two roles, clients that are programs, and a metric of its own. */
+/** What `splitbrain new system` writes: nodes with two roles, clients that are programs, and a custom metric. */
 
 /** NAME stands for its name. */
 export const systemTemplate = `/** A sharded key-value store. A client looks up a key's shard in the directory, caches it, and then contacts the shard. */

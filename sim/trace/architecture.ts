@@ -87,7 +87,7 @@ export interface FollowedChanges {
   readonly isAssertion?: true;
 }
 
-/** A likely mistake in a handler. `name` is the field, the helper, the handler, the time or the call that it concerns. */
+/** A likely bug in a handler. `name` is the field, the helper, the handler, the time or the call that it concerns. */
 export type HandlerDoubt = {
   readonly type: "unknownField" | "idleHelper" | "idleConsumer" | "shortSleep" | "fullScan";
   readonly handler: string;

@@ -1,6 +1,6 @@
 /**
- * Passes quickly over the events of a block: their numbers and names as columns, their data left out. Whoever reads a long run
- * through for what happened when, and between whom, needs no more.
+ * Decodes a block's events quickly into columns of numbers and names, and skips their data. That is enough to scan a
+ * long run for what happened when, and between which endpoints.
  */
 import { eventKinds, TraceEvent } from "./event.ts";
 import type { ReadingPlan } from "./events.ts";

@@ -54,7 +54,7 @@ function settleOrThrow(walk: Walk, maxSteps: number): Settled {
   const { withinNs, losesMessages, newDice } = setup.limits.settling!;
   const startNs = walk.nowNs;
   const firstStep = walk.steps;
-  // Who sends to whom. After an operator's command, that shows whether every node is still a member.
+  // Which nodes send to which. After an operator's command, that shows whether every node is still a member.
   const contacts = new Contacts();
   const isBetweenNodes = ({ from, to }: Pending): boolean => from !== to && Math.max(from, to) < members.length;
   // From 0 to 1: how much of the steps or of the time is used up.

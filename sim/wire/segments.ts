@@ -24,7 +24,7 @@ const controls: { readonly [type: string]: (segment: Segment) => string } = {
 
 export const controlTypes: readonly string[] = Object.keys(controls);
 
-/** A protocol may have a message of its own named `ACK`, so the fields decide. */
+/** A protocol may also have a message named `ACK`, so the fields decide. */
 export function isSegment(data: unknown): data is Segment {
   const { port, fromPort, text, base64 } = Object(data) as Partial<Segment>;
   return typeof port === "number" && typeof fromPort === "number" && typeof (text ?? base64 ?? "") === "string";

@@ -1,7 +1,10 @@
 /** Which lines a cluster's drawing has between its nodes. */
 import type { StateHeader } from "../view.ts";
 
-/** Above this, only links that are cut are drawn; and of those only as many as can be told apart. */
+/**
+ * Above this many nodes, only blocked links are rendered. If there are more than `CUTS_UP_TO` of those, they are
+ * omitted.
+ */
 const LINKS_UP_TO = 11;
 const CUTS_UP_TO = 48;
 const NEIGHBOURS_UP_TO = 150;

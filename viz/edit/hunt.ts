@@ -1,5 +1,5 @@
 /**
- * One scenario under many seeds, in workers of its own.
+ * Runs one scenario with many seeds, in dedicated workers.
  *
  * Unlike the command, it has no verdict, and only lists the seeds of each group of outcomes.
  */

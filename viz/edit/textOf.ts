@@ -3,7 +3,10 @@ import { withoutNameLine } from "../../sim/text/name-line.ts";
 import type { TraceHeader } from "../../sim/trace/event.ts";
 import type { ScenarioText } from "../model/wire.ts";
 
-/** With the run's seed in it. A random schedule is left to be drawn: by the same seed it is the same. */
+/**
+ * The text includes the run's seed. A random schedule stays unexpanded, because the same seed generates the same
+ * faults.
+ */
 export function textOfRun({
   scenario: name,
   source,

@@ -43,7 +43,7 @@ function paintWay(picture: Picture, steps: readonly WayStep[]): void {
     places.forEach(({ x, y, isFault }, at) => {
       if (at === 0) return context.moveTo(x, y);
       const before = places[at - 1] as Place;
-      // A fault lasts, below its name, until it strikes.
+      // From a fault, the line runs horizontally to the time of the step that it affects.
       if (before.isFault && !isFault) context.lineTo(x, before.y);
       context.lineTo(x, y);
     });

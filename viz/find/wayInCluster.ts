@@ -62,7 +62,7 @@ export class WayInCluster {
       });
       return [line, badge(bend)];
     }
-    // A step without a node of its own gets the nodes of the fault that begins with it.
+    // A step without a node gets the nodes of the fault that begins with it.
     const affected =
       step.node >= 0 ? [step.node] : (run.story.faults.find(({ begin }) => begin === step.event)?.nodes ?? []);
     return affected.flatMap((endpoint) => {

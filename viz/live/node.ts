@@ -49,7 +49,7 @@ export class ClientLabel {
 
     this.#name = name;
     this.element.hidden = client === undefined;
-    // Disable the label of a client that belongs to a node and has no status of its own. The node's menu offers all its
+    // Disable the label of a client that belongs to a node and has no separate status. The node's menu offers all its
     // actions, and a message behind the label must stay clickable.
     this.element.toggleAttribute("disabled", client?.status === undefined && client?.slot !== undefined);
     setAttribute(this.element, "class", `live-client is-${status === "up" ? (latest?.state ?? "idle") : status}`);

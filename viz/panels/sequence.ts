@@ -132,7 +132,7 @@ const LONG_NOTE = 24;
 function noteElement(view: View, row: SequenceRow, ...texts: HTMLElement[]): HTMLElement {
   const isWide = !isOfServices(view) && row.label.length + row.change.length > LONG_NOTE;
   const style = row.from < 0 ? "grid-column: 2 / -1" : tracksAround(view, row, isWide ? 2 : 1);
-  // A wide note covers other lifelines too, so it starts with the name of its own.
+  // A wide note covers other lifelines too, so it starts with the name of the lifeline that it belongs to.
   const owner = isWide && row.type !== "fault" ? view.run.story.lifelines?.[row.from]?.name : undefined;
   if (owner !== undefined && !row.label.startsWith(owner)) {
     texts[0]!.prepend(h("strong", {}, owner), row.type === "note" ? " " : " to itself: ");

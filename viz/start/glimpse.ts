@@ -13,7 +13,7 @@ const MOST_LANES = 7;
 export interface Glimpse {
   /**
    * Each node's status, run-length encoded as a letter and a number of columns: `u12b40u68`. `a` to `h` mean leader (by
-   * term), `u` up, `k` candidate, `o` cut off from the largest group, `p` paused, and `x` down.
+   * term), `u` up, `k` candidate, `o` partitioned from the largest group, `p` paused, and `x` down.
    */
   readonly lanes: readonly string[];
   /** The periods in which a fault was active. */

@@ -50,7 +50,7 @@ interface Place {
   readonly beside: readonly string[];
 }
 
-/** Where the placeholder is in the parsed document. Undefined if it is not a scalar of its own. */
+/** Where the placeholder is in the parsed document. Undefined if it is not a whole scalar. */
 function placeIn(text: string): Place | undefined {
   let found: Place | undefined;
   visit(parseDocument(text, { uniqueKeys: false }), {

@@ -34,6 +34,6 @@ export function huntRemarkFields(
   };
 }
 
-/** Only the verdict line of a pass has remarks of its own. */
+/** A pass shows some remarks in its verdict line, so these lines omit them. Any other verdict lists all remarks. */
 export const huntRemarkLines = ({ verdict, remarks }: HuntResult): RemarkLine[] =>
   verdict === "pass" ? linesBelowVerdict(remarks) : remarkLines(remarks);

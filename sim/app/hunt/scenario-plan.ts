@@ -35,9 +35,9 @@ export interface PlannedHunt {
   readonly scenario: Scenario;
   readonly loaded: LoadedScenario;
   readonly registry: Registry;
-  /** Expectations of the scenario that are not asked under random faults. */
+  /** The scenario's expectations that are skipped under random faults. */
   readonly leftOut: readonly string[];
-  /** What the protocol promises and these runs have no room for. */
+  /** The protocol's guarantees that these runs cannot check. */
   readonly notAsked: readonly NotAsked[];
   /** What is set because the mutant changes nothing without it. */
   readonly unmet: Unmet;
@@ -101,7 +101,7 @@ export function planScenarioHunt(
   };
   const firstSeed = scenario.world.seed;
   const { plan: asking, notAsked } = askingForPromises(withDropped(given, gaps), scenario, registry);
-  // What the runs have in common is told of them all.
+  // The scenario that all runs share, with the first seed and without per-run variations.
   const first = firstScenario(asking, firstSeed, registry);
   const hasBursts = scenario.random === undefined && takesBursts(scenario, writtenLoad);
   // The bursts' times follow from the startup, and must not depend on the hunt's first seed.

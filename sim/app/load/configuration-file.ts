@@ -13,7 +13,7 @@ export const isScenario = (text: string): boolean =>
   (/^version:\s*[12]\s*$/m.test(text) && /^(test|faults|workload|expect|experiment):/m.test(text)) ||
   /^\s*\{[^]*\bversion\b[^]*\bprotocol\b/.test(text);
 
-/** A scenario with mistakes may not be recognized, but it still has one of these. */
+/** A scenario with errors may not be recognized, but it still has one of these. */
 const SCENARIO_KEY = /^(version|protocol|options|services|faults|workload|expect)\s*:/m;
 
 /** The error for a configuration file that was given in place of a scenario. Undefined for any other text. */

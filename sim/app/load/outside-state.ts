@@ -113,7 +113,7 @@ function digestOf(scenario: Scenario): string {
   }).result.digest;
 }
 
-/** The protocol with a module of its own for each boot of a node. */
+/** The protocol with a fresh copy of its module for each boot of a node. */
 function withSeparateModules(loadFreshCopy: () => AnyProtocol): AnyProtocol {
   const shared = loadFreshCopy();
   const byNode = new Map<string, AnyProtocol>();

@@ -96,7 +96,7 @@ export async function openWholeHunt({ name, journal }: FoundShard, allowsCommand
   return { ...rerun, header, campaign };
 }
 
-/** How the hunt ended. A journal that was cut off or is damaged counts as incomplete. */
+/** How the hunt ended. A journal that has no recorded end or is damaged counts as incomplete. */
 function endOf({ isEnded, endedBy, damaged }: Journal): HuntCampaign["ended"] {
   if (!isEnded || damaged.length > 0) return "incomplete";
   return endedBy === "failure" || endedBy === "time" || endedBy === "startup" ? endedBy : "runs";

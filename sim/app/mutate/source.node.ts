@@ -1,6 +1,6 @@
 /**
  * Finds the source of the protocol to mutate, and bundles it again with some files replaced. The source is read from
- * the bundle's source map. A bundled protocol has no module of its own, so a generated entry file exports it first.
+ * the bundle's source map. A bundled protocol has no separate module, so a generated entry file exports it first.
  */
 import { readdirSync } from "node:fs";
 import { dirname, extname, relative, resolve, sep } from "node:path";

@@ -21,7 +21,7 @@ export function kindOf({ occasion }: RecordedCall): string {
   return occasion.type === "reply" ? `reply ${occasion.request.f} ${occasion.reply.type}` : occasion.type;
 }
 
-/** The run has none of its own invariants. It is recorded for the hooks that `checks` have. */
+/** Reruns the scenario without its invariants, and records the calls to the hooks that `checks` need. */
 export function recordCalls(scenario: Scenario, checks: readonly Invariant[], maxSteps: number): RecordedCall[] {
   const calls: RecordedCall[] = [];
   // `view.time` would make the recorder an invariant that reads the time, which is called far more often.

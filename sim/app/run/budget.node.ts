@@ -15,7 +15,7 @@ export interface Budget {
 const MIB = 2 ** 20;
 /** The share of the heap that a run may use by default. The rest is left for checking its history. */
 export const USUAL_SHARE = 0.8;
-/** Above this much memory in use, the engine is told to expect a large heap. */
+/** Once memory use exceeds this, the JavaScript engine is configured for a large heap. */
 const LARGE_MIB = 200;
 
 export function usualMemoryMiB(): number {

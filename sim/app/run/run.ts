@@ -85,7 +85,7 @@ function controlRunner({ guard }: Driving): RunOptions["control"] {
         { guard, mostSteps },
       );
       run.end();
-      // Some metrics are derived only when a run is judged.
+      // Some metrics are derived only when a run is checked.
       if (run.isOver && measure !== undefined) run.judge();
       return run.isOver ? run : undefined;
     } catch {

@@ -4,8 +4,8 @@
  * - a scenario that reproduces an outage (`incident`) runs again with the fix, in the role "cured";
  * - a scenario with a `question` may run again with changed settings, in the role "changed".
  *
- * A run is "cut off" if it was interrupted or aborted. No run follows if the scenario's own run was cut off, or if the
- * run with the fix was interrupted. An answer never quotes a changed run that was cut off.
+ * No run follows if the scenario's own run was interrupted or aborted, or if the run with the fix was interrupted. An
+ * answer never quotes a changed run that was interrupted or aborted.
  */
 import { isCutOff } from "../../campaign/jobs/verdict.ts";
 import { worst } from "../../check/verdict.ts";

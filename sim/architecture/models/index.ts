@@ -11,7 +11,7 @@ import type { Model } from "./model.ts";
 import { queueModel } from "./queue.ts";
 import { raftModel } from "./raft.ts";
 
-/** How many of its own timeouts a store may need to recover, where we know no better. */
+/** The default estimate of a store's recovery time, as a multiple of its timeout or gossip period. */
 const TIMEOUTS = 4;
 
 const cacheModel: Model = {

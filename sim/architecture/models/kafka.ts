@@ -52,7 +52,7 @@ export const kafkaModel: Model = {
         summary: "When offsets are committed: periodically, or after or before handling each poll's records.",
       },
     },
-    // Kafka's validation looks at the kinds of clients, so it is told of one consumer.
+    // Kafka's validation checks the kinds of clients, so pass it one consumer.
     validate: (options, cluster, setup) => kafka.validate!(options, cluster, { ...setup, clients: ["consumer-1"] }),
     invariants: kafka.invariants!.filter(
       (invariant) => !invariant.onClientChange && !OF_CONSUMERS.some(({ name }) => name === invariant.name),

@@ -66,7 +66,7 @@ function onStart(instance: Instance): void {
   for (const [handler, period] of Object.entries(service.periods)) ctx.setTimer("every", [0, period], handler);
 }
 
-/** Each tick is a request of its own. */
+/** Each tick is a separate request. */
 function onTick(instance: Instance, handler: string): void {
   const cause = instance.state.last + 1;
   accept(

@@ -207,7 +207,7 @@ function uncomparedGaps(run: Run, { expectations }: RunResult): CheckGap[] {
   });
 }
 
-/** The scenario's expectations that got no verdict. In a run that was cut off, that is all of them. */
+/** The scenario's expectations that got no verdict. In an interrupted or aborted run, that is all of them. */
 function undecidedGaps(scenario: Scenario, result: RunResult): CheckGap[] {
   const expectedNames = expectationsOf(scenario).map(expectationName);
   const checks = result.expectations.filter(({ name }) => name !== "invariants" && expectedNames.includes(name));

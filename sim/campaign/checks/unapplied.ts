@@ -55,7 +55,7 @@ export function partGaps(protocol: AnyProtocol, options: Fields, isEvaluated: Is
   });
 }
 
-/** Likely mistakes: reports and scenarios use these words, and a module's types are not checked. */
+/** Likely wrong field names: reports and scenarios use these words, and a module's types are not checked. */
 const MISNAMED_FIELDS = ["guarantees", "expect", "promise", "invariant"];
 
 /** The checks that are declared where no run reads them: under a misnamed field, or in a later version. */

@@ -20,7 +20,8 @@ export function settingValues(path: string, cells: readonly SweepCell[]): Settin
 }
 
 /**
- * Reads ranges such as "100ms..200ms", and represents each by its midpoint. A single value is a range of its own.
+ * Reads ranges such as "100ms..200ms", and represents each by its midpoint. A single value counts as a range with equal
+ * ends.
  */
 function rangesOf(texts: readonly string[]): Setting | undefined {
   const ends = texts.map((text) => text.split("..").map((end) => end.trim()));

@@ -122,7 +122,7 @@ export function askingFor(
 
 const OUTCOME_BY_VERDICT = { pass: "gone", fail: "remains", unknown: "unknown" } as const;
 
-/** Whether another run has the same trouble. */
+/** Whether another run has the same problem. */
 export function remainsIn({ result, levels }: RunOutcome, trouble: Trouble, before: RunResult): Remains {
   if (result.interrupted === true || result.givenUp !== undefined) {
     return { outcome: "unknown", detail: result.givenUp ?? "interrupted" };

@@ -95,7 +95,7 @@ function faultsOutlastWorkload(
 const OUTLASTING_SHARE = 0.2;
 const wholeMs = (ns: number): number => Math.round(ns / NS_PER_MS) * NS_PER_MS;
 
-/** Whether an item of `faults` is `random` (a "storm") and has no time window of its own. */
+/** Whether an item of `faults` is `random` and has no time window (`between` or `for`). */
 export function isFreeStorm(fault: unknown): boolean {
   return typeof fault === "object" && fault !== null && "random" in fault && !("between" in fault) && !("for" in fault);
 }

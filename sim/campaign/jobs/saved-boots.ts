@@ -14,7 +14,7 @@ import type { CampaignPlan, Job } from "./job.ts";
 
 /** Each worker pays once for each saved boot, and a run may need dozens. */
 const SEEDS_PER_RESTART_SEED = 256;
-/** One run in this many has real restarts, with randomness of their own. */
+/** One run in this many has real restarts, which take their randomness from the run's seed. */
 const REAL_EVERY = 8;
 
 /**

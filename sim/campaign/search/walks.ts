@@ -55,7 +55,7 @@ function obstacleOf({ protocol, stated }: Generation): WalkObstacle | undefined 
   return setting === undefined ? undefined : { type: "setting", setting };
 }
 
-/** Runs one slice, or returns a remark on why it cannot. A CRDT has a search of its own (`bareSearch`) instead. */
+/** Runs one slice, or returns a remark on why it cannot. A CRDT uses a separate search (`bareSearch`) instead. */
 export function walkSlice(
   slice: number,
   means: WalkMeans,

@@ -56,7 +56,7 @@ function concludingAt({ target, isSearching }: Trial): Driving["cutoff"] {
   let seen = 0;
   return {
     everySteps: STRIDE,
-    // A concluded run is judged as a complete one, so it is never cut off.
+    // `conclude` ends the run so that it is checked as a complete one. The cutoff itself therefore never stops it.
     isReached(run) {
       const { notes } = run.world.supervisor;
       if (notes.slice(seen).some((note) => note.type === "failed" && note.stage === target.name)) run.conclude();

@@ -6,7 +6,7 @@ import { millisecondsOf } from "./data.ts";
 export interface AssumedBounds {
   /** How far a clock may be from the true time, in either direction. */
   readonly clockErrorMs: number;
-  /** How long a node may be down, paused or cut off, and how long a message may be held. */
+  /** How long a node may be down, paused or partitioned, and how long a message may be held. */
   readonly outageMs: number;
 }
 

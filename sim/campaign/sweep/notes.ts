@@ -79,7 +79,7 @@ export function notesOf(outcome: Outcome): Notes {
 /** The first part of a metric's name, such as `latency` for `latency.p99`. `unavailable` counts as `availability`. */
 const familyOf = (metric: string): string => metric.split(/[.@]/)[0]!.replace("unavailable", "availability");
 
-/** Harm needs no warning if the sweep measures it. Faults that did not happen have a warning of their own. */
+/** Harm needs no warning if the sweep measures it. Faults that did not happen have a separate warning. */
 const needsNoWarning = (harm: string, measured: readonly string[]): boolean =>
   harm === "faults" || measured.some((metric) => familyOf(metric) === familyOf(harm));
 

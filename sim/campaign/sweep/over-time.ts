@@ -91,7 +91,7 @@ function settingText(path: string, value: string): string {
   return isName ? value : `${path.split(".").at(-1)} = ${value}`;
 }
 
-/** A run without a fault has no origin of its own, so it is aligned with the faults of the others. */
+/** A fault-free run has no fault to use as its origin, so it is aligned with the faults of the other runs. */
 function binnedSpan({ originNs, widthNs, firstBin, bins, faults }: RunOverTime, usualOriginNs: number): Span {
   const fromNs = firstBin * widthNs + (faults.length === 0 ? originNs - usualOriginNs : 0);
   return { fromNs, untilNs: fromNs + bins.success.length * widthNs };

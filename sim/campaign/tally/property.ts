@@ -18,7 +18,7 @@ export function judgeProperty(report: HuntReport): { gaps: string[]; remarks: Co
   const unknown = runs - outcomes.pass;
   const figures = { runs: unknown, of: runs, seed: first.seed, reason: first.message || "nothing was checked" };
   const undecided = remark("property.undecided", "", figures);
-  // A run that was cut off is tolerated like one whose check gave up.
+  // An interrupted or aborted run is tolerated like one whose check gave up.
   const isTolerated =
     (unknown === 1 && outcomes.pass > 0) ||
     verdictOfRuns({ runs, outcomes: { ...outcomes, unknown } }, MAX_UNKNOWN_SHARE) === "pass";

@@ -1,6 +1,6 @@
 /**
- * An episode in which some clocks jump, usually while the victim is cut off. Every jump is undone at the end, so each
- * episode has both directions. No two jumps of one clock overlap, so its error never exceeds the episode's size.
+ * An episode in which some clocks jump, usually while the victim is partitioned. Every jump is undone at the end, so
+ * each episode has both directions. No two jumps of one clock overlap, so its error never exceeds the episode's size.
  * No clock goes below zero, because a real one never does, and protocols use 0 for "long ago".
  */
 import { boundsClockError } from "../swarm/assumptions.ts";

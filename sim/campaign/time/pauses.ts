@@ -1,7 +1,8 @@
 /**
- * An episode with a long outage that costs no events. While the victim is cut off, all nodes pause and the clients rest:
+ * An episode with a long outage that costs no events. While the victim is partitioned, all nodes pause and the clients
+ * rest:
  *
- *     cut off   ├──────────────────────────────────────────────┤
+ *     partition ├──────────────────────────────────────────────┤
  *     nodes       run   ├─── paused, for up to a month ───┤  run    run
  *     clients     burst                                      load   load
  *
@@ -90,7 +91,7 @@ function shrinkage(growth: number, steps: number): number {
 
 /**
  * The replies to the victim's last requests are held, and its later requests are lost. So it receives an old grant
- * while it is still cut off. Its faults start at different times, when `leader` could mean two nodes.
+ * while it is still partitioned. Its faults start at different times, when `leader` could mean two nodes.
  */
 function lateReply(setting: EpisodeSetting, releaseMs: number, endMs: number): Fields[] {
   const { context, stage, startMs, victim } = setting;

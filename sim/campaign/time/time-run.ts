@@ -92,7 +92,7 @@ export class TimeRun {
     const { plan, job } = this.#job;
     const { faults, load } = this.#schedule(sizeMs, episodeCount);
 
-    // After a step back, a correct lease or hybrid clock makes everyone wait for as long as the step.
+    // After a step back, a correct lease or hybrid clock makes all nodes wait for as long as the step.
     const catchUpMs = this.#fault === "jump" ? SWING * sizeMs : 0;
     const checksLiveness = this.#startupMs === 0 && catchUpMs <= LONGEST_CATCH_UP * this.#context.timescaleMs;
     const rest = checksLiveness ? [{ untilMs: load.at(-1)!.untilMs + catchUpMs, perMs: 0 }] : [];

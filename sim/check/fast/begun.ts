@@ -2,7 +2,7 @@
 import type { Operation } from "../history.ts";
 import type { FastOutcome, FastWay } from "./way.ts";
 
-/** A call without who did it. */
+/** An operation's name and input, without its client. */
 export interface Put {
   readonly f: string;
   readonly input: unknown;

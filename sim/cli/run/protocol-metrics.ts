@@ -18,7 +18,7 @@ type MetricResults = Figures & Pick<RunResult, "courses" | "series">;
 type Style = { readonly paint: Paint; readonly columns: number };
 
 const STATISTICS = ["p50", "p99", "max", "last"];
-/** A longer name gets a line of its own, so that it does not push every row to the right. */
+/** A longer name gets a separate line, so that it does not push every row to the right. */
 const WIDEST_NAME = 22;
 /** So many series of a labelled metric are named. */
 const MAX_NAMED_SERIES = 3;

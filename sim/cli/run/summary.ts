@@ -88,7 +88,7 @@ function outcomesText(result: RunResult): string {
   const timedOut = Math.min(result.fates?.outcomes?.timedOut ?? 0, finishedAsUnknown);
   const otherUnknown = finishedAsUnknown - timedOut;
 
-  // `operations.refused` includes the refusals that a timeout caused, which a report tells as failures.
+  // `operations.refused` includes the refusals that a timeout caused, which a report shows as failures.
   const refused = Math.min(number("operations.refused"), result.fates?.outcomes?.refused ?? Infinity);
   const failed = number("operations.fail") + number("operations.refused") - refused;
 

@@ -5,7 +5,7 @@ import type { Told } from "../../explain/way.ts";
 import { withLuck } from "../../scenario/cluster/luck.ts";
 import { tryWith, type Trials } from "./trial.ts";
 
-/** In order of time. The last is that of the trouble itself. */
+/** The measurements are in time order. The last is at the time of the failure itself. */
 export async function findChances(
   trials: Trials,
   runs: number,

@@ -1,7 +1,7 @@
 /**
  * Confirms a remedy (a change to the scenario that avoids its failure) with other seeds. Any change shifts a run's
- * timing, so one passing run may be luck. A seed that passes with the change is evidence only if it fails without
- * it.
+ * timing, so one passing run may be a coincidence. A seed that passes with the change is evidence only if it fails
+ * without it.
  *
  * The outcome of a run with the change is "gone" (the failure did not occur), "less" (it was milder), "remains", or
  * "unknown". `trials` has the original scenario and its failure (`trouble`).

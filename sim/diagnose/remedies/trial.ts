@@ -1,4 +1,4 @@
-/** One more run, to see whether it has the same trouble. */
+/** Runs the scenario once more, to see whether it has the same failure. */
 import { metricValue } from "../../metrics/result-key.ts";
 import { formatCount } from "../../text/units.ts";
 import type { RunOutcome } from "../../run/run.ts";

@@ -36,7 +36,7 @@ const LEAVES_PRESENT = new Map([
 
 export function defeatOf(history: WriteHistory, write: Write): FoundDefeat | undefined {
   const conflicts = history.findings?.conflicts;
-  // The record judges only acknowledged writes.
+  // The record covers only acknowledged writes.
   const isRecorded = conflicts !== undefined && write.ack < Infinity;
   return isRecorded ? recordedDefeat(history, write, conflicts) : observedDefeat(history, write);
 }

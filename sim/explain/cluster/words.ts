@@ -131,8 +131,8 @@ export function accountLines(account: ClusterAccount): string[] {
 const KINDS: { readonly [type in ClusterStep["type"]]?: Step["kind"] } = { fault: "fault", faultEnd: "recovery" };
 
 /**
- * The account as numbered steps, of which one is marked as the failure (`kind: "harm"`). If the failure happened at
- * an operation's event, that operation is marked. Otherwise `failure` is inserted as a step of its own.
+ * The account as numbered steps, of which one is marked as the failure (`kind: "harm"`). If the failure happened at an
+ * operation's event, that operation is marked. Otherwise `failure` is inserted as a separate step.
  */
 export function stepsOfAccount(account: ClusterAccount, failure: Step): Steps {
   const accountSteps = account.steps.map((step): Step => {

@@ -149,7 +149,10 @@ function lastWriteText(job: StuckJob): string {
   );
 }
 
-/** One line for each of: the missing write, who took the job, what became of that process, and the last write. */
+/**
+ * One line for each of: the missing write, the process that took the job, what became of that process, and the last
+ * write.
+ */
 export function jobSentences(job: StuckJob): string[] {
   const { id, take, holder, consumers, missing } = job;
   const source = missing.source === "rerun" ? "In a rerun without faults" : "For a job that finished";

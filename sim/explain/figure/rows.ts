@@ -209,7 +209,7 @@ export interface Category {
 /** The legend's entries, with their counts over the whole run. */
 export function categoriesOf({ counts, operations, work }: RunFigure): Category[] {
   const entries = marks.toReversed().flatMap((mark) => {
-    // `work` has the run's items of work, such as jobs, which get entries of their own.
+    // `work` has the run's items of work, such as jobs, which get separate entries.
     const items = work?.items.filter((operation) => operation.mark === mark && mark !== "served") ?? [];
     const alike = operations.filter((operation) => operation.mark === mark);
     const operationCount = work ? countOf(counts[mark], "operation") : formatCount(counts[mark]);

@@ -79,7 +79,7 @@ export class EventSeries {
     const most = hasFewOperations ? FEW_OPERATIONS : usualLimit;
     if (subjects.length <= most) return subjects.flatMap(stepsOfSubject);
 
-    // Without the last election, the reader does not know who leads in the end.
+    // Without the last election, the reader does not know which node is the final leader.
     if (first.effect !== "election") return [withCount(first, this.#count, latest, " such events")];
     return [withCount(first, this.#count - 1, this.#previous!, " such events"), latest];
   }

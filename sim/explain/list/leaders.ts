@@ -31,7 +31,7 @@ interface Term {
   readonly timeNs: number;
   readonly period: number;
   readonly candidates: number[];
-  /** When the last of them stood. A node that was cut off may reach the term much later than the first. */
+  /** The time of the term's last event. A partitioned node may reach the term much later than the first. */
   lastNs: number;
   isWon: boolean;
 }
@@ -57,7 +57,7 @@ export class LeaderSteps {
   readonly #names: Names;
   readonly #timeline: Timeline;
   readonly #parts = new Map<string, PartHistory>();
-  /** Until the protocol emits a won election, the roles that its nodes show say who leads. */
+  /** Until the protocol emits a won election, the leader is inferred from the roles that its nodes show. */
   #emitsElections = false;
   #hasItemsFromRoles = false;
 

@@ -1,4 +1,4 @@
-/** The wording of likely mistakes in an architecture's handlers. */
+/** The wording of likely bugs in an architecture's handlers. */
 import type { HandlerDoubt } from "../../trace/architecture.ts";
 
 export function handlerDoubtText(_: string, { type, handler, name, meant, rows, place }: HandlerDoubt): string {

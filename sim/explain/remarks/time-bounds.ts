@@ -1,4 +1,4 @@
-/** Tells how large a failure's clock error or outage was, and which line of `swarm` bounds it. */
+/** Reports how large a failure's clock error or outage was, and which line of `swarm` bounds it. */
 import { formatDuration } from "../../text/units.ts";
 
 export interface TimeNeeds {

@@ -43,7 +43,7 @@ interface Statement {
 export interface StatementRow extends Statement {
   /** What went wrong with the reply. `unsent`: the server committed, and sent none. */
   readonly trouble: "lost" | "unsent" | "error" | "late" | undefined;
-  /** The reply and its trouble in words. */
+  /** The reply as text, with a note if it was lost, late or never sent. */
   readonly outcome: string;
 }
 

@@ -7,7 +7,7 @@ const MOST_PHASES = 10;
 
 const nameOf = ({ start }: FaultOccurrence): string | undefined => Object(start.data).name;
 
-/** The faults by their start. Undefined unless most of them have a name of their own. */
+/** The faults, grouped by start time. Undefined unless most of them have a distinct name. */
 export function phasesOf(faults: readonly FaultOccurrence[]): FaultOccurrence[][] | undefined {
   const names = new Set(faults.flatMap((fault) => nameOf(fault) ?? []));
   if (faults.length < LEAST_FAULTS || 2 * names.size <= faults.length) return undefined;

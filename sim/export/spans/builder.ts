@@ -60,7 +60,7 @@ export class SpanBuilder {
   readonly #services: ServiceSpans;
   /** Its spans replace those of messages, most of which are the models' own. */
   readonly #architecture: ArchitectureSpans | undefined;
-  /** The deliveries of brokers that have a trace of their own, by its key. */
+  /** The broker deliveries that are exported as separate traces, by the trace's key. */
   readonly #handovers = new Map<string, Handover>();
   /** The latest handler that ran after its operation had completed. */
   #late: Context | undefined;
@@ -301,7 +301,7 @@ export class SpanBuilder {
     return (typeof job === "string" ? this.#onJob(event, job, context) : undefined) ?? context;
   }
 
-  /** A worker's attempt at a job is a trace of its own, linked to the operation that enqueued the job. */
+  /** A worker's attempt at a job is a separate trace, linked to the operation that enqueued the job. */
   #onJob(event: TraceEvent, job: string, context: Context | undefined): Context | undefined {
     if (event.name === "job.accepted" && context !== undefined) this.#links.produced([["job", job]], context.span.root);
     if (event.name !== "job.received" && event.name !== "job.processed") return undefined;

@@ -65,7 +65,7 @@ export function newSpan(
   };
 }
 
-/** The instances of an architecture's service share its name. Any other node or client is a service of its own. */
+/** The instances of an architecture's service share its name. Any other node or client is a separate service. */
 export const serviceName = (node: number, header: TraceHeader): string =>
   (header.architecture && header.roles?.[node]) ?? endpointName(node, header);
 

@@ -18,7 +18,7 @@ export function openNode(bundle: NodeBundle, name?: string): { protocol: AnyProt
 
 /**
  * Declares a node that runs ordinary async JavaScript. `main` runs at every boot, in a fresh context with a simulated
- * clock, network and disk. Call it at the top level of a module of its own, which is bundled with its packages.
+ * clock, network and disk. Call it at the top level of a dedicated module, which is bundled with its packages.
  *
  *     export default defineNode(async (node) => { … }, { model: "kv", promises: { linearizable: true } });
  */

@@ -1,5 +1,5 @@
 /**
- * One boot of an async node, seen from the simulator. The user's code runs in a V8 context of its own.
+ * One boot of an async node, seen from the simulator. The user's code runs in a separate V8 context.
  *
  * Calls cross in two directions. `Entries` deliver events into the context, and the `Bridge` lets the context use the
  * runtime's `Ctx` for the clock, the network and the disk. After each event, `#finish` runs the context's event loop

@@ -10,7 +10,7 @@ import { APP, mountFlags, SHARED_MEMORY, USER_ID, type Layer, type Layout } from
 
 /** The device number 8:0, as in /proc/self/mountinfo. */
 const DISK = 0x800;
-/** The folders with device numbers of their own. MariaDB never syncs a log that is on the same device as /dev/shm. */
+/** The folders with separate device numbers. MariaDB never syncs a log that is on the same device as /dev/shm. */
 const DEVICES = [
   [SHARED_MEMORY, 0x1a],
   ["/dev", 0x18],

@@ -74,7 +74,7 @@ export interface TcpHost<Alarm = unknown> {
   steadyNs(): number;
   setAlarm(afterNs: number, act: () => void): Alarm;
   cancelAlarm(alarm: Alarm | undefined): void;
-  /** Calls `act` in a callback of its own. */
+  /** Calls `act` in a separate callback. */
   queueIo(act: () => void): void;
   /** Calls `act` once, when the process has nothing else to do at this instant. */
   whenIdle(act: () => void): void;
@@ -325,7 +325,7 @@ export class Connection {
     this.#sendReliably(this.#numbered("FIN"), 0);
   };
 
-  // Segments are object literals, because V8 gives each result of a spread a shape of its own, which is slow to read.
+  // Segments are object literals, because V8 gives each result of a spread a separate shape, which is slow to read.
 
   #control(type: string): Segment {
     return { type, port: this.port, fromPort: this.localPort, id: this.#id, ack: 0 };
@@ -569,7 +569,7 @@ export class Connection {
   #fail(code: ConnectionError): void {
     this.#remove();
 
-    // Both sides have ended and no write is waiting, so the error concerns no one.
+    // Both sides have ended and no write is waiting, so the error need not be reported.
     if (this.#hasPeerEnded && this.#fin !== "no" && this.#onRoom === undefined) return;
     // A real program's socket gets its unread data and the error even while it does not read.
     if (this.#isPaused && this.#isProgram) {

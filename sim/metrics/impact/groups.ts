@@ -11,8 +11,8 @@ export interface FaultGroup extends Span {
 export const haveSameSides = (a: FaultSpan, b: FaultSpan): boolean => a.sides.join("|") === b.sides.join("|");
 
 /**
- * Until when a fault draws later ones into its group. A permanent fault is the background of later ones, which would
- * otherwise all form one group.
+ * The time until which later faults join this fault's group. A permanent fault is the background of later ones, which
+ * would otherwise all form one group.
  */
 const reachOf = ({ fromNs, untilNs }: Span): number => (untilNs === Infinity ? fromNs : untilNs);
 

@@ -18,7 +18,7 @@ export const FRESH: Lag = { versions: 0, ns: 0 };
 export interface KeyHistory {
   /** An update starts. Returns what `end` needs to know about it. */
   begin(name: string, argument: unknown): unknown;
-  /** Its request is sent again. Only for a data type whose value changes if an update is applied twice. */
+  /** Its request is retried. Only for a data type whose value changes if an update is applied twice. */
   repeat?(update: unknown): void;
   /** It succeeded or failed. One with an unknown outcome never ends, because it may take effect at any time. */
   end(update: unknown, event: TraceEvent, invocation: Invocation, node: number): void;

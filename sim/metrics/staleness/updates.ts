@@ -66,7 +66,7 @@ export class Updates {
     this.#pendingUpdates.set(operation, { key, update: history.begin(name, data) });
   }
 
-  /** The operation's request is sent again, so it may take effect twice. */
+  /** The operation's request is retried, so it may take effect twice. */
   repeat(operation: number): void {
     const pending = this.#pendingUpdates.get(operation);
     if (pending !== undefined) this.#histories.get(pending.key)!.repeat?.(pending.update);

@@ -27,7 +27,7 @@ interface UnsyncedAcceptance {
 type EventPosition = Pick<TraceEvent, "id" | "time" | "node">;
 
 export class WorkWatch implements TraceSink {
-  /** Tells the trace to deliver routine events too, such as disk syncs. Only durable work needs them. */
+  /** Makes the trace deliver routine events too, such as disk syncs. Only durable work needs them. */
   readonly takesRoutine: boolean;
   /** Called when an item is accepted, ends or is duplicated. */
   onItem?: (name: string, key: string, at: { event: number; timeNs: number; endpoint: number }, count: number) => void;

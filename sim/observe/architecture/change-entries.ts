@@ -45,7 +45,7 @@ function mayInvolve(entry: Entry, keys: readonly string[]): boolean {
   return keysOf(started).some((key) => keys.includes(key));
 }
 
-/** Whether the call told its handler something: a value, a rejection or an error. A read of null counts too. */
+/** Whether the call returned something to its handler: a value, a rejection or an error. A read of null counts too. */
 function hasResult({ started, ended }: Call): boolean {
   if (ended === undefined) return false;
   const { type, value } = ended.reply;

@@ -66,7 +66,7 @@ function gatherFacts(run: Run, metrics: MetricValues): Facts {
 
   return {
     ...run.observer(observeInvariants).facts(),
-    // The caller then judges over many runs what the scenario's own invariants examined.
+    // The caller then evaluates, over many runs, what the scenario's own invariants examined.
     ...(run.options.poolsEvidence === true && { ownInvariants: [] }),
 
     // The verdicts. `afterBackoff` extends a deadline by the time that TCP backed off after the last fault.

@@ -54,7 +54,7 @@ class HistoryObserver implements Observer {
   readonly #finalReads: LateFinalReads;
   /** Notes what the nodes held when a fault wiped a disk. */
   readonly #wipeWatch: WipeWatch | undefined;
-  /** Cached while the run is judged. */
+  /** Cached while the run is checked. */
   #operations: readonly Operation[] | undefined;
   /** Only the last write to each register could be looked for. */
   #checksLastWrites = false;

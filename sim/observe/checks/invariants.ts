@@ -55,7 +55,7 @@ function checkEnd(run: Run): readonly NotAsked[] {
   const { world, scenario } = run;
   const quietNs = quietTimeOf(scenario.protocol, scenario.world.options);
   return withoutMachine(() => {
-    // An architecture can name end-of-run checks of its own that must be skipped.
+    // An architecture can list which of its end-of-run checks must be skipped.
     const skipped = run.observer(observeArchitecture)?.follows.examine(world, settledAt(run), quietNs) ?? [];
     const names = skipped.map(({ name }) => name);
     world.watch.onEnd(world.events - 1, world.now, names);

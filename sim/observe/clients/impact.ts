@@ -154,7 +154,10 @@ class ImpactObserver implements Observer, TraceSink {
     this.#run.observer(observeMetrics).fold.set(CATCH_UP, longestNs, caveat);
   }
 
-  /** A replica that an earlier fault has cut off for good may overwrite the writes that it lacks, but never gets them. */
+  /**
+   * A replica that an earlier fault has permanently partitioned or paused may overwrite the writes that it lacks, but
+   * never gets them.
+   */
   #catchUpAfter(group: FaultGroup, endNs: number): ReplicaCatchUp[] | undefined {
     const cutOff = this.#permanentFaultsBefore(group).flatMap((fault) => cutOffBy(fault, this.#nodes));
     const findings = this.#run.observer(observeCopies)?.findings;

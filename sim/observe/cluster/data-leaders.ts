@@ -4,7 +4,7 @@ import type { AnyProtocol } from "../../protocol.ts";
 import { declaredName } from "../../protocol/parts/instances.ts";
 import { architectureOf } from "../../runtime/architecture.ts";
 
-/** Whether a part's own elections decide who serves clients. */
+/** Whether a part's own elections decide which node serves clients. */
 function servesClients(protocol: AnyProtocol, part: string): boolean {
   const { roles, instances = {}, events = {} } = protocol;
   const outer = partOf(part) === "" ? "" : `${partOf(part)}/`;

@@ -92,7 +92,7 @@ class FailoverObserver implements Observer, TraceSink {
     if (hasOnlyPromotions && longestNs !== null) this.#warnOfElectionMetrics();
   }
 
-  /** `leader.changes` does not count promotions, so a user who asks for it is told which metric does. */
+  /** `leader.changes` does not count promotions. If it is requested, a remark names the metric that does. */
   remarks(): Remark[] {
     if (this.#promotion === undefined || !this.#isRequested("leader.changes")) return [];
 

@@ -1,7 +1,8 @@
 /**
- * Finds the fact "no write succeeded for 2.1s". Its length is a metric: `unavailable.longest`, or `unavailable.writes` or
- * `.reads` for those scopes. Every run has such a longest wait, so it is a fact only if more than chance shows in it:
- * the result lists an outage of that scope, or more operations in a row were harmed than the harm around them explains.
+ * Finds the fact "no write succeeded for 2.1s". Its length is a metric: `unavailable.longest`, or `unavailable.writes`
+ * or `.reads` for those scopes. Every run has such a longest wait, so it is a fact only if it is significant: the
+ * result lists an outage of that scope, or more consecutive operations were unserved than the surrounding error ratio
+ * explains.
  */
 import type { Outages } from "../../explain/facts/service.ts";
 import { withBounds } from "../../metrics/bounds.ts";

@@ -28,8 +28,7 @@ function remarkOn(finding: SettingsFinding): Remark | [] {
 }
 
 /**
- * A remark if each zone became a data centre of its own, although nothing suggests that: the user may have meant
- * racks.
+ * A remark if each zone became a separate data centre, although nothing suggests that: the user may have meant racks.
  */
 function zoneRemarks({ racks = [], settings }: Configuration, { world }: Scenario): Remark[] {
   const isEachRackADataCentre = racks.length > 1 && racks.every(({ dataCentre, rack }) => dataCentre === rack);

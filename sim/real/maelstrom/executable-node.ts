@@ -165,7 +165,7 @@ export class ExecutableNode extends Node {
 
   #fail(text: string): void {
     this.failure = text;
-    // A change of state belongs to the newest event, so the failure gets an event of its own.
+    // A change of state belongs to the newest event, so the failure gets a separate event.
     const origin = { event: this.#lastEvent, operation: -1, attempt: 0 };
     this.#lastEvent = this.diary.emitted({ type: "emit", event: "node.failed", fields: null }, origin);
     this.#show();

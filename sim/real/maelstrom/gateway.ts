@@ -1,4 +1,4 @@
-/** Maelstrom's clients do not follow redirects, so each node has a client of its own that does this for them. */
+/** Maelstrom's clients do not follow redirects, so each node has a dedicated client that does this for them. */
 import { isIndefinite } from "../../runtime/architecture.ts";
 import { Stream } from "../../kernel/stream.ts";
 import { ms, seconds } from "../../kernel/time.ts";

@@ -1,6 +1,6 @@
 /**
- * How much of a run is done between two looks at the clock: of a slow protocol little, so that a slow run is not taken for a handler
- * that never returns.
+ * How many steps run between two reads of the wall clock. A slow protocol gets few, so that a slow run is not mistaken
+ * for a handler that never returns.
  */
 export class Pace {
   /** Steps of the queue. */

@@ -14,7 +14,7 @@ export interface ProjectWorkflow {
   readonly notes: readonly string[];
 }
 
-/** A folder without a lock file of its own uses the project's package manager. */
+/** A folder without a lock file uses the project's package manager. */
 function installationIn(root: string, folder: string): string {
   const isOwn = isFile(join(root, folder, "package-lock.json"));
   const manager = packageManagerIn(join(root, folder)) ?? (isOwn ? undefined : packageManagerIn(root));

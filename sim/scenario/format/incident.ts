@@ -1,4 +1,4 @@
-/** `incident`: the public outage that a scenario imitates, with its cure. */
+/** `incident`: the public outage that a scenario imitates, with its fix. */
 import type { AnyProtocol } from "../../protocol.ts";
 import { DECLARED_METRIC, metricsFor, type MetricUnit } from "../../metrics/index.ts";
 import type { FieldsShape, FileShape } from "../reading/shape.ts";

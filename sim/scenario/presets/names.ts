@@ -5,7 +5,7 @@ import type { Reader } from "../reading/reader.ts";
 
 const PATRONI = "write `protocol: patroni`, which is PostgreSQL with automatic failover, and takes its settings";
 
-/** For systems without a preset of their own name: the protocol, and the lines to write. */
+/** For systems that have no preset of the same name: the protocol, and the lines to write. */
 export const NEAREST_PROTOCOLS: ReadonlyMap<string, readonly [protocol: string, hint: string]> = new Map([
   ["postgres", ["patroni", PATRONI]],
   ["postgresql", ["patroni", PATRONI]],

@@ -1,11 +1,11 @@
-/** How a protocol's commands are drawn: by the shapes that they declare. */
+/** Generates random arguments for a protocol's commands, from the shapes that they declare. */
 import type { Shape } from "../../protocol.ts";
 import { insideOf } from "../../protocol/parts.ts";
 import type { Dice } from "./dice.ts";
 import type { DrawableKind } from "./kinds.ts";
 import { victim, victims, type Scene } from "./victims.ts";
 
-/** A command as a kind of what may be drawn. */
+/** Wraps a command as a fault kind that a random schedule can generate. */
 export const drawableCommand = (name: string, shape: Shape): DrawableKind => ({
   isOnlyNamed: () => true,
   lacks: (scene) => (runnersOf(name, scene)?.length === 0 ? "a node that runs its part" : undefined),
@@ -18,7 +18,7 @@ function runnersOf(command: string, { parts }: Scene): readonly string[] | undef
   return part === undefined ? undefined : parts?.[part];
 }
 
-/** With none but these to be named: of them those that the schedule is about, if it is about any. */
+/** Restricts the scene to `runners`. If the schedule targets some of them, only those remain. */
 function narrowed(scene: Scene, runners: readonly string[] | undefined): Scene {
   if (runners === undefined) return scene;
   const meant = runners.filter((node) => [scene.target ?? scene.reach?.among].flat().includes(node));
@@ -27,7 +27,7 @@ function narrowed(scene: Scene, runners: readonly string[] | undefined): Scene {
 
 const NS_PER_MS = 1_000_000;
 
-/** A value as a file would say it. What cannot be drawn, such as a text, is its default. */
+/** A random value, as a scenario file would write it. A shape with no generator, such as text, gets its default. */
 function drawValue(shape: Shape, dice: Dice, scene: Scene): unknown {
   switch (shape.type) {
     case "node":
@@ -61,7 +61,9 @@ function drawValue(shape: Shape, dice: Dice, scene: Scene): unknown {
   }
 }
 
-/** What is needed, and of the rest some, but always one. */
+/**
+ * All required fields, one from each `oneOf` group, and a random subset of the rest. Nonempty if possible.
+ */
 function drawFields(
   { fields, required = [], oneOf = [] }: Extract<Shape, { type: "fields" }>,
   dice: Dice,

@@ -163,7 +163,7 @@ export function commandFor(section: string, protocolName: string | undefined): s
   const [key = "", inner] = section.split(/[.[]/);
   if (key === "options") return protocolName && `splitbrain describe ${protocolName} options`;
   if (key === "faults") return "splitbrain list faults --long";
-  // These two nested sections have a description of their own.
+  // These two nested sections have a separate description.
   const isDescribed = /^(workload\.retry|network\.links)\b/.test(section);
   return key === "" ? undefined : `splitbrain describe ${isDescribed ? `${key}.${inner}` : key}`;
 }

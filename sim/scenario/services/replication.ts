@@ -48,7 +48,7 @@ function checkKeys({ name, kind, instances }: ServiceConfig, spec: Spec, reader:
   }
 }
 
-/** The service with the instances that replication gives it, followed by its Sentinels as a service of their own. */
+/** The service with the instances that replication gives it, followed by its Sentinels as a separate service. */
 export function withReplicas(service: ServiceConfig, reader: Reader): ServiceConfig[] {
   if (!isServer(service)) return [service];
   const spec = (service.spec ?? {}) as Spec;

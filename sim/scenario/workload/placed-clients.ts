@@ -1,6 +1,6 @@
 /**
  * Version 2's defaults for the clients that `workload.at` places. The usual defaults suit one data centre. Across
- * regions, they would send a client past its local replica, and retry operations that are merely on their way.
+ * regions, they would send a client past its local replica, and retry operations that are merely in flight.
  */
 import { ms } from "../../kernel/time.ts";
 import { isProgram } from "../../runtime/program.ts";

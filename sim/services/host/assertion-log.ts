@@ -11,7 +11,7 @@ import type { Marks } from "./code-facts.ts";
 
 type Count = { -readonly [Key in keyof AssertionCount]: AssertionCount[Key] };
 
-/** A name that contains a value, such as an id, would make every record an assertion of its own. */
+/** A name that contains a value, such as an id, would make every record a separate assertion. */
 const MAX_ASSERTIONS = 10_000;
 const MAX_DETAILS_LENGTH = 2_000;
 const MAX_QUOTED_LENGTH = 200;

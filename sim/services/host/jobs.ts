@@ -1,5 +1,5 @@
 /**
- * Runs the jobs that need only servers in a simulation of their own, and caches the servers' data afterwards. Every run
+ * Runs the jobs that need only servers in a separate simulation, and caches the servers' data afterwards. Every run
  * starts from that data, until a file that a job looked at changes.
  *
  * A job is a service that runs once, such as a migration. A server is a built-in kind of service, such as `postgres`.

@@ -194,7 +194,7 @@ function suits(pattern: Pattern, { all: instanceNames, mortal, own: userInstance
 }
 
 /**
- * With a `reliable` service, `lostFiles` and `brokenConnections` have no turns of their own. Each is added to another
+ * With a `reliable` service, `lostFiles` and `brokenConnections` get no separate turns. Each is added to another
  * pattern's last turn instead, so that the other seeds keep their faults. Undefined if nothing is added at `index`.
  */
 function addedPatternOf(turns: readonly Turn[], index: number, targets: Targets): Turn {

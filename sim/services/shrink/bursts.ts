@@ -11,7 +11,7 @@
 import { faultsOf, timeOf, timeText, type Fields, type ScenarioData } from "../../campaign/shrink/data.ts";
 import { endOf, MS, startOf } from "./service-times.ts";
 
-/** The repeats are this much denser than the burst, which may have met the moment only by chance. */
+/** The repeats are this much denser than the burst, which may have hit the short time window only by coincidence. */
 const DENSITY = 2;
 const KEPT_REPEATS = [1, 4, 16];
 

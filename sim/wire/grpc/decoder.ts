@@ -117,7 +117,7 @@ export class GrpcDecoder implements Decoder {
     const statement = isGrpc ? method : withoutIds(method.replace(/\?.*/, ""));
     const operation = message("grpc", `${method} ${text}`, statement, { accesses: [access], values: [text] });
     if (text === COMPRESSED || !isGrpc) operation.isUndecoded = true;
-    // The messages of a stream have no replies of their own.
+    // The messages of a stream have no individual replies.
     if (first !== undefined) first.isOneWay = operation.isOneWay = true;
     call.operation ??= operation;
     return operation;

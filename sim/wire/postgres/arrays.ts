@@ -1,4 +1,6 @@
-/** PostgreSQL's binary arrays. Their header names the type of the elements, so they need no type of their own. */
+/**
+ * PostgreSQL's binary arrays. Their header names the type of the elements, so decoding needs no separate array type.
+ */
 import { Cursor } from "../cursor.ts";
 
 export interface BinaryArray {

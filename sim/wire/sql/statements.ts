@@ -26,7 +26,7 @@ function literalOf(value: string | null): string {
 
 /** The statements of a query, without comments. */
 export function splitStatements(sql: string): string[] {
-  // Only a semicolon that is a token of its own separates statements, so not one in a string or a comment.
+  // Only a semicolon that is a separate token separates statements, so not one in a string or a comment.
   const marked = sql.slice(0, 25 * MAX_LENGTH).replace(TOKEN, (text) => {
     if (isComment(text)) return " ";
     return text === ";" ? "\0" : text;

@@ -40,7 +40,7 @@ export interface Call {
 
 export class Calls implements TraceSink {
   readonly byOperation = new Map<number, Call>();
-  /** Set while the user's operation is invoked. A client program also starts operations of its own. */
+  /** Set while the user's operation is invoked. A client program also starts operations itself. */
   isInvoking = false;
   readonly #world: () => World;
 

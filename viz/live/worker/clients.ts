@@ -1,7 +1,7 @@
 /**
- * The clients that the user sees and acts through. Either each serving node has a local client of its own, or the
- * clients are "free": they belong to no node. A client is identified by its index in the workload, and its endpoint
- * number follows those of the nodes.
+ * The clients that the user sees and acts through. Either each serving node has a local client, or the clients are
+ * "free": they belong to no node. A client is identified by its index in the workload, and its endpoint number follows
+ * those of the nodes.
  */
 import type { CallAction, ClientView } from "../wire.ts";
 import type { LiveCluster } from "./cluster.ts";

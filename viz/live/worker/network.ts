@@ -21,7 +21,7 @@ function componentsOf({ world, prepared: { slots } }: LiveCluster): number[] {
     return fault !== undefined && fault.kind !== "block";
   };
 
-  // Each slot starts with a label of its own. An absent node joins the first one that is present.
+  // Each slot starts with a unique label. An absent node joins the first one that is present.
   const present = [...slots.entries()].filter(([, node]) => world.node(node).isThere);
   const firstPresentSlot = present[0]?.[0] ?? 0;
   let labels = slots.map((node, slot) => (world.node(node).isThere ? slot : firstPresentSlot));

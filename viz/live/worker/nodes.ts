@@ -122,7 +122,7 @@ function replicaOf({ acting }: SimulatedNode, shown: Shown, key: string, { prepa
   if (protocol.replicated !== undefined && acting.replicated() === undefined) return undefined;
 
   const entry = stores.map((store) => entryIn(store, key)).find((candidate) => candidate !== undefined);
-  // Without a model, the protocol may store its data under keys of its own.
+  // Without a model, the protocol may store its data under arbitrary keys.
   if (entry === undefined && prepared.scenario.model === undefined) return undefined;
   return { value: value in Object(entry) ? entry[value] : entry };
 }

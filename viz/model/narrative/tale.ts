@@ -28,7 +28,7 @@ const CAUSES_MS = 5000;
 
 export class Tale {
   readonly beats: readonly Beat[];
-  /** Whether there is enough to tell. */
+  /** Whether the run has enough steps to be played as a story. */
   readonly isWorthTelling: boolean;
   /** Virtual nanoseconds and real milliseconds, ascending, at the same places. */
   readonly #virtual: readonly number[];

@@ -3,7 +3,7 @@ export class Clock {
   timeNs = 0;
   readonly #followers = new Map<object, (timeNs: number) => void>();
 
-  /** `follow` is told when somebody else has moved. */
+  /** `follow` is called whenever another participant moves the clock. */
   join(who: object, follow: (timeNs: number) => void): void {
     this.#followers.set(who, follow);
   }

@@ -100,7 +100,7 @@ export class ClusterNodes {
     this.#drawCallout();
   }
 
-  /** Selects the mark under the pointer. Marks have no click handlers of their own. */
+  /** Selects the mark under the pointer. Marks have no individual click handlers. */
   click(): void {
     if (this.#labelSet < 0 && this.#hovered !== undefined) this.#select(this.#hovered);
   }

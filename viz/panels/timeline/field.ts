@@ -140,7 +140,10 @@ export class Field {
     return layoutOf(wholeRun, figure, lanesFor(Infinity), height - roomBelow);
   }
 
-  /** The clients, and then the nodes. The calm view, which hides most messages, also hides clients with nothing to show. */
+  /**
+   * The clients, and then the nodes. With `isCalm`, the view hides most messages, and also clients with nothing to
+   * show.
+   */
   #endpointsWithLanes(): string[] {
     const { run, isCalm } = this.#view;
     const clients = run.clientLanes.filter(
@@ -150,7 +153,7 @@ export class Field {
     return endpoints.map((endpoint) => run.endpoints[endpoint]!);
   }
 
-  /** The nodes that keep a lane of their own if there are too few. */
+  /** The nodes that keep a separate lane if there are too few lanes for all. */
   #nodesByImportance(): string[] {
     const { run, session } = this.#view;
     const selected = run.nodes[session.selectedNode ?? -1] ?? "";

@@ -58,7 +58,7 @@ export class FigureStrip {
 
   #choose(choice: HTMLSelectElement): void {
     this.#figure = this.#figures[choice.selectedIndex];
-    // Whoever chose with the mouse has the page's keys back.
+    // After a choice with the mouse, release the focus so that the page's keyboard shortcuts work again.
     if (!choice.matches(":focus-visible")) choice.blur();
     this.#view.session.onChange();
   }

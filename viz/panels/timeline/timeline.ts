@@ -216,7 +216,7 @@ export class TimelinePanel implements Panel {
     setText(this.#caption, captionOf(painted, run.nodes[session.selectedNode ?? -1]));
   }
 
-  /** The calm view, which hides most messages, also hides the operations that are not part of the workload. */
+  /** With `isCalm`, the view hides most messages, and also the operations that are not part of the workload. */
   #visibleOperations({ firstEvent, lastEvent }: Picture) {
     const { run, find, isCalm } = this.#view;
     return operationsBetween(run, firstEvent, lastEvent).filter(({ id, endEvent, row }) => {

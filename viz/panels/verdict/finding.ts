@@ -57,7 +57,7 @@ async function branch({ link }: View, actions: PageActions): Promise<void> {
   if (!("problem" in changed)) actions.branch(changed);
 }
 
-/** Runs the scenario with the fix in a worker of its own, so that the replay stays responsive. */
+/** Runs the scenario with the fix in a separate worker, so that the replay stays responsive. */
 async function secondRun({ link, run, closed }: View, actions: PageActions, compare: HTMLElement): Promise<Second> {
   const scenario = await link.changed(undefined);
   const { result } = run.story;

@@ -118,7 +118,7 @@ export class StoryEvents {
     const shown = new Map(anchors.flatMap((event) => (event === undefined ? [] : [[event.id, event] as const])));
     const mostRows = hasSchedule(this.header) ? MOST_SCHEDULED : FEW_ROWS;
     if (this.#rowEvents.length > 0 && this.#rowEvents.length <= mostRows) {
-      // The effects of a fault that has a row need none of their own. No event has -2 as its cause.
+      // The effects of a fault that has a row need no separate rows. No event has -2 as its cause.
       const shownFaults = new Set([...shown.values()].map(({ kind, id }) => (kind === "fault" ? id : -2)));
       for (const event of this.#rowEvents.map((id) => this.#lookup.at(id)!)) {
         if (!NOTED.has(event.kind) || !shownFaults.has(event.cause)) shown.set(event.id, event);

@@ -16,7 +16,7 @@ const DETAILS: { readonly [kind: string]: string } = { call: "a call of the test
 
 const isOnFile = (step: DataStep): boolean => step.type === "exchange" && step.protocol === "file";
 
-/** A machine's files have a lifeline of their own. */
+/** A machine's files have a separate lifeline. */
 function serverOf(step: DataStep): string | undefined {
   if (step.type === "exchange") return isOnFile(step) ? `files on ${step.client}` : step.server;
   return step.type === "missing" || step.type === "refused" ? step.server : undefined;

@@ -48,7 +48,7 @@ const CHANGEABLE_KEYS = [
   // These choose one of the runs that the scenario allows.
   "seed",
   "timing",
-  // These only judge the run.
+  // These only affect how the run is checked.
   "expect",
   "guarantees",
   "slices",

@@ -8,7 +8,7 @@ import { anyTarget, crashOf, fault, type Stage } from "./patterns.ts";
 const MAX_TYPES = 4;
 /** If the types are not known: this many messages on each link, from when a node returns. */
 const FIRST_MESSAGES = 8;
-/** A round that would be cut off much earlier leaves no time for the failover. */
+/** A round starts only if this much time remains. Much less would leave no time for the failover. */
 const SHORTEST_ROUND = 1_800;
 
 /** `rare` are the message types that a run without faults does not have; undefined if a guest's code chooses them. */

@@ -1,5 +1,5 @@
 /**
- * Tells a failure in a few rows. A row is one handler's call on one line (`words.ts`), or a fault (`faults.ts`).
+ * Summarizes a failure in a few rows. A row is one handler's call on one line (`words.ts`), or a fault (`faults.ts`).
  *
  * `focus.ts` finds the calls and changes that matter. This file ranks the calls, and keeps the best that fit on a
  * screen. The calls that decided the check always stay, and so do those that move a checked field backwards, one

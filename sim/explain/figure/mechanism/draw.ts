@@ -52,7 +52,7 @@ function lanesOf(figure: RunFigure, mechanism: Mechanism, range: Period, maxLane
   const clients = [
     ...new Set([...endsOf(messages), ...operations.map(({ client }) => client), ...timers.map(({ node }) => node)]),
   ].filter((name) => !figure.nodes.includes(name));
-  // These endpoints get a lane of their own first.
+  // These endpoints are the first to get a separate lane.
   const mainEndpoints = [
     ...clients,
     ...timers.map(({ node }) => node),

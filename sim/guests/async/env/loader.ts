@@ -1,5 +1,5 @@
 /**
- * `require` and `import` for the user's files and packages. Each file is a module of its own, as in Node.js.
+ * `require` and `import` for the user's files and packages. Each file is a separate module, as in Node.js.
  *
  * ES modules arrive compiled to functions, so there is no link phase, and both kinds of module share `require.cache`.
  * A module's format is "cjs" for CommonJS, and "async" if it has a top-level `await`.

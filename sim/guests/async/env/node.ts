@@ -114,7 +114,7 @@ export function createNode(): AsyncNode {
   };
 }
 
-/** A message with a `type` of its own travels as it is, so that traces show that type. Any other value is wrapped. */
+/** A message with a `type` property is sent unchanged, so that traces show that type. Any other value is wrapped. */
 function send(to: string, message: any): void {
   if (!host.hasNode(to)) throw new RangeError(`node.send: there is no node ${String(to)}`);
 

@@ -1,5 +1,5 @@
 /**
- * Compiles each file to a CommonJS module of its own, which the environment's loader evaluates on demand.
+ * Compiles each file to a separate CommonJS module, which the environment's loader evaluates on demand.
  *
  * Files on disk are compiled in batches, with one call of esbuild for each batch. Two kinds of file are compiled alone:
  * those whose text is given or generated, and those with a top-level `await`, which CommonJS cannot express.

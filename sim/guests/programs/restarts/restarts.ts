@@ -1,7 +1,8 @@
 /**
- * With `restartSeed`, a slow restart of an instance that has stored nothing has seeds of its own until its first input.
- * Many runs then have the same restart, so a hunt can use a saved boot for it. A real restart gets the same seeds and
- * differs only in its clocks, so a race that follows a saved boot usually also follows the real one.
+ * If `restartSeed` is set, a slow restart of an instance that has stored nothing takes its seeds from that, and not
+ * from the run, until its first input. Many runs then have the same restart, so a hunt can use a saved boot for it. A
+ * real restart gets the same seeds and differs only in its clocks, so a race that follows a saved boot usually also
+ * follows the real one.
  */
 import { Stream } from "../../../kernel/stream.ts";
 import { ms, seconds } from "../../../protocol.ts";
@@ -78,7 +79,7 @@ export class Restarts {
     this.#revived = [...this.#revived, ...revived.map(({ path }) => path)];
   };
 
-  /** Returns whether this boot has seeds of its own. */
+  /** Returns whether this boot takes its seeds from `restartSeed`. */
   onStart(operations: readonly Operation[], now: Clocks): boolean {
     const { restartSeed, hasStarted, programs } = this.#orchestrator;
     this.#boot = undefined;

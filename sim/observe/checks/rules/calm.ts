@@ -1,4 +1,4 @@
-/** Whether a run ended in calm, so that what must hold in the end may be asked for. */
+/** Whether a run ended with a period free of faults and operations, which `onEnd` invariants require. */
 import { formatInstant } from "../../../text/times.ts";
 import { formatTime } from "../../../text/units.ts";
 import { seconds } from "../../../kernel/time.ts";
@@ -7,10 +7,10 @@ import { settlingTimeOf } from "../../../protocol/invariants/settling.ts";
 import type { NotAsked } from "../../../result/result.ts";
 import type { Ending } from "../../../run/ending.ts";
 
-/** So long the workload and the faults must have been over. */
+/** The minimum time from the last operation or fault to the end of the run. */
 export const CALM = seconds(2);
 
-/** Whether an invariant looks at the end. */
+/** Whether any invariant has an `onEnd` check. */
 export const looksAtEnd = ({ invariants = [] }: AnyProtocol): boolean =>
   invariants.some(({ onEnd }) => onEnd !== undefined);
 
@@ -18,7 +18,7 @@ export const looksAtEnd = ({ invariants = [] }: AnyProtocol): boolean =>
 export const quietTimeOf = (protocol: AnyProtocol, options: unknown): number =>
   Math.max(CALM, settlingTimeOf(protocol, options));
 
-/** The invariants that look at the end and could not be asked, each with the reason; none where the run ended in calm. */
+/** The `onEnd` invariants that must be skipped, each with the reason. Empty if the run ended with a quiet period. */
 export function notAskedAtEnd(protocol: AnyProtocol, options: unknown, ending: Ending): NotAsked[] {
   const { invariants = [] } = protocol;
   const reason = restlessness(ending, quietTimeOf(protocol, options));

@@ -1,4 +1,4 @@
-/** Judges a run that was aborted. A violated invariant still counts, and every other verdict is unknown. */
+/** Computes the verdicts of an aborted run. A violated invariant still counts, and every other verdict is unknown. */
 import type { Facts } from "../../../scenario/outcome/expectations.ts";
 import { judge } from "../../../scenario/outcome/expectations.ts";
 import { nameOf } from "../../../scenario/protocol/promises.ts";

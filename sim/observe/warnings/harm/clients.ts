@@ -51,7 +51,8 @@ function outageAtEnd(run: EndState): Outage | undefined {
   const { outages, floors, end } = run.observed;
   const open = outages.findLast((outage) => outage.isOpen && lengthOf(outage) >= floors.partialNs);
 
-  // An outage looks open if the workload ends just after its fault. A check of progress has told the two apart.
+  // An outage looks open if the workload ends just after its fault. The `progress` check distinguishes that from a real
+  // one.
   const isClearedByCheck = open?.scope === "some" && !end.isFaultActive && expects(run, "progress");
   return isClearedByCheck ? undefined : open;
 }

@@ -86,7 +86,7 @@ export class Focus {
   /** The tables, keys and services that the assertion read. */
   readonly items: readonly Pick<Access, "store" | "name">[];
   readonly #items: ReadonlySet<string>;
-  /** The values in the assertion's message that tell work apart, each with a weight. */
+  /** The values in the assertion's message that distinguish items of work, each with a weight. */
   readonly #clues = new Map<string, number>();
   /** The first identifiers in the message, which usually say what is wrong. */
   readonly subjects: string[] = [];

@@ -362,7 +362,7 @@ export class DataRecorder implements TraceSink {
     this.#works.onCrash(event);
 
     const fault = this.#faults.findLast((known) => known.fault === event.fault && event.fault >= 0);
-    // A process that ended by itself gets a fault of its own, if it had work in progress.
+    // A process that ended by itself is recorded as an `exit` fault, if it had work in progress.
     const exit = { fault: -1, name: "exit", nodes: [node], from, until: from };
     this.#processEnds.push({ ...from, node: event.node, fault: fault ?? exit });
     if (fault === undefined && hasWork) this.#faults.push(exit);

@@ -4,7 +4,7 @@
  * message's content.
  *
  * A job gets its message in one of three ways: as one of a batch (`work.message`), from a broker that started the job
- * with it (`work.delivery`), or by a step of its own, such as a pop (`receiveOf`).
+ * with it (`work.delivery`), or by one of its steps, such as a pop (`receiveOf`).
  *
  * A job is a `Work`: the handling of one message, or one round of a background loop. Its steps are `Exchange`s, each a
  * request with its reply. A token is a word or number in their data.

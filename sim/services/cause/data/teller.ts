@@ -165,7 +165,10 @@ export class Teller {
     };
   }
 
-  /** Who published the job's message, and when. It matters only for a redelivery, or for messages out of order. */
+  /**
+   * Which process published the job's message, and when. It matters only for a redelivery, or for messages out of
+   * order.
+   */
   #published(work: Work): Pick<Lane, "published"> {
     const source = sourceOf(
       work,

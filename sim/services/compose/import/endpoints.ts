@@ -58,7 +58,7 @@ export function endpointOf(container: Container, containers: readonly Container[
     .flatMap((entry) => /(?:^|:)(\d+)(?:\/tcp)?$/.exec(textOf(entry) ?? String(fieldsOf(entry)["target"]))?.[1] ?? [])
     .filter((candidate) => !DEBUGGER_PORTS.has(candidate));
   if (serverPort !== undefined) {
-    // With a command of its own it may be a client, such as psql, or listen elsewhere.
+    // With a custom command it may be a client, such as psql, or listen elsewhere.
     const isUsual = declaredPorts.includes(serverPort) || [...container.entrypoint, ...container.command].length === 0;
     return isUsual ? { port: serverPort, path: undefined } : undefined;
   }

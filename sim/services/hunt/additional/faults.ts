@@ -35,7 +35,10 @@ export interface AddedFaults {
 }
 
 const probabilities = {
-  /** That a late recovery gets a second fault: if it runs code of its own, and if it only catches up on work. */
+  /**
+   * That a late recovery gets a second fault: if it makes writes that the workload never caused, and if it only catches
+   * up on work.
+   */
   recoveryCode: 0.85,
   lateWork: 0.1,
   /** That a long outage starts at a statement, when its sender may hold a lock or a job. */

@@ -130,7 +130,7 @@ function runFile(session: InitSession, { file, text }: InitFile, { user, databas
   if (session.status === "T") throw new ProgramError("the file ends inside a transaction", "Add COMMIT.", end);
 }
 
-/** `server` is PostgreSQL as it runs for this preparation, with a virtual clock of its own (`nowNs`). */
+/** `server` is PostgreSQL as it runs for this preparation, with a separate virtual clock (`nowNs`). */
 export function initialize(server: SetUp, initial: Initial, program: Installation): void {
   const { user, database, files } = initial;
   const session = new InitSession(server);

@@ -48,7 +48,7 @@ export class PostgresObserver implements Observer {
   readonly #slots: number;
   #mayHaveNewWaits = false;
 
-  /** `slots`: how many connections the server accepts from a user who is no superuser. */
+  /** `slots`: how many connections the server accepts from a non-superuser. */
   constructor(observed: Observed, slots: number) {
     this.#slots = slots;
     this.#observed = observed;

@@ -254,8 +254,8 @@ function collect(
 }
 
 /**
- * V8 gives each generator function a prototype of its own, and a lowered async function creates such a function in
- * every call. `runAsync` makes them all share this prototype instead.
+ * V8 gives each generator function a separate prototype, and a lowered async function creates such a function in every
+ * call. `runAsync` makes them all share this prototype instead.
  */
 const sharedPrototype: Generator = Object.create(Object.getPrototypeOf(function* () {}).prototype);
 const { next: resume, throw: resumeWithError } = sharedPrototype;

@@ -67,7 +67,7 @@ export function watchChai({ Assertion: { prototype } }: ChaiAssertions, isCounte
     tally.ofChai += 1;
     if (isCounted) tally.assertions += 1;
     const { object, promise } = (this as { readonly __flags?: { [flag: string]: unknown } }).__flags ?? {};
-    // Chai's plugins await promises in ways of their own. vitest sets a flag for `resolves` and `rejects`.
+    // Chai's plugins await promises in plugin-specific ways. vitest sets a flag for `resolves` and `rejects`.
     return watched(assert, this, parts, !isCounted && object instanceof Promise && promise === undefined);
   };
 }
