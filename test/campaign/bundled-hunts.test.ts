@@ -1,4 +1,4 @@
-/** Every bundled scenario can be hunted, however long it lasts. */
+/** Every bundled scenario can be hunted, however long it lasts, unless it has too many nodes for random faults. */
 import { expect, test } from "vitest";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { dated, isNightly } from "../cases.ts";
@@ -14,7 +14,16 @@ test.each(["10m", "3h", "40d"])("random faults over %s fit into a scenario", (du
 });
 
 const LONG_SCENARIOS = ["workflow/trip-booking", "workflow/scheduler-down"];
-const names = isNightly ? bundled.map(([path]) => path.replace(/\.yaml$/, "")) : LONG_SCENARIOS;
+const TOO_LARGE = "experiments/ten-thousand-nodes";
+const allNames = bundled.map(([path]) => path.replace(/\.yaml$/, ""));
+const names = isNightly ? allNames.filter((name) => name !== TOO_LARGE) : LONG_SCENARIOS;
+
+test("a cluster above the limit for random faults is refused, with that limit", async () => {
+  const { code, stderr } = await splitbrain(["hunt", TOO_LARGE], { cwd: emptyFolder() });
+
+  expect(code).toBe(2);
+  expect(stderr).toContain("`random` supports at most 1,000 nodes");
+});
 
 // Many scenarios show a failure on purpose, so any verdict will do. An error has no verdict.
 test.each(names)("a hunt of %s reaches a verdict", async (name) => {

@@ -13,7 +13,7 @@ import { withVariations } from "../../campaign/hunt/variation.ts";
 import { commonScenario, type Registry } from "../../campaign/jobs/run-job.ts";
 import type { Mutant } from "../../protocol.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
-import { ScenarioDocument } from "../../scenario/reading/document.ts";
+import type { ScenarioDocument } from "../../scenario/reading/document.ts";
 import { applyOverrides } from "../../scenario/reading/overrides.ts";
 import type { NotAsked } from "../../result/result.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -22,6 +22,7 @@ import { pinDate } from "../../scenario/services/date.ts";
 import { embedTables } from "../../scenario/values/tables.ts";
 import { UsageError } from "../../input/usage-error.ts";
 import type { LoadOptions } from "../load/load-scenario.node.ts";
+import { huntedDocument, withoutExperiment } from "./hunted-document.ts";
 import { overridesForRounds } from "./rounds.ts";
 import { plannedModules, type LoadedScenario } from "../load/loaded.ts";
 import type { Source } from "../../scenario/load.ts";
@@ -145,11 +146,10 @@ function firstScenario(plan: CampaignPlan, seed: number, registry: Registry): Sc
 
 function documentOf(source: Omit<Source, "protocols">, loaded: LoadedScenario, target: HuntTarget): ScenarioDocument {
   const { scenario } = loaded;
-  // A hunt of an experiment uses its first cell.
-  const document = new ScenarioDocument(scenario.experiment?.text ?? source.text, source.file);
+  const document = huntedDocument(scenario, source);
   const protocol = loaded.registry[scenario.protocolName];
   acceptProperties(document, () => protocol);
-  applyOverrides(document, [...target.overrides, ...(loaded.measured ?? [])]);
+  applyOverrides(document, [...withoutExperiment(target.overrides), ...(loaded.measured ?? [])]);
   pinDate(document, () => scenario.protocol);
   embedTables(document, source.files);
   embedProperties(document, protocol, source.files);
