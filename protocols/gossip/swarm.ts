@@ -79,10 +79,12 @@ export const swimSwarm: Swarm<SwimOptions> = {
   },
   plan: ({ options: { period } }) => ({ timescaleMs: (2 * period) / ms(1) }),
   guarantees(run) {
-    // Members that agree could all have missed the failure. The run lasts long enough only if it checks convergence.
-    if (run.options.forgetAfter === 0 && leavesWhileAlive(run)) return { "detection.count": ">= 1" };
+    // The last member has no other to be compared with, so its run would have no verdict.
     const endsAlone = run.nodes.length === 2 && run.uses("leave") && !run.uses("join");
-    return endsAlone ? { converged: undefined } : {};
+    if (endsAlone) return { converged: undefined };
+
+    // Members that agree could all have missed the failure. The run lasts long enough only if it checks convergence.
+    return run.options.forgetAfter === 0 && leavesWhileAlive(run) ? { "detection.count": ">= 1" } : {};
   },
   exemptions: [
     {

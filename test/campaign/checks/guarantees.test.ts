@@ -83,6 +83,8 @@ test.each<[object, string]>([
   [{ network: { loss: "1%" } }, ""],
   [{ faults: [leave("1s", "n1")] }, "converged"],
   [{ nodes: 2, faults: [leave("1s", "n1")] }, ""],
+  [{ faults: [leave("50ms", "n1")] }, "converged"],
+  [{ nodes: 2, faults: [leave("50ms", "n1")] }, ""],
 ])("a hunt of SWIM with %j checks: %s", (settings, checked) => {
   expect(liveness("gossip-swim", { nodes: 3, ...settings })).toBe(checked);
 });
