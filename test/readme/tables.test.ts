@@ -84,7 +84,7 @@ test("the table of packet loss has the figures of its sweep", slow, async () => 
   const cwd = emptyFolder();
   writeFileSync(join(cwd, "loss.yaml"), textsOf(page, "yaml")[0]!);
   const { code, stdout } = await splitbrain(["sweep", "loss.yaml", "--json"], { cwd });
-  expect(code).toBe(3);
+  expect(code).toBe(Number(/The sweep exits with (\d)/.exec(read(page))?.[1]));
   const rows = read(page).match(/^\| \d+% \|.*/gm)!;
   expect(JSON.parse(stdout).cells).toHaveLength(4 * rows.length);
   for (const [at, { metrics }] of JSON.parse(stdout).cells.entries()) {
