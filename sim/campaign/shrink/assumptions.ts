@@ -3,6 +3,7 @@ import { median } from "../../kernel/distribution.ts";
 import type { AnyProtocol, Shape } from "../../protocol.ts";
 import { baseChecksOf, bundledProtocols } from "../../protocol/invariants/bundled.ts";
 import { settlingTimeOf } from "../../protocol/invariants/settling.ts";
+import { progressDeadlineOf } from "../../scenario/outcome/progress-deadline.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { Failure } from "../jobs/job.ts";
 import { readOptions } from "../swarm/written-options.ts";
@@ -36,15 +37,6 @@ export function keepsShortDelays({ original, scenario, target, observation }: Fo
     durationsOf(protocol, optionsOf(protocol, data)).map(({ delayNs }) => delayNs);
   const longest = delaysOf(original);
   return (candidate) => delaysOf(candidate).every((delayNs, position) => delayNs <= longest[position]!);
-}
-
-/** A scenario also checks `progress` if its `expect` lacks it and the protocol guarantees it. */
-function progressDeadlineOf({ expect, promised = [] }: Scenario): number | undefined {
-  const checks = [...expect, ...promised.map(({ expectation }) => expectation)];
-  for (const check of checks) {
-    if (check.type === "progress") return check.within;
-  }
-  return undefined;
 }
 
 /**

@@ -43,12 +43,20 @@ describe("a run whose workflows are stuck", () => {
     expect(verdictsOf(`expect={ ${check} }`)).toEqual(["unknown", "unknown"]);
   });
 
+  it("passes beside a check if it is shorter than the 3 s that the protocol allows for progress", () => {
+    const short = ["duration=2900ms", "workload={ rate: 5/s }"];
+
+    expect(verdictsOf(...short)).toEqual(["unknown", "unknown"]);
+    expect(verdictsOf(...short, "expect={ invariants: true }")).toEqual(["pass", undefined]);
+  });
+
   it.each([
     [["expect={ progress: off }"]],
     [["expect={ invariants: true }", "guarantees=off"]],
     [["expect={ work.workflows.overdue: '< 100' }"]],
     [["expect={ workflows.stuck.last: '> 0' }"]],
     [["expect={ invariants: true }", crash("role(worker)")]],
+    [["expect={ invariants: true }", "faults=[{ at: 6s, for: 22s, crash: role(worker) }]"]],
   ])("passes with %j, which allows that", (settings) => {
     expect(verdictsOf(...settings)).toEqual(["pass", undefined]);
   });

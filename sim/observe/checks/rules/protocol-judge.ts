@@ -66,7 +66,8 @@ function judgeProtocol(
   // Beside `expect`, undone work only has to prevent a pass. A limit that it left unknown already says so.
   const wouldPass = [...expectationResults, ...results].every(({ verdict }) => verdict === "pass");
   const checksWork = isFullRun && promised !== undefined && scenario.checksWork === true;
-  const undone = checksWork && (hasOnlyDefaults || wouldPass) ? judgeWork(scenario, work, end) : [];
+  const workEnd = { ...end, faultsEndNs: faults.lastEndNs };
+  const undone = checksWork && (hasOnlyDefaults || wouldPass) ? judgeWork(scenario, work, workEnd) : [];
   return {
     expectations: [...expectationResults, ...results, ...undone, ...(unanswered ? [unanswered] : [])],
     notAsked,

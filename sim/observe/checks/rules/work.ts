@@ -12,6 +12,8 @@ import { latencyInfo } from "../../../metrics/latency.ts";
 import { workMetric, workValues, type WorkBalance } from "../../../metrics/work/balance.ts";
 import { WorkWatch } from "../../../metrics/work/watch.ts";
 import type { ExpectationResult, RunResult } from "../../../result/result.ts";
+import { PROGRESS_WITHIN } from "../../../scenario/format/expect.ts";
+import { progressDeadlineOf } from "../../../scenario/outcome/progress-deadline.ts";
 import { hasOnlyDefaultChecks } from "../../../scenario/protocol/added-guarantees.ts";
 import { didYouMean, inputError } from "../../../scenario/reading/diagnostics.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
@@ -97,8 +99,11 @@ function unfinishedByProtocol({ protocol, protocolName }: Scenario, values: Metr
   return withoutPeriod.replace(/^\p{Lu}(?=\p{Ll}+ )/u, (first) => first.toLowerCase());
 }
 
+/** `faultsEndNs` is the time at which the last fault ended, or 0. */
+type WorkEnd = RunEnd & { readonly faultsEndNs: number };
+
 /** The verdict on a run's work. Nothing if the work got done. */
-export function judgeWork(scenario: Scenario, work: WorkDone, end: RunEnd): ExpectationResult[] {
+export function judgeWork(scenario: Scenario, work: WorkDone, end: WorkEnd): ExpectationResult[] {
   const { protocol } = scenario;
   if (protocol.unfinished === undefined && protocol.work === undefined) return [];
 
@@ -117,14 +122,21 @@ function untestedWork({ undone, balances }: WorkDone, { servesClients, isFaultAc
 }
 
 /**
- * Beside `expect`, only work that stays undone after the faults have ended counts. As for `progress`, no protocol has to
- * advance during a fault. A limit of the user's own on the open items replaces this check.
+ * Beside `expect`, only a stall counts: as for `progress`, the work must have waited for longer than that check's
+ * deadline, after the faults. A short run can end before a consumer group has even formed. A limit of the user's on the
+ * open items replaces this check.
  */
-function stalledWork({ expect }: Scenario, { undone, balances }: WorkDone, end: RunEnd): string | undefined {
+function stalledWork(scenario: Scenario, { undone, balances }: WorkDone, end: WorkEnd): string | undefined {
   if (end.isFaultActive) return undefined;
 
+  const faultFreeNs = end.endNs - end.faultsEndNs;
+  // A protocol that declares only `unfinished` does not say how old its items are.
+  const oldestNs = balances.length === 0 ? Infinity : Math.max(...balances.map((balance) => balance.oldestNs));
+  const deadlineNs = progressDeadlineOf(scenario) ?? PROGRESS_WITHIN;
+  if (Math.min(faultFreeNs, oldestNs) <= deadlineNs) return undefined;
+
   const backlogMetrics = balances.flatMap(({ name }) => [workMetric(name, "open"), workMetric(name, "overdue")]);
-  const hasOwnLimit = expect.some((limit) => limit.type === "metric" && backlogMetrics.includes(limit.metric));
+  const hasOwnLimit = scenario.expect.some((limit) => limit.type === "metric" && backlogMetrics.includes(limit.metric));
   return hasOwnLimit ? undefined : undone;
 }
 
