@@ -95,7 +95,7 @@ const CASES: [RegExp, string, string[]?][] = [
     '{ ...detector, swarm: { guarantees: (run) => (run.faultsEndMs > 20_000 ? { "evictions.count": undefined } : {}) } }',
     ["./p.js", "--long-faults"],
   ],
-  [/Partly checked: skipped evictions.count in the walks/, "detector", ["./p.js", "--seed", "32"]],
+  [/Partly checked: skipped evictions.count in the walks/, "detector", ["./p.js", "--seed", "32", "--no-long-faults"]],
 ];
 
 test.each(isNightly ? CASES : CASES.slice(0, 8))("a hunt reports %s", async (report, body, flags = ["s.yaml"]) => {
