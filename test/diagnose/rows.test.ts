@@ -45,6 +45,31 @@ test("a node that votes twice has both votes in the rows, and no heartbeat", () 
   ]);
 });
 
+test("a heartbeat that the network's loss rate drops does not add its timer to the rows", () => {
+  const rows = rowsOf(
+    {
+      boot: () => ({ isBroken: false }),
+      onStart(_, ctx) {
+        if (ctx.self === "n1") ctx.setTimer("break", ms(1000));
+        if (ctx.self === "n2") ctx.setTimer("beat", ms(100));
+      },
+      onTimer: {
+        break: (state) => void (state.isBroken = true),
+        beat(_, ctx) {
+          ctx.send("n3", { type: "Beat" });
+          ctx.setTimer("beat", ms(100));
+        },
+      },
+      onMessage: { Beat() {} },
+      invariants: [defineInvariant("intact", (node) => !node.isBroken)],
+    },
+    { network: { latency: "1ms", links: [{ from: "n2", to: "n3", loss: "30%" }] } },
+  );
+
+  expect(rows.join()).toContain("n2's Beat to n3 is lost");
+  expect(rows.filter((row) => row.includes("timer fires"))).toEqual(["n1's break timer fires | isBroken true"]);
+});
+
 /** n1 announces a new term every 100ms, and the others adopt whatever arrives. */
 const announcing: Partial<AnyProtocol> = {
   boot: () => ({ term: 0 }),

@@ -5,6 +5,7 @@
 import { groupBy } from "../../../data/group-by.ts";
 import { equal } from "../../../protocol.ts";
 import type { TraceEvent } from "../../../trace/event.ts";
+import { pinnedFaults } from "../pinned-faults.ts";
 import { outputsOf, type Call } from "./calls.ts";
 import { addTo, type Slice } from "./slice.ts";
 import type { Failure } from "./start.ts";
@@ -30,7 +31,9 @@ export const kindOf = ({ peer, name }: TraceEvent): string => `${peer} ${name}`;
  * Of a run with more kinds, only those of which a receiver missed a single message. A fault's own row implies that it
  * drops a steady stream, such as heartbeats.
  */
-export function lostMessagesOf({ calls, events, isAtEnd }: Failure, slice: Slice, lastEvent: number): LostMessages[] {
+export function lostMessagesOf(failure: Failure, slice: Slice, lastEvent: number): LostMessages[] {
+  const { calls, events, isAtEnd, scenario } = failure;
+
   // A loss that begins in a stall may go on after its limit.
   const end = isAtEnd ? events.count : Math.min(lastEvent + 1, events.count);
   const drops: TraceEvent[] = [];
@@ -41,7 +44,7 @@ export function lostMessagesOf({ calls, events, isAtEnd }: Failure, slice: Slice
     if (event.kind === "deliver") addTo(deliveries, kindOf(event), event);
   }
 
-  // A fault's row says enough about a message that it only held up, because the same one arrived later.
+  // A message that was only held up, because the same one arrived later, needs no row.
   const arrivedLater = (drop: TraceEvent): boolean => {
     const isCopy = (delivery: TraceEvent): boolean =>
       delivery.id > drop.id &&
@@ -50,12 +53,17 @@ export function lostMessagesOf({ calls, events, isAtEnd }: Failure, slice: Slice
     return deliveries.get(kindOf(drop))?.some(isCopy) === true;
   };
 
+  // Shrinking has shown that the failure needs a pinned loss. It shows nothing about each loss of `network.loss`.
+  const lossPins = pinnedFaults(scenario).filter(({ isLost }) => isLost);
+  const isPinned = (drop: TraceEvent): boolean =>
+    isWithoutFault(drop) && lossPins.some(({ subject }) => subject.kind === "message" && subject.name === drop.name);
+
   const kinds: LostMessages[] = [];
   for (const alike of groupBy(drops, kindOf).values()) {
     if (alike[0]!.id > lastEvent) continue;
 
     const sender = senderOf(alike[0]!, slice);
-    const isImplied = alike.every((drop) => !isWithoutFault(drop) && arrivedLater(drop));
+    const isImplied = alike.every((drop) => !isPinned(drop) && arrivedLater(drop));
     if (sender !== undefined && !isImplied) kinds.push({ drops: alike, sender });
   }
   if (kinds.length <= FEW_KINDS) return kinds;
