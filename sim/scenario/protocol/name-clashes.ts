@@ -46,7 +46,7 @@ function droppedOptions(variant: AnyProtocol, base: AnyProtocol): PartMistake[] 
   const runsBaseCode = variant.boot === base.boot;
   if (!runsBaseCode) return [];
 
-  const withDefault = Object.entries(base.options ?? {}).filter(([, option]) => option.default !== undefined);
+  const withDefault = Object.entries(base.options ?? {}).filter(([, option]) => "default" in option);
   const [dropped] = withDefault.filter(([name]) => variant.options?.[name] === undefined);
   if (dropped === undefined) return [];
 
