@@ -1,6 +1,7 @@
 /** How a hunt spreads its runs, and what it demands of a protocol without a `swarm` declaration. */
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
+import { run as runScenario } from "../../sim/index.ts";
 import type { Outcome } from "../../sim/campaign/jobs/job.ts";
 import { runJob } from "../../sim/campaign/jobs/run-job.ts";
 import { generateScenario } from "../../sim/campaign/swarm/generate.ts";
@@ -174,7 +175,12 @@ describe("a protocol without a declaration", () => {
   // Its log is in memory, so it stops for good once more than f nodes are recovering. Only its declaration knows that.
   it("viewstamped stays safe with its declaration stripped, and stalls only after losing its quorum", slow, () => {
     const stripped = { ...protocols["viewstamped"], swarm: undefined };
-    const hasLostQuorum = ({ metrics }: Outcome): boolean => (metrics["quorum.lost.count"] ?? 0) > 0;
+    const hasLostQuorum = (outcome: Outcome): boolean => {
+      // The outcome has the metrics of the seed's own run. A failure in an additional run comes with that run's text.
+      const additional = outcome.failures[0]?.walked;
+      const { metrics } = additional === undefined ? outcome : runScenario(additional);
+      return (metrics["quorum.lost.count"] ?? 0) > 0;
+    };
     expect(hunt(stripped, 60, { measure: ["quorum.lost.count"] }, hasLostQuorum)).toEqual([]);
   });
 });
