@@ -21,4 +21,3 @@ question:
 expect:
   invariants: off # this store has no fencing tokens to check
   jobs.duplicated.count: "> 0"
-  delivered: off

@@ -35,4 +35,3 @@ experiment:
 expect:
   invariants: off # this store has no fencing tokens to check
   jobs.duplicated.count: "> 0"
-  delivered: off

@@ -21,4 +21,3 @@ question:
 expect:
   invariants: true
   jobs.dead.count: "> 0"
-  delivered: off

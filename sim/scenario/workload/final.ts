@@ -13,7 +13,7 @@ import type { FinalConfig } from "../../world/config.ts";
 import { TXN } from "../../world/clients/steps.ts";
 import type { ScenarioFile } from "../file.ts";
 import { operationsOf } from "./operations.ts";
-import { longestTime } from "../protocol/promises.ts";
+import { longestTime, promisesUnder } from "../protocol/promises.ts";
 import { formatDuration } from "../values/quantities.ts";
 import type { Reader } from "../reading/reader.ts";
 import { lastEnd } from "../outcome/settling.ts";
@@ -97,9 +97,20 @@ function needsFinalReads(file: ScenarioFile, protocol: AnyProtocol, reader: Read
   const mentionsFinal = file.workload.final !== undefined || reader.keyAt("workload.final") !== undefined;
   if (mentionsFinal) return false;
 
-  const isGuaranteed = protocol.promises?.["delivered"] !== undefined && keepsGuarantee(file, "delivered");
-  const checksDelivery = isGuaranteed || file.expect?.["delivered"] !== undefined;
+  const checksDelivery = guaranteesDelivery(file, protocol, reader) || file.expect?.["delivered"] !== undefined;
   return checksDelivery && clientsOf(file, protocol, reader) !== 0;
+}
+
+/**
+ * Beside `expect`, the guarantee must hold under the scenario's options. Final readers drain a queue as extra workers, so
+ * reads that no check needs would only hide a backlog from the user's limits.
+ */
+function guaranteesDelivery(file: ScenarioFile, protocol: AnyProtocol, reader: Reader): boolean {
+  if (protocol.promises?.["delivered"] === undefined || !keepsGuarantee(file, "delivered")) return false;
+
+  // Invalid options must not reach the protocol's `promisesWith`.
+  if (reader.at("expect") === undefined || reader.diagnostics.length > 0) return true;
+  return promisesUnder(protocol, file.options ?? {})["delivered"] !== undefined;
 }
 
 /** The time after the workload that `withFinal` needs; 0 if it adds nothing. */
