@@ -17,7 +17,7 @@ import type { Outcome } from "./campaign/jobs/job.ts";
 import type { AnyProtocol } from "./protocol.ts";
 import { bundledScenarios } from "./scenario/bundled.ts";
 import { textOfObject, type ScenarioObject } from "./scenario/object.ts";
-import type { Override } from "./scenario/reading/overrides.ts";
+import { overridesOf, type Override, type Settings } from "./scenario/reading/overrides.ts";
 import { lookUpProtocol } from "./scenario/protocol/protocol-names.ts";
 import { didYouMean } from "./scenario/reading/diagnostics.ts";
 import { NEWEST_VERSION } from "./scenario/versions/defaults.ts";
@@ -48,7 +48,7 @@ export interface AssessOptions {
   /** False returns only the table. */
   readonly remedies?: boolean;
   /** Overrides settings by their path: `{ nodes: "5" }`. */
-  readonly set?: { readonly [path: string]: string };
+  readonly set?: Settings;
   /** The text of each file that a scenario names. */
   readonly files?: Files;
 }
@@ -113,7 +113,7 @@ export async function assess(subject: AssessSubject, options: AssessOptions = {}
   if (!Number.isInteger(runs) || runs < 1) throw new RangeError(`\`runs\` must be a positive integer, not ${runs}`);
 
   const overrides = [
-    ...Object.entries(options.set ?? {}).map(([path, value]) => ({ path, value })),
+    ...overridesOf(options.set),
     ...Object.entries(options.expect ?? {}).map(([name, value]) => ({ path: `expect.${name}`, value: String(value) })),
   ];
   const {

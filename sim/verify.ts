@@ -3,14 +3,16 @@
  * hunt (many seeds with random faults) can use all cores. If a hunt finds a failure, it shrinks it to a minimal
  * scenario. That scenario is run once more, and the error describes that run.
  */
+import { passNotices, toleratedRuns, unknownText, type Concluded } from "./app/hunt/diagnostics.ts";
 import type { HuntResult } from "./app/hunt/result.ts";
-import { requireKnownOptions, type OptionNames } from "./app/known-options.ts";
-import { gapTexts, lesserGaps, notTestedText } from "./campaign/checks/report.ts";
+import { checkSignal, requireKnownOptions, type OptionNames } from "./app/known-options.ts";
+import { notTestedText } from "./campaign/checks/report.ts";
 import type { CountedRemark } from "./explain/remarks/remark.ts";
 import { remarkLines } from "./explain/remarks/words.ts";
 import { builtin } from "./platform/machine.ts";
 import type { RunResult } from "./result/result.ts";
-import { describeFailure, describeUndecided, type Described } from "./scenario/outcome/thrown.ts";
+import { describeFailure, type Described } from "./scenario/outcome/thrown.ts";
+import { overridesOf, type Settings } from "./scenario/reading/overrides.ts";
 import { shellQuoted } from "./text/shell.ts";
 import { warn } from "./text/warn.ts";
 import { withoutControls } from "./text/controls.ts";
@@ -24,11 +26,13 @@ export interface VerifyOptions {
   readonly longFaults?: boolean;
   readonly seed?: number;
   /** Overrides settings by their path: `{ "services.api.count": 3 }`. */
-  readonly set?: { readonly [path: string]: string | number | boolean };
+  readonly set?: Settings;
   /** The number of processes for a hunt. Default: one per core. */
   readonly workers?: number;
   /** The folder for traces and failure files. Default: .splitbrain. */
   readonly out?: string;
+  /** Ends the run or the hunt. Pass that of your test, so that a timeout does. */
+  readonly signal?: AbortSignal;
 }
 
 const VERIFY_OPTIONS: OptionNames<VerifyOptions> = {
@@ -39,6 +43,7 @@ const VERIFY_OPTIONS: OptionNames<VerifyOptions> = {
   set: true,
   workers: true,
   out: true,
+  signal: true,
 };
 
 export interface Verified {
@@ -60,24 +65,21 @@ export class ScenarioError extends Error {
  * Runs or hunts a scenario file, and throws unless it passes. A relative path starts at the calling file's folder,
  * or else at the current one.
  *
- *     test("orders are charged once", () => verify("./shop.yaml", { runs: 100 }), 120_000);
+ *     test("orders are charged once", ({ signal }) => verify("./shop.yaml", { runs: 100, signal }), 120_000);
  */
 export async function verify(scenario: string | URL, options: VerifyOptions = {}): Promise<Verified> {
   requireKnownOptions("verify", options, VERIFY_OPTIONS);
   const file = pathOf(scenario, new Error().stack ?? "");
-  const { runs, time, workers, seed, set = {}, out } = options;
-  const settings = [...flags({ seed }), ...Object.entries(set).map(([path, value]) => `--set=${path}=${value}`)];
-  if (runs === undefined && time === undefined) return verifyRun([file, ...settings], flags({ out }));
+  const { runs, time, workers, seed, set, out, signal } = options;
+  checkSignal(signal);
+  const settings = [...flags({ seed }), ...overridesOf(set).map(({ path, value }) => `--set=${path}=${value}`)];
+  if (runs === undefined && time === undefined) return verifyRun([file, ...settings], options);
 
   if (options.longFaults === false) settings.push("--no-long-faults");
-  const hunt = await runCli<HuntResult>(["hunt", file, ...settings, ...flags({ runs, time, workers, out })]);
+  const hunt = await runCli<HuntResult>(["hunt", file, ...settings, ...flags({ runs, time, workers, out })], signal);
   const [failure] = hunt.failures;
-  if (failure === undefined) {
-    if (hunt.verdict !== "pass") throw new ScenarioError(describeUndecided(hunt));
-    // A gap is a check that the runs skipped. Report the minor gaps of the user's own checks, which allow a pass.
-    const gaps = lesserGaps(hunt, true).filter(({ isOwn }) => isOwn);
-    return passed(hunt.runs, hunt.remarks, gapTexts(gaps));
-  }
+  // A user's protocol is given by its path.
+  if (failure === undefined) return huntPassed(hunt, !/[./]/.test(hunt.protocol));
 
   // `original` is set if the shrunk run fails with another message than the run that was found.
   const { original } = failure;
@@ -85,7 +87,7 @@ export async function verify(scenario: string | URL, options: VerifyOptions = {}
     original === undefined ? "" : ` Before that, ${original.scenario} failed otherwise: ${original.message}`;
   const found = `Found with seed ${failure.seed}, and shrunk.${earlierFailure}`;
   // This throws if the failure is reproduced.
-  await verifyRun([failure.scenario], flags({ out }), found);
+  await verifyRun([failure.scenario], options, found);
   throw new ScenarioError(`${failure.name}: ${failure.message}\n\nIt failed with seed ${failure.seed}, but not again.`);
 }
 
@@ -93,8 +95,12 @@ export async function verify(scenario: string | URL, options: VerifyOptions = {}
  * Runs a scenario once. `target` is its file and the flags that reproduce the run, and `origin` says how it was
  * found.
  */
-async function verifyRun(target: readonly string[], otherFlags: readonly string[], origin?: string): Promise<Verified> {
-  const result = await runCli<RunResult>(["run", ...target, ...otherFlags]);
+async function verifyRun(
+  target: readonly string[],
+  { out, signal }: VerifyOptions,
+  origin?: string,
+): Promise<Verified> {
+  const result = await runCli<RunResult>(["run", ...target, ...flags({ out })], signal);
   // `notAsked` lists the checks that the run skipped.
   const skipped = result.notAsked?.map(({ name, reason }) => `${name} (${reason.replace(/\.$/, "")})`);
   if (result.verdict === "pass") return passed(1, result.remarks, skipped);
@@ -115,6 +121,16 @@ export function passed(runs: number, remarks: readonly CountedRemark[] = [], gap
   for (const { text } of lines) warn(text);
   if (gaps.length > 0) warn(notTestedText(gaps)!);
   return { runs, warnings: lines.flatMap(({ label, text }) => (label === "warning" ? text : [])) };
+}
+
+/** Prints the diagnostics of a hunt without a failure, and throws unless it passed. */
+export function huntPassed(hunt: Concluded & Pick<HuntResult, "verdict">, isBundled: boolean): Verified {
+  const { runs, warnings } = passed(hunt.runs, hunt.remarks);
+  if (hunt.verdict !== "pass") throw new ScenarioError(unknownText(hunt));
+
+  const undecided = toleratedRuns(hunt);
+  for (const text of [...undecided, ...passNotices(hunt, isBundled)]) warn(text);
+  return { runs, warnings: [...undecided, ...warnings] };
 }
 
 const flags = (values: { readonly [name: string]: string | number | undefined }): string[] =>
@@ -142,14 +158,18 @@ function programPath(): string {
 /** The exit codes for pass, fail and unknown. Any other means that there is no result. */
 const VERDICT_CODES = new Set([0, 1, 3]);
 
-function runCli<Result>(commandWords: readonly string[]): Promise<Result> {
-  const settings = { maxBuffer: Infinity, env: { ...process.env, NO_COLOR: "1", FORCE_COLOR: "0" } };
+/** The child's standard input is a pipe that closes when this process ends, however it ends. The child then stops. */
+function runCli<Result>(commandWords: readonly string[], signal: AbortSignal | undefined): Promise<Result> {
+  signal?.throwIfAborted();
+  const env = { ...process.env, NO_COLOR: "1", FORCE_COLOR: "0", SPLITBRAIN_ENDS_WITH_INPUT: "1" };
+  const settings = { maxBuffer: Infinity, env, ...(signal && { signal }) };
   const args = [programPath(), ...commandWords, "--json", "--quiet"];
   return new Promise((resolve, reject) => {
     builtin("child_process").execFile(process.execPath, args, settings, (error, stdout, stderr) => {
       const exitCode = error === null ? 0 : Number(error.code ?? NaN);
       const hasResult = VERDICT_CODES.has(exitCode) && stdout.startsWith("{");
-      if (hasResult) resolve(JSON.parse(stdout) as Result);
+      if (signal?.aborted) reject(signal.reason);
+      else if (hasResult) resolve(JSON.parse(stdout) as Result);
       else reject(new ScenarioError(stderr.trim() || stdout.trim() || String(error)));
     });
   });

@@ -15,3 +15,8 @@ export function requireKnownOptions(
   const suggestionFor = (name: string) => didYouMean(name, Object.keys(names)) || undefined;
   refuseUnknownOptions(functionName, options, names, (name) => hintFor?.(name) ?? suggestionFor(name));
 }
+
+export function checkSignal(signal: AbortSignal | undefined): void {
+  if (signal === undefined || typeof signal?.throwIfAborted === "function") return;
+  throw new TypeError("`signal` must be an AbortSignal, such as the `signal` of a test's context");
+}

@@ -76,3 +76,11 @@ export function deferInterrupts(): () => void {
     release();
   };
 }
+
+/** `verify` asks its child to end with it. The pipe from the parent closes even if the parent is killed. */
+export function endWithParent(): void {
+  if (process.env["SPLITBRAIN_ENDS_WITH_INPUT"] === undefined) return;
+  delete process.env["SPLITBRAIN_ENDS_WITH_INPUT"]; // Our own children have other inputs.
+  process.stdin.once("close", () => hear("SIGTERM"));
+  process.stdin.resume().unref();
+}

@@ -2,7 +2,7 @@
 /** The program `splitbrain`: finds the command, runs it, and turns whatever goes wrong into a message and an exit code. */
 import { VERSION } from "../version.ts";
 import { exitCodes, UsageError } from "./exit.ts";
-import { catchInterrupts } from "./interrupt.ts";
+import { catchInterrupts, endWithParent } from "./interrupt.ts";
 import { openTerminal } from "./output/terminal.ts";
 import { compileCache } from "../platform/compile-cache.node.ts";
 
@@ -24,6 +24,7 @@ process.on("uncaughtException", (error) => {
 });
 
 catchInterrupts();
+endWithParent();
 
 /** A shell may stand in a folder that somebody has deleted: then no path means anything. */
 function mustHaveFolder(): void {

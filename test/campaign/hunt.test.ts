@@ -3,8 +3,8 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { hunt } from "../../sim/campaign/hunt/hunt.ts";
 import type { HuntOptions } from "../../sim/campaign/jobs/loop.ts";
-import type { Job, Outcome } from "../../sim/campaign/jobs/job.ts";
-import { seedAt, type Steering } from "../../sim/campaign/guidance/steering.ts";
+import type { Outcome } from "../../sim/campaign/jobs/job.ts";
+import { seedAt } from "../../sim/campaign/jobs/seeds.ts";
 import { Tally, type HuntReport } from "../../sim/campaign/hunt/tally.ts";
 import { cases } from "../cases.ts";
 import { failed, passed, PuppetExecutor } from "./outcomes.ts";
@@ -123,53 +123,7 @@ describe("a hunt", () => {
   });
 });
 
-describe("steering", () => {
-  /** Plans by all that it has learnt: where that differed between campaigns, their jobs would. */
-  class Learner implements Steering {
-    readonly batch = 4;
-    readonly ahead = 2;
-    readonly heard: number[] = [];
-    #sum = 0;
-
-    jobs(first: number, count: number): Job[] {
-      return Array.from({ length: count }, (_, at) => ({ index: first + at, seed: (this.#sum * 31 + first + at) % 1009 }));
-    }
-
-    learn(outcomes: readonly Outcome[]): void {
-      this.heard.push(...outcomes.map(({ index }) => index));
-      for (const { seed } of outcomes) this.#sum = (this.#sum * 7 + seed) % 1009;
-    }
-  }
-
-  const outcomeOf = ({ index, seed }: Job): Outcome => ({ ...passed(index), seed });
-
-  it("hears whole batches in order, and so plans the same jobs with one worker as with many", async () => {
-    const seedsWith = async (width: number, pick: (count: number) => number): Promise<number[]> => {
-      const steering = new Learner();
-      const executor = new PuppetExecutor(width, outcomeOf, pick);
-      await hunt(executor, { ...options, runs: 42, steering });
-      expect(steering.heard).toEqual(Array.from({ length: 40 }, (_, index) => index));
-      return executor.asked.slice().sort((a, b) => a.index - b.index).map(({ seed }) => seed);
-    };
-    const alone = await seedsWith(1, () => 0);
-    expect(new Set(alone).size).toBeGreaterThan(30);
-    expect(await seedsWith(7, (count) => count - 1)).toEqual(alone);
-    expect(await seedsWith(3, (count) => (count * 17) % count)).toEqual(alone);
-  });
-
-  it("plans a batch when the one that is two before it has been learnt from, never earlier or later", async () => {
-    const steering = new Learner();
-    const heardAt: number[] = [];
-    const plan: Steering = {
-      batch: 4,
-      ahead: 2,
-      jobs: (first, count) => (heardAt.push(steering.heard.length), steering.jobs(first, count)),
-      learn: (outcomes) => steering.learn(outcomes),
-    };
-    await hunt(new PuppetExecutor(50, outcomeOf), { ...options, runs: 22, steering: plan });
-    expect(heardAt).toEqual([0, 0, 4, 8, 12, 16]);
-  });
-
+describe("seeds", () => {
   it("goes on from 0 after the largest seed there is", () => {
     const largest = Number.MAX_SAFE_INTEGER;
     expect([seedAt(1, 0), seedAt(1, 41), seedAt(largest, 0), seedAt(largest, 1), seedAt(largest - 1, 3)]).toEqual([1, 42, largest, 0, 1]);

@@ -4,7 +4,7 @@ import { hunt } from "../../sim/campaign/hunt/hunt.ts";
 import type { CampaignPlan, Outcome } from "../../sim/campaign/jobs/job.ts";
 import { journalHeader, journalLine, readJournal, type JournalEntry, type JournalHeader } from "../../sim/campaign/journal/journal.ts";
 import { mergeShards, type FoundShard } from "../../sim/campaign/journal/merge.ts";
-import { indexOf, inShard, inWhole, placeOf, runsOf, shardName, steeringOf, type Shard, type ShardHeader } from "../../sim/campaign/journal/shard.ts";
+import { indexOf, inShard, inWhole, placeOf, runsOf, shardName, jobsOf, type Shard, type ShardHeader } from "../../sim/campaign/journal/shard.ts";
 import type { HuntReport } from "../../sim/campaign/hunt/tally.ts";
 import { cases } from "../cases.ts";
 import { failed, passed, PuppetExecutor } from "./outcomes.ts";
@@ -46,7 +46,7 @@ async function shardOf(shard: Shard, outcomes: readonly Outcome[], keepGoing: bo
     runs: runsOf(shard, outcomes.length),
     keepGoing,
     isOver: () => false,
-    steering: steeringOf(shard, 1),
+    jobAt: jobsOf(shard, 1),
     onOutcome: (outcome) => void entries.push(entry(inWhole(shard, outcome))),
   });
   return journalOf(shard, { runs: outcomes.length, keepGoing }, [...entries, ended("runs")]);
@@ -77,7 +77,7 @@ describe("shards of a campaign", () => {
 
   it("know a run by its place in the shard and in the whole, there and back", () => {
     const shard = { number: 3, of: 5 };
-    expect([indexOf(shard, 4), placeOf(shard, 22), steeringOf(shard, 10).jobs(0, 3)]).toEqual([22, 4, [
+    expect([indexOf(shard, 4), placeOf(shard, 22), [0, 1, 2].map(jobsOf(shard, 10))]).toEqual([22, 4, [
       { index: 0, seed: 12, indexInHunt: 2 }, { index: 1, seed: 17, indexInHunt: 7 },
       { index: 2, seed: 22, indexInHunt: 12 }]]);
     expect([...inShard(shard, new Map([2, 3, 7].map((index) => [index, passed(index)]))).keys()]).toEqual([0, 1]);

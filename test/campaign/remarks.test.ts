@@ -92,7 +92,7 @@ function outputsOfHunt(): Record<string, string> {
   const tally = new Tally();
   tally.add(runJob(plan, job, { protocols }), job);
   const report = withWritten(tally.report(), runJob(plan, writtenJob(2), { protocols }));
-  const subject = { scenario: "s", protocol: "lww-register", firstSeed: 2, isGenerated: false };
+  const subject = { scenario: "s", protocol: "lww-register", firstSeed: 2, plan: {} };
   const result = recordedResult(subject, { report, ended: "runs", elapsedMs: 1, journal: "" }, []);
   return {
     hunt: formatHunt(result, style),

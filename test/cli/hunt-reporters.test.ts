@@ -6,6 +6,7 @@ import { formatJunit } from "../../sim/cli/hunt/junit.ts";
 import { huntSettings } from "../../sim/cli/hunt/options.ts";
 import { withPipedProgress } from "../../sim/cli/hunt/piped-progress.ts";
 import { formatHunt, summaryLine } from "../../sim/cli/hunt/report.ts";
+import { entriesOfRuns } from "../../sim/app/hunt/ledger.ts";
 import type { HuntFailure, HuntResult } from "../../sim/app/hunt/result.ts";
 import { paintFor, type Terminal } from "../../sim/cli/output/terminal.ts";
 import { remark } from "../../sim/explain/remarks/remark.ts";
@@ -16,7 +17,14 @@ import { huntExitCode } from "../../sim/cli/hunt/exit-code.ts";
 const quote = isWindows ? '"' : "";
 const rerun = `splitbrain run ${quote}.splitbrain/a,b-seed411.failure.yaml${quote}`;
 
+/** With the ledger that these totals give. */
+const concluded = (result: HuntResult): HuntResult => {
+  const report = { ...result, failures: [] } as never;
+  return { ...result, ledger: entriesOfRuns({ protocol: result.protocol, plan: {} }, report, false) };
+};
+
 const clean: HuntResult = {
+  ledger: [],
   version: 1, scenario: "A <test> & more", protocol: "raft", verdict: "pass", ended: "runs", firstSeed: 1, runs: 1000, events: 184_023, virtualTime: "20000s", virtualTimeNs: 20_000e9,
   outcomes: { pass: 1000, fail: 0, unknown: 0, endless: 0, died: 0, error: 0 }, failures: [], withoutVerdict: [], faults: { crash: { runs: 300, times: 412 } },
   moments: { "election.won": 1000, "leader.stepped-down": 17 }, momentsNeverSeen: ["term.lost"], reached: {}, neverReached: [], rulesNeverReached: ["rule afterPreVotes"], phases: { "crash @ start": 12, "crash @ election.won": 290 }, leftOut: ["availability"],
@@ -63,13 +71,14 @@ describe("a hunt's report", () => {
   });
 
   it("counts the calls that succeeded in a hunt of services", () => {
-    const text = formatHunt({ ...clean, protocol: "services", operations: { invoked: 50, answered: 0 } }, style, true);
+    const silent = concluded({ ...clean, protocol: "services", operations: { invoked: 50, answered: 0 } });
+    const text = formatHunt(silent, style, true);
     expect(text).toContain("operations  50, of which 0% succeeded\n");
     expect(text).toContain("No call of `client` succeeded");
   });
 
   it("says where no client was ever answered that this is why nothing failed, to a person and to GitHub", () => {
-    const [mute, served] = [0, 4_900].map((answered): HuntResult => ({ ...clean, operations: { invoked: 5_000, answered } })) as [HuntResult, HuntResult];
+    const [mute, served] = [0, 4_900].map((answered) => concluded({ ...clean, operations: { invoked: 5_000, answered } })) as [HuntResult, HuntResult];
     expect(formatHunt(mute, style, true)).toContain("operations  5,000, of which 0% got a response\n");
     expect(formatHunt(mute, style, true)).toContain("no failure in 1,000 runs\nNo operation got a response, ");
     expect(formatGithub(mute)).toContain("::warning title=nothing was tested::No operation got a response");
@@ -149,7 +158,7 @@ describe("a hunt's report in a terminal", () => {
   });
 
   it("says when no fault affected any node", () => {
-    const untested: HuntResult = { ...clean, verdict: "unknown", faults: {} };
+    const untested = concluded({ ...clean, verdict: "unknown", faults: {} });
     expect(formatHunt(untested, style)).toContain("UNKNOWN: no failure in 1,000 runs, but nothing was tested\nNo fault affected any node.");
     expect(formatJunit(untested)).toContain('errors="1"');
   });

@@ -1,5 +1,4 @@
-/** `hunt`: the search, and then the shrinking of each failure. */
-import { remark } from "../../explain/remarks/remark.ts";
+/** The host of a hunt (`job.ts`) with a journal, workers and files. It shrinks and writes each failure. */
 import { needsWholeScenario, planFor } from "../../campaign/hunt/as-written.ts";
 import { ExecutorError, type Executor } from "../../campaign/jobs/executor.ts";
 import { scenarioOf, type Registry } from "../../campaign/jobs/run-job.ts";
@@ -11,6 +10,7 @@ import { UsageError } from "../../input/usage-error.ts";
 import { resumedHunt, runCampaign, type HuntCampaign } from "./campaign.node.ts";
 import { ShrinkWorkers } from "./executor.ts";
 import { explainAsFound, writeFailure, type FailureSettings, type Shrink, type WrittenFailure } from "./failures.node.ts";
+import { huntJob } from "./job.ts";
 import { auditMutants } from "./mutants.ts";
 import type { PlannedHunt } from "./plan.ts";
 import { failsAgain, recordedFailure } from "./recorded.ts";
@@ -32,7 +32,7 @@ export async function hunt(given: PlannedHunt, settings: CampaignSettings, calle
   const removeFolder = settings.host.files.prepare(settings.folder);
   const release = caller.deferInterrupts();
   const workers = planned.scenario.deployment && new ShrinkWorkers(planned.plan, settings);
-  try {
+  const search = async () => {
     const campaign = withRemarkFiles(await runCampaign(planned, settings, caller, workers), planned, settings);
     refuseWrongInput(campaign);
     const deadlineMs = shrinkDeadline(startMs, settings, planned);
@@ -41,9 +41,14 @@ export async function hunt(given: PlannedHunt, settings: CampaignSettings, calle
     const { failures, report, isInterrupted } =
       await writeFailures(campaign, planned, settings, caller, { deadlineMs, runMs }, workers?.get);
     const elapsedMs = campaign.elapsedMs + performance.now() - searchEndMs;
-    const ended = isInterrupted ? "interrupted" : campaign.ended;
-    const probed = [...(await probeRemarks(planned, { ...campaign, ended })), ...sizeRemarks(planned, campaign)];
-    const own = huntResult(planned, { ...campaign, report, ended, elapsedMs }, failures, settings.shard, probed);
+    return { ...campaign, report, ended: isInterrupted ? "interrupted" : campaign.ended, elapsedMs, failures };
+  };
+  const scenarioAt = (registry: Registry, index: number) =>
+    scenarioOf(planned.plan, { index, seed: planned.firstSeed + index }, registry);
+  try {
+    const probe = (runs: number) => probeModules(planned.loaded, scenarioAt, runs);
+    const { searched, conclusion } = await huntJob(planned, { search, probe });
+    const own = huntResult(planned, searched, searched.failures, conclusion, settings.shard);
     const audited = settings.audit ? await withAudit(own, planned, settings, caller) : own;
     return withoutSecrets(withUndecidedFiles(audited, planned, settings), planned.scenario, settings);
   } catch (error) {
@@ -56,25 +61,7 @@ export async function hunt(given: PlannedHunt, settings: CampaignSettings, calle
   }
 }
 
-async function probeRemarks({ plan, loaded, firstSeed }: PlannedHunt, { report, ended }: HuntCampaign) {
-  if (report.failures.length > 0 || report.invariantGaps !== undefined || ended === "interrupted") return [];
-  const scenarioAt = (registry: Registry, index: number) =>
-    scenarioOf(plan, { index, seed: firstSeed + index }, registry);
-  return report.outcomes.pass === 0 ? [] : probeModules(loaded, scenarioAt, report.runs);
-}
-
 const keepWhole: Shrink = async ({ source }) => ({ text: source, attempts: 0 });
-
-/** Runs with fewer operations take well under a second, so their size is not why none finished. */
-const MANY_OPERATIONS = 2_000;
-
-function sizeRemarks({ plan, scenario: { world } }: PlannedHunt, { report, ended }: HuntCampaign) {
-  const { rate, from, until } = world.workload;
-  const operations = typeof rate === "number" ? Math.round((rate * (until - from)) / 1e9) : 0;
-  const isCause = ended === "time" && report.runs === 0 && plan.swarm === undefined && operations >= MANY_OPERATIONS;
-  if (!isCause) return [];
-  return [remark("hunt.size", "", { operations, rate: rate as number, durationNs: world.duration })];
-}
 
 /** A failure that is found at the last moment may exceed --time by this share, so that it is shrunk at least a little. */
 const GRACE_SHARE = 0.05;

@@ -1,13 +1,12 @@
 /**
- * Lists a hunt's runs that had no verdict, such as hangs, and writes a scenario and a command to repeat each.
+ * Writes a scenario and a command to repeat each of a hunt's runs that had no verdict, such as a hang.
  *
  * Besides its runs with random faults, a hunt runs the scenario once "as written", without them. A seed may also start
  * other searches, such as a walk (a short random schedule). A scenario file does not repeat a crash in one of those, so
  * the message then says how to repeat the hunt.
  */
 import { isBareSearch } from "../../protocol/search/bare-search.ts";
-import { isAborted, planFor, writtenJob } from "../../campaign/hunt/as-written.ts";
-import type { HuntReport } from "../../campaign/hunt/tally.ts";
+import { planFor, writtenJob } from "../../campaign/hunt/as-written.ts";
 import type { OutcomeKind } from "../../campaign/jobs/job.ts";
 import { scenarioOf } from "../../campaign/jobs/run-job.ts";
 import { readData, writeData } from "../../campaign/shrink/data.ts";
@@ -15,34 +14,12 @@ import { flagsToRepeat, positionOf, walkTurn } from "../../campaign/search/sched
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import { shellQuoted } from "../../platform/program.ts";
 import { FailureFile, type Output } from "./failure-file.node.ts";
+import type { UndecidedRuns } from "./ledger.ts";
 import type { PlannedHunt } from "./plan.ts";
-
-/** Runs that had no verdict for the same reason. `seed` is that of the first. */
-export interface UndecidedRuns {
-  readonly kind: OutcomeKind;
-  readonly message: string;
-  readonly seed: number;
-  readonly runs: number;
-  /** The run of the scenario as written, which the hunt's counts leave out. */
-  readonly isAsWritten?: true | undefined;
-  /** The file of the first run, with its random faults written out. */
-  readonly scenario?: string | undefined;
-  /** The flags that give `splitbrain run` the limits that the hunt had. */
-  readonly flags?: readonly string[] | undefined;
-}
 
 interface Settings extends Output {
   /** The hunt's arguments. */
   readonly command?: readonly string[];
-}
-
-/** An aborted run of the scenario as written is listed unless the hunt's own runs were aborted in the same way. */
-export function undecidedRuns({ withoutVerdict, asWritten }: HuntReport): UndecidedRuns[] {
-  const huntRuns = withoutVerdict.map(({ kind, message, seed, runs }) => ({ kind, message, seed, runs }));
-  if (asWritten === undefined || !isAborted(asWritten)) return huntRuns;
-  const { kind, message = "", seed, hang } = asWritten;
-  const isKnown = withoutVerdict.some((runs) => runs.kind === kind && runs.hang === hang);
-  return isKnown ? huntRuns : [{ kind, message, seed, runs: 1, isAsWritten: true }, ...huntRuns];
 }
 
 const MACHINE_LIMITS = ["--run-timeout", "--run-memory"];

@@ -6,11 +6,13 @@ import type { FoundShard, MergedShards } from "../../campaign/journal/merge.ts";
 import type { HuntCampaign } from "../hunt/campaign.node.ts";
 import type { FailureSettings } from "../hunt/failures.node.ts";
 import { recordedFailure } from "../hunt/recorded.ts";
+import { conclude } from "../hunt/job.ts";
+import { undecidedRuns } from "../hunt/ledger.ts";
 import { huntResult, type HuntResult } from "../hunt/result.ts";
 import { refuseWrongInput, writeFailures } from "../hunt/hunt.ts";
 import { planForFiles } from "./merge-plan.node.ts";
 import { openShards, openWholeHunt, resultAsRecorded, type StoredHunt } from "./stored.node.ts";
-import { undecidedRuns, withUndecidedFiles } from "../hunt/undecided.ts";
+import { withUndecidedFiles } from "../hunt/undecided.ts";
 import type { Caller } from "../caller.ts";
 import { withRemarkFiles } from "../hunt/remark-files.ts";
 
@@ -66,7 +68,7 @@ async function resultOf(stored: StoredHunt, settings: MergeSettings, caller: Cal
     const elapsedMs = campaign.elapsedMs + (failures.length === 0 ? 0 : performance.now() - begunMs);
     const ended: HuntCampaign = { ...campaign, report, elapsedMs, ...(isInterrupted && { ended: "interrupted" }) };
     if (stored.obstacle !== undefined) return resultAsRecorded({ ...stored, campaign: ended }, failures);
-    return withUndecidedFiles(huntResult(planned, ended, failures), writing, settings);
+    return withUndecidedFiles(huntResult(planned, ended, failures, conclude(planned, ended)), writing, settings);
   } catch (error) {
     removeFolder();
     throw error;

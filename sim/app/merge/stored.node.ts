@@ -153,8 +153,7 @@ export function resultAsRecorded(
   failures: readonly WrittenFailure[],
 ): HuntResult {
   const { name, protocol, mutant, expected } = subjectOf(header);
-  const isGenerated = header.plan.swarm !== undefined;
-  const subject = { scenario: name, protocol, mutant, firstSeed: header.firstSeed, isGenerated };
+  const subject = { scenario: name, protocol, mutant, firstSeed: header.firstSeed, plan: header.plan };
   const result = recordedResult(subject, campaign, failures, [remark("hunt.otherBuild", header.program, { obstacle })]);
   return { ...result, expected: result.expected ?? expected };
 }

@@ -1,6 +1,6 @@
 /**
  * The "Not tested" part of the report of a search that found nothing: the checks, timers and cluster sizes that it
- * left out. A hunt prints `gapRows`, and a property in a test prints `propertyGaps`.
+ * left out. A hunt prints `itemsOfGap` and `limitRows`, and a test prints `propertyGaps`.
  *
  * A gap is a check that was skipped, or whose deadline was extended, with the reason and the number of runs. For
  * example: `progress` was skipped in 12 runs, because a fault never ended. A gap can be:
@@ -116,9 +116,7 @@ export function notTestedText(gaps: readonly string[], where?: string, most = MA
  * replacing the guarantees with its own `expect`.
  */
 export function propertyGaps(
-  plan: CampaignPlan,
-  protocol: AnyProtocol,
-  report: HuntReport,
+  report: Pick<PooledGaps, "checkGaps"> & { readonly untested?: readonly Untested[] | undefined },
   isBundled: boolean,
 ): string[] {
   const isDeliberate = ({ reason }: CountedGap): boolean =>
@@ -129,9 +127,9 @@ export function propertyGaps(
   const isPartlyExempt = (gap: CountedGap): boolean =>
     gap.reason === "exempt" && !gap.isTotal && gap.additional === undefined;
   const partialGaps = (report.checkGaps ?? []).filter((gap) => isSelective(gap) || isPartlyExempt(gap));
-  const { nodes = 0, why } = skippedSize(plan) ?? {};
-  const sizes = why === "unserved" && nodes >= USUAL_NODES ? sizeRows(plan) : [];
-  const others = [...sizes, ...timerRows(plan, protocol, report)].map(({ detail }) => detail);
+  const isLimit = ({ dimension, items }: Untested): boolean =>
+    dimension === "timers" || (dimension === "sizes" && items.length > 0);
+  const others = (report.untested ?? []).filter(isLimit).map(({ detail }) => detail);
   const mainGaps = checks.filter((gap) => !isUnusedFeature(gap));
   return [
     ...mainGaps.map(untestedText),
@@ -226,21 +224,20 @@ function isNotable(gap: CountedGap, { covered }: HuntReport): boolean {
   return isSelective(gap);
 }
 
-/** All the "Not tested" rows of a hunt: checks, then timers, then cluster sizes. */
-export function gapRows(plan: CampaignPlan, protocol: AnyProtocol, report: HuntReport): Untested[] {
-  const gaps = (report.checkGaps ?? []).filter((gap) => {
-    if (gap.additional !== undefined) return true;
+/** What the short report says of a gap. Undefined if not even the full report lists it under "Not tested". */
+export function itemsOfGap(gap: CountedGap, report: HuntReport): string[] | undefined {
+  if (gap.additional === undefined) {
     // Exemptions and limits have their own rows.
-    if (gap.reason === "exempt" || gap.reason === "writtenLimit") return false;
+    if (gap.reason === "exempt" || gap.reason === "writtenLimit") return undefined;
     // An invariant need not see its event in every run.
-    return !isIdle(gap) || gap.isTotal;
-  });
-  const rows = gaps.map((gap): Untested => ({
-    dimension: "checks",
-    detail: gapText(gap),
-    items: isNotable(gap, report) ? [gapText(gap)] : [],
-  }));
-  return [...rows, ...timerRows(plan, protocol, report), ...sizeRows(plan)];
+    if (isIdle(gap) && !gap.isTotal) return undefined;
+  }
+  return isNotable(gap, report) ? [gapText(gap)] : [];
+}
+
+/** The "Not tested" rows for timers and cluster sizes. */
+export function limitRows(plan: CampaignPlan, protocol: AnyProtocol, report: HuntReport): Untested[] {
+  return [...timerRows(plan, protocol, report), ...sizeRows(plan)];
 }
 
 export const neverCheckedNames = (plan: CampaignPlan, report: HuntReport): string[] =>

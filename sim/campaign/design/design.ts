@@ -1,7 +1,7 @@
 /** A search for the best design, as plain data for journals and workers. */
 import type { DesignKeys } from "../../scenario/experiment/design.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
-import { seedAt } from "../guidance/steering.ts";
+import { seedAt } from "../jobs/seeds.ts";
 import type { Job } from "../jobs/job.ts";
 import type { Quantities } from "../sweep/scale.ts";
 import type { SweepPlan } from "../sweep/sweep.ts";

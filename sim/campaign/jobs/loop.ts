@@ -6,7 +6,7 @@
  */
 import type { Executor } from "./executor.ts";
 import type { Job, Outcome } from "./job.ts";
-import { plainly, type Steering } from "../guidance/steering.ts";
+import { seedAt } from "./seeds.ts";
 
 export type Workers = Pick<Executor, "width" | "run">;
 
@@ -26,8 +26,8 @@ export interface HuntOptions {
   readonly keepGoing: boolean;
   /** Called before each run. True starts no more runs; those in progress or already done still count. */
   readonly isOver: () => boolean;
-  /** Chooses the jobs. Default: consecutive seeds. */
-  readonly steering?: Steering | undefined;
+  /** The job with an index. Default: consecutive seeds. */
+  readonly jobAt?: ((index: number) => Job) | undefined;
   /** Outcomes of an earlier, interrupted campaign, by index: they are not run again. */
   readonly done?: ReadonlyMap<number, Outcome> | undefined;
   /** Called with each new outcome, in any order, for the journal and for progress. If it throws, the loop ends. */
@@ -41,10 +41,13 @@ export function runJobs(workers: Workers, options: HuntOptions, counter?: Counte
   return new Campaign(workers, options, counter).run();
 }
 
+/** While one run takes long, the other workers get at most this many jobs ahead of it. */
+const MAX_AHEAD = 16_384;
+
 /**
  * A campaign in progress. Each job goes through these states:
  *
- *     #planBatch ──▶ waiting ──#startJobs──▶ running ──#store──▶ finished ──#countFinished──▶ counted
+ *     #planJobs ──▶ waiting ──#startJobs──▶ running ──#store──▶ finished ──#countFinished──▶ counted
  *
  * Jobs finish in any order, but their outcomes are counted in job order. The result therefore depends neither on the
  * number of workers nor on interruptions.
@@ -53,7 +56,6 @@ class Campaign {
   readonly #counter: Counter | undefined;
   readonly #workers: Workers;
   readonly #options: HuntOptions;
-  readonly #steering: Steering;
 
   /** By index: the jobs that are planned, and not counted yet. */
   readonly #planned = new Map<number, Job>();
@@ -62,8 +64,6 @@ class Campaign {
   readonly #running = new Set<Promise<void>>();
   /** By index: the outcomes that are not counted yet. */
   readonly #finished = new Map<number, Outcome>();
-  /** The counted outcomes that the steering has not seen yet. */
-  #currentBatch: Outcome[] = [];
 
   #nextToPlan = 0;
   #nextToCount = 0;
@@ -76,33 +76,26 @@ class Campaign {
     this.#counter = counter;
     this.#workers = workers;
     this.#options = options;
-    this.#steering = options.steering ?? plainly(options.firstSeed);
   }
 
   async run(): Promise<void> {
-    for (let batch = 0; batch < this.#steering.ahead; batch += 1) this.#planBatch();
-
+    this.#planJobs();
     for (;;) {
       this.#countFinished();
       if (this.#nextToCount > this.#lastIndex) return;
 
+      this.#planJobs();
       this.#startJobs();
       if (this.#running.size > 0) await Promise.race(this.#running);
       else if (!this.#finished.has(this.#nextToCount)) return;
     }
   }
 
-  /**
-   * Called a fixed number of times at the start, and then once after each counted batch. A batch is therefore always
-   * planned from the same outcomes, however far the workers are ahead.
-   */
-  #planBatch(): void {
-    const count = Math.min(this.#steering.batch, this.#options.runs - this.#nextToPlan);
-    if (count <= 0) return;
-    const jobs = this.#steering.jobs(this.#nextToPlan, count);
-    this.#nextToPlan += count;
-
-    for (const job of jobs) {
+  #planJobs(): void {
+    const { firstSeed, runs, jobAt } = this.#options;
+    for (; this.#nextToPlan < Math.min(runs, this.#nextToCount + MAX_AHEAD); this.#nextToPlan += 1) {
+      const index = this.#nextToPlan;
+      const job = jobAt?.(index) ?? { index, seed: seedAt(firstSeed, index) };
       this.#planned.set(job.index, job);
       const earlierOutcome = this.#options.done?.get(job.index);
       if (earlierOutcome !== undefined && earlierOutcome.seed === job.seed) this.#store(earlierOutcome);
@@ -158,18 +151,7 @@ class Campaign {
       this.#finished.delete(outcome.index);
       this.#planned.delete(outcome.index);
       this.#nextToCount += 1;
-      this.#addToBatch(outcome);
     }
-  }
-
-  /** The steering learns from whole batches, and then plans the next. */
-  #addToBatch(outcome: Outcome): void {
-    this.#currentBatch.push(outcome);
-    if (this.#currentBatch.length < this.#steering.batch) return;
-
-    this.#steering.learn(this.#currentBatch);
-    this.#currentBatch = [];
-    this.#planBatch();
   }
 }
 

@@ -5,7 +5,7 @@ import { isEnd } from "../jobs/loop.ts";
 import type { Outcome } from "../jobs/job.ts";
 import { differencesOf, JournalError, type Journal, type JournalHeader } from "./journal.ts";
 import { indexOf, placeOf, runsOf, shardName, type Shard, type ShardHeader } from "./shard.ts";
-import { seedAt } from "../guidance/steering.ts";
+import { seedAt } from "../jobs/seeds.ts";
 import { Tally, type HuntReport } from "../hunt/tally.ts";
 
 /** A shard's journal, and where it was found. */

@@ -3,8 +3,8 @@
  * third on. So each has its share of every stretch of seeds, and until one fails all of them come about as far.
  */
 import type { NotAsked } from "../../result/result.ts";
-import type { Outcome, PlannedModule } from "../jobs/job.ts";
-import { plainly, seedAt, type Steering } from "../guidance/steering.ts";
+import type { Job, Outcome, PlannedModule } from "../jobs/job.ts";
+import { seedAt } from "../jobs/seeds.ts";
 
 export interface Shard {
   /** From 1. */
@@ -71,8 +71,9 @@ export function runsOf({ number, of }: Shard, runs: number): number {
 }
 
 /** Seed after seed, of those that are the shard's. Jobs have their places in the shard as indexes. */
-export function steeringOf(shard: Shard, firstSeed: number, isAlone = false): Steering {
-  const jobs = (first: number, count: number) => Array.from({ length: count }, (_, at) => ({ index: first + at, seed: seedAt(firstSeed, indexOf(shard, first + at)),
-    indexInHunt: indexOf(shard, first + at), ...(isAlone && { isAlone }) }));
-  return { ...plainly(firstSeed), jobs };
+export function jobsOf(shard: Shard, firstSeed: number, isAlone = false): (index: number) => Job {
+  return (index) => {
+    const indexInHunt = indexOf(shard, index);
+    return { index, seed: seedAt(firstSeed, indexInHunt), indexInHunt, ...(isAlone && { isAlone }) };
+  };
 }

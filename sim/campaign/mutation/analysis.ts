@@ -5,7 +5,7 @@
  * A mutation infects a run if the mutated code is executed and would have another value. Any other run would be the
  * same as the original's. The runs of the original are the baseline.
  */
-import { seedAt } from "../guidance/steering.ts";
+import { seedAt } from "../jobs/seeds.ts";
 import type { Executor } from "../jobs/executor.ts";
 import type { Job, Outcome } from "../jobs/job.ts";
 import { reach } from "./switchboard.ts";

@@ -6,13 +6,13 @@ import { isRecord } from "../../data/is-record.ts";
 import type { Invariant } from "../../protocol.ts";
 import type { ScenarioObject } from "../../scenario/object.ts";
 import { ScenarioDocument } from "../../scenario/reading/document.ts";
-import { applyOverrides } from "../../scenario/reading/overrides.ts";
+import { applyOverrides, overridesOf, type Settings } from "../../scenario/reading/overrides.ts";
 
 interface RunChanges {
   readonly mutant?: string;
   readonly invariants?: readonly Invariant[];
   readonly seed?: number;
-  readonly set?: { readonly [path: string]: string };
+  readonly set?: Settings;
 }
 
 /** By the scenario, and by its `expect`, which it shares with a copy such as `{ ...scenario }`. */
@@ -31,9 +31,9 @@ export function noteRunOptions(scenario: ScenarioObject, changes: RunChanges, ve
 /** The scenario with those options written into it. */
 export function asItRan(scenario: ScenarioObject): ScenarioObject {
   const [noted] = keysOf(scenario).flatMap((key) => notedRuns.get(key) ?? []);
-  const { mutant, invariants, seed, set = {} } = noted?.changes ?? {};
+  const { mutant, invariants, seed, set } = noted?.changes ?? {};
 
-  const overrides = Object.entries(set).map(([path, value]) => ({ path, value }));
+  const overrides = overridesOf(set);
   if (seed !== undefined) overrides.push({ path: "seed", value: String(seed) });
   // A mutant may be named with its protocol, as in `raft/double-vote`.
   const protocolName = typeof scenario.protocol === "string" ? scenario.protocol : scenario.protocol.name;

@@ -58,6 +58,8 @@ export interface Search {
   run(runs: SeedRuns, soFar: Searched): Searched;
   /** What "Not tested" calls it in a hunt that never tried it. */
   untested?(hunt: HuntSetup, protocol: AnyProtocol): string | undefined;
+  /** The ledger's entry if it cannot run in this hunt. `reason` completes "because …". */
+  skipped?(hunt: HuntSetup, protocol: AnyProtocol): { name: string; reason: string } | undefined;
 }
 
 export interface SearchRow {

@@ -2,8 +2,8 @@
 import type { ShardPlan } from "../capacity/plan.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import type { Axis } from "../../scenario/scenario.ts";
-import type { Job, Outcome } from "../jobs/job.ts";
-import { seedAt, type Steering } from "../guidance/steering.ts";
+import type { Job } from "../jobs/job.ts";
+import { seedAt } from "../jobs/seeds.ts";
 import type { Loss } from "../design/design.ts";
 
 /** One combination of settings. */
@@ -41,26 +41,14 @@ export function cellsOf(axes: readonly Axis[]): SweepCell[] {
   );
 }
 
-/** So many runs may be under way before the first of them has been counted. */
-const AHEAD = 16_384;
-
 /**
  * The jobs of a matrix. All cells are run under the same seeds, so that what differs between them is not luck (common
  * random numbers); and seed by seed, so that what has been done is a fair share of every cell, wherever it was interrupted.
  */
-export function matrixSteering(cells: readonly SweepCell[], firstSeed: number, binnedSeeds: number,
-  onOutcome: (outcome: Outcome, cell: number, seed: number) => void): Steering {
-  const jobAt = (index: number): Job => {
+export function matrixJobs(cells: readonly SweepCell[], firstSeed: number, binnedSeeds: number): (index: number) => Job {
+  return (index) => {
     const { overrides, seed } = cells[index % cells.length] as SweepCell;
     const round = Math.floor(index / cells.length);
     return { index, seed: seed ?? seedAt(firstSeed, round), overrides, ...(round < binnedSeeds && { keepsBins: true }) };
-  };
-  return {
-    batch: 1,
-    ahead: AHEAD,
-    jobs: (first, count) => Array.from({ length: count }, (_, at) => jobAt(first + at)),
-    learn(outcomes) {
-      for (const outcome of outcomes) onOutcome(outcome, outcome.index % cells.length, Math.floor(outcome.index / cells.length));
-    },
   };
 }

@@ -188,7 +188,7 @@ function uninterruptedStatements({ statements = [] }: HuntResult): string[] {
 function gapsOf(result: HuntResult): UntestedText[] {
   const { untested = [], notAsked = [], leftOut, rulesNeverReached } = result;
   const itemsOf = (wanted: Untested["dimension"]): readonly string[] =>
-    untested.find(({ dimension }) => dimension === wanted)?.items ?? [];
+    untested.flatMap(({ dimension, items }) => (dimension === wanted ? items : []));
   const skipped = [...new Set([...notAsked.map(({ name }) => name), ...leftOut, ...itemsOf("guarantees")])];
 
   // Up to three skipped checks are named even if there is no room. The timers also ignore `maxNamed`.

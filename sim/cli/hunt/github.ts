@@ -8,7 +8,7 @@ import { continuation, otherMessages } from "./report.ts";
 import { shellQuoted } from "../../platform/program.ts";
 import type { HuntFailure, HuntResult } from "../../app/hunt/result.ts";
 import { auditWarnings, markdownTable } from "./mutants-report.ts";
-import { whyUntested } from "./untested.ts";
+import { whyUntested } from "../../app/hunt/diagnostics.ts";
 import { repeatCommands } from "../../app/hunt/undecided.ts";
 
 /** A line a failure, and one of what it all comes to. */

@@ -9,8 +9,9 @@ import { shellQuoted } from "../../platform/program.ts";
 import type { HuntResult } from "../../app/hunt/result.ts";
 import { testSuites, type TestCase } from "../output/junit.ts";
 import { auditCases } from "./mutants-report.ts";
-import { whyUntested } from "./untested.ts";
-import { repeatCommands, type UndecidedRuns } from "../../app/hunt/undecided.ts";
+import { whyUntested } from "../../app/hunt/diagnostics.ts";
+import type { UndecidedRuns } from "../../app/hunt/ledger.ts";
+import { repeatCommands } from "../../app/hunt/undecided.ts";
 import type { Untested } from "../../campaign/swarm/untested.ts";
 
 export function formatJunit(result: HuntResult): string {

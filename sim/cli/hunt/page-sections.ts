@@ -14,7 +14,7 @@ import { missingSentence } from "../../app/merge/missing.node.ts";
 import { huntRemarkLines } from "../../app/hunt/remarks.ts";
 import { failureNotes, verdictSentence } from "./report.ts";
 import type { HuntFailure, HuntResult } from "../../app/hunt/result.ts";
-import { whyUntested } from "./untested.ts";
+import { whyUntested } from "../../app/hunt/diagnostics.ts";
 import { listing, markup, pageText, section, table, type Content } from "./page-html.ts";
 import { progressChart, progressSentence } from "./page-progress.ts";
 import { repeatCommands } from "../../app/hunt/undecided.ts";

@@ -9,7 +9,7 @@
 import { STACKS, stackLines } from "../services/describe.ts";
 import { accountLines } from "../../explain/cluster/words.ts";
 import { storyCode, storyLines } from "../../explain/data/report.ts";
-import { countOf, formatDuration, formatInstant } from "../../explain/index.ts";
+import { formatDuration, formatInstant } from "../../explain/index.ts";
 import {
   exitLines,
   frameLines,
@@ -130,25 +130,4 @@ function userFrames(stack: string, folder: string): string[] {
     .split("\n")
     .filter((frame) => frame !== "" && !frame.includes("node_modules/"))
     .map((frame) => frame.replace(/^( *at (?:.*? \()?)/, (start) => `${start}${folder}/`));
-}
-
-interface UndecidedHunt {
-  readonly runs: number;
-  readonly warnings?: readonly string[] | undefined;
-  readonly withoutVerdict: readonly {
-    readonly message: string;
-    readonly seed: number;
-    readonly runs: number;
-    readonly scenario?: string | undefined;
-  }[];
-}
-
-/** The message for a hunt whose verdict is unknown. */
-export function describeUndecided({ runs, withoutVerdict, warnings = [] }: UndecidedHunt): string {
-  const reasons = withoutVerdict.map((group) => {
-    const location = group.scenario === undefined ? "" : `\n    The run is in ${group.scenario}.`;
-    return `  ${countOf(group.runs, "run")}, first with seed ${group.seed}: ${group.message}${location}`;
-  });
-  const why = reasons.length === 0 ? ["  No fault took effect, or no operation completed."] : reasons;
-  return [`The verdict of ${countOf(runs, "run")} is unknown:`, ...why, ...section("Warnings", warnings)].join("\n");
 }

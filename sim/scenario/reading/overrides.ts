@@ -179,3 +179,12 @@ const rangeOf = (source: Source, from: number, to: number): Range => [from - sou
 function mistake(source: Source, key: PathKey, message: string, hint?: string): InputError {
   return new InputError([source.diagnostic(key.from - source.offset, key.to - source.offset, message, hint)]);
 }
+
+/** The library's `set`. A string is YAML, as after `--set PATH=`, and any other value stands for itself. */
+export type Settings = { readonly [path: string]: string | number | boolean | object };
+
+export const overridesOf = (set: Settings = {}): Override[] =>
+  Object.entries(set).map(([path, value]) => ({
+    path,
+    value: typeof value === "object" ? JSON.stringify(value) : String(value),
+  }));

@@ -3,7 +3,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { protocols as bundled } from "../../../protocols/index.ts";
 import type { CampaignPlan } from "../../../sim/campaign/jobs/job.ts";
 import { runJob } from "../../../sim/campaign/jobs/run-job.ts";
-import { steeringOf, WHOLE } from "../../../sim/campaign/journal/shard.ts";
+import { jobsOf, WHOLE } from "../../../sim/campaign/journal/shard.ts";
 import { attemptsIn } from "../../../sim/campaign/search/fold.ts";
 import { asRecorded } from "../../../sim/campaign/search/own.ts";
 import { positionOf, sliceAt, walkTurn } from "../../../sim/campaign/search/schedule.ts";
@@ -47,15 +47,13 @@ function huntOf(protocol: AnyProtocol, change: Partial<CampaignPlan>) {
   const means = { protocols: { [protocol.name]: protocol } };
   const plan = { ...swarmPlan(protocol.name, means.protocols), ...change };
   const from = (firstSeed: number, runs: number, shard = WHOLE) =>
-    steeringOf(shard, firstSeed)
-      .jobs(0, runs)
-      .map((job) => runJob(plan, { ...job, lean: true }, means));
+    [...Array(runs).keys()].map(jobsOf(shard, firstSeed)).map((job) => runJob(plan, { ...job, lean: true }, means));
   return { from, plan, means };
 }
 
 test.each([2, 3, 4, 8])("each of %i shards walks within its first three runs", (of) => {
   for (let number = 1; number <= of; number += 1)
-    expect(steeringOf({ number, of }, 501).jobs(0, 3).map(positionOf).some(walkTurn)).toBe(true);
+    expect([0, 1, 2].map(jobsOf({ number, of }, 501)).map(positionOf).some(walkTurn)).toBe(true);
 });
 
 test("the first 64 runs take each of 32 slices once", () => {

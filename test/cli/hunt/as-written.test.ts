@@ -54,13 +54,13 @@ test("an expected violation that does not occur fails the hunt", async () => {
   expect([code, result.failures]).toMatchObject([1, [{ name: "duplicates.count", isAsWritten: true }]]);
 });
 
-test("a check that the scenario as written cannot decide appears in the verdict line", async () => {
+test("a limit that no run decides makes the hunt unknown", async () => {
   const cwd = folder("", `${NO_DUPLICATES}, election.time: "< 1s"`);
   const { code, stdout } = await splitbrain(["hunt", "s.yaml", "--runs", "2"], { cwd });
   expect(stdout.replace(/\s+/g, " ")).toContain(
-    "PASS: no failure in 2 runs, but in the scenario as written, election.time could not be decided",
+    "UNKNOWN: no failure in 2 runs, but one of your limits was not tested No run decided the limit on election.time.",
   );
-  expect(code).toBe(0);
+  expect(code).toBe(3);
 });
 
 test.each([

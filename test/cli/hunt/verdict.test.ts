@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { planScenarioHunt } from "../../../sim/app/hunt/scenario-plan.ts";
 import { runJob } from "../../../sim/campaign/jobs/run-job.ts";
-import { steeringOf, WHOLE } from "../../../sim/campaign/journal/shard.ts";
+import { jobsOf, WHOLE } from "../../../sim/campaign/journal/shard.ts";
 import { formatJunit } from "../../../sim/cli/hunt/junit.ts";
 import { run } from "../../../sim/index.ts";
 import { load } from "../../../sim/scenario/load.ts";
@@ -32,7 +32,7 @@ test("a preset's hunt isolates the primary from any first seed, and its failure 
   const target = { overrides: [], mostEvents: 1e7, budget: undefined, seed: undefined, mutant: undefined };
   const { plan } = planScenarioHunt(source, loaded, target);
   // Among a hunt's first three seeds, the isolation is in the one that is 1 modulo 3.
-  const job = steeringOf(WHOLE, 42).jobs(0, 3)[1]!;
+  const job = jobsOf(WHOLE, 42)(1);
   const [failure] = runJob(plan, { ...job, lean: true }, { protocols }).failures;
   expect(failure).toMatchObject({ name: "writes.lost", longFault: { isFailover: true } });
   expect(run(failure!.walked!).verdict).toBe("fail");

@@ -1,0 +1,135 @@
+/**
+ * The job `hunt`: search, save what was found, probe the user's invariants, and conclude. It uses none of Node's
+ * modules. The command line's host (`hunt.ts`) has a journal and worker processes, and that of `assertProperty`
+ * (`app/property/search.ts`) runs each seed in the test's thread. No host decides a verdict.
+ */
+import { protocols } from "../../../protocols/index.ts";
+import { expectationName } from "../../campaign/audit/audit.ts";
+import { sizeRemarks } from "../../campaign/checks/report.ts";
+import type { HuntReport } from "../../campaign/hunt/tally.ts";
+import { skippedSearches, untriedSearches } from "../../campaign/search/table.ts";
+import { untestedBy, type Untested } from "../../campaign/swarm/untested.ts";
+import { verdictOfLedger } from "../../campaign/tally/ledger.ts";
+import { remark, type Remark } from "../../explain/remarks/remark.ts";
+import { namesakeRemarks } from "../../observe/setup/namesake.ts";
+import { settingsRemarks } from "../../observe/setup/settings.ts";
+import { ignoredActions } from "../../services/hunt/actions.ts";
+import { unreachedTimers, untriedFaults } from "../../services/hunt/untried.ts";
+import type { HuntCampaign } from "./campaign.node.ts";
+import { choosesChecks, entriesOfRuns, ledgerFields, type Entry, type RecordedHunt } from "./ledger.ts";
+import { huntRemarkFields } from "./remarks.ts";
+import type { PlannedHunt } from "./scenario-plan.ts";
+
+export interface HuntInput extends Pick<PlannedHunt, "plan" | "scenario" | "registry" | "leftOut" | "notAsked"> {
+  /** Absent if the hunt has no scenario file or module. */
+  readonly loaded?: PlannedHunt["loaded"];
+  /** It makes no additional runs. */
+  readonly isBasic?: boolean;
+  readonly isFaultFree?: boolean;
+  /** The searches that the caller's options rule out, with the reason. */
+  readonly omission?: string | undefined;
+}
+
+export interface FinishedSearch extends Pick<HuntCampaign, "report" | "ended"> {
+  /** What the host noticed besides the runs' outcomes. */
+  readonly remarks?: readonly Remark[];
+}
+
+export interface HuntHost<Searched extends FinishedSearch> {
+  /** Runs `hunt` (`campaign/hunt/hunt.ts`) on the host's workers, and writes its files. */
+  search(): Promise<Searched>;
+  /** Tries the user's invariants on damaged states from the first `runs` runs. */
+  probe(runs: number): Promise<Remark[]> | Remark[];
+}
+
+export type Conclusion = ReturnType<typeof concludeRecorded>;
+
+export async function huntJob<Searched extends FinishedSearch>(input: HuntInput, host: HuntHost<Searched>) {
+  const searched = await host.search();
+  const { report, ended, remarks = [] } = searched;
+
+  const hasPassedRuns = report.failures.length === 0 && report.outcomes.pass > 0;
+  const needsProbe = hasPassedRuns && report.invariantGaps === undefined && ended !== "interrupted";
+  const probed = needsProbe ? await host.probe(report.runs) : [];
+  return { searched, conclusion: conclude(input, { report, ended, remarks: [...remarks, ...probed] }) };
+}
+
+/** The verdict, the ledger and the remarks. `more` has the entries that the outcomes alone do not give. */
+export function concludeRecorded(hunt: RecordedHunt, searched: FinishedSearch, more: readonly Entry[] = []) {
+  const { report, ended, remarks = [] } = searched;
+  const entries = [...entriesOfRuns(hunt, report, ended === "incomplete"), ...more];
+  const verdict = verdictOfLedger(entries);
+  return { verdict, runs: report.runs, ...ledgerFields(entries), ...huntRemarkFields(report, verdict, remarks) };
+}
+
+/** The same for a hunt whose scenario is loaded, which also shows what the runs left out. */
+export function conclude(input: HuntInput, searched: FinishedSearch): Conclusion {
+  const { plan, scenario, loaded, isFaultFree } = input;
+  const { report, remarks: noticed = [] } = searched;
+  const hunt = { protocol: scenario.protocolName, plan, isFaultFree };
+  const entries = entriesOfPlan(input, report, noticed);
+
+  const checks = choosesChecks(hunt) ? Object.keys(report.checked ?? {}) : scenario.expect.map(expectationName);
+  const hasChecks = scenario.protocol.invariants?.length || checks.some((name) => name !== "invariants");
+  const hasPassed = concludeRecorded(hunt, searched).verdict === "pass";
+  const isUnchecked = hasPassed && !hasChecks && scenario.deployment === undefined;
+
+  const remarks = [
+    ...(isUnchecked ? [remark("hunt.onlyExceptions", "")] : []),
+    ...noticed,
+    ...(leavesToleranceUntested(input, entries) ? [remark("property.tolerates", "")] : []),
+    ...oversizeRemarks(input, searched),
+    ...sizeRemarks(plan),
+    ...(loaded ? [...namesakeRemarks(loaded.scenario), ...settingsRemarks(loaded.scenario)] : []),
+    ...(loaded ? (scenario.warnings ?? []).map((text) => remark("scenario.input", text)) : []),
+    ...ignoredActions(scenario, plan.search?.targets.actions).map((text) => remark("hunt.ignoredActions", text)),
+  ];
+  return concludeRecorded(hunt, { ...searched, remarks }, entries);
+}
+
+/** The checks and searches that the plan leaves out, and the dimensions that no run varied. */
+function entriesOfPlan(input: HuntInput, report: HuntReport, probed: readonly Remark[]): Entry[] {
+  const { plan, scenario, registry, leftOut, notAsked, isBasic, omission } = input;
+  const { protocol, deployment } = scenario;
+  const setup = { plan, protocols: registry };
+  const skipped = (dimension: Entry["dimension"], name: string, reason: string, row?: Untested): Entry => {
+    return { dimension, name, status: "skipped", reason, runs: report.runs, row };
+  };
+
+  const untried = [...(isBasic ? [] : untriedSearches(setup, protocol, report)), ...(omission ? [omission] : [])];
+  const rows = deployment
+    ? [...untriedFaults(deployment, report, plan.search), ...unreachedTimers(plan, report)]
+    : untestedBy(plan, protocol, report, probed, untried);
+
+  return [
+    ...leftOut.map((name) => skipped("limits", name, "limits on metrics apply only to the scenario's own faults")),
+    ...notAsked.map(({ name, reason }) => skipped("promises", name, reason)),
+    ...rows.map((row) => skipped(row.dimension, "", row.detail, row)),
+    ...(isBasic ? [] : skippedSearches(setup, protocol)).map(({ name, reason }) => {
+      const detail = `${name}, because ${reason}`;
+      return skipped("searches", name, reason, { dimension: "searches", detail, items: [detail] });
+    }),
+  ];
+}
+
+/** A basic search leaves no node down for good, so it does not test a `swarm.tolerates` that the user wrote. */
+function leavesToleranceUntested({ scenario, isBasic }: HuntInput, entries: readonly Entry[]): boolean {
+  const tolerates = scenario.protocol.swarm?.tolerates;
+  if (!isBasic || tolerates === undefined) return false;
+
+  const isBundled = Object.values(protocols).some(({ swarm }) => swarm?.tolerates === tolerates);
+  return !isBundled && entries.some(({ dimension }) => dimension === "liveness");
+}
+
+/** Runs with fewer operations take well under a second, so their size is not why none finished. */
+const MANY_OPERATIONS = 2_000;
+
+function oversizeRemarks({ plan, scenario: { world } }: HuntInput, { report, ended }: FinishedSearch): Remark[] {
+  const { rate, from, until } = world.workload;
+  if (ended !== "time" || report.runs > 0 || plan.swarm !== undefined || typeof rate !== "number") return [];
+
+  const operations = Math.round((rate * (until - from)) / 1e9);
+  return operations < MANY_OPERATIONS
+    ? []
+    : [remark("hunt.size", "", { operations, rate, durationNs: world.duration })];
+}

@@ -1,0 +1,184 @@
+/**
+ * Makes the entries of a hunt's ledger (`campaign/tally/ledger.ts`), and derives the result's fields from them. Each
+ * rule about what a pass needs is here, once, for the command line and the library.
+ */
+import { gapText, itemsOfGap } from "../../campaign/checks/report.ts";
+import { isAborted } from "../../campaign/hunt/as-written.ts";
+import type { HuntReport } from "../../campaign/hunt/tally.ts";
+import type { CampaignPlan, OutcomeKind } from "../../campaign/jobs/job.ts";
+import type { Untested } from "../../campaign/swarm/untested.ts";
+import { effectOf, type CountedGap } from "../../campaign/tally/gaps.ts";
+import type { LedgerEntry } from "../../campaign/tally/ledger.ts";
+import { verdictOfRuns } from "../../campaign/tally/tally.ts";
+import { checkLabel, whyText } from "../../explain/remarks/checks.ts";
+import { stateHint } from "../../scenario/outcome/invariant-gaps.ts";
+import { SERVICES } from "../../scenario/services/config.ts";
+import { countOf } from "../../text/units.ts";
+
+/** An entry with the facts that the result's fields need. */
+export interface Entry extends LedgerEntry {
+  readonly gap?: CountedGap;
+  /** Set if "Not tested" lists the entry. */
+  readonly row?: Untested | undefined;
+  readonly undecided?: UndecidedRuns;
+  readonly unfinished?: string;
+}
+
+/** Runs that had no verdict for the same reason. `seed` is that of the first. */
+export interface UndecidedRuns {
+  readonly kind: OutcomeKind;
+  readonly message: string;
+  readonly seed: number;
+  readonly runs: number;
+  /** The run of the scenario as written, which the hunt's counts leave out. */
+  readonly isAsWritten?: true | undefined;
+  /** The file of the first run, with its random faults written out. */
+  readonly scenario?: string | undefined;
+  /** The flags that give `splitbrain run` the limits that the hunt had. */
+  readonly flags?: readonly string[] | undefined;
+}
+
+/** What a journal knows of its hunt, without loading the scenario or the protocol. */
+export interface RecordedHunt {
+  readonly protocol: string;
+  readonly plan: Pick<CampaignPlan, "swarm" | "written">;
+  /** The user asked for runs without faults. */
+  readonly isFaultFree?: boolean | undefined;
+}
+
+/** Some generated runs complete no operation, or exhaust the checker's budget. This share of them is tolerated. */
+const MAX_UNKNOWN_SHARE = 0.05;
+
+/** Whether the hunt chooses the checks, in place of a scenario's `expect`. */
+export const choosesChecks = ({ plan, protocol }: RecordedHunt): boolean =>
+  plan.swarm !== undefined || protocol === SERVICES;
+
+/** The entries that follow from the runs' outcomes. */
+export function entriesOfRuns(hunt: RecordedHunt, report: HuntReport, isIncomplete: boolean): Entry[] {
+  const { runs, failures, checked = {}, checkGaps = [] } = report;
+  const entries: Entry[] = [];
+  for (const { name, message, runs: failedRuns } of failures) {
+    entries.push({ dimension: "checks", name, status: "failed", reason: message, runs: failedRuns });
+  }
+  if (isIncomplete) entries.push(unknown("shards", runs, "some runs are missing", "Run the missing shards."));
+  entries.push(...undecidedEntries(hunt, report), ...missingEvidence(hunt, report), ...undecidedLimits(hunt, report));
+
+  for (const [name, count] of Object.entries(checked)) {
+    entries.push({ dimension: "checks", name, status: "checked", reason: "", runs: count });
+  }
+  for (const gap of checkGaps) {
+    const status = effectOf(gap) === "dropped" ? "skipped" : "relaxed";
+    const items = hunt.protocol === SERVICES ? undefined : itemsOfGap(gap, report);
+    const row: Untested | undefined = items && { dimension: "checks", detail: gapText(gap), items };
+    const extent = { runs: gap.runs, search: gap.additional };
+    entries.push({ dimension: "checks", name: checkLabel(gap), status, reason: whyText(gap), ...extent, gap, row });
+  }
+  return entries;
+}
+
+function unknown(dimension: Entry["dimension"], runs: number, reason: string, remedy: string): Entry {
+  return { dimension, name: "", status: "unknown", reason, remedy, runs };
+}
+
+/** An aborted run of the scenario as written is listed unless the hunt's own runs were aborted in the same way. */
+export function undecidedRuns({ withoutVerdict, asWritten }: HuntReport): UndecidedRuns[] {
+  const huntRuns = withoutVerdict.map(({ kind, message, seed, runs }) => ({ kind, message, seed, runs }));
+  if (asWritten === undefined || !isAborted(asWritten)) return huntRuns;
+  const { kind, message = "", seed, hang } = asWritten;
+  const isKnown = withoutVerdict.some((runs) => runs.kind === kind && runs.hang === hang);
+  return isKnown ? huntRuns : [{ kind, message, seed, runs: 1, isAsWritten: true }, ...huntRuns];
+}
+
+function undecidedEntries(hunt: RecordedHunt, report: HuntReport): Entry[] {
+  const isTolerated = verdictOfRuns(report, choosesChecks(hunt) ? MAX_UNKNOWN_SHARE : 0) !== "unknown";
+  const entries = undecidedRuns(report).map((undecided): Entry => {
+    const { kind, runs, seed, message, isAsWritten } = undecided;
+    const which = isAsWritten ? "the scenario as written" : `${runs} of ${countOf(report.runs, "run")}`;
+    const reason = `${which} had no verdict (seed ${seed}: ${message || "nothing was checked"})`;
+    const status = isTolerated || isAsWritten ? "skipped" : "unknown";
+    return { dimension: "runs", name: kind, status, reason, runs, undecided };
+  });
+  if (report.runs === 0) entries.push(unknown("runs", 0, "no run finished", "Allow more time."));
+  return entries;
+}
+
+const NO_PROOF = "so the runs do not show that";
+
+/** The reasons why the absence of failures would mean nothing. */
+function missingEvidence({ protocol, isFaultFree }: RecordedHunt, report: HuntReport): Entry[] {
+  const { runs, checked, invariantGaps = [], operations, outages, unfinished, faults, outcomes } = report;
+  const isServices = protocol === SERVICES;
+  const entries: Entry[] = [];
+
+  const hasNoResponse = operations !== undefined && operations.invoked > 0 && operations.answered === 0;
+  if (hasNoResponse) {
+    const reason = isServices
+      ? `no call of \`client\` succeeded, ${NO_PROOF} the services work`
+      : `no operation got a response, ${NO_PROOF} the protocol works`;
+    entries.push(unknown("responses", runs, reason, "Run it without faults to see why."));
+  }
+
+  if (unfinished !== undefined) {
+    const reason = `every run left its work unfinished, ${NO_PROOF} the protocol works`;
+    entries.push({ ...unknown("work", runs, reason, `In the first: ${unfinished}`), unfinished });
+  }
+
+  if (outages !== undefined && outages.caught + outages.missed + outages.unknown === 0) {
+    const reason = "no run had an outage as long as monitoring.minOutage, so the alerts were not graded";
+    const remedy =
+      "Try more runs or a longer `duration`. If the scenario has its own `random` faults, give them a `length`.";
+    entries.push(unknown("outages", runs, reason, remedy));
+  }
+
+  for (const gap of invariantGaps) entries.push(unknown("invariants", runs, gap, stateHint(protocol).trim()));
+
+  if (outcomes.pass > 0 && checked !== undefined && Object.keys(checked).length === 0) {
+    const remedy =
+      "Check an invariant or a guarantee, or add `random: {}` to `faults` to enforce the scenario's limits on metrics.";
+    entries.push(unknown("checks", runs, "the runs checked no expectation", remedy));
+  }
+
+  const hadNoFault = outcomes.pass + outcomes.unknown > 0 && Object.keys(faults).every((kind) => kind === "heal");
+  // Services that never answer have not started, and neither have the faults.
+  if (hadNoFault && !isFaultFree && !(isServices && hasNoResponse)) {
+    const remedy = isServices
+      ? "Faults start only after the services and the test's `setup`, and some runs have none, so try more runs."
+      : "Check that `nodes` under `random` matches nodes of this protocol, or try more runs.";
+    entries.push(unknown("faults", runs, "no fault affected any node", remedy));
+  }
+  return entries;
+}
+
+/** Runs under random faults skip most limits on metrics, so only the run of the scenario as written can decide them. */
+function undecidedLimits({ plan }: RecordedHunt, { asWritten }: HuntReport): Entry[] {
+  const remarks = asWritten?.remarks ?? [];
+  const isUndecided = (name: string): boolean =>
+    remarks.some(({ kind, subject }) => kind === "written.aborted" || (kind === "written.unknown" && subject === name));
+
+  const remedy = "`splitbrain run` says why. Change the scenario so that it tests the limit, or remove the limit.";
+  const names = [...new Set(plan.written?.skipped)].filter(isUndecided);
+  return names.map((name) => ({ ...unknown("limits", 1, `no run decided the limit on ${name}`, remedy), name }));
+}
+
+/** The fields of a hunt's result that qualify its verdict. */
+export function ledgerFields(entries: readonly Entry[]) {
+  const having = (dimension: Entry["dimension"], status: Entry["status"]): Entry[] =>
+    entries.filter((entry) => entry.dimension === dimension && entry.status === status);
+  const unlessEmpty = <Item>(items: Item[]): Item[] | undefined => (items.length > 0 ? items : undefined);
+  const hasFailed = having("checks", "failed").length > 0;
+
+  // "Not tested" lists the dimensions of the search, then the checks, and then the timers and sizes.
+  const rank = ({ dimension, gap }: Entry): number => (["timers", "sizes"].includes(dimension) ? 2 : Number(!!gap));
+
+  return {
+    ledger: entries.map(({ gap: _gap, row: _row, undecided: _undecided, unfinished: _unfinished, ...entry }) => entry),
+    checked: Object.fromEntries(having("checks", "checked").map(({ name, runs }) => [name, runs])),
+    checkGaps: unlessEmpty(entries.flatMap(({ gap }) => gap ?? [])),
+    invariantGaps: unlessEmpty(having("invariants", "unknown").map(({ reason }) => reason)),
+    unfinished: hasFailed ? undefined : having("work", "unknown")[0]?.unfinished,
+    withoutVerdict: entries.flatMap(({ undecided }) => undecided ?? []),
+    untested: entries.toSorted((a, b) => rank(a) - rank(b)).flatMap(({ row }) => row ?? []),
+    leftOut: having("limits", "skipped").map(({ name }) => name),
+    notAsked: unlessEmpty(having("promises", "skipped").map(({ name, reason }) => ({ name, reason }))),
+  };
+}
