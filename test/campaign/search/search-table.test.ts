@@ -111,7 +111,7 @@ test("a property prints the faults that it never tried, and keeps them out of it
   const warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);
   onTestFinished(() => warn.mockRestore());
   const options = { runs: 1, nodes: 3, mostFaults: 1, faults: ["crash", "partition"] };
-  expect((await assertProperty(beats(), options)).warnings).toEqual([]);
+  expect((await assertProperty(beats(), options)).warnings).toEqual([expect.stringMatching(/^no invariant or/)]);
   expect(warn).toHaveBeenCalledWith(expect.stringMatching(/Never tried in 1 run: (crashes|partitions),.* clock skew/));
 });
 
