@@ -54,7 +54,7 @@ export interface Computations {
   baseNames(folder: string): string;
   baseBytes(path: string): Uint8Array;
   /** Calls a method of `node:crypto`, `node:net` or `node:zlib`, or of an object that such a call returned. A class is constructed. */
-  callNative(target: "crypto" | "net" | "zlib" | object, method: string, parameters: unknown[]): unknown;
+  callNative(target: "crypto" | "net" | "util" | "zlib" | object, method: string, parameters: unknown[]): unknown;
   isHeapNearlyFull(): boolean;
 }
 

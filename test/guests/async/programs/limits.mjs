@@ -53,7 +53,7 @@ const server = http.createServer(async (request, response) => {
     await once(response, "drain");
   }
   response.write("body");
-  response.addTrailers({ Sum: "7" });
+  response.addTrailers({ Sum: "7", Part: ["a", "b"], Name: "café" });
   response.end();
 });
 const port = await listen(server);
@@ -65,7 +65,7 @@ const first = await get("/");
 const second = get("/large");
 await sleep(20);
 console.log("an unread response keeps its socket", sizes());
-console.log(await text(first), first.trailers, (await text(await second)).length);
+console.log(await text(first), first.trailers, first.rawTrailers.length, (await text(await second)).length);
 await sleep(20);
 console.log("afterwards", sizes());
 agent.destroy();

@@ -31,6 +31,25 @@ const decoder = new TextDecoder();
 log(decoder.decode(bytes.subarray(0, 2), { stream: true }) + decoder.decode(bytes.subarray(2)));
 log(new TextEncoder().encodeInto("a✓", new Uint8Array(3)), decoder.decode(new Uint8Array([239, 187, 191, 65])));
 log(attempt(() => new TextDecoder("utf-8", { fatal: true }).decode(new Uint8Array([255]))));
+const decodeChunks = (label, fatal, ...chunks) => {
+  const streaming = new TextDecoder(label, { fatal });
+  return (
+    chunks.map((chunk) => streaming.decode(Uint8Array.from(chunk), { stream: true })).join("") + streaming.decode()
+  );
+};
+log(
+  attempt(() => decodeChunks("utf-8", true, [0xe2, 0x82])),
+  attempt(() => decodeChunks("utf-8", true, [0xe2], [65])),
+);
+log(decodeChunks("utf-8", true, [0xef], [0xbf, 0xbd]), decodeChunks("utf-16le", false, [65, 0, 66]));
+log(
+  decodeChunks("windows-1252", false, [0xe9]),
+  attempt(() => new TextDecoder("none")),
+  attempt(() => decoder.decode(1)),
+);
+log(decoder.decode(Uint8Array.of(65).buffer), decoder.decode(new DataView(Uint8Array.of(65, 66).buffer, 1)));
+const marked = Buffer.from("\uFEFFA");
+log((await new Blob([marked]).text()).length, (await text(Readable.from([marked]))).length);
 
 const original = { date: new Date(0), map: new Map([[1, { a: [1n] }]]), set: new Set("ab"), bytes: Uint8Array.of(1) };
 original.self = original;

@@ -6,6 +6,7 @@
 import { host } from "../host.ts";
 import { Buffer, toBuffer } from "../library/buffer.ts";
 import { webStreamOf } from "../library/stream.ts";
+import { TextDecoder } from "../library/text.ts";
 import { URLSearchParams } from "../library/url.ts";
 
 /** Each blob's bytes, kept outside the object so that the user's code cannot see them. */
@@ -34,7 +35,7 @@ export class Blob {
   }
 
   async text(): Promise<string> {
-    return bytesOf(this).toString();
+    return new TextDecoder().decode(bytesOf(this));
   }
 
   slice(start?: number, end?: number, type = ""): Blob {

@@ -116,7 +116,14 @@ export abstract class OutgoingMessage extends adoptable(stream.Stream) {
 
   addTrailers(trailers: any): void {
     const pairs: [string, unknown][] = Array.isArray(trailers) ? trailers : Object.entries(trailers);
-    this.#trailers = pairs.map(([name, value]) => `${name}: ${value}\r\n`).join("");
+    this.#trailers = "";
+    for (const [name, values] of pairs) {
+      validateHeaderName(name);
+      for (const value of [values].flat()) {
+        validateHeaderValue(name, String(value));
+        this.#trailers += `${name}: ${value}\r\n`;
+      }
+    }
   }
 
   getRawHeaderNames(): string[] {
@@ -262,7 +269,7 @@ export abstract class OutgoingMessage extends adoptable(stream.Stream) {
     this.finished = true;
     const isChunked = this.chunkedEncoding && this.#hasBody;
     const finalBytes = isChunked
-      ? Buffer.concat([this.#framed(bytes), Buffer.from(`0\r\n${this.#trailers}\r\n`)])
+      ? Buffer.concat([this.#framed(bytes), Buffer.from(`0\r\n${this.#trailers}\r\n`, "latin1")])
       : this.#framed(bytes);
     while (this.writableCorked > 0) this.uncork();
     this.#send(finalBytes, (error) => {

@@ -4,6 +4,7 @@ import { Buffer, toBuffer } from "./buffer.ts";
 import { codedError } from "../errors.ts";
 import { refusing } from "../host.ts";
 import { onReset } from "../reset.ts";
+import { TextDecoder } from "./text.ts";
 
 type Chunks = AsyncIterable<string | Uint8Array>;
 
@@ -49,6 +50,6 @@ export const consumers = {
   buffer,
   blob: async (chunks: Chunks) => new Blob([new Uint8Array(await buffer(chunks))]),
   arrayBuffer: async (chunks: Chunks) => new Uint8Array(await buffer(chunks)).buffer,
-  text: async (chunks: Chunks) => (await buffer(chunks)).toString(),
-  json: async (chunks: Chunks) => JSON.parse((await buffer(chunks)).toString()),
+  text: async (chunks: Chunks) => new TextDecoder().decode(await buffer(chunks)),
+  json: async (chunks: Chunks) => JSON.parse(new TextDecoder().decode(await buffer(chunks))),
 };

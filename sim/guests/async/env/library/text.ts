@@ -1,8 +1,6 @@
-/** `TextEncoder` and `TextDecoder`, for UTF-8, UTF-16LE and Latin-1. */
-import type { StringDecoder } from "node:string_decoder";
-import { Buffer, isUtf8, toBuffer } from "./buffer.ts";
-import { codedError } from "../errors.ts";
-import { refuse } from "../host.ts";
+/** `TextEncoder` and `TextDecoder`. The host's own `TextDecoder` does the decoding. */
+import { Buffer } from "./buffer.ts";
+import { nativeHandle, nativeValue } from "../native.ts";
 
 export class TextEncoder {
   readonly encoding = "utf-8";
@@ -21,44 +19,21 @@ export class TextEncoder {
   }
 }
 
-const encodings: { readonly [label: string]: readonly [name: string, decoder: BufferEncoding] } = {
-  utf8: ["utf-8", "utf8"],
-  utf16le: ["utf-16le", "utf16le"],
-  utf16: ["utf-16le", "utf16le"],
-  latin1: ["windows-1252", "latin1"],
-  iso88591: ["windows-1252", "latin1"],
-  ascii: ["windows-1252", "latin1"],
-};
-
 export class TextDecoder {
   readonly encoding: string;
   readonly fatal: boolean;
   readonly ignoreBOM: boolean;
-  readonly #decoder: StringDecoder;
-  /** Whether a stream has produced text yet. A byte order mark is dropped only before that. */
-  #hasBegun = false;
+  readonly #decoder: object;
 
-  constructor(label = "utf-8", { fatal = false, ignoreBOM = false } = {}) {
-    const [name, decoder] = encodings[label.toLowerCase().replaceAll("-", "")] ?? refuse(`new TextDecoder("${label}")`);
-    this.encoding = name;
-    this.fatal = fatal;
-    this.ignoreBOM = ignoreBOM;
-    this.#decoder = new (require("string_decoder/").StringDecoder)(decoder);
+  constructor(label?: string, options?: TextDecoderOptions) {
+    this.#decoder = nativeHandle("util", "TextDecoder", label, options);
+    this.encoding = nativeValue(this.#decoder, "encoding");
+    this.fatal = nativeValue(this.#decoder, "fatal");
+    this.ignoreBOM = nativeValue(this.#decoder, "ignoreBOM");
   }
 
-  decode(input: unknown = new Uint8Array(), { stream = false } = {}): string {
-    const bytes = toBuffer(input, undefined, "input");
-    const text = this.#decoder.write(bytes) + (stream ? "" : this.#decoder.end());
-    if (this.fatal && text.includes("\uFFFD") && !isUtf8(bytes)) {
-      throw codedError(
-        "ERR_ENCODING_INVALID_ENCODED_DATA",
-        `The encoded data was not valid for encoding ${this.encoding}`,
-        TypeError,
-      );
-    }
-    const hasMark = !this.#hasBegun && !this.ignoreBOM && text.startsWith("\uFEFF");
-    this.#hasBegun = stream && (this.#hasBegun || text !== "");
-    return hasMark ? text.slice(1) : text;
+  decode(input?: unknown, options?: TextDecodeOptions): string {
+    return nativeValue(this.#decoder, "decode", input, options);
   }
 }
 
