@@ -58,6 +58,10 @@ export function hintFor({ part = "", ...partState }: Began): string {
   return `This result depends on the initial state${ofPart}. Set it with \`--initial ${argument}\`, or use \`--initial unknown\` to allow any.`;
 }
 
+/** The hint for a read of the initial state, in a history that has another anomaly or is undecided without it. */
+export const UNWRITTEN_VALUE_HINT =
+  "This value may have been there before the history began. Use `--initial unknown` to allow that, and to check the rest.";
+
 /** Formats a value as a shell argument. */
 function shellArgument(value: unknown): string {
   // A word such as `abc` is passed as it is. One such as `null` or `unknown` would be read as something else.

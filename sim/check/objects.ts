@@ -14,7 +14,7 @@
  * - *Versions* are what the protocol reports about the order of writes. A *black box* check ignores them.
  */
 import { asFound, isAnswered, unanswered } from "./answered.ts";
-import { hintFor, judgeBegun, type Judged, UNKNOWN } from "./beginnings.ts";
+import { hintFor, judgeBegun, type Judged, UNKNOWN, UNWRITTEN_VALUE_HINT } from "./beginnings.ts";
 import { CheckError } from "./check-error.ts";
 import { isEventual, settledOf } from "./eventual.ts";
 import { mustFit, type Operation } from "./history.ts";
@@ -203,7 +203,10 @@ function reviewInitialState(
   const withUnknownInitial = { ...settings, initial: UNKNOWN };
   // If the counterexample fails from every initial state, it stands.
   const counterexample = judgeEachMeaning(counterexampleHistory(verdict, operations), model, withUnknownInitial);
-  if (counterexample.verdict.verdict === "fail") return judged;
+  if (counterexample.verdict.verdict === "fail") {
+    const isWholeHistory = verdict.failure?.isMinimal === undefined;
+    return isWholeHistory ? withUnwrittenValueHint(judged, operations, model, withUnknownInitial) : judged;
+  }
 
   const wholeHistory = judgeEachMeaning(operations, model, withUnknownInitial);
   // The whole history fails from every initial state, but with another counterexample. For a counter (`answers` is
@@ -215,7 +218,9 @@ function reviewInitialState(
       judged,
     );
   }
-  if (wholeHistory.verdict.verdict !== "pass") return judged;
+  if (wholeHistory.verdict.verdict !== "pass") {
+    return withUnwrittenValueHint(judged, operations, model, withUnknownInitial);
+  }
 
   // The history passes from another initial state, so the hint names that state.
   const culprit = operations.find(({ index }) => index === verdict.failure?.operations.at(-1));
@@ -225,18 +230,41 @@ function reviewInitialState(
   return { ...judged, verdict: { ...verdict, hint: hintFor(initialOfPart ?? {}) } };
 }
 
+/** For a history that passes from no initial state. One may still explain the culprit, which hides a later anomaly. */
+function withUnwrittenValueHint(
+  judged: Judged,
+  operations: readonly Operation[],
+  model: Model,
+  withUnknownInitial: CheckSettings,
+): Judged {
+  const { verdict } = judged;
+  const culprit = operations.find(({ index }) => index === verdict.failure?.operations.at(-1));
+  if (culprit === undefined) return judged;
+
+  const earlier = operations.filter(
+    (operation) => model.part(operation) === model.part(culprit) && operation.invoked <= culprit.returned,
+  );
+  const { verdict: upToCulprit } = judgeEachMeaning(asOf(culprit.returned, earlier), model, withUnknownInitial);
+  return upToCulprit.verdict === "pass" ? { ...judged, verdict: { ...verdict, hint: UNWRITTEN_VALUE_HINT } } : judged;
+}
+
 /** Drops the initial state from a verdict that fails from every one. */
 function withoutInitialState({ verdict: { initial: _, ...verdict } }: Judged, judged: Judged): Judged {
   return { ...judged, verdict };
 }
 
-/** The counterexample as a history. Operations that had not returned when its last one did become indeterminate. */
+/** The counterexample as a history. It ends when its last operation returns. */
 function counterexampleHistory({ failure }: Verdict, operations: readonly Operation[]): readonly Operation[] {
   if (failure?.isMinimal === undefined) return operations;
   const named = new Set(failure.operations);
   const subset = operations.filter(({ index }) => named.has(index));
   const end = subset.find(({ index }) => index === failure.operations.at(-1))?.returned ?? Infinity;
-  return subset.map((operation): Operation =>
+  return asOf(end, subset);
+}
+
+/** Operations that had not returned by `end` become indeterminate. */
+function asOf(end: number, operations: readonly Operation[]): readonly Operation[] {
+  return operations.map((operation): Operation =>
     operation.returned <= end ? operation : { ...operation, outcome: "info", output: null, returned: Infinity },
   );
 }

@@ -72,7 +72,8 @@ export class Pairing {
       process: event.process,
       client: event.client,
       f: event.f,
-      key: event.key,
+      // JavaScript callers leave it out for a single register.
+      key: event.key ?? "",
       input: event.value,
       output: ended === undefined ? null : ended.value,
       outcome: mismatch ? "mismatch" : ended === undefined ? "info" : "ok",

@@ -1,5 +1,5 @@
 /** Models of transactions, and how a history of them is judged. */
-import { hintFor, UNKNOWN } from "./beginnings.ts";
+import { hintFor, UNKNOWN, UNWRITTEN_VALUE_HINT } from "./beginnings.ts";
 import { CheckError } from "./check-error.ts";
 import { HistoryError, type HistoryEvent, isOperations, type Operation, operationsOf, problemAt } from "./history.ts";
 import { judgeBag } from "./messages/bag.ts";
@@ -107,8 +107,15 @@ function hinted(verdict: Verdict, history: readonly HistoryEvent[], options: Tra
   if (verdict.verdict !== "fail" || history.some(({ event }) => event !== undefined)) return verdict;
   const initial = foundAtFirst(history, options.model as TransactionModel);
   const [first] = initial;
-  if (first === undefined || checkBegun(history, { ...options, initial: UNKNOWN, minimal: false }, consistency).verdict === "fail") return verdict;
-  return { ...verdict, hint: hintFor(first) };
+  if (first === undefined) return verdict;
+  const fromAnyState = checkBegun(history, { ...options, initial: UNKNOWN, minimal: false }, consistency);
+  if (fromAnyState.verdict !== "fail") return { ...verdict, hint: hintFor(first) };
+
+  // The history fails anyway, but this read may hide its real anomaly.
+  const reader = ({ failure }: Verdict) => (failure?.anomaly === "garbage-read" ? failure.operations.at(-1) : undefined);
+  if (reader(verdict) === undefined) return verdict;
+  const isRemoved = reader(checkBegun(history, { ...options, initial: UNKNOWN }, consistency)) !== reader(verdict);
+  return isRemoved ? { ...verdict, hint: UNWRITTEN_VALUE_HINT } : verdict;
 }
 
 function checkEvents(history: readonly HistoryEvent[], options: TransactionalOptions, consistency: string): Verdict {

@@ -391,3 +391,27 @@ describe("transactions that began with something", () => {
     expect(check(good, { model, initial: model === "list-append" ? [9] : 9 }).verdict).toBe("fail");
   });
 });
+
+describe("a read of an unwritten value that hides another anomaly", () => {
+  const completed = (f: string, rows: readonly (readonly [value: unknown, result?: unknown, f?: string])[]) =>
+    rows.flatMap(([value, result = value, name = f]) => [
+      { process: 0, type: "invoke", f: name, value },
+      { process: 0, type: "ok", f: name, value: result },
+    ]) as never;
+  const read = (value: number) => [null, value, "read"] as const;
+  const txn = (f: string, value: number) => [[[f, "x", f === "r" ? null : value]], [[f, "x", value]]] as const;
+
+  test.each([false, true])("gets a hint only if an initial state explains it (minimal: %s)", (minimal) => {
+    const ofRegister = (...rows: Parameters<typeof completed>[1]) => check(completed("write", rows), { minimal });
+    expect(ofRegister(read(7), [1], [2], read(1)).hint).toContain("--initial unknown");
+    expect(ofRegister([1], read(7))).not.toHaveProperty("hint");
+
+    const ofTransactions = (...rows: Parameters<typeof completed>[1]) =>
+      check(completed("txn", rows), { minimal, model: "rw-register" });
+    const hiding = ofTransactions(txn("r", 7), txn("w", 1), txn("w", 2), txn("r", 1));
+    expect([hiding.failure?.anomaly, hiding.hint]).toEqual([
+      "garbage-read",
+      expect.stringContaining("--initial unknown"),
+    ]);
+  });
+});
