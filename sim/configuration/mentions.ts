@@ -12,7 +12,7 @@ export interface Mention {
 
 export interface Vocabulary {
   readonly names: readonly string[];
-  /** Words that may precede a name in a template's variable, as in `patroni_ttl`. */
+  /** Words that may precede a name in a variable, as in `patroni_ttl` or `PATRONI_TTL`. In lower case. */
   readonly prefixes: readonly string[];
   /** The current name for an older or a prefixed one. */
   readonly renamed?: (word: string) => string;
@@ -20,11 +20,25 @@ export interface Vocabulary {
   readonly hasDots?: boolean;
 }
 
-/** `A_B_C` may be the setting `B_C` or `C`, with a prefix. */
+/** For Kafka's properties, whose variables start like `KAFKA_CFG_` (Bitnami) or `SPRING_KAFKA_PRODUCER_`. */
+export const propertyVocabulary = (names: readonly string[]): Vocabulary => ({
+  names,
+  prefixes: ["kafka", "cfg", "spring", "producer", "consumer"],
+  hasDots: true,
+});
+
+/**
+ * The names that a word may stand for. An environment variable is matched by its whole name after the system's
+ * prefixes, so `KAFKA_METADATA_LOG_SEGMENT_MS` is not `segment.ms`. A template's variable, such as `patroni_dcs_ttl`,
+ * has a name of its author's choice, so any ending counts.
+ */
 function endingsOf(word: string, { prefixes }: Vocabulary): string[] {
   const parts = word.split("_");
-  const hasPrefix = word === word.toUpperCase() || prefixes.includes(parts[0]!);
-  return hasPrefix ? parts.map((_, at) => parts.slice(at).join("_")) : [word];
+  const endings = parts.map((_, at) => parts.slice(at).join("_"));
+  if (word !== word.toUpperCase()) return prefixes.includes(parts[0]!) ? endings : [word];
+
+  const prefixLength = parts.findIndex((part) => !prefixes.includes(part.toLowerCase()));
+  return endings.slice(0, prefixLength + 1);
 }
 
 /** Each occurrence of a name of the vocabulary outside comments, with its line. */

@@ -46,13 +46,41 @@ export function expand(written: string, value: string): RealSetting[] {
   return [[RENAMED.get(name) ?? name, value]];
 }
 
-/** The meaning of a member's tag. A `failover_priority` of 0 or less is `nofailover`. */
-export function memberTag(path: string, text: string): FileMeaning | undefined {
+/** Each priority, and the tag that it implies if it is 0 or less. */
+const IMPLIED_TAGS = new Map([
+  ["failover_priority", "nofailover"],
+  ["sync_priority", "nosync"],
+]);
+/** The unquoted words that PyYAML reads as false or as zero. */
+const FALSY = /^([Ff]alse|FALSE|[Nn]o|NO|[Oo]ff|OFF|0)$/;
+const PLACEHOLDER = /[${%<]/;
+
+/** For a setting that Patroni passes to Python's `bool`, for which any string but the empty one is true, even "false". */
+function truthOf(text: string, isQuoted = false): string {
+  const isMissing = text === "" && !isQuoted;
+  if (isMissing || PLACEHOLDER.test(text)) return text;
+  return String(isQuoted ? text !== "" : !FALSY.test(text));
+}
+
+/** The meaning of a member's tag, as in Patroni's tags.py. `beside` takes a name such as `tags.nosync`. */
+export function memberTag(
+  path: string,
+  text: string,
+  { isQuoted, beside }: Pick<FileEntry, "isQuoted" | "beside">,
+): FileMeaning | undefined {
   const name = path.replace(/^tags\./, "");
-  if (name === "failover_priority" && text !== "" && Number(text) <= 0) {
-    return { type: "member", name: "nofailover", text: "true" };
-  }
-  return TAG.test(name) ? { type: "member", name, text } : undefined;
+  if (TAG.test(name)) return { type: "member", name, text: truthOf(text, isQuoted) };
+
+  const tag = IMPLIED_TAGS.get(name);
+  // Patroni rounds a fraction, and 0.5 to 0.
+  const isBarred = text !== "" && Number(text) <= 0.5;
+  if (tag === undefined || !isBarred) return undefined;
+
+  const stated = beside(`tags.${tag}`);
+  if (!stated) return { type: "member", name: tag, text: "true" };
+  return FALSY.test(stated)
+    ? { type: "ignored", name, remedy: `\`${tag}\` overrides it, so remove one of them` }
+    : { type: "unrelated", name };
 }
 
 /**
@@ -74,7 +102,7 @@ export function keysOf(name: string): string[] {
 }
 
 /** The meaning of a YAML key: the cluster's size, a tag, a setting, or a setting in the wrong place. */
-function interpretKey({ name: written, keys, text, beside }: FileEntry): FileMeaning[] {
+function interpretKey({ name: written, keys, text, isQuoted = false, beside }: FileEntry): FileMeaning[] {
   if (written === "spec.numberOfInstances" || written === "replicaCount") return [sizeOf(text)];
   if (/^spec\.instances\.\d+\.replicas$/.test(written)) {
     // The count covers the whole cluster only if there is no second set of instances.
@@ -86,7 +114,8 @@ function interpretKey({ name: written, keys, text, beside }: FileEntry): FileMea
   const name = path.split(".").at(-1)!;
   const section = path.slice(0, -name.length - 1);
   const isLocal = path === written && LOCAL_KEYS.some((key) => beside(key) !== undefined);
-  const tag = section === "tags" ? memberTag(name, text) : undefined;
+  const besideInWrapper = (other: string) => beside(written.slice(0, -path.length) + other);
+  const tag = section === "tags" ? memberTag(name, text, { isQuoted, beside: besideInWrapper }) : undefined;
   if (tag !== undefined) return [tag];
 
   const [valid, advised] = sectionsOf(name, isLocal) ?? [];
@@ -103,7 +132,7 @@ function interpretKey({ name: written, keys, text, beside }: FileEntry): FileMea
   // one.
   if (valid.test(section)) {
     const rank = Number(isLocal && section.startsWith("postgresql"));
-    return asSettings([[name, text]], rank);
+    return asSettings([[name, IN_POSTGRESQL_SECTION.test(name) ? truthOf(text, isQuoted) : text]], rank);
   }
 
   // A bare name outside a local file comes from the user's own list of settings, which needs no sections.

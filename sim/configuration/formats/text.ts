@@ -78,7 +78,13 @@ export class Text {
   }
 
   /** Records a setting. `text` is its value, and `offset` is that of its name in this text. */
-  add(syntax: FileEntry["syntax"], path: string | readonly string[], text: string, offset: number): void {
+  add(
+    syntax: FileEntry["syntax"],
+    path: string | readonly string[],
+    text: string,
+    offset: number,
+    isQuoted = false,
+  ): void {
     const keys = [path].flat();
     const name = keys.join(".");
     const { unit, values, file } = this;
@@ -89,7 +95,7 @@ export class Text {
     // A directive's first word may be part of its name, as in `sentinel monitor`.
     if (syntax === "line") values.set(`${name} ${text.split(" ", 1)[0]}`, text);
     const beside = (other: string): string | undefined => values.get(other);
-    file.entries.push({ syntax, name, keys, text, isEmbedded, unit, beside, at: () => this.#locate(offset) });
+    file.entries.push({ syntax, name, keys, text, isQuoted, isEmbedded, unit, beside, at: () => this.#locate(offset) });
   }
 
   /** Reads a value as a nested text. `from` and `to` are its offsets here, where it may be quoted or indented. */

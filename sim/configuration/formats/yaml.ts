@@ -5,19 +5,8 @@
  * A `Text` is both input and output: `text.add` records an entry, and `text.embed` reads a value as a nested file.
  * `text.unit` labels the entries that are added next, to tell apart the documents and Compose services of one file.
  */
-import {
-  isAlias,
-  isMap,
-  isNode,
-  isScalar,
-  isSeq,
-  parse,
-  parseAllDocuments,
-  visit,
-  type Document,
-  type Node,
-  type YAMLSeq,
-} from "yaml";
+import { isMap, isNode, isScalar, isSeq, parse, parseAllDocuments, visit, type Document, type YAMLSeq } from "yaml";
+import { MergeError, YamlReferences } from "../yaml-references.ts";
 import { readArguments, readVariable, type Word } from "./lines.ts";
 import { MOST_ENTRIES, type Text } from "./text.ts";
 
@@ -29,6 +18,7 @@ const CONFIGURATION_KEY = /(conf|config|configuration|configmap|script)$|\.\w+$/
 
 const startOf = (node: unknown): number => (isNode(node) ? (node.range?.[0] ?? 0) : 0);
 const textOf = (node: unknown): string => (isScalar(node) && node.value !== null ? node.toString() : "");
+const isQuoted = (node: unknown): boolean => isScalar(node) && node.type !== undefined && node.type !== "PLAIN";
 const wordOf = (node: unknown): Word => ({
   text: textOf(node),
   from: startOf(node),
@@ -67,30 +57,35 @@ export function readYaml(text: Text, source = text.text): void {
   for (const [index, { contents }] of documents.entries()) {
     text.unit = `${unit}/${index}`;
     text.values = new Map();
-    new DocumentWalk(text).visit(contents, [], 0, 0);
+    try {
+      new DocumentWalk(text, new YamlReferences(contents)).visit(contents, [], 0, 0);
+    } catch (error) {
+      if (!(error instanceof MergeError)) throw error;
+      text.fail(`cannot be read: ${error.message}`, startOf(error.key));
+    }
   }
 }
 
 /** Walks one YAML document, and adds its entries to the text. */
 class DocumentWalk {
   readonly #text: Text;
-  readonly #anchors = new Map<string, Node>();
+  readonly #references: YamlReferences;
 
-  constructor(text: Text) {
+  constructor(text: Text, references: YamlReferences) {
     this.#text = text;
+    this.#references = references;
   }
 
-  /** Returns an alias's target, or the node itself. Remembers anchors for later aliases. */
-  #resolve(node: unknown): unknown {
-    if (isAlias(node)) return this.#anchors.get(node.source);
-    if (isNode(node) && node.anchor !== undefined) this.#anchors.set(node.anchor, node);
-    return node;
+  /** The value of a map's key. Undefined for any other node. */
+  #fieldOf(node: unknown, name: string): unknown {
+    const pairs = isMap(node) ? this.#references.pairsOf(node) : [];
+    return this.#references.resolve(pairs.find(({ key }) => textOf(key) === name)?.value);
   }
 
   /** `at` is the offset of the node's key. */
   visit(nodeOrAlias: unknown, path: readonly string[], at: number, depth: number): void {
     const text = this.#text;
-    const node = this.#resolve(nodeOrAlias);
+    const node = this.#references.resolve(nodeOrAlias);
     text.file.budget.step();
     // Each Compose service is a separate unit.
     if (path.length === 2 && path[0] === "services") text.unit = path[1]!;
@@ -99,15 +94,9 @@ class DocumentWalk {
     if (isLeaf) return this.#leaf(node, path, at);
     if (isSeq(node)) return this.#list(node, path, at, depth);
 
-    for (const { key, value } of node.items) {
+    for (const { key, value } of this.#references.pairsOf(node)) {
       const name = isScalar(key) ? key.toString() : "?";
-      if (name !== "<<") {
-        this.visit(value, [...path, name], startOf(key), depth + 1);
-        continue;
-      }
-      // A merge key adds the entries of one map, or of a list of maps, to this one.
-      const merged = this.#resolve(value);
-      for (const map of isSeq(merged) ? merged.items : [merged]) this.visit(map, path, at, depth + 1);
+      this.visit(value, [...path, name], startOf(key), depth + 1);
     }
   }
 
@@ -120,7 +109,7 @@ class DocumentWalk {
     const value = wordOf(node);
     if (ENVIRONMENT_KEY.test(parent)) return readVariable(this.#text, key, value, at);
     if (ARGUMENTS_KEY.test(parent)) return this.#text.add("flag", key.replace(/^--/, ""), value.text, at);
-    this.#text.add("key", path, value.text, at);
+    this.#text.add("key", path, value.text, at, isQuoted(node));
 
     const mayBeNestedFile = /\n.|^--/.test(value.text) || ARGUMENTS_KEY.test(key) || CONFIGURATION_KEY.test(key);
     // A line of a Procfile is valid YAML.
@@ -132,7 +121,7 @@ class DocumentWalk {
   #list(list: YAMLSeq, path: readonly string[], at: number, depth: number): void {
     const text = this.#text;
     const key = path.at(-1) ?? "";
-    const items = list.items.map((item) => this.#resolve(item));
+    const items = list.items.map((item) => this.#references.resolve(item));
 
     if (items.every(isScalar)) {
       const words = items.map(wordOf);
@@ -147,8 +136,8 @@ class DocumentWalk {
 
     // Kubernetes writes a variable as an item with `name` and `value`.
     for (const [position, item] of items.entries()) {
-      const name = isMap(item) ? this.#resolve(item.get("name", true)) : undefined;
-      const value = isMap(item) ? this.#resolve(item.get("value", true)) : undefined;
+      const name = this.#fieldOf(item, "name");
+      const value = this.#fieldOf(item, "value");
       const isNamedValue = isScalar(name) && isScalar(value) && (ENVIRONMENT_KEY.test(key) || ARGUMENTS_KEY.test(key));
       if (isNamedValue) this.#leaf(value, [...path, textOf(name)], startOf(name));
       else this.visit(item, [...path, String(position)], startOf(item), depth + 1);
@@ -161,17 +150,17 @@ class DocumentWalk {
  * `prefix` goes before each name, and `resolve` follows an alias.
  */
 export function flattened(root: unknown, prefix: string, resolve: (node: unknown) => unknown) {
-  const entries: { readonly name: string; readonly text: string }[] = [];
+  const entries: { readonly name: string; readonly text: string; readonly isQuoted: boolean }[] = [];
   const visit = (nodeOrAlias: unknown, path: readonly string[]): void => {
     // Nested aliases can expand a small document exponentially.
     if (entries.length > MOST_ENTRIES) return;
 
     const node = resolve(nodeOrAlias);
-    const add = (text: string) => entries.push({ name: path.join("."), text });
+    const add = (text: string) => entries.push({ name: path.join("."), text, isQuoted: isQuoted(node) });
     const isLeaf = path.length > MAX_DEPTH || !(isMap(node) || isSeq(node)) || node.items.length === 0;
     if (isLeaf) add(textOf(node));
     else if (isMap(node)) {
-      for (const { key, value } of node.items) visit(value, String(key) === "<<" ? path : [...path, String(key)]);
+      for (const { key, value } of node.items) visit(value, [...path, String(key)]);
     } else if (node.items.every(isScalar)) add(node.items.join(","));
     else node.items.forEach((item, position) => visit(item, [...path, String(position)]));
   };

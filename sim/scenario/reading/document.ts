@@ -1,7 +1,8 @@
 /** A scenario's YAML as a tree whose every node knows the place in the text that it came from. */
 import type { Alias, Node, YAMLError } from "yaml";
-import { Document, isAlias, isMap, isNode, isScalar, isSeq, parseDocument } from "yaml";
+import { Document, isAlias, isNode, parseDocument } from "yaml";
 import { SettingsRecord } from "../../configuration/findings.ts";
+import { aliasesOf, MergeError } from "../../configuration/yaml-references.ts";
 import { compactJsonTree } from "./compact-json.ts";
 import { messageAbout, type Diagnostic, type Message } from "./diagnostics.ts";
 import { InputError } from "./diagnostics.ts";
@@ -151,14 +152,13 @@ export function parse(source: Source): Document.Parsed {
   const nested = overnestedKey(document.contents);
   if (nested !== undefined) throw tooDeep(source, nested.range?.[0] ?? 0);
   if (!text.includes("<<")) return document;
-  expandMergeKeys(document.contents, {
-    aliases: aliasesOf(document.contents),
-    maxValues: MOST_VALUES,
-    maxDepth: DEEPEST,
-    fail({ range }, message, hint) {
-      throw new InputError([source.diagnostic(range?.[0] ?? 0, range?.[1] ?? 1, message, hint)]);
-    },
-  });
+  try {
+    expandMergeKeys(document.contents, { maxValues: MOST_VALUES, maxDepth: DEEPEST });
+  } catch (error) {
+    if (!(error instanceof MergeError)) throw error;
+    const [from = 0, to = 1] = error.key.range ?? [];
+    throw new InputError([source.diagnostic(from, to, error.message)]);
+  }
   return document;
 }
 
@@ -245,19 +245,4 @@ function inWords(text: string, problem: YAMLError): { message: string; hint?: st
 function sentence(text: string): string {
   const first = text.split("\n")[0] as string;
   return first.charAt(0).toLowerCase() + first.slice(1);
-}
-
-/** What each alias stands for: the last node before it that has its anchor. Undefined where there is none. */
-function aliasesOf(root: Node | null): Map<Alias, Node | undefined> {
-  const targets = new Map<Alias, Node | undefined>();
-  const anchored = new Map<string, Node>();
-  const visit = (node: unknown): void => {
-    if (isAlias(node)) targets.set(node, anchored.get(node.source));
-    if (!isScalar(node) && !isMap(node) && !isSeq(node)) return;
-    if (node.anchor !== undefined) anchored.set(node.anchor, node);
-    if (isSeq(node)) node.items.forEach(visit);
-    if (isMap(node)) node.items.forEach(({ key, value }) => [key, value].forEach(visit));
-  };
-  visit(root);
-  return targets;
 }

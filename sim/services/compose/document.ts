@@ -2,12 +2,13 @@
  * Converts each YAML document of a Compose file to plain data. Aliases and merge keys (`<<`) are resolved, variables
  * are expanded, and the position of each key is recorded for error messages.
  */
-import { isAlias, isMap, isScalar, isSeq, parseAllDocuments, visit, type Node, type Pair, type Scalar } from "yaml";
+import { isMap, isScalar, isSeq, parseAllDocuments, type Node, type Pair, type Scalar } from "yaml";
+import { MergeError, YamlReferences } from "../../configuration/yaml-references.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import type { Source } from "../../scenario/reading/document.ts";
 import { errorAt, type Place } from "./files.ts";
 import { interpolated, type VariableProblem } from "./interpolate.ts";
-import { fieldsOf, listOf, type Fields, type Variables } from "./values.ts";
+import { fieldsOf, type Fields, type Variables } from "./values.ts";
 import { overnestedKey } from "../../scenario/reading/nested-keys.ts";
 
 export interface ComposeDocument {
@@ -34,78 +35,62 @@ export function documentsOf(source: Source, variables: Variables, onProblem: OnP
     const [from, to] = overnestedKey(document.contents)?.range ?? [];
     if (from !== undefined) throw errorAt({ source, from, to: to! }, "cannot read this file: its keys nest too deeply");
 
-    const converter = new Converter(source, variables, onProblem);
-    // An alias refers to the latest anchor of that name above it.
-    const anchors = new Map<string, Node>();
-    visit(document, {
-      Node(_, node) {
-        if (isAlias(node)) converter.aliases.set(node, anchors.get(node.source));
-        else if (node.anchor !== undefined) anchors.set(node.anchor, node);
-      },
-    });
-
-    const data = fieldsOf(converter.valueOf(document.contents, []));
-    return { data, cleared: converter.cleared, places: converter.places };
+    const converter = new Converter(source, new YamlReferences(document.contents), variables, onProblem);
+    try {
+      const data = fieldsOf(converter.valueOf(document.contents, []));
+      return { data, cleared: converter.cleared, places: converter.places };
+    } catch (problem) {
+      if (!(problem instanceof MergeError)) throw problem;
+      throw errorAt(converter.placeOf(problem.key), `cannot read this file: ${problem.message}`);
+    }
   });
 }
 
 class Converter {
-  /** The node that each alias refers to. */
-  readonly aliases = new Map<Node, Node | undefined>();
   readonly cleared: string[][] = [];
   readonly places = new Map<string, Place>();
   readonly #source: Source;
+  readonly #references: YamlReferences;
   readonly #variables: Variables;
   readonly #onProblem: OnProblem;
   #count = 0;
 
-  constructor(source: Source, variables: Variables, onProblem: OnProblem) {
+  constructor(source: Source, references: YamlReferences, variables: Variables, onProblem: OnProblem) {
     this.#source = source;
+    this.#references = references;
     this.#variables = variables;
     this.#onProblem = onProblem;
   }
 
   /** Converts the node at `path`, following an alias. Returns undefined for a value that is tagged `!reset`. */
   valueOf(written: unknown, path: string[], depth = 0): unknown {
-    const node = isAlias(written) ? this.aliases.get(written) : (written as Node | null);
-    if (node === undefined) throw errorAt(this.#placeOf(written), "cannot read this alias: its anchor is not above it");
+    const node = this.#references.resolve(written) as Node | null | undefined;
+    if (node === undefined) throw errorAt(this.placeOf(written), "cannot read this alias: its anchor is not above it");
     if (node === null) return null;
 
     this.#count += 1;
     if (this.#count > MAX_VALUES || depth > MAX_DEPTH) {
-      throw errorAt(this.#placeOf(written), "cannot read this file: it nests too deeply, or has too many values");
+      throw errorAt(this.placeOf(written), "cannot read this file: it nests too deeply, or has too many values");
     }
 
     if (node.tag === "!reset" || node.tag === "!override") this.cleared.push(path);
     if (node.tag === "!reset") return undefined;
-    if (isMap(node)) return this.#mapOf(node.items, path, depth + 1);
+    if (isMap(node)) return this.#mapOf(this.#references.pairsOf(node), path, depth + 1);
     if (isScalar(node)) return this.#scalarOf(node);
     if (!isSeq(node)) return null;
 
-    // The maps in `<<: [*a, *b]` are merged into the enclosing map, so they have its path.
-    const isMerged = path.at(-1) === "<<";
     return node.items
-      .map((item, at) => this.valueOf(item, isMerged ? path.slice(0, -1) : [...path, String(at)], depth + 1))
+      .map((item, at) => this.valueOf(item, [...path, String(at)], depth + 1))
       .filter((item) => item !== undefined);
   }
 
-  /** A key written in the map overrides a merged key, and an earlier merge overrides a later one. */
   #mapOf(pairs: readonly Pair[], path: string[], depth: number): Fields {
-    const merged = pairs.filter(isMerge).flatMap(({ value }) => {
-      const mergePath = isSeq(value) ? [...path, "<<"] : path;
-      return listOf(this.valueOf(value, mergePath, depth)).map(fieldsOf);
+    const entries = pairs.map(({ key, value }): [string, unknown] => {
+      const name = isScalar(key) ? (key.source ?? String(key.value)) : String(key);
+      this.places.set([...path, name].join("."), this.placeOf(key));
+      return [name, this.valueOf(value, [...path, name], depth)];
     });
-    const explicitEntries = pairs
-      .filter((pair) => !isMerge(pair))
-      .map(({ key, value }): [string, unknown] => {
-        const name = isScalar(key) ? (key.source ?? String(key.value)) : String(key);
-        this.places.set([...path, name].join("."), this.#placeOf(key));
-        return [name, this.valueOf(value, [...path, name], depth)];
-      });
-
-    const mergedEntries = merged.toReversed().flatMap((fields) => Object.entries(fields));
-    const entries = new Map([...mergedEntries, ...explicitEntries]);
-    return Object.fromEntries([...entries].filter(([, value]) => value !== undefined));
+    return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
   }
 
   /** Compose's YAML parser takes `0755` for an octal number, and allows `1_000`. */
@@ -115,13 +100,11 @@ class Converter {
     if (/^0[0-7]+$/.test(plain)) return Number.parseInt(plain, 8);
     if (/^[1-9][\d_]*$/.test(plain)) return BigInt(plain.replaceAll("_", "")).toString();
     if (typeof node.value !== "string") return node.value;
-    return interpolated(node.value, this.#variables, (problem) => this.#onProblem(problem, this.#placeOf(node)));
+    return interpolated(node.value, this.#variables, (problem) => this.#onProblem(problem, this.placeOf(node)));
   }
 
-  #placeOf(node: unknown): Place {
+  placeOf(node: unknown): Place {
     const [from = 0, to = 1] = (node as Node | null)?.range ?? [];
     return { source: this.#source, from, to };
   }
 }
-
-const isMerge = ({ key }: Pair): boolean => isScalar(key) && key.type === "PLAIN" && key.source === "<<";

@@ -95,7 +95,9 @@ test("the limits cover includes, their cycles and aliases", () => {
   expect(() => withFile("redis-sentinel", "include b", { b: "include ./file" })).toThrow("includes itself");
   expect(() => withFile("redis-sentinel", `${half}include b`, { b: half })).toThrow("500 kB");
   expect(() => withFile("redis-sentinel", "include f0", doubling)).toThrow("more than 5000");
-  expect(() => withFile("etcd", ["a0: &a0 { b: 1 }", ...aliases].join("\n"))).toThrow("more than 5000");
+  expect(() => withFile("etcd", ["a0: &a0 { b: 1 }", ...aliases].join("\n"))).not.toThrow();
+  const nested = Array.from({ length: 40 }, (_, at) => `a${at + 1}: &a${at + 1} { x: *a${at}, y: *a${at} }`);
+  expect(() => withFile("etcd", ["a0: &a0 { b: 1 }", ...nested].join("\n"))).toThrow("more than 5000");
 });
 
 test("a complete list of members decides the size only in version 2, and only without `nodes`", () => {
@@ -121,7 +123,7 @@ test("a complete list of members decides the size only in version 2, and only wi
 });
 
 test("each cell of a sweep over files has its own file's size and findings", () => {
-  const files = { two: "ETCD_INITIAL_CLUSTER=a=x,b=y", other: "MY_PRE_VOTE=false" };
+  const files = { two: "ETCD_INITIAL_CLUSTER=a=x,b=y", other: "ETCD_PRE_VOTE=$CHOICE" };
   const vary = "experiment: { vary: { options.properties: [two, other] } }";
   const { text, axes, findings } = loadPreset("etcd", vary, files, {}, 2).experiment!;
   const cells = cellsOf(axes).map(({ overrides }) => load({ text, file: "-", protocols }, { overrides }));

@@ -25,7 +25,7 @@ test("an override changes a merged value in one place", () => {
 
 test("a merge key that is no map, contains itself or multiplies is an input error", () => {
   expect(() => read("a: &a 1\nb: { <<: *a }")).toThrow("s.yaml:2:6: a merge key needs a map");
-  expect(() => read("a: &a { b: { <<: *a } }")).toThrow("s.yaml:1:14: this merge key refers to a map that contains it");
+  expect(() => read("a: &a { b: { <<: *a } }")).toThrow("s.yaml:1:14: a merge key refers to a map that contains it");
   expect(() => read("a: &a { b: *a }\nc: { <<: *a }")).toThrow("too many values");
   const levels = Array.from({ length: 30 }, (_, at) => `a${at + 1}: &a${at + 1} { x: *a${at}, y: *a${at} }`);
   expect(() => read(["a0: &a0 1", ...levels, "<<: *a30"].join("\n"))).toThrow("too many values");

@@ -103,7 +103,7 @@ function recipesOf(makefile: string): string[] {
 /** The steps of GitHub Actions and the scripts of GitLab CI, each with its working folder. */
 function stepsOf(yaml: string): { readonly script: string; readonly folder: string }[] {
   try {
-    const file = fieldsOf(parse(yaml, { logLevel: "error" }));
+    const file = fieldsOf(parse(yaml, { merge: true, logLevel: "error" }));
     return Object.values(fieldsOf(file["jobs"] ?? file))
       .map(fieldsOf)
       .flatMap((job) => {
