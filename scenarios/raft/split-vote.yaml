@@ -18,5 +18,6 @@ workload:
   from: 1s
   until: 9s
 expect:
+  progress: false
   invariants: true
   availability: "== 0%"

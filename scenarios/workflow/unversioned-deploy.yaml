@@ -25,4 +25,5 @@ question:
   changed: >-
     {workflows.stalls.count} got stuck, and {workflows.completed.count} completed.
 expect:
+  work.workflows.overdue: "> 0"
   workflows.stuck.last: "> 0"

@@ -30,6 +30,7 @@ export class Convergence<Shown extends string | Copies = string> {
   #since = 0;
   #sinceEvent = -1;
   #shows = 0;
+  #divergedNs = 0;
   /** When the replicas were first compared. Nothing is known about the time before. */
   #firstNs = 0;
 
@@ -57,6 +58,12 @@ export class Convergence<Shown extends string | Copies = string> {
     return this.#agree ? this.#since : null;
   }
 
+  /** When the replicas last began to differ, or were first compared. */
+  get divergedAt(): number {
+    this.#settle();
+    return Math.max(this.#divergedNs, this.#firstNs);
+  }
+
   /** False also if no replicas were compared. */
   get isDiverged(): boolean {
     return this.#running.size > 0 && this.convergedAt === null;
@@ -75,9 +82,9 @@ export class Convergence<Shown extends string | Copies = string> {
   }
 
   /** At the run's end. `settledNs`: the time of the last write or fault. `names`: the nodes', in order.
-   * `leftOut`: a clause about the replicas that were not compared. */
+   * `leftOut`: a clause about the replicas that were not compared. `endName`: what happened at `endNs`. */
   verdict(settledNs: number, withinNs: number, endNs: number, names: readonly string[], format: TimeFormat = secondsText,
-    findDifference?: FindDifference, leftOut = ""): Verdict {
+    findDifference?: FindDifference, leftOut = "", endName = "the end"): Verdict {
     const isAgreed = this.convergedAt !== null;
     const took = this.timeToConverge(settledNs) ?? 0;
     const at = (ns: number): string => format(ns, [this.#since, settledNs, endNs]);
@@ -95,7 +102,7 @@ export class Convergence<Shown extends string | Copies = string> {
       const { differingKeys = 1 } = this.#nodes;
       const others = differingKeys > 1 ? ` (${count(differingKeys, "key")} differ)` : "";
       const sides = difference === undefined ? this.#nodes.groups(names) : differenceText(difference) + others;
-      return { ...base, verdict: "fail", detail: `the replicas still differed at the end (${at(endNs)}), and ${history}: ${sides}`, failure };
+      return { ...base, verdict: "fail", detail: `the replicas still differed at ${endName} (${at(endNs)}), and ${history}: ${sides}`, failure };
     }
     if (took > withinNs) {
       const detail = `the replicas converged too late: at ${since}, ${format(took, [withinNs])} after the last write or fault (${at(settledNs)}); the limit is ${format(withinNs, [took])}`;
@@ -117,6 +124,7 @@ export class Convergence<Shown extends string | Copies = string> {
     const agree = this.#nodes.isReached;
     if (agree === this.#agree) return;
     this.#agree = agree;
+    if (!agree) this.#divergedNs = this.#time;
     this.#since = this.#time;
     this.#sinceEvent = this.#event;
   }

@@ -182,13 +182,14 @@ export class Progress implements TraceSink {
   }
 
   /** At the run's end. `clientOf`: an endpoint's name. */
-  verdict(withinNs: number, endNs: number, clientOf: (endpoint: number) => string, format: TimeFormat = secondsText): Verdict {
+  verdict(withinNs: number, endNs: number, clientOf: (endpoint: number) => string, format: TimeFormat = secondsText,
+    endName = "the end of the run"): Verdict {
     const asked = this.#asked();
     const base = { consistency: "progress", model: "clients", algorithm: "first answers", operations: this.#operations, explored: asked.length };
     const fates = asked.map(([, client]) => this.#fate(client, withinNs, endNs));
     const isShort = this.#sinceNs + withinNs > endNs;
     const late = asked.filter((_, index) => fates[index] === "late");
-    const sentence = { withinNs, endNs, format };
+    const sentence = { withinNs, endNs, format, endName };
     if (this.#isBriefRefusal(late.map(([, client]) => client), withinNs)) {
       const [endpoint, { errorNs }] = late[0]!;
       const refusal = `its operation failed at ${format(errorNs)}, and the script ends soon after`;
@@ -234,6 +235,11 @@ export class Progress implements TraceSink {
     if (event.name !== "join") this.#beforeJoin = undefined;
     else if (since === "fault" && this.#since !== "start")
       this.#beforeJoin = { sinceNs: this.#beforeJoin?.sinceNs ?? this.#sinceNs, recovery: this.recovery() };
+    this.restart(since, event);
+  }
+
+  /** Clients must make progress again from this event on. */
+  restart(since: "fault" | "faultEnd", event: Pick<TraceEvent, "id" | "time">): void {
     this.#since = since;
     this.#sinceNs = event.time;
     this.#sinceEvent = event.id;
@@ -388,22 +394,24 @@ export class Progress implements TraceSink {
   }
 
   /** The client that fared worst, in a sentence: one without an answer, else the one that waited longest. */
-  #failure(late: readonly [number, Waiting][], { withinNs, endNs, format }: Sentence, clientOf: (endpoint: number) => string): Pick<Verdict, "detail" | "failure"> {
+  #failure(late: readonly [number, Waiting][], { withinNs, endNs, format, endName }: Sentence,
+    clientOf: (endpoint: number) => string): Pick<Verdict, "detail" | "failure"> {
     const until = ({ answeredNs }: Waiting): number => (answeredNs < 0 ? Infinity : answeredNs);
     const [endpoint, client] = late.reduce((worst, other) => (until(other[1]) > until(worst[1]) ? other : worst));
     const { firstEvent, firstNs, answeredNs, lastBeforeNs } = client;
     const at = (ns: number): string => format(ns, [this.#sinceNs, answeredNs, lastBeforeNs, endNs]);
     const before = lastBeforeNs < 0 ? "It had not completed one before" : `Its previous one completed at ${at(lastBeforeNs)}`;
     const others = late.length === 1 ? "" : ` ${count(late.length - 1, "other client")} also missed the limit.`;
-    const end = answeredNs < 0 ? `the end of the run (${at(endNs)})` : at(answeredNs);
+    const end = answeredNs < 0 ? `${endName} (${at(endNs)})` : at(answeredNs);
     const detail = `${clientOf(endpoint)} stalled: it completed no new operation between ${this.#sinceText(at)} and ${end}; the limit is ${format(withinNs)}. ${before}.${others}`;
     const isFirst = firstEvent >= 0;
     const [event, time] = isFirst ? [firstEvent, firstNs] : [this.#sinceEvent, this.#sinceNs];
     return { detail, failure: { key: "", symptom: "client", operations: [], event, time } };
   }
 
-  #stall({ f, firstNs, firstEvent, completedNs, count: attempts }: Attempts, { withinNs, endNs, format }: Sentence): Pick<Verdict, "detail" | "failure"> {
-    const end = completedNs < 0 ? `the end of the run (${format(endNs)}), in ${count(attempts, "attempt")}` : format(completedNs);
+  #stall({ f, firstNs, firstEvent, completedNs, count: attempts }: Attempts,
+    { withinNs, endNs, format, endName }: Sentence): Pick<Verdict, "detail" | "failure"> {
+    const end = completedNs < 0 ? `${endName} (${format(endNs)}), in ${count(attempts, "attempt")}` : format(completedNs);
     const detail = `\`${f}\` operations stalled: none completed between ${this.#sinceText(format)} and ${end}; the limit is ${format(withinNs)}`;
     return { detail, failure: { key: "", symptom: f, operations: [], event: firstEvent, time: firstNs } };
   }
@@ -419,6 +427,8 @@ interface Sentence {
   readonly withinNs: number;
   readonly endNs: number;
   readonly format: TimeFormat;
+  /** What happened at `endNs`. */
+  readonly endName: string;
 }
 
 /** A `heal` counts through the faults that it ends, which may have had no effect. */

@@ -221,7 +221,12 @@ export const resultSchema: object = {
       unchecked: { type: "array", items: object({ name: { type: "string" }, text: { type: "string" } }), description: "For a run that passed: harm that no expectation covers, each with the expectation or metric that would." },
       work: { type: "array", items: work, description: "What became of the work that the protocol declares." },
       unfinished: { type: "string", description: "Why the run does not show that the protocol's work gets done." },
-      notAsked: { type: "array", items: object({ name: { type: "string" }, reason: { type: "string" } }), description: "Guarantees and end-of-run invariants that were skipped, each with the reason. They do not affect the verdict." },
+      notAsked: {
+        type: "array",
+        items: object({ name: { type: "string" }, reason: { type: "string" }, kind: { type: "string" } }, ["kind"]),
+        description:
+          "Guarantees and end-of-run invariants that were skipped, each with the reason. They do not affect the verdict.",
+      },
       evidenceSettings: {
         type: "array",
         items: { type: "string" },

@@ -1,4 +1,5 @@
 /** What a run leaves, as `run --json` prints it (version 1; fields are only ever added). */
+import type { GapReason } from "../explain/remarks/checks.ts";
 import type { Configuration } from "./configuration.ts";
 import type { ChangeStory } from "../explain/changes.ts";
 import type { Fact } from "../explain/facts/kinds.ts";
@@ -206,6 +207,8 @@ export interface UncheckedHarm {
 export interface NotAsked {
   readonly name: string;
   readonly reason: string;
+  /** The reason as a hunt counts it, such as `tolerance` if too few members were left. */
+  readonly kind?: GapReason;
 }
 
 export interface ViolationResult {

@@ -166,9 +166,9 @@ function swarmGuarantees({ protocol, source, generated }: PlannedScenario): Chec
 }
 
 /** The checks that the run skipped because its scenario cannot test them. */
-function skippedGaps({ scenario, ending }: Run, { notAsked = [] }: RunResult): CheckGap[] {
-  return notAsked.map(({ name, reason: detail }) => {
-    const reason = skipReason(name, scenario, ending.lasting.length > 0);
+function skippedGaps({ scenario }: Run, { notAsked = [] }: RunResult): CheckGap[] {
+  return notAsked.map(({ name, reason: detail, kind }) => {
+    const reason = kind ?? skipReason(name, scenario);
     return reason === "unsuitable" ? { name, reason, detail } : { name, reason };
   });
 }

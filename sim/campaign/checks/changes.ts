@@ -1,6 +1,6 @@
 /** The only two ways to weaken a plan of checks. Each takes a reason. */
 import type { CheckGap, GapReason } from "../../explain/remarks/checks.ts";
-import { omit, type Fields } from "../swarm/data.ts";
+import { omit, time, type Fields } from "../swarm/data.ts";
 import { withDeadlines, withinMs } from "../swarm/timeline.ts";
 
 export interface CheckPlan {
@@ -24,4 +24,11 @@ export function extend(plan: CheckPlan, reason: GapReason, extraMs: (name: strin
   const names = WITH_DEADLINE.filter((name) => expect[name] && extraMs(name) > 0);
   const added = names.map((name) => ({ name, reason, withinMs: withinMs(expect, name) }));
   return { expect, gaps: [...plan.gaps, ...added] };
+}
+
+/** Marks the liveness checks as guarantees, which each run judges by its cluster's state. `except` always apply. */
+export function whereApplicable(expect: Fields, except: readonly string[] = []): Fields {
+  const names = WITH_DEADLINE.filter((name) => expect[name] && !except.includes(name));
+  const marked = names.map((name) => [name, { within: time(withinMs(expect, name)), ifApplies: true }]);
+  return { ...expect, ...Object.fromEntries(marked) };
 }

@@ -6,6 +6,7 @@
  * user wrote (`isOwn`) also has one for each other idle hook, and for problems in its declaration. For example, a
  * handler for an event that was never emitted gives the reason `noEvent`.
  */
+import { impairmentsAtEnd } from "../../observe/cluster/liveness/observer.ts";
 import type { CheckGap } from "../../explain/remarks/checks.ts";
 import { isUsersCheck, recordOf } from "../../protocol/invariants/check-record.ts";
 import { quietTimeOf } from "../../observe/checks/rules/calm.ts";
@@ -61,11 +62,12 @@ function declarationGaps({ invariant }: HookUse): Omit<CheckGap, "name">[] {
 }
 
 /**
- * Why `onEnd` was not called: the run was aborted, or it ended in an unsuitable state, such as with a fault still
- * active (`lasting`). Otherwise it lacked the protocol's quiet time, the fault-free period needed before the end.
+ * Why `onEnd` was not called: the run was aborted, or it ended in an unsuitable state, such as with a node
+ * still down. Otherwise it lacked the protocol's quiet time, the fault-free period needed before the end.
  */
-function whyNoEnd({ scenario, ending }: Run, result: RunResult): GapCause {
-  const reason = isCutOff(result) ? "aborted" : obstacleAtEnd(scenario, ending.lasting.length > 0);
+function whyNoEnd(run: Run, result: RunResult): GapCause {
+  const { scenario } = run;
+  const reason = isCutOff(result) ? "aborted" : obstacleAtEnd(scenario, impairmentsAtEnd(run).length > 0);
   if (reason !== undefined) return { reason };
   return { reason: "quietTime", detail: formatTime(quietTimeOf(scenario.protocol, scenario.world.options)) };
 }

@@ -198,7 +198,7 @@ function isSelective(gap: CountedGap): boolean {
 }
 
 /** Reasons for gaps that additional runs have on purpose, because their faults are lasting or severe. */
-const BY_DESIGN: readonly GapReason[] = ["tolerance", "permanentFault", "longWait"];
+const BY_DESIGN: readonly GapReason[] = ["tolerance", "degraded", "permanentFault", "longWait"];
 
 /**
  * Whether a gap in the additional runs is worth reporting. Some are by design: walks are too short for most liveness

@@ -140,7 +140,7 @@ function untilReplicasSettle(data: ScenarioData, load: (form: ScenarioData) => S
   if (changedNs === undefined) return undefined;
 
   const extensionNs = ms(Math.ceil((changedNs - workload.until) / ms(1)));
-  const converged = { within: timeText(deadlineNs + extensionNs) };
+  const converged = { ...Object(expect["converged"]), within: timeText(deadlineNs + extensionNs) };
   return { ...data, duration: timeText(duration + extensionNs), expect: { ...expect, converged } };
 }
 

@@ -21,7 +21,7 @@ function withDeadline(data: ScenarioData, withinNs: number): ScenarioData {
     ...data,
     duration: timeText(timeOf(data["duration"])! - deadlineOf(data) + withinNs),
     ...(data.workload && { workload: without(data.workload, "final") }),
-    expect: { converged: { within: timeText(withinNs) } },
+    expect: { converged: { ...Object(Object(data["expect"]).converged), within: timeText(withinNs) } },
   };
 }
 

@@ -128,7 +128,7 @@ export function withDeadlines(expect: Fields, change: (withinMs: number, name: s
   for (const name of ["progress", "converged"] as const) {
     if (expect[name] === undefined || expect[name] === false) continue;
     const deadlineMs = Math.ceil(change(withinMs(expect, name), name));
-    changed[name] = { within: time(deadlineMs) };
+    changed[name] = { ...(isFields(expect[name]) && expect[name]), within: time(deadlineMs) };
   }
   return changed;
 }

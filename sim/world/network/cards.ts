@@ -108,6 +108,10 @@ export class Cards {
     return longestNs;
   }
 
+  isThrottled(node: number): boolean {
+    return this.#throttles.some(({ nodes }) => nodes.includes(node));
+  }
+
   /** Sets a fault's limit in bytes a second. Without one, it ends that fault. */
   limit(fault: number, nodes: readonly number[], bandwidth?: number): void {
     // Transmissions in progress stop at the old speed, and their remainder continues at the new one.

@@ -1,0 +1,22 @@
+/** The members that the store's liveness guarantees need. */
+import { withAll, type LiveMembers } from "../../sim/protocol.ts";
+import { blockFor, countsPerDataCentre } from "./levels.ts";
+import type { Options } from "./options.ts";
+
+/**
+ * Any replicas that reach each other converge. For progress, every missing member may be a replica of the same key, and
+ * the strictest consistency level in use must still be met.
+ */
+export function staysLive(cluster: LiveMembers<unknown, Partial<Options>>): boolean {
+  if (cluster.guarantee === "converged" || withAll(cluster)) return true;
+
+  // A preset has other options. With data centres, it also matters where the missing members are.
+  const { N, R, W, PR = "0", PW = "0" } = cluster.options;
+  if (typeof N !== "number" || R === undefined || W === undefined) return false;
+  const levels = [R, W, PR, PW, ...cluster.levels];
+  if (levels.some(countsPerDataCentre)) return false;
+
+  const needed = Math.max(...levels.map((level) => blockFor(level, N)));
+  const missing = cluster.members.length - cluster.available.length;
+  return Math.min(N, cluster.members.length) - missing >= needed;
+}

@@ -1,0 +1,64 @@
+/** Which nodes a protocol's guarantees count as members, whether or not they run. */
+import { withoutMachine } from "../../../platform/guard.ts";
+import type { AnyProtocol } from "../../../protocol.ts";
+import type { World } from "../../../world/world.ts";
+import { declaredQuorums } from "../cluster-view.ts";
+import { membersOf } from "../conditions/members.ts";
+
+export type Quorums = ReturnType<typeof declaredQuorums>;
+
+export interface Membership {
+  /** Endpoints. */
+  readonly members: readonly number[];
+  /** Undefined if the protocol declares none, or no node runs. */
+  readonly quorums: Quorums | undefined;
+}
+
+const admitsNewcomers = (protocol: AnyProtocol): boolean =>
+  protocol.admitsNewcomers === true || protocol.copes?.includes("join") === true;
+
+/**
+ * The voters, if the protocol has `quorums`. Otherwise the founders, and the newcomers of a protocol that admits them.
+ * Only an operator's command removes one of those: a node that merely leaves is a missing member.
+ */
+export function membershipOf(world: World, hadCommand: boolean): Membership {
+  const quorums = currentQuorums(world);
+  if (quorums !== undefined) {
+    const voters = new Set(quorums.flatMap((quorum) => quorum.voters));
+    return { members: world.nodes.flatMap(({ id, index }) => (voters.has(id) ? index : [])), quorums };
+  }
+
+  const conditions = hadCommand ? membersOf(world) : [];
+  const removed = new Set(conditions.flatMap(({ node, type }) => (type === "left" || type === "replaced" ? node : [])));
+  const admitted = admitsNewcomers(world.protocol) ? world.nodes : world.nodes.slice(0, world.topology.founders.length);
+  const members = admitted.filter(({ id, hasBeenThere }) => hasBeenThere && !removed.has(id));
+  return { members: members.map(({ index }) => index), quorums };
+}
+
+/** The nodes that joined a protocol which does not say that it admits them. */
+export function undeclaredNewcomers({ protocol, nodes, topology }: World): string[] {
+  if (protocol.quorums !== undefined || admitsNewcomers(protocol)) return [];
+  const newcomers = nodes.slice(topology.founders.length);
+  return newcomers.flatMap(({ id, hasBeenThere, isByzantine }) => (hasBeenThere && !isByzantine ? id : []));
+}
+
+/** The quorums as the running node with the highest term sees them. Among equals, a leader knows best. */
+function currentQuorums(world: World): Quorums | undefined {
+  if (world.protocol.quorums === undefined) return undefined;
+
+  let newest: { index: number; rank: number } | undefined;
+  for (const node of world.nodes) {
+    if (!node.isRunning) continue;
+    const { role, term } = node.standing();
+    const rank = 2 * term + Number(role === "leader");
+    if (newest === undefined || rank > newest.rank) newest = { index: node.index, rank };
+  }
+  if (newest === undefined) return undefined;
+
+  try {
+    return withoutMachine(() => declaredQuorums(world, "", newest.index));
+  } catch {
+    // A variant may inherit the hook, and have another state.
+    return undefined;
+  }
+}

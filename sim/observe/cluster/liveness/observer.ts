@@ -1,0 +1,176 @@
+/**
+ * Follows the cluster's state for each liveness check of a run. Every check that depends on faults asks this observer
+ * whether it applies, in a scenario as written and in every kind of hunt:
+ *
+ *     events ──▶ periods.ts ──▶ cluster-state.ts ──▶ members.ts, soundness.ts, sufficiency.ts
+ *                    └──▶ progress.ts, and `converged` in replicas/guarantee.ts
+ */
+import { remark, type Remark } from "../../../explain/remarks/remark.ts";
+import type { LiveMembers } from "../../../protocol.ts";
+import { expectationsOf, guaranteesOf } from "../../../run/lean.ts";
+import type { Observer } from "../../../run/observer.ts";
+import type { Run } from "../../../run/run.ts";
+import type { Applicability } from "../../../scenario/outcome/expectations.ts";
+import { guaranteedChecks } from "../../../scenario/protocol/promises.ts";
+import type { Expectation } from "../../../scenario/scenario.ts";
+import type { TraceEvent, TraceSink } from "../../../trace/event.ts";
+import { looksAtEnd } from "../../checks/rules/calm.ts";
+import { progressChecker } from "../../checks/rules/progress-checker.ts";
+import { servedClients } from "./cluster-state.ts";
+import { undeclaredNewcomers } from "./members.ts";
+import { Periods } from "./periods.ts";
+import { ProgressInPeriods } from "./progress.ts";
+import { delayLimitNs } from "./soundness.ts";
+
+type Guarantee = LiveMembers["guarantee"];
+
+/** Undefined outside the simulator, where the state is not known. */
+export function observeLiveness(run: Run): LivenessObserver | undefined {
+  return run.options.host === undefined ? new LivenessObserver(run) : undefined;
+}
+
+/** Whether a guarantee applies at the end of the run. On real processes, any active fault excuses a violation. */
+export function applicabilityAtEnd(run: Run, guarantee: Guarantee): Applicability {
+  const period = run.observer(observeLiveness)?.periodsOf(guarantee)?.current;
+  if (period !== undefined) return period.applicability;
+
+  const [active] = run.faults.lasting;
+  if (active === undefined) return { type: "applies" };
+  return { type: "excused", kind: "permanentFault", because: `a fault is still active at the end of the run: ${active}` };
+}
+
+/**
+ * The kinds of the faults that impair the cluster at the end of the run. Empty if every member and client runs and is
+ * sound, which `onEnd` and the check `work` need: they examine all nodes.
+ */
+export function impairmentsAtEnd(run: Run): readonly string[] {
+  const { lasting } = run.faults;
+  return run.observer(observeLiveness)?.impairments(lasting) ?? lasting;
+}
+
+class LivenessObserver implements Observer, TraceSink {
+  readonly sinks: readonly TraceSink[];
+  readonly takesAnnotations = false;
+  readonly takesRoutine = false;
+  readonly progress: ProgressInPeriods | undefined;
+  readonly #run: Run;
+  readonly #byGuarantee = new Map<Guarantee, Periods>();
+  readonly #trackers: readonly Periods[];
+  #hasStarted = false;
+  #hasEnded = false;
+
+  constructor(run: Run) {
+    this.#run = run;
+    const { scenario } = run;
+    const { protocol } = scenario;
+    const guarantees = guaranteesOf(scenario);
+    const track = (guarantee: Guarantee, deadlineNs?: number): Periods => {
+      const periods = new Periods(run, guarantee, this.#limitNs(guarantee, deadlineNs));
+      this.#byGuarantee.set(guarantee, periods);
+      return periods;
+    };
+
+    // An expectation of `progress` always applies, but the state decides whether it covers every key.
+    const progressNs = deadlineIn(expectationsOf(scenario), "progress");
+    const progressPeriods = progressNs === undefined ? undefined : track("progress", progressNs);
+    if (progressPeriods !== undefined && deadlineIn(guarantees, "progress") !== undefined) {
+      const checkerWith = (servesEveryKey: () => boolean) => progressChecker(run, servesEveryKey);
+      this.progress = new ProgressInPeriods(run, progressPeriods, progressNs!, checkerWith);
+    }
+
+    const convergedNs = deadlineIn(guarantees, "converged");
+    if (convergedNs !== undefined) track("converged", convergedNs);
+
+    // The other checks of the end have no deadline either, so they share the state of `delivered`.
+    const checksDelivery = guarantees.some((check) => check.type === "consistency" && check.level === "delivered");
+    const checksWork = protocol.work !== undefined || protocol.unfinished !== undefined;
+    if (checksDelivery || checksWork || looksAtEnd(protocol)) track("delivered");
+
+    this.#trackers = [...this.#byGuarantee.values()];
+    this.sinks = this.#trackers.length === 0 ? [] : [this];
+  }
+
+  start(): void {
+    if (this.#trackers.length === 0) return;
+    const { schedules, post } = this.#run.world;
+    const { onChange } = schedules;
+    schedules.onChange = () => {
+      onChange?.();
+      for (const periods of this.#trackers) periods.review();
+    };
+    post.onSend = (from, to, operation) => {
+      for (const periods of this.#trackers) periods.onSend(from, to);
+      this.progress?.onSend(from, to, operation);
+    };
+
+    for (const periods of this.#trackers) periods.review();
+    this.progress?.start();
+    this.#hasStarted = true;
+  }
+
+  event(event: TraceEvent): void {
+    if (!this.#hasStarted) return;
+    switch (event.kind) {
+      case "fault":
+      case "faultEnd":
+        for (const periods of this.#trackers) periods.onFault(event);
+        return;
+      case "boot":
+      case "crash":
+      case "pause":
+      case "resume":
+        for (const periods of this.#trackers) periods.onChange(event);
+        return;
+      case "invoke":
+      case "ok":
+      case "fail":
+      case "info":
+        if (event.reason !== "end of run") for (const periods of this.#trackers) periods.sample();
+        this.progress?.onOperation(event);
+    }
+  }
+
+  /** Undefined if the run does not check this guarantee. Once the run is over, the last period has its final state. */
+  periodsOf(guarantee: Guarantee): Periods | undefined {
+    if (this.#run.isOver && !this.#hasEnded) {
+      this.#hasEnded = true;
+      for (const periods of this.#trackers) periods.review();
+    }
+    return this.#byGuarantee.get(guarantee);
+  }
+
+  impairments(lasting: readonly string[]): readonly string[] {
+    const { world } = this.#run;
+    const period = this.periodsOf("delivered")?.current;
+    if (period === undefined) return lasting;
+
+    // A member that has left is as missing as one that has crashed.
+    const hasMemberLeft = !period.isComplete && world.nodes.some(({ hasBeenThere, isThere }) => hasBeenThere && !isThere);
+    if (hasMemberLeft && world.protocol.copes?.includes("leave") !== true) return [...lasting, "leave"];
+    if (lasting.length === 0) return [];
+
+    const isSound = period.applicability.type === "applies" && period.isComplete;
+    const areNodesRunning = world.present.every((node) => period.core.has(node));
+    const clients = servedClients(world, { ...period, toleratedUnreachable: 0 }, this.#limitNs("delivered"));
+    return isSound && areNodesRunning && clients.size === world.clients.length ? [] : lasting;
+  }
+
+  remarks(): Remark[] {
+    const { scenario, world } = this.#run;
+    const hasGuarantee = this.progress !== undefined || this.#byGuarantee.has("converged");
+    const nodes = hasGuarantee ? undeclaredNewcomers(world) : [];
+    return nodes.length === 0 ? [] : [remark("newcomer.undeclared", scenario.protocol.name, { nodes })];
+  }
+
+  /** A hunt's quick runs shorten a deadline. That must not make their links count as slow. */
+  #limitNs(guarantee: Guarantee, deadlineNs?: number): number {
+    const { scenario } = this.#run;
+    const guaranteedNs = deadlineNs && Math.max(deadlineNs, deadlineIn(guaranteedChecks(scenario), guarantee) ?? 0);
+    return delayLimitNs(guarantee, guaranteedNs, scenario.world.workload.timeout);
+  }
+}
+
+function deadlineIn(checks: readonly Expectation[], guarantee: Guarantee): number | undefined {
+  const check = checks.find(({ type }) => type === guarantee);
+  return check !== undefined && "within" in check ? check.within : undefined;
+}

@@ -1,0 +1,198 @@
+/**
+ * Divides a run into *periods*, in each of which the cluster's state (cluster-state.ts) is constant for one guarantee.
+ * A fault that leaves the state as it was, such as 1 ms of delay, starts no period.
+ *
+ * The state is read after each fault. What changes by itself, such as a backlog or the voters, is sampled when an
+ * operation starts or ends.
+ */
+import { hasEffect } from "../../../faults/kinds.ts";
+import type { LiveMembers } from "../../../protocol.ts";
+import type { Run } from "../../../run/run.ts";
+import type { Applicability } from "../../../scenario/outcome/expectations.ts";
+import type { TraceEvent } from "../../../trace/event.ts";
+import type { World } from "../../../world/world.ts";
+import { clusterStateOf, servedClients, type ClusterState } from "./cluster-state.ts";
+import { isOverloaded, linkFlaw } from "./soundness.ts";
+
+/** The state shows all that these faults do. Any other starts a period when it begins and when it ends. */
+const MEASURED: ReadonlySet<string> = new Set([
+  ...["partition", "isolate", "block", "bridge", "ring", "slow", "flaky", "duplicate", "corrupt", "burst", "throttle"],
+  ...["crash", "restart", "pause", "slowCpu", "skew", "join", "leave", "heal"],
+  ...["diskSlow", "diskStall", "diskFull", "diskError"],
+]);
+/** These go on changing links or disks without an event, so nothing is guaranteed while one is active. */
+const UNMEASURED: ReadonlySet<string> = new Set(["swizzle", "lostWrite", "misdirected"]);
+/** Reading the state takes time for each node, so a larger cluster is sampled less often. */
+const NODES_PER_SAMPLE = 10;
+
+/** The event that may have changed the state. */
+export type Change = Pick<TraceEvent, "id" | "time" | "kind">;
+
+export interface Period extends ClusterState {
+  readonly sinceNs: number;
+  /** The clients that the guarantee covers. Empty unless it is `progress`. */
+  readonly clients: ReadonlySet<number>;
+  /** A command or a damaged disk may have taken data or a member away, which the state would not show. */
+  readonly mayHideLoss: boolean;
+  /**
+   * Whether a violation is a failure although the period is not the last. After a hidden loss, or while clocks
+   * disagree, a correct protocol may be waiting for the next change.
+   */
+  readonly isBinding: boolean;
+}
+
+export class Periods {
+  /** Called when a period ends, with the change that starts the next. `untilNs` is the end of the earlier one. */
+  onNext: ((ended: Period, untilNs: number, change: Change) => void) | undefined;
+  readonly #run: Run;
+  readonly #guarantee: LiveMembers["guarantee"];
+  readonly #limitNs: number;
+  #current: Period | undefined;
+  /** Equal for equal states. */
+  #signature = "";
+  #readNs = 0;
+  #sampledNs = 0;
+  /** The first and the last change since the state was read. */
+  #changes: [first: Change, last: Change] | undefined;
+  #hasUnmeasuredChange = false;
+  #hadCommand = false;
+  #hadDamage = false;
+  /** The directions between nodes that have carried a message since the last fault, and the flawed ones by number. */
+  readonly #usedLinks = new Set<number>();
+  readonly #flawedLinks = new Map<number, readonly [from: number, to: number]>();
+
+  constructor(run: Run, guarantee: LiveMembers["guarantee"], limitNs: number) {
+    this.#run = run;
+    this.#guarantee = guarantee;
+    this.#limitNs = limitNs;
+  }
+
+  /** Undefined until the first `review`. */
+  get current(): Period | undefined {
+    return this.#current;
+  }
+
+  /** Whether `current` may be out of date. */
+  get hasChanges(): boolean {
+    return this.#changes !== undefined;
+  }
+
+  onFault(event: TraceEvent): void {
+    const { did, command } = Object(event.data);
+    if (did === false) return;
+    this.onChange(event);
+    this.#usedLinks.clear();
+    this.#hasUnmeasuredChange ||= !MEASURED.has(event.name) || command !== undefined;
+    this.#hadCommand ||= command !== undefined;
+
+    const { config, schedules } = this.#run.world;
+    const losesDisk = config.faults[schedules.positions[event.fault] ?? -1]?.params["lose"] === "disk";
+    this.#hadDamage ||= losesDisk || hasEffect(event.name, "diskDamage", "byzantine");
+  }
+
+  onChange({ id, time, kind }: Change): void {
+    const change = { id, time, kind };
+    this.#changes = [this.#changes?.[0] ?? change, change];
+  }
+
+  onSend(from: number, to: number): void {
+    const { world } = this.#run;
+    const size = world.nodes.length;
+    const direction = from * size + to;
+    if (from >= size || to >= size || from === to || this.#usedLinks.has(direction)) return;
+
+    this.#usedLinks.add(direction);
+    if (this.#flawedLinks.has(direction) || linkFlaw(world, from, to, this.#limitNs) === undefined) return;
+    this.#flawedLinks.set(direction, [from, to]);
+
+    // A link to a node outside the core changes nothing.
+    const core = this.#current?.core;
+    if (core?.has(from) === true && core.has(to)) this.onChange(this.#now);
+  }
+
+  /** Reviews the state if it may have changed. */
+  sample(): void {
+    const { world } = this.#run;
+    const period = this.#current;
+    if (period === undefined || this.hasChanges) return this.review();
+    if (world.now - this.#sampledNs < this.#limitNs) return;
+    this.#sampledNs = world.now;
+
+    const isSettled = period.applicability.type === "applies" && period.isComplete && !period.mayHideLoss;
+    const isDue = !isSettled && world.now - this.#readNs >= (this.#limitNs * world.nodes.length) / NODES_PER_SAMPLE;
+    if (isDue || (isSettled && world.nodes.some(({ index }) => isOverloaded(world, index, this.#limitNs)))) {
+      this.review();
+    }
+  }
+
+  /** Reads the state, and starts a period if it has changed. */
+  review(): void {
+    const { world } = this.#run;
+    for (const [direction, [from, to]] of this.#flawedLinks) {
+      if (linkFlaw(world, from, to, this.#limitNs) === undefined) this.#flawedLinks.delete(direction);
+    }
+
+    const ended = this.#current;
+    const [first, last] = this.#changes ?? [this.#now, this.#now];
+    const period = this.#periodOf(world, ended === undefined ? 0 : last.time);
+    const signature = this.#signatureOf(period);
+    const hasChanged = ended === undefined || this.#hasUnmeasuredChange || signature !== this.#signature;
+
+    this.#signature = signature;
+    this.#changes = undefined;
+    this.#hasUnmeasuredChange = false;
+    this.#readNs = world.now;
+    if (!hasChanged) return;
+    this.#current = period;
+    if (ended !== undefined) this.onNext?.(ended, first.time, last);
+  }
+
+  /** Whether the guarantee applies to a copy of the world that has run on without further faults. */
+  applicabilityIn(world: World): Applicability {
+    return this.#periodOf(world, world.now).applicability;
+  }
+
+  get #now(): Change {
+    const { events, now } = this.#run.world;
+    return { id: events - 1, time: now, kind: "fault" };
+  }
+
+  #periodOf(world: World, sinceNs: number): Period {
+    const limitNs = this.#limitNs;
+    const guarantee = this.#guarantee;
+    const flawedLinks = [...this.#flawedLinks.values()];
+    const state = clusterStateOf(world, { guarantee, limitNs, flawedLinks, hadCommand: this.#hadCommand });
+
+    const mayHideLoss = this.#hadCommand || this.#hadDamage;
+    const applicability = this.#withUnmeasured(state, mayHideLoss);
+    const offsets = [...state.core].map((node) => clockOffsetNs(world, node));
+    const doClocksAgree = offsets.every((offsetNs) => Math.abs(offsetNs - offsets[0]!) <= limitNs);
+    const isBinding = applicability.type === "applies" && !mayHideLoss && doClocksAgree;
+    const clients = guarantee === "progress" ? servedClients(world, state, limitNs) : new Set<number>();
+    return { ...state, applicability, sinceNs, clients, mayHideLoss, isBinding };
+  }
+
+  #withUnmeasured({ applicability, isComplete }: ClusterState, mayHideLoss: boolean): Applicability {
+    if (applicability.type === "excused") return applicability;
+
+    const active = this.#run.faults.lasting.find((kind) => UNMEASURED.has(kind));
+    if (active !== undefined) return { type: "excused", kind: "degraded", because: `a fault is active: ${active}` };
+    if (!mayHideLoss || isComplete) return applicability;
+    return { type: "excused", kind: "tolerance", because: "a member is missing after a command or a damaged disk" };
+  }
+
+  /** A restart or a jump of the clock changes the state, although the core has the same nodes afterwards. */
+  #signatureOf({ applicability, core, clients, isBinding }: Period): string {
+    const { world } = this.#run;
+    const nodes = [...core].map((node) => {
+      const offset = Math.round(clockOffsetNs(world, node) / this.#limitNs);
+      return `${node}:${world.simulated(node).incarnation}:${offset}`;
+    });
+    return [applicability.type, isBinding, nodes, [...clients], world.present].join(";");
+  }
+}
+
+function clockOffsetNs(world: World, node: number): number {
+  const { clockNow, steadyNow } = world.simulated(node);
+  return clockNow - steadyNow;
+}
