@@ -112,6 +112,6 @@ describe("what a protocol promises", () => {
       expect(result.verdict).toBe("fail");
       return result.evidenceSettings !== undefined;
     };
-    expect([failsAfterEnd("1s"), failsAfterEnd("3s")]).toEqual([false, true]);
+    expect([failsAfterEnd("1s"), failsAfterEnd("6s")]).toEqual([false, true]);
   });
 });

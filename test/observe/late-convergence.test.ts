@@ -16,10 +16,12 @@ const slowLinks = (workload: string, latency: string) =>
   store(`workload: { ${workload}, network: { latency: 1ms } }\nnetwork: { latency: ${latency} }`);
 
 test.each(["rate: 50/s", "script: [{ at: 3900ms, client: c1, write: k }]"])(
-  "replicas get ten minutes to agree, and then the run fails: %s",
+  "over slow links, agreement passes and a difference proves nothing: %s",
   (workload) => {
-    expect(converged(slowLinks(workload, "1m"))?.verdict).toBe("pass");
-    expect(converged(slowLinks(workload, "11m"))).toMatchObject({ verdict: "fail", symptom: "diverged" });
+    expect(converged(slowLinks(workload, "2s"))?.verdict).toBe("pass");
+    expect(slowLinks(workload, "11m").notAsked).toContainEqual(
+      expect.objectContaining({ name: "converged", kind: "degraded" }),
+    );
   },
 );
 
@@ -32,7 +34,7 @@ test("a script's quiet time starts at its last step", () => {
   expect(converged(store("workload: { script: [{ at: 100ms, client: c1, write: k }] }"))?.verdict).toBe("pass");
 });
 
-test("a permanent partition skips the check, and a permanent crash does not", () => {
-  expect(converged(store(`${WRITES}\nfaults: [{ at: 1s, isolate: n1 }]`))).toBeUndefined();
+test("a replica that is partitioned or down for good is left out", () => {
+  expect(converged(store(`${WRITES}\nfaults: [{ at: 1s, isolate: n1 }]`))?.detail).toContain("left out: n1");
   expect(converged(store(`${WRITES}\nfaults: [{ at: 1s, crash: n1 }]`))?.verdict).toBe("pass");
 });

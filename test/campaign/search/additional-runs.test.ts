@@ -3,25 +3,33 @@ import { protocols } from "../../../protocols/index.ts";
 import { Tally } from "../../../sim/campaign/hunt/tally.ts";
 import { runJob, scenarioOf } from "../../../sim/campaign/jobs/run-job.ts";
 import { swarmProblem } from "../../../sim/campaign/swarm/declaration.ts";
-import { guaranteesOf } from "../../../sim/campaign/checks/plan.ts";
 import { swarmPlan } from "../../../sim/campaign/swarm/plan.ts";
 import { defineProtocol, type AnyProtocol, type Swarm } from "../../../sim/protocol.ts";
+import { brokenLinksClaim, withBrokenLinks } from "../../../sim/protocol/variants/claims.ts";
+import { loadFor } from "../../../sim/scenario/load.ts";
+import { run } from "../../runs.ts";
 
 const raft = protocols["raft"]!;
 const cut = (from: unknown, to: unknown, at = "1s") => ({ at, block: { from, to } });
 const options = { preVote: true, checkQuorum: true };
-const hub = [{ at: "1s", crash: "n5" }, cut("n4", ["n1", "n3"]), cut(["n1", "n3"], "n4")];
-const needsProgress = (protocol: AnyProtocol, data: object) =>
-  "progress" in guaranteesOf(protocol, { nodes: 5, options, ...data });
+/** n4 has no link that works in both directions, and uses one whichever node leads. */
+const hub = [{ at: "1s", crash: "n5" }, cut("n4", ["n1", "n3"]), cut("n2", "n4")];
+
+/** Whether `progress` is held against the protocol when it never serves a request. */
+function needsProgress(protocol: AnyProtocol, data: object): boolean {
+  const mute = { ...protocol, onRequest: { read() {}, write() {} } };
+  // The claim is not inherited, so it is made again for the mute form.
+  const claim = brokenLinksClaim(protocol);
+  const tested = claim === undefined ? mute : withBrokenLinks(mute, claim);
+  const workload = { rate: "20/s", from: "1500ms", operations: ["read", "write"] };
+  const text = JSON.stringify({ protocol: "raft", nodes: 5, duration: "8s", options, workload, ...data });
+  return run(loadFor(tested, text)).result.expectations.some(({ name }) => name === "progress");
+}
 
 test("Raft guarantees progress with broken links only while three of five nodes are fully connected", () => {
   expect(needsProgress(raft, { faults: hub })).toBe(true);
-  expect(guaranteesOf(raft, { nodes: 5, options, faults: hub })).not.toHaveProperty("converged");
-  expect(needsProgress(raft, { faults: [...hub, cut("n1", "n2")] })).toBe(false);
-  expect(needsProgress(raft, { faults: hub, nodes: ["n1", "n3", "n4", "n5"] })).toBe(false);
-  expect(needsProgress(raft, { faults: [cut("all", "rest")] })).toBe(false);
-  const leaders = ["1s", "2s", "3s"].map((at) => cut("leader", ["n1", "n2", "n3"], at));
-  expect([2, 3].map((count) => needsProgress(raft, { faults: leaders.slice(0, count) }))).toEqual([true, false]);
+  expect(needsProgress(raft, { faults: [...hub, cut("n1", "all"), cut("n2", "all")] })).toBe(false);
+  expect(needsProgress(raft, { faults: [cut("all", "all")] })).toBe(false);
 });
 
 test("it needs both options, and a variant must declare it again", () => {

@@ -129,8 +129,10 @@ it("the five consensus protocols declare what they tolerate", () => {
 
 describe.each(tolerant)("%s", (protocol) => {
   it("guarantees progress with one of four nodes down, but not with two", () => {
-    const checks = (crash: string[]): boolean =>
-      "progress" in guaranteesOf(protocols[protocol]!, { nodes: 4, faults: [{ at: "1s", crash }] });
+    const checks = (crash: string[]): boolean => {
+      const { notAsked = [] } = run({ protocol, nodes: 4, workload: { rate: "8/s" }, faults: [{ at: "1s", crash }] });
+      return !notAsked.some(({ name, kind }) => name === "progress" && kind === "tolerance");
+    };
     expect([checks(["n1"]), checks(["n1", "n2"])]).toEqual([true, false]);
   });
 

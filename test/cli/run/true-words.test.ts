@@ -80,7 +80,7 @@ test("a busy consumer's receive is not sent, and a skipped check's reason is pri
 test("a pass with an outage that never ends says why `progress` was skipped", async () => {
   const faults = [{ at: "2s", crash: ["n1", "n2"] }];
   const text = await report({ protocol: "raft", nodes: 3, duration: "6s", faults });
-  expect(text).toContain("– progress Skipped: a fault is still active at the end of the run: crash");
+  expect(text).toContain("– progress Skipped: the protocol does not guarantee it without n1 and n2");
 });
 
 test("a failed run points to `explain`, and a passed one does not", async () => {

@@ -72,9 +72,10 @@ export function clusterStateOf(world: World, query: StateQuery): ClusterState {
     if (defects.length > 0) {
       const areBrokenLinks = defects.every(({ isBlockedLink }) => isBlockedLink);
       const mayIgnore = (areBrokenLinks && sufficiency.toleratesBrokenLinks) || sufficiency.areIndependent(soundNodes);
-      // One sound replica has nothing to converge with.
-      const isTolerated = isEnough === true && mayIgnore && (query.guarantee === "progress" || core.size > 1);
-      if (!isTolerated) return { type: "excused", kind: "degraded", because: defects[0]!.flaw };
+      const hasNothingToCompare = query.guarantee === "converged" && core.size < 2;
+      if (isEnough !== true || !mayIgnore || hasNothingToCompare) {
+        return { type: "excused", kind: "degraded", because: defects[0]!.flaw };
+      }
     }
 
     const busy = soundNodes.find((node) => isOverloaded(world, node, query.limitNs));

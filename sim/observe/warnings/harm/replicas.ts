@@ -18,7 +18,10 @@ export function replicationAnomalies(run: EndState): UncheckedHarm[] {
 
 /** Replicas that differ although they had the time that the protocol asks for, or that can never catch up. */
 function divergence(run: EndState, guarantee: unknown): UncheckedHarm[] {
-  if (!guarantee || expects(run, "converged", "convergence.time")) return [];
+  if (!guarantee || expects(run, "convergence.time")) return [];
+  // The guarantee leaves out the replicas behind a partition, so its pass says nothing about them.
+  const isStated = run.scenario.expect.some((check) => check.type === "converged" && check.ifApplies !== true);
+  if (isStated || (expects(run, "converged") && !hasLastingPartition(run))) return [];
 
   const { within } = guarantee as { readonly within?: string };
   const withinNs = within === undefined ? CONVERGED_WITHIN : parseDuration(within);
@@ -32,10 +35,13 @@ function divergence(run: EndState, guarantee: unknown): UncheckedHarm[] {
   return [{ name: "converged", text: `the replicas still differed at the end (${obstacle})` }];
 }
 
-function obstacleToCatchingUp({ ending, facts, blocksOnlyDownNodes }: EndState): string | undefined {
-  const hasLastingPartition = ending.lasting.some((kind) => hasEffect(kind, "partition"));
-  if (hasLastingPartition && !blocksOnlyDownNodes) return "behind a partition";
+const hasLastingPartition = ({ ending, blocksOnlyDownNodes }: EndState): boolean =>
+  ending.lasting.some((kind) => hasEffect(kind, "partition")) && !blocksOnlyDownNodes;
 
+function obstacleToCatchingUp(run: EndState): string | undefined {
+  if (hasLastingPartition(run)) return "behind a partition";
+
+  const { facts } = run;
   const sent = facts.metrics["messages.sent"] ?? 0;
   const lost = facts.metrics["messages.dropped.loss"] ?? 0;
   return sent > 0 && lost > HALF * sent ? "over a network that lost most messages" : undefined;
