@@ -78,7 +78,9 @@ export class ConvergenceGuarantee implements TraceSink {
       if (isPaused) return `${id} (paused)`;
       if (period.members.includes(index)) return `${id} (unreachable or degraded)`;
       // A protocol with `quorums` also replicates to nodes that do not vote.
-      return this.#run.world.protocol.quorums !== undefined && this.#run.faults.lasting.length === 0 ? [] : `${id} (no member)`;
+      return this.#run.world.protocol.quorums !== undefined && this.#run.faults.lasting.length === 0
+        ? []
+        : `${id} (no member)`;
     });
   }
 
@@ -103,6 +105,8 @@ export class ConvergenceGuarantee implements TraceSink {
     const verdict = check.verdict(fromNs, this.withinNs, world.now, nodes, formatInstant, findDifference, "", endName);
     const hasReplicas = check.isDiverged || check.convergedAt !== null;
     if (verdict.verdict !== "fail" || !hasReplicas) return undefined;
-    return check.isDiverged ? { ...verdict, detail: `${verdict.detail}; the limit is ${formatTime(this.withinNs)}` } : verdict;
+    return check.isDiverged
+      ? { ...verdict, detail: `${verdict.detail}; the limit is ${formatTime(this.withinNs)}` }
+      : verdict;
   }
 }

@@ -83,11 +83,20 @@ export function clusterStateOf(world: World, query: StateQuery): ClusterState {
     if (isEnough === true) return { type: "applies" };
 
     const without = missingText(world, members, soundNodes);
-    return { type: "undeclared", because: `the protocol does not say whether it holds ${without}: declare \`staysLive\`` };
+    return {
+      type: "undeclared",
+      because: `the protocol does not say whether it holds ${without}: declare \`staysLive\``,
+    };
   }
 
   const { toleratedUnreachable } = sufficiency;
-  return { applicability: applicability(), members, core, isComplete: core.size === members.length, toleratedUnreachable };
+  return {
+    applicability: applicability(),
+    members,
+    core,
+    isComplete: core.size === members.length,
+    toleratedUnreachable,
+  };
 }
 
 /** The workload's clients that run, and have sound links to the core. */

@@ -36,7 +36,11 @@ export function applicabilityAtEnd(run: Run, guarantee: Guarantee): Applicabilit
 
   const [active] = run.faults.lasting;
   if (active === undefined) return { type: "applies" };
-  return { type: "excused", kind: "permanentFault", because: `a fault is still active at the end of the run: ${active}` };
+  return {
+    type: "excused",
+    kind: "permanentFault",
+    because: `a fault is still active at the end of the run: ${active}`,
+  };
 }
 
 /**
@@ -145,7 +149,8 @@ class LivenessObserver implements Observer, TraceSink {
     if (period === undefined) return lasting;
 
     // A member that has left is as missing as one that has crashed.
-    const hasMemberLeft = !period.isComplete && world.nodes.some(({ hasBeenThere, isThere }) => hasBeenThere && !isThere);
+    const hasMemberLeft =
+      !period.isComplete && world.nodes.some(({ hasBeenThere, isThere }) => hasBeenThere && !isThere);
     if (hasMemberLeft && world.protocol.copes?.includes("leave") !== true) return [...lasting, "leave"];
     if (lasting.length === 0) return [];
 

@@ -56,7 +56,9 @@ export class Sufficiency {
 
   /** Whether the protocol stays live beside members that reach only some of the others. */
   get toleratesBrokenLinks(): boolean {
-    return this.#declared("swarm.toleratesBrokenLinks", () => brokenLinksClaim(this.#world.protocol)?.(this.#setup)) === true;
+    return (
+      this.#declared("swarm.toleratesBrokenLinks", () => brokenLinksClaim(this.#world.protocol)?.(this.#setup)) === true
+    );
   }
 
   /** How many available members a client may be unable to reach. */
