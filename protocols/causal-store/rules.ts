@@ -14,6 +14,7 @@ export interface Rules {
   isInOrder(batch: Of<"Replicate">, received: number): boolean;
   /** The other nodes whose reports limit the stable time. */
   nodesToHear(state: State, self: NodeId): readonly NodeId[];
+  /** What a session's vector proves to be stable. Called when a request brings one. */
   stableOfSession(vector: Vector): Vector;
 }
 

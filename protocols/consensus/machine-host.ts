@@ -21,8 +21,14 @@ export type Position = Pick<ApplyCtx<unknown>, "index" | "isLeader" | "isPropose
 
 /** The machine as rules of a protocol, so that its mutants can replace them. */
 export interface MachineRules {
+  /** Whether an operation only reads the state machine. Called for a client's request. */
   isQuery(this: void, operation: Query): boolean;
+  /** Changes the state machine, and returns the reply. Called on every node, once for each command. */
   execute(this: void, state: object, command: Command, position: Position, ctx?: HostCtx): Reply;
+  /**
+   * The reply to a read from this node's state machine, which has applied `index` commands. It checks nothing, and is
+   * called once the read is safe to serve.
+   */
   query(this: void, state: object, query: Query, index: number, ctx?: HostCtx): Reply;
 }
 

@@ -102,9 +102,11 @@ export interface Rules extends SessionRules {
   accesses(operation: Query): readonly Access[] | undefined;
   /** Makes a vote on a PreAccept durable before the reply leaves. */
   saveVote(ctx: EPaxosCtx): void;
+  /** Whether this many matching replies commit on the fast path. Called for each reply to a PreAccept. */
   isFastQuorum(votes: number, ctx: EPaxosCtx): boolean;
   /** The dependencies for the slow path. The coordinator's vote is the first. */
   mergeVotes(votes: readonly Deps[]): Deps;
+  /** Whether a replica may accept in this ballot. Called for each Accept. */
   mayAccept(instance: Instance, ballot: number): boolean;
   /** The ballot that a RecoverOK reports with the node's vote. */
   ballotOfVote(instance: Instance): number;
@@ -114,6 +116,7 @@ export interface Rules extends SessionRules {
   rivalsOf(state: State, id: Id, proposal: Proposal): readonly Rival[];
   /** The order of execution among instances that depend on each other. */
   orderCycle(ids: readonly Id[], state: State): readonly Id[];
+  /** The session in which a command is deduplicated. Called when it arrives, and when it is executed. */
   sessionOf(command: Command): string;
 }
 

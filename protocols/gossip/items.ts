@@ -19,6 +19,7 @@ export interface Knowledge {
 }
 
 export interface ItemRules {
+  /** Whether one version wins over another. Called whenever a node receives one. */
   isNewer(a: Item, b: Item | undefined): boolean;
   /** An item's contribution to the checksum. */
   hashOf(key: string, item: Item): number;

@@ -80,15 +80,23 @@ export function validate({ quorum }: Options, { nodes: { length: nodes }, joinin
 }
 
 export interface Rules extends SessionRules {
+  /** The size of a quorum among this many nodes. Called whenever votes are counted, unless `quorum` is set. */
   safeQuorumOf(nodes: number): number;
+  /** Whether a view is later than this node's last vote. Called for each proposal. */
   mayVoteIn(state: State, view: View): boolean;
+  /** Whether the node's lock allows a vote for this block. Called for each proposal, after `mayVoteIn`. */
   safeNode(state: State, block: Block): boolean;
+  /** Whether a block follows its parent without a gap. Called to find the three-chain that commits. */
   isDirectChild(block: Block, parent: Block): boolean;
+  /** The signers so far, with one more. Called for each vote that is counted. */
   addSigner(signers: readonly NodeId[], signer: NodeId): readonly NodeId[];
   /** The multiple of `clientTimeout` that a client waits after so many retries. */
   backoff(retries: number): number;
+  /** Handles a command that its client has sent again. Called when the copy arrives. */
   onRetried(state: State, command: Command, ctx: HotStuffCtx): void;
+  /** How many views a leader skips, in case it had used them before a crash. Called for its first proposal. */
   viewsToSkip(ctx: HotStuffCtx): number;
+  /** Whether this node waits for progress. Called before the view's timer is set. */
   needsViewTimer(state: State, ctx: HotStuffCtx): boolean;
 }
 

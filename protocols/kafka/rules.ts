@@ -45,6 +45,7 @@ export const rules = {
   epochAfterInit,
   epochAfterTransaction,
   hasExpired,
+  /** Sends a client's request again. Called when its timer fires. */
   retryCall,
   commitInTransaction,
   rewind,
@@ -55,6 +56,7 @@ export const rules = {
   hasMissedPoll,
   watchPoll,
   findsNewPartitions,
+  /** Whether a consumer may reset its offset. Called if it has none, or one that is out of range. */
   mayReset,
   offsetsUnusedSince,
   lagStart,
@@ -62,6 +64,7 @@ export const rules = {
   // Streams.
   isIdle,
   combineWatermarks,
+  /** Handles a record whose window has closed. Called when such a record is processed. */
   dropLate,
   applicationVersion,
   versionsToCheck,

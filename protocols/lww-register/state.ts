@@ -67,6 +67,7 @@ export const options: OptionShapes<Options> = {
 
 /** The rules that mutants replace. */
 export interface Rules {
+  /** Whether one version wins over another. Called for each write, and each version that gossip brings. */
   isNewer(a: Register, b: Register | undefined): boolean;
   /** The comparison of a compare-and-set. */
   matches(current: Value, expected: Value): boolean;
@@ -80,6 +81,7 @@ export interface Rules {
   received(register: Register, ctx: GossipCtx): Register;
   /** Whether a peer's gossip leaves out something that this node has not heard either. */
   hasGap(state: State, gossip: Gossip, from: NodeId): boolean;
+  /** Saves a write, and then replies. Called for each write. */
   acknowledge(answer: () => void, ctx: GossipCtx): void;
 }
 

@@ -1,7 +1,7 @@
 /** Phase 1: a proposer wins a ballot for all open slots at once, and finds the values that may have been chosen. */
 import type { NodeId } from "../../sim/protocol.ts";
 import { isTakeoverDue, outranks } from "../consensus/index.ts";
-import { quorums, type OwnVote, type PaxosCtx } from "./context.ts";
+import type { OwnVote, PaxosCtx } from "./context.ts";
 import { onHeartbeatTimeout, propose } from "./leader.ts";
 import { learnAll } from "./learner.ts";
 import type { PrepareReply } from "./messages.ts";
@@ -52,7 +52,7 @@ export const countVote = (votes: readonly NodeId[], voter: NodeId): readonly Nod
 
 export function countPromise(state: State, from: NodeId, ctx: PaxosCtx): void {
   state.votes = ctx.rules.countVote(state.votes, from);
-  if (state.votes.length >= quorums(ctx).phase1) becomeLeader(state, ctx);
+  if (ctx.rules.isQuorum(state, state.votes, "election", ctx)) becomeLeader(state, ctx);
 }
 
 function becomeLeader(state: State, ctx: PaxosCtx): void {

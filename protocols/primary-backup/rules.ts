@@ -38,10 +38,13 @@ export const rules = {
    */
   isInSync: (database: NodeId, { lastEpoch }: Report, { epoch, standby, formerPrimary }: Config): boolean =>
     database === formerPrimary || (database === standby && Math.max(1, lastEpoch) === epoch - 1),
+  /** How long a primary may serve after it asked. Called for each renewal, and before a failover. */
   lease: ({ deadAfter }: Options): number => deadAfter,
+  /** Whether the primary's lease allows it to serve. Called before it takes or answers a request. */
   mayServe: (now: number, leaseUntil: number, { fencing }: Options): boolean => !fencing || now < leaseUntil,
   /** Without this check a backup would keep diverged entries in front of the new ones. */
   previousMatches: (primaryEpoch: number, ownEpoch: number): boolean => primaryEpoch === ownEpoch,
+  /** Whether a backup takes entries from a primary of this epoch. Called for each batch. */
   acceptsEpoch: (epoch: number, current: number): boolean => epoch === current,
   visibleRows: rowCount,
   /** What a read returns of a key whose first `count` rows are visible. */

@@ -1,16 +1,17 @@
 /** How `splitbrain explore` treats Raft. */
 import type { Explorable } from "../../sim/protocol.ts";
 import type { Options } from "./context.ts";
+import { protectsLeader } from "./lease.ts";
 import type { State } from "./state.ts";
 
 /** The key by which equal states are recognized. It omits fields that only record how a node reached its state. */
-function stateKey(state: State, { preVote, reads }: Options): { readonly [field: string]: unknown } {
+function stateKey(state: State, options: Options): { readonly [field: string]: unknown } {
   const isLeader = state.role === "leader";
   return {
     ...state,
     votes: new Set(state.votes),
-    // This time matters only with pre-votes, leases, or a changed configuration.
-    heardLeaderAt: preVote || reads === "lease" || state.configuration !== null ? state.heardLeaderAt : undefined,
+    // This time matters only with pre-votes, leases, or membership changes.
+    heardLeaderAt: options.preVote || protectsLeader(state, options) ? state.heardLeaderAt : undefined,
     // This term matters only while it is ahead of the node's own.
     toldTerm: state.toldTerm > state.currentTerm ? state.toldTerm : undefined,
     // A node sets these again when it becomes leader, or when a request starts to wait.

@@ -28,13 +28,23 @@ export function hasLease(state: State, confirmedRound: number, ctx: RaftCtx): bo
 /** TimeoutNow starts an election at once, and it can arrive at any later time in this term. */
 export const isLeaseRevoked = (state: State): boolean => state.hasSentTimeoutNow;
 
+/** Whether a node that hears a leader may ignore a candidate. */
+export const protectsLeader = (state: State, { reads, changesMembership }: Options): boolean =>
+  reads === "lease" || changesMembership === true || state.configuration !== null;
+
 /**
- * While a node hears from a leader it ignores candidates that are not voters, so that removed nodes cannot depose that
- * leader (§4.2.3). Leases need it to ignore all candidates, except the target of a leadership transfer.
+ * While a node hears from a leader it ignores candidates, so that a removed node cannot depose that leader (§4.2.3).
+ * With membership changes it ignores all of them, because a follower that lags has not seen the removal. So it does
+ * with leases. The target of a leadership transfer is the exception.
+ *
+ * A schedule fires timers while no time passes, so its commands do not set `changesMembership`.
  */
 export function ignoresCandidate(state: State, m: RequestVote, from: NodeId, ctx: RaftCtx): boolean {
+  const { reads, changesMembership = false } = ctx.options;
   const isOutsider = state.configuration !== null && !isVoter(state.configuration, from);
-  if (m.isTransfer === true || !(isOutsider || ctx.options.reads === "lease")) return false;
+  const isUnwelcome = isOutsider || reads === "lease" || (changesMembership && state.leader !== null);
+  if (m.isTransfer === true || !isUnwelcome) return false;
+
   const silence = ctx.now - state.heardLeaderAt;
   return (
     state.role === "leader" || (state.heardLeaderAt !== -1 && silence >= 0 && silence < ctx.options.electionTimeout[0])

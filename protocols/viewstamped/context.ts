@@ -45,9 +45,13 @@ export interface Rules extends SessionRules {
   isNewView(state: State, view: number): boolean;
   /** Starts the state transfer into a view whose StartView the node has missed. */
   requestView(state: State, view: number, ctx: ViewCtx): void;
+  /** Whether a replica runs the recovery protocol. Called at each start. */
   mustRecover(state: State): boolean;
+  /** Whether a response belongs to this recovery. Called for each one. */
   isOwnNonce(state: State, nonce: number): boolean;
+  /** Whether a request is new, and so is prepared. Called on the primary for each command. */
   admit(state: State, request: Request): boolean;
+  /** Whether the log that a peer needs is already on its way. Called before it is sent again. */
   isLogInFlight(state: State, peer: NodeId, echo: number): boolean;
   /** How many entries a view change can omit from the log that it sends to this peer. */
   sharedPrefix(state: State, peer: NodeId): number;

@@ -33,9 +33,11 @@ export const rules = {
     }
     return undefined;
   },
+  /** Whether a token is that of the job's running lease. Called for each renewal and each result. */
   isHolder: (lease: Lease | undefined, token: number): boolean => lease?.token === token && lease.ended === 0,
   /** Checked again just before a lease is ended, because it may have been renewed since the last sweep. */
   isExpired: ({ until }: Lease, now: number): boolean => until <= now,
+  /** Whether a job is queued again, and not dead-lettered. Called when an attempt has failed. */
   mayRetry: ({ attemptsLeft }: Job): boolean => attemptsLeft > 0,
   /** The queue keeps a dead-lettered job until the dead-letter queue acknowledges it. */
   awaitsDeadLetterAck: (): boolean => true,
@@ -45,8 +47,11 @@ export const rules = {
   isSameMove: (token: number, current: number): boolean => token === current,
   /** The schema version that producers write, and the highest one that workers can read. */
   writes: (): number => 1,
+  /** The latest schema that a worker can read. Called for each job. */
   reads: (): number => 1,
+  /** Whether workers renew their leases. Called when one takes a job, and at each renewal. */
   renews: ({ renew }: Options): boolean => renew,
+  /** Whether the store refuses a write with an old token. Called for each write. */
   isFenced: (token: number, seen: number, { fencing }: Options): boolean => fencing && token < seen,
   /** Whether a worker skips a job because the store already has its result. */
   isDone: (effect: Effect | undefined, { once }: Options): boolean => once && effect !== undefined,

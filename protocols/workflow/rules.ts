@@ -7,6 +7,7 @@ import type { Activity, Run, Token } from "./state.ts";
 export interface Rules {
   /** The version of a worker's code. */
   version(): number;
+  /** The timeouts and timers of a run. Called when it changes, and when one is due. */
   deadlinesOf(run: Run, limits: Limits): Deadline[];
   /** A stored run, as the server finds it at a start. */
   reload(run: Run, limits: Limits): Run;

@@ -2,6 +2,7 @@
  * What crossed the borders of zones and regions: what a cloud's bill counts by the gigabyte. It is counted when it is
  * sent, whether or not it arrives, between all that stand in a zone, clients included.
  */
+import { regionOf } from "../kernel/region.ts";
 import type { TraceEvent } from "../trace/event.ts";
 import type { MetricInfo, MetricValues } from "./metric.ts";
 import { ratio } from "./metric.ts";
@@ -62,11 +63,4 @@ export class Traffic {
 function borderOf(from: string, to: string, regions: readonly string[] | undefined): number {
   if (from === "" || to === "" || from === to) return 0;
   return regionOf(from, regions) === regionOf(to, regions) ? BETWEEN_ZONES : BETWEEN_REGIONS;
-}
-
-/** One of `regions`, which come from `network.regions`. Without them, the zone's name up to its first hyphen. */
-export function regionOf(zone: string, regions?: readonly string[]): string {
-  if (regions !== undefined) return regions.find((region) => zone.startsWith(`${region}-`)) ?? zone;
-  const dash = zone.indexOf("-");
-  return dash < 0 ? zone : zone.slice(0, dash);
 }

@@ -1,6 +1,8 @@
 /** `defineProtocol` and `defineSystem`. An invariant may be written without `begin`, and the result has it. */
 import type { AnyMessage, AnyProtocol, Ctx, Protocol } from "../protocol.ts";
+import { isRecord } from "../data/is-record.ts";
 import { withOwnClaims } from "./variants/claims.ts";
+import { withInheritance } from "./variants/inheritance.ts";
 import type { WrittenInvariant } from "./invariants/invariant.ts";
 import { withPartsOutside, type SystemCtx } from "./parts.ts";
 
@@ -52,5 +54,15 @@ export function defineSystem<
   >,
 ): Protocol<State, Message, Timer, Options, Rules, Shown, SystemCtx<Message, Timer, Options, Rules>>;
 export function defineSystem(protocol: unknown): AnyProtocol {
-  return withOwnClaims(withPartsOutside(protocol as AnyProtocol));
+  return withOwnClaims(withPartsOutside(withWholeParts(protocol as AnyProtocol)));
+}
+
+/** A part may be a variant, and its invariants and options are about to be copied into the system. */
+function withWholeParts(system: AnyProtocol): AnyProtocol {
+  if (!isRecord(system.parts)) return system;
+  const parts = Object.entries(system.parts).map(([name, part]) => [
+    name,
+    isRecord(part) ? withInheritance(part) : part,
+  ]);
+  return { ...system, parts: Object.fromEntries(parts) };
 }

@@ -1,7 +1,5 @@
 /** How the viewer words one call of a handler. A run never calls these functions. */
-import type { AnyMessage, NodeId, Reply, Request } from "../protocol.ts";
-
-type OfType<Message, Type> = Extract<Message, { readonly type: Type }>;
+import type { AnyMessage, MessageOfType, NodeId, Reply, Request } from "../protocol.ts";
 
 /** What a handler did. A mutant inherits the sentences, so they must take both outcome and reason from here. */
 export interface Handled<State = any, Message extends AnyMessage = any, Options = any> {
@@ -15,7 +13,7 @@ export interface Handled<State = any, Message extends AnyMessage = any, Options 
   /** It changed no state, and sent nothing. */
   readonly isIgnored: boolean;
   /** The first message of this type that it sent. */
-  sent<Type extends Message["type"]>(type: Type): OfType<Message, Type> | undefined;
+  sent<Type extends Message["type"]>(type: Type): MessageOfType<Message, Type> | undefined;
   /** The receivers of this type as text, such as `n2 and n3`; "" if there are none. */
   to(type: Message["type"]): string;
   /** The fields of each such event. */
@@ -36,7 +34,7 @@ export interface Sentences<State = any, Message extends AnyMessage = any, Option
   readonly onMessage?: {
     readonly [Type in Message["type"]]?: (
       step: Handled<State, Message, Options>,
-      message: 0 extends 1 & Message ? any : OfType<Message, Type>,
+      message: 0 extends 1 & Message ? any : MessageOfType<Message, Type>,
       from: NodeId,
     ) => Sentence;
   };

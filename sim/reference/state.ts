@@ -14,7 +14,7 @@ export function stateOf(bundledName: string): StateType {
 
 const RULE_SUMMARIES: { readonly [type: string]: { readonly [rule: string]: string } } = generatedSummaries;
 
-/** A bundled protocol's rules, each with its parameters and the start of its comment. */
+/** A bundled protocol's rules, each with its parameters and its comment. */
 export function withSummaries(rules: readonly Listed[], bundledName: string): Listed[] {
   const type = stateTypeName(bundledName)?.replace(/Shown$/, "Rules");
   const summaries = RULE_SUMMARIES[type ?? ""] ?? {};

@@ -301,22 +301,22 @@ test("an exception on a damaged state is no rejection", () => {
   expect(remarksOn(valueOf(PROTOCOL), invariants)).toEqual([expect.stringContaining("“throws” never failed")]);
 });
 
-test("a variant that drops its base's invariants is reported, unless it says so", async () => {
+test("a variant keeps its base's invariants, and one that it drops is reported", async () => {
   const output = printed();
   const mine = defineInvariant("mine", (node) => node.lastApplied <= node.commitIndex);
   const raft = protocols.raft!;
   const [first, ...others] = raft.invariants!;
   const variant = (fields: object, base = raft) => remarksOn({ ...base, ...fields });
-  expect(variant({ invariants: [mine] })).toEqual([expect.stringContaining(`raft's ${others.length + 1} invariants`)]);
-  expect(variant({ invariants: [mine] }, raftWith(keyValueStore))).toEqual([expect.stringContaining("drops Raft's")]);
-  expect(variant({ invariants: others })).toEqual([
-    expect.stringContaining(`1 of raft's invariants, “${first!.name}”`),
-  ]);
+  const alone = { invariants: [mine], knownUntested: ["inherited"] };
+  expect(variant({ invariants: [mine] })).toEqual([]);
   expect(variant({ invariants: [...raft.invariants!, mine] })).toEqual([]);
-  expect(variant({ invariants: [mine], knownUntested: ["inherited"] })).toEqual([]);
-  expect(variant({ invariants: others, knownUntested: [first!.name] })).toEqual([]);
-  const { warnings, notTested } = await assertProperty({ ...raft, invariants: [mine] }, { search: "basic", runs: 1 });
-  expect([warnings.join(), notTested.join(), output()].map((text) => text.includes("drops"))).toEqual([
+  expect(variant(alone)).toEqual([expect.stringContaining(`${others.length + 1} invariants of raft`)]);
+  expect(variant(alone, raftWith(keyValueStore))).toEqual([expect.stringContaining("invariants of Raft")]);
+  expect(variant({ invariants: others, knownUntested: [first!.name] })).toEqual([
+    expect.stringContaining(`does not check raft's “${first!.name}”`),
+  ]);
+  const { warnings, notTested } = await assertProperty({ ...raft, ...alone }, { search: "basic", runs: 1 });
+  expect([warnings.join(), notTested.join(), output()].map((text) => text.includes("does not check"))).toEqual([
     true,
     true,
     true,
@@ -347,5 +347,5 @@ test.each(testedProtocols)("no check of %s counts as a user's, and a variant tha
   expect(kindsOf({ ...protocol, name: "same" })).not.toContain("checks.replaced");
   // A system gets the invariants of its parts' instances back when it is loaded.
   if (protocol.invariants?.length && protocol.instances === undefined)
-    expect(kindsOf({ ...protocol, invariants: [] })).toContain("checks.replaced");
+    expect(kindsOf({ ...protocol, invariants: [], knownUntested: ["inherited"] })).toContain("checks.replaced");
 });

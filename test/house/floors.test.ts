@@ -105,7 +105,7 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
   { floor: "sim/reference", is: /^sim\/reference\//, may: ["sim", "protocols", "protocols/index.ts"] },
   { floor: "sim/app", is: /^sim\/app\//, may: ["sim", "protocols/index.ts"] },
   { floor: "sim/cli", is: /^sim\/cli\//, may: ["sim", "protocols", "protocols/index.ts", "viz", "viz/worker.ts"] },
-  { floor: "sim/index.ts", is: /^sim\/(index|library|property|verify|assess)\.ts$/, may: ["sim", "protocols", "protocols/index.ts"] },
+  { floor: "sim/index.ts", is: /^sim\/(index|library|extend|property|verify|assess)\.ts$/, may: ["sim", "protocols", "protocols/index.ts"] },
   { floor: "viz/worker.ts", is: /^viz\/(worker|live\/worker|history\/judged)/, may: ["viz", "sim", "protocols", "protocols/index.ts"] },
   // The page that `sweep` writes has no worker, so it applies a cell's settings and quotes CSV itself.
   { floor: "viz/sweep", is: /^viz\/sweep\/(points|csv)\.ts/, may: ["viz", "sim/scenario", "types:sim/campaign", "types:sim/explain"] },

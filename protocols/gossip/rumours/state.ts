@@ -41,6 +41,7 @@ export type MessageOf<Type extends Message["type"]> = Extract<Message, { readonl
 
 /** The rules that mutants replace. */
 export interface Rules extends ItemRules {
+  /** The peer to contact. Called for each rumour and each round of anti-entropy. */
   partner(state: State, ctx: RumourCtx): NodeId;
   /** Whether the node reports a rumour as new in its feedback. */
   isNews(state: State, key: string, item: Item, ctx: RumourCtx): boolean;

@@ -75,8 +75,11 @@ export const options: OptionShapes<Options> = {
 export const rules = {
   /** A service that rejected its step has nothing to compensate. One that timed out may have executed it. */
   firstToCompensate: (at: number, hasRefused: boolean): number => (hasRefused ? at - 1 : at),
+  /** The position of the service that undoes the current step. Called for each compensation. */
   compensator: ({ at }: Saga): number => at,
+  /** The step to undo after this one. Called when a compensation is acknowledged. */
   nextToCompensate: (at: number): number => at - 1,
+  /** Whether a service refuses a step. Called if the step arrives after its compensation. */
   isCancelled: (step: Step | undefined, { tombstones }: Options): boolean => step === "undone" && tombstones,
 };
 

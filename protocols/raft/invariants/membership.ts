@@ -7,7 +7,8 @@
  */
 import type { Invariant, NodeId, View } from "../../../sim/protocol.ts";
 import { entryAt, termAt } from "../state.ts";
-import type { Shown } from "../state.ts";
+import type { Rules } from "../rules.ts";
+import type { Configuration, Shown } from "../state.ts";
 import { nameEntry, newLeader } from "./entries.ts";
 
 interface Configurations {
@@ -67,7 +68,17 @@ export const oneChangeAtATime: Invariant<Shown, null> = {
   },
 };
 
-export const decisionsHaveAQuorum: Invariant<Shown, null> = {
+type QuorumRules = Pick<Rules, "majority" | "electionQuorums" | "commitQuorums">;
+
+/** Written here again, so that a bug in Raft's own rules does not also change the invariant. */
+const oldAndNew = ({ voters, oldVoters }: Configuration) => (oldVoters.length > 0 ? [voters, oldVoters] : [voters]);
+const MAJORITIES: QuorumRules = {
+  majority: (nodes) => Math.floor(nodes / 2) + 1,
+  electionQuorums: oldAndNew,
+  commitQuorums: oldAndNew,
+};
+
+const decisionsFollow = (rules: QuorumRules): Invariant<Shown, null> => ({
   name: "decisions have a quorum",
   summary:
     "Elections and commits need a majority of the voters, and in a joint configuration one of the old voters too (dissertation §4.3).",
@@ -76,25 +87,34 @@ export const decisionsHaveAQuorum: Invariant<Shown, null> = {
   begin: () => null,
   onChange(_, node, view) {
     const now = view.shown(node)!;
-    if (now.voters === undefined) return undefined;
-
+    // The handler that commits one configuration may append the next, so the earlier one decided.
     const before = view.before(node);
+    if (now.voters === undefined || before?.voters === undefined) return undefined;
+
     const isElection = newLeader(node, view) !== undefined;
-    const wasLeaderOfTerm = before?.role === "leader" && before.term === now.term;
+    const wasLeaderOfTerm = before.role === "leader" && before.term === now.term;
     const isCommit = wasLeaderOfTerm && now.commitIndex > before.commitIndex;
     if (!isElection && !isCommit) return undefined;
     const agrees = (voter: NodeId): boolean =>
       isElection ? now.votes.includes(voter) : mayHaveAcknowledged(voter, now, view);
 
-    // The handler that commits one configuration may append the next, so the earlier one decided.
-    for (const voters of [before?.voters, before?.oldVoters]) {
-      if (voters === undefined) continue;
-      const hasMajority = voters.filter(agrees).length > voters.length / 2;
-      if (hasMajority) continue;
-      const decision = isElection ? `was elected in term ${now.term}` : `committed ${nameEntry(now.commitIndex)}`;
-      return { message: `${node} ${decision} without a majority of ${voters.join(", ")}`, nodes: [node] };
-    }
-    return undefined;
+    const { oldVoters = [], learners = [] } = before;
+    const configuration = { voters: before.voters, oldVoters, learners, removed: [] };
+    const sets = isElection ? rules.electionQuorums(configuration) : rules.commitQuorums(configuration, node);
+    const unmet = sets.find((voters) => voters.filter(agrees).length < rules.majority(voters.length));
+    if (unmet === undefined) return undefined;
+
+    const decision = isElection ? `was elected in term ${now.term}` : `committed ${nameEntry(now.commitIndex)}`;
+    return { message: `${node} ${decision} without a majority of ${unmet.join(", ")}`, nodes: [node] };
+  },
+});
+
+export const decisionsHaveAQuorum: Invariant<Shown, null> = {
+  ...decisionsFollow(MAJORITIES),
+  followsRules: {
+    names: ["isQuorum", "majority", "electionQuorums", "commitQuorums"],
+    // A variant's `isQuorum` may read the context, and the state at the moment of the decision. An invariant has neither.
+    invariantFor: (rules: Rules, replaced) => (replaced.includes("isQuorum") ? undefined : decisionsFollow(rules)),
   },
 };
 

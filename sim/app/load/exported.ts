@@ -1,6 +1,7 @@
 /** Which of a user's module's exports is its protocol, in Node.js and in the browser. */
 import { protocols } from "../../../protocols/index.ts";
 import type { AnyProtocol } from "../../protocol.ts";
+import { withInheritance } from "../../protocol/variants/inheritance.ts";
 import { withSuspectRules } from "../../observe/warnings/suspect-rules.ts";
 import { PROTOCOL_FIELDS } from "../../scenario/protocol/protocol-fields.ts";
 
@@ -18,7 +19,8 @@ export function protocolExports(exports: { readonly [name: string]: unknown }): 
 }
 
 /** A user's protocol as it is run. */
-export const prepared = (protocol: AnyProtocol): AnyProtocol => withSuspectRules(protocol, Object.values(protocols));
+export const prepared = (protocol: AnyProtocol): AnyProtocol =>
+  withSuspectRules(withInheritance(protocol), Object.values(protocols));
 
 /** A protocol that a test passes as a value does not go through the loader, which checks a module's required fields. */
 export function requireRequestHandlers(protocol: AnyProtocol): void {

@@ -202,9 +202,13 @@ async function moduleEntry(name: string, topic: string | undefined): Promise<Ent
     throw new UsageError(message, hint);
   };
   const { protocol } = await loadProtocolModule({ name, folder: process.cwd(), complain });
-  if (topic !== "state") return protocolEntry(protocol);
+  const { withSummaries } = await import("../../reference/state.ts");
+  const { baseChecksOf } = await import("../../protocol/invariants/bundled.ts");
+  const written = protocolEntry(protocol);
+  const entry = { ...written, rules: withSummaries(written.rules, baseChecksOf(protocol)?.name ?? "") };
+  if (topic !== "state") return entry;
 
   // A user's state has no declared type in the catalogue, so its fields are observed in a short run.
   const { observedState } = await import("../describe/observed-state.ts");
-  return { ...protocolEntry(protocol), state: observedState(protocol) };
+  return { ...entry, state: observedState(protocol) };
 }

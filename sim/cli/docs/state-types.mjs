@@ -136,17 +136,16 @@ class StatePrinter {
   }
 }
 
-/** By rule: its parameters, and the first sentence of its function's comment. */
+/** By rule: its parameters, and the comment that an editor shows for it. */
 function rulesOf(checker, type) {
   const rules = checker.getPropertiesOfType(type).map((property) => {
-    const ruleType = checker.getTypeOfSymbol(property);
+    const ruleType = checker.getNonNullableType(checker.getTypeOfSymbol(property));
     const [signature] = checker.getSignaturesOfType(ruleType, SignatureKind.Call);
     const parameters = (signature?.getParameters() ?? []).map(({ name }) => (/^__\d/.test(name) ? "{…}" : name));
 
     const documented = [property, ruleType.getSymbol()];
     const comment = documented.map((symbol) => symbol?.getDocumentationComment(checker)).find(Boolean) ?? "";
-    const [firstSentence] = comment.replace(/\s+/g, " ").split(/(?<=\.) (?=[A-Z])/);
-    return [property.name, `(${parameters.join(", ")}) ${firstSentence}`.trim()];
+    return [property.name, `(${parameters.join(", ")}) ${comment.replace(/\s+/g, " ")}`.trim()];
   });
   return Object.fromEntries(rules);
 }

@@ -62,14 +62,18 @@ export function blindSpotText(name: string, { spot }: { spot: BlindSpot }): stri
   return `${invariant} ${cause} (correct it, or set \`mayNeverFail\`)`;
 }
 
-export function replacedInvariantsText(base: string, { names, of }: { names: readonly string[]; of: number }): string {
-  const isAll = names.length === of;
-  const listed = listOf(names.slice(0, MOST_NAMED).map((name) => `“${name}”`));
-  const which = isAll
-    ? `${base}'s ${countOf(of, "invariant")}`
-    : `${names.length} of ${base}'s invariants, ${names.length > MOST_NAMED ? "such as " : ""}${listed}`;
-  const silencer = isAll ? '"inherited"' : "their names";
-  return `the variant's \`invariants\` drops ${which} (spread the base's list into it, or add ${silencer} to \`knownUntested\`)`;
+/** `names` are the dropped invariants. */
+export function replacedInvariantsText(
+  base: string,
+  { names, narrowed = [] }: { names: readonly string[]; narrowed?: readonly string[] },
+): string {
+  const clause = (verb: string, invariants: readonly string[]): string[] => {
+    if (invariants.length === 0) return [];
+    const listed = listOf(invariants.slice(0, MOST_NAMED).map((name) => `“${name}”`));
+    if (invariants.length <= MOST_NAMED) return [`${verb} ${base}'s ${listed}`];
+    return [`${verb} ${countOf(invariants.length, "invariant")} of ${base}, such as ${listed}`];
+  };
+  return `the variant ${[...clause("does not check", names), ...clause("narrows", narrowed)].join(", and ")}`;
 }
 
 export const constantReplicatedText = (part: string): string =>

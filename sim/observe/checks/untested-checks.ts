@@ -1,17 +1,17 @@
 /**
- * Warns about checks that a user's protocol has lost without notice:
+ * Warns about checks that a user's protocol has lost:
  *
- * - it extends a bundled protocol (its base), and dropped some of the base's invariants;
+ * - it extends another protocol (its base), and drops or narrows some of the base's invariants;
  * - its `replicated` always returns the same value, so `converged` cannot fail.
  *
  * `replicated` is the protocol's function that returns the state on which replicas should agree. A *part* is a protocol
- * that another one is composed of. The author can silence a warning by listing its name in `knownUntested`.
+ * that another one is composed of. The author can silence the second warning with `knownUntested`.
  */
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import { withoutMachine } from "../../platform/guard.ts";
-import { copyState, equal, type AnyProtocol, type Invariant } from "../../protocol.ts";
+import { copyState, equal, type AnyProtocol } from "../../protocol.ts";
 import { baseChecksOf } from "../../protocol/invariants/bundled.ts";
-import { recordOf } from "../../protocol/invariants/check-record.ts";
+import { inheritanceOf } from "../../protocol/variants/inheritance.ts";
 import { comparedParts, declaredParts } from "../../protocol/parts.ts";
 import type { Keeper } from "../../world/observe/copies.ts";
 import type { Run } from "../../run/run.ts";
@@ -21,23 +21,12 @@ import type { Observer } from "../../run/observer.ts";
 const isKnownUntested = ({ knownUntested }: AnyProtocol, name: string): boolean =>
   Array.isArray(knownUntested) && knownUntested.includes(name);
 
-/** A remark for the protocol, and for each of its parts, that lacks invariants of its base. */
+/** A remark for the protocol, and for each of its parts, that drops or narrows invariants of its base. */
 function replacedInvariants(protocol: AnyProtocol): Remark[] {
   const ofParts = Object.values(declaredParts(protocol)).flatMap(replacedInvariants);
-  const base = baseChecksOf(protocol);
-  const invariants = protocol.invariants ?? [];
-  if (base === undefined || base.invariants === invariants || isKnownUntested(protocol, "inherited")) return ofParts;
-
-  // An invariant is renamed for each instance of a part, so it is also matched by its original declaration
-  // (`declared`).
-  const kept = new Set(invariants.flatMap((invariant) => [invariant.name, recordOf(invariant).declared]));
-  const isKept = (invariant: Invariant): boolean => kept.has(invariant.name) || kept.has(recordOf(invariant).declared);
-  const names = base.invariants
-    .filter((invariant) => !isKept(invariant) && !isKnownUntested(protocol, invariant.name))
-    .map(({ name }) => name);
-
-  const figures = { names, of: base.invariants.length };
-  return names.length === 0 ? ofParts : [remark("checks.replaced", base.name, figures), ...ofParts];
+  const base = inheritanceOf(protocol);
+  if (base === undefined || base.dropped.length + base.narrowed.length === 0) return ofParts;
+  return [remark("checks.replaced", base.name, { names: base.dropped, narrowed: base.narrowed }), ...ofParts];
 }
 
 /** The parts whose `replicated` the user wrote, with "" for the protocol itself. */

@@ -2,7 +2,7 @@
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import { median } from "../../kernel/distribution.ts";
 import { ms } from "../../kernel/time.ts";
-import { regionOf } from "../../metrics/traffic.ts";
+import { regionOf } from "../../kernel/region.ts";
 import { CLOUDS } from "../../scenario/regions/clouds.ts";
 import { JITTER } from "../../scenario/regions/config.ts";
 import { pairsAmong, pairsText, type Pair } from "../../scenario/regions/pairs.ts";

@@ -1,11 +1,12 @@
-/** A variant with a misspelt rule replaces nothing, and so tests the original protocol. */
+/** A variant whose rule is misspelt, or is never called, tests only the original protocol. */
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
 import type { AnyProtocol } from "../../protocol.ts";
+import { replacedRules } from "../../protocol/variants/inheritance.ts";
 import { closest } from "../../scenario/reading/diagnostics.ts";
 
 const SUSPECTS = Symbol("suspect rules");
 
-/** By name: the earlier rule that it resembles, if any. */
+/** By name: the earlier rule that it resembles, if any. A replaced rule has its own name. */
 type Suspects = Map<string, string | undefined>;
 
 const namesOf = ({ rules }: AnyProtocol): string[] => Object.keys(rules ?? {});
@@ -13,10 +14,11 @@ const namesOf = ({ rules }: AnyProtocol): string[] => Object.keys(rules ?? {});
 /** Much is cached by a protocol's identity. */
 const marked = new WeakMap<AnyProtocol, AnyProtocol>();
 
-/** Marks a user's rules that resemble another, and all that a variant adds to a bundled protocol's. */
+/** Marks a user's rules that resemble another, and all that a variant adds to its base's or replaces. */
 export function withSuspectRules(protocol: AnyProtocol, bundled: readonly AnyProtocol[]): AnyProtocol {
   if (!marked.has(protocol)) {
     const suspects = suspectsOf(namesOf(protocol), bundled.map(namesOf));
+    for (const name of replacedRules(protocol)) if (protocol.rules?.[name] !== undefined) suspects.set(name, name);
     marked.set(protocol, suspects.size === 0 ? protocol : { ...protocol, [SUSPECTS as symbol]: suspects });
   }
   return marked.get(protocol)!;

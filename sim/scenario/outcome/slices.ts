@@ -5,7 +5,7 @@
  */
 import { PERIODS, splitPeriod } from "../../metrics/periods.ts";
 import { isSliceable, splitSlice, type Slice } from "../../metrics/slices.ts";
-import { regionOf } from "../../metrics/traffic.ts";
+import { regionOf } from "../../kernel/region.ts";
 import { isWithin } from "../../world/network/link.ts";
 import { isAt, placesOf, type Places } from "../cluster/network.ts";
 import type { ScenarioFile } from "../file.ts";

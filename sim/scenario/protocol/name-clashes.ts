@@ -1,6 +1,6 @@
 /**
  * Refuses the names that would silently do nothing, or the wrong thing: a spelling that an earlier release used, and an
- * option that a variant drops, or declares again with another type.
+ * option that a variant declares again with another type.
  */
 import { isRecord } from "../../data/is-record.ts";
 import type { AnyProtocol } from "../../protocol.ts";
@@ -34,28 +34,9 @@ export function clashesWithBase(variant: AnyProtocol): PartMistake[] {
   const base = baseChecksOf(variant)?.origin;
   if (base === undefined) return [];
   return [
-    ...droppedOptions(variant, base),
     ...retypedOptions(variant, base),
     ...movedNames(variant, base, "options"),
     ...movedNames(variant, base, "rules"),
-  ];
-}
-
-/** The base's handlers would read undefined in place of a default, and their TypeError would be reported as a violation. */
-function droppedOptions(variant: AnyProtocol, base: AnyProtocol): PartMistake[] {
-  const runsBaseCode = variant.boot === base.boot;
-  if (!runsBaseCode) return [];
-
-  const withDefault = Object.entries(base.options ?? {}).filter(([, option]) => "default" in option);
-  const [dropped] = withDefault.filter(([name]) => variant.options?.[name] === undefined);
-  if (dropped === undefined) return [];
-
-  return [
-    {
-      message: `\`options\` lacks \`${dropped[0]}\`, which ${base.name} reads`,
-      hint: "Spread the base's table before your own options: options: { ...base.options, mine }",
-      about: "options",
-    },
   ];
 }
 

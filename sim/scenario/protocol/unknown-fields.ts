@@ -23,6 +23,7 @@ export const ofInvariant: { readonly [Name in keyof Required<Invariant>]: true }
   onChange: true,
   onceShown: true,
   mayNeverFail: true,
+  followsRules: true,
   onClientChange: true,
   onEvent: true,
   onReply: true,

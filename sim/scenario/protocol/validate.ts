@@ -9,7 +9,7 @@ import { isMap } from "yaml";
 import { us } from "../../kernel/time.ts";
 import type { AnyProtocol, Cluster, ClusterNode, OptionProblem, Setup, Shape } from "../../protocol.ts";
 import { admitsNewcomer, declaredName, optionsOfPart, placePart } from "../../protocol/parts/instances.ts";
-import { regionOf } from "../../metrics/traffic.ts";
+import { regionOf } from "../../kernel/region.ts";
 import { regionsConfig } from "../regions/config.ts";
 import type { WorldConfig } from "../../world/config.ts";
 import type { ScenarioFile } from "../file.ts";

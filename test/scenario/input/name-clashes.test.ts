@@ -51,16 +51,6 @@ test("a variant may declare an option again, but only with its type", () => {
   ]);
 });
 
-test("a variant that does not spread its base's options is an error", () => {
-  const mine = { type: "integer", default: 1 };
-  const { maxCommands, ...others } = paxos.options;
-
-  expect(errorsOf({ ...paxos, options: { ...others, maxCommands, mine } })).toEqual([]);
-  expect(errorsOf({ ...paxos, options: { ...others, mine } })).toEqual([
-    "`options` lacks `maxCommands`, which multi-paxos reads",
-  ]);
-});
-
 test("a field that `live` does not have is reported", () => {
   const { warnings } = checkParts({ ...store, live: { ...store.live, story: {} } });
   expect(warnings).toEqual(["the protocol's `live` has an unknown field `story`, which is ignored"]);

@@ -5,6 +5,7 @@
 import { withoutMachine } from "../../../platform/guard.ts";
 import type { AnyProtocol, LiveMembers, SwarmSetup } from "../../../protocol.ts";
 import { brokenLinksClaim } from "../../../protocol/variants/claims.ts";
+import { intendedRules } from "../../../protocol/variants/inheritance.ts";
 import { inputError } from "../../../scenario/reading/diagnostics.ts";
 import type { WorkloadConfig } from "../../../world/config.ts";
 import type { World } from "../../../world/world.ts";
@@ -81,6 +82,7 @@ export class Sufficiency {
       levels: levelsIn(world.config.workload),
       nodesOf: (role) => members.filter((node) => world.config.roles?.[world.endpoint(node)] === role),
       state: (node) => world.simulated(world.endpoint(node)).acting?.state,
+      context: (node) => contextOf(world, node),
     };
     const answer: unknown = this.#declared("staysLive", () => staysLive(cluster));
     if (typeof answer === "boolean") return answer;
@@ -116,6 +118,22 @@ export class Sufficiency {
       throw inputError(`the protocol ${this.#world.protocol.name}`, `\`${field}\` threw: ${message}`, advice);
     }
   }
+}
+
+function contextOf(world: World, self: string): ReturnType<LiveMembers["context"]> {
+  const { topology } = world;
+  const nodes = topology.founders;
+  return {
+    self,
+    nodes,
+    get peers() {
+      return nodes.filter((node) => node !== self);
+    },
+    options: topology.options,
+    rules: intendedRules(world.protocol),
+    now: world.now,
+    regionOf: (node) => topology.regionOf(world.endpoint(node)),
+  };
 }
 
 function levelsIn({ levels = {}, script = [] }: WorkloadConfig): string[] {
