@@ -174,10 +174,11 @@ describe("the package that npm pack makes, installed in an empty folder", () => 
   it("type-checks the guide's variant, and rejects a misspelt rule", () => {
     const [variant = ""] = textsOf("scenarios/manual/protocols/variants.md", "ts");
     writeFileSync(join(home, "variant.mts"), variant);
-    writeFileSync(join(home, "misspelt.mts"), variant.replace("isUpToDate", "isUptoDate"));
+    writeFileSync(join(home, "misspelt.mts"), variant.replace("    onTimer: {", "    rules: { isUptoDate: () => true },\n    onTimer: {"));
     const flags = ["--ignoreConfig", "--strict", "--noEmit", "--module", "nodenext", "variant.mts", "misspelt.mts"];
     const { stdout } = inHome(process.execPath, checkoutProgram("typescript", "tsc"), ...flags);
-    expect(stdout.trim().split("\n")).toEqual([expect.stringMatching(/^misspelt.mts.*'isUptoDate' does not exist/)]);
+    expect(stdout.match(/^\S+\.mts/gm)).toEqual(["misspelt.mts"]);
+    expect(stdout).toContain("isUptoDate");
   });
 
   it("serves the viewer with a trace", async () => {

@@ -5,7 +5,7 @@ import { exitCodes, UsageError } from "../exit.ts";
 import { paragraph, type Terminal } from "../output/terminal.ts";
 import { programName, shellQuoted } from "../../platform/program.ts";
 
-const kinds = ["services", "example", "node", "protocol", "system", "architecture", "crdt", "scenario", "ci", "devcontainer"] as const;
+const kinds = ["services", "example", "node", "protocol", "extension", "system", "architecture", "crdt", "scenario", "ci", "devcontainer"] as const;
 type Kind = (typeof kinds)[number];
 
 const currentName = (kind: string): string => (kind === "workflow" ? "ci" : kind);
@@ -33,6 +33,7 @@ export const newCommand: Command = {
   },
   examples: [["$0 new services shop", "Create an API, a worker and a test, with one bug to find"],
     ["$0 new services --from compose.yaml --images", "Write a scenario and a first test for your own services"],
+    ["$0 new extension my-raft", "Create a Raft with a new message, timer and invariant, and a scenario"],
     ["$0 new crdt cart", "Create a replicated set with `defineCrdt`, and a scenario"],
     ["$0 new example lost-update", "Copy a service that uses a real PostgreSQL server, with one bug to find"], ["$0 new node kv", "Create an HTTP key-value service, a scenario and a test"], ["$0 new protocol ring-election", "Create a TypeScript protocol, a scenario and a property test"], ["$0 new system shop", "Create a protocol with node roles and a client program"], ["$0 new ci", "Create a GitHub Actions workflow that hunts the project's scenarios"]],
 
@@ -78,7 +79,7 @@ async function fromCompose(kind: Kind, args: Args, terminal: Terminal): Promise<
 const hasTest = (kind: Kind): boolean => kind === "node" || kind === "protocol" || kind === "system";
 
 const usualNames: { readonly [K in Kind]: string } = { services: "shop", example: "lost-update", node: "my-node", protocol: "my-protocol", system: "my-system", scenario: "my-scenario", ci: "hunt",
-  architecture: "dual-write", crdt: "my-crdt", devcontainer: "devcontainer" };
+  extension: "my-raft", architecture: "dual-write", crdt: "my-crdt", devcontainer: "devcontainer" };
 
 async function filesOf(kind: Kind, name: string, folder: string): Promise<NewFile[]> {
   const fill = (template: string): string => template.replaceAll("NAME", name);
@@ -89,6 +90,7 @@ async function filesOf(kind: Kind, name: string, folder: string): Promise<NewFil
   if (kind === "devcontainer") return [(await import("../../scaffold/devcontainer.ts")).devcontainerFile(folder)];
   if (kind === "example") return (await import("../../scaffold/example.node.ts")).exampleFiles(name);
   if (kind === "architecture") return (await import("../../scaffold/architectures.node.ts")).architectureFiles(name);
+  if (kind === "extension") return (await import("../../scaffold/extension.node.ts")).extensionFiles(name);
   if (kind === "services") {
     const { servicesTemplates } = await import("../../scaffold/services.node.ts");
     return Object.entries(servicesTemplates).map(([path, template]) => ({ name: fill(path), text: fill(template) }));
@@ -181,6 +183,7 @@ function nextSteps(kind: Kind, paths: readonly string[], missing: readonly strin
   const test = shellQuoted(paths[1] ?? "");
   const steps = [`Wrote ${paths.length > 1 ? paths.slice(0, -1).join(", ") + " and " : ""}${paths.at(-1)}.`, "", `  ${programName()} run ${scenario}`, `  ${programName()} view ${scenario}`];
   const hunt = `  ${programName()} hunt ${shellQuoted(paths[0] as string)} --time 10s`;
+  if (kind === "extension") steps.push("", "Search for a violation under random faults:", "", hunt);
   if (kind === "crdt") steps.push("", "Check the merge laws and the specification on random updates:", "", hunt);
   if (kind === "protocol" || kind === "system") steps.push("", "Check every schedule of a few operations and faults:", "", `  ${programName()} explore ${shellQuoted(paths[0] as string)}`);
   if (hasTest(kind)) steps.push("", `The test runs ${kind === "node" ? "30" : "500"} random scenarios with crashes, partitions and delays:`, "", ...(missing.length > 0 ? [`  npm install --save-dev ${missing.map(shellQuoted).join(" ")}`] : []), `  npx vitest run ${test}`);
