@@ -28,8 +28,8 @@ export default extend(
       },
     },
     invariants: [
-      defineInvariant("announced entries exist", (node, { all }) =>
-        all.some(({ log }) => log.length >= node.highestCommit),
+      defineInvariant("announced entries exist", (node, cluster) =>
+        cluster.all.some(({ log }) => log.length >= node.highestCommit),
       ),
     ],
     mutants: {
