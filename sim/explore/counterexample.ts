@@ -14,6 +14,8 @@ import type { Message } from "./cluster/messages.ts";
 import type { Move } from "./cluster/space.ts";
 import type { Setup } from "./setup.ts";
 import { keptTransport } from "./tcp.ts";
+import { loadFor } from "../scenario/load.ts";
+import { inNewestForm } from "../scenario/versions/newest.ts";
 import { NO_GUARANTEES } from "../scenario/protocol/added-guarantees.ts";
 
 /** Enough for an election and a retry at every node of a small cluster, should the protocol be fixed. */
@@ -100,7 +102,7 @@ export function counterexampleText({ scenario, workload, levels, stuck }: Setup,
   const stepCount = schedule.length + Number(schedule.at(-1)?.["finish"] ?? 0);
   const hasOperations = schedule.some((step) => "invoke" in step);
 
-  return writeData({
+  const text = writeData({
     version: 1,
     name: `A counterexample for ${scenario.protocolName}`,
     protocol,
@@ -121,4 +123,5 @@ export function counterexampleText({ scenario, workload, levels, stuck }: Setup,
     // `expect` above lists every check, so the protocol's own guarantees are not added.
     ...NO_GUARANTEES,
   });
+  return inNewestForm(text, (candidate) => loadFor(scenario.protocol, candidate));
 }

@@ -268,8 +268,8 @@ export const resultSchema: object = {
             type: "array",
             items: object(
               { kind: { type: "string" }, path: { type: "string" }, keys: { type: "array", items: { type: "string" } },
-                isOfPart: { type: "boolean" } },
-              ["keys", "isOfPart"],
+                isOfPart: { type: "boolean" }, isUnknownField: { type: "boolean" } },
+              ["keys", "isOfPart", "isUnknownField"],
             ),
           },
         }, ["stateFields", "soundReads", "doubtfulReads"]),

@@ -118,5 +118,6 @@ import { verify } from "splitbrain";
 import { test } from "vitest";
 
 // Runs the scenario under random crashes, partitions and delays. A failure is shrunk, and thrown with the command that repeats it.
-test("NAME keeps its guarantees under random faults", () => verify("./NAME.yaml", { runs: 30 }), 300_000);
+test("NAME keeps its guarantees under random faults", ({ signal }) =>
+  verify("./NAME.yaml", { runs: 30, signal }), 300_000);
 `;

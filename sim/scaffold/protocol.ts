@@ -100,8 +100,8 @@ import { test } from "vitest";
 import protocol from "./NAME.ts";
 
 // Generates small clusters with crashes, partitions and delays, and prints a failure as a shrunk scenario.
-test("NAME keeps its guarantees under random faults", { timeout: 300_000 }, async () => {
-  await assertProperty(protocol, { runs: 500 });
+test("NAME keeps its guarantees under random faults", { timeout: 300_000 }, async ({ signal }) => {
+  await assertProperty(protocol, { runs: 500, signal });
 });
 `;
 

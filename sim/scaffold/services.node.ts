@@ -98,8 +98,8 @@ export async function check() {
 const test = `import { verify } from "splitbrain";
 import { test } from "vitest";
 
-test("each order is charged once, under random faults", () =>
-  verify("./NAME.yaml", { runs: 30 }), 300_000);
+test("each order is charged once, under random faults", ({ signal }) =>
+  verify("./NAME.yaml", { runs: 30, signal }), 300_000);
 `;
 
 const scenario = `version: 2

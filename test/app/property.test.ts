@@ -44,7 +44,7 @@ test("a true property passes plainly, a doubtful one warns, and one that tests n
     assertProperty("raft", { ...quick, invariants: [defineInvariant("mine", holds)] });
   const passed = await check((node) => (node.log.last()?.term ?? 0) <= node.term);
   expect(passed).toEqual({ runs: 2, warnings: [], checked: { invariants: 2 }, notTested: expect.any(Array) });
-  expect((await check((node) => node.log.every((entry: any) => entry.trem !== 0))).warnings).toEqual([
+  expect((await check((node) => node.log.every((entry: any) => entry?.trem !== 0))).warnings).toEqual([
     expect.stringContaining("trem"),
   ]);
   expect(vi.mocked(console.warn).mock.calls.filter(([text]) => !text.includes("Never tried"))).toHaveLength(1);

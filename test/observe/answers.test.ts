@@ -73,15 +73,15 @@ describe("what a protocol promises", () => {
       "pass",
       "invariants pass",
       "linearizable pass",
-      "converged pass",
       "progress pass",
+      "converged not asked",
     ]);
     expect(verdictOf(serving(wrong, { promises }), { workload: { until: "500ms" } })).toEqual([
       "fail",
       "invariants pass",
       "linearizable fail",
-      "converged pass",
       "progress pass",
+      "converged not asked",
     ]);
     expect(verdictOf(serving(wrong, { promises }), { expect: { invariants: true } })).toContain("linearizable fail");
     expect(verdictOf(serving(wrong, { promises }), { guarantees: "off" })).toEqual(["pass", "invariants pass"]);

@@ -10,7 +10,7 @@
  * that does not return.
  */
 import { remark, type Remark } from "../../explain/remarks/remark.ts";
-import type { BlindSpot } from "../../explain/remarks/untested-checks.ts";
+import type { BlindSpot, FieldValues } from "../../explain/remarks/untested-checks.ts";
 import { withoutConsole } from "../../platform/console.ts";
 import { restoreMachine, withoutMachine } from "../../platform/guard.ts";
 import { withTimeLimit } from "../../platform/machine.ts";
@@ -19,13 +19,15 @@ import { isUsersCheck } from "../../protocol/invariants/check-record.ts";
 import { isAsyncNode } from "../../runtime/async-node.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { hiddenViolation, rejectingOnlyWith, suspectedSpots, unlistedFields } from "./blind-spots.ts";
-import { recordCalls } from "./recording.ts";
+import { recordCalls, type RecordedCall } from "./recording.ts";
 import { Trials } from "./trials.ts";
 
 /** Runs are recorded one by one, until every check has rejected something, and has no suspected blind spot. */
 const MOST_RUNS = 20;
 /** The budget of steps for all recorded runs together. */
 const MOST_STEPS = 400_000;
+/** The further budget for confirming, in every run, what a remark says of a field's values. */
+const CONFIRMING = { steps: 3_000_000, stepsPerRun: 300_000 };
 const TRIALS_PER_BATCH = 100;
 /** There is one batch after each run, and the rest after the last. */
 const BATCHES = 30;
@@ -60,6 +62,7 @@ export function probeChecks(scenarioAt: (index: number) => Scenario, runs: numbe
   const first = tryWithin(RECORDING_LIMIT_MS, () => scenarioAt(0));
   let undecided = (first === undefined ? [] : probedChecks(first)).map((invariant) => new Trials(invariant));
   const aborted: Trials[] = [];
+  const wholeRuns = new Set<number>();
 
   for (let batch = 0; batch < BATCHES && undecided.length > 0; batch += 1) {
     const checks = undecided.map(({ invariant }) => invariant);
@@ -67,16 +70,11 @@ export function probeChecks(scenarioAt: (index: number) => Scenario, runs: numbe
     const maxSteps = Math.ceil(MOST_STEPS / runsToRecord);
     const record = () => recordCalls(scenario(), checks, maxSteps);
     const recordsRun = batch < runsToRecord;
-    const calls = recordsRun ? (tryWithin(RECORDING_LIMIT_MS, record) ?? []) : [];
+    const { calls = [], isWhole = false } = (recordsRun ? tryWithin(RECORDING_LIMIT_MS, record) : undefined) ?? {};
+    if (isWhole) wholeRuns.add(batch);
 
     for (const trials of undecided) {
-      const runBatch = (): true => {
-        trials.add(calls);
-        withoutMachine(() => trials.readEvents(calls));
-        withoutMachine(() => trials.run(TRIALS_PER_BATCH));
-        return true;
-      };
-      const hasFinished = tryWithin(BATCH_LIMIT_MS, runBatch);
+      const hasFinished = runBatch(trials, calls);
       if (!hasFinished) aborted.push(trials);
       // The invariant reads a changing field that its `fields` omits. Look for a violation that this has hidden.
       else if (recordsRun && unlistedFields(trials).length > 0) {
@@ -86,17 +84,54 @@ export function probeChecks(scenarioAt: (index: number) => Scenario, runs: numbe
     undecided = undecided.filter((trials) => !aborted.includes(trials) && needsMoreTrials(trials));
   }
 
+  const otherRuns = [...Array(runs).keys()].filter((index) => !wholeRuns.has(index));
+  const isSampled = !confirmValues(undecided, otherRuns, scenarioAt);
   return [
-    ...undecided.flatMap(remarksOn),
+    ...undecided.flatMap((trials) => remarksOn(trials, isSampled)),
     ...aborted.map(({ invariant }) => remark("checks.unprobed", invariant.name)),
   ];
 }
+
+/** Whether the trials ended in time. */
+function runBatch(trials: Trials, calls: readonly RecordedCall[], count = TRIALS_PER_BATCH): boolean {
+  const run = (): true => {
+    trials.add(calls);
+    withoutMachine(() => trials.readEvents(calls));
+    withoutMachine(() => trials.run(count));
+    return true;
+  };
+  return tryWithin(BATCH_LIMIT_MS, run) === true;
+}
+
+/**
+ * "`bucket` was always empty" must be true of every run, and not only of those that were sampled. So this records the
+ * others, and adds to the trials each run that has a new value. Returns whether the budget covered them all.
+ */
+function confirmValues(undecided: readonly Trials[], runs: number[], scenarioAt: (index: number) => Scenario): boolean {
+  let stepsLeft = CONFIRMING.steps;
+  let hasSeenAll = true;
+  for (const index of runs) {
+    const open = undecided.filter((trials) => needsMoreTrials(trials) && trials.fields.some(isDescribed));
+    if (open.length === 0) break;
+    if (stepsLeft <= 0) return false;
+
+    const checks = open.map(({ invariant }) => invariant);
+    const run = tryWithin(RECORDING_LIMIT_MS, () => recordCalls(scenarioAt(index), checks, CONFIRMING.stepsPerRun));
+    if (run === undefined) return false;
+    stepsLeft -= run.steps;
+    hasSeenAll &&= run.isWhole;
+    for (const trials of open) if (trials.hasNewValues(run.calls)) runBatch(trials, run.calls, WORD_TRIALS);
+  }
+  return hasSeenAll;
+}
+
+const isDescribed = ({ values, isEmpty }: FieldValues): boolean => values !== undefined || isEmpty === true;
 
 const needsMoreTrials = (trials: Trials): boolean =>
   !trials.hasRejected || suspectedSpots(trials).length + unlistedFields(trials).length > 0;
 
 /** At most one remark: the first confirmed blind spot, or else that the invariant cannot fail. */
-function remarksOn(trials: Trials): Remark[] {
+function remarksOn(trials: Trials, isSampled: boolean): Remark[] {
   const { invariant, fields, hasRejected, isConclusive } = trials;
   const isConfirmed = (spot: BlindSpot): boolean => {
     if (spot.type === "unlisted") return true;
@@ -114,7 +149,8 @@ function remarksOn(trials: Trials): Remark[] {
     return renamed.hasRejected;
   };
 
+  const sample = isSampled && { isSampled };
   const spot = suspectedSpots(trials).find(isConfirmed);
-  if (spot !== undefined) return [remark("checks.blindSpot", invariant.name, { spot })];
-  return isConclusive && !hasRejected ? [remark("checks.cannotFail", invariant.name, { fields })] : [];
+  if (spot !== undefined) return [remark("checks.blindSpot", invariant.name, { spot, ...sample })];
+  return isConclusive && !hasRejected ? [remark("checks.cannotFail", invariant.name, { fields, ...sample })] : [];
 }

@@ -22,7 +22,7 @@ export function kindOf({ occasion }: RecordedCall): string {
 }
 
 /** Reruns the scenario without its invariants, and records the calls to the hooks that `checks` need. */
-export function recordCalls(scenario: Scenario, checks: readonly Invariant[], maxSteps: number): RecordedCall[] {
+export function recordCalls(scenario: Scenario, checks: readonly Invariant[], maxSteps: number) {
   const calls: RecordedCall[] = [];
   // `view.time` would make the recorder an invariant that reads the time, which is called far more often.
   let recorded: Run | undefined;
@@ -46,7 +46,12 @@ export function recordCalls(scenario: Scenario, checks: readonly Invariant[], ma
   });
   const recorder: Invariant = { name: "recorder", summary: "", begin: () => ({ states: new Map() }), ...hooks };
   rerunWith(scenario, recorder, maxSteps, (run) => (recorded = run));
-  return calls.map((call) => ({ ...call, cluster: { nodes: call.cluster.nodes, clients: call.cluster.clients } }));
+  const steps = recorded?.world.steps() ?? 0;
+  return {
+    calls: calls.map((call) => ({ ...call, cluster: { nodes: call.cluster.nodes, clients: call.cluster.clients } })),
+    steps,
+    isWhole: steps < maxSteps,
+  };
 }
 
 /** With this invariant as its only check. */

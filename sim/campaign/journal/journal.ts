@@ -3,6 +3,8 @@
  * which campaign it is; each further one is an outcome, in the order in which they came. It is only ever added to, so that
  * a program that is killed loses at most the line that it was writing.
  */
+import { parseDocument } from "yaml";
+import { equal } from "../../data/equal.ts";
 import { isBefore } from "../../scenario/versions/release.ts";
 import { withoutPrefixes } from "../../scenario/versions/prefixed-names.ts";
 import { Digest } from "../../data/digest.ts";
@@ -123,18 +125,21 @@ export function readJournal(lines: Iterable<string>, name: string): Journal {
 function headerOf(entry: JournalEntry | undefined, name: string): JournalHeader {
   if (entry === undefined || !("journal" in entry)) throw new JournalError(`${name} is not a journal of a hunt or sweep, or its first line is damaged`);
   const plan = isBefore(entry.program, 18) ? { ...entry.plan, storedBy: entry.program } : entry.plan;
-  if (entry.journal <= JOURNAL_VERSION) return { ...entry, plan };
+  // The first release could run a guided hunt. It resumes like any other.
+  const steering = entry.steering === "guided" ? undefined : entry.steering;
+  if (entry.journal <= JOURNAL_VERSION) return { ...entry, plan, steering };
   throw new JournalError(`${name} was written by a newer version of Splitbrain (journal format ${entry.journal}); this version reads formats up to ${JOURNAL_VERSION}`);
 }
 
-/** Earlier releases could run a guided hunt. Only its first runs follow from their seeds alone. It resumes unguided. */
-const GUIDED = "guided";
-const UNGUIDED_RUNS = 16;
+/** The recorded runs that have a digest, in order. */
+export function repeatableRuns({ outcomes }: Pick<Journal, "outcomes">): Outcome[] {
+  return [...outcomes.values()].filter(({ digest }) => digest !== "").sort((a, b) => a.index - b.index);
+}
 
-/** The recorded runs that have a digest and that their seeds alone can repeat, in order. */
-export function repeatableRuns({ header, outcomes }: Pick<Journal, "header" | "outcomes">): Outcome[] {
-  const limit = header.steering === GUIDED ? UNGUIDED_RUNS : Infinity;
-  return [...outcomes.values()].filter(({ digest, index }) => digest !== "" && index < limit).sort((a, b) => a.index - b.index);
+/** Whether two texts have the same settings, whatever their order, layout and comments, and apart from `ignored`. */
+export function isSameScenario(text: string, other: string, ignored: object = {}): boolean {
+  const settingsOf = (source: string) => ({ ...parseDocument(source, { merge: true }).toJS(), ...ignored });
+  return text === other || equal(settingsOf(text), settingsOf(other));
 }
 
 /** What to do with a journal that `--resume` refuses. */
@@ -150,7 +155,7 @@ export function differencesOf(journal: JournalHeader, ours: JournalHeader): stri
   const differs = (a: unknown, b: unknown): boolean => JSON.stringify(a) !== JSON.stringify(b);
   const { plan } = ours;
   const rows: readonly (readonly [isDifferent: boolean, words: string])[] = [
-    [journal.plan.text !== plan.text, "the scenario, including overrides"],
+    [!isSameScenario(journal.plan.text, plan.text), "the scenario, including overrides"],
     [differs(journal.plan.overrides, plan.overrides), "the --set overrides"],
     [differs(journal.plan.varied, plan.varied), "the settings that vary between runs"],
     [differs(chosen(journal.plan), chosen(plan)), "--vary or --default-options"],
@@ -165,7 +170,7 @@ export function differencesOf(journal: JournalHeader, ours: JournalHeader): stri
     [differs(journal.plan.measure, plan.measure), "the measured metrics"],
     [differs(journal.plan.capacity, plan.capacity), "experiment.capacity"],
     [journal.plan.pools !== plan.pools, "experiment.percentiles"],
-    [journal.steering !== GUIDED && journal.steering !== ours.steering, ours.steering?.startsWith(MATRIX) === true ?
+    [journal.steering !== ours.steering, ours.steering?.startsWith(MATRIX) === true ?
       `the experiment's cells${plan.ranks ? " or objective" : ""}` : "the search strategy"],
     [differs(sharing(journal), sharing(ours)), "--shard, --runs or --keep-going"],
   ];

@@ -2,8 +2,7 @@
  * Combines the runs of one seed into one outcome. A hunt makes the seed's own run, and then additional runs, such
  * as one with long faults. `soFar` is always the outcome up to now.
  *
- * `covered` lists what the runs exercised, as string keys. `acted` counts how often a mutant's code took effect. An
- * advisory failure is reported as a warning, and the seed still passes.
+ * `covered` lists what the runs exercised, as string keys. `acted` counts how often a mutant's code took effect.
  */
 import type { ProtocolTimer } from "../../explain/remarks/checks.ts";
 import { withChecksOf, withGaps } from "../checks/account.ts";
@@ -28,8 +27,6 @@ interface Folding {
   readonly name: string;
   /** Added to each of its failures. */
   readonly cause?: Partial<Failure>;
-  /** True: its failure only qualifies the pass. */
-  readonly isAdvisory?: boolean;
   /** True: it has the seed's own options, so its outages count against the seed's timers. */
   readonly sharesTimers?: boolean;
   /** The keys of `covered` that a pass adds. Default: its name. */
@@ -40,19 +37,18 @@ interface Folding {
 export function fold(soFar: Searched, run: Searched | undefined, how: Folding): Searched {
   if (run === undefined) return soFar;
   const { name, covers = [coveredKey({ kind: "additional", name })] } = how;
-  const { kind, digest, outputDigest } = run;
+  const { kind } = run;
   if (kind !== "pass" && kind !== "fail") return withGaps(soFar, [{ name, reason: "discarded", detail: kind }]);
   const failures = run.failures.map((failure) => ({ ...failure, ...how.cause }));
   const counted = { ...withChecksOf(soFar, name, run), ...actedIn(soFar, run) };
-  if (kind === "fail" && !how.isAdvisory) {
+  if (kind === "fail") {
     return { ...replacedBy(soFar, run), ...actedIn(soFar, run), failures, additionalChecks: counted.additionalChecks };
   }
-  const covered = [...soFar.covered, ...run.covered.filter(isCodePath), ...(kind === "pass" ? covers : [])];
+  const covered = [...soFar.covered, ...run.covered.filter(isCodePath), ...covers];
   return {
     ...counted,
     covered: [...new Set(covered)].sort(),
     ...(how.sharesTimers && reachOf(soFar, run)),
-    ...(kind === "fail" && { advisory: { failures, digest, ...(outputDigest && { outputDigest }) } }),
   };
 }
 

@@ -59,14 +59,8 @@ const longSearch = (
 const attemptLong = (runs: WatchedRuns, forms: Forms, events = Infinity): Searched | undefined =>
   attempt(runs.under(forLongOutage(runs.plan, runs.watched.scenario)), forms, { mostEvents: MAX_OVERRUN * events });
 
-/** If an earlier release recorded this job as a pass, a violation here is only a warning, so that the verdict stays. */
-const foldLong = ({ job }: SeedRuns, soFar: Searched, run: Searched | undefined, longFault: ProtocolTimer): Searched =>
-  fold(soFar, run, {
-    name: "longFaults",
-    cause: { longFault },
-    isAdvisory: job.recorded === "pass",
-    sharesTimers: true,
-  });
+const foldLong = (soFar: Searched, run: Searched | undefined, longFault: ProtocolTimer): Searched =>
+  fold(soFar, run, { name: "longFaults", cause: { longFault }, sharesTimers: true });
 
 /** Repeats the seed's runs on the timescale at which the protocol serves. */
 export const slowStart = longSearch(withSlowStart, ({ kind }) => kind !== "pass");
@@ -83,7 +77,7 @@ function withSlowStart(runs: WatchedRuns, soFar: Searched): Searched {
   const distance = ({ delayNs }: ProtocolTimer): number => Math.abs(delayNs / NS_PER_MS - start.scaledToMs!);
   const timer = runs.watched.timers.toSorted((a, b) => distance(a) - distance(b))[0]!;
   // Clearing `watched` makes the later searches of this file skip the seed.
-  const foldAsLast = (base: Searched, last: Searched) => ({ ...foldLong(runs, base, last, timer), watched: undefined });
+  const foldAsLast = (base: Searched, last: Searched) => ({ ...foldLong(base, last, timer), watched: undefined });
 
   const run = runScaled({});
   if (run === undefined) return soFar;
@@ -100,7 +94,7 @@ export const failover = longSearch((runs, soFar) => {
   const longRun = soFar.slowStart ? undefined : failoverRun(runs, soFar.events);
   return longRun === undefined
     ? soFar
-    : foldLong(runs, soFar, attemptLong(runs, longRun.scenario, longRun.events), longRun.timer);
+    : foldLong(soFar, attemptLong(runs, longRun.scenario, longRun.events), longRun.timer);
 });
 
 export const longFaults = longSearch((runs, soFar) => {
@@ -113,7 +107,7 @@ export const longFaults = longSearch((runs, soFar) => {
     const run = attemptLong(runs, longRun.scenario, longRun.events);
     if (run === undefined) break;
     const started = run.watched && run.kind === "pass" ? longRuns.startedBy(longRun, run.watched) : [];
-    outcome = foldLong(runs, outcome, { ...run, timers: [...(run.timers ?? []), ...started] }, longRun.timer);
+    outcome = foldLong(outcome, { ...run, timers: [...(run.timers ?? []), ...started] }, longRun.timer);
     longRun = longRuns.after(longRun, started);
   }
   return outcome;
@@ -144,7 +138,7 @@ export const ownScale = longSearch((runs, soFar) => {
     const scaled = ifAllowed(regenerated(runs, { scaledToMs: Math.ceil(timer.delayNs / NS_PER_MS) }, isQuick));
     return scaled && scaled.generated!.faultsUntilMs < limitMs ? scaled : undefined;
   };
-  return foldLong(runs, soFar, attemptLong(runs, forms, OWN_SCALE_EVENTS + soFar.events), timer);
+  return foldLong(soFar, attemptLong(runs, forms, OWN_SCALE_EVENTS + soFar.events), timer);
 });
 
 /**

@@ -14,7 +14,7 @@
  * unmutated protocol passes the same scenario.
  *
  * Durations are *tied* if the protocol depends on their ratios. `factor` is a duration's length in the lead divided by
- * its usual length. An *advisory* failure only warns. `soFar` is the seed's outcome from the earlier searches, and a
+ * its usual length. `soFar` is the seed's outcome from the earlier searches, and a
  * failure's `walked` is the text of its scenario if the seed alone does not generate it.
  */
 import { remark } from "../../explain/remarks/remark.ts";
@@ -60,7 +60,7 @@ interface Lead extends Generation {
 export const realTiming: Search = {
   applies: ({ plan }) => plan.swarm !== undefined && !plan.swarm.hasRealTiming,
   run(runs, soFar) {
-    const failure = soFar.failures[0] ?? soFar.advisory?.failures[0];
+    const [failure] = soFar.failures;
     if (failure === undefined || failure.minimal !== undefined) return soFar;
 
     const plan = runs.means.property?.planOf(runs.job.seed) ?? runs.plan;
@@ -72,11 +72,9 @@ export const realTiming: Search = {
     if (hasRatios && !isDeadlineTooShort(lead)) return soFar;
 
     const realOutcome = repeatWithRealTiming(runs, soFar);
-    const recursAsWarning = soFar.kind !== "fail" && realOutcome.advisory !== undefined;
-    if (hasRatios || realOutcome.kind === "fail" || recursAsWarning) return realOutcome;
+    if (hasRatios || realOutcome.kind === "fail") return realOutcome;
 
-    // A warning under long faults must not become a failure.
-    const mayScale = soFar.kind === "fail" && (plan.longFaults ?? runs.means.generator) !== undefined;
+    const mayScale = (plan.longFaults ?? runs.means.generator) !== undefined;
     const slower = mayScale && fixedTiming(plan) === undefined ? inSlowerWorlds(runs, lead, realOutcome) : undefined;
     const outcome = slower ?? realOutcome;
     if (outcome.kind === "fail") return outcome;

@@ -171,6 +171,13 @@ function readTypes(root) {
   }
 }
 
+/** The fields of a state's named records, and of those that are written inline, as in `{ id: number }[]`. */
+function nestedFieldNames({ fields, records }) {
+  const ofRecords = records.flatMap((record) => record.fields ?? []);
+  const inline = [...fields, ...records, ...ofRecords].flatMap(({ type }) => type?.match(/\w+(?=\??:)/g) ?? []);
+  return [...new Set([...ofRecords.map(({ name }) => name), ...inline])].sort();
+}
+
 /** JSON with one line for each type. */
 function fileText(types, valueOf) {
   const lines = types.map((type) => `  "${type.name}": ${JSON.stringify(valueOf(type))}`);
@@ -189,6 +196,7 @@ export function stateTypeFiles(root) {
   return {
     "sim/reference/state-types.json": fileText(states, ({ fields, records }) => ({ fields, records })),
     "sim/scenario/protocol/state-fields.json": fileText(states, ({ fields }) => fields.map(({ name }) => name)),
+    "sim/scenario/protocol/nested-fields.json": fileText(states, nestedFieldNames),
     "sim/reference/rule-summaries.json": fileText(ruleTypes, ({ rules }) => rules),
   };
 }

@@ -36,20 +36,28 @@ function valuesText({ path, values, isEmpty }: FieldValues): string[] {
   return [`${quoted(path)} was ${values.length === 0 ? "always undefined" : `only ${eitherOf(values)}`}`];
 }
 
-export function cannotFailText(name: string, { fields }: { fields: readonly FieldValues[] }): string {
+/** `isSampled`: the hunt was too long to look at every run again. */
+type Sample = { readonly isSampled?: boolean };
+
+const scopeText = ({ isSampled }: Sample): string => (isSampled ? " in the runs that were sampled" : "");
+
+export function cannotFailText(
+  name: string,
+  { fields, ...sample }: { fields: readonly FieldValues[] } & Sample,
+): string {
   const missing = fields.filter(({ values }) => values?.length === 0);
   const facts = (missing.length > 0 ? missing : fields).flatMap(valuesText).slice(0, MOST_NAMED);
   const read =
     fields.length === 0 ? "no field" : listOf(fields.slice(0, 2 * MOST_NAMED).map(({ path }) => quoted(path)));
-  const evidence = facts.length > 0 ? facts.join("; ") : `it read ${read}`;
+  const evidence = facts.length > 0 ? facts.join("; ") + scopeText(sample) : `it read ${read}`;
   return `the invariant “${name}” never failed, even on damaged states: ${evidence} (correct it, or set \`mayNeverFail\`)`;
 }
 
-export function blindSpotText(name: string, { spot }: { spot: BlindSpot }): string {
+export function blindSpotText(name: string, { spot, ...sample }: { spot: BlindSpot } & Sample): string {
   const invariant = `the invariant “${name}”`;
   const field = quoted(spot.path);
   if (spot.type === "absent") {
-    return `${invariant} reads ${field}${spot.event === undefined ? "" : ` of the event ${spot.event}`}, which was always undefined`;
+    return `${invariant} reads ${field}${spot.event === undefined ? "" : ` of the event ${spot.event}`}, which was always undefined${scopeText(sample)}`;
   }
   if (spot.type === "unlisted") {
     return `${invariant} reads ${field}, which its \`fields\` omits; with that field listed, it fails: ${spot.message}`;
@@ -59,7 +67,7 @@ export function blindSpotText(name: string, { spot }: { spot: BlindSpot }): stri
       ? `compares ${field} with "${spot.word}", but ${valuesText(spot).join()}`
       : `is not checked when ${field} changes: its \`fields\` lists only ${listOf(spot.listed.map(quoted))}, ` +
         "which never changed";
-  return `${invariant} ${cause} (correct it, or set \`mayNeverFail\`)`;
+  return `${invariant} ${cause}${scopeText(sample)} (correct it, or set \`mayNeverFail\`)`;
 }
 
 /** `names` are the dropped invariants. */

@@ -10,6 +10,7 @@ import { metricInfo } from "../../metrics/index.ts";
 import type { Claim } from "../../metrics/kinds/gaps.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import type { FaultResult } from "../../result/result.ts";
+import type { Run } from "../../run/run.ts";
 import { didYouMean } from "../../scenario/reading/diagnostics.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { ACKNOWLEDGEMENT } from "../../world/clients/operation.ts";
@@ -64,11 +65,18 @@ export function hasMissedAllFaults(faults: readonly FaultResult[], scenario: Sce
   return scenario.world.faults.some(shouldTakeEffect) && !faults.some(({ did: hadEffect }) => hadEffect);
 }
 
-/** A limit on outages or on availability is about the scenario's faults. If none took effect, it holds untested. */
-export function missedFaultsGap(claim: Claim, faults: readonly FaultResult[], scenario: Scenario): string | undefined {
+/**
+ * A limit that the user stated is about the scenario's faults, and so is any limit on outages or on availability. If no
+ * fault took effect, it holds untested. A hunt's generated runs are judged together instead.
+ */
+export function missedFaultsGap(claim: Claim, faults: readonly FaultResult[], run: Run): string | undefined {
+  const { scenario, options } = run;
   const kind = metricInfo(claim.metric)?.kind;
   const limitsOutages = claim.isUpperBound ? kind === "outage" : kind === "availability";
-  return limitsOutages && hasMissedAllFaults(faults, scenario) ? "no fault affected any node" : undefined;
+  const isExpected = scenario.expect.some((limit) => limit.type === "metric" && limit.metric === claim.metric);
+  const isStated = isExpected && options.isGenerated !== true;
+  if (!(limitsOutages || isStated) || !hasMissedAllFaults(faults, scenario)) return undefined;
+  return "no fault affected any node; correct the faults' targets or triggers, or remove the faults";
 }
 
 /** A fault starts `at` a time, `every` so often, or `when` an event has occurred for the `nth` time. */

@@ -52,8 +52,11 @@ export class WrittenFields {
   /** The fields of entries whose collection the source does not show. */
   readonly ofUnknownEntries: readonly string[];
 
+  readonly #code: string;
+
   constructor(source: string) {
     const code = codeOf(source);
+    this.#code = code;
     // This pattern needs the string literals, as in `["k1"]`, which `code` lacks.
     for (const [, key, field] of source.matchAll(FIELD_OF_FIELD)) this.#add(key!, field!);
     for (const [, key, field] of code.matchAll(FIELD_OF_ENTRY)) this.#add(`${key},${ANY}`, field!);
@@ -69,6 +72,21 @@ export class WrittenFields {
 
   #add(owner: string, field: string): void {
     this.#fields.set(owner, (this.#fields.get(owner) ?? new Set<string>()).add(field));
+  }
+
+  /** Whether the source reads a field of this name, and never allows for its absence with `?.`, `??` or `undefined`. */
+  requires(field: string): boolean {
+    // A name with a digit, such as `k1` or `n2`, is a key of the data.
+    if (!/^[A-Za-z_]+$/.test(field)) return false;
+
+    const read = String.raw`\.${field}\b|[{,]\s*${field}\s*[,}:][^;]*?(?:=|\bof\b)`;
+    const absent = String.raw`(?:undefined|void 0|null)`;
+    const guards = [
+      String.raw`\?\.${field}\b`,
+      String.raw`\b${field}\s*(?:\?[.?]|[!=]==?\s*${absent})`,
+      String.raw`(?:${absent}\s*[!=]==?|typeof)\s*[\w$.[\]]*\b${field}\b`,
+    ];
+    return new RegExp(read).test(this.#code) && !new RegExp(guards.join("|")).test(this.#code);
   }
 
   /** The fields that the source reads of the value at this path. */

@@ -2,6 +2,7 @@
  * An invariant that reads a field which no node has says nothing about the protocol. If it holds, that is a **gap**, and
  * the verdict is unknown. If it fails, so does the run, but the message is about the field, and nothing is shrunk.
  */
+import { doubtText } from "../../explain/remarks/doubtful-reads.ts";
 import { bundledProtocols } from "../../protocol/invariants/bundled.ts";
 import type { InvariantEvidence } from "../../runtime/invariants/evidence.ts";
 import { closest } from "../reading/diagnostics.ts";
@@ -27,7 +28,7 @@ export function invariantGaps(evidence: Omit<InvariantEvidence, "fields">): stri
   const { name, evaluations, missingFields, stateFields = [] } = evidence;
   if (evaluations === 0) return [`the invariant “${name}” was never evaluated, so it tested nothing`];
 
-  return missingFields.map((field) => {
+  const topLevelGaps = missingFields.map((field) => {
     const gap = `the invariant “${name}” reads \`${field}\`, which was always undefined`;
     if (stateFields.includes(field)) return `${gap} (it is optional, and no node had it)`;
     if (stateFields.length === 0) return gap;
@@ -36,6 +37,13 @@ export function invariantGaps(evidence: Omit<InvariantEvidence, "fields">): stri
     if (meant !== undefined) return `${gap} (did you mean \`${meant}\`?)`;
     return `${gap} (the fields include ${stateFields.join(", ")})`;
   });
+  return [...topLevelGaps, ...unknownFieldGaps(evidence)];
+}
+
+export function unknownFieldGaps({ name, doubtfulReads = [] }: Omit<InvariantEvidence, "fields">): string[] {
+  const remedy = "correct the name, or if the field is optional, read it with `?.` or `??`, or set `mayNeverFail`";
+  const unknown = doubtfulReads.filter(({ isUnknownField }) => isUnknownField);
+  return unknown.map((doubt) => `${doubtText({ invariant: name, ...doubt })}: ${remedy}`);
 }
 
 /** The missing fields that are not declared either. An old journal does not say which fields exist. */

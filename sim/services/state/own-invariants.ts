@@ -5,14 +5,17 @@ import { asAdded } from "../../protocol/invariants/check-record.ts";
 import { doubtRemarks } from "../../observe/checks/rules/invariant-evidence.ts";
 import type { InvariantEvidence } from "../../runtime/invariants/evidence.ts";
 import { Invariants } from "../../runtime/invariants/invariants.ts";
+import { unknownFieldGaps } from "../../scenario/outcome/invariant-gaps.ts";
 import type { ExpectationResult } from "../../result/result.ts";
 import type { NoteOf, ServicesFacts } from "../verdict/facts.ts";
 
 /** Why an invariant's pass is no evidence. Empty if it was evaluated, and every field that it reads was reported. */
-function gapIn({ name, evaluations, missingFields }: InvariantEvidence): string[] {
+function gapIn(evidence: InvariantEvidence): string[] {
+  const { name, evaluations, missingFields } = evidence;
   if (evaluations === 0) return [`“${name}” was never evaluated: with services, only \`onChange\` is called.`];
   const fields = listOf(missingFields.map((field) => `\`${field}\``));
-  return missingFields.length === 0 ? [] : [`“${name}” reads ${fields}, which was never reported.`];
+  if (missingFields.length > 0) return [`“${name}” reads ${fields}, which was never reported.`];
+  return unknownFieldGaps(evidence).map((gap) => `In this run, ${gap}.`);
 }
 
 export function judgeOwnInvariants(list: readonly Invariant[], run: ServicesFacts): ExpectationResult {

@@ -6,12 +6,14 @@ import { remark, type Remark } from "../../../explain/remarks/remark.ts";
 import type { InvariantEvidence } from "../../../runtime/invariants/evidence.ts";
 
 export const doubtRemarks = ({ name, doubtfulReads = [] }: InvariantEvidence): Remark[] =>
-  doubtfulReads.map((doubt) =>
-    remark(doubt.isOfPart ? "invariant.partDoubt" : "invariant.doubt", `${name}: ${doubt.path}`, {
-      invariant: name,
-      ...doubt,
-    }),
-  );
+  doubtfulReads
+    .filter(({ isUnknownField }) => !isUnknownField)
+    .map((doubt) =>
+      remark(doubt.isOfPart ? "invariant.partDoubt" : "invariant.doubt", `${name}: ${doubt.path}`, {
+        invariant: name,
+        ...doubt,
+      }),
+    );
 
 /** One run may lack a field or a key that another has, so only what neither run found stays missing or doubtful. */
 export function pooledEvidence(latest: InvariantEvidence, other: InvariantEvidence | undefined): InvariantEvidence {
@@ -24,6 +26,8 @@ export function pooledEvidence(latest: InvariantEvidence, other: InvariantEviden
   const doubts = both
     .flatMap((run) => run.doubtfulReads ?? [])
     .filter(({ kind, path }) => kind === "number" || !soundReads.includes(path));
+  // A field is known if one run has it, even as undefined.
+  doubts.sort((a, b) => Number(a.isUnknownField ?? false) - Number(b.isUnknownField ?? false));
   const stateFields = [...new Set(both.flatMap((run) => run.stateFields ?? []))];
   return {
     name: latest.name,

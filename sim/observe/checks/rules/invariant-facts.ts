@@ -1,7 +1,8 @@
 /** What the check `invariants` rests on, at the end of a run and in a live cluster. */
+import type { AnyProtocol } from "../../../protocol.ts";
 import type { InvariantEvidence } from "../../../runtime/invariants/evidence.ts";
 import type { Facts } from "../../../scenario/outcome/expectations.ts";
-import { declaredFields, namesField } from "../../../scenario/protocol/state-type.ts";
+import { declaredFields, declaresField, namesField } from "../../../scenario/protocol/state-type.ts";
 import type { World } from "../../../world/world.ts";
 import type { ArchitectureChecks } from "../../architecture/architecture-checks.ts";
 
@@ -19,14 +20,22 @@ export function invariantFacts(
   return {
     invariants: world.protocol.invariants?.length ?? 0,
     violations: world.watch.violations,
-    ownInvariants: [...world.watch.evidence.map((evidence) => withDeclaredFields(evidence, world)), ...followed],
+    ownInvariants: [
+      ...world.watch.evidence.map((evidence) => withDeclaredFields(evidence, world.protocol)),
+      ...followed,
+    ],
     protocolName: world.protocol.name,
     unsettled: follows?.names.length && skipped !== undefined ? { check: follows.key, reason: skipped } : undefined,
   };
 }
 
 /** A declared field is no misspelling, even if no node had it in this run. A pattern counts for the names it fits. */
-function withDeclaredFields(evidence: InvariantEvidence, { protocol }: World): InvariantEvidence {
+export function withDeclaredFields(found: InvariantEvidence, protocol: AnyProtocol): InvariantEvidence {
+  const doubtfulReads = found.doubtfulReads?.map((read) => {
+    const { isUnknownField, ...doubt } = read;
+    return isUnknownField && declaresField(protocol, read.path) ? doubt : read;
+  });
+  const evidence = { ...found, ...(doubtfulReads && { doubtfulReads }) };
   if (evidence.stateFields === undefined) return evidence;
 
   const declared = declaredFields(protocol);

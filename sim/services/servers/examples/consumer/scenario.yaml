@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A consumer records each payment once
 services:
   ledger: { run: ./ledger.js, after: [db, nats] }

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: An order is paid once
 services:
   api: { run: ./api.js, env: { DATABASE_URL: "postgres://postgres@db/postgres" } }

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A Redis lock keeps invoice numbers unique
 services:
   api: { run: ./api.js, count: 2, env: { REDIS_URL: "redis://cache" } }

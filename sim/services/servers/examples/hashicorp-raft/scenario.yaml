@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: hashicorp/raft keeps Raft's safety properties
 services:
   kv: { count: 3, command: [./kv] }

@@ -1,6 +1,6 @@
 # https://github.com/hashicorp/raft/issues/697: an isolated leader accepts a burst of writes, so its log ends after its
 # successor's snapshot. Installing that snapshot keeps the conflicting entries, and the leader sends it again.
-version: 1
+version: 2
 name: A deposed leader catches up from a snapshot
 services:
   kv: { count: 3, command: [./kv] }

@@ -1,6 +1,6 @@
 # The same fault with Kafka's own client, for both values of `acks`. It needs a JDK, and `--log-level info` shows its
 # figures.
-version: 1
+version: 2
 name: With acks=all, Java's producer loses no record
 services:
   kafka: { count: 3, command: [sh, start.sh] }

@@ -1,5 +1,5 @@
 # The settings, load and fault of java-client.yaml, for Splitbrain's model of Kafka. It needs no Java.
-version: 1
+version: 2
 name: The Kafka model keeps acknowledged records
 protocol: kafka
 roles: { controller: 3, broker: 3 }

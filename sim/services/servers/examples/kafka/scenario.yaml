@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Kafka keeps acknowledged records
 services:
   kafka:

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: An account's balance is the sum of its deposits
 services:
   api: { run: ./api.js, count: 2, env: { DATABASE_URL: "postgres://postgres@db/postgres" } }

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Every order reaches the shipping queue
 services:
   api:

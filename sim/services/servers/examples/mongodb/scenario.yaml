@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Every acknowledged write survives a MongoDB failover
 services:
   mongo:

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: JetStream keeps acknowledged messages through a power cut
 services:
   nats:

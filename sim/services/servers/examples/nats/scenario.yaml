@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Every JetStream replica has every acknowledged message
 services:
   nats:

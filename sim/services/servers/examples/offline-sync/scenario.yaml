@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Devices that edit offline end with the same list
 services:
   device: { run: ./device.js, count: 2 }

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: No ticket is sold twice
 services:
   api: { command: python3 api.py }

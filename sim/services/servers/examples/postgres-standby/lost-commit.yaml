@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Every commit survives a failover
 services:
   db: { postgres: { init: ./schema.sql, replicas: 2, failoverAfter: 1s } }

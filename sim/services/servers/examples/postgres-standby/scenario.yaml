@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A client reads its own write on a standby
 services:
   db: { postgres: { init: ./schema.sql, replicas: 1 } }

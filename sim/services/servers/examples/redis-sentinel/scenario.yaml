@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: Every acknowledged write survives a Sentinel failover
 services:
   cache:

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A BullMQ job credits an account once
 services:
   worker: { run: ./worker.js, count: 2 }

@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: ZooKeeper's reads are linearizable
 services:
   zookeeper: { count: 3, command: [sh, start.sh], env: { JARS_DIR: /usr/share/java } }

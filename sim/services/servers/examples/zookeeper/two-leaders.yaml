@@ -1,4 +1,4 @@
-version: 1
+version: 2
 name: A read after `sync` is linearizable while ZooKeeper has two leaders
 services:
   zookeeper: { count: 3, command: [sh, start.sh], env: { JARS_DIR: /usr/share/java } }
