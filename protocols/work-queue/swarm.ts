@@ -8,6 +8,9 @@ import { pollerOptions, type Options } from "./options.ts";
 
 /** A load that the workers can keep up with, so that the queue must be empty at the end. */
 const LIGHT_LOAD = { rate: "6/s", operations: { enqueue: 1 }, final: { after: "6s" } };
+/** The options under which `delivered` is guaranteed. Independent sampling gives them to only one run in four. */
+const CHECKS_DELIVERY = { workers: 0, limitCounts: "attempts" };
+const DELIVERY_SHARE = 0.5;
 /** More attempts than faults and occasional failures can use up. */
 const MANY_ATTEMPTS = 50;
 
@@ -95,13 +98,14 @@ export const swarm: Swarm<Options> = {
     whenBusy: [],
   },
   actions: { redrive, redriveOverBadLink, stallWorkers },
-  plan: ({ options: { lease, workers } }, random) => ({
-    timescaleMs: 300,
-    settleMs: 300 + lease / ms(1),
+  plan({ options: { lease, workers } }, random) {
+    const timing = { timescaleMs: 300, settleMs: 300 + lease / ms(1) };
     // Jobs that outlast their leases. Without polling workers, the final reads would not have time to drain them.
-    ...(random.chance(0.5) && workers > 0 && { options: { work: "20ms..400ms" } }),
-    ...(random.chance(0.3) && lightLoad(random)),
-  }),
+    const slowJobs = random.chance(0.5) && workers > 0 && { options: { work: "20ms..400ms" } };
+    const load = random.chance(0.3) && lightLoad(random);
+    if (random.chance(DELIVERY_SHARE)) return { ...timing, options: CHECKS_DELIVERY };
+    return { ...timing, ...slowJobs, ...load };
+  },
   // The expectations that hold for this run. `once` with `fencing` is what prevents duplicates.
   guarantees(run) {
     const { once, fencing, limit, wait } = run.options;

@@ -13,6 +13,8 @@ export interface Notes {
   readonly servedBy?: string;
   /** How often replicas received the request, if more than once. */
   readonly timesReceived?: number;
+  /** Of a `remove`: the replica had the element when the request arrived. */
+  readonly foundElement?: boolean;
   /** Of an `assign`: the consumer keeps its position in the partitions that it already had. */
   readonly keepsPositions?: boolean;
   /** Of a poll: the partitions that a rebalance moved while it ran. */

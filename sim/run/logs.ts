@@ -42,6 +42,14 @@ export class HistoryLog implements TraceSink, Iterable<HistoryEvent> {
     return this.#columns.operations();
   }
 
+  /** For a copy of the world that runs on. Both share the routes. */
+  copy(): HistoryLog {
+    const copy = new HistoryLog(this.#nodes, this.#clients, this.#routes);
+    for (const event of this.#columns) copy.#columns.add(event);
+    copy.#sessions.splice(0, Infinity, ...this.#sessions);
+    return copy;
+  }
+
   event(event: TraceEvent): void {
     this.#routes?.event(event);
     const type = event.kind;

@@ -5,10 +5,12 @@ import type { TraceEvent } from "../trace/event.ts";
 
 interface Route {
   readonly client: number;
-  readonly notes: { servedBy?: string; timesReceived?: number };
+  readonly notes: { servedBy?: string; timesReceived?: number; foundElement?: boolean };
   /** By node: its name and boot when the request arrived. Undefined if it arrived in two boots. */
   readonly receivers: Map<number, string | undefined>;
   readonly f: string;
+  readonly key: string;
+  readonly input: unknown;
   arrivals: number;
 }
 
@@ -21,6 +23,8 @@ export function routesFor(model: string | Model | undefined, nodes: readonly str
 export class RequestRoutes {
   /** By the id of the operation's `invoke` event. */
   readonly notes = new Map<number, Notes>();
+  /** Whether a node's replica of a set has an element now. Without it, no removal gets `foundElement`. */
+  hasElement: ((node: number, key: string, element: unknown) => boolean) | undefined;
   readonly #nodes: readonly string[];
   readonly #routes = new Map<number, Route>();
   #lastReply = { id: -1, from: -1 };
@@ -29,10 +33,10 @@ export class RequestRoutes {
     this.#nodes = nodes;
   }
 
-  event({ id, kind, operation, node, peer, name, incarnation, cause, data }: TraceEvent): void {
+  event({ id, kind, operation, node, peer, name, incarnation, cause, key, data }: TraceEvent): void {
     if (kind === "invoke") {
       const notes = {};
-      this.#routes.set(operation, { client: node, f: name, notes, receivers: new Map(), arrivals: 0 });
+      this.#routes.set(operation, { client: node, f: name, key, input: data, notes, receivers: new Map(), arrivals: 0 });
       return void this.notes.set(id, notes);
     }
     const isRedirect = kind === "send" && name === "reply" && Object(data).type === "redirect";
@@ -51,6 +55,8 @@ export class RequestRoutes {
       const isSame = !route.receivers.has(node) || route.receivers.get(node) === replica;
       route.receivers.set(node, isSame ? replica : undefined);
       this.#count(route, 1);
+      // If the request arrives twice, the first arrival is the one that removes the element.
+      if (name === "remove" && this.hasElement?.(node, route.key, route.input)) route.notes.foundElement = true;
     }
   }
 

@@ -13,10 +13,7 @@
  * together.
  */
 import type { AnyProtocol } from "../../protocol.ts";
-import { isProgram } from "../../runtime/program.ts";
 import type { Dice } from "../../scenario/random/dice.ts";
-import { operationsOf } from "../../scenario/workload/operations.ts";
-import { transactionsOf } from "../../scenario/workload/transactions.ts";
 import type { Burst } from "./workload/bursts.ts";
 import type { Episode, FaultWindow, RunContext } from "./context.ts";
 import { time } from "./data.ts";
@@ -28,11 +25,9 @@ export const hasEpisodes = (kind: RunKind): boolean => kind === "phased" || kind
 
 /**
  * Whether the first operations on a key may decide it for good, as in single-decree consensus. Operations during a
- * warm-up would then decide every key before any race could happen.
+ * warm-up would then decide every key before any race could happen. Clients of the model `unique` race likewise.
  */
-export const decidesOnce = (protocol: AnyProtocol): boolean =>
-  protocol.model === "unique" ||
-  (operationsOf(protocol).length === 1 && transactionsOf(protocol).length === 0 && !isProgram(protocol.client));
+export const decidesOnce = ({ swarm, model }: AnyProtocol): boolean => swarm?.decidesOnce ?? model === "unique";
 
 /** A hop is the mean latency of a message, in milliseconds. */
 const HOP = factor("hop", [2, 2, 6]);

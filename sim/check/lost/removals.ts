@@ -34,7 +34,7 @@ export function undoneRemovals(operations: readonly Operation[], survivors: Surv
 const elementOf = ({ input }: Operation): string => valueText(input);
 
 /** Only a list or a record of flags shows membership. Any other state may mention the element in a tombstone. */
-function hasElement(state: unknown, element: unknown): boolean {
+export function hasElement(state: unknown, element: unknown): boolean {
   const set = plain(state);
   const text = valueText(element);
   if (Array.isArray(set)) return set.some((member) => valueText(member) === text);
@@ -53,7 +53,7 @@ function hasSeenAll(removal: Operation, additions: readonly Operation[], reads: 
   if (additions.length > 1) return false;
   const showsElement = (read: Operation): boolean =>
     read.returned < removal.invoked && haveSameReplica(read, removal) && hasElement(read.output, removal.input);
-  return removal.output === true || reads.some(showsElement);
+  return removal.output === true || removal.notes?.foundElement === true || reads.some(showsElement);
 }
 
 function haveSameReplica({ notes }: Operation, other: Operation): boolean {

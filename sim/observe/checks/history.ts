@@ -20,13 +20,16 @@ import { outsiders } from "../../world/endpoints.ts";
 import { invocationsOf } from "./rules/counterexample.ts";
 import { checkHistory, countLostWrites } from "./rules/history-checks.ts";
 import { LevelVerdicts } from "./rules/implied.ts";
+import { isAsyncNode } from "../../runtime/async-node.ts";
+import { commandOf } from "../../runtime/process.ts";
+import { LateDelivery, mayStillDeliver } from "./rules/late-delivery.ts";
 import { LateFinalReads } from "./rules/late-final-reads.ts";
 import { expectationsOf } from "../../run/lean.ts";
 import { HistoryLog } from "../../run/logs.ts";
 import { withoutWritesInFlight } from "../replicas/lost-writes/in-flight.ts";
 import { withGoneWrites } from "../replicas/lost-writes/lost-writes.ts";
 import { logsOf } from "../replicas/lost-writes/node-logs.ts";
-import { heldBy } from "../replicas/node-views.ts";
+import { heldBy, replicaHasElement } from "../replicas/node-views.ts";
 import { routesFor } from "../../run/request-routes.ts";
 import type { Run, RunOutcome } from "../../run/run.ts";
 import { WipeWatch } from "../replicas/lost-writes/wipes.ts";
@@ -35,6 +38,8 @@ import { observeMetrics } from "../metrics.ts";
 import type { Observer } from "../../run/observer.ts";
 import { observeProgress } from "./progress.ts";
 import type { Repeat } from "../../run/observer.ts";
+
+const DELIVERED = "delivered";
 
 export const observeHistory = (run: Run): HistoryObserver => new HistoryObserver(run);
 
@@ -52,6 +57,9 @@ class HistoryObserver implements Observer {
   readonly #expectsLostWrites: boolean;
   /** Repeats the run with final reads after its end, for a scenario that has too few. */
   readonly #finalReads: LateFinalReads;
+  /** Continues the run until `delivered` has a verdict. `needsLateDelivery` is false once that has been decided. */
+  #lateDelivery: LateDelivery | undefined;
+  #needsLateDelivery: boolean;
   /** Notes what the nodes held when a fault wiped a disk. */
   readonly #wipeWatch: WipeWatch | undefined;
   /** Cached while the run is checked. */
@@ -71,6 +79,7 @@ class HistoryObserver implements Observer {
 
     this.#run = run;
     this.#expectsLostWrites = expectedMetrics.includes("writes.lost");
+    this.#needsLateDelivery = levels.includes(DELIVERED) && config.workload.final !== undefined;
     this.#finalReads = new LateFinalReads(run, () => this.log?.operations() ?? []);
     this.levels = new LevelVerdicts(levels, (level) => this.#verdictOn(level));
 
@@ -82,6 +91,9 @@ class HistoryObserver implements Observer {
       // A set's removal is undone only if its replica had seen the addition.
       const needsRoutes = isReturned || levels.length > 0 || countsByRoutes(scenario);
       const routes = needsRoutes ? routesFor(scenario.model, config.nodes) : undefined;
+      if (routes !== undefined && countsByRoutes(scenario) && options.host === undefined) {
+        routes.hasElement = (node, key, element) => replicaHasElement(run.world, node, key, element);
+      }
       this.log = new HistoryLog(config.nodes.length, outsiders(config), routes);
 
       const losesDisks = config.faults.some(({ params }) => Object(params).lose === "disk");
@@ -92,6 +104,25 @@ class HistoryObserver implements Observer {
 
   get wipes(): readonly Wipe[] {
     return this.#wipeWatch?.wipes ?? [];
+  }
+
+  followUp(maxSteps: number): boolean {
+    if (this.#needsLateDelivery) this.#lateDelivery = this.#startLateDelivery();
+    this.#needsLateDelivery = false;
+    return this.#lateDelivery?.advance(maxSteps) ?? false;
+  }
+
+  /** Undefined if the run cannot be continued, or its own history decides. */
+  #startLateDelivery(): LateDelivery | undefined {
+    const { scenario, options, world, ending } = this.#run;
+    const canCopy = !isAsyncNode(scenario.protocol) && commandOf(scenario.protocol) === undefined;
+    if (!canCopy || options.host !== undefined || ending.isCutShort) return undefined;
+
+    const check = (operations: readonly Operation[]): Verdict => this.#check(DELIVERED, operations);
+    const inRun = check(this.log!.operations());
+    // A message that was polled may since have been lost from the log, which only a final read shows.
+    const lacksFinalReads = scenario.world.workload.final!.isAfterRun === true;
+    return lacksFinalReads || mayStillDeliver(inRun) ? new LateDelivery(world, this.log!, check, inRun) : undefined;
   }
 
   baseline(repeat: Repeat): void {
@@ -153,7 +184,8 @@ class HistoryObserver implements Observer {
   /** An eventual level needs final reads. */
   #verdictOn(level: string): Verdict {
     if (isEventual(level)) return this.#finalReads.verdict((operations) => this.#check(level, operations));
-    return this.#check(level);
+    const verdict = this.#check(level);
+    return level === DELIVERED ? (this.#lateDelivery?.verdict(verdict) ?? verdict) : verdict;
   }
 
   #check(consistency: string, history?: readonly Operation[]): Verdict {
@@ -186,10 +218,10 @@ class HistoryObserver implements Observer {
     const found = new Set<Operation>();
     const ending = { wipes: this.#wipeWatch?.wipes, settledNs: faults.lastChangeNs, found };
     const count = countLostWrites(world, scenario, this.#historyForChecker, ending);
-    if (count !== null || !this.#expectsLostWrites) return { count, found };
 
-    // The scenario expects a count, so final reads are added.
-    const longer = this.#finalReads.added();
+    // If the scenario expects a count that the run does not give, final reads are added.
+    const needsReads = count === null && this.#expectsLostWrites;
+    const longer = this.#lateDelivery?.addedReads ?? (needsReads ? this.#finalReads.added() : undefined);
     if (longer === undefined) return { count, found };
 
     // Only the reads count then, because the nodes are as the run left them, while the history goes on.

@@ -93,8 +93,9 @@ export class ConvergenceGuarantee implements TraceSink {
     const { world } = this.#run;
     const quietNs = Math.max(period.sinceNs, this.#lastWrite.endedNs(world.now), world.post.transport?.resumesNs ?? 0);
     if (quietNs + this.withinNs > world.now || this.#lastWrite.pending > 0) return undefined;
-    // The run's own comparison includes every node that is up.
-    if (this.outsiders.length > 0 || world.config.workload.final?.drains === true) return undefined;
+    // The run's own comparison includes every node that is up, and ends when a client starts to drain the queue.
+    const { final } = world.config.workload;
+    if (this.outsiders.length > 0 || (final?.drains === true && final.at <= world.now)) return undefined;
 
     // Light loss can make replicas differ again without a write, as after a false suspicion. That gets a new deadline.
     const fromNs = Math.max(quietNs, this.#convergence.divergedAt);

@@ -1,4 +1,6 @@
 /** Reads the replicated state and the inspected fields of a world's running nodes. */
+import { hasElement } from "../../check/lost/removals.ts";
+import { plain } from "../../check/lost/values.ts";
 import type { Ending } from "../../check/lost.ts";
 import type { World } from "../../world/world.ts";
 import { withoutMachine } from "../../platform/guard.ts";
@@ -63,4 +65,14 @@ export function holdsIn(world: World, held: readonly unknown[] | undefined): End
       return true;
     }
   };
+}
+
+/** Whether the node's `replicated` shows the element: in a record by key, or as its only set. */
+export function replicaHasElement(world: World, node: number, key: string, element: unknown): boolean {
+  try {
+    const held = plain(withoutMachine(() => world.node(node).acting?.replicated()));
+    return hasElement(Array.isArray(held) ? held : Object(held)[key], element);
+  } catch {
+    return false; // The exception is reported as a violation when the replicas are compared.
+  }
 }

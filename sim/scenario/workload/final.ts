@@ -4,10 +4,12 @@
  *     workload and faults end ── `after` ──→ final reads start ── `READING` ──→ the run may end
  *
  * `withFinal` adds them to a scenario that needs them, `checkFinal` validates them, and `finalConfig` builds their
- * settings.
+ * settings. Added reads come after `duration`, because readers that drain a queue would do its workers' jobs.
  */
 import { seconds } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
+import { isAsyncNode } from "../../runtime/async-node.ts";
+import { commandOf } from "../../runtime/process.ts";
 import { finalKindOf } from "../../runtime/program.ts";
 import type { FinalConfig } from "../../world/config.ts";
 import { TXN } from "../../world/clients/steps.ts";
@@ -19,6 +21,9 @@ import type { Reader } from "../reading/reader.ts";
 import { lastEnd } from "../outcome/settling.ts";
 import { isTransactional, modelOfHistory, stepsOf } from "./transactions.ts";
 import { clientsOf, READING, workloadUntil } from "./workload.ts";
+import type { Override } from "../reading/overrides.ts";
+import { VERSION } from "../../version.ts";
+import { FINAL_READS_FOLLOW_SINCE, isBefore, releaseOf } from "../versions/release.ts";
 import { keepsGuarantee } from "../protocol/added-guarantees.ts";
 
 /** The operations that read a key. */
@@ -67,14 +72,16 @@ export const finalAfter = (protocol: AnyProtocol, options?: { readonly [name: st
   hasOwnFinalReader(protocol) ? seconds(1) : seconds(1) + longestTime(protocol, options);
 
 /**
- * Adds final reads to a scenario that checks `delivered`, if there is time for them. Otherwise a message that is still
- * queued at the end would count as lost.
+ * Adds final reads to a scenario that checks `delivered`. Otherwise a message that is still queued at the end would
+ * count as lost. Reads inside the run are added only if there is time for them.
  */
 export function withFinal(file: ScenarioFile, protocol: AnyProtocol | undefined, reader: Reader): ScenarioFile {
   if (protocol === undefined || !needsFinalReads(file, protocol, reader)) return file;
 
   const { workload = {}, duration = 0 } = file;
   const after = finalAfter(protocol, file.options);
+  if (readsAfterRun(file, protocol)) return { ...file, workload: { ...workload, final: { after, isAfterRun: true } } };
+
   const extended = { ...file, workload: { ...workload, final: { after } } };
 
   const until = workloadUntil(extended, reader) ?? 0;
@@ -86,6 +93,26 @@ export function withFinal(file: ScenarioFile, protocol: AnyProtocol | undefined,
 
   const startsInTime = lastEnd(extended, protocol, reader).at + after < duration;
   return startsInTime ? extended : file;
+}
+
+/** The state of a program cannot be copied, so its run cannot be continued. */
+function readsAfterRun({ hasOlderFinalReads }: ScenarioFile, protocol: AnyProtocol): boolean {
+  return hasOlderFinalReads !== true && !isAsyncNode(protocol) && commandOf(protocol) === undefined;
+}
+
+/** Sets `hasOlderFinalReads`. `storedBy` is the release that wrote the trace or journal which holds the scenario. */
+export function withOlderFinalReads(file: ScenarioFile, reader: Reader, storedBy: string | undefined): ScenarioFile {
+  const release = releaseOf(file, reader.document.source.text) ?? storedBy;
+  const isOlder = release !== VERSION && isBefore(release, FINAL_READS_FOLLOW_SINCE);
+  return isOlder ? { ...file, hasOlderFinalReads: true } : file;
+}
+
+/** A scenario that is derived from an older release's no longer names that release, so it states the added reads. */
+export function explicitFinalReads({ hasOlderFinalReads, workload, services }: ScenarioFile, reader: Reader): Override[] {
+  const after = workload?.final?.after;
+  const wereAdded = after !== undefined && services === undefined && reader.keyAt("workload.final") === undefined;
+  if (hasOlderFinalReads !== true || !wereAdded) return [];
+  return [{ path: "workload.final.after", value: formatDuration(after) }];
 }
 
 /** Whether the scenario checks `delivered` on a queue or a log, and says nothing about final reads. */
@@ -101,10 +128,7 @@ function needsFinalReads(file: ScenarioFile, protocol: AnyProtocol, reader: Read
   return checksDelivery && clientsOf(file, protocol, reader) !== 0;
 }
 
-/**
- * Beside `expect`, the guarantee must hold under the scenario's options. Final readers drain a queue as extra workers, so
- * reads that no check needs would only hide a backlog from the user's limits.
- */
+/** Beside `expect`, the guarantee must hold under the scenario's options. */
 function guaranteesDelivery(file: ScenarioFile, protocol: AnyProtocol, reader: Reader): boolean {
   if (protocol.promises?.["delivered"] === undefined || !keepsGuarantee(file, "delivered")) return false;
 
@@ -113,14 +137,14 @@ function guaranteesDelivery(file: ScenarioFile, protocol: AnyProtocol, reader: R
   return promisesUnder(protocol, file.options ?? {})["delivered"] !== undefined;
 }
 
-/** The time after the workload that `withFinal` needs; 0 if it adds nothing. */
+/** The time after the workload that `withFinal` needs; 0 if it adds nothing to the run itself. */
 export const timeForFinalReads = (file: ScenarioFile, protocol: AnyProtocol, reader: Reader): number =>
-  needsFinalReads(file, protocol, reader) ? finalAfter(protocol, file.options) + READING : 0;
+  needsFinalReads(file, protocol, reader) && !readsAfterRun(file, protocol) ? finalAfter(protocol, file.options) + READING : 0;
 
 /** Reports final reads that have no clients, no operation or no time. */
 export function checkFinal(file: ScenarioFile, protocol: AnyProtocol, reader: Reader): void {
   const after = file.workload?.final?.after;
-  if (after === undefined || file.duration === undefined) return;
+  if (after === undefined || file.duration === undefined || file.workload?.final?.isAfterRun) return;
   const spot = reader.spotOf("workload.final");
 
   if (clientsOf(file, protocol, reader) === 0) {
@@ -154,8 +178,9 @@ export function finalConfig(file: ScenarioFile, protocol: AnyProtocol, reader: R
   if (operation === undefined) return undefined;
 
   const acknowledgedBy = operation.drains ? acknowledgementOf(operation.f, protocol) : undefined;
+  const at = lastEnd(file, protocol, reader).at + after;
   return {
-    at: lastEnd(file, protocol, reader).at + after,
+    ...(file.workload?.final?.isAfterRun ? { at: Math.max(at, file.duration! + 1), isAfterRun: true } : { at }),
     ...operation,
     ...(acknowledgedBy !== undefined && { acknowledgedBy }),
     keys: keysOf(file, protocol),

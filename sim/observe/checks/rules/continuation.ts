@@ -50,6 +50,13 @@ export class Continuation {
     return this.#isForbidden;
   }
 
+  /** Lets the final readers, whose endpoints follow those of the workload's clients, start and send their operations. */
+  admitFinalReads(): void {
+    const { nodes, config, supervisor } = this.world;
+    const firstReader = nodes.length + config.workload.clients;
+    supervisor.holdsBack = (event) => event.type === "fault" || (event.type === "arrival" && event.client < firstReader);
+  }
+
   addStepsBeforeFailure(): void {
     this.#stepsLeft += STEPS_BEFORE_FAILURE;
   }

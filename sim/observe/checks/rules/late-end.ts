@@ -1,6 +1,8 @@
 /**
  * Calls `onEnd` for a run that ends too early for it. The first call follows the usual quiet time. A violation may only
  * mean that the cluster is slow, so it is checked again several times, and counts if it lasts for ten minutes.
+ *
+ * A run that has had its quiet time is called at once, and again until its pending timers have fired.
  */
 import { seconds } from "../../../kernel/time.ts";
 import { withoutMachine } from "../../../platform/guard.ts";
@@ -13,7 +15,7 @@ import type { Watch } from "../../../world/observe/watch.ts";
 import type { World } from "../../../world/world.ts";
 import { Continuation, PATIENCE_NS } from "./continuation.ts";
 
-const RECHECKS_NS = [seconds(10), seconds(60), PATIENCE_NS];
+const RECHECKS_NS = [seconds(10), seconds(60)];
 
 /** The state of a program cannot be copied, and an architecture's checks follow the events of the run itself. */
 export function canCheckEndLate(protocol: AnyProtocol): boolean {
@@ -33,10 +35,12 @@ export class LateEnd {
   /** The times of the remaining calls, counted from the end of the run. */
   readonly #checksNs: number[];
 
-  constructor(original: World, quietNs: number) {
+  /** `onEnd` is first called `quietNs` after the end of the run, and last `patienceNs` after it. */
+  constructor(original: World, quietNs: number, patienceNs = PATIENCE_NS) {
     this.#continuation = new Continuation(original, {});
     this.#quietNs = quietNs;
-    this.#checksNs = [quietNs, ...RECHECKS_NS.filter((ns) => ns > quietNs)];
+    const rechecksNs = [...RECHECKS_NS.filter((ns) => ns < patienceNs), patienceNs];
+    this.#checksNs = [quietNs, ...rechecksNs.filter((ns) => ns > quietNs)];
   }
 
   /** True while there is more. */

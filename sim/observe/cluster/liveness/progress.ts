@@ -11,6 +11,8 @@ import type { TraceEvent } from "../../../trace/event.ts";
 import { afterBackoff } from "../../setup/transport.ts";
 import type { Change, Period, Periods } from "./periods.ts";
 
+const APPLIES = { type: "applies" } as const;
+
 export class ProgressInPeriods {
   readonly #run: Run;
   readonly #periods: Periods;
@@ -62,11 +64,18 @@ export class ProgressInPeriods {
 
   /** A violation in the last period, or else the first in an earlier one, or else the verdict on the last. */
   verdict(): LivenessVerdict {
-    const { applicability } = this.#period!;
+    const { applicability, clients, sinceNs } = this.#period!;
     const verdict = afterBackoff(this.#run, this.#withinNs, (withinNs) => this.#check(withinNs, this.#run.world.now));
     const failsAtEnd = verdict.verdict === "fail" && applicability.type === "applies";
-    if (failsAtEnd || this.#violation === undefined) return { verdict, applicability };
-    return { verdict: this.#violation, applicability: { type: "applies" } };
+    if (!failsAtEnd && this.#violation !== undefined) return { verdict: this.#violation, applicability: APPLIES };
+
+    if (applicability.type !== "excused" && clients.size === 0) {
+      const because = "no client had sound links to the cluster";
+      return { verdict, applicability: { type: "excused", kind: "degraded", because } };
+    }
+    // No scenario can plan for a period that began by itself, as when a backlog drains.
+    const isUnplanned = verdict.verdict === "unknown" && sinceNs > this.#run.faults.lastChangeNs;
+    return { verdict: isUnplanned ? { reason: verdict.detail, kind: "duration" } : verdict, applicability };
   }
 
   #check(withinNs: number, endNs: number, endName?: string): Verdict {

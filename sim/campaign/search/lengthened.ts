@@ -1,0 +1,48 @@
+/**
+ * Repeats a seed's run with more time if it had no verdict, and ended before one of its timers was due. A producer that
+ * resends after 30 s serves nothing in a run of 5 s whose first message is lost, although it is correct.
+ */
+import { NS_PER_MS } from "../../kernel/time.ts";
+import { PATIENCE_NS } from "../../observe/checks/rules/continuation.ts";
+import { loadFor } from "../../scenario/load.ts";
+import { fixedTiming, ifValid } from "../long-faults/scenarios.ts";
+import type { Watched } from "../long-faults/timers.ts";
+import { time } from "../swarm/data.ts";
+import { attempt } from "./attempt.ts";
+import { replacedBy } from "./fold.ts";
+import type { Search } from "./search.ts";
+
+export const lengthened: Search = {
+  applies: ({ plan }) => plan.swarm !== undefined && fixedTiming(plan) === undefined,
+
+  run(runs, soFar) {
+    const { watched } = soFar;
+    const generated = watched?.scenario.generated;
+    // An earlier release may have recorded this job without a verdict.
+    if (watched === undefined || generated === undefined || runs.job.recorded === "unknown") return soFar;
+    const timerNs = longestUnfiredNs(watched);
+    if (timerNs === 0) return soFar;
+
+    // The timer may be set at the very end, and the clients then need as long again as they had.
+    const { duration, workload } = watched.scenario.world;
+    const later = (ns: number): string => time(Math.ceil((ns + timerNs + duration) / NS_PER_MS));
+    const data = {
+      ...generated.data,
+      duration: later(duration),
+      ...(workload.clients > 0 && { workload: { ...generated.data.workload, until: later(workload.until) } }),
+    };
+
+    const protocol = runs.protocols[watched.scenario.protocolName]!;
+    const scenario = ifValid(() => loadFor(protocol, JSON.stringify(data)));
+    const longer = scenario && { ...scenario, generated: { ...generated, data } };
+    const run = attempt(runs, (isQuick) => (isQuick ? undefined : longer));
+    if (run?.kind === "fail") return run;
+    return run?.kind === "pass" ? replacedBy(soFar, run) : soFar;
+  },
+};
+
+/** The delay of the longest timer that was set and never fired, up to ten minutes. 0 if there is none. */
+function longestUnfiredNs({ timers, fired }: Watched): number {
+  const unfired = timers.filter(({ name, delayNs, isOption }) => !isOption && !fired.has(name) && delayNs <= PATIENCE_NS);
+  return Math.max(0, ...unfired.map(({ delayNs }) => delayNs));
+}
