@@ -15,6 +15,8 @@ export interface TraceOutput {
 }
 
 export interface JournalOutput {
+  /** Differs from the path that was asked for if a running command has that. */
+  readonly path: string;
   write(entry: JournalEntry): void;
   close(): void;
 }
@@ -25,8 +27,11 @@ export interface Files {
   prepare(folder: string): () => void;
   /** Undefined if it cannot be read. */
   read(path: string): string | undefined;
-  /** `what` names the file in an error. */
+  /** Reserves the files `base + ending`, and returns `base`. If one must not be replaced, it returns another base. */
+  freeName(base: string, endings: readonly string[]): string;
+  /** The path comes from `freeName`. `what` names the file in an error. */
   write(path: string, text: string, what: string): void;
+  /** Clears the path of an earlier result. */
   discard(path: string): void;
   /** `NAME.trace`, and `NAME.history.jsonl` beside it. */
   beginRun(folder: string, name: string): TraceOutput & { readonly trace: string; readonly history: string };

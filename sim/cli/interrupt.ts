@@ -1,5 +1,6 @@
 /** Ctrl-C, and the polite request to end: at any moment there is one thing that it does. */
 import { exitCodes } from "./exit.ts";
+import { restoreBlocking } from "./output/blocking.ts";
 
 export { nextTurn } from "../platform/next-turn.ts";
 
@@ -23,6 +24,7 @@ function raiseAtExit(signal: NodeJS.Signals): void {
   if (process.platform === "win32") return;
   process.once("exit", (code) => {
     if (code !== exitCodes.interrupted) return;
+    restoreBlocking();
     process.removeAllListeners(signal);
     process.kill(process.pid, signal);
   });
@@ -44,6 +46,7 @@ export function catchInterrupts(): void {
 export function whileDeaf<Result>(work: () => Result): Result {
   // Inside another program, such as a test runner, we must not start to catch them.
   const wasCatching = process.listeners("SIGINT").includes(hear);
+  if (wasCatching) restoreBlocking();
   for (const signal of signals) process.off(signal, hear);
   try {
     return work();

@@ -3,7 +3,7 @@ import yargs from "yargs";
 import type { Argv } from "yargs";
 import { didYouMean, oneOf, someOf } from "../scenario/reading/diagnostics.ts";
 import { VERSION } from "../version.ts";
-import { Args, options, textOf, type Command } from "./command.ts";
+import { options, textOf, type Command } from "./command.ts";
 import { exitCodes, UsageError } from "./exit.ts";
 import { formatHelp, type Task } from "./help.ts";
 import type { Terminal } from "./output/terminal.ts";
@@ -24,7 +24,7 @@ export async function parseCommandLine(argv: readonly string[], tasks: readonly 
     const choose = (values: { readonly [name: string]: unknown }): void => {
       const given = withRest(values, command);
       checkArguments(given, command);
-      chosen = () => command.run(new Args(given), terminal);
+      chosen = async () => (await import("./session.ts")).runCommand(command, given, terminal);
       // yargs now lays out the command's help, in case it fails later. Without the options, that is quick.
       for (const name of Object.keys(command.options)) parser.hide(name);
     };

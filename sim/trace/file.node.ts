@@ -1,7 +1,6 @@
 /** Trace files on disk: written beside their final place and moved there when complete; read whole or in pieces. */
 import { accessSync, closeSync, constants, fstatSync, openSync, readFileSync, readSync, renameSync, rmSync, statSync, writeSync } from "node:fs";
 import { readTrace, Trace, type TraceOptions } from "./decode.ts";
-import { claimPartFile } from "./part-file.node.ts";
 
 const BUFFER_BYTES = 256 * 1024;
 
@@ -37,25 +36,36 @@ function inWords(cause: unknown): string {
   return (code === undefined ? undefined : words[code]) ?? message;
 }
 
+/** How a file gets to its place. */
+export interface Placement {
+  /** Creates the temporary file for a path, and returns its name. */
+  begin(path: string): string;
+  finish(temporaryPath: string, path: string): void;
+}
+
+const RENAMING: Placement = { begin: (path) => `${path}.part`, finish: renameSync };
+
 /**
  * Takes the bytes of a trace as an encoder writes them. They go to `<path>.part`, which takes the place of `path` when it
  * is finished; until then, and after any error, a file that stood there is as it was.
  */
 export class TraceFile {
   readonly path: string;
+  readonly #placement: Placement;
   #part = "";
   readonly #buffer = new Uint8Array(BUFFER_BYTES);
   #used = 0;
   #file: number | undefined;
 
   /** Throws a {@link TraceFileError} where the file cannot be made. */
-  constructor(path: string) {
+  constructor(path: string, placement = RENAMING) {
     this.path = path;
+    this.#placement = placement;
     this.#try(() => {
       const stat = statSync(path, { throwIfNoEntry: false });
       if (stat?.isDirectory() === true) throw Object.assign(new Error("it is a folder"), { code: "EISDIR" });
       if (stat !== undefined) accessSync(path, constants.W_OK); // Renaming would replace a read-only file.
-      this.#part = claimPartFile(path);
+      this.#part = placement.begin(path);
       this.#file = openSync(this.#part, "w");
     });
   }
@@ -74,7 +84,7 @@ export class TraceFile {
     this.#try(() => {
       closeSync(this.#opened());
       this.#file = undefined;
-      renameSync(this.#part, this.path);
+      this.#placement.finish(this.#part, this.path);
     });
   }
 

@@ -2,6 +2,7 @@
  * A trace's header has a fingerprint of each secret, and not its value. An export finds the secrets in the trace by
  * their fingerprints, so it needs no environment file, and masks a token that has since been replaced.
  */
+import { layersOf } from "./escapes.ts";
 
 /** Shorter values, such as ports, occur everywhere by chance. */
 export const MIN_SECRET_LENGTH = 8;
@@ -41,27 +42,41 @@ export function forEachCandidate<Candidate>(
   }
 }
 
-const URL_PASSWORD = /^[\w+.-]+:\/\/[^\s:/@]*:([^\s/]+)@/;
+/** Where a connection string has its password. Parsers differ on an unescaped `@` or `/`, so patterns overlap. */
+const PASSWORDS = [
+  // `scheme://user:password@host`, split at the last `@` of the host part, and at the last of all.
+  /:\/\/[^\s:/]*:([^\s/?#]+)@/g,
+  /:\/\/[^\s:/]*:(\S+)@/g,
+  // `scheme://token@host`, which may have an empty password.
+  /:\/\/([^\s:/]+):?@/g,
+  // Go's MySQL driver: `user:password@tcp(host)/database`.
+  /^[^\s:/]*:(.+)@(?:\w+\(|\/)/g,
+  // A query, or a list of keywords as in libpq and ADO.NET.
+  /(?:^|[?&;\s])[\w.-]*(?:password|passwd|pwd|pass|secret|token|key) ?= ?(?:'([^']+)'|"([^"]+)"|([^\s&;]+))/gi,
+];
+
+const percentDecoded = (text: string): string =>
+  new URLSearchParams(`text=${text.replace(/[+&]/g, encodeURIComponent)}`).get("text")!;
 
 /** A driver sends a URL's password alone, and a log has a key's lines one by one. */
 function partsOf(value: string): string[] {
-  const password = URL_PASSWORD.exec(value)?.[1] ?? "";
-  const decoded = new URLSearchParams(`password=${password.replace(/[+&]/g, encodeURIComponent)}`).get("password")!;
+  const matches = PASSWORDS.flatMap((pattern) => [...value.matchAll(pattern)]);
+  const passwords = matches.map((match) => match.slice(1).join(""));
   const lines = value.split("\n").map((line) => line.trim());
-  return [value, ...lines, password, decoded].filter((part) => part.length >= MIN_SECRET_LENGTH);
+  const parts = [value, ...lines, ...passwords, ...passwords.map(percentDecoded)];
+  return parts.filter((part) => part.length >= MIN_SECRET_LENGTH);
 }
 
-/** How a secret may appear: as text, as UTF-8 bytes, in JSON, in a URL or a form, and in base64. */
+/**
+ * How a secret may appear: as text, as UTF-8 bytes, and in base64. A search undoes a text's escapes, which also changes
+ * a secret that has a `+` or a `%` of its own, so those forms are included.
+ */
 export function spellingsOf(value: string): string[] {
   const spellings = partsOf(value).flatMap((part) => {
-    const utf8 = new TextEncoder().encode(part);
-    const bytes = Array.from(utf8, (byte) => String.fromCharCode(byte)).join("");
-    // The decoder replaces a lone surrogate, on which `encodeURIComponent` would throw.
-    const inUrl = encodeURIComponent(new TextDecoder().decode(utf8));
-    const inForm = new URLSearchParams([["", part]]).toString().slice(1);
-    return [part, bytes, JSON.stringify(part).slice(1, -1), inUrl, inForm, btoa(bytes).replace(/=+$/, "")];
+    const bytes = Array.from(new TextEncoder().encode(part), (byte) => String.fromCharCode(byte)).join("");
+    return [part, bytes, btoa(bytes).replace(/=+$/, "")].flatMap(layersOf);
   });
-  return [...new Set(spellings)];
+  return [...new Set(spellings)].filter((spelling) => spelling.length >= MIN_SECRET_LENGTH);
 }
 
 export const fingerprintsOf = (values: readonly string[]): Fingerprint[] =>

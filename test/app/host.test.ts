@@ -23,6 +23,7 @@ function inMemory() {
   };
   const files = {
     prepare: () => () => {},
+    freeName: (base: string) => base,
     read: (path: string) => stored.get(path),
     write: (path: string, text: string) => void stored.set(path, text),
     discard: (path: string) => void stored.delete(path),
@@ -35,7 +36,7 @@ function inMemory() {
     readJournal: () => undefined,
     openJournal(path: string, header: object) {
       stored.set(path, [header]);
-      return { write: (entry: object) => void stored.get(path).push(entry), close() {} };
+      return { path, write: (entry: object) => void stored.get(path).push(entry), close() {} };
     },
   };
   function workers(plan: any) {

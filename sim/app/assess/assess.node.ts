@@ -6,7 +6,7 @@
  * workers and the files. Each sweep records its runs in a journal, from which `--resume` continues.
  */
 import { existsSync, renameSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, join, sep } from "node:path";
 import { ExecutorError } from "../../campaign/jobs/executor.ts";
 import type { Outcome } from "../../campaign/jobs/job.ts";
 import { JournalError } from "../../campaign/journal/journal.ts";
@@ -27,6 +27,7 @@ import { findSubject, storageOfScenario } from "./source.node.ts";
 import { readJournalFile } from "../../campaign/workers/journal-file.ts";
 import { journalPath, withResumedSlug } from "../sweep/resume.node.ts";
 import { VERSION } from "../../version.ts";
+import { freeName } from "../files/ownership.ts";
 
 export interface AssessTarget extends LoadOptions, Omit<Assessor, "sweep"> {
   readonly names: readonly string[];
@@ -40,11 +41,13 @@ export interface Assessed {
 }
 
 /**
- * Writes each row's scenario into the folder `base`, the cluster's scenario to `base.yaml`, and the result to
+ * Writes each row's scenario into the folder `base` (`usual`, if that is free), the cluster's scenario to `base.yaml`, and the result to
  * `base.json`. Returns the assessment with those paths. The caller renders `base.html`.
  */
-function writeResults(assessment: Assessment, loaded: LoadedScenario, base: string): Assessed["assessment"] {
-  prepareFolder(base, { isShared: true });
+function writeResults(assessment: Assessment, loaded: LoadedScenario, usual: string): Assessed["assessment"] {
+  const rowEndings = assessment.rows.map(({ name }) => `${sep}${name}.yaml`);
+  const base = freeName(usual, [".yaml", ".json", ".html", ".replay.html", ...rowEndings]);
+  prepareFolder(base, "masked");
   const rows = assessment.rows.map((row) => {
     const file = join(base, `${row.name}.yaml`);
     writeWhole(file, explicitText({ source: row.scenario, file }, loaded.folder, base), "a row's scenario");
@@ -91,7 +94,7 @@ export async function assess(target: AssessTarget, settings: CampaignSettings, c
   const slug = `${loaded.slug ?? slugOf(scenario.name)}${scenario.mutant ? `-${slugOf(scenario.mutant)}` : ""}`;
   const common = { file: source.file, runs: target.runs ?? USUAL_SEEDS, budget, mostEvents, ...plannedModules(loaded) };
   // Returns a function that cleans up if the assessment fails.
-  const removeFolder = prepareFolder(folder, { isShared: true });
+  const removeFolder = prepareFolder(folder);
   try {
     const planned = planFor(scenario, registry, common, source.derivation?.layout);
     const sweep: Assessor["sweep"] = async (matrix, stage) => {

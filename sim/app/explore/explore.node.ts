@@ -1,6 +1,5 @@
 /** `explore`: the search within its limits, and then the files of its counterexample. */
-import { rmSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { asOverrides } from "../../campaign/audit/audit.ts";
 import { Exploration, type ExploreSettings } from "../../explore/exploration.ts";
 import { ExploreError } from "../../explore/refusal.ts";
@@ -21,6 +20,7 @@ import { UsageError } from "../../input/usage-error.ts";
 import type { Caller } from "../caller.ts";
 import { finderFor } from "../../diagnose/failure/find.node.ts";
 import type { FailureStory } from "../../explain/steps/index.ts";
+import { freeName, withdraw } from "../files/ownership.ts";
 
 export interface ExploreReport extends ExploreResult {
   readonly wallTimeMs: number;
@@ -71,7 +71,8 @@ async function withFiles(
 ): Promise<ExploreResult & Pick<ExploreReport, "files" | "story">> {
   const { counterexample } = result;
   if (counterexample === undefined) return { ...result, files: {} };
-  const name = `${slugOf([slug ?? explored.name, explored.mutant ?? ""].join(" "))}.${result.stuck === undefined ? "counterexample" : "stuck"}`;
+  const usual = `${slugOf([slug ?? explored.name, explored.mutant ?? ""].join(" "))}.${result.stuck === undefined ? "counterexample" : "stuck"}`;
+  const name = basename(freeName(join(folder, usual), [".yaml", ".trace", ".history.jsonl"]));
   const path = join(folder, `${name}.yaml`);
   const scenario = stamped(explicitText({ source: counterexample.scenario, file: path }, from, folder));
   const text = `# Found by \`splitbrain explore\`. Run this file with \`splitbrain run\` to reproduce the failure.\n${scenario}`;
@@ -86,7 +87,7 @@ async function withFiles(
     files.finish(outcome.events);
     const checked = confirmed(result, { ...counterexample, scenario: text }, outcome.result);
     if (checked.counterexample === undefined) {
-      for (const file of [path, files.trace, files.history]) if (file !== undefined) rmSync(file, { force: true });
+      for (const file of [path, files.trace, files.history]) withdraw(file);
       return { ...checked, files: {} };
     }
     return { ...checked, story: outcome.story, files: { scenario: path, trace: files.trace, history: files.history } };

@@ -1,33 +1,35 @@
 /** The folder for what a run leaves, and its files: all are written beside their place, and put into it when all are whole. */
-import { accessSync, closeSync, constants, existsSync, lstatSync, mkdirSync, openSync, readdirSync, renameSync, rmdirSync, rmSync, statSync, writeFileSync, writeSync } from "node:fs";
-import { basename, dirname, join, resolve } from "node:path";
+import { accessSync, closeSync, constants, existsSync, mkdirSync, openSync, readdirSync, rmdirSync, rmSync, statSync, writeFileSync, writeSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { getSystemErrorMap } from "node:util";
 import type { HistoryEvent } from "../../check/history.ts";
 import type { RunResult } from "../../result/result.ts";
 import { TraceFile } from "../../trace/file.node.ts";
 import { UsageError } from "../../input/usage-error.ts";
-import { claimPartFile } from "../../trace/part-file.node.ts";
+import { DEFAULT_FOLDER, GIT_IGNORE, hideFromGit, isIgnoredWhole, type FolderContents } from "./git-ignore.ts";
+import { freeName, publish, save } from "./ownership.ts";
+import { claimPartFile } from "./part-file.ts";
+import { OF_EARLIER_RELEASE, record, RECORD_FILE } from "./record.ts";
 
-export const DEFAULT_FOLDER = ".splitbrain";
+export { DEFAULT_FOLDER };
 
 /**
  * Makes the output folder and sees that it can be written to. Throws a UsageError before anything has been run. What it
  * returns takes the folder away again, as far as it was made here and nothing is in it.
- * `isShared`: it is for files without secrets, which the user may want to commit.
  */
-export function prepareFolder(folder: string, { isShared = false } = {}): () => void {
+export function prepareFolder(folder: string, contents: FolderContents = "runs"): () => void {
   const made: string[] = [];
   const remove = (): void => {
-    if (made.length > 0 && isIgnoredOnly(folder)) discard(join(folder, GIT_IGNORE));
+    const isUnused = made.length > 0 && hasOnlyBookkeeping(folder);
+    if (isUnused) for (const name of BOOKKEEPING) discard(join(folder, name));
     made.forEach((path) => attempt(() => rmdirSync(path)));
   };
   try {
     if (folder === "") throw new Error("the name is empty");
     makeFolders(folder, made);
     requireFolder(folder);
-    attempt(() => removeLeftovers(folder));
-    // Traces may contain secrets, so they must not be committed by accident.
-    if (!isShared || basename(folder) === DEFAULT_FOLDER) attempt(() => hideFromGit(folder));
+    attempt(() => adoptEarlierOutput(folder));
+    attempt(() => hideFromGit(folder, contents));
     return remove;
   } catch (error) {
     remove();
@@ -35,26 +37,30 @@ export function prepareFolder(folder: string, { isShared = false } = {}): () => 
   }
 }
 
-const GIT_IGNORE = ".gitignore";
+const BOOKKEEPING = [GIT_IGNORE, RECORD_FILE];
 
-const isIgnoredOnly = (folder: string): boolean => existsSync(folder) && readdirSync(folder).join() === GIT_IGNORE;
-
-const isInRepository = (path: string): boolean =>
-  existsSync(join(path, ".git")) || (dirname(path) !== path && isInRepository(dirname(path)));
-
-/** A .gitignore would hide the user's own files too, so a folder that has any gets none. */
-function hideFromGit(folder: string): void {
-  if (!isInRepository(resolve(folder))) return;
-  if (basename(folder) !== DEFAULT_FOLDER && !hasOnlyOutput(readdirSync(folder))) return;
-  writeFileSync(join(folder, GIT_IGNORE), "*\n", { flag: "wx" });
-}
+const hasOnlyBookkeeping = (folder: string): boolean =>
+  existsSync(folder) && readdirSync(folder).every((name) => BOOKKEEPING.includes(name));
 
 /** A run's history or a campaign's journal. The names of its other files start in the same way. */
-const RECORD = /^(.+-seed\d+(?:-hunt\d+)?)(\.\w+)*\.(history|hunt|sweep)\.jsonl$/;
+const HISTORY_OR_JOURNAL = /^(.+?)(-seed\d+|\.counterexample|\.stuck).*\.(history|hunt|sweep)\.jsonl$/;
+const OUTPUT_NAME = /-seed\d+[.-]|\.(failure|original|counterexample|stuck|assess)\b/;
 
-function hasOnlyOutput(names: readonly string[]): boolean {
-  const stems = new Set(names.flatMap((name) => RECORD.exec(name)?.[1] ?? []));
-  return names.every((name) => stems.has(name.replace(/(?<=-seed\d+(?:-hunt\d+)?)\..*$/, "")));
+/**
+ * Up to 0.18, no record said which files are ours. Without this, they would keep their names for good, and a script
+ * would go on reading them. Only a folder that such a release had to itself is adopted.
+ */
+function adoptEarlierOutput(folder: string): void {
+  if (existsSync(join(folder, RECORD_FILE))) return;
+  const names = readdirSync(folder);
+  const isOurs = basename(folder) === DEFAULT_FOLDER || isIgnoredWhole(folder);
+  if (!isOurs || !names.some((name) => HISTORY_OR_JOURNAL.test(name))) return;
+
+  for (const name of names.filter((candidate) => OUTPUT_NAME.test(candidate))) {
+    const path = join(folder, name);
+    const files = statSync(path).isDirectory() ? readdirSync(path).map((inner) => join(path, inner)) : [path];
+    for (const file of files) record(file, OF_EARLIER_RELEASE);
+  }
 }
 
 /** Creates a folder and its missing parents, and lists them in `made`, innermost first. */
@@ -94,18 +100,6 @@ export function discard(path: string, { recursive = false } = {}): void {
   attempt(() => rmSync(path, { force: true, recursive }));
 }
 
-/** What is written in one go and put in its place when it is whole. A trace is not: what a killed run leaves of it can be read. */
-const UNFINISHED = /-seed\d+(-hunt\d+)?(\.\w+)*\.(jsonl|yaml|csv|html|json)\.part$/;
-const STALE_MS = 600_000;
-
-/** Files that a killed process was about to finish, long ago. */
-function removeLeftovers(folder: string): void {
-  for (const name of readdirSync(folder)) {
-    const path = join(folder, name);
-    if (UNFINISHED.test(name) && Date.now() - (lstatSync(path, { throwIfNoEntry: false })?.mtimeMs ?? Infinity) > STALE_MS) rmSync(path, { force: true });
-  }
-}
-
 /** What the system says, without codes: `no space left on device`. */
 export function systemReason(error: unknown): string {
   const { errno, message } = error as NodeJS.ErrnoException;
@@ -115,21 +109,29 @@ export function systemReason(error: unknown): string {
 /** Scenarios that a run leaves: as it was run, where there is no trace; and with its random schedule drawn, where it has one. */
 export type Texts = { readonly [What in "scenario" | "schedule"]?: string | undefined };
 
+/** Begins a trace under a free name, which is its `path`. */
+export const beginTrace = (wanted: string): TraceFile =>
+  new TraceFile(freeName(wanted), { begin: claimPartFile, finish: publish });
+
 /** The files of one run in the making. */
 export class RunFiles {
   readonly trace: string;
   readonly history: string;
   readonly scenario: string;
   readonly schedule: string;
+  readonly #texts: Texts;
   readonly #traceFile: TraceFile | undefined;
 
   /** Throws an error for the user where the trace cannot be begun. */
-  constructor(folder: string, name: string, hasTrace = true) {
-    this.trace = join(folder, `${name}.trace`);
-    this.history = join(folder, `${name}.history.jsonl`);
-    this.scenario = join(folder, `${name}.yaml`);
-    this.schedule = join(folder, `${name}.faults.yaml`);
-    this.#traceFile = hasTrace ? new TraceFile(this.trace) : undefined;
+  constructor(folder: string, name: string, hasTrace = true, texts: Texts = {}) {
+    const endings = [hasTrace && ".trace", ".history.jsonl", texts.scenario && ".yaml", texts.schedule && ".faults.yaml"];
+    const base = freeName(join(folder, name), endings.flatMap((ending) => ending || []));
+    this.trace = `${base}.trace`;
+    this.history = `${base}.history.jsonl`;
+    this.scenario = `${base}.yaml`;
+    this.schedule = `${base}.faults.yaml`;
+    this.#texts = texts;
+    this.#traceFile = hasTrace ? beginTrace(this.trace) : undefined;
   }
 
   /** Takes the trace's bytes as they come; undefined where nobody wants them. */
@@ -138,7 +140,8 @@ export class RunFiles {
   }
 
   /** The run is over: writes the rest, and puts all in their places. Where one fails, none is. Says which there are. */
-  finish(history: Iterable<HistoryEvent>, texts: Texts = {}): RunResult["files"] {
+  finish(history: Iterable<HistoryEvent>): RunResult["files"] {
+    const texts = this.#texts;
     const written = (["scenario", "schedule"] as const).filter((what) => texts[what] !== undefined);
     const paths = [this.history, ...written.map((what) => this[what])];
     const parts: string[] = [];
@@ -148,7 +151,7 @@ export class RunFiles {
       writeLines(parts[0]!, history);
       written.forEach((what, at) => writeFileSync(parts[at + 1]!, texts[what] as string));
       this.#traceFile?.finish();
-      paths.forEach((path, at) => renameSync(parts[at]!, path));
+      paths.forEach((path, at) => publish(parts[at]!, path));
     } catch (error) {
       this.abort();
       for (const part of parts) discard(part);
@@ -197,18 +200,18 @@ export function requireWritable(path: string, what: string, hint?: string): void
   }
 }
 
-/** A file beside its place first, so that what was there before stays until this is whole. Throws a UsageError. */
-export function writeWhole(path: string, text: string | Uint8Array, what: string, hint = "The journal was kept. Fix the problem, then run the command again with --resume."): void {
+const RESUME_HINT = "The journal was kept. Fix the problem, then run the command again with --resume.";
+
+/** Writes a file by the rule of `ownership.ts`, and returns the name that it got. Throws a UsageError. */
+export function writeWhole(wanted: string, text: string | Uint8Array, what: string, hint = RESUME_HINT): string {
+  const path = freeName(wanted);
   requireWritable(path, what, hint);
-  // A pipe has no place beside it.
-  const isFile = statSync(path, { throwIfNoEntry: false })?.isFile() ?? true;
-  let part = path;
   try {
-    if (isFile) part = claimPartFile(path);
-    writeFileSync(part, text);
-    if (isFile) renameSync(part, path);
+    const isPipe = statSync(path, { throwIfNoEntry: false })?.isFile() === false;
+    if (!isPipe) return save(path, text);
+    writeFileSync(path, text);
+    return path;
   } catch (error) {
-    if (part !== path) discard(part);
     throw new UsageError(`cannot write ${what} ${path}: ${systemReason(error)}`, hint);
   }
 }

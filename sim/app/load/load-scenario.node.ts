@@ -25,6 +25,7 @@ import { loadText, located, registryOf, type LoadedScenario } from "./loaded.ts"
 import type { Changes } from "../../scenario/load.ts";
 import { withOrigin } from "./project.node.ts";
 import { changedFieldWarnings } from "./changed-fields.ts";
+import { noteScenario } from "../secrets/known.ts";
 
 type Limit = Pick<ProgramSettings, "cpuLimitMs">;
 
@@ -72,6 +73,7 @@ async function load(source: ScenarioSource,
   const invariants = await loadInvariants(source, overrides);
   const registry = registryOf({ module, model, invariants, cpuLimitMs });
   const parsed = parse(registry);
+  noteScenario(parsed);
   const scenario = withWarnings(parsed, invariants?.warnings ?? []);
   const renew = module && (() =>
     parse(registryOf({ module: { ...module, protocol: module.renew() }, model, invariants, cpuLimitMs })));

@@ -42,9 +42,8 @@ export async function planForFiles(given: PlannedHunt, folder: string): Promise<
   const { plan, loaded, registry, slug } = planned;
   const { module } = plan;
   if (module === undefined || isDeployment(module) || (await isHere(module, loaded.folder, planned))) return planned;
-  const file = `${slug}.protocol.mjs`;
-  writeWhole(resolve(folder, file), isNodeBundle(module) ? bundleFile(module) : asModule(module), "the protocol's module");
-  const name = `./${file}`;
+  const text = isNodeBundle(module) ? bundleFile(module) : asModule(module);
+  const name = `./${basename(writeWhole(resolve(folder, `${slug}.protocol.mjs`), text, "the protocol's module"))}`;
   const renamed = { ...edited(plan, ({ yaml }) => yaml.set("protocol", name)), module: { ...module, name } };
   return { ...planned, plan: renamed, loaded: { ...loaded, folder: resolve(folder) }, registry: { ...registry, [name]: registry[module.name] as Registry[string] } };
 }
@@ -55,8 +54,8 @@ function withFile(key: "model" | "invariants", planned: PlannedHunt, folder: str
   const module = plan[key];
   if (module === undefined) return planned;
   const there = resolve(loaded.folder, module.name);
-  const path = existsSync(there) ? there : resolve(folder, `${slug}.${key}.mjs`);
-  if (path !== there) writeWhole(path, asModule(module), `the module of the ${key}`);
+  const path = existsSync(there) ? there
+    : writeWhole(resolve(folder, `${slug}.${key}.mjs`), asModule(module), `the module of the ${key}`);
   return { ...planned, plan: edited(plan, (document) => document.yaml.setIn(modulePathIn(document, key), path)) };
 }
 

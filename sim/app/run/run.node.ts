@@ -83,7 +83,9 @@ export async function run(given: LoadedScenario, settings: RunSettings, caller: 
 /** Does one run, in the simulator or on real processes. If it throws, its files are discarded. */
 async function runToFiles(loaded: LoadedScenario, settings: RunSettings, caller: Caller): Promise<ScenarioRun> {
   const { folder, budget, hasTrace, isReal, programs } = settings;
-  const files = new RunFiles(folder, `${fileName(loaded)}${isReal ? "-real" : ""}`, hasTrace);
+  // A real run cannot be repeated, so no scenario is left in place of its trace.
+  const texts = scenarioTexts(loaded, folder, hasTrace || isReal);
+  const files = new RunFiles(folder, `${fileName(loaded)}${isReal ? "-real" : ""}`, hasTrace, texts);
   // The report prints the story of a user's own protocol. Any other is only stored in the trace.
   const printsStory = loaded.module !== undefined;
   const findStory = finderFor(loaded, { effort: printsStory ? "short" : "quick" });
@@ -103,10 +105,8 @@ async function runToFiles(loaded: LoadedScenario, settings: RunSettings, caller:
   const execute = isReal ? onProcesses : inSimulator;
 
   try {
-    // A real run cannot be repeated, so no scenario is left in place of its trace.
-    const texts = scenarioTexts(loaded, folder, hasTrace || isReal);
     const sinks = settings.sinksFor(loaded.scenario);
-    const finished = await runWith(files, loaded.scenario, texts, execute, sinks, settings.isVerbose);
+    const finished = await runWith(files, loaded.scenario, execute, sinks, settings.isVerbose);
     if (finished.result.services === undefined) return printsStory ? finished : { ...finished, story: undefined };
 
     const { withStory } = await import("./story.ts");
@@ -126,7 +126,6 @@ export type Execute = (options: Pick<RunOptions, "write" | "sinks">) => Promise<
 export async function runWith(
   files: RunFiles,
   scenario: Scenario,
-  texts: Texts,
   execute: Execute,
   sinks: readonly TraceSink[],
   isVerbose = false,
@@ -147,7 +146,7 @@ export async function runWith(
     write: files.write,
     sinks: [stepList, ...sinks, ...webSocketLogs],
   });
-  const writtenFiles = files.finish(events, texts);
+  const writtenFiles = files.finish(events);
   const wallTimeMs = Math.round((performance.now() - startedAtMs) * 10) / 10;
 
   return {

@@ -12,6 +12,7 @@ import type { RunOptions } from "../../run/options.ts";
 import type { Run, RunOutcome } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { hasRealPrograms } from "../../scenario/services/real-programs.ts";
+import { secretSinks } from "../secrets/known.ts";
 
 /** Runs a job of slices, such as `runOnce`, with a turn of the event loop after each. */
 export const inTurns = <Result>(job: Generator<Run, Result, void>, onProgress?: (run: Run) => void): Promise<Result> =>
@@ -47,9 +48,14 @@ export async function simulate(
     release();
   };
   try {
-    const job = runOnce(scenario, options, driving, onEnd);
+    const job = runOnce(scenario, withSecretSinks(scenario, options), driving, onEnd);
     return (await inTurns(job, (run) => (progress ??= new Progress(run, caller)).show()))!;
   } catch (error) {
     throw located(error, modules) ?? error;
   }
+}
+
+function withSecretSinks(scenario: Scenario, options: RunOptions): RunOptions {
+  const sinks = secretSinks(scenario);
+  return sinks.length === 0 ? options : { ...options, sinks: [...sinks, ...(options.sinks ?? [])] };
 }

@@ -2,7 +2,7 @@
 import type { RunOptions, RunOutcome } from "../../run/run.ts";
 import { stalledIn } from "../../services/cause/causes.ts";
 import type { RunResult } from "../../result/result.ts";
-import { TraceFile } from "../../trace/file.node.ts";
+import { beginTrace } from "../files/output.node.ts";
 
 /** A longer run is left to `explain`. */
 const MAX_EVENTS = 100_000;
@@ -16,7 +16,7 @@ export async function withStory(
   if (!services?.failures.length && stalledIn(result.expectations, services?.pendingCalls) === undefined) return result;
   if (services === undefined || events > MAX_EVENTS || interrupted === true || givenUp !== undefined) return result;
   if (services.account !== undefined) return result;
-  const file = typeof files?.trace === "string" ? new TraceFile(files.trace) : undefined;
+  const file = typeof files?.trace === "string" ? beginTrace(files.trace) : undefined;
   try {
     const again = (await rerun(file?.write)).result;
     if (again.digest !== digest || again.services === undefined) return (file?.abort(), result);

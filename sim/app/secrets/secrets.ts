@@ -4,6 +4,7 @@
  *
  * The mask has the secret's length, so that `Content-Length` and the lengths in binary protocols stay right.
  */
+import { layersOf, positionsBefore } from "../../trace/escapes.ts";
 import { forEachCandidate, hashOf, MIN_SECRET_LENGTH, spellingsOf, startOf } from "../../trace/fingerprints.ts";
 import type { Fingerprint } from "../../trace/fingerprints.ts";
 import { credentialsIn } from "./credentials.ts";
@@ -27,15 +28,25 @@ function matchedLength(text: string, at: number, secret: string): number {
   return length >= MIN_SECRET_LENGTH && ELLIPSIS.test(text.slice(at + length, at + length + 4)) ? length : 0;
 }
 
+/** `keepsLines` is for a secret that a report may have wrapped. */
+function withAsterisks(text: string, bounds: readonly number[], keepsLines: boolean): string {
+  let masked = "";
+  for (let index = 0; index < bounds.length; index += 2) {
+    const secret = text.slice(bounds[index], bounds[index + 1]);
+    masked += text.slice(masked.length, bounds[index]) + secret.replace(keepsLines ? /[^\n]/g : /[^]/g, "*");
+  }
+  return masked + text.slice(masked.length);
+}
+
 export class Secrets {
-  readonly #names: readonly string[];
+  readonly #names: Set<string>;
   readonly #values = new Set<string>();
   readonly #spellings = new Map<number, string[]>();
   readonly #fingerprints = new Map<number, Fingerprint[]>();
 
   /** `names` are those of nodes and files. A value such as `DB_HOST=database` stays, because a report needs them. */
   constructor(names: readonly string[], values: readonly string[] = []) {
-    this.#names = names;
+    this.#names = new Set(names);
     for (const value of values) this.add(value);
   }
 
@@ -43,11 +54,16 @@ export class Secrets {
     return this.#spellings.size === 0;
   }
 
+  /** It applies to the secrets that are added afterwards. */
+  addNames(names: readonly string[]): void {
+    for (const name of names) this.#names.add(name);
+  }
+
   add(value: string): void {
     if (this.#values.has(value)) return;
     this.#values.add(value);
     for (const spelling of spellingsOf(value)) {
-      const isName = this.#names.some((name) => name.includes(spelling));
+      const isName = [...this.#names].some((name) => name.includes(spelling));
       if (!isName) addTo(this.#spellings, startOf(spelling), spelling);
     }
   }
@@ -60,22 +76,42 @@ export class Secrets {
   /** Adds the secrets that a text has, and returns it unchanged. */
   readonly learn: Rewrite = (text) => {
     for (const credential of credentialsIn(text)) this.add(credential);
-    forEachCandidate(text, this.#fingerprints, ([, length, hash], at) => {
-      const candidate = text.slice(at, at + length);
-      if (hashOf(candidate) === hash) this.add(candidate);
-    });
+    for (const layer of this.#fingerprints.size === 0 ? [] : layersOf(text)) {
+      forEachCandidate(layer, this.#fingerprints, ([, length, hash], at) => {
+        const candidate = layer.slice(at, at + length);
+        if (hashOf(candidate) === hash) this.add(candidate);
+      });
+    }
     return text;
   };
 
   readonly mask: Rewrite = (text) => {
-    let masked = "";
+    if (this.isEmpty || text.length < MIN_SECRET_LENGTH) return text;
+
+    const layers = layersOf(text);
+    let masked = text;
+    for (const [depth, layer] of layers.entries()) {
+      const bounds = layers
+        .slice(0, depth)
+        .reduceRight((found, outer) => positionsBefore(outer, found), this.#boundsIn(layer));
+      masked = withAsterisks(masked, bounds, depth > 0);
+    }
+    return masked;
+  };
+
+  /** The start and the end of each stretch of secrets, in ascending order. */
+  #boundsIn(text: string): number[] {
+    const bounds: number[] = [];
     forEachCandidate(text, this.#spellings, (secret, at) => {
       const end = at + matchedLength(text, at, secret);
-      // Secrets may overlap, so a part of this one may be masked already.
-      if (end > at) masked = (masked + text.slice(masked.length, at)).padEnd(end, "*");
+      if (end === at) return;
+
+      const lastEnd = bounds.at(-1) ?? -1;
+      if (at > lastEnd) bounds.push(at, end);
+      else bounds[bounds.length - 1] = Math.max(lastEnd, end);
     });
-    return masked + text.slice(masked.length);
-  };
+    return bounds;
+  }
 
   /** A masked copy of plain data. */
   maskData<Data>(data: Data): Data {

@@ -10,6 +10,9 @@ const HTTP2_PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 /** After a frame's length: the type SETTINGS, no flags, and stream 0. An HTTP/2 server starts with it. */
 const FIRST_SETTINGS = "\u0004\0\0\0\0\0";
 
+export const isHttp2 = (bytes: string): boolean =>
+  bytes.startsWith(HTTP2_PREFACE) || bytes.startsWith(FIRST_SETTINGS, 3);
+
 /** `bytes` has one character for each byte. */
 export function rewriteStream(bytes: string, rewrite: Rewrite): string {
   if (bytes.startsWith(HTTP2_PREFACE)) return rewrite(rewriteHttp2(bytes, HTTP2_PREFACE.length, rewrite));

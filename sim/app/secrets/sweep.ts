@@ -4,6 +4,7 @@ import type { SweepPage } from "../../campaign/sweep/page-data.ts";
 import type { PlannedSweep } from "../../campaign/sweep/plan.ts";
 import { secretValuesOf } from "../../scenario/services/secrets.ts";
 import { secretsOf } from "./scenario.ts";
+import { noteScenario } from "./known.ts";
 
 export function maskedSweepPage(page: SweepPage, { scenario, sweep, plan, registry }: PlannedSweep): SweepPage {
   if (scenario.deployment === undefined) return page;
@@ -12,6 +13,7 @@ export function maskedSweepPage(page: SweepPage, { scenario, sweep, plan, regist
   const secrets = secretsOf(scenario);
   for (const { overrides } of sweep.cells) {
     const ofCell = scenarioOf(plan, { index: 0, seed: sweep.firstSeed, overrides }, registry);
+    noteScenario(ofCell);
     for (const value of secretValuesOf(ofCell)) secrets.add(value);
   }
 

@@ -10,7 +10,7 @@ import { TraceEvent, type TraceHeader, type TraceSink } from "../../trace/event.
 import { SERVICES } from "../../trace/service-names.ts";
 import { isSegment, type Segment } from "../../wire/segments.ts";
 import { rewriteData, rewriteName, Secrets, type Rewrite } from "./secrets.ts";
-import { rewriteStream } from "./streams.ts";
+import { isHttp2, rewriteStream } from "./streams.ts";
 
 /** By connection and direction, the bytes of each segment by its number. A secret may span two segments. */
 type Streams = Map<string, Map<number, string>>;
@@ -75,6 +75,30 @@ export function learnFromTrace(secrets: Secrets, trace: Trace): void {
   secrets.lookFor(trace.header.secrets ?? []);
   rewriteRecords(trace, secrets.learn);
   rewriteData([trace.footer.result, trace.footer.story], secrets.learn);
+}
+
+/** A connection's credentials come early, and each segment of this much is searched together with those before it. */
+const STREAM_START_BYTES = 4096;
+
+/** Learns the credentials of a run while it happens, for the lines that are printed meanwhile. */
+export function learningSink({ learn }: Secrets): TraceSink {
+  const starts = new Map<string, { readonly seq: number; readonly bytes: string }>();
+  return {
+    event(event) {
+      const segment = segmentOf(event);
+      if (segment === undefined) return;
+      const { stream, seq, data } = segment;
+      const start = starts.get(stream);
+      if (start !== undefined && seq <= start.seq) return;
+
+      // A header of HTTP/2 cannot be decoded without the start of its connection.
+      const bytes = (start?.bytes ?? "") + (data.text ?? atob(data.base64!));
+      rewriteStream(bytes, learn);
+      if (isHttp2(bytes) && bytes.length < STREAM_START_BYTES) starts.set(stream, { seq, bytes });
+      else starts.delete(stream);
+    },
+    annotation: (annotation) => void rewriteData(annotation, learn),
+  };
 }
 
 function maskedHeader(header: TraceHeader, { mask }: Secrets): TraceHeader {

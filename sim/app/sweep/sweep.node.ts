@@ -21,6 +21,7 @@ import type { Caller } from "../caller.ts";
 import type { CampaignSettings } from "../hunt/settings.ts";
 import type { PlannedSweep } from "../../campaign/sweep/plan.ts";
 import { sweepGaps, sweepReservations } from "../../campaign/sweep/reservation.ts";
+import { freeName } from "../files/ownership.ts";
 
 export type SweepSubject = Pick<PlannedSweep, "sweep" | "protocol" | "reference" | "published" | "guarantees"> & {
   readonly scenario: Pick<PlannedSweep["scenario"], "name" | "description" | "mutant">;
@@ -36,14 +37,18 @@ export interface Swept {
   readonly base: string;
 }
 
+/** The files of a sweep, besides its journal. */
+const ENDINGS = [".csv", ".json", ".html", ".replay.html", ".svg", ".best.yaml"];
+
 /** Throws before anything is written if the input is wrong. */
 export async function sweep(name: string, target: SweepTarget, settings: CampaignSettings,
   caller: Caller): Promise<Swept> {
   const planned = resumedSweep(await planSweep(name, target), settings);
   // The journal and the JSON quote the services' output, which may have secrets.
-  const removeFolder = prepareFolder(settings.folder, { isShared: planned.scenario.deployment === undefined });
+  const removeFolder = prepareFolder(settings.folder, planned.scenario.deployment ? "serviceSweep" : "runs");
+  const base = freeName(join(settings.folder, `${planned.slug}-seed${planned.sweep.firstSeed}.sweep`), ENDINGS);
   try {
-    return written(planned, await runSweep(planned, settings, caller), settings);
+    return written(planned, await runSweep(planned, settings, caller), base);
   } catch (error) {
     removeFolder();
     if (error instanceof JournalError || error instanceof ExecutorError) throw new UsageError(error.message, error.hint);
@@ -51,10 +56,9 @@ export async function sweep(name: string, target: SweepTarget, settings: Campaig
   }
 }
 
-function written(planned: NamedSweep, campaign: SweepCampaign, settings: CampaignSettings): Swept {
+function written(planned: NamedSweep, campaign: SweepCampaign, base: string): Swept {
   const comparisons = planned.reference === undefined ? [] : compareWith(planned.reference, campaign.report.cells);
   const besides = planned.published === undefined ? [] : besidePublished(planned.published, campaign.report.cells);
-  const base = join(settings.folder, `${planned.slug}-seed${planned.sweep.firstSeed}.sweep`);
   const best = writeWinner(planned, campaign.report, `${base}.best.yaml`);
   const figure = writeFigure(planned, campaign.report, base);
   const files = { table: `${base}.csv`, page: `${base}.html`, result: `${base}.json`, ...(best && { best }), ...figure };

@@ -1,19 +1,11 @@
 /** The picture of a judged history: one file with everything in it, that opens without a network and without a server. */
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { basename } from "node:path";
-import { UsageError } from "../exit.ts";
 import type { JudgedHistory } from "./judge.ts";
 import { writeWhole } from "../../app/files/output.node.ts";
 import { pictureData } from "../../../viz/history/judged.ts";
 import { packagePath } from "../../platform/package.node.ts";
 import { withPolicy } from "../../../viz/policy.node.ts";
-import { bytesOf } from "../../app/load/text-file.node.ts";
-
-/** Throws a UsageError where there is a file that is no page, such as a history whose name was given in the place of the picture's. */
-export function mustBePage(path: string): void {
-  if (!existsSync(path) || !statSync(path).isFile() || statSync(path).size === 0 || /^\s*<!doctype html/i.test(bytesOf(path, 64))) return;
-  throw new UsageError(`${path} is not an HTML file, and --html would overwrite it`, "Give --html a new file name.");
-}
 
 /** What was there before stays until this is whole. Throws a UsageError where it cannot be written. */
 export function writeHistoryPage(path: string, judged: JudgedHistory): void {

@@ -6,6 +6,7 @@ import { totalmem } from "node:os";
 import { getHeapStatistics } from "node:v8";
 import { exitCodes, UsageError } from "../exit.ts";
 import { onInterrupt } from "../interrupt.ts";
+import { restoreBlocking } from "../output/blocking.ts";
 
 const MIB = 2 ** 20;
 /** What judging takes, by the size of the file: three times as much for registers. */
@@ -41,6 +42,7 @@ export async function withMemory(mib: number): Promise<number | undefined> {
   // These end a process at once, which would leave the child running. Without its listener, the signal ends this one too.
   const passOn = (signal: NodeJS.Signals): void => {
     child.kill(signal);
+    restoreBlocking();
     process.kill(process.pid, signal);
   };
   for (const fatal of FATAL_SIGNALS) process.once(fatal, passOn);

@@ -26,6 +26,7 @@ export const diffCommand: Command = {
     ...budgetOptions,
     "allow-commands": options.allowCommands,
     json: options.json,
+    "show-secrets": options.showSecrets,
     quiet: { ...options.quiet, describe: "Print only one line, without progress" },
   },
   common: ["seed", "mutant", "set-b"],

@@ -44,6 +44,7 @@ export const explainCommand: Command = {
     ...budgetOptions,
     "allow-commands": options.allowCommands,
     json: options.json,
+    "show-secrets": options.showSecrets,
     quiet: { ...options.quiet, describe: "Print only the summary, without progress" },
   },
   common: ["format", "runs"],

@@ -45,6 +45,7 @@ export const regressionsCommand: Command = {
     ...imageOptions,
     out: options.out,
     ...budgetOptions,
+    "show-secrets": options.showSecrets,
     json: options.json,
     quiet: { ...options.quiet, describe: "Print no progress" },
   },

@@ -33,6 +33,7 @@ export const logsCommand: Command = {
     ...imageOptions,
     ...budgetOptions,
     json: { ...options.json, describe: "Print JSON Lines, as `export --to logs` writes them" },
+    "show-secrets": options.showSecrets,
   },
   common: ["node", "level", "since", "until"],
   examples: [

@@ -23,6 +23,7 @@ export const runCommand: Command = {
     "no-trace": { type: "boolean", describe: "Skip the trace to save time and disk space (`view` then reruns the scenario)" },
     ...budgetOptions,
     json: options.json,
+    "show-secrets": options.showSecrets,
     quiet: options.quiet,
     verbose: { type: "boolean", describe: "Also print all figures: each fault's periods, costs, elections, protocol metrics and the digest" },
     "log-level": options.logLevel,

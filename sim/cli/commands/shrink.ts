@@ -28,6 +28,7 @@ export const shrinkCommand: Command = {
     ...imageOptions,
     out: { ...options.out, defaultDescription: "the failure file's folder, or .splitbrain" },
     json: options.json,
+    "show-secrets": options.showSecrets,
     quiet: { ...options.quiet, describe: "Print no progress" },
   },
   examples: [["$0 shrink .splitbrain/raft-seed7.failure.yaml", "Continue shrinking a hunt's failure"]],

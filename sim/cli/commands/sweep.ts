@@ -26,6 +26,7 @@ export const sweepCommand: Command = {
     "run-memory": options.runMemory,
     out: options.out,
     json: options.json,
+    "show-secrets": options.showSecrets,
     quiet: { ...options.quiet, describe: "Print only the summary line" },
   },
   common: ["runs", "set", "resume"],

@@ -39,6 +39,7 @@ export const viewCommand: Command = {
     out: options.out,
     ...budgetOptions,
     json: { ...options.json, describe: "Print the URL as a JSON document" },
+    "show-secrets": { ...options.showSecrets, describe: "Do not mask secrets in a screenshot, or in log lines" },
     quiet: { ...options.quiet, describe: "Print only the URL, without progress" },
     "log-level": options.logLevel,
   },
@@ -60,7 +61,7 @@ export const viewCommand: Command = {
     const port = args.whole("port", 0, 65535);
     const { addressAt, momentOf } = await import("../load/moment.ts");
     const moment = momentOf(args.text("at"));
-    const { pictureOf, takePicture } = await import("../view/picture.ts");
+    const { pictureOf, takePicture, withShownTrace } = await import("../view/picture.ts");
     const picture = pictureOf(args);
     const { viewerFolder } = await import("../../platform/package.node.ts");
     const viewer = viewerFolder();
@@ -79,8 +80,11 @@ export const viewCommand: Command = {
       const url = `${server.url}${moment === undefined || trace === undefined ? "" : addressAt(moment, trace)}`;
       if (picture !== undefined) {
         if (trace === undefined) throw new UsageError("there is no run to take a screenshot of", "Pass a trace or a scenario.");
-        await takePicture(url, picture);
-        terminal.print(args.flag("json") ? JSON.stringify({ version: 1, picture: picture.file, trace }) : picture.file);
+        const file = await withShownTrace(trace, args, (shown) => {
+          trace = shown;
+          return takePicture(url, picture);
+        });
+        terminal.print(args.flag("json") ? JSON.stringify({ version: 1, picture: file, trace: found?.path }) : file);
         return code;
       }
       announce(url, found, args, terminal);

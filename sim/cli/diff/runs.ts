@@ -1,15 +1,14 @@
 /** The two traces that `splitbrain diff` compares: opened where they are there, and written where a scenario is to be run. */
 import { refuseStoredCommands } from "../../app/load/stored-commands.ts";
-import { rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { Words } from "../../explain/index.ts";
 import type { TraceHeader } from "../../trace/event.ts";
-import { openTraceFile, TraceFile, type OpenTraceFile } from "../../trace/file.node.ts";
+import { openTraceFile, type OpenTraceFile } from "../../trace/file.node.ts";
 import { protocols } from "../../../protocols/index.ts";
 import type { Args } from "../command.ts";
 import type { ScenarioSide, Side, Sides } from "./sides.ts";
 import { loadScenario, loadSource } from "../../app/load/load-scenario.node.ts";
-import { DEFAULT_FOLDER, prepareFolder } from "../../app/files/output.node.ts";
+import { beginTrace, DEFAULT_FOLDER, prepareFolder } from "../../app/files/output.node.ts";
 import { readScenario, type ScenarioSource } from "../../app/load/scenario-source.node.ts";
 import { sourceOfTrace } from "../../app/load/subject.node.ts";
 import type { Terminal } from "../output/terminal.ts";
@@ -19,6 +18,8 @@ import type { LoadedScenario } from "../../app/load/loaded.ts";
 import { requireWithinBudget } from "../../app/run/aborted.ts";
 import { loadSettings } from "../load/options.ts";
 import { runOnce } from "../load/subject.ts";
+import { freeName, withdraw } from "../../app/files/ownership.ts";
+import { noteTrace } from "../../app/secrets/known.ts";
 
 /** A side that can be read. */
 export interface OpenSide {
@@ -53,14 +54,14 @@ export async function openSides(sides: Sides, args: Args, terminal: Terminal): P
   const needsFolder = a.loaded !== undefined || b.loaded !== undefined;
   const removeFolder = needsFolder ? prepareFolder(folder) : () => {};
   const remove = (): void => {
-    for (const path of written) rmSync(path, { force: true });
+    for (const path of written) withdraw(path);
     removeFolder();
   };
   try {
     const paths = [a.path, b.path];
     for (const [index, side] of [a, b].entries()) {
       if (side.loaded === undefined) continue;
-      const path = freeName(folder, index === 0 ? "a" : "b", side.loaded, paths);
+      const path = freeName(sideName(folder, index === 0 ? "a" : "b", side.loaded, paths));
       if (!(await runTo(path, side.loaded, args, terminal))) return remove(), "interrupted";
       written.push(path);
       paths[index] = path;
@@ -74,6 +75,7 @@ export async function openSides(sides: Sides, args: Args, terminal: Terminal): P
 
 function openBoth([a, pathOfA]: readonly [Given, string], [b, pathOfB]: readonly [Given, string], remove: () => void): OpenSides {
   const [fileA, fileB] = [openTraceFile(pathOfA, { mayBeCut: true }), openTraceFile(pathOfB, { mayBeCut: true })];
+  for (const { trace } of [fileA, fileB]) noteTrace(trace);
   const [wordsA, wordsB] = [wordsOf(a, fileA), wordsOf(b, fileB)];
   // A trace does not bring its protocol along; where that is a module, the other side may have it.
   const isSame = fileA.trace.header.protocol === fileB.trace.header.protocol;
@@ -137,7 +139,7 @@ function nameOf({ name }: ScenarioSide, { scenario }: LoadedScenario): string {
 }
 
 /** A name that says what it is, and that neither side has already. */
-function freeName(folder: string, side: "a" | "b", loaded: LoadedScenario, taken: readonly (string | undefined)[]): string {
+function sideName(folder: string, side: "a" | "b", loaded: LoadedScenario, taken: readonly (string | undefined)[]): string {
   const path = join(folder, `diff-${side}-${fileName(loaded)}.trace`);
   const isTaken = taken.some((other) => other !== undefined && resolve(other) === resolve(path));
   return isTaken ? join(folder, `diff-${side}-again-${fileName(loaded)}.trace`) : path;
@@ -145,7 +147,7 @@ function freeName(folder: string, side: "a" | "b", loaded: LoadedScenario, taken
 
 /** Runs a scenario into a trace; false where it was interrupted, and nothing is left of it. */
 async function runTo(path: string, loaded: LoadedScenario, args: Args, terminal: Terminal): Promise<boolean> {
-  const file = new TraceFile(path);
+  const file = beginTrace(path);
   try {
     const { result } = await runOnce(loaded, args, terminal, { purpose: "report", write: file.write });
     requireWithinBudget(result);

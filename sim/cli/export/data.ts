@@ -2,7 +2,7 @@
  * Writes a run in one of the data formats of `export --to`, such as spans or tables. A format with `text` is one
  * file, and any other is a folder. The output replaces an earlier one only when it is complete.
  */
-import { closeSync, mkdirSync, openSync, readdirSync, renameSync, statSync, writeFileSync } from "node:fs";
+import { closeSync, openSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { countOf, formatBytes, listOf } from "../../explain/index.ts";
 import type { Chunks, Counts } from "../../export/stream.ts";
@@ -16,6 +16,9 @@ import { drain, withSharedRecording, type Recording } from "./recording.ts";
 import { durationOption, startOf } from "./start.ts";
 import { figureOptions } from "./figure-options.ts";
 import { exportTarget } from "./target.ts";
+import { DraftFolder } from "../../app/files/draft-folder.node.ts";
+import { freeName, publish } from "../../app/files/ownership.ts";
+import { claimPartFile } from "../../app/files/part-file.ts";
 
 const OTHER_FOLDER = "Choose another folder with --out.";
 
@@ -27,16 +30,15 @@ export async function exportData(to: string, format: Format, args: Args, termina
   }
   const figure = figureOptions(args);
   const { folder, file: namedFile } = exportTarget(to, args);
-  const removeEmptyFolder = prepareFolder(folder, { isShared: !args.flag("show-secrets") });
+  const removeEmptyFolder = prepareFolder(folder, "masked");
   const written = await withSharedRecording(args, terminal, async (recording) => {
-    const path = namedFile ?? join(folder, `${recording.name}${figure.isSequence ? ".sequence" : ""}${format.suffix}`);
+    const usual = namedFile ?? join(folder, `${recording.name}${figure.isSequence ? ".sequence" : ""}${format.suffix}`);
     const loadScenario = async () => recording.scenario ?? scenarioOfTrace(args, terminal);
-    const counts = await write(format, recording, { startMs, intervalNs, figure, loadScenario }, path);
-    return counts === "interrupted" ? counts : { path, counts, footer: recording.trace.footer };
+    const output = await write(format, recording, { startMs, intervalNs, figure, loadScenario }, usual);
+    return output === "interrupted" ? output : { ...output, footer: recording.trace.footer };
   }).finally(removeEmptyFolder);
   if (written === "interrupted") return exitCodes.interrupted;
-  const { path, counts, footer } = written;
-  const files = "text" in format ? [path] : readdirSync(path).map((name) => join(path, name));
+  const { path, files, counts, footer } = written;
   const bytes = files.reduce((sum, file) => sum + statSync(file).size, 0);
   const start = new Date(startMs).toISOString();
   if (args.flag("json")) {
@@ -68,29 +70,40 @@ async function scenarioOfTrace(args: Args, terminal: Terminal): Promise<Scenario
   }
 }
 
-/** Writes to a temporary path, and then renames. Returns the counts of what was written, or "interrupted". */
-async function write(format: Format, { trace }: Recording, options: FormatOptions, path: string) {
-  const temporaryPath = `${path}.${process.pid}.part`;
+interface Output {
+  readonly path: string;
+  readonly files: readonly string[];
+  readonly counts: Counts;
+}
+
+/** `usual` is the path of the file or folder, unless that is taken. */
+async function write(format: Format, { trace }: Recording, options: FormatOptions, usual: string) {
   try {
-    if ("text" in format) return await writeText(await format.text(trace, options), temporaryPath, path);
-    mkdirSync(temporaryPath);
-    const counts = await drain(await format.files(trace, options, temporaryPath), () => undefined);
-    if (counts === "interrupted") return counts;
-    mkdirSync(path, { recursive: true });
-    for (const name of readdirSync(temporaryPath)) renameSync(join(temporaryPath, name), join(path, name));
-    return counts;
+    if ("text" in format) return await writeText(await format.text(trace, options), freeName(usual));
+
+    const draft = new DraftFolder(usual);
+    try {
+      const counts = await drain(await format.files(trace, options, draft.path), () => undefined);
+      return counts === "interrupted" ? counts : { ...draft.publish(), counts };
+    } finally {
+      draft.discard();
+    }
   } catch (error) {
     if ((error as NodeJS.ErrnoException).errno === undefined) throw error;
-    throw new UsageError(`cannot write the export ${path}: ${systemReason(error)}`, OTHER_FOLDER);
-  } finally {
-    discard(temporaryPath, { recursive: true });
+    throw new UsageError(`cannot write the export ${usual}: ${systemReason(error)}`, OTHER_FOLDER);
   }
 }
 
-async function writeText(chunks: Chunks, temporaryPath: string, path: string): Promise<Counts | "interrupted"> {
+async function writeText(chunks: Chunks, path: string): Promise<Output | "interrupted"> {
   requireWritable(path, "the export", OTHER_FOLDER);
-  const file = openSync(temporaryPath, "w");
-  const counts = await drain(chunks, (chunk) => writeFileSync(file, chunk)).finally(() => closeSync(file));
-  if (counts !== "interrupted") renameSync(temporaryPath, path);
-  return counts;
+  const temporaryPath = claimPartFile(path);
+  try {
+    const file = openSync(temporaryPath, "w");
+    const counts = await drain(chunks, (chunk) => writeFileSync(file, chunk)).finally(() => closeSync(file));
+    if (counts === "interrupted") return counts;
+    publish(temporaryPath, path);
+    return { path, files: [path], counts };
+  } finally {
+    discard(temporaryPath);
+  }
 }

@@ -85,7 +85,7 @@ export async function exportRun(args: Args, terminal: Terminal): Promise<Exporte
 
   const { folder, file } = exportTarget(to, args);
   const pathOf = (name: string): string => file ?? join(folder, `${name}${to === "site" ? "-site" : ".html"}`);
-  const removeEmptyFolder = prepareFolder(folder, { isShared: !args.flag("show-secrets") });
+  const removeEmptyFolder = prepareFolder(folder, "masked");
   try {
     const loaded = await runnableSubject(what, args, terminal);
     if (loaded !== undefined && !isAsyncNode(loaded.scenario.protocol)) {
@@ -135,8 +135,8 @@ function write(
   if (to === "site") return { to, folder: writeSite(path, run, trace), digest, events };
 
   const page = trace === undefined ? pageOf(run, protocol) : pageWithTrace(run, trace);
-  writeWhole(path, page, "the page", "Choose another folder with --out.");
-  const written = { to, file: path, bytes: Buffer.byteLength(page), digest, events };
+  const file = writeWhole(path, page, "the page", "Choose another folder with --out.");
+  const written = { to, file, bytes: Buffer.byteLength(page), digest, events };
   return trace === undefined ? written : { ...written, hasTrace: true };
 }
 

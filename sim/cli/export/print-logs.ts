@@ -9,7 +9,7 @@ import type { Trace } from "../../trace/decode.ts";
 import type { Args } from "../command.ts";
 import { exitCodes, UsageError } from "../exit.ts";
 import { writeOutput, type Paint, type Terminal } from "../output/terminal.ts";
-import { drain, withRecording } from "./recording.ts";
+import { drain, withSharedRecording } from "./recording.ts";
 import { durationOption, startOf } from "./start.ts";
 
 const listOption = (args: Args, name: string): string[] =>
@@ -23,7 +23,7 @@ export async function printLogs(args: Args, terminal: Terminal): Promise<number>
   if (sinceNs > untilNs) throw new UsageError(`--since ${args.text("since")} is after --until ${args.text("until")}`);
   const level = (args.text("level") ?? (args.isGiven("operation") ? "debug" : "info")) as Level;
 
-  const count = await withRecording(args, terminal, async (recording) => {
+  const count = await withSharedRecording(args, terminal, async (recording) => {
     const { trace } = recording;
     // Generates trace ids from the run's digest.
     const ids = new Ids(trace.footer.digest);

@@ -7,11 +7,11 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { SERVICES } from "../../scenario/services/config.ts";
 import { secretValuesOf } from "../../scenario/services/secrets.ts";
 import type { Trace } from "../../trace/decode.ts";
-import { openTraceFile, TraceFile } from "../../trace/file.node.ts";
+import { openTraceFile } from "../../trace/file.node.ts";
 import type { Args } from "../command.ts";
 import { onInterrupt } from "../interrupt.ts";
 import { checkTrace, isTraceFile } from "../../app/load/trace-file.node.ts";
-import { discard } from "../../app/files/output.node.ts";
+import { beginTrace, discard } from "../../app/files/output.node.ts";
 import type { Terminal } from "../output/terminal.ts";
 import type { LoadedScenario } from "../../app/load/loaded.ts";
 import { refuseChanges } from "../load/subject.ts";
@@ -29,7 +29,7 @@ export interface Recording {
 type Use<Result> = (recording: Recording) => Promise<Result | "interrupted">;
 
 /** A trace is never run again, so it may come from real processes, an older version, or a module that is gone. */
-export async function withRecording<Result>(args: Args, terminal: Terminal, use: Use<Result>, loaded?: LoadedScenario) {
+async function withRecording<Result>(args: Args, terminal: Terminal, use: Use<Result>, loaded?: LoadedScenario) {
   const what = args.text("what") as string;
   if (!isTraceFile(what)) return withNewRecording(args, terminal, use, loaded);
   refuseChanges(args);
@@ -38,22 +38,26 @@ export async function withRecording<Result>(args: Args, terminal: Terminal, use:
   return withFile(what, { name: basename(what).replace(/\.trace(\.part)?$/, "") }, use);
 }
 
-/** The same for every export, which gets a temporary copy without secrets. */
+/** The same, with a temporary copy without secrets. */
 export function withSharedRecording<Result>(args: Args, terminal: Terminal, use: Use<Result>, loaded?: LoadedScenario) {
   const useMasked: Use<Result> = async (recording) => {
     const { trace, path: _, ...about } = recording;
     const masked = maskedTrace(trace, await knownSecrets(recording, args, terminal));
     if (masked === undefined) return use(recording);
-    const folder = mkdtempSync(join(tmpdir(), "splitbrain-"));
-    try {
-      const path = join(folder, "masked.trace");
-      writeFileSync(path, masked);
-      return await withFile(path, about, use);
-    } finally {
-      discard(folder, { recursive: true });
-    }
+    return withTemporaryTrace(masked, (path) => withFile(path, about, use));
   };
   return withRecording(args, terminal, args.flag("show-secrets") ? use : useMasked, loaded);
+}
+
+export async function withTemporaryTrace<Result>(bytes: Uint8Array, use: (path: string) => Promise<Result>) {
+  const folder = mkdtempSync(join(tmpdir(), "splitbrain-"));
+  try {
+    const path = join(folder, "masked.trace");
+    writeFileSync(path, bytes);
+    return await use(path);
+  } finally {
+    discard(folder, { recursive: true });
+  }
 }
 
 /** A trace of 0.17 or earlier has no fingerprints, so only its scenario's files can say what is secret. */
@@ -79,7 +83,7 @@ async function withNewRecording<Result>(args: Args, terminal: Terminal, use: Use
   const { fileName } = await import("../../app/files/scenario-file.node.ts");
   const loaded = given ?? (await subjectOf(args));
   const folder = mkdtempSync(join(tmpdir(), "splitbrain-"));
-  const file = new TraceFile(join(folder, "run.trace"));
+  const file = beginTrace(join(folder, "run.trace"));
   try {
     const { result } = await runOnce(loaded, args, terminal, { purpose: "report", write: file.write });
     if (result.interrupted === true) return "interrupted";

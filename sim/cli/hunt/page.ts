@@ -22,8 +22,7 @@ function writeReplay({ trace }: HuntFailure, { folder, showsSecrets }: PageSetti
     const masked = showsSecrets === true ? undefined : maskedTrace(recorded);
     const run = { scenario, source: "", seed, moment: "", modules: [], isRecorded: true } as const;
     const page = pageWithTrace(run, masked ?? trace);
-    writeWhole(join(folder, name), page, "the replay");
-    return name;
+    return basename(writeWhole(join(folder, name), page, "the replay"));
   } catch (error) {
     if (error instanceof UsageError) return undefined;
     throw error;
@@ -34,8 +33,8 @@ export function withPage(result: HuntResult, settings: PageSettings): HuntResult
   const { folder } = settings;
   if (result.protocol !== SERVICES || result.runs === 0) return result;
   prepareFolder(folder);
-  const page = join(folder, `${basename(result.files.journal, ".jsonl")}.html`);
+  const usual = join(folder, `${basename(result.files.journal, ".jsonl")}.html`);
   const replays = shownFailures(result).map((failure) => writeReplay(failure, settings));
-  writeWhole(page, huntPage(result, replays), "the hunt's page");
+  const page = writeWhole(usual, huntPage(result, replays), "the hunt's page");
   return { ...result, files: { ...result.files, page } };
 }

@@ -7,6 +7,7 @@ import { formatHunt, summaryLine } from "./report.ts";
 import type { HuntResult } from "../../app/hunt/result.ts";
 import { programName } from "../../platform/program.ts";
 import type { Terminal } from "../output/terminal.ts";
+import { mask } from "../output/mask.ts";
 
 export function report(
   result: HuntResult,
@@ -33,5 +34,5 @@ export function report(
 /** GitHub shows what is written to this file on the page of the workflow's run. */
 export function writeStepSummary(markdown: string): void {
   const path = process.env["GITHUB_STEP_SUMMARY"];
-  if (path !== undefined && path !== "") appendFileSync(path, `${markdown}\n`);
+  if (path !== undefined && path !== "") appendFileSync(path, `${mask.text(markdown)}\n`);
 }

@@ -1,6 +1,6 @@
 /** One test on real processes. This is the only caller that starts an executable, and it takes it from the command line. */
 import { mkdirSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, join, sep } from "node:path";
 import { ms } from "../../kernel/time.ts";
 import { maelstromProtocol } from "../../guests/maelstrom/protocol.ts";
 import { ExecutableDriver } from "../../real/maelstrom/driver.ts";
@@ -20,6 +20,7 @@ import { runOnHost } from "../../app/run/real.ts";
 import { budgetOf, runCallerOf } from "../load/options.ts";
 import { logPrinters } from "../run/scenario.ts";
 import { loadFor } from "../../scenario/load.ts";
+import { freeName, recordFinished, withdraw } from "../../app/files/ownership.ts";
 
 /** Longer than the pause between two final reads of one client. */
 const QUIET_NS = ms(1);
@@ -51,8 +52,11 @@ export async function testExecutables(
   const [program, initTimeoutMs] = [programOf(args), millisecondsOf(args, "init-timeout", 10)];
   const scenario = scenarioOf(settings, args, seed);
   const [folder, name] = [args.text("out") ?? DEFAULT_FOLDER, `maelstrom-${settings.name}-seed${seed}-real`];
-  const logFolder = join(folder, `${name}.logs`);
+  const logEndings = settings.nodes.map((node) => `${sep}${node}.log`);
+  const logFolder = freeName(join(folder, `${name}.logs`), logEndings);
   mkdirSync(logFolder, { recursive: true });
+  // The logs grow in place, so that they can be followed.
+  for (const ending of logEndings) withdraw(logFolder + ending);
   const onStderr = args.flag("log-stderr")
     ? (node: string, line: string) => terminal.say(`${node}: ${line}`)
     : undefined;
@@ -68,11 +72,13 @@ export async function testExecutables(
   let files: RunFiles | undefined;
   try {
     files = new RunFiles(folder, name);
-    const run = await runWith(files, scenario, {}, execute, logPrinters(scenario, args, terminal));
+    const run = await runWith(files, scenario, execute, logPrinters(scenario, args, terminal));
     return statistics.addTo(run, { workload: settings.name, logs: logFolder, failures: driver.failures });
   } catch (error) {
     files?.abort();
     await driver.stop();
     throw error;
+  } finally {
+    for (const ending of logEndings) recordFinished(logFolder + ending);
   }
 }

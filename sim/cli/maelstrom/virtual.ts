@@ -26,6 +26,7 @@ import { fileName } from "../../app/files/scenario-file.node.ts";
 import { runOnce } from "../load/subject.ts";
 import { slugOf } from "../../text/slug.ts";
 import { logPrinters } from "../run/scenario.ts";
+import { freeName } from "../../app/files/ownership.ts";
 
 const TAIL_LINES = 20;
 
@@ -76,7 +77,8 @@ function writeScenario(given: Settings, args: Args, seed: number, faults: readon
   // Without latency, virtual time would stand still while nodes exchange messages, and no messages would race.
   const settings =
     given.latencyMs === undefined ? { ...given, latencyMs: 1, latencyDistribution: "exponential" } : given;
-  const name = `maelstrom-${settings.name}-${slugOf(parse(script).name)}`;
+  const usual = join(folder, `maelstrom-${settings.name}-${slugOf(parse(script).name)}`);
+  const name = basename(freeName(usual, [".mjs", ".yaml"]));
   const module = moduleLines(settings.name, args, folder);
   // Long enough to report a node that never answers init.
   const minDurationMs = (INIT_SECONDS + 1) * 1000;
@@ -130,7 +132,7 @@ export async function testVirtually(
   const logging = new Args({ "log-level": args.flag("log-stderr") ? "debug" : undefined });
   const files = new RunFiles(args.text("out") ?? DEFAULT_FOLDER, fileName(loaded));
   try {
-    const run = await runWith(files, loaded.scenario, {}, execute, logPrinters(loaded.scenario, logging, terminal));
+    const run = await runWith(files, loaded.scenario, execute, logPrinters(loaded.scenario, logging, terminal));
     const failures = tails.failures(run.result, settings.nodes);
     return statistics.addTo(run, { workload: settings.name, scenario: path, failures });
   } catch (error) {

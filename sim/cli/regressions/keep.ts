@@ -1,9 +1,10 @@
 /**
  * `splitbrain keep`: copies a failure file, which is the scenario that a hunt wrote for a failure, into the
- * project's folder of regression tests. Its paths are adjusted to the new folder, and its secrets are masked.
+ * project's folder of regression tests. Its paths are adjusted to the new folder, and its secrets are masked. The
+ * failure as it was before shrinking is copied too, if it lies beside the file.
  */
-import { existsSync, readFileSync } from "node:fs";
-import { basename, join, relative } from "node:path";
+import { existsSync } from "node:fs";
+import { basename, dirname, join, relative } from "node:path";
 import { maskedFailureFile } from "../../app/secrets/scenario.ts";
 import { protocolOf } from "../../scenario/parse.ts";
 import type { Args } from "../command.ts";
@@ -26,6 +27,9 @@ import { explicitTransport } from "../../scenario/cluster/transport.ts";
 import { withSettings as withOverrides } from "../../scenario/versions/explicit.ts";
 import { parseOverride } from "../load/options.ts";
 import { withConfigurationPaths } from "./configuration-paths.ts";
+import { originalOf } from "./originals.ts";
+import { disk } from "../../app/files/disk.node.ts";
+import { showToGit } from "../../app/files/git-ignore.ts";
 
 const COPIED_SETTINGS =
   "note: it reads no configuration file. To test your own files as they change, replace its `options` " +
@@ -71,37 +75,77 @@ export async function keep(args: Args, terminal: Terminal): Promise<number> {
   }
 
   const folder = args.text("out") ?? KEPT_FOLDER;
-  const path = join(folder, `${name}.yaml`);
-  // Remove the `# source:` comment. It lets a later hunt overwrite the file, and its path starts at the old folder.
-  const moved = explicitText(
-    { source: withSettings(source.text.replace(/^# source: .*\r?\n/m, ""), failure, args), file: failure },
-    originalFolderOf(source),
-    folder,
-  );
-  const withFiles = withConfigurationPaths(moved, originalFolderOf(source), folder);
-  const text = withFiles ?? moved;
-
-  // Check that the file loads from its new folder before it is written.
-  const removeFolder = prepareFolder(folder, { isShared: true });
-  const options = { seed: undefined, mutant: undefined, overrides: [] };
-  const { scenario } = await loadSource({ ...source, text, folder }, options).catch((error: unknown) => {
-    removeFolder();
-    throw error;
-  });
-
-  const kept = maskedFailureFile(withOverrides(text, explicitTransport(scenario)), scenario);
+  const removeFolder = prepareFolder(folder, "masked");
+  const copies: Copy[] = [];
   try {
-    // Keeping the same failure again is no error. `createFiles` refuses to overwrite a different file.
-    if (!existsSync(path) || ![text, kept].includes(readFileSync(path, "utf8"))) createFiles([{ path, text: kept }]);
+    copies.push(await copyOf(source, join(folder, `${name}.yaml`), originalFolderOf(source), args));
+    const original = originalOf(failure);
+    if (existsSync(original)) {
+      const path = join(folder, `${name}.original.yaml`);
+      copies.push(await copyOf(await findScenario(original), path, originalFolderOf(source), args));
+    }
+    write(copies, folder);
   } catch (error) {
     removeFolder();
-    const hint = existsSync(path) ? "Give another name: splitbrain keep FAILURE NAME" : undefined;
-    throw new UsageError(`cannot write ${path}: ${systemReason(error)}`, hint);
+    throw error;
   }
 
+  const [{ path, hasCopiedSettings }, original] = copies as [Copy, Copy?];
   const command = `${programName()} regressions${folder === KEPT_FOLDER ? "" : ` ${shellQuoted(folder)}`}`;
-  const steps = `Wrote ${path}. Commit it. This runs all kept failures, and fails until the bug is fixed:\n\n  ${command}`;
-  terminal.print(args.flag("json") ? JSON.stringify({ version: 1, file: path }, null, 2) : steps);
-  if (scenario.configuration !== undefined && withFiles === undefined) terminal.say(COPIED_SETTINGS);
+  const wrote = original
+    ? `Wrote ${path}, and the failure before shrinking as ${original.path}.\nCommit both.`
+    : `Wrote ${path}. Commit it.`;
+  const steps = `${wrote} This runs all kept failures, and fails until the bug is fixed:\n\n  ${command}`;
+  const json = { version: 1, file: path, ...(original && { original: original.path }) };
+  terminal.print(args.flag("json") ? JSON.stringify(json, null, 2) : steps);
+  if (hasCopiedSettings) terminal.say(COPIED_SETTINGS);
   return exitCodes.pass;
+}
+
+interface Copy {
+  readonly path: string;
+  readonly text: string;
+  /** Keeping the same failure again is no error. */
+  readonly isKept: boolean;
+  /** It has the settings of configuration files, and no longer reads those. */
+  readonly hasCopiedSettings: boolean;
+}
+
+/** `home` is where the source's paths start. Throws unless the copy loads from its new folder. */
+async function copyOf(source: ScenarioSource, path: string, home: string, args: Args): Promise<Copy> {
+  const { file } = source;
+  const folder = dirname(path);
+  // Remove the `# source:` comment, whose path starts at the old folder.
+  const written = withSettings(source.text.replace(/^# source: .*\r?\n/m, ""), file, args);
+  const moved = explicitText({ source: written, file }, home, folder);
+  const withFiles = withConfigurationPaths(moved, home, folder);
+  const text = withFiles ?? moved;
+
+  const { scenario } = await loadSource(
+    { ...source, text, folder },
+    { seed: undefined, mutant: undefined, overrides: [] },
+  );
+  const kept = maskedFailureFile(withOverrides(text, explicitTransport(scenario)), scenario);
+  return {
+    path,
+    text: kept,
+    isKept: [text, kept].includes(disk.read(path)!),
+    hasCopiedSettings: scenario.configuration !== undefined && withFiles === undefined,
+  };
+}
+
+/** The user chooses the name of a kept failure, so another file of that name is an error. */
+function write(copies: readonly Copy[], folder: string): void {
+  const missing = copies.filter(({ isKept }) => !isKept);
+  try {
+    createFiles(missing);
+    showToGit(
+      folder,
+      copies.map(({ path }) => basename(path)),
+    );
+  } catch (error) {
+    const taken = missing.find(({ path }) => existsSync(path));
+    const hint = taken && "Give another name: splitbrain keep FAILURE NAME";
+    throw new UsageError(`cannot write ${(taken ?? copies[0]!).path}: ${systemReason(error)}`, hint);
+  }
 }

@@ -17,6 +17,7 @@ import type { RunResult } from "../../result/result.ts";
 import { plainText } from "../../scenario/services/describe.ts";
 import { paragraph, type Terminal } from "../output/terminal.ts";
 import { programName, shellQuoted } from "../../platform/program.ts";
+import { failureOf } from "./originals.ts";
 
 export interface Attempt {
   readonly seed: number;
@@ -103,13 +104,14 @@ export function keptLines(kept: Kept, { paint, columns }: Terminal): string[] {
 }
 
 export function summaryLine(failures: readonly Kept[]): string {
-  const [failed, unknown] = ["fail", "unknown"].map(
-    (kind) => failures.filter(({ verdict }) => verdict === kind).length,
-  );
-  const total = countOf(failures.length, "kept failure");
+  // A shrunk failure and its original count as one.
+  const count = (files: readonly Kept[]): number => new Set(files.map(({ file }) => failureOf(file))).size;
+  const failed = count(failures.filter(({ verdict }) => verdict === "fail"));
+  const unknown = count(failures.filter(({ verdict }) => verdict === "unknown"));
+  const total = countOf(count(failures), "kept failure");
   if (failed !== 0) return `FAIL: ${failed} of ${total} occurred again`;
   if (unknown !== 0) return `UNKNOWN: ${unknown} of ${total} had no verdict`;
-  const withReservations = failures.filter((kept) => remarksIn(kept).some(isInVerdictLine)).length;
+  const withReservations = count(failures.filter((kept) => remarksIn(kept).some(isInVerdictLine)));
   const runs = countOf(failures.flatMap(({ attempts }) => attempts).length, "run");
   return `PASS${withReservations === 0 ? "" : `, but ${withReservations} qualified`}: no failure in ${runs} of ${total}`;
 }

@@ -3,9 +3,10 @@
  * another seed, and its faults may be moved in time. `nearby` is the number of variations.
  *
  * A kept failure is a scenario that once failed, and that `splitbrain keep` saved as a test. After a change to the
- * code, its one seed may pass although the bug remains, which is what the variations test.
+ * code, its one seed may pass although the bug remains, which is what the variations test. Shrinking
+ * removes all margin, so a partial fix passes a shrunk file. Its original, `NAME.original.yaml`, is therefore run too.
  */
-import { readdirSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { huntingOf } from "../../campaign/subject.ts";
 import { RunTally } from "../../campaign/tally/tally.ts";
@@ -15,7 +16,7 @@ import { exitCodeOf, exitCodes, UsageError } from "../exit.ts";
 import { huntSettings } from "../hunt/options.ts";
 import { loadSource } from "../../app/load/load-scenario.node.ts";
 import { findScenario } from "../../app/load/namesake.node.ts";
-import { DEFAULT_FOLDER, prepareFolder } from "../../app/files/output.node.ts";
+import { DEFAULT_FOLDER, prepareFolder, writeWhole } from "../../app/files/output.node.ts";
 import type { Terminal } from "../output/terminal.ts";
 import { KEPT_FOLDER } from "../../platform/folders.ts";
 import { variationOf } from "./nearby.ts";
@@ -28,6 +29,7 @@ import { probeInvariants } from "../../app/run/run.node.ts";
 import { simulate } from "../../app/run/simulate.node.ts";
 import { callerOf } from "../caller.ts";
 import { budgetOf, loadOptionsOf } from "../load/options.ts";
+import { originalLast, originalOf } from "./originals.ts";
 
 const DEFAULT_NEARBY = 6;
 const MAX_NEARBY = 1_000;
@@ -35,14 +37,15 @@ const MAX_NEARBY = 1_000;
 /** The scenario files at these paths. A folder without any is an error, so that it cannot pass. */
 function filesOf(paths: readonly string[]): string[] {
   const hint = "Save a hunt's failure with `splitbrain keep FAILURE`.";
-  return paths.flatMap((path) => {
+  const files = paths.flatMap((path) => {
     const status = statSync(path, { throwIfNoEntry: false });
     if (status === undefined) throw new UsageError(`there is no file or folder ${path}`, hint);
-    if (!status.isDirectory()) return path;
+    if (!status.isDirectory()) return [path, ...[originalOf(path)].filter((original) => existsSync(original))];
     const names = readdirSync(path, { recursive: true, encoding: "utf8" }).filter((name) => /\.ya?ml$/.test(name));
     if (names.length === 0) throw new UsageError(`${path} has no kept failures`, hint);
-    return names.toSorted().map((name) => join(path, name));
+    return names.toSorted(originalLast).map((name) => join(path, name));
   });
+  return [...new Set(files)];
 }
 
 /** Summarizes one run. Its `detail` says why the run was aborted (`givenUp`), or else which check did not pass. */
@@ -91,9 +94,9 @@ async function runKept(file: string, nearby: number, args: Args, terminal: Termi
 function saveVariation({ scenario, folder: from }: LoadedScenario, file: string, args: Args): string {
   const folder = args.text("out") ?? DEFAULT_FOLDER;
   const path = join(folder, `${basename(file).replace(/\.ya?ml$/, "")}-nearby.failure.yaml`);
-  prepareFolder(folder);
-  writeFileSync(path, stamped(explicitText(scenario, from, folder)));
-  return path;
+  prepareFolder(folder, "masked");
+  const text = stamped(explicitText(scenario, from, folder));
+  return writeWhole(path, text, "the variation", "Choose another folder with --out.");
 }
 
 export async function runRegressions(args: Args, terminal: Terminal): Promise<number> {

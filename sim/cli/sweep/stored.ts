@@ -27,6 +27,7 @@ import { jsonOf, writeFigure, type SweepSubject } from "../../app/sweep/sweep.no
 import { isDesignSweep, LEAST_FRESH_SEEDS } from "../../campaign/design/design.ts";
 import { recordedRace } from "../../campaign/design/race.ts";
 import { sweepExitCode } from "./scenario.ts";
+import { freeName } from "../../app/files/ownership.ts";
 
 type Settings = Pick<HuntSettings, "reporter" | "quiet" | "folder">;
 
@@ -42,8 +43,9 @@ export function reportStoredSweep({ name, journal }: FoundShard, settings: Setti
   const campaign = { report: reportOf(journal, planned.sweep), isInterrupted, elapsedMs: journal.elapsedMs };
 
   // The suffix keeps the original sweep's files, which also have a comparison with a reference that these lack.
-  const base = join(folder, `${stemOf(name)}-seed${journal.header.firstSeed}.recorded`);
-  prepareFolder(folder, { isShared: planned.protocol !== SERVICES });
+  const usual = join(folder, `${stemOf(name)}-seed${journal.header.firstSeed}.recorded`);
+  prepareFolder(folder, planned.protocol === SERVICES ? "serviceSweep" : "masked");
+  const base = freeName(usual, [".csv", ".json", ".svg"]);
   const files = { table: `${base}.csv`, result: `${base}.json`, ...writeFigure(planned, campaign.report, base) };
 
   const complete = jsonOf(planned, campaign, [], [], files);

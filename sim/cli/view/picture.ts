@@ -4,6 +4,9 @@ import type { Args } from "../command.ts";
 import { UsageError } from "../exit.ts";
 import { requireWritable, writeWhole } from "../../app/files/output.node.ts";
 import { findChromium } from "./chromium.ts";
+import { maskedTrace } from "../../app/secrets/trace.ts";
+import { openTraceFile } from "../../trace/file.node.ts";
+import { withTemporaryTrace } from "../export/recording.ts";
 
 const ANOTHER_FILE = "Choose another file for --screenshot.";
 
@@ -62,7 +65,7 @@ const OPEN_TIMEOUT_MS = 300_000;
 export async function takePicture(
   url: string,
   { file, type, width, height, theme, browser: program }: Picture,
-): Promise<void> {
+): Promise<string> {
   const { chromium } = await import("playwright-core");
   const browser = await chromium.launch({ executablePath: program, handleSIGINT: false }).catch((error: Error) => {
     throw new UsageError(
@@ -77,9 +80,20 @@ export async function takePicture(
     await page.waitForSelector(".viewer:not([aria-busy]) .event-sentence, .callout[role=alert]", { state: "attached" });
     const complaint = await page.evaluate(`document.querySelector(".callout[role=alert]")?.textContent`);
     if (typeof complaint === "string") throw new UsageError(`the replay failed to open: ${complaint}`);
-    writeWhole(file, await stableScreenshot(page, type), "the screenshot", ANOTHER_FILE);
+    return writeWhole(file, await stableScreenshot(page, type), "the screenshot", ANOTHER_FILE);
   } finally {
     await browser.close();
+  }
+}
+
+/** A picture is made for sharing, so it shows a copy of the trace without secrets. */
+export function withShownTrace(path: string, args: Args, use: (path: string) => Promise<string>): Promise<string> {
+  const { trace, close } = openTraceFile(path, { mayBeCut: true });
+  try {
+    const masked = args.flag("show-secrets") ? undefined : maskedTrace(trace);
+    return masked === undefined ? use(path) : withTemporaryTrace(masked, use);
+  } finally {
+    close();
   }
 }
 

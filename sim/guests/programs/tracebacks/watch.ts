@@ -63,13 +63,13 @@ export class ErrorWatch {
   }
 
   /**
-   * The simulated Node.js has ended. The report of its exit already shows the error. A failed assertion or a fatal
-   * signal is noted as well, because no fault excuses those.
+   * The simulated Node.js has ended. The report of its exit already shows the error. One that can be a defect
+   * is noted as well, as if it had been logged.
    */
   onCrash({ ending, message, stack }: Crash): void {
     const sinceNs = this.#orchestrator.now;
     for (const line of `${message}\n${stack}`.split("\n")) this.#reader.add(line, sinceNs);
-    for (const error of this.#reader.take(true)) if (error.kind === "assertion") this.#note(error);
+    for (const error of this.#reader.take(true)) if (error.kind !== "exception") this.#note(error);
     if (ending.type === "signal" && FATAL_SIGNALS.has(ending.signal)) {
       this.#note({ kind: "signal", message: `the process was killed by ${ending.signal}`, stack, sinceNs });
     }
