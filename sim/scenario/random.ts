@@ -17,7 +17,7 @@ import { Members } from "./random/members.ts";
 import { reachOf, sceneWithin } from "./random/reach.ts";
 import { drawSchedule, type DrawnFault } from "./random/schedule.ts";
 import type { Scene } from "./random/victims.ts";
-import { windowOf } from "./random/window.ts";
+import { windowOf, withinAssumedOutage } from "./random/window.ts";
 import type { Reader } from "./reading/reader.ts";
 import { forServices, isUsualForServices } from "./services/random.ts";
 import type { RandomSchedule } from "./scenario.ts";
@@ -44,7 +44,9 @@ export function drawRandom(file: ScenarioFile, protocol: AnyProtocol, reader: Re
     // Whom it may strike is drawn apart, so that where nobody says a schedule is what it is without that.
     const reach = reachOf({ nodes, atMost }, file, everywhere, reader.zones, new Dice(streams.get(`faults/random/reach/${position}`)));
     const scene = sceneWithin(everywhere, reach, { nodes });
-    const kinds = drawableFor(scene).filter((kind) => asked?.includes(kind) ?? isUsual(kind, scene));
+    const isAssumed = (kind: string): boolean => kind !== "skew" || protocol.swarm?.assumes?.clockError === undefined;
+    const isDefault = (kind: string): boolean => isUsual(kind, scene) && isAssumed(kind);
+    const kinds = drawableFor(scene).filter((kind) => asked?.includes(kind) ?? isDefault(kind));
     // Named for what it says, however it is written; equal items are told apart by their number, as faults are.
     const { at, for: lasts, between } = item.common;
     const text = JSON.stringify([asked === undefined ? "usual" : kinds, params.intensity, params.phases, params.heal, at, lasts, between, ...(reach === undefined ? [] : [who, atMost])]);
@@ -53,7 +55,8 @@ export function drawRandom(file: ScenarioFile, protocol: AnyProtocol, reader: Re
     const root = `faults/random/${text}${nth === 1 ? "" : `#${nth}`}`;
     const stream = streams.get(root);
     const { from, until } = windowOf(file, item, reader) as NonNullable<ReturnType<typeof windowOf>>;
-    const [fromNs, untilNs] = [stream.between(...from), stream.between(...until)];
+    const whole = [stream.between(...from), stream.between(...until)] as const;
+    const [fromNs, untilNs] = params.length === undefined ? withinAssumedOutage(whole, protocol, stream) : whole;
     const name = item.common["name"] as string | undefined;
     const settings = { ...params, kinds, isUsual: asked === undefined, name, fromNs, untilNs };
     const frail = new Streams(file.seed as number).get("faults/random/frail");

@@ -19,7 +19,7 @@ import type { Walk } from "./walk.ts";
 const allEqual = (values: readonly unknown[]): boolean => values.every((value) => equal(value, values[0]));
 
 /** Whether the replicas have equal data. If each holds only some keys, each key is compared among its holders. */
-function agree(group: readonly Replica[]): boolean {
+export function agree(group: readonly Replica[]): boolean {
   const copies = group.map((replica) => ({ state: replica.state, data: replica.replicated() }));
   const withData = copies.filter(({ data }) => data !== undefined);
   const protocol = group[0]?.protocol;

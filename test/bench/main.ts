@@ -25,6 +25,7 @@ import type { TransactionModel } from "../../sim/check/transactions/transaction.
 import { printPapers } from "./papers/index.ts";
 import { printClusters } from "./clusters.ts";
 import { printPrograms } from "./programs.ts";
+import { printReach } from "./reach/index.ts";
 import { printRealBugs } from "./real-bugs/index.ts";
 import { printSavedBoots } from "./saved-boots.ts";
 import { printServers } from "./servers.ts";
@@ -145,6 +146,8 @@ else if (process.argv[2] === "programs") await printPrograms(fileURLToPath(new U
 else if (process.argv[2] === "service-bugs") printServiceBugs(fileURLToPath(new URL("../..", import.meta.url)), process.argv.slice(3));
 else if (process.argv[2] === "real-bugs")
   await printRealBugs(fileURLToPath(new URL("../..", import.meta.url)), process.argv.slice(3));
+else if (process.argv[2] === "reach")
+  await printReach(fileURLToPath(new URL("../..", import.meta.url)), process.argv.slice(3));
 else if (process.argv[2] === "papers")
   await printPapers(fileURLToPath(new URL("../..", import.meta.url)), process.argv.slice(3));
 else if (process.argv[2] === "servers") printServers(fileURLToPath(new URL("../..", import.meta.url)));

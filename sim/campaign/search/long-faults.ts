@@ -4,8 +4,7 @@
  *
  * - `slowStart` repeats the seed with longer times, if the protocol serves clients only after a long timer;
  * - `failover` takes away the primary of a preset (a model of a real system) for longer than a failover takes;
- * - `longFaults` makes a fault outlast a long timer, and then the timers that its expiry starts;
- * - `ownScale` repeats the seed with longer times, if all of the protocol's periods are long.
+ * - `longFaults` makes a fault outlast a long timer, and then the timers that its expiry starts.
  *
  * Each is a row of `table.ts`. It gets the seed's outcome so far (`soFar`), and returns that with its own runs
  * merged in (`fold`). `watched` has the scenario of the seed's own run, and the timers that it set and fired. A
@@ -19,15 +18,12 @@ import { LongRuns } from "../long-faults/choice.ts";
 import { failoverRun } from "../long-faults/failover.ts";
 import { fixedTiming, ifAllowed, regenerated, type WatchedJob } from "../long-faults/scenarios.ts";
 import { slowStartOf } from "../long-faults/slow-start.ts";
-import { assumedLimitNs, type Watched } from "../long-faults/timers.ts";
+import type { Watched } from "../long-faults/timers.ts";
 import type { Generation } from "../swarm/generate.ts";
 import { attempt, type Forms } from "./attempt.ts";
 import { fold, replacedBy } from "./fold.ts";
 import { breaksLinks } from "./generated.ts";
 import type { Search, Searched, SeedRuns } from "./search.ts";
-import type { Fields } from "../swarm/data.ts";
-import { LONGEST_HEARTBEAT_MS, MAX_DELAY_RATIO } from "../swarm/timescale.ts";
-import { hasOwnTiming } from "../timing/durations.ts";
 
 type WatchedRuns = SeedRuns & WatchedJob;
 
@@ -118,42 +114,4 @@ function idleTimescaleMs({ scenario: { generated, world }, backgroundEvents }: W
   if (!generated?.allowsLongFaults) return undefined;
   const timescales = world.duration / NS_PER_MS / generated.timescaleMs;
   return backgroundEvents > MOSTLY_IDLE * world.nodes.length * timescales ? generated.timescaleMs : undefined;
-}
-
-/**
- * The estimated cost beyond the seed's own run. It caps the run, since a short retry timer could add far more
- * events.
- */
-const OWN_SCALE_EVENTS = 2_500;
-
-/** The usual timescale has a ceiling. If a protocol's periods are all above it, the seed is rerun at their scale. */
-export const ownScale = longSearch((runs, soFar) => {
-  const { protocol, world, generated } = runs.watched.scenario;
-  if (generated === undefined || soFar.slowStart) return soFar;
-  const timer = slowPeriodOf(runs.watched, generated.timescaleMs);
-  if (timer === undefined || !hasOwnTiming(protocol)) return soFar;
-
-  const limitMs = assumedLimitNs(protocol, (world.options ?? {}) as Fields, generated.timescaleMs) / NS_PER_MS;
-  const forms: Forms = (isQuick) => {
-    const scaled = ifAllowed(regenerated(runs, { scaledToMs: Math.ceil(timer.delayNs / NS_PER_MS) }, isQuick));
-    return scaled && scaled.generated!.faultsUntilMs < limitMs ? scaled : undefined;
-  };
-  return foldLong(soFar, attemptLong(runs, forms, OWN_SCALE_EVENTS + soFar.events), timer);
-});
-
-/**
- * The timer to scale the run to: the longest one within `MAX_DELAY_RATIO` of the protocol's shortest period.
- * Undefined if that period is as short as a heartbeat, or no such timer is long compared with the timescale.
- */
-function slowPeriodOf({ scenario, timers, fired }: Watched, timescaleMs: number): ProtocolTimer | undefined {
-  const isLong = ({ delayNs }: ProtocolTimer): boolean => delayNs > 2 * timescaleMs * NS_PER_MS;
-  // A timer is periodic if its firings cover at least half of the run.
-  const repeats = ({ name, delayNs }: ProtocolTimer): boolean =>
-    2 * (fired.get(name) ?? 0) * delayNs >= scenario.world.duration;
-
-  const periods = timers.filter((timer) => !timer.isOption && (isLong(timer) || repeats(timer)));
-  const shortestNs = Math.min(...periods.map(({ delayNs }) => delayNs));
-  if (shortestNs <= LONGEST_HEARTBEAT_MS * NS_PER_MS) return undefined;
-  const near = periods.filter((timer) => isLong(timer) && timer.delayNs <= MAX_DELAY_RATIO * shortestNs);
-  return near.toSorted((a, b) => b.delayNs - a.delayNs)[0];
 }

@@ -70,11 +70,13 @@ export const focusTurn = (position: number): boolean => position % 2 === 0 && is
  * Positions 2, 4, 5, 7, 9, 11, 14, 16 and so on. Blocks of four runs walk at their even or their odd positions, by the
  * Thue–Morse sequence. That has no period, so no number of shards leaves one of them without walks.
  */
-export function walkTurn(position: number): boolean {
+export function isWalkPosition(position: number): boolean {
   const block = Math.floor((position - 1) / 4);
   const ones = block.toString(2).replaceAll("0", "").length;
-  return (position + ones) % 2 === 0 && isTaken(sliceAt(position));
+  return (position + ones) % 2 === 0;
 }
+
+export const walkTurn = (position: number): boolean => isWalkPosition(position) && isTaken(sliceAt(position));
 
 /** A run by itself also walks at an even seed, which the commands of earlier releases rely on. */
 export const hasWalks = (position: number, { isAlone }: Job): boolean =>

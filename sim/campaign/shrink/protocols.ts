@@ -22,6 +22,7 @@ import { gateOf } from "./gate/gate.ts";
 import { fewerDisturbed } from "./gentle.ts";
 import { explicitFaults, fewerVictims, plainerKinds, plainerLists, plainerWaits, singleStrikes } from "./kinds.ts";
 import { lossesAsFaults } from "./losses.ts";
+import { shorterLongWaits, smallerClockErrors } from "./magnitudes.ts";
 import { isRetryStorm, MAX_STORM_EVENTS, shrinkMonitored } from "./monitoring.ts";
 import { fewerNodes, plainerRoles } from "./nodes.ts";
 import { fewerOperations } from "./operations.ts";
@@ -53,7 +54,8 @@ const SIMPLIFYING: readonly Pass[] = [
   ...[plainerRoles, fewerNodes],
   ...[singleStrikes, explicitFaults, plainerWaits, plainerKinds, fewerVictims, narrowerClogs, shorterFaults],
   ...[fewerSettings, fewerClients, plainerOperations, fewerSteps],
-  ...[oneEarlyFault, shorterPauses, rounderTimes, earlierEnd, inOrder, plainerLists, withoutPins, neededPins],
+  ...[oneEarlyFault, shorterPauses, smallerClockErrors, shorterLongWaits],
+  ...[rounderTimes, earlierEnd, inOrder, plainerLists, withoutPins, neededPins],
 ];
 
 /** These shift the run's random samples, so they try other seeds too. */
@@ -114,7 +116,7 @@ async function runPasses(bench: Bench, { protocols, stopsWhenSmall }: ShrinkOpti
     await run([withoutPins, fewerPins], unpinningShare);
   };
 
-  await run([onlyStory], 1);
+  await run([onlyStory, shorterLongWaits], 1);
   await otherSeedsWithoutFaults(bench, load(search.data));
   await run([onlyWhatFails, foldedHeals], 1);
   await pinAndCut(0.45, 0.75);

@@ -5,7 +5,7 @@ import { withFaultAt, withFaults, withPins, withScript, type Fields, type Scenar
 import type { Pass } from "./pass.ts";
 
 /** A scenario with more times than this is not edited one time after another. */
-const MAX_EDITED = 60;
+export const MAX_EDITED = 60;
 
 /** The lengths to try for a pause in which nothing starts or ends. */
 const SHORT_PAUSES_NS = [0, ms(10), ms(100), ms(500), seconds(1)];
@@ -27,7 +27,7 @@ export const shorterPauses: Pass = async ({ search, seeds }) => {
   }
 };
 
-const withoutPeriod = (data: ScenarioData, fromNs: number, lengthNs: number): ScenarioData =>
+export const withoutPeriod = (data: ScenarioData, fromNs: number, lengthNs: number): ScenarioData =>
   moved(data, (timeNs) => (timeNs <= fromNs ? timeNs : Math.max(fromNs, timeNs - lengthNs)));
 
 /** Most heartbeats divide this, so that what follows a shorter pause meets them in the same phase. */
@@ -66,7 +66,7 @@ export const oneEarlyFault: Pass = async ({ search, seeds }) => {
 };
 
 /** The distinct times at which a fault or an operation starts, or a fault ends, in order. */
-function momentsOf(data: ScenarioData): number[] {
+export function momentsOf(data: ScenarioData): number[] {
   const ofFaults = faultsOf(data).flatMap((fault) => {
     const startNs = timeOf(fault["at"]);
     return startNs === undefined ? [] : [startNs, startNs + (timeOf(fault["for"]) ?? 0)];
@@ -122,12 +122,18 @@ export const rounderTimes: Pass = async ({ search }) => {
   const count = timesOf(search.data).length;
   if (count > MAX_EDITED) return;
   for (let position = 0; position < count; position += 1) {
-    for (const unitNs of [seconds(1), ms(100), ms(10), ms(1)]) {
+    for (const unitNs of unitsFor(timesOf(search.data)[position] as number)) {
       const isRound = (timesOf(search.data)[position] as number) % unitNs === 0;
       if (isRound || (await search.accepts(rounded(search.data, unitNs, position)))) break;
     }
   }
 };
+
+/** The coarsest first. A unit above a second suits only a time that is longer than it. */
+function unitsFor(timeNs: number): number[] {
+  const largeUnitsNs = [seconds(3_600), seconds(60)].filter((unitNs) => unitNs <= timeNs);
+  return [...largeUnitsNs, seconds(1), ms(100), ms(10), ms(1)];
+}
 
 /** Every `at` and `for` of the faults and operations, in a fixed order. */
 function timesOf(data: ScenarioData): number[] {

@@ -24,6 +24,7 @@ export const FEATURES = [
   "sustainedLoad",
   "steadyLoad",
   "longFaults",
+  "overlappingOutages",
 ];
 
 /** The ways in which a node can stay down. */

@@ -1,13 +1,16 @@
 /** How far a scenario goes in the two dimensions that `swarm.assumes` bounds. */
 import type { TimeNeeds } from "../../explain/remarks/time-bounds.ts";
-import { ms } from "../../kernel/time.ts";
+import { ms, NS_PER_MS } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
 import type { Failure } from "../jobs/job.ts";
 import { LONG_TIMER, OUTAGE_KINDS } from "../long-faults/timers.ts";
+import { calmPeriodNs } from "../swarm/allowance.ts";
 import { assumedBounds, type AssumedBounds } from "../swarm/assumptions.ts";
+import { nodeNames } from "../swarm/cluster.ts";
 import { isFields, millisecondsOf, type Fields, type SwarmData } from "../swarm/data.ts";
 import { timeoutOf } from "../swarm/timescale.ts";
 import { readOptions } from "../swarm/written-options.ts";
+import { endpointsOut, Outages } from "./outages.ts";
 
 /** Of a duration that may be negative, or of the larger end of a range. 0 for anything else. */
 function signedMs(value: unknown): number {
@@ -17,14 +20,62 @@ function signedMs(value: unknown): number {
   return endsMs.reduce((larger, endMs) => (Math.abs(endMs) > Math.abs(larger) ? endMs : larger));
 }
 
-/** The largest clock error, and the longest single outage. */
-export function extentOf(data: SwarmData): AssumedBounds {
-  const outages = (data.faults ?? []).filter((fault) => OUTAGE_KINDS.some((kind) => kind in fault));
+export interface Extent extends AssumedBounds {
+  /** The longest outage if those of all nodes count as one. */
+  readonly jointOutageMs: number;
+}
+
+/** The largest clock error, and the longest outage of one node. Outages within `calmNs` of each other count together. */
+export function extentOf(data: SwarmData, nodes: readonly string[] = [], calmNs = 0): Extent {
   const offsetMs = isFields(data["clocks"]) ? Math.abs(signedMs(data["clocks"]["offset"])) : 0;
+  const outages = (data.faults ?? []).flatMap((fault) => {
+    const endpoints = endpointsOut(fault, nodes);
+    const isOutage = OUTAGE_KINDS.some((kind) => kind in fault) || endpoints.length > 0;
+    const fromNs = ms(signedMs(fault["at"]));
+    const lengthNs = ms(signedMs(fault["for"]));
+    return isOutage && lengthNs > 0 ? { endpoints, fromNs, untilNs: fromNs + lengthNs } : [];
+  });
+
   return {
     clockErrorMs: offsetMs + largestSkewMs(data),
-    outageMs: Math.max(0, ...outages.map((fault) => signedMs(fault["for"]))),
+    outageMs: longestOutageNs(outages, calmNs) / NS_PER_MS,
+    jointOutageMs: longestOutageNs(outages.map((outage) => ({ ...outage, endpoints: ["all"] })), calmNs) / NS_PER_MS,
   };
+}
+
+interface TimedOutage {
+  readonly endpoints: readonly string[];
+  readonly fromNs: number;
+  readonly untilNs: number;
+}
+
+function longestOutageNs(timed: readonly TimedOutage[], calmNs: number): number {
+  const starts = timed.map((outage) => ({ atNs: outage.fromNs, outage }));
+  const ends = timed.map(({ untilNs }) => ({ atNs: untilNs, outage: undefined }));
+  const outages = new Outages(calmNs);
+
+  let longestNs = 0;
+  for (const { atNs, outage } of [...ends, ...starts].sort((a, b) => a.atNs - b.atNs)) {
+    if (outage === undefined) {
+      outages.end(atNs);
+      continue;
+    }
+    longestNs = Math.max(longestNs, outage.untilNs - outages.startOf(atNs, outage.endpoints));
+    outages.begin(atNs, outage.endpoints);
+  }
+  return longestNs;
+}
+
+const timescaleMsOf = (protocol: AnyProtocol, { options = {} }: SwarmData): number =>
+  timeoutOf(protocol, readOptions(protocol, options), {});
+
+/** The extent as the protocol's bounds count it. */
+function assumedExtentOf(protocol: AnyProtocol, data: SwarmData): Extent {
+  const { outageMs } = assumedBounds(protocol);
+  const calmNs = outageMs === Infinity ? 0 : calmPeriodNs(ms(outageMs), timescaleMsOf(protocol, data));
+  const extent = extentOf(data, nodeNames(protocol, data), calmNs);
+  const isOneAtATime = protocol.swarm?.without?.includes("overlappingOutages") === true;
+  return isOneAtATime ? { ...extent, outageMs: extent.jointOutageMs } : extent;
 }
 
 /** Faults on the same nodes add up while they overlap, and so do those that leave their error behind. */
@@ -61,8 +112,8 @@ export function exceedsBounds(protocol: AnyProtocol, candidate: SwarmData, befor
   if (protocol.swarm?.assumes === undefined) return false;
 
   const bounds = assumedBounds(protocol);
-  const extent = extentOf(candidate);
-  const earlier = extentOf(before);
+  const extent = assumedExtentOf(protocol, candidate);
+  const earlier = assumedExtentOf(protocol, before);
   return (["clockErrorMs", "outageMs"] as const).some((key) => extent[key] > Math.max(bounds[key], earlier[key]));
 }
 
@@ -72,14 +123,16 @@ export function timeNeedsOf(
   shrunk: SwarmData,
   { longFault }: Pick<Failure, "longFault">,
 ): TimeNeeds | undefined {
-  const { clockErrorMs, outageMs } = extentOf(shrunk);
-  const timescaleMs = timeoutOf(protocol, readOptions(protocol, shrunk.options ?? {}), {});
-  const isOutageLong = longFault !== undefined && outageMs > LONG_TIMER * timescaleMs;
-  if (clockErrorMs === 0 && !isOutageLong) return undefined;
+  const { clockErrorMs, outageMs, jointOutageMs } = assumedExtentOf(protocol, shrunk);
+  const boundMs = assumedBounds(protocol).outageMs;
+  const needsOverlap = outageMs <= boundMs && jointOutageMs > boundMs;
+  const isOutageLong = longFault !== undefined && outageMs > LONG_TIMER * timescaleMsOf(protocol, shrunk);
+  if (clockErrorMs === 0 && !isOutageLong && !needsOverlap) return undefined;
 
   return {
     ...(clockErrorMs > 0 && { clockErrorNs: Math.round(ms(clockErrorMs)) }),
     ...(isOutageLong && { outageNs: Math.round(ms(outageMs)) }),
+    ...(needsOverlap && { overlappingNs: Math.round(ms(jointOutageMs)) }),
     ...(protocol.swarm?.assumes && { assumes: protocol.swarm.assumes }),
   };
 }

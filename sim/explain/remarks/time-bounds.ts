@@ -4,26 +4,14 @@ import { formatDuration } from "../../text/units.ts";
 export interface TimeNeeds {
   readonly clockErrorNs?: number | undefined;
   readonly outageNs?: number | undefined;
+  /** Set if each node's outage is within the bound, and they are longer together: from the first start to the last end. */
+  readonly overlappingNs?: number | undefined;
   /** The protocol's `swarm.assumes`. */
   readonly assumes?: { readonly clockError?: string; readonly outage?: string } | undefined;
 }
 
-const UNITS = [
-  ["d", 86_400e9],
-  ["h", 3_600e9],
-  ["m", 60e9],
-  ["s", 1e9],
-  ["ms", 1e6],
-] as const;
-
-/** A round bound well below the size, as an example. Only the user knows the real one. */
-function exampleBelow(sizeNs: number): string {
-  const [unit, unitNs] = UNITS.find(([, lengthNs]) => sizeNs / 2 >= lengthNs) ?? ["us", 1e3];
-  return `${Math.floor(sizeNs / 2 / unitNs)}${unit}`;
-}
-
-/** The line to copy is by itself, so that it is not wrapped. */
-export function timeNeedsLines({ clockErrorNs, outageNs, assumes = {} }: TimeNeeds): string[] {
+/** It suggests no value: only the user knows the real bound, and any smaller one would hide this failure. */
+export function timeNeedsLines({ clockErrorNs, outageNs, overlappingNs, assumes = {} }: TimeNeeds): string[] {
   const needs = [
     { key: "clockError", noun: "a clock error", sizeNs: clockErrorNs } as const,
     { key: "outage", noun: "an outage", sizeNs: outageNs } as const,
@@ -33,13 +21,21 @@ export function timeNeedsLines({ clockErrorNs, outageNs, assumes = {} }: TimeNee
     const bound = assumes[key] === undefined ? "" : ` (\`swarm.assumes\` allows ${assumes[key]})`;
     return `${noun} of ${formatDuration(sizeNs)}${bound}`;
   });
-  const found = `This failure has ${sizes.join(" and ")}.`;
+  const sentences = sizes.length === 0 ? [] : [`This failure has ${sizes.join(" and ")}.`];
 
-  const undeclared = needs.filter(({ key }) => assumes[key] === undefined);
-  if (undeclared.length === 0) return [found];
+  const undeclared = needs.filter(({ key }) => assumes[key] === undefined).map(({ key }) => `\`${key}\``);
+  if (undeclared.length > 0) {
+    sentences.push(`If the design assumes less, declare its ${undeclared.join(" and ")} in \`swarm.assumes\`.`);
+  }
 
-  const examples = Object.fromEntries(undeclared.map(({ key, sizeNs }) => [key, exampleBelow(sizeNs)]));
-  const fields = Object.entries({ ...assumes, ...examples }).map(([key, value]) => `${key}: "${value}"`);
-  const line = `swarm: { assumes: { ${fields.join(", ")} } }`;
-  return [`${found} If the design assumes less, declare its own bound, as in:`, line];
+  const lines = sentences.length === 0 ? [] : [sentences.join(" ")];
+  return overlappingNs === undefined ? lines : [...lines, overlapText(overlappingNs, assumes.outage!)];
+}
+
+function overlapText(overlappingNs: number, bound: string): string {
+  return (
+    `This failure needs outages of several nodes that overlap. Each is within ${bound}, and together they last ` +
+    `${formatDuration(overlappingNs)}. A timeout needs a margin of ${bound} for each node that can affect it. ` +
+    'To assume one outage at a time, add "overlappingOutages" to `swarm.without`.'
+  );
 }

@@ -1,7 +1,10 @@
 /** Within what a random schedule keeps: by default the workload's time, but for the calm phase that the run ends with. */
+import type { Stream } from "../../kernel/stream.ts";
+import type { AnyProtocol } from "../../protocol.ts";
 import type { FaultItem } from "../reading/collections.ts";
 import type { FaultTimes, ScenarioFile } from "../file.ts";
 import type { Reader } from "../reading/reader.ts";
+import { parseDuration } from "../values/quantities.ts";
 import { progressWithin, quietFor, workloadUntil } from "../workload/workload.ts";
 
 /** What everything that is drawn keeps within, each end drawn from a range of nanoseconds. */
@@ -33,3 +36,15 @@ function latestEnd(file: ScenarioFile, reader: Reader): number | undefined {
 
 /** A fifth of the time, where nothing says how much calm is needed. */
 const usualCalm = (whole: number): number => Math.floor(whole / 5);
+
+type Period = readonly [fromNs: number, untilNs: number];
+
+/** Faults that follow each other can add up to one outage, so all of them share a period within `swarm.assumes`. */
+export function withinAssumedOutage([fromNs, untilNs]: Period, { swarm }: AnyProtocol, stream: Stream): Period {
+  const outage = swarm?.assumes?.outage;
+  const outageNs = outage === undefined ? Infinity : parseDuration(outage);
+  if (untilNs - fromNs <= outageNs) return [fromNs, untilNs];
+
+  const startNs = stream.between(fromNs, untilNs - outageNs);
+  return [startNs, startNs + outageNs];
+}

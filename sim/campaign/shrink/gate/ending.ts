@@ -31,9 +31,12 @@ function withOriginalQuietTime(candidate: ScenarioData, found: FoundRun): Scenar
   const { original, scenario, observation } = found;
   const { duration, workload } = scenario.world;
 
-  const afterOperationsNs = Math.max(duration - lastOperationNs(original, found), workload.timeout);
   const faultEndsNs = observation.faults.flat().map(({ fromNs, untilNs }) => untilNs ?? fromNs);
   const afterFaultsNs = duration - latest(faultEndsNs);
+  // While all nodes pause, for days perhaps, the operations before that get no time.
+  const pauseEndsNs = faultsOf(original).flatMap((fault) => (pausesAll(fault) ? latestEndOf(fault) : []));
+  const quietFromNs = latest([lastOperationNs(original, found), ...pauseEndsNs.filter((endNs) => endNs < duration)]);
+  const afterOperationsNs = Math.max(duration - quietFromNs, workload.timeout);
   const neededNs = Math.max(
     lastOperationNs(candidate, found) + afterOperationsNs,
     ...faultsOf(candidate).map((fault) => latestEndOf(fault) + afterFaultsNs),
@@ -49,6 +52,8 @@ function withOriginalQuietTime(candidate: ScenarioData, found: FoundRun): Scenar
   const ending = { ...(needsUntil && { until: timeText(untilNs) }), ...pick(original.workload ?? {}, "final") };
   return { ...ended, workload: { ...without(candidate.workload, "until", "final"), ...ending } };
 }
+
+const pausesAll = ({ pause }: Fields): boolean => [pause].flat().includes("all");
 
 const durationOf = (data: ScenarioData, { scenario }: FoundRun): number =>
   timeOf(data["duration"]) ?? scenario.world.duration;

@@ -7,6 +7,7 @@ import { isProgram } from "../../../runtime/program.ts";
 import { commandsOf, nodesByPart } from "../../../scenario/random/item.ts";
 import { drawable } from "../../../scenario/random/kinds.ts";
 import type { Scene } from "../../../scenario/random/victims.ts";
+import { featuresNeededBy } from "../allowance.ts";
 import { boundsClockError } from "../assumptions.ts";
 import type { RunContext } from "../context.ts";
 import { clientCount, type Fields, type SwarmData } from "../data.ts";
@@ -51,7 +52,7 @@ function sceneOf(context: RunContext, data: SwarmData, clients: string[], action
   };
 }
 
-/** The patterns' skews add up beyond any bound. With one, a run has offsets instead, and `time/jumps.ts` has jumps. */
+/** The patterns' skews add up beyond any bound. With one, a run has offsets instead, and aimed walks have jumps. */
 const allowsInPattern = (context: RunContext, feature: string): boolean =>
   context.allows(feature) && !(feature === "skew" && boundsClockError(context));
 
@@ -74,13 +75,13 @@ function leaderSelectors({ protocol, profile, swarm }: RunContext, scene: Scene)
 }
 
 /** Whether the run may have this item of a pattern. */
-export function isAllowed(item: Fields, context: RunContext, { scene }: Stage): boolean {
+export function isAllowed(item: Fields, context: RunContext, { scene, clients }: Stage): boolean {
   const { kinds: namedKinds } = context;
-  const features = featuresOfFault(item);
+  const features = featuresNeededBy(item, clients);
   const isPossible = features.includes("clientFaults") || Object.keys(item).every((key) => isPossibleIn(scene, key));
   if (!isPossible) return false;
 
   if (namedKinds === undefined) return features.every((feature) => allowsInPattern(context, feature));
-  const faultKinds = features.filter((feature) => feature in drawable);
+  const faultKinds = featuresOfFault(item).filter((feature) => feature in drawable);
   return faultKinds.every((kind) => namedKinds.includes(kind));
 }

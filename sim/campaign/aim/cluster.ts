@@ -1,0 +1,165 @@
+/**
+ * What several aimed walks share: a generated cluster with its options, network and clients, and no faults or times.
+ * Its clients follow a script, which is empty until a walk adds to it.
+ */
+import { median } from "../../kernel/distribution.ts";
+import { ms } from "../../kernel/time.ts";
+import type { Dice } from "../../scenario/random/dice.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import type { FaultConfig, WorkloadConfig, WorldConfig } from "../../world/config.ts";
+import type { RunContext } from "../swarm/context.ts";
+import { omit, time, type Fields, type SwarmData } from "../swarm/data.ts";
+import { callDeclared } from "../swarm/declared.ts";
+import { focusedCommands, sampleCommands } from "../swarm/faults/actions.ts";
+import { stageOf } from "../swarm/faults/stage.ts";
+import { generateBase, type Generation } from "../swarm/generate.ts";
+import { faultsEndMs } from "../swarm/swarm-run.ts";
+import { scriptItemOf, withActions, WORKLOAD_TIMES, type WalkOperation } from "./actions.ts";
+
+export interface AimedClient {
+  /** From 0. */
+  readonly index: number;
+  readonly name: string;
+  readonly operations: WorkloadConfig["operations"];
+}
+
+export interface AimedCluster {
+  readonly context: RunContext;
+  /** Its `faults` are those of the protocol's own actions. They keep their times, and a walk acts around them. */
+  readonly base: SwarmData;
+  readonly ownFaultsUntilNs: number;
+  /** A loaded scenario of the cluster, and the world in which a walk starts. */
+  readonly template: Scenario;
+  readonly config: WorldConfig;
+  /** The workload as generated, with its operations and their weights. */
+  readonly workload: WorkloadConfig;
+  readonly nodes: readonly string[];
+  readonly clientNames: readonly string[];
+  /** The clients that have operations to invoke. */
+  readonly clients: readonly AimedClient[];
+  /** The clients that run a program, which faults may target like a node. */
+  readonly programs: readonly string[];
+  readonly keys: readonly string[];
+  /** Some of the protocol's commands, with random arguments. */
+  readonly commands: readonly { readonly item: Fields; readonly config: FaultConfig }[];
+  /** The time that the protocol takes to react to a fault. */
+  readonly timescaleNs: number;
+  /** The time within which a message usually arrives, or a sync completes. */
+  readonly hopNs: number;
+  /** Whether a single message can be lost, duplicated or overtaken. */
+  readonly hasDatagrams: boolean;
+}
+
+/** Loads a scenario's data. Throws an InputError if it is invalid. */
+export type LoadData = (data: SwarmData) => Scenario;
+
+const MAX_KEYS = 3;
+const COMMANDS = 16;
+/** The share of clusters with the simplest settings, so that only the aimed faults disturb them. */
+const PLAIN_SHARE = 0.75;
+const COMMANDS_SHARE = 0.6;
+/** A walk ends before this, and virtual time soon after it. */
+const END = { ofWalks: "100d", ofTemplate: "101d" };
+const ONLY_INVARIANTS = { expect: { invariants: true } };
+
+export function aimedCluster(generation: Generation, seed: number, dice: Dice, load: LoadData): AimedCluster {
+  const { context, base: generated } = generateBase(forWalks(generation, dice), seed, 0);
+  const ownFaults = ownFaultsOf(context, dice);
+  const plain = dice.chance(PLAIN_SHARE) ? withPlainEnvironment(context, generated, dice) : generated;
+  const base = { ...omit(plain, ["faults", "duration"]), ...(ownFaults.length > 0 && { faults: ownFaults }) };
+
+  const untimed = generated.workload && { workload: omit(generated.workload, WORKLOAD_TIMES) };
+  const { workload } = load({ ...omit(base, ["faults"]), ...untimed, ...ONLY_INVARIANTS, duration: "1d" }).world;
+  const everyClient = clientsOf(workload);
+  const clients = everyClient.filter(({ operations }) => operations.length > 0);
+
+  const stage = stageOf(context, generated, { from: 0, until: 0, dice }, []);
+  // An action may restrict the commands to what is safe, so random ones do not join it.
+  const hasCommands = ownFaults.length === 0 && dice.chance(COMMANDS_SHARE);
+  const commands = hasCommands ? sampleCommands(focusedCommands(context, dice), COMMANDS, stage) : [];
+
+  // The template has the commands and an operation of each client, so that its world has their endpoints.
+  const lateCommands = commands.map((item) => ({ at: END.ofWalks, for: "1s", ...item }));
+  const script = clients.map((client) => scriptItemOf(0, firstOperationOf(client, workload), client.name));
+  const template = load({ ...withActions(base, lateCommands, script), ...ONLY_INVARIANTS, duration: END.ofTemplate });
+  const { world } = template;
+
+  return {
+    context,
+    base,
+    ownFaultsUntilNs: ms(faultsEndMs({ faults: ownFaults })),
+    template,
+    config: { ...world, workload: { ...world.workload, ...(script.length > 0 && { script: [] }) } },
+    workload,
+    nodes: context.nodes,
+    clientNames: everyClient.map(({ name }) => name),
+    clients,
+    programs: stage.scene.programs?.length ? everyClient.map(({ name }) => name) : [],
+    keys: Array.from({ length: Math.min(MAX_KEYS, workload.keys.count) }, (_, index) => `k${index + 1}`),
+    commands: commands.map((item, index) => ({ item, config: world.faults[index]! })),
+    timescaleNs: ms(context.timescaleMs),
+    hopNs: Math.ceil(3 * Math.max(median(world.network.latency), median(world.disk.sync), 1_000)),
+    hasDatagrams: !world.network.fifo && (world.network.transport ?? "datagram") === "datagram",
+  };
+}
+
+/** Small clusters are cheap, and most bugs need no more than three nodes, a few clients and one key. */
+function forWalks(generation: Generation, dice: Dice): Generation {
+  const listedSizes = generation.protocol.swarm?.nodes?.map(Number);
+  const sizes = listedSizes ? [Math.min(...listedSizes.filter((size) => size >= 3))] : [2, 3, 3, 3, 3, 3];
+  const prefers = {
+    clocks: "faults only",
+    nodes: dice.pick([...sizes, undefined]),
+    clients: dice.pick([2, 3, 5]),
+    keys: dice.pick([1, 1, 2]),
+    ...(dice.chance(PLAIN_SHARE) && { target: "any", retry: "retry", fifo: false }),
+  };
+
+  return {
+    ...generation,
+    prefers,
+    kind: "usual",
+    tolerated: false,
+    hasAllOperations: true,
+    // An offset would add to a jump, and drift would grow to minutes during a pause.
+    exact: [...(generation.exact ?? []), "clocks"],
+    // Durations keep their real ratios, so a violation is never a mere lead.
+    hasRealTiming: true,
+    defaultOptions: generation.defaultOptions === true || dice.chance(0.5),
+  };
+}
+
+/** A quick and reliable network and disk. What the user stated stays. */
+function withPlainEnvironment({ stated, timescaleMs, exact = [] }: RunContext, base: SwarmData, dice: Dice): SwarmData {
+  if (exact.includes("network")) return base;
+
+  const unitMs = Math.min(1, timescaleMs / 300);
+  const latency = dice.pick([time(unitMs), `${time(unitMs)}..${time(3 * unitMs)}`]);
+  return {
+    ...omit(base, "cpu" in stated ? [] : ["cpu"]),
+    network: { ...omit(base.network ?? {}, ["loss", "duplicate"]), latency, ...stated.network },
+    disk: stated["disk"] ?? { sync: time(unitMs) },
+  };
+}
+
+/** The faults and commands that the protocol's `plan` needs, and in half of the clusters one of its `actions`. */
+function ownFaultsOf({ swarm, plan, options, nodes, timescaleMs, allows }: RunContext, dice: Dice): Fields[] {
+  const names = Object.keys(swarm.actions ?? {}).filter((name) => name !== "twin" && allows(name));
+  const chosen = names.length > 0 && dice.chance(0.5) ? swarm.actions![dice.pick(names)] : undefined;
+
+  const untilMs = Math.min(Math.ceil(timescaleMs * dice.pick([4, 8, 14])), plan.faultsEndMs ?? Infinity);
+  const setup = { options, nodes, faultsEndMs: untilMs };
+  return [plan.action, chosen].flatMap((action) => callDeclared("actions", () => action?.(setup, dice)) ?? []);
+}
+
+const clientsOf = ({ clients, members, operations }: WorkloadConfig): AimedClient[] =>
+  Array.from({ length: clients }, (_, index) => ({
+    index,
+    name: members?.[index]?.name ?? `c${index + 1}`,
+    operations: (members?.[index]?.operations ?? operations).filter(({ weight }) => weight > 0),
+  }));
+
+function firstOperationOf({ index, operations }: AimedClient, { transactions }: WorkloadConfig): WalkOperation {
+  const steps = transactions && { steps: [[transactions.write, "k1"] as const] };
+  return { client: index, f: operations[0]!.f, key: "k1", ...steps };
+}

@@ -1,0 +1,176 @@
+/**
+ * Aimed walks: random walks in the simulator itself, which wait for a moment that the run produces, and act there.
+ *
+ *     cluster ──▶ walk: wait, move, wait, move, … ──▶ ending ──▶ suspicion ──▶ scenario ──▶ ordinary run ──▶ failure
+ *     cluster.ts  waits.ts, moves/table.ts            ending.ts                scenario.ts
+ *
+ * A *slice* is a batch of walks with a budget of steps. It depends only on its seed, so a hunt repeats on any machine
+ * and with any number of workers. A violation counts only if an ordinary run of the walk's scenario repeats it.
+ */
+import { Stream } from "../../kernel/stream.ts";
+import { ms } from "../../kernel/time.ts";
+import type { Guard } from "../../run/drive.ts";
+import { Dice } from "../../scenario/random/dice.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { inSlices } from "../jobs/slices.ts";
+import { ifValid } from "../long-faults/scenarios.ts";
+import type { Searched } from "../search/search.ts";
+import { timeAllowanceOf } from "../swarm/allowance.ts";
+import type { Fields } from "../swarm/data.ts";
+import type { Generation } from "../swarm/generate.ts";
+import { durationsOf } from "../swarm/timescale.ts";
+import { checksOf, type AimedChecks } from "./checks.ts";
+import { aimedCluster, type AimedCluster, type LoadData } from "./cluster.ts";
+import { catchUpNsOf, endWalk, type Suspicion } from "./ending.ts";
+import { Learned } from "./learned.ts";
+import { limitsOf } from "./limits.ts";
+import { Policy, randomHabits } from "./play.ts";
+import { scenarioOfWalk } from "./scenario.ts";
+import { AimedWalk } from "./walk.ts";
+import { Walker } from "./walker.ts";
+
+/** What the hunt provides. */
+export interface AimMeans {
+  readonly generation: Generation;
+  readonly guard: Guard | undefined;
+  readonly load: LoadData;
+  run(scenario: Scenario): Searched;
+}
+
+export interface AimedSlice {
+  readonly walks: number;
+  readonly steps: number;
+  /** What the walks of each cluster checked. */
+  readonly checks: readonly AimedChecks[];
+  /** The faults that they had, without times, and the longest outage. */
+  readonly faults: readonly Fields[];
+  readonly longestOutageNs: number;
+  /** An ordinary run that failed, with only the failures that count. */
+  readonly found?: { readonly scenario: Scenario; readonly run: Searched } | undefined;
+}
+
+/** In steps: what it costs to generate a cluster, to start and check a walk, and to load and judge an ordinary run. */
+const COST = { cluster: 500, walk: 40, ordinaryRun: 1_000 };
+const STEPS_PER_CLUSTER = 5_000;
+/** Some generated clusters are invalid. */
+const CLUSTER_TRIES = 8;
+/** The share of the steps for ordinary runs without a suspicion. */
+const ORDINARY_SHARE = 0.3;
+
+export function takeAimedWalks(seed: number, budget: number, means: AimMeans): AimedSlice {
+  return new Slice(seed, means).run(budget);
+}
+
+class Slice {
+  readonly #means: AimMeans;
+  readonly #dice: Dice;
+  readonly #learned: Learned;
+  readonly #checks = new Map<AimedCluster, AimedChecks>();
+  /** By kind. */
+  readonly #faults = new Map<string, Fields>();
+  readonly #spent = { total: 0, ordinaryRuns: 0 };
+  #longestOutageNs = 0;
+
+  constructor(seed: number, means: AimMeans) {
+    this.#means = means;
+    this.#dice = new Dice(new Stream(`${seed}/aimed walks`));
+    this.#learned = new Learned(means.generation.protocol);
+  }
+
+  run(budget: number): AimedSlice {
+    const clusterCount = Math.ceil(budget / STEPS_PER_CLUSTER);
+    for (let tries = 0; this.#checks.size < clusterCount && tries < CLUSTER_TRIES * clusterCount; tries += 1) {
+      ifValid(() => this.#addCluster());
+    }
+
+    let found: AimedSlice["found"];
+    while (found === undefined && this.#checks.size > 0 && this.#spent.total < budget) {
+      const candidate = inSlices(this.#nextCandidate(budget), this.#means.guard, () => "in an aimed walk");
+      found = candidate && this.#confirm(candidate.walk, candidate.suspicion);
+    }
+
+    return {
+      walks: this.#learned.walks,
+      steps: this.#spent.total,
+      checks: [...this.#checks.values()],
+      faults: [...this.#faults.values()],
+      longestOutageNs: this.#longestOutageNs,
+      found,
+    };
+  }
+
+  #addCluster(): void {
+    const { generation, load } = this.#means;
+    const cluster = aimedCluster(generation, this.#dice.whole(1, 1_000_000), this.#dice, load);
+    this.#checks.set(cluster, checksOf(cluster));
+    this.#spent.total += COST.cluster;
+
+    const { protocol, options, profile } = cluster.context;
+    const { outageNs, clockErrorNs } = timeAllowanceOf(cluster.context);
+    const ofOptionsNs = durationsOf(protocol, options).map(({ delayNs }) => delayNs);
+    const periodsNs = (profile.periodsMs ?? []).map(ms);
+    const knownNs = [Math.max(ms(1), cluster.timescaleNs), outageNs, clockErrorNs, ...ofOptionsNs, ...periodsNs];
+    for (const durationNs of knownNs) this.#learned.addDuration(durationNs);
+    this.#learned.readsClock ||= profile.readsClock === true;
+    this.#learned.usesDisk ||= protocol.durable !== undefined;
+  }
+
+  /** Walks until one needs an ordinary run, or the budget is spent. */
+  *#nextCandidate(budget: number): Generator<undefined, { walk: AimedWalk; suspicion?: Suspicion } | undefined> {
+    const spent = this.#spent;
+    while (spent.total < budget) {
+      const walker = this.#newWalker();
+      const { walk } = walker;
+      new Policy(walker).play();
+
+      const checks = this.#checks.get(walker.cluster)!;
+      const suspicion = endWalk(walker, checks);
+      this.#learnFrom(walk);
+      spent.total += walk.steps + COST.walk;
+
+      if (suspicion !== undefined) return { walk, suspicion };
+      const hasRecovered = walk.active.size === 0 && walk.completedOperations > 0 && catchUpNsOf(walk) !== undefined;
+      const isOrdinaryRunDue = checks.ofOrdinaryRuns.length > 0 && spent.ordinaryRuns < ORDINARY_SHARE * spent.total;
+      if (hasRecovered && isOrdinaryRunDue) return { walk };
+      yield;
+    }
+    return undefined;
+  }
+
+  #newWalker(): Walker {
+    const dice = this.#dice;
+    const cluster = dice.pick([...this.#checks.keys()]);
+    const start = { cluster, seed: dice.whole(1, 1_000_000), limits: limitsOf(cluster, this.#learned, dice) };
+
+    this.#learned.walks += 1;
+    return new Walker(new AimedWalk(start, this.#learned), this.#learned, randomHabits(cluster, dice), dice);
+  }
+
+  #learnFrom({ processes, actions }: AimedWalk): void {
+    this.#learned.readsClock ||= processes.some(({ usage }) => usage.clock);
+    this.#learned.usesDisk ||= processes.some(({ usage }) => usage.disk);
+
+    for (const action of actions) {
+      if (action.type === "begin") this.#faults.set(action.fault.config.kind, action.fault.item);
+      if (action.type !== "end" || action.start.fault.endpointsOut.length === 0) continue;
+      this.#longestOutageNs = Math.max(this.#longestOutageNs, action.atNs - action.start.atNs);
+    }
+  }
+
+  #confirm(walk: AimedWalk, suspicion: Suspicion | undefined): AimedSlice["found"] {
+    const checks = this.#checks.get(walk.start.cluster)!;
+    const data = scenarioOfWalk(walk, checks, suspicion);
+    const scenario = data && ifValid(() => this.#means.load(data));
+    const run = scenario && this.#means.run(scenario);
+
+    const cost = data === undefined ? 0 : COST.ordinaryRun + (run?.events ?? 0);
+    this.#spent.total += cost;
+    this.#spent.ordinaryRuns += cost;
+    if (scenario === undefined || run === undefined) return undefined;
+
+    // The scenario ends as this check needs. Another one that fails may only have lacked time.
+    const wanted = suspicion === undefined ? checks.ofOrdinaryRuns : [suspicion.check];
+    const failures = run.failures.filter(({ name }) => wanted.includes(name));
+    return failures.length === 0 ? undefined : { scenario, run: { ...run, failures } };
+  }
+}
