@@ -36,7 +36,15 @@ export class RequestRoutes {
   event({ id, kind, operation, node, peer, name, incarnation, cause, key, data }: TraceEvent): void {
     if (kind === "invoke") {
       const notes = {};
-      this.#routes.set(operation, { client: node, f: name, key, input: data, notes, receivers: new Map(), arrivals: 0 });
+      this.#routes.set(operation, {
+        client: node,
+        f: name,
+        key,
+        input: data,
+        notes,
+        receivers: new Map(),
+        arrivals: 0,
+      });
       return void this.notes.set(id, notes);
     }
     const isRedirect = kind === "send" && name === "reply" && Object(data).type === "redirect";

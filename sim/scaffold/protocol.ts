@@ -101,7 +101,7 @@ import protocol from "./NAME.ts";
 
 // Generates small clusters with crashes, partitions and delays, and prints a failure as a shrunk scenario.
 test("NAME keeps its guarantees under random faults", { timeout: 300_000 }, async ({ signal }) => {
-  await assertProperty(protocol, { runs: 500, signal });
+  await assertProperty(protocol, { signal });
 });
 `;
 

@@ -39,8 +39,9 @@ async function throughAllDoors(name: string, protocol: any, cwd: string, mutant?
 
   expect(property.verdict).toBe(hunt.verdict);
   expect(verified).toEqual(property);
-  if (hunt.verdict !== "fail")
+  if (hunt.verdict !== "fail") {
     for (const { text } of hunt.remarks ?? []) expect(property.printed.join()).toContain(text);
+  }
   for (const { status, reason } of hunt.ledger) if (status === "unknown") expect(property.message).toContain(reason);
   return { hunt, property };
 }

@@ -64,7 +64,9 @@ test("a field that only a late run fills is not called always empty", async () =
     boot: (ctx: any) => ({ bucket: ctx.pick([...Array(300).keys()]) === 0 ? [1] : [] }),
     invariants: [defineInvariant("small items", (node: any) => node.bucket.every((item: number) => item < 5))],
   };
-  const filled = defineInvariant("counts", (node: any) => ((items += node.bucket.length), true), { mayNeverFail: true });
+  const filled = defineInvariant("counts", (node: any) => ((items += node.bucket.length), true), {
+    mayNeverFail: true,
+  });
   const options = { search: "basic", probe: true, runs: 60, invariants: [filled] } as const;
 
   await assertProperty(protocol as never, { ...options, runs: 20, probe: false });

@@ -52,8 +52,9 @@ function contentStatus(path: string) {
   const { lstatSync, statSync } = builtin("fs");
   try {
     const status = lstatSync(path);
-    if (status.isSymbolicLink())
+    if (status.isSymbolicLink()) {
       return (statSync(path, { throwIfNoEntry: false })?.isFile() ?? true) ? status : undefined;
+    }
     // `mktemp` creates an empty file for a command to write.
     return status.isFile() && status.size > 0 ? status : undefined;
   } catch {

@@ -115,7 +115,9 @@ function missingEvidence({ protocol, isFaultFree }: RecordedHunt, report: HuntRe
     const reason = isServices
       ? `no call of \`client\` succeeded, ${NO_PROOF} the services work`
       : `no operation got a response, ${NO_PROOF} the protocol works`;
-    const tooShort = isServices ? "" : " If it waits before it serves, the runs may be too short: set a longer `duration`.";
+    const tooShort = isServices
+      ? ""
+      : " If it waits before it serves, the runs may be too short: set a longer `duration`.";
     entries.push(unknown("responses", runs, reason, `Run it without faults to see why.${tooShort}`));
   }
 

@@ -22,7 +22,10 @@ export interface AimedChecks extends CheckPlan {
   readonly tail: Tail;
 }
 
-const endingOf = ({ base }: AimedCluster): Ending => ({ recovers: base.workload?.["retry"] !== false, readsAtEnd: true });
+const endingOf = ({ base }: AimedCluster): Ending => ({
+  recovers: base.workload?.["retry"] !== false,
+  readsAtEnd: true,
+});
 
 /** What the protocol guarantees in the cluster under these faults. */
 export function guaranteedUnder(cluster: AimedCluster, faults: readonly Fields[]): CheckPlan {

@@ -88,7 +88,8 @@ function recover(walker: Walker, checks: AimedChecks): Suspicion | undefined {
 
   const { exemptions, guarantees } = cluster.context.swarm;
   const mayBeWithdrawn = isLive && checks.progressNs > 0 && (exemptions ?? guarantees) !== undefined;
-  const isWithdrawn = mayBeWithdrawn && !("progress" in guaranteedUnder(cluster, faultItemsOf(walk.actions, walk.nowNs)).expect);
+  const isWithdrawn =
+    mayBeWithdrawn && !("progress" in guaranteedUnder(cluster, faultItemsOf(walk.actions, walk.nowNs)).expect);
   const checksProgress = isLive && checks.progressNs > 0 && !isWithdrawn;
   // With nodes down, some protocols repair a replica only when clients work.
   const checksRest = isLive && walk.active.size === 0 && (checks.convergedNs > 0 || checks.endInvariants.length > 0);
@@ -116,7 +117,8 @@ function suspectUnsafe(walk: AimedWalk, { levels }: AimedChecks): Suspicion | un
   if (walk.completedOperations === 0) return undefined;
 
   const isViolated = (consistency: string): boolean =>
-    checkHistory(world, start.cluster.template, history.events, { consistency, budget: HISTORY_BUDGET }).verdict === "fail";
+    checkHistory(world, start.cluster.template, history.events, { consistency, budget: HISTORY_BUDGET }).verdict ===
+    "fail";
   const check = levels.find(isViolated);
   return check === undefined ? undefined : { check };
 }

@@ -38,7 +38,11 @@ export function randomHabits({ clients }: AimedCluster, dice: Dice): Habits {
 type Weighted<Row> = { readonly item: Row; readonly weight: number }[];
 
 /** Keeps about `share` of the rows that are possible, and varies their weights. */
-function randomSubset<Row extends Wait | Move>(walker: Walker, table: Record<string, Row>, share: number): Weighted<Row> {
+function randomSubset<Row extends Wait | Move>(
+  walker: Walker,
+  table: Record<string, Row>,
+  share: number,
+): Weighted<Row> {
   const { dice } = walker;
   const possible = Object.values(table).filter((row) => row.isPossible?.(walker) !== false);
   const kept = possible.filter((row) => dice.chance(("share" in row ? row.share : undefined) ?? share));

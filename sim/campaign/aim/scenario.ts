@@ -37,7 +37,9 @@ export function scenarioOfWalk(walk: AimedWalk, checks: AimedChecks, suspicion?:
   const final = hasFinalReads && { final: { after: formatDuration(timeout + catchUpNs + ms(finalAfterMs)) } };
 
   const data = withActions(cluster.base, faults, scriptOf(walk));
-  const workload = data.workload && { workload: workloadOf(data.workload, { until: formatDuration(untilNs), ...final }) };
+  const workload = data.workload && {
+    workload: workloadOf(data.workload, { until: formatDuration(untilNs), ...final }),
+  };
   return { ...data, seed, duration: formatDuration(durationNs), ...workload, expect, ...NO_GUARANTEES };
 }
 
@@ -51,5 +53,7 @@ function scriptOf({ actions, start: { cluster } }: AimedWalk): Fields[] {
 
 /** Without a script, the clients would generate operations. */
 function workloadOf(workload: Fields, times: Fields): Fields {
-  return "script" in workload || workload["clients"] === 0 ? { ...workload, ...times } : { ...workload, ...times, script: [] };
+  return "script" in workload || workload["clients"] === 0
+    ? { ...workload, ...times }
+    : { ...workload, ...times, script: [] };
 }

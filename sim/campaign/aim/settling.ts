@@ -18,7 +18,8 @@ export function suspectUnsettled(walker: Walker, checks: AimedChecks): Suspicion
   const { walk, cluster } = walker;
   const { world } = walk;
   const lastStep = walk.steps + MAX_END_STEPS;
-  const runTo = (untilNs: number): boolean => walker.run(untilNs, lastStep - walk.steps) && walk.nowNs >= Math.floor(untilNs);
+  const runTo = (untilNs: number): boolean =>
+    walker.run(untilNs, lastStep - walk.steps) && walk.nowNs >= Math.floor(untilNs);
 
   const isAnyBusy = (): boolean =>
     cluster.clients.some((client) => world.isUp(world.clients[client.index]!.index) && !isIdle(walker, client));
@@ -36,7 +37,11 @@ export function suspectUnsettled(walker: Walker, checks: AimedChecks): Suspicion
   };
 
   const { protocol } = cluster.template;
-  const hasAgreed = (): boolean => replicaGroups(protocol, world.nodes.flatMap((node) => node.acting ?? [])).every(agree);
+  const hasAgreed = (): boolean =>
+    replicaGroups(
+      protocol,
+      world.nodes.flatMap((node) => node.acting ?? []),
+    ).every(agree);
   if (checks.convergedNs > 0 && staysUnmet(hasAgreed, checks.convergedNs)) return { check: "converged", quietFromNs };
   if (checks.endInvariants.length === 0) return undefined;
 

@@ -26,13 +26,21 @@ export const LONG_WAITS: { readonly [name: string]: Wait } = {
   routine: { weight: 6, wait: waitForRoutine },
   unusualHandler: { weight: 3, wait: (walker) => waitForHandler(walker, { skipsRoutine: true }) },
   expiry: { weight: 4, wait: waitForExpiry, isPossible: dependsOnTime },
-  manyTicks: { weight: 0.25, wait: waitManyTicks, isPossible: ({ walk }) => walk.processes.some(({ timers }) => timers.length > 0) },
+  manyTicks: {
+    weight: 0.25,
+    wait: waitManyTicks,
+    isPossible: ({ walk }) => walk.processes.some(({ timers }) => timers.length > 0),
+  },
   timer: { weight: 3, wait: waitAroundTimer },
   deadline: { weight: 2.5, wait: waitAroundDeadline, isPossible: ({ learned }) => learned.readsClock },
   knownDuration: { weight: 3, wait: waitKnownDuration },
   nearDuration: { weight: 0.7, wait: waitNearDuration },
   anyDuration: { weight: 1.5, wait: waitAnyDuration, isPossible: dependsOnTime },
-  longest: { weight: 5, wait: waitLongest, isPossible: (walker) => dependsOnTime(walker) || walker.limits.outageNs !== Infinity },
+  longest: {
+    weight: 5,
+    wait: waitLongest,
+    isPossible: (walker) => dependsOnTime(walker) || walker.limits.outageNs !== Infinity,
+  },
 };
 
 /** Otherwise a pause of a month is no different from one of a few timeouts. */

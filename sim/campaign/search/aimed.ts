@@ -21,7 +21,7 @@ const NAME = "aimedWalks";
 /** The seeds' own runs find the easy bugs at a lower cost, so they get a head start. */
 const FIRST_POSITION = 6;
 /** The steps of a slice: what it gets as a walk, and what it gets on top if the protocol depends on time. */
-const STEPS = { ofWalks: Number(process.env["AW"] ?? 8_000), ofTime: Number(process.env["AT"] ?? 16_000) };
+const STEPS = { ofWalks: 8_000, ofTime: 16_000 };
 
 /** The positions that the other walks leave free. */
 export const aimedTurn = (position: number): boolean => position >= FIRST_POSITION && !isWalkPosition(position);

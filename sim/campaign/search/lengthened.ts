@@ -18,8 +18,7 @@ export const lengthened: Search = {
   run(runs, soFar) {
     const { watched } = soFar;
     const generated = watched?.scenario.generated;
-    // An earlier release may have recorded this job without a verdict.
-    if (watched === undefined || generated === undefined || runs.job.recorded === "unknown") return soFar;
+    if (watched === undefined || generated === undefined) return soFar;
     const timerNs = longestUnfiredNs(watched);
     if (timerNs === 0) return soFar;
 
@@ -37,12 +36,15 @@ export const lengthened: Search = {
     const longer = scenario && { ...scenario, generated: { ...generated, data } };
     const run = attempt(runs, (isQuick) => (isQuick ? undefined : longer));
     if (run?.kind === "fail") return run;
-    return run?.kind === "pass" ? replacedBy(soFar, run) : soFar;
+    // The check of a journal repeats only the first run, so the seed keeps that digest.
+    return run?.kind === "pass" ? { ...replacedBy(soFar, run), digest: soFar.digest } : soFar;
   },
 };
 
 /** The delay of the longest timer that was set and never fired, up to ten minutes. 0 if there is none. */
 function longestUnfiredNs({ timers, fired }: Watched): number {
-  const unfired = timers.filter(({ name, delayNs, isOption }) => !isOption && !fired.has(name) && delayNs <= PATIENCE_NS);
+  const unfired = timers.filter(
+    ({ name, delayNs, isOption }) => !isOption && !fired.has(name) && delayNs <= PATIENCE_NS,
+  );
   return Math.max(0, ...unfired.map(({ delayNs }) => delayNs));
 }

@@ -39,7 +39,11 @@ export function extentOf(data: SwarmData, nodes: readonly string[] = [], calmNs 
   return {
     clockErrorMs: offsetMs + largestSkewMs(data),
     outageMs: longestOutageNs(outages, calmNs) / NS_PER_MS,
-    jointOutageMs: longestOutageNs(outages.map((outage) => ({ ...outage, endpoints: ["all"] })), calmNs) / NS_PER_MS,
+    jointOutageMs:
+      longestOutageNs(
+        outages.map((outage) => ({ ...outage, endpoints: ["all"] })),
+        calmNs,
+      ) / NS_PER_MS,
   };
 }
 

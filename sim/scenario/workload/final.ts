@@ -108,7 +108,10 @@ export function withOlderFinalReads(file: ScenarioFile, reader: Reader, storedBy
 }
 
 /** A scenario that is derived from an older release's no longer names that release, so it states the added reads. */
-export function explicitFinalReads({ hasOlderFinalReads, workload, services }: ScenarioFile, reader: Reader): Override[] {
+export function explicitFinalReads(
+  { hasOlderFinalReads, workload, services }: ScenarioFile,
+  reader: Reader,
+): Override[] {
   const after = workload?.final?.after;
   const wereAdded = after !== undefined && services === undefined && reader.keyAt("workload.final") === undefined;
   if (hasOlderFinalReads !== true || !wereAdded) return [];
@@ -139,7 +142,9 @@ function guaranteesDelivery(file: ScenarioFile, protocol: AnyProtocol, reader: R
 
 /** The time after the workload that `withFinal` needs; 0 if it adds nothing to the run itself. */
 export const timeForFinalReads = (file: ScenarioFile, protocol: AnyProtocol, reader: Reader): number =>
-  needsFinalReads(file, protocol, reader) && !readsAfterRun(file, protocol) ? finalAfter(protocol, file.options) + READING : 0;
+  needsFinalReads(file, protocol, reader) && !readsAfterRun(file, protocol)
+    ? finalAfter(protocol, file.options) + READING
+    : 0;
 
 /** Reports final reads that have no clients, no operation or no time. */
 export function checkFinal(file: ScenarioFile, protocol: AnyProtocol, reader: Reader): void {

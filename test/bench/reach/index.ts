@@ -81,7 +81,9 @@ export async function printReach(root: string, argv: string[]): Promise<void> {
     const fixed = values.fixed && bug.isPaper ? { options: { fixed: true } } : {};
 
     for (const runs of sizes) {
-      const trials = seeds.map((seed) => runTrial(root, folder, { library, module, options: { runs, seed, ...fixed } }));
+      const trials = seeds.map((seed) =>
+        runTrial(root, folder, { library, module, options: { runs, seed, ...fixed } }),
+      );
       console.log(`${bug.name.padEnd(24)} ${String(runs).padStart(4)} runs  ${trials.map(trialText).join("")}`);
 
       const finds = trials.filter(({ verdict }) => verdict === "violation");

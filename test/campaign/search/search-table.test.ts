@@ -120,7 +120,7 @@ test("a hunt counts its further work, and names the searches that it was too sho
     const args = ["hunt", "raft", "--seed", "501", "--runs", runs, "--workers", "1"];
     return (await splitbrain(args, { cwd: folderWith({}) })).stdout.replace(/\s+/g, " ");
   };
-  expect(await hunted("1")).toMatch(/Not tested:.* a sustained load; focused runs; long pauses; clock jumps; walks;/);
+  expect(await hunted("1")).toMatch(/Not tested:.* a sustained load; focused runs; aimed walks; walks;/);
   const longer = await hunted("8");
   expect(longer).toMatch(/Took (\d+) walks and (\d+) additional runs?\..* walks=\1 additional-runs=\2/);
   expect(longer).not.toContain("; walks;");

@@ -34,16 +34,16 @@ async function hunt(source: string, ...flags: string[]) {
 }
 
 describe("the manual's lease", { timeout: 120_000 }, () => {
-  test("fails on a clock error that it has not bounded, which is retried at a size near the lease", async () => {
-    const { failures } = await hunt(LEASE, "--runs", "4");
+  test("fails on a clock error that it has not bounded, which is shrunk to a size near the lease", async () => {
+    const { failures } = await hunt(LEASE, "--runs", "20");
     expect(failures![0]!.timeNeeds!.clockErrorNs).toBeGreaterThan(ms(1_000) / 4);
     expect(failures![0]!.timeNeeds!.clockErrorNs).toBeLessThanOrEqual(ms(90_000));
   });
 
   test("passes within a quarter of its margin, after pauses and jumps", async () => {
-    const { verdict, searches } = await hunt(assuming('clockError: "200ms"'), "--runs", "4");
+    const { verdict, searches } = await hunt(assuming('clockError: "200ms"'), "--runs", "12");
     expect(verdict).toBe("pass");
-    expect(Object.keys(searches!)).toEqual(expect.arrayContaining(["longPauses", "clockJumps"]));
+    expect(Object.keys(searches!)).toContain("aimedWalks");
   });
 
   test("fails if it counts from a grant's arrival, unless no outage outlasts the margin", async () => {
@@ -54,12 +54,12 @@ describe("the manual's lease", { timeout: 120_000 }, () => {
     );
     expect(failures![0]!.timeNeeds!.outageNs).toBeGreaterThan(ms(20_000));
 
-    const bounded = await hunt(assuming('clockError: "0ms", outage: "700ms"', FROM_ARRIVAL), "--runs", "4");
+    const bounded = await hunt(assuming('clockError: "0ms", outage: "450ms"', FROM_ARRIVAL), "--runs", "12");
     expect(bounded.verdict).toBe("pass");
   });
 
   test("has no such runs with --no-long-faults", async () => {
-    const { searches = {} } = await hunt(assuming('clockError: "200ms"'), "--runs", "2", "--no-long-faults");
+    const { searches = {} } = await hunt(assuming('clockError: "200ms"'), "--runs", "8", "--no-long-faults");
     expect(Object.keys(searches)).toEqual([]);
   });
 
@@ -74,7 +74,7 @@ test("the usual runs keep to the bounds too", () => {
   const protocol = { ...store, swarm: { assumes: { clockError: "20ms", outage: "400ms" } } };
   const generation = { protocol, profile: profileOf(protocol), stated: { version: 1, protocol: store.name } };
   const scenarios = Array.from({ length: 60 }, (_, seed) => generateScenario(generation, seed));
-  const extents = scenarios.map(extentOf);
+  const extents = scenarios.map((scenario) => extentOf(scenario));
 
   expect(Math.max(...extents.map(({ clockErrorMs }) => clockErrorMs))).toBe(20);
   expect(Math.max(...extents.map(({ outageMs }) => outageMs))).toBeLessThanOrEqual(400);
@@ -94,11 +94,35 @@ test("jumps that are not undone add up", () => {
   expect(extentOf({ faults: [jump("1s", false), jump("3s", true)] }).clockErrorMs).toBe(4_000);
 });
 
-test("a failure prints the line for its undeclared bound, and keeps the declared one", () => {
+test("a node's outages count as one until a calm period, and those of other nodes may overlap", () => {
+  const faults = [
+    { at: "1s", for: "500ms", crash: "n1" },
+    { at: "2s", for: "1s", pause: "n1" },
+    { at: "2500ms", for: "2s", isolate: "n2" },
+    { at: "20s", for: "1s", crash: "n1" },
+  ];
+  expect(extentOf({ faults }, ["n1", "n2", "n3"], ms(2_000))).toMatchObject({ outageMs: 2_000, jointOutageMs: 3_500 });
+});
+
+test("a failure names its undeclared bound, and suggests no value that would hide it", () => {
   expect(timeNeedsLines({ outageNs: ms(34_000), assumes: { clockError: "20ms" } })).toEqual([
-    "This failure has an outage of 34s. If the design assumes less, declare its own bound, as in:",
-    'swarm: { assumes: { clockError: "20ms", outage: "17s" } }',
+    "This failure has an outage of 34s. If the design assumes less, declare its `outage` in `swarm.assumes`.",
   ]);
+});
+
+test("the `random` faults of a scenario keep to the bounds", () => {
+  const protocol = { ...protocols["lww-register"]!, swarm: { assumes: { clockError: "20ms", outage: "400ms" } } };
+  const schedules = Array.from({ length: 12 }, (_, seed) => {
+    const { faults } = run({ protocol, seed, duration: "8s", workload: { rate: "5/s" }, faults: [{ random: {} }] });
+    return faults;
+  });
+
+  expect(schedules.flat().length).toBeGreaterThan(10);
+  expect(schedules.flat().map(({ fault }) => fault)).not.toContain("skew");
+  for (const faults of schedules) {
+    const timesNs = faults.flatMap(({ fromNs, untilNs }) => [fromNs, untilNs ?? fromNs]);
+    expect(Math.max(...timesNs) - Math.min(...timesNs)).toBeLessThanOrEqual(ms(400));
+  }
 });
 
 test.each(["set", undefined])("without `takes`, a remove names an element that was added (model: %s)", (model) => {

@@ -15,7 +15,9 @@ const isJump = (action: WalkAction): boolean => action.type === "begin" && actio
 
 /** The size of each jump among the actions. */
 export const jumpsNsIn = (actions: readonly WalkAction[]): number[] =>
-  actions.flatMap((action) => (action.type === "begin" && isJump(action) ? Math.abs(action.fault.config.params.value.by) : []));
+  actions.flatMap((action) =>
+    action.type === "begin" && isJump(action) ? Math.abs(action.fault.config.params.value.by) : [],
+  );
 
 const wholeMicroseconds = (lengthNs: number): number => Math.trunc(lengthNs / NS_PER_US) * NS_PER_US;
 
@@ -31,7 +33,9 @@ function jump(walker: Walker, nodes: readonly string[], wantedNs: number): boole
   }
 
   const by = `${byNs < 0 ? "-" : ""}${formatDuration(Math.abs(byNs))}`;
-  return walker.begin({ skew: { nodes, by, reset: true } }, dice.pick([...habits.lifetimes, UNTIL_HEALED])) !== undefined;
+  return (
+    walker.begin({ skew: { nodes, by, reset: true } }, dice.pick([...habits.lifetimes, UNTIL_HEALED])) !== undefined
+  );
 }
 
 /** Moves one clock, all others, or all. Within a declared bound, it may move the one and the others apart. */

@@ -104,7 +104,12 @@ const BEGINNINGS: readonly ((walker: Walker) => Unfinished | undefined)[] = [
 
     // The node's messages to the others are held, or their answers, or nothing.
     const node = walker.victim;
-    const link = walker.dice.pick([{ from: "all", to: name }, { from: "all", to: name }, { from: name, to: "all" }, undefined]);
+    const link = walker.dice.pick([
+      { from: "all", to: name },
+      { from: "all", to: name },
+      { from: name, to: "all" },
+      undefined,
+    ]);
     const hold = link && walker.learned.peers.has(node) ? walker.begin({ clog: link }, UNTIL_HEALED) : undefined;
     const operation = invokeAt(walker, node);
     waitUntilQuiet(walker);
@@ -139,7 +144,13 @@ const INTERRUPTIONS: readonly ((walker: Walker, node: string) => FaultStart | un
   (walker, node) => outlast(walker, node, { pause: node }),
   (walker, node) => outlast(walker, node, { crash: node }),
   (walker, node) => outlast(walker, node, { isolate: node }),
-  (walker, node) => outlast(walker, node, { block: walker.dice.pick([{ from: node, to: "all" }, { from: "all", to: node }]) }),
+  (walker, node) =>
+    outlast(walker, node, {
+      block: walker.dice.pick([
+        { from: node, to: "all" },
+        { from: "all", to: node },
+      ]),
+    }),
   (walker, node) => outlast(walker, node, undefined),
 ];
 

@@ -26,7 +26,8 @@ export function invoke(walker: Walker, client: AimedClient, wish: Wish = {}): bo
   const { target, transactions } = cluster.workload;
   const f = requiredOperation(walker, client) ?? wish.f ?? randomOperation(walker, client);
 
-  const randomStep = () => [dice.chance(transactions!.reads) ? "r" : transactions!.write, dice.pick(cluster.keys)] as const;
+  const randomStep = () =>
+    [dice.chance(transactions!.reads) ? "r" : transactions!.write, dice.pick(cluster.keys)] as const;
   const argument =
     transactions === undefined
       ? { key: wish.key ?? dice.pick(cluster.keys) }
@@ -54,7 +55,9 @@ function randomOperation({ walk, dice }: Walker, { operations }: AimedClient): s
   // The first operation should leave something to read.
   const updates = operations.filter(({ f }) => !isReadOnly(f));
   if (walk.completedOperations === 0 && updates.length > 0 && dice.chance(0.5)) return dice.pick(updates).f;
-  return dice.chance(0.5) ? dice.pick(operations).f : dice.weigh(operations.map(({ f, weight }) => ({ item: f, weight })));
+  return dice.chance(0.5)
+    ? dice.pick(operations).f
+    : dice.weigh(operations.map(({ f, weight }) => ({ item: f, weight })));
 }
 
 /** Any operation of an idle client, preferably at the moment's node or at the victim. */

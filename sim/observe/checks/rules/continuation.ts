@@ -54,7 +54,8 @@ export class Continuation {
   admitFinalReads(): void {
     const { nodes, config, supervisor } = this.world;
     const firstReader = nodes.length + config.workload.clients;
-    supervisor.holdsBack = (event) => event.type === "fault" || (event.type === "arrival" && event.client < firstReader);
+    supervisor.holdsBack = (event) =>
+      event.type === "fault" || (event.type === "arrival" && event.client < firstReader);
   }
 
   addStepsBeforeFailure(): void {

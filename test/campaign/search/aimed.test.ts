@@ -1,0 +1,69 @@
+/** Aimed walks, on models of public bugs. Each model's source says what its fix is. */
+import { spawnSync } from "node:child_process";
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { expect, test } from "vitest";
+import type { HuntResult } from "../../../sim/app/hunt/result.ts";
+import { aimedTurn } from "../../../sim/campaign/search/aimed.ts";
+import { featuresNeededBy } from "../../../sim/campaign/swarm/allowance.ts";
+import leastFinds from "../../bench/reach/least.json" with { type: "json" };
+import { slow } from "../../cases.ts";
+import { emptyFolder, splitbrain } from "../../cli/cli.ts";
+
+function projectWith(bug: string): { cwd: string; fix(): void } {
+  const cwd = emptyFolder();
+  mkdirSync(join(cwd, "node_modules"));
+  symlinkSync(resolve("."), join(cwd, "node_modules/splitbrain"));
+  writeFileSync(join(cwd, "package.json"), '{ "type": "module" }');
+
+  const source = readFileSync(`test/bench/reach/bugs/${bug}.ts`, "utf8");
+  writeFileSync(join(cwd, "model.ts"), source);
+  return { cwd, fix: () => writeFileSync(join(cwd, "model.ts"), source.replace("FIXED = false", "FIXED = true")) };
+}
+
+async function hunt(cwd: string, ...words: string[]): Promise<HuntResult> {
+  return JSON.parse((await splitbrain(["hunt", ...words, "--workers", "1", "--json"], { cwd })).stdout);
+}
+
+test.each(["scheduler", "lock"])(
+  "%s.ts is found and shrunk, and its fix passes the file",
+  async (bug) => {
+    const { cwd, fix } = projectWith(bug);
+    const { failures } = await hunt(cwd, "./model.ts", "--runs", "60");
+    const file = failures[0]!.scenario!;
+    expect(readFileSync(join(cwd, file), "utf8").match(/^ +- \{ at:/gm)!.length).toBeLessThanOrEqual(8);
+    expect((await splitbrain(["run", file, "--no-trace"], { cwd })).status).toBe(1);
+
+    fix();
+    expect((await splitbrain(["run", file, "--no-trace"], { cwd })).status).toBe(0);
+  },
+  120_000,
+);
+
+test("a scenario's hunt takes aimed walks, or says which setting rules them out", async () => {
+  const { cwd } = projectWith("scheduler");
+  writeFileSync(join(cwd, "free.yaml"), "protocol: ./model.ts\nduration: 2s\n");
+  writeFileSync(join(cwd, "crashes.yaml"), "protocol: ./model.ts\nfaults: [{ random: { kinds: [crash] } }]\n");
+
+  const free = await hunt(cwd, "free.yaml", "--runs", "40");
+  expect([free.verdict, Object.keys(free.searches ?? {}).includes("aimedWalks")]).toEqual(["fail", true]);
+  const { untested } = await hunt(cwd, "crashes.yaml", "--runs", "2");
+  expect(untested!.map(({ detail }) => detail)).toContain("aimed walks, because `random` is set");
+}, 120_000);
+
+test("a second copy of a client's request counts as a retry", () => {
+  const copy = (from: string) => featuresNeededBy({ clog: { from, to: "n1", copy: true } }, ["c1"]);
+  expect(copy("c1")).toContain("retries");
+  expect(copy("n2")).not.toContain("retries");
+});
+
+test.each([2, 3, 4, 8])("each of %i shards has aimed walks", (shards) => {
+  const positions = Array.from({ length: 100 }, (_, index) => index + 1).filter(aimedTurn);
+  expect(new Set(positions.map((position) => position % shards)).size).toBe(shards);
+});
+
+test.each(Object.keys(leastFinds))("the search still reaches %s", { ...slow, timeout: 900_000 }, (bug) => {
+  const { status, stdout } = spawnSync(process.execPath, ["test/bench/run.mjs", "reach", bug], { encoding: "utf8" });
+  expect(stdout).toContain("FOUND");
+  expect(status, stdout).toBe(0);
+});
