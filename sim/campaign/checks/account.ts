@@ -59,7 +59,7 @@ export function gapsOfRun(run: Run, outcome: RunOutcome, dropped: readonly Check
     // The search left it out.
     ...plannedGaps.filter(isDropped),
     // The scenario cannot test it.
-    ...skippedGaps(run, result).filter(({ name }) => name in promised),
+    ...skippedGaps(run, result).filter(({ name, reason }) => name in promised || reason === "oneReplica"),
     // It is guaranteed, and the scenario's `expect` does not list it.
     ...namesIn(promised).map((name): CheckGap => ({ name, reason: "expect" })),
     // The module's `swarm.guarantees` dropped it.
