@@ -22,7 +22,6 @@ import { lastEnd } from "../outcome/settling.ts";
 import { isTransactional, modelOfHistory, stepsOf } from "./transactions.ts";
 import { clientsOf, READING, workloadUntil } from "./workload.ts";
 import type { Override } from "../reading/overrides.ts";
-import { VERSION } from "../../version.ts";
 import { FINAL_READS_FOLLOW_SINCE, isBefore, releaseOf } from "../versions/release.ts";
 import { keepsGuarantee } from "../protocol/added-guarantees.ts";
 
@@ -103,7 +102,7 @@ function readsAfterRun({ hasOlderFinalReads }: ScenarioFile, protocol: AnyProtoc
 /** Sets `hasOlderFinalReads`. `storedBy` is the release that wrote the trace or journal which holds the scenario. */
 export function withOlderFinalReads(file: ScenarioFile, reader: Reader, storedBy: string | undefined): ScenarioFile {
   const release = releaseOf(file, reader.document.source.text) ?? storedBy;
-  const isOlder = release !== VERSION && isBefore(release, FINAL_READS_FOLLOW_SINCE);
+  const isOlder = isBefore(release, FINAL_READS_FOLLOW_SINCE);
   return isOlder ? { ...file, hasOlderFinalReads: true } : file;
 }
 
