@@ -49,8 +49,8 @@ function sizeOf(value: unknown): number {
 
 export class Signatures implements TraceSink {
   readonly omitsSizes = true;
-  /** By the type of a message: the endpoints between which it was last sent. */
-  readonly routes = new Map<string, readonly [from: number, to: number]>();
+  /** By the type of a message: how often it was sent between nodes or clients. */
+  readonly sentCounts = new Map<string, number>();
 
   readonly #cluster: AimedCluster;
   readonly #learned: Learned;
@@ -72,6 +72,10 @@ export class Signatures implements TraceSink {
   kindOf(node: number): string {
     const isFilled = Array.from(this.#sizes[node]?.values() ?? [], (size) => (size <= 0 ? 0 : 1));
     return `${this.#roles[node]} ${isFilled.join("")}`;
+  }
+
+  roleOf(node: number): number | undefined {
+    return this.#roles[node];
   }
 
   event(event: TraceEvent): void {
@@ -128,7 +132,9 @@ export class Signatures implements TraceSink {
     const nodeCount = this.#cluster.nodes.length;
     const lastEndpoint = Math.max(node, peer);
     if (lastEndpoint < nodeCount) this.#learned.addLink(node, peer);
-    if (lastEndpoint < nodeCount + this.#cluster.clientNames.length) this.routes.set(name, [node, peer]);
+    if (lastEndpoint < nodeCount + this.#cluster.clientNames.length) {
+      this.sentCounts.set(name, (this.sentCounts.get(name) ?? 0) + 1);
+    }
     this.#learned.countName(name);
   }
 

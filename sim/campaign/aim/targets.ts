@@ -1,6 +1,7 @@
 /** Chooses the node or the message that a move targets. What the present moment concerns is preferred. */
 import { messagesInFlight } from "../../world/network/in-flight.ts";
 import type { Node } from "../../world/node/node.ts";
+import { LONGEST_WAIT_NS } from "./learned.ts";
 import type { Walker } from "./walker.ts";
 
 type IsEligible = (node: Node) => boolean;
@@ -67,10 +68,20 @@ export function pickMessage(walker: Walker): TargetMessage | undefined {
   return pickRare(walker, fromFocus.length > 0 && walker.dice.chance(0.8) ? fromFocus : messages);
 }
 
-/** The next message of a type, on the link that last carried that type. */
-export function pickFutureMessage(walker: Walker): TargetMessage | undefined {
-  const routes = Array.from(walker.walk.signatures.routes, ([name, [from, to]]) => ({ from, to, name }));
-  return pickRare(walker, routes);
+/** Waits until a node next sends a message of a rare type, and returns that. Undefined if none does soon. */
+export function awaitRareMessage(walker: Walker): TargetMessage | undefined {
+  const { dice, learned, walk, habits } = walker;
+  const types = [...walk.signatures.sentCounts.keys()];
+  if (types.length === 0) return undefined;
+
+  const type = dice.weigh(learned.byRarity(types));
+  const countBefore = walk.signatures.sentCounts.get(type);
+  walker.stopsAtHandler = () => walk.signatures.sentCounts.get(type) !== countBefore;
+  walker.runSteps(habits.patience, LONGEST_WAIT_NS);
+  walker.stopsAtHandler = undefined;
+
+  const sent = messagesOf(walker).filter(({ name }) => name === type);
+  return pickRare(walker, sent);
 }
 
 /** Its receiver becomes the victim. */

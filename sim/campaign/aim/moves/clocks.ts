@@ -55,6 +55,16 @@ export function moveClocks(walker: Walker, target = pickProcess(walker)!): boole
   return jump(walker, others, -byNs) || hasMoved;
 }
 
+/** The other clocks jump ahead of this node's, as far as is allowed. */
+export function leaveBehind(walker: Walker, node: string): void {
+  const { cluster, limits, learned } = walker;
+  const others = [...cluster.nodes, ...cluster.programs].filter((name) => name !== node);
+  // A larger jump would only rule out the checks of liveness.
+  const sizeNs = Math.min(limits.jumpNs, 2 * Math.max(...learned.durationsNs));
+  jump(walker, others, sizeNs);
+  if (limits.isJumpAssumed) jump(walker, [node], -sizeNs);
+}
+
 /** All clocks show the time of an earlier operation again, and its client repeats it. */
 export function repeatInstant(walker: Walker): boolean {
   const { dice, walk, cluster, limits } = walker;

@@ -3,17 +3,18 @@
  * many protocols.
  */
 import { readOperationOf } from "../../../scenario/workload/final.ts";
+import type { Node } from "../../../world/node/node.ts";
 import type { Fields } from "../../swarm/data.ts";
 import type { FaultStart, WalkOperation } from "../actions.ts";
 import { LONGEST_WAIT_NS } from "../learned.ts";
 import { waitUntilQuiet } from "../passing-time.ts";
 import { messagesOf, pickMessage, pickNode } from "../targets.ts";
-import { waitForHandler, waitLong } from "../waits.ts";
+import { waitForHandler, waitForRoutine, waitLong } from "../waits.ts";
 import { UNTIL_HEALED, type Walker } from "../walker.ts";
-import { moveClocks } from "./clocks.ts";
+import { leaveBehind, moveClocks } from "./clocks.ts";
 import { holdMessage } from "./network.ts";
 import { crash, endAtOnce, endFault } from "./nodes.ts";
-import { invokeAt, update, waitUntilServing } from "./operations.ts";
+import { invokeAny, invokeAt, update, waitUntilServing } from "./operations.ts";
 
 /** A node crashes after some of its messages have left, and before the others do. */
 export function crashWhileSending(walker: Walker): boolean {
@@ -58,9 +59,17 @@ export function interrupt(walker: Walker): boolean {
   if (unfinished === undefined) return false;
 
   const { node, hold, operation } = unfinished;
-  const outage = dice.pick(INTERRUPTIONS)(walker, cluster.nodes[node]!);
-
   const key = operation?.key ?? dice.pick(cluster.keys);
+  // What is held may be outdated before the interruption already.
+  if (hold !== undefined && dice.chance(0.4)) {
+    update(walker, { key, to: dice.pick(walker.walk.world.serving) });
+    waitForRoutine(walker);
+  }
+
+  const role = walker.walk.signatures.roleOf(node);
+  const hasJump = walker.limits.jumpNs > 0 && dice.chance(0.4);
+  const outage = (hasJump ? expireEarly : dice.pick(INTERRUPTIONS))(walker, cluster.nodes[node]!);
+
   const otherNodes = walker.walk.world.serving.filter((other) => other !== node);
   if (dice.chance(0.75)) update(walker, { key, to: dice.pick(otherNodes.length > 0 ? otherNodes : [node]) });
 
@@ -75,15 +84,19 @@ export function interrupt(walker: Walker): boolean {
   }
 
   walker.focusOn(node);
-  if (dice.chance(0.35)) handOver(walker, node);
+  // If the node has lost its role, it is worth giving that back.
+  waitUntilQuiet(walker);
+  const wasReplaced = walker.walk.signatures.roleOf(node) !== role;
+  if (dice.chance(wasReplaced ? 0.7 : 0.2)) handOver(walker, node, role);
   return true;
 }
 
-/** Another node fails, so that this one may have to take over with whatever it has. */
-function handOver(walker: Walker, successor: number): void {
-  const { dice } = walker;
-  waitUntilQuiet(walker);
-  const failing = pickNode(walker, ({ index, isUp }) => isUp && index !== successor);
+/** Another node fails, preferably one that has this role, so that the successor may have to take over with what it has. */
+function handOver(walker: Walker, successor: number, role: number | undefined): void {
+  const { dice, walk } = walker;
+  const isOther = ({ index, isUp }: Node): boolean => isUp && index !== successor;
+  const hasRole = (node: Node): boolean => isOther(node) && walk.signatures.roleOf(node.index) === role;
+  const failing = pickNode(walker, hasRole) ?? pickNode(walker, isOther);
   const outage = failing && (dice.chance(0.5) ? crash(walker, failing) : walker.begin({ isolate: failing }));
   if (!outage) return;
 
@@ -117,6 +130,7 @@ const BEGINNINGS: readonly ((walker: Walker) => Unfinished | undefined)[] = [
   },
 
   function aHeldMessage(walker) {
+    if (walker.dice.chance(0.4)) invokeAny(walker);
     const hold = holdMessage(walker, UNTIL_HEALED);
     if (hold === undefined) return undefined;
 
@@ -154,10 +168,21 @@ const INTERRUPTIONS: readonly ((walker: Walker, node: string) => FaultStart | un
   (walker, node) => outlast(walker, node, undefined),
 ];
 
+/** A clock's jump takes the place of the wait: what the node relies on expires for the others, but not for it. */
+function expireEarly(walker: Walker, node: string): FaultStart | undefined {
+  const { dice } = walker;
+  const outage = walker.begin(dice.chance(0.7) ? { isolate: node } : { pause: node }, UNTIL_HEALED);
+  if (dice.chance(0.6)) leaveBehind(walker, node);
+  else moveClocks(walker, node);
+
+  walker.forgetRoutine();
+  if (dice.chance(0.4)) waitLong(walker);
+  return outage;
+}
+
 function outlast(walker: Walker, node: string, fault: Fields | undefined): FaultStart | undefined {
   const isCrash = fault !== undefined && "crash" in fault;
   const outage = isCrash ? crash(walker, node) : fault && walker.begin(fault, UNTIL_HEALED);
-  if (walker.limits.jumpNs > 0 && walker.dice.chance(0.6)) moveClocks(walker, node);
   walker.forgetRoutine();
   // Otherwise the update waits, for as long as a failover takes.
   if (walker.dice.chance(0.85)) waitLong(walker);
