@@ -27,6 +27,25 @@ test.each([
   expect(new Secrets([]).maskData(text)).toBe(shown);
 });
 
+test.each([
+  ["a query", "postgresql://db/shop?user=app&password=made-up-7a"],
+  ["a URL whose user has an @", "smtp://mailer@example.com:made-up-7a@mail:587"],
+  ["a URL with a lone token", "https://made-up-7a@git/repo"],
+  ["Go's MySQL form", "app:made-up-7a@tcp(db:3306)/shop"],
+  ["a URL that escapes it", "redis://:made%2Dup%2D7a@cache"],
+])("the password in %s is masked by itself", (_, value) => {
+  expect(new Secrets([], [value]).mask("login made-up-7a failed")).toBe("login ********** failed");
+});
+
+test.each([
+  ["PHP's json_encode", String.raw`made\/up&key=1`],
+  ["Go's json.Marshal", String.raw`made/up\u0026key=1`],
+  ["Python's quote", "made/up%26key%3D1"],
+  ["a URL inside JSON", String.raw`made\/up%26key%3d1`],
+])("a value is masked as %s writes it", (_, escaped) => {
+  expect(new Secrets([], ["made/up&key=1"]).mask(`<${escaped}>`)).toBe(`<${"*".repeat(escaped.length)}>`);
+});
+
 test("overlapping and truncated values are masked, and our own tags are not", () => {
   const secrets = new Secrets([], ["abcdefghij", "ghijklmnop", "postgres"]);
   expect(secrets.mask("<abcdefghijklmnop> 'abcdefgh…' abcdefgh")).toBe("<****************> '********…' abcdefgh");

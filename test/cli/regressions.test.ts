@@ -1,6 +1,6 @@
 /** `keep` and `regressions`, on a service that acknowledges a write some time before it saves it. */
 import { execFileSync } from "node:child_process";
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { folderWith } from "../services/compose/support.ts";
@@ -57,4 +57,33 @@ test("a failure file that was moved by hand names the key to change, and `keep` 
   expect((await splitbrain(["run", "a/b/moved.yaml"], { cwd })).stderr).toContain("`folder`");
   expect((await splitbrain(["keep", "found/s-seed1.failure.yaml"], { cwd })).code).toBe(2);
   expect(readFileSync(join(cwd, "regressions/s-seed1.yaml"), "utf8")).toBe("mine");
+});
+
+/** It remembers each request of these kinds for good, and may remember 20. */
+const leak = (...kinds: string[]): string => `const serve = (kind) => (state, request, ctx) => {
+    if (${JSON.stringify(kinds)}.includes(kind)) state.count += 1;
+    ctx.reply(request, { type: "ok", value: null });
+  };
+  export default { name: "leak", model: "kv", boot: () => ({ count: 0 }), onMessage: {},
+    onRequest: { read: serve("read"), write: serve("write") },
+    invariants: [{ name: "bounded", summary: "",
+      onChange: (_, node, view) => (view.shown(node).count > 20 ? { message: "leaked", nodes: [node] } : undefined) }] };`;
+
+test("a fix that halves a leak passes the shrunk failure, and fails its original", async () => {
+  const cwd = folderWith({
+    "leak.mjs": leak("read", "write"),
+    "s.yaml": "{ protocol: ./leak.mjs, nodes: 1, duration: 10s, workload: { rate: 20/s } }",
+  });
+  const command = (...words: string[]) => splitbrain(words, { cwd });
+  const regressions = () => command("regressions", "--nearby", "0", "--workers", "1");
+  await command("hunt", "s.yaml", "--runs", "1");
+  await command("keep", ".splitbrain/s-seed1.failure.yaml", "leak");
+  expect(readdirSync(join(cwd, "regressions")).toSorted()).toEqual(["leak.original.yaml", "leak.yaml"]);
+
+  writeFileSync(join(cwd, "leak.mjs"), leak("write"));
+  expect(await regressions()).toMatchObject({ code: 1, stdout: expect.stringContaining("1 of 1 kept failure") });
+
+  // A folder from an earlier release has only the shrunk file.
+  rmSync(join(cwd, "regressions/leak.original.yaml"));
+  expect((await regressions()).code).toBe(0);
 });

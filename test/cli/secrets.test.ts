@@ -107,9 +107,38 @@ test("no export has a token, even once the environment file is gone", { timeout:
 test("a kept failure has no token, and still fails", { timeout: 120_000 }, async () => {
   await command("keep", "hunt/s-seed1.failure.yaml", "echo");
   expect(unpacked("regressions/echo.yaml")).toContain("echoed ****");
-  expect(leaking(["regressions/echo.yaml"])).toEqual([]);
-  const { code, stdout } = await command("run", "regressions/echo.yaml", "--no-trace");
+  expect(filesIn("regressions")).toHaveLength(2);
+  expect(leaking(filesIn("regressions"))).toEqual([]);
+  const { code, stdout } = await command("run", "regressions/echo.yaml", "--no-trace", "--show-secrets");
   expect([code, stdout]).toEqual([1, expect.stringContaining(FROM_FILE)]);
+});
+
+test.each([
+  "run s.yaml --log-level debug --verbose",
+  "run s.yaml --json",
+  `explain ${TRACE} --runs 1`,
+  "explain s.yaml --runs 1 --json",
+  `logs ${TRACE}`,
+  "logs s.yaml --json",
+  "shrink hunt/s-seed1.failure.yaml --json",
+  "regressions hunt/s-seed1.failure.yaml --nearby 0 --workers 1",
+  "hunt s.yaml --runs 1 --json",
+  "merge hunt/s-seed1.hunt.jsonl",
+])("%s prints asterisks in place of a token", { timeout: 120_000 }, async (words) => {
+  const out = words.startsWith("logs") ? [] : ["--out", "printed"];
+  const { stdout, stderr } = await command(...words.split(" "), ...out);
+
+  expect(stdout, stderr).toContain("*".repeat(8));
+  expect(stdout + stderr).not.toMatch(MARKER);
+  expect(leaking(filesIn("printed").filter((path) => /\.(html|yaml|md)$/.test(path)))).toEqual([]);
+});
+
+test("the job summary has no token", { timeout: 120_000 }, async () => {
+  const env = { GITHUB_STEP_SUMMARY: join(cwd, "summary.md") };
+  const { stdout } = await splitbrain([...HUNT, "--out", "github", "--reporter", "github"], { cwd, env });
+
+  expect(unpacked("summary.md")).toContain("echoed");
+  expect(unpacked("summary.md").replaceAll("\\", "") + stdout).not.toMatch(MARKER);
 });
 
 test("--show-secrets shows them", { timeout: 120_000 }, async () => {
@@ -154,7 +183,7 @@ test("a sweep's page has no token of any cell, and git ignores its journal", { t
   for (const token of [FROM_FILE, PASSWORD]) expect(read("s-seed1.sweep.jsonl")).toContain(token);
   expect(read("s-seed1.sweep.html")).toContain("bad token ****");
   expect(read("s-seed1.sweep.html")).not.toMatch(MARKER);
-  expect(read(".gitignore")).toContain("*");
+  expect(read(".gitignore").split("\n")).toEqual(expect.arrayContaining(["/*.sweep.jsonl", "/*.sweep.json"]));
 });
 
 test("merge masks the report of a hunt whose commands it may not run", { timeout: 120_000 }, async () => {

@@ -20,6 +20,7 @@ import type { CampaignSettings } from "./settings.ts";
 import { plannedModules, type LoadedScenario } from "../load/loaded.ts";
 import { slugOf } from "../../text/slug.ts";
 import type { Caller } from "../caller.ts";
+import { maskFailureFiles } from "../secrets/hunt.ts";
 
 const FAILURE_FILE = /\.failure\.yaml$/;
 
@@ -69,7 +70,9 @@ export async function shrink(
     const file = { name, origin: "Written by `splitbrain shrink`", isContinued: isFailureFile };
     const writing = { ...settings, folder, isInterrupted: () => isInterrupted };
     const written = await writeFailure(failure, planned, writing, smaller, file);
-    return { before, failure: failureJson(written), isInterrupted };
+    const shrunk = failureJson(written);
+    if (loaded.scenario.deployment !== undefined) maskFailureFiles([shrunk], loaded.scenario, settings.host.files);
+    return { before, failure: shrunk, isInterrupted };
   } finally {
     caller.progress("");
     await workers.close();

@@ -11,6 +11,9 @@ const folder = folders()({
       if (method === "POST") assert.ok((seats -= 1) >= 0, "the flight is overbooked");
       response.end();
     }).listen(80);`,
+  "careless.mjs": `import { createServer } from "node:http";
+    const seats = [{ row: 1 }, { row: 2 }];
+    createServer(({ method }, response) => response.end(method === "POST" ? String(seats.pop().row) : "")).listen(80);`,
   "late.mjs": `import { createServer } from "node:http";
     setTimeout(() => createServer((_, response) => response.end()).listen(80), 800);`,
   "impatient.mjs": `import assert from "node:assert";
@@ -39,6 +42,14 @@ test.each([
   expect(expectations.filter((result) => result.verdict === "fail")).toMatchObject([
     { name: "process.defects", place: "shelf.mjs:5", detail: expect.stringContaining("the flight is overbooked") },
   ]);
+});
+
+test.each([
+  ["fails the run without a fault", [], "fail"],
+  ["only qualifies the pass after a fault", pauseAt("1s"), "pass"],
+])("a TypeError that kills a service %s", (_, faults, expected) => {
+  const { verdict, metrics } = simulate({ ...bookings(3), services: { api: { run: "careless.mjs" } }, faults });
+  expect([verdict, metrics["process.crashes"]]).toEqual([expected, 1]);
 });
 
 test("after a fault, it only qualifies the pass", () => {
