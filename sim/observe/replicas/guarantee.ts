@@ -13,6 +13,7 @@ import type { TraceEvent, TraceSink } from "../../trace/event.ts";
 import type { World } from "../../world/world.ts";
 import type { ConvergenceCheck } from "../checks/rules/convergence.ts";
 import type { LastWrite } from "../checks/rules/last-write.ts";
+import { undeclaredNewcomers } from "../cluster/liveness/members.ts";
 import { applicabilityAtEnd, observeLiveness } from "../cluster/liveness/observer.ts";
 import type { Period, Periods } from "../cluster/liveness/periods.ts";
 
@@ -73,14 +74,14 @@ export class ConvergenceGuarantee implements TraceSink {
     const period = this.#periods?.current;
     if (period === undefined || period.applicability.type === "excused") return [];
 
-    const outside = this.#run.world.nodes.filter(({ index, isUp }) => isUp && !period.core.has(index));
+    const { world, faults } = this.#run;
+    const outside = world.nodes.filter(({ index, isUp }) => isUp && !period.core.has(index));
     return outside.flatMap(({ id, index, isPaused }) => {
       if (isPaused) return `${id} (paused)`;
       if (period.members.includes(index)) return `${id} (unreachable or degraded)`;
       // A protocol with `quorums` also replicates to nodes that do not vote.
-      return this.#run.world.protocol.quorums !== undefined && this.#run.faults.lasting.length === 0
-        ? []
-        : `${id} (no member)`;
+      const isReplica = world.protocol.quorums !== undefined && !undeclaredNewcomers(world).includes(id);
+      return isReplica && faults.lasting.length === 0 ? [] : `${id} (no member)`;
     });
   }
 

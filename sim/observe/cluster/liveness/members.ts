@@ -35,11 +35,14 @@ export function membershipOf(world: World, hadCommand: boolean): Membership {
   return { members: members.map(({ index }) => index), quorums };
 }
 
-/** The nodes that joined a protocol which does not say that it admits them. */
-export function undeclaredNewcomers({ protocol, nodes, topology }: World): string[] {
-  if (protocol.quorums !== undefined || admitsNewcomers(protocol)) return [];
-  const newcomers = nodes.slice(topology.founders.length);
-  return newcomers.flatMap(({ id, hasBeenThere, isByzantine }) => (hasBeenThere && !isByzantine ? id : []));
+/** The nodes that joined a protocol which does not say that it admits them, and that have not become voters. */
+export function undeclaredNewcomers(world: World): string[] {
+  const { protocol, nodes, topology } = world;
+  const newcomers = nodes.slice(topology.founders.length).filter((node) => node.hasBeenThere && !node.isByzantine);
+  if (newcomers.length === 0 || admitsNewcomers(protocol)) return [];
+
+  const voters = currentQuorums(world)?.flatMap((quorum) => quorum.voters) ?? [];
+  return newcomers.map(({ id }) => id).filter((id) => !voters.includes(id));
 }
 
 /** The quorums as the running node with the highest term sees them. Among equals, a leader knows best. */

@@ -1,0 +1,184 @@
+/**
+ * Whether a liveness guarantee applies depends on the cluster's state, and not on how the scenario spells it:
+ *
+ * 1. No escape: a broken protocol does not pass after a harmless edit of its scenario.
+ * 2. No false alarm: a correct protocol fails in no state of its cluster.
+ * 3. Two spellings of one state have one verdict.
+ *
+ * CI tries two protocols, and the nightly the whole registry with the day's seed.
+ */
+import { describe, expect, test, vi } from "vitest";
+import { protocols } from "../../protocols/index.ts";
+import { InputError, run, seconds } from "../../sim/index.ts";
+import { Stream } from "../../sim/kernel/stream.ts";
+import type { AnyProtocol } from "../../sim/protocol.ts";
+import { Dice } from "../../sim/scenario/random/dice.ts";
+import { dated, isNightly, sampled } from "../cases.ts";
+import { isValid, loaded, PROTOCOLS, type Written } from "./scenarios.ts";
+
+vi.spyOn(console, "warn").mockImplementation(() => undefined);
+
+const IN_CI = ["raft", "lww-register"];
+/** By their papers, these stay live if one of three nodes is lost. */
+const SURVIVE_A_LOSS = ["raft", "multi-paxos", "viewstamped", "abd", "lww-register"];
+const SEED = dated(1);
+const BREAKS_AT_NS = seconds(2);
+const WRITES_END_S = 4;
+
+type RunResult = ReturnType<typeof run>;
+type Handlers = { readonly [type: string]: (...given: any[]) => unknown };
+
+function ignoring(handlers: Handlers = {}, ignores: (context: any, sender: unknown) => boolean): Handlers {
+  const guarded = Object.entries(handlers).map(([type, handle]) => {
+    const guard = (...given: any[]) => {
+      const context = given.at(-1);
+      return context.now >= BREAKS_AT_NS && ignores(context, given[2]) ? undefined : handle(...given);
+    };
+    return [type, guard];
+  });
+  return Object.fromEntries(guarded);
+}
+
+const isClient = (sender: unknown): boolean => typeof sender === "string" && /^c\d+$/.test(sender);
+
+/** For each guarantee, a bug that violates it in any protocol, and that no edit of the scenario repairs. */
+const BUGS = {
+  progress: (protocol: any) => ({
+    onRequest: ignoring(protocol.onRequest, () => true),
+    onMessage: ignoring(protocol.onMessage, (_, sender) => isClient(sender)),
+  }),
+  converged: (protocol: any, victim: string) => ({
+    onMessage: ignoring(protocol.onMessage, ({ self }, sender) => self === victim && !isClient(sender)),
+  }),
+};
+
+/** Undefined if the scenario is refused, which breaks no law. */
+function resultOf(scenario: Written, protocol?: AnyProtocol): RunResult | undefined {
+  try {
+    if (protocol === undefined) return run(scenario as never, { seed: SEED });
+    return run({ ...scenario, protocol: "broken" } as never, { seed: SEED, protocols: { broken: protocol } });
+  } catch (error) {
+    if (error instanceof InputError && isNightly) return undefined;
+    throw error;
+  }
+}
+
+const failuresOf = (result: RunResult | undefined): string[] =>
+  result?.expectations.filter(({ verdict }) => verdict === "fail").map(({ name }) => name) ?? [];
+
+/** Far below every threshold of soundness. */
+function harmlessFault(dice: Dice, node: string, endS: number): Written {
+  const effect = dice.pick([
+    { slow: { nodes: node, by: "1ms" } },
+    { diskSlow: { nodes: node, by: "1ms" } },
+    { flaky: { nodes: node, loss: "0.1%" } },
+  ]);
+  const timing = dice.pick([
+    { at: "1s" },
+    { at: "1s", for: `${endS - 1}s` },
+    { at: `${1000 * endS - 200}ms`, for: "1ms" },
+    { every: "1s", for: "1ms" },
+  ]);
+  return { ...timing, ...effect };
+}
+
+function harmlessEdits(dice: Dice, name: string, spare: string, endS: number): Written[] {
+  const loss = { at: "1500ms", [dice.pick(["crash", "pause", "isolate", "leave"])]: spare };
+  return [
+    ...Array.from({ length: sampled(3, 12) }, () => ({ faults: [harmlessFault(dice, spare, endS)] })),
+    { expect: dice.pick([{ "latency.max": "> 1us" }, { "messages.sent": "> 0" }]) },
+    { faults: [{ at: `${1000 * endS - 500}ms`, for: "100ms", crash: spare }] },
+    ...(SURVIVE_A_LOSS.includes(name) ? [{ faults: [loss] }] : []),
+  ];
+}
+
+const newcomerTo = (nodes: readonly string[]): string =>
+  nodes.at(-1)!.replace(/\d+$/, (number) => String(Number(number) + 1));
+
+function harshState(dice: Dice, nodes: readonly string[]): Written {
+  const lasting = (fault: Written) => ({ faults: [{ at: "2s", ...fault }] });
+  return dice.pick([
+    lasting({ join: newcomerTo(nodes) }),
+    lasting({ leave: dice.some(nodes, dice.whole(1, nodes.length - 1)) }),
+    lasting({ flaky: { nodes: "all", loss: dice.pick(["3%", "70%"]) } }),
+    lasting({ slow: { nodes: "all", by: dice.pick(["20ms", "2s"]) } }),
+    lasting({ diskStall: dice.pick(nodes) }),
+    lasting({ block: { from: nodes[0], to: nodes[1] } }),
+    { cpu: { perMessage: "400ms" } },
+    { network: { loss: "70%" } },
+  ]);
+}
+
+/** Two ways to write the same outage, in a run of this length. */
+function spellings(dice: Dice, nodes: readonly string[], endS: number): [Written[], Written[]] {
+  const victims = dice.some(nodes, dice.pick([1, Math.floor(nodes.length / 2) + 1]));
+  const kind = dice.pick(["crash", "pause", "isolate"]);
+  const lasting = { at: "2s", [kind]: victims };
+  const crash = { at: "2s", crash: victims };
+  return dice.pick<[Written[], Written[]]>([
+    [[lasting], [{ ...lasting, for: `${endS - 2}s` }]],
+    [[crash], [{ at: "2s", leave: victims }]],
+    [[{ ...crash, for: "1s" }], [crash, { at: "3s", restart: victims }]],
+  ]);
+}
+
+describe.each(isNightly ? PROTOCOLS : IN_CI)("%s", (name) => {
+  const protocol = protocols[name as keyof typeof protocols] as AnyProtocol;
+  const { nodes, workload: usualLoad } = loaded({ protocol: name }).world;
+  const diceFor = (purpose: string) => new Dice(new Stream(`${SEED}/${name}/${purpose}`));
+  const deadlineS = (guarantee: string): number => Math.ceil(parseFloat(Object(protocol.promises?.[guarantee]).within));
+  const withLoad = (workload: Written): Written => ({
+    protocol: name,
+    ...(usualLoad.clients > 0 && { workload: { rate: deadlineS("progress") > 10 ? "2/s" : "8/s", ...workload } }),
+  });
+
+  const guarantees = (["progress", "converged"] as const).filter((guarantee) => deadlineS(guarantee) > 0);
+  test.for(guarantees)("no harmless edit hides a violation of %s", (guarantee, { skip }) => {
+    const broken = { ...protocol, ...BUGS[guarantee](protocol, nodes.at(-2) ?? nodes[0]!) };
+    const endS = WRITES_END_S + deadlineS(guarantee) + 2;
+    const load = guarantee === "converged" ? { until: `${WRITES_END_S}s`, keys: 30 } : {};
+    const scenario = { ...withLoad(load), duration: `${endS}s` };
+
+    const failures = failuresOf(resultOf(scenario, broken));
+    if (isNightly && !failures.includes(guarantee)) skip("the bug does not violate the guarantee in this protocol");
+    expect(failures).toContain(guarantee);
+
+    for (const edit of harmlessEdits(diceFor(guarantee), name, nodes.at(-1)!, endS)) {
+      expect.soft(resultOf({ ...scenario, ...edit }, broken)?.verdict, JSON.stringify(edit)).not.toBe("pass");
+    }
+  });
+
+  test("no state of the cluster fails the correct protocol", () => {
+    const dice = diceFor("states");
+    for (let count = sampled(3, 16); count > 0; count -= 1) {
+      const state = harshState(dice, nodes);
+      expect.soft(failuresOf(resultOf({ ...withLoad({}), ...state })), JSON.stringify(state)).toEqual([]);
+    }
+  });
+
+  test("two spellings of an outage have one verdict, which is no failure", () => {
+    const dice = diceFor("spellings");
+    const endS = WRITES_END_S + 2 * Math.max(3, ...guarantees.map(deadlineS));
+    for (let count = sampled(2, 8); count > 0; count -= 1) {
+      const pair = spellings(dice, nodes, endS);
+      const [first, second] = pair.map((faults) => resultOf({ ...withLoad({}), duration: `${endS}s`, faults }));
+      expect.soft([first, second].flatMap(failuresOf), JSON.stringify(pair)).toEqual([]);
+      if (first && second) expect.soft(second.verdict, JSON.stringify(pair)).toBe(first.verdict);
+    }
+  });
+});
+
+test.each([
+  ["replica-set", "has no `quorums`"],
+  ["mongodb", "has a fixed list of voters"],
+])("a node that joins %s, which %s, is left out of `converged`", (protocol) => {
+  const scenario = { protocol, workload: { rate: "2/s" }, faults: [{ at: "2s", join: "n4" }] };
+  const { expectations, remarks } = resultOf(scenario)!;
+  expect(expectations).toContainEqual(expect.objectContaining({ name: "converged", verdict: "pass" }));
+  expect(remarks?.map(({ kind }) => kind)).toContain("newcomer.undeclared");
+});
+
+test.each(isNightly ? PROTOCOLS : ["work-queue", "multi-paxos"])("%s refuses a join, or survives it", (protocol) => {
+  const scenario = { protocol, faults: [{ at: "2s", join: newcomerTo(loaded({ protocol }).world.nodes) }] };
+  expect(isValid(scenario) ? failuresOf(resultOf(scenario)) : []).toEqual([]);
+});
