@@ -124,7 +124,7 @@ export function passed(runs: number, remarks: readonly CountedRemark[] = [], gap
 }
 
 /** Prints the diagnostics of a hunt without a failure, and throws unless it passed. */
-export function huntPassed(hunt: Concluded & Pick<HuntResult, "verdict">, isBundled: boolean): Verified {
+export function huntPassed(hunt: Concluded & Pick<RunResult, "verdict">, isBundled: boolean): Verified {
   const { runs, warnings } = passed(hunt.runs, hunt.remarks);
   if (hunt.verdict !== "pass") throw new ScenarioError(unknownText(hunt));
 

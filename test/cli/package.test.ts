@@ -61,7 +61,7 @@ describe("the package that npm pack makes, installed in an empty folder", () => 
       .filter((name) => name.includes(".") && !/^(guests\/programs\/native|services\/servers\/examples)\//.test(name));
     expect(new Set(others.map((name) => basename(name).replace(/.*\.(png|svg)$/, "a picture").replace(/.*\.md$/, "a page")))).toEqual(new Set(["a page", "protocol.ts", "swarm.ts",
       "client.ts", "drawn.ts", "live.ts", "metric.ts", "timeline.ts", "work.ts",
-      "client-side.ts", "sentences.ts", "shape.ts", "a picture", "assessment.css", "document.css", "tokens.css"]));
+      "client-side.ts", "sentences.ts", "shape.ts", "stays-live.ts", "a picture", "assessment.css", "document.css", "tokens.css"]));
   });
 
   it("can also be installed globally, and from git, as the README says", { ...slow, timeout: 600_000 }, () => {
@@ -206,7 +206,7 @@ test("mine is linearizable under a partition", () => {
     const written = readFileSync(join(home, "mine.test.ts"), "utf8");
     // The seed of test/setup.ts does not reach another process.
     const seed = `seed: ${fc.readConfigureGlobal().seed}`;
-    const seeded = written.replace(/runs: [\d_]+/, (all) => `${isNightly ? all : "runs: 10"}, ${seed}`);
+    const seeded = written.replace("protocol, { signal }", `protocol, { ${isNightly ? "" : "runs: 10, "}${seed}, signal }`);
     expect(seeded).toContain(seed);
     writeFileSync(join(home, "mine.test.ts"), seeded);
     const { status, stdout, stderr } = inHome(process.execPath, checkoutProgram("vitest", "vitest"), "run", "--root", home, "--testTimeout=120000");
