@@ -3,19 +3,15 @@
  * hunt (many seeds with random faults) can use all cores. If a hunt finds a failure, it shrinks it to a minimal
  * scenario. That scenario is run once more, and the error describes that run.
  */
-import { passNotices, toleratedRuns, unknownText, type Concluded } from "./app/hunt/diagnostics.ts";
+import { huntPassed, passed } from "./app/hunt/passed.ts";
 import type { HuntResult } from "./app/hunt/result.ts";
 import { checkSignal, requireKnownOptions, type OptionNames } from "./app/known-options.ts";
-import { notTestedText } from "./campaign/checks/report.ts";
-import type { CountedRemark } from "./explain/remarks/remark.ts";
-import { remarkLines } from "./explain/remarks/words.ts";
+import { ScenarioError, type Verified } from "./app/verified.ts";
 import { builtin } from "./platform/machine.ts";
 import type { RunResult } from "./result/result.ts";
 import { describeFailure, type Described } from "./scenario/outcome/thrown.ts";
 import { overridesOf, type Settings } from "./scenario/reading/overrides.ts";
 import { shellQuoted } from "./text/shell.ts";
-import { warn } from "./text/warn.ts";
-import { withoutControls } from "./text/controls.ts";
 
 export interface VerifyOptions {
   /** Hunts with this many runs under random faults. Without it and `time`, the scenario runs once as it is. */
@@ -45,21 +41,6 @@ const VERIFY_OPTIONS: OptionNames<VerifyOptions> = {
   out: true,
   signal: true,
 };
-
-export interface Verified {
-  readonly runs: number;
-  /** Also printed, such as a process that crashed or a promise that never settled. */
-  readonly warnings: readonly string[];
-}
-
-/** A scenario failed, or its verdict is unknown. Its stack is that of the failed assertion, if there is one. */
-export class ScenarioError extends Error {
-  override readonly name = "ScenarioError";
-
-  constructor(message?: string, options?: ErrorOptions) {
-    super(message && withoutControls(message), options);
-  }
-}
 
 /**
  * Runs or hunts a scenario file, and throws unless it passes. A relative path starts at the calling file's folder,
@@ -113,24 +94,6 @@ function errorOf({ message, frames }: Described): ScenarioError {
   const error = new ScenarioError(message);
   if (frames.length > 0) error.stack = [`${error.name}: ${error.message}`, ...frames].join("\n");
   return error;
-}
-
-/** Prints the remarks and what was not tested (`gaps`), and returns the warnings among the remarks. */
-export function passed(runs: number, remarks: readonly CountedRemark[] = [], gaps: readonly string[] = []): Verified {
-  const lines = remarkLines(remarks);
-  for (const { text } of lines) warn(text);
-  if (gaps.length > 0) warn(notTestedText(gaps)!);
-  return { runs, warnings: lines.flatMap(({ label, text }) => (label === "warning" ? text : [])) };
-}
-
-/** Prints the diagnostics of a hunt without a failure, and throws unless it passed. */
-export function huntPassed(hunt: Concluded & Pick<RunResult, "verdict">, isBundled: boolean): Verified {
-  const { runs, warnings } = passed(hunt.runs, hunt.remarks);
-  if (hunt.verdict !== "pass") throw new ScenarioError(unknownText(hunt));
-
-  const undecided = toleratedRuns(hunt);
-  for (const text of [...undecided, ...passNotices(hunt, isBundled)]) warn(text);
-  return { runs, warnings: [...undecided, ...warnings] };
 }
 
 const flags = (values: { readonly [name: string]: string | number | undefined }): string[] =>

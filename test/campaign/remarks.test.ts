@@ -23,7 +23,7 @@ import { remarkLines } from "../../sim/explain/remarks/words.ts";
 import { OBSERVERS } from "../../sim/observe/index.ts";
 import { run } from "../runs.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
-import { passed } from "../../sim/verify.ts";
+import { passed } from "../../sim/app/hunt/passed.ts";
 import { runSummary, shownHeadline } from "../../viz/worker/summary.ts";
 import { DIAGNOSING_OBSERVERS } from "../../sim/diagnose/observers.ts";
 
