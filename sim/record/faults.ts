@@ -263,3 +263,7 @@ function separatedSides(span: FaultSpan, nodes: readonly string[]): Sides {
   if (span.kind === "bridge") return groups.filter((_, position) => position !== 1);
   return sidesCutBy(span, nodes);
 }
+
+/** Whether an event starts or ends a fault, for an observer that must act at that instant. */
+export const faultChangeOf = ({ kind }: Pick<TraceEvent, "kind">): "fault" | "faultEnd" | undefined =>
+  kind === "fault" || kind === "faultEnd" ? kind : undefined;

@@ -18,8 +18,9 @@ const fromHex = (digits: string): string => String.fromCharCode(Number.parseInt(
 function characterOf(escape: string): string {
   if (escape[0] === "%") return fromHex(escape.slice(1));
   if (escape[0] === "&") {
-    const name = escape.slice(1, -1).toLowerCase();
-    return ENTITIES[name] ?? String.fromCharCode(Number(name.replace("#x", "0x").replace("#", "")));
+    const name = escape.slice(1, -1);
+    if (name[0] === "#") return String.fromCharCode(Number(`0${name.slice(1)}`));
+    return Object.entries(ENTITIES).find(([entity]) => new RegExp(entity, "i").test(name))![1];
   }
   if (escape[0] !== "\\") return " ";
   if (escape.length > 2) return fromHex(escape.slice(2));

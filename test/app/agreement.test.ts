@@ -96,7 +96,7 @@ test("run, a sweep of one seed, explain, the replay, a hunt and JUnit agree", { 
 
 test("a sweep keeps two unnamed faults of one kind apart, and lists a skipped check", async () => {
   const late = (nth: number) => ({ when: "acknowledgement", nth, for: "100ms", pause: "n1" });
-  const faults = [late(8_888), late(9_999), { at: "500ms", isolate: "n2" }];
+  const faults = [late(8_888), late(9_999), { at: "500ms", crash: ["n2", "n3"] }];
   const scenario = { version: 1, protocol: "lww-register", duration: "1s", workload: { rate: "10/s" }, faults };
   const cwd = folderWith({ "s.yaml": JSON.stringify({ ...scenario, experiment: { repeat: 1 } }) });
   const text = (await splitbrain(["sweep", "s.yaml"], { cwd })).stdout.replace(/\s+/g, " ");

@@ -163,7 +163,9 @@ describe("a failing one", () => {
     expect(value.verdict).toBe("fail");
     const broken = value.expectations.filter(({ verdict }) => verdict === "fail").map(({ name, detail }) => `# ${name}: ${detail}\n`);
     expect(broken).not.toEqual([]);
-    expect(fc.stringify(scenario)).toBe(`\n${broken.join("")}${scenarioText(scenario)}`);
+    const printed = fc.stringify(scenario);
+    expect(printed).toContain(`\n${broken.join("")}version: 2\n`);
+    expect(run(printed)).toMatchObject({ verdict: "fail", events: value.events });
     expect(run(scenarioText(scenario))).toEqual(value);
     // fast-check's seed and path give it again at once.
     expect(counterexample(mutant, seed, path)).toMatchObject({ scenario, runs: 1 });

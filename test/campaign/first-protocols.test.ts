@@ -1,14 +1,14 @@
 /** The test that `splitbrain new protocol` writes, on two small protocols as a newcomer writes them. */
 import { describe, expect, it } from "vitest";
-import { protocolTestTemplate } from "../../sim/scaffold/protocol.ts";
+import { DEFAULT_RUNS } from "../../sim/app/property/options.ts";
 import { assertProperty, withMutant, type AnyProtocol } from "../../sim/index.ts";
 import election from "./first-protocols/election.ts";
 import register from "./first-protocols/register.ts";
 import { isNightly, sampled } from "../cases.ts";
 import { emptyFolder } from "../cli/cli.ts";
 
-/** As many runs as the written test makes. */
-const numRuns = Number(/runs: ([\d_]+)/.exec(protocolTestTemplate)?.[1]?.replaceAll("_", ""));
+/** The written test makes the default number of runs. */
+const numRuns = DEFAULT_RUNS;
 const check = (protocol: AnyProtocol, runs: number) =>
   assertProperty(protocol, { search: "hunt", runs, out: emptyFolder() });
 const protocols: { readonly [name: string]: AnyProtocol } = { election, register };

@@ -6,25 +6,26 @@ import { writtenGeneration } from "../aim/written.ts";
 import { coveredKey, namedKeys } from "../guidance/covered.ts";
 import type { CampaignPlan } from "../jobs/job.ts";
 import { fixedTiming, isUnrestricted } from "../long-faults/scenarios.ts";
-import { LONG_TIMER, type Watched } from "../long-faults/timers.ts";
+import type { Watched } from "../long-faults/timers.ts";
+import { LONG_TIMER } from "../swarm/assumptions.ts";
 import { featuresOfFault } from "../swarm/features.ts";
 import type { Generation } from "../swarm/generate.ts";
 import { generationOf, statedIn, withMutant } from "../swarm/plan.ts";
 import { DEFAULT_TIMESCALE_MS } from "../swarm/timescale.ts";
 import { withText } from "./attempt.ts";
 import { fold, withCounts } from "./fold.ts";
-import { isWalkPosition } from "./schedule.ts";
+import { isWalkPosition, opening } from "./schedule.ts";
 import type { Search, Searched, SeedRuns } from "./search.ts";
 
 const NAME = "aimedWalks";
 
 /** The seeds' own runs find the easy bugs at a lower cost, so they get a head start. */
-const FIRST_POSITION = 6;
+const HEAD_START = 5;
 /** The steps of a slice: what it gets as a walk, and what it gets on top if the protocol depends on time. */
 const STEPS = { ofWalks: 8_000, ofTime: 16_000 };
 
 /** The positions that the other walks leave free. */
-export const aimedTurn = (position: number): boolean => position >= FIRST_POSITION && !isWalkPosition(position);
+export const aimedTurn = (position: number): boolean => !opening(HEAD_START)(position) && !isWalkPosition(position);
 
 /** The setting of the user's that a walk could not keep to, if there is one. */
 function conflictingSetting(plan: CampaignPlan): string | undefined {

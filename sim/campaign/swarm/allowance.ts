@@ -3,8 +3,7 @@
  * and options. Generated scenarios and aimed walks both ask here.
  */
 import { ms, NS_PER_MS } from "../../kernel/time.ts";
-import { assumedLimitNs, LONG_TIMER } from "../long-faults/timers.ts";
-import { assumedBounds } from "./assumptions.ts";
+import { assumedLimitNs, LONG_TIMER, assumedBounds } from "./assumptions.ts";
 import type { RunContext } from "./context.ts";
 import { isFields, type Fields } from "./data.ts";
 import { featuresOfFault } from "./features.ts";

@@ -1,6 +1,8 @@
 /** The bounds on time that a protocol declares, as in `swarm: { assumes: { clockError: "20ms", outage: "28s" } }`. */
+import { ms, NS_PER_MS } from "../../kernel/time.ts";
 import type { AnyProtocol } from "../../protocol.ts";
-import { millisecondsOf } from "./data.ts";
+import { millisecondsOf, type Fields } from "./data.ts";
+import { durationsOf } from "./timescale.ts";
 
 /** Each is Infinity unless it is declared. */
 export interface AssumedBounds {
@@ -17,3 +19,16 @@ export const assumedBounds = ({ swarm }: Pick<AnyProtocol, "swarm">): AssumedBou
 
 export const boundsClockError = (protocol: Pick<AnyProtocol, "swarm">): boolean =>
   assumedBounds(protocol).clockErrorMs !== Infinity;
+
+/** In timescales. The usual runs have outages that are longer than this. */
+export const LONG_TIMER = 4;
+
+/**
+ * The length that the protocol assumes no outage to reach: that in `swarm.assumes`, or the shortest of its long
+ * durations that are declared with `weakens`. Infinity if it has none.
+ */
+export function assumedLimitNs(protocol: AnyProtocol, options: Fields, timescaleMs: number): number {
+  const isLong = (delayNs: number): boolean => delayNs > ms(Math.ceil(LONG_TIMER * timescaleMs));
+  const limits = durationsOf(protocol, options).filter(({ weakens, delayNs }) => weakens && isLong(delayNs));
+  return Math.min(assumedBounds(protocol).outageMs * NS_PER_MS, ...limits.map(({ delayNs }) => delayNs));
+}

@@ -1,5 +1,6 @@
 /** The trace that `export` and `logs` read: an existing one, or a temporary one of a scenario that is run first. */
-import { mkdtempSync, writeFileSync } from "node:fs";
+import { withTemporaryTrace } from "../../app/files/temporary-trace.node.ts";
+import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { maskedTrace } from "../../app/secrets/trace.ts";
@@ -47,17 +48,6 @@ export function withSharedRecording<Result>(args: Args, terminal: Terminal, use:
     return withTemporaryTrace(masked, (path) => withFile(path, about, use));
   };
   return withRecording(args, terminal, args.flag("show-secrets") ? use : useMasked, loaded);
-}
-
-export async function withTemporaryTrace<Result>(bytes: Uint8Array, use: (path: string) => Promise<Result>) {
-  const folder = mkdtempSync(join(tmpdir(), "splitbrain-"));
-  try {
-    const path = join(folder, "masked.trace");
-    writeFileSync(path, bytes);
-    return await use(path);
-  } finally {
-    discard(folder, { recursive: true });
-  }
 }
 
 /** A trace of 0.17 or earlier has no fingerprints, so only its scenario's files can say what is secret. */

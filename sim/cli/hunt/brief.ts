@@ -68,9 +68,11 @@ function workloadText(result: HuntResult): string {
   return [simulated, ...testEvidence(operations, additionalRunsIn(result)), ...longest, ...saved].join(" ");
 }
 
+const WALKS = ["walks", "aimedWalks"];
+
 /** The runs of all searches other than walks. */
 export const additionalRunsIn = ({ searches = {} }: Pick<HuntResult, "searches">): number =>
-  Object.entries(searches).reduce((sum, [name, count]) => sum + (name === "walks" ? 0 : count), 0);
+  Object.entries(searches).reduce((sum, [name, count]) => sum + (WALKS.includes(name) ? 0 : count), 0);
 
 /** What the test of `services`, the bare search of a CRDT, or the other searches examined. */
 export function testEvidence(operations: Partial<Operations> = {}, additionalRuns = 0): string[] {

@@ -6,7 +6,7 @@ import { requireWritable, writeWhole } from "../../app/files/output.node.ts";
 import { findChromium } from "./chromium.ts";
 import { maskedTrace } from "../../app/secrets/trace.ts";
 import { openTraceFile } from "../../trace/file.node.ts";
-import { withTemporaryTrace } from "../export/recording.ts";
+import { withTemporaryTrace } from "../../app/files/temporary-trace.node.ts";
 
 const ANOTHER_FILE = "Choose another file for --screenshot.";
 

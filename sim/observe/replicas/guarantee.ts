@@ -4,6 +4,7 @@
  * Replicas that differ for a whole deadline, without a write and in a period to which the guarantee applies, have
  * violated it. That stands even if a later restart repairs them, or a later fault leaves no quiet time at the end.
  */
+import { faultChangeOf } from "../../record/faults.ts";
 import type { FindDifference } from "../../check/difference.ts";
 import type { Verdict } from "../../check/verdict.ts";
 import { formatInstant, formatTime } from "../../explain/index.ts";
@@ -34,8 +35,8 @@ export class ConvergenceGuarantee implements TraceSink {
   }
 
   /** A fault's event precedes its effects, so the replicas and the period are still those from before it. */
-  event({ kind }: TraceEvent): void {
-    if (kind !== "fault" && kind !== "faultEnd") return;
+  event(event: TraceEvent): void {
+    if (faultChangeOf(event) === undefined) return;
     const period = this.#periods?.current;
     if (period?.isBinding === true) this.#earlierViolation ??= this.#missedDeadline(period, "the next fault");
   }

@@ -32,10 +32,10 @@ test.each(["scheduler", "lock"])(
     const { failures } = await hunt(cwd, "./model.ts", "--runs", "60");
     const file = failures[0]!.scenario!;
     expect(readFileSync(join(cwd, file), "utf8").match(/^ +- \{ at:/gm)!.length).toBeLessThanOrEqual(8);
-    expect((await splitbrain(["run", file, "--no-trace"], { cwd })).status).toBe(1);
+    expect((await splitbrain(["run", file, "--no-trace"], { cwd })).code).toBe(1);
 
     fix();
-    expect((await splitbrain(["run", file, "--no-trace"], { cwd })).status).toBe(0);
+    expect((await splitbrain(["run", file, "--no-trace"], { cwd })).code).toBe(0);
   },
   120_000,
 );

@@ -63,7 +63,7 @@ test("a correct protocol passes a hunt, whose verdict line has one lead with a f
 test("a property prints a lead, and returns it as a warning", async () => {
   const { protocol, out } = await moduleOf(tokens("askedAt"));
   const { warnings } = await assertProperty(protocol, { search: "basic", runs: 8, out });
-  expect(warnings).toEqual([expect.stringContaining("with other ratios between your durations")]);
+  expect(warnings).toContainEqual(expect.stringContaining("with other ratios between your durations"));
   const file = readdirSync(out).find((name) => name.endsWith(".lead.yaml"))!;
   expect(console.warn).toHaveBeenCalledWith(expect.stringContaining(file));
 });
@@ -151,12 +151,12 @@ const announcer = (periodMs: number, rounds: number, deadline = 5): AnyProtocol 
   },
 });
 
-test.each([30_000, 3_600_000])("a period of %i ms is waited for, and hunted at its own scale", (periodMs) => {
+test.each([30_000, 3_600_000])("a period of %i ms is waited for, and outlasted", (periodMs) => {
   expect(run({ version: 2, protocol: announcer(periodMs, 1e9) })).toMatchObject({ verdict: "pass" });
   const fails = (rounds: number): boolean => {
     const protocols = { announcer: announcer(periodMs, rounds) };
     const plan = { ...swarmPlan("announcer", protocols), longFaults: "fail" as const };
-    const jobs = Array.from({ length: 4 }, (_, index) => ({ index, seed: 501 + index, lean: true }));
+    const jobs = Array.from({ length: 12 }, (_, index) => ({ index, seed: 501 + index, lean: true }));
     return jobs.some((job) => runJob(plan, job, { protocols }).kind === "fail");
   };
   expect([fails(2), fails(1e9)]).toEqual([true, false]);

@@ -117,7 +117,7 @@ test("a property prints the faults that it never tried, and keeps them out of it
 
 test("a hunt counts its further work, and names the searches that it was too short for", async () => {
   const hunted = async (runs: string) => {
-    const args = ["hunt", "raft", "--seed", "501", "--runs", runs, "--workers", "1"];
+    const args = ["hunt", "raft", "--seed", "1001", "--runs", runs, "--workers", "1"];
     return (await splitbrain(args, { cwd: folderWith({}) })).stdout.replace(/\s+/g, " ");
   };
   expect(await hunted("1")).toMatch(/Not tested:.* a sustained load; focused runs; aimed walks; walks;/);

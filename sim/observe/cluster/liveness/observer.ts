@@ -5,6 +5,7 @@
  *     events ──▶ periods.ts ──▶ cluster-state.ts ──▶ members.ts, soundness.ts, sufficiency.ts
  *                    └──▶ progress.ts, and `converged` in replicas/guarantee.ts
  */
+import { faultChangeOf } from "../../../record/faults.ts";
 import { remark, type Remark } from "../../../explain/remarks/remark.ts";
 import type { LiveMembers } from "../../../protocol.ts";
 import { expectationsOf, guaranteesOf } from "../../../run/lean.ts";
@@ -114,11 +115,12 @@ class LivenessObserver implements Observer, TraceSink {
 
   event(event: TraceEvent): void {
     if (!this.#hasStarted) return;
+    if (faultChangeOf(event) !== undefined) {
+      for (const periods of this.#trackers) periods.onFault(event);
+      return;
+    }
+
     switch (event.kind) {
-      case "fault":
-      case "faultEnd":
-        for (const periods of this.#trackers) periods.onFault(event);
-        return;
       case "boot":
       case "crash":
       case "pause":

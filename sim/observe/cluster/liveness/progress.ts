@@ -2,6 +2,7 @@
  * Checks the guarantee of `progress` in every period (periods.ts) to which it applies. The checker sees the start of a
  * period as a fault, and only the operations that the guarantee covers: those of a served client that reach the core.
  */
+import { faultChangeOf } from "../../../record/faults.ts";
 import type { Progress } from "../../../check/progress.ts";
 import type { Verdict } from "../../../check/verdict.ts";
 import { formatInstant } from "../../../explain/index.ts";
@@ -104,7 +105,7 @@ export class ProgressInPeriods {
       this.#open.delete(operation);
       this.#checker.event({ ...invoke, kind: "info", reason: "timeout", time: change.time });
     }
-    this.#checker.restart(change.kind === "faultEnd" ? "faultEnd" : "fault", change);
+    this.#checker.restart(faultChangeOf(change) ?? "fault", change);
   }
 
   #enter(period: Period): void {
