@@ -28,8 +28,8 @@ describe("the command line", () => {
   });
 
   it("starts without a single package, so that the version is there at once", () => {
-    // Node's own module turns the compile cache on.
-    expect([...packagesOf(program)]).toEqual(["node:module"]);
+    // Node's own modules turn the compile cache on, and read whether standard output blocks.
+    expect([...packagesOf(program)]).toEqual(["node:fs", "node:module"]);
   });
 
   it("lists its commands on --help", async () => {

@@ -56,18 +56,20 @@ describe("splitbrain check, in the formats of others", () => {
   it("does not write the picture over a history, nor over anything but a page", async () => {
     const cwd = folderWith({ "a.edn": edn, "b.edn": edn, "old.html": "<!doctype html>\n<p>old" });
     const over = await splitbrain(["check", "--html", "a.edn", "b.edn"], { cwd });
-    expect([over.code, over.stdout, over.stderr]).toEqual([2, "", expect.stringContaining("a.edn is not an HTML file, and --html would overwrite it")]);
+    expect([over.code, over.stdout, over.stderr]).toEqual([2, "", expect.stringContaining("--html names a.edn, which is not an HTML file")]);
     expect(readFileSync(join(cwd, "a.edn"), "utf8")).toBe(edn);
     expect((await splitbrain(["check", "--html", "old.html", "b.edn"], { cwd })).code).toBe(0);
-    expect(readFileSync(join(cwd, "old.html"), "utf8")).toContain("b.edn");
+    expect(readFileSync(join(cwd, "old.html"), "utf8")).toContain("<p>old");
+    expect(readFileSync(join(cwd, "old-2.html"), "utf8")).toContain("b.edn");
   });
 
   it("tells the verdict also where its picture cannot be written, and leaves an older one", async () => {
-    const cwd = folderWith({ "a.edn": edn, "old.html": "<!doctype html>\n<p>old" });
+    const cwd = folderWith({ "a.edn": edn, "older.edn": edn });
+    await splitbrain(["check", "older.edn", "--html", "old.html"], { cwd });
     symlinkSync("/dev/full", join(cwd, "old.html.part"));
     const full = await splitbrain(["check", "a.edn", "--quiet", "--html", "old.html"], { cwd });
     expect(full).toEqual({ code: 2, stdout: "✓ pass  linearizable, kv, 2 operations\n", stderr: "error: cannot write the history page old.html: no space left on device\n  The verdict is not affected.\n" });
-    expect(readFileSync(join(cwd, "old.html"), "utf8")).toContain("<p>old");
+    expect(readFileSync(join(cwd, "old.html"), "utf8")).toContain("older.edn");
     const nowhere = await splitbrain(["check", "a.edn", "--json", "--html", "none/a.html"], { cwd });
     expect([nowhere.code, JSON.parse(nowhere.stdout)]).toEqual([2, expect.objectContaining({ verdict: "pass" })]);
   });

@@ -1,6 +1,6 @@
 /** Starts the built command line as a user would. */
 import { spawn, type ChildProcess } from "node:child_process";
-import { mkdtempSync, realpathSync } from "node:fs";
+import { readdirSync, mkdtempSync, realpathSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -102,3 +102,7 @@ export function printed(child: ChildProcess, stream: "stdout" | "stderr", patter
     child.on("close", (code) => reject(new Error(`it ended with ${code} before it printed ${pattern}: ${text}`)));
   });
 }
+
+/** The sorted names in an output folder, without its `.gitignore` and its record of written files. */
+export const outputsIn = (folder: string): string[] =>
+  readdirSync(folder).filter((name) => ![".gitignore", ".splitbrain-files"].includes(name)).sort();

@@ -7,7 +7,7 @@ import { TraceEncoder } from "../../sim/trace/encode.ts";
 import { TraceEvent } from "../../sim/trace/event.ts";
 import { readTraceFile } from "../../sim/trace/file.node.ts";
 import { concatBytes } from "../../sim/trace/value.ts";
-import { emptyFolder, outcomeOf, printed, splitbrain, start } from "./cli.ts";
+import { outputsIn, emptyFolder, outcomeOf, printed, splitbrain, start } from "./cli.ts";
 import { slow } from "../cases.ts";
 import { hasSignals } from "../platform.ts";
 import { startRun } from "../runs.ts";
@@ -91,7 +91,7 @@ describe("splitbrain diff", () => {
     for (const part of ["First difference: a timer's delay", "the seeds differ", "Causes, latest first", "in both", "Replay at the divergence"]) expect(stdout).toContain(part);
     expect(stdout).toMatch(/\n {2}seed +1 +\| +2\n/);
     for (const trace of ["diff-a-small-seed1.trace", "diff-b-small-seed2.trace"]) expect(stdout).toContain(`splitbrain view .splitbrain/${trace} --at 3\n`.trimEnd());
-    expect(readdirSync(join(cwd, ".splitbrain")).sort()).toEqual(["diff-a-small-seed1.trace", "diff-b-small-seed2.trace"]);
+    expect(outputsIn(join(cwd, ".splitbrain"))).toEqual(["diff-a-small-seed1.trace", "diff-b-small-seed2.trace"]);
   });
 
   it("finds the event that reading both traces from the start finds, with all of it on both sides in --json", async () => {
@@ -219,7 +219,7 @@ export default defineProtocol<{ last: number }>({
     const before = readFileSync(path);
     expect(await diffJson([".splitbrain/diff-b-small-seed2.trace", "small.yaml", "--set", "network.loss=5%"], cwd)).toMatchObject({ equal: false });
     expect(readFileSync(path).equals(before)).toBe(true);
-    expect(readdirSync(join(cwd, ".splitbrain"))).toContain("diff-b-again-small-seed2.trace");
+    expect(outputsIn(join(cwd, ".splitbrain"))).toContain("diff-b-again-small-seed2.trace");
   });
 
   const trace = traceOf(small);

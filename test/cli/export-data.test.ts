@@ -1,8 +1,8 @@
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { jsonLines, RAFT } from "../export/traces.ts";
-import { emptyFolder, splitbrain } from "./cli.ts";
+import { outputsIn, emptyFolder, splitbrain } from "./cli.ts";
 
 const TRACE = ".splitbrain/small-seed1.trace";
 
@@ -23,13 +23,13 @@ test("a scenario and its trace export to the same bytes in every format", async 
     };
     expect((await bytesOf(TRACE, "a")).equals(await bytesOf("small.yaml", "b")), to).toBe(true);
   }
-  expect(readdirSync(join(cwd, "a")).length).toBe(8);
+  expect(outputsIn(join(cwd, "a")).length).toBe(8);
 });
 
 test("an exported Jepsen history gets the verdict of the run's own history", async () => {
   const cwd = emptyFolder();
   await splitbrain(["export", "raft/stale-reads", "--to", "jepsen", "--out", "out"], { cwd });
-  const { code, stdout } = await splitbrain(["check", join("out", readdirSync(join(cwd, "out"))[0]!), "--no-lattice"], {
+  const { code, stdout } = await splitbrain(["check", join("out", outputsIn(join(cwd, "out"))[0]!), "--no-lattice"], {
     cwd,
   });
   expect([code, stdout]).toEqual([1, expect.stringMatching(/linearizab/i)]);

@@ -7,7 +7,7 @@ import { formatHunt } from "../../sim/cli/hunt/report.ts";
 import { paintFor } from "../../sim/cli/output/terminal.ts";
 import type { RunResult } from "../../sim/result/result.ts";
 import { withLongerLimits } from "../time-limits.ts";
-import { emptyFolder, splitbrain } from "./cli.ts";
+import { outputsIn, emptyFolder, splitbrain } from "./cli.ts";
 import { hasFirstRuns, startHeld } from "./held.ts";
 import { broken, folderWith, huntJson, moduleWith, quick, withModule, withoutTime, type Hunted } from "./hunting.ts";
 import { isNightly, slow } from "../cases.ts";
@@ -212,7 +212,7 @@ describe("a scenario from standard input", () => {
     const cwd = emptyFolder();
     const { code, stdout, stderr } = await splitbrain(["hunt", "-", "--runs", "2", "--workers", "1", "--quiet"], { cwd, input: quick });
     expect([code, stdout, stderr]).toEqual([0, expect.stringMatching(/^hunt: verdict=pass runs=2 [^\n]*\n$/) as string, ""]);
-    expect(readdirSync(join(cwd, ".splitbrain"))).toEqual(["quick-seed1.hunt.jsonl"]);
+    expect(outputsIn(join(cwd, ".splitbrain"))).toEqual(["quick-seed1.hunt.jsonl"]);
   });
 });
 

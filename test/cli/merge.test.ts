@@ -50,7 +50,8 @@ describe("splitbrain merge", { timeout: 180_000 }, () => {
     await huntShards(args, ["2/2", "1/2"], cwd);
     const merged = await mergeJson([".splitbrain"], cwd);
     expect(withoutTime(merged.result)).toEqual(withoutTime(one.result));
-    expect([merged.code, merged.stderr]).toEqual([one.code, one.stderr]);
+    // The shards' own failure files are set aside.
+    expect([merged.code, merged.stderr.replace(/^note: earlier output was kept.*\n/m, "")]).toEqual([one.code, one.stderr]);
     for (const { scenario, trace } of merged.result.failures) expect([scenario, trace].map((path) => existsSync(join(cwd, path)))).toEqual([true, true]);
   });
 

@@ -1,11 +1,11 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import Ajv from "ajv";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
 import { readTraceFile } from "../../sim/trace/file.node.ts";
 import type { RunResult } from "../../sim/result/result.ts";
-import { emptyFolder, root, splitbrain } from "./cli.ts";
+import { outputsIn, emptyFolder, root, splitbrain } from "./cli.ts";
 
 const storm = `version: 1
 name: A storm
@@ -36,7 +36,7 @@ it("the drawn schedule is left as a scenario that gives the same digest and verd
   const cwd = folderWith("storm.yaml", storm);
   const first = await runJson(["storm.yaml", "--seed", "5"], cwd);
   expect(first.files.schedule).toBe(".splitbrain/storm-seed5.faults.yaml");
-  expect(readdirSync(join(cwd, ".splitbrain")).sort()).toEqual(["storm-seed5.faults.yaml", "storm-seed5.history.jsonl", "storm-seed5.trace"]);
+  expect(outputsIn(join(cwd, ".splitbrain"))).toEqual(["storm-seed5.faults.yaml", "storm-seed5.history.jsonl", "storm-seed5.trace"]);
 
   const again = await runJson([first.files.schedule as string, "--out", "again"], cwd);
   expect([again.digest, again.seed, again.expectations]).toEqual([first.digest, 5, first.expectations]);

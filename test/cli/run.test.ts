@@ -4,7 +4,7 @@ import Ajv from "ajv";
 import { describe, expect, it } from "vitest";
 import { readTraceFile } from "../../sim/trace/file.node.ts";
 import type { RunResult } from "../../sim/result/result.ts";
-import { emptyFolder, outcomeOf, root, splitbrain, start } from "./cli.ts";
+import { outputsIn, emptyFolder, outcomeOf, root, splitbrain, start } from "./cli.ts";
 import { hasFullDevice, hasSignals } from "../platform.ts";
 
 /** A run of a second or two of virtual time, which is over at once. */
@@ -38,7 +38,7 @@ describe("splitbrain run", () => {
     for (const part of ["Small and quick", "raft · 3 nodes · 1 client · seed 1", "is isolated from all other nodes", "✓ linearizable", "PASS: all 3 expectations held"]) expect(stdout).toContain(part);
     expect(stdout).toContain("splitbrain view .splitbrain/small-seed1.trace");
     expect(readdirSync(cwd).sort()).toEqual([".splitbrain", "small.yaml"]);
-    expect(readdirSync(join(cwd, ".splitbrain")).sort()).toEqual(["small-seed1.history.jsonl", "small-seed1.trace"]);
+    expect(outputsIn(join(cwd, ".splitbrain"))).toEqual(["small-seed1.history.jsonl", "small-seed1.trace"]);
   });
 
   it("prints lines of at most 80 columns where there is no terminal, and no colour", async () => {
@@ -145,7 +145,7 @@ describe("an interrupted run", () => {
     expect(result.virtualTimeNs).toBeLessThan(24 * 3600 * 1e9);
     const trace = readTraceFile(join(cwd, result.files.trace as string));
     expect({ digest: trace.footer.digest, complete: trace.footer.complete }).toEqual({ digest: result.digest, complete: false });
-    expect(readdirSync(join(cwd, ".splitbrain")).sort()).toEqual(["endless-seed1.history.jsonl", "endless-seed1.trace"]);
+    expect(outputsIn(join(cwd, ".splitbrain"))).toEqual(["endless-seed1.history.jsonl", "endless-seed1.trace"]);
   });
 
   it.runIf(hasSignals)("says in its report that it was interrupted, and when", async () => {
@@ -193,14 +193,14 @@ describe("the output folder", () => {
 
   it.runIf(hasFullDevice)("keeps the trace of an earlier run where there is no room for the history", async () => {
     const cwd = folderWith({ "small.yaml": small });
-    mkdirSync(join(cwd, ".splitbrain"));
-    writeFileSync(join(cwd, ".splitbrain/small-seed1.trace"), "earlier");
+    await splitbrain(["run", "small.yaml"], { cwd });
+    const earlier = readFileSync(join(cwd, ".splitbrain/small-seed1.trace"));
     symlinkSync("/dev/full", join(cwd, ".splitbrain/small-seed1.history.jsonl.part"));
-    const { code, stderr } = await splitbrain(["run", "small.yaml"], { cwd });
+    const { code, stderr } = await splitbrain(["run", "small.yaml", "--set", "nodes=5"], { cwd });
     expect(code).toBe(2);
     expect(stderr).toContain("cannot write the history .splitbrain/small-seed1.history.jsonl: no space left on device");
-    expect(readFileSync(join(cwd, ".splitbrain/small-seed1.trace"), "utf8")).toBe("earlier");
-    expect(readdirSync(join(cwd, ".splitbrain"))).toEqual(["small-seed1.trace"]);
+    expect(readFileSync(join(cwd, ".splitbrain/small-seed1.trace")).equals(earlier)).toBe(true);
+    expect(outputsIn(join(cwd, ".splitbrain"))).toEqual(["small-seed1.history.jsonl", "small-seed1.trace"]);
   });
 });
 

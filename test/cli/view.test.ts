@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { readTrace } from "../../sim/trace/decode.ts";
-import { emptyFolder, outcomeOf, printed, splitbrain, start } from "./cli.ts";
+import { outputsIn, emptyFolder, outcomeOf, printed, splitbrain, start } from "./cli.ts";
 import { viewHere } from "./viewing.ts";
 import { hasSignals } from "../platform.ts";
 
@@ -98,7 +98,7 @@ describe("splitbrain view", () => {
     const cwd = folderWithTrace();
     const { stdout } = await splitbrain(["run", "small.yaml", "--no-trace"], { cwd });
     expect(stdout).toContain("splitbrain view .splitbrain/small-seed1.yaml");
-    expect(readdirSync(join(cwd, ".splitbrain")).sort()).toEqual(["small-seed1.history.jsonl", "small-seed1.yaml"]);
+    expect(outputsIn(join(cwd, ".splitbrain"))).toEqual(["small-seed1.history.jsonl", "small-seed1.yaml"]);
     const { url, stop } = await viewHere([], cwd);
     const shown = readTrace(new Uint8Array(await (await fetch(new URL("trace", url))).arrayBuffer()));
     expect(shown.footer.digest).toBe(readTrace(trace).footer.digest);

@@ -31,6 +31,7 @@ export const checkCommand: Command = {
 
   async run(args, terminal) {
     const picture = args.text("html");
+    if (picture !== undefined) (await import("../check/page.ts")).mustBePage(picture);
     const elsewhere = await (await import("../check/room.ts")).judgedWithRoom(args.texts("history"));
     if (elsewhere !== undefined) return elsewhere;
     const { judgeHistories } = await import("../check/judge.ts");

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { chmodSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { emptyFolder, plainEnvironment, program, splitbrain } from "../cli.ts";
+import { outputsIn, emptyFolder, plainEnvironment, program, splitbrain } from "../cli.ts";
 
 const scenario =
   "{ version: 1, protocol: lww-register, nodes: 2, duration: 300ms, workload: { clients: 1, rate: 20/s }, expect: { invariants: true } }";
@@ -80,7 +80,7 @@ it.each([
   const cwd = folder();
   mkdirSync(join(cwd, "out", name), { recursive: true });
   await expectInputError([...command.split(" "), "--out", "out"], cwd, `out/${name.replace(".part", "")}: `);
-  expect(readdirSync(join(cwd, "out"))).toEqual([name]);
+  expect(outputsIn(join(cwd, "out"))).toEqual([name]);
 });
 
 it("a read-only folder or file is refused and left as it is", () => {

@@ -1,9 +1,10 @@
 /** `run` under signals, suspension, a lack of memory and a second run. */
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { slugOf } from "../../../sim/text/slug.ts";
+import { claimPartFile } from "../../../sim/app/files/part-file.ts";
 import { TraceFile } from "../../../sim/trace/file.node.ts";
 import { hasSignals } from "../../platform.ts";
 import { emptyFolder, outcomeOf, printed, start } from "../cli.ts";
@@ -47,7 +48,7 @@ test("--run-memory stops a handler that allocates, and names it", async () => {
 test("two writers of one trace leave the whole trace of the later one", () => {
   const folder = emptyFolder();
   const files = ["first and longer", "second"].map((text) => {
-    const file = new TraceFile(join(folder, "a.trace"));
+    const file = new TraceFile(join(folder, "a.trace"), { begin: claimPartFile, finish: renameSync });
     file.write(Buffer.from(text));
     return file;
   });

@@ -70,11 +70,11 @@ test("clients on one side of a partition are not counted as nodes", async () => 
   expect(text).toMatch(/while n1( \(leader\))? was partitioned from n2 and n3/);
 });
 
-test("a busy consumer's receive is not sent, and a skipped check's reason is printed once", async () => {
+test("a busy consumer's receive is not sent, and the jobs that are still queued are not lost", async () => {
   const workload = { rate: "40/s" };
   const text = await report({ protocol: "work-queue", duration: "4s", options: { work: "2s" }, workload });
   expect(text).toMatch(/of which \d+ not sent \(consumer busy\)/);
-  expect(text.match(/had not been delivered/g)).toHaveLength(1);
+  expect(text).toContain("✓ delivered");
 });
 
 test("a pass with an outage that never ends says why `progress` was skipped", async () => {
