@@ -35,7 +35,7 @@ const idle = { name: "idle", onMessage: {}, onTimer: {}, onRequest: {} };
 
 test.each([
   [{ owner: "a" }, "unknown"],
-  [{ owner: "a", token: undefined }, "pass"],
+  [{ owner: "a", token: null }, "pass"],
 ])("a protocol's own invariant reads `token` of %o", (lease, verdict) => {
   const invariants = [defineInvariant("small tokens", (node: any) => !(node.lease.token > 5))];
   const protocol = { ...idle, boot: () => ({ lease }), invariants };
@@ -54,7 +54,7 @@ test.each([
 test("`converged` is skipped if only one replica is running", () => {
   const { expectations, notAsked } = run({ ...raft, nodes: 1, duration: "8s", expect: { converged: true } });
   expect(expectations.map(({ name }) => name)).not.toContain("converged");
-  expect(notAsked).toContainEqual({ name: "converged", reason: expect.stringContaining("only one replica") });
+  expect(notAsked).toMatchObject([{ name: "converged", reason: expect.stringContaining("only one replica") }]);
 });
 
 test("a field that only a late run fills is not called always empty", async () => {

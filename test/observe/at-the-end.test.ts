@@ -80,7 +80,7 @@ test("drawn scenarios end in calm, unless they are to be too short for that", ()
 
 test.each([
   ["the workload goes on", {}, []],
-  ["the runs stop at an event", { workload, stop: { event: "crash" } }, ["drained"]],
+  ["the runs stop at an event", { workload, stop: { event: "violation" } }, ["drained"]],
   ["all is calm after a restart", { workload, faults: [{ at: "500ms", restart: "n1" }] }, []],
 ])("a hunt says whether it is left out where %s", (_when, more, names) => {
   const plan = {

@@ -76,7 +76,10 @@ async function followPage(): Promise<void> {
   expect(readdirSync(bin)).toEqual(expect.arrayContaining(["pull", "build"]));
   expect(outputs.get("hunt")).toContain("the order is lost");
   expect(outputs.get("debug")).toContain("keys=0");
-  expect(readdirSync(join(cwd, "regressions"))).toHaveLength(1);
+  expect(readdirSync(join(cwd, "regressions")).sort()).toEqual([
+    expect.stringMatching(/\.original\.yaml$/),
+    expect.stringMatching(/^[^.]+\.yaml$/),
+  ]);
   expect(readFileSync(join(cwd, ".github/workflows/hunt.yaml"), "utf8")).toContain("regressions --pull --build");
 }
 

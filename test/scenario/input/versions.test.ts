@@ -38,10 +38,10 @@ describe("the default duration", () => {
     expect(read(2, slow).world.duration).toBe(seconds(100 + 100 * 3 + 10));
   });
 
-  test("leaves a queue time for its final reads", () => {
+  test("is followed by a queue's final reads", () => {
     const { world } = read(2, "faults: [{ at: 10s, for: 60s, crash: broker-1 }]", "kafka");
-    expect(world.workload.final!.at).toBeGreaterThan(seconds(70));
-    expect(world.workload.final!.at).toBeLessThan(world.duration);
+    expect(world.duration).toBeGreaterThan(seconds(70));
+    expect(world.workload.final!.at).toBeGreaterThan(world.duration);
   });
 
   test("a stated one is never changed", () => {

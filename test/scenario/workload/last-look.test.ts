@@ -87,10 +87,9 @@ describe("a last look", () => {
         /^Lost: c1's enqueue of \d+ had completed at .*, although dequeue of k1 by final-n1 returned null/,
       ),
     });
-    // Without time for it nobody knows.
-    expect(run({ ...scenario, duration: "1500ms", faults: [] }).notAsked?.map(({ name }) => name)).toEqual([
-      "delivered",
-    ]);
+    // The reads follow the run, so a short one is checked too.
+    const { expectations } = run({ ...scenario, duration: "1500ms", faults: [] });
+    expect(expectations).toContainEqual(expect.objectContaining({ name: "delivered", verdict: "pass" }));
   });
 
   test("is there in drawn scenarios whose expectations need it", () => {
