@@ -29,7 +29,6 @@ import "./live/page.css";
 import "./live/state.css";
 import "./live/stage.css";
 import "./live/story.css";
-import { bundledScenarios, designFiles } from "../sim/scenario/bundled.ts";
 import { nameIn, withNameLine } from "../sim/text/name-line.ts";
 import { countOf } from "../sim/text/units.ts";
 import type { TraceHeader } from "../sim/trace/event.ts";
@@ -60,7 +59,6 @@ import { designModules, scenarioOf, scenarios } from "./scenarios.ts";
 import { bring } from "./start/brought.ts";
 import { Tour } from "./start/tour.ts";
 import { Viewer } from "./viewer.ts";
-import type { ScenariosAsk } from "./worker/scenarios.ts";
 import { Workspace } from "./workspace.ts";
 import { allServedModules, loadServed, servedModules } from "./step/served.ts";
 
@@ -158,7 +156,7 @@ function showLive(): void {
 /** Opens a run in a worker of its own, and shows it beside those that are open, unless the reader has gone elsewhere meanwhile. */
 async function load(title: string, originOf: () => Origin | Promise<Origin>, wanted: Wanted,
   link = new Link(startWorker()), debugTrace?: string): Promise<void> {
-  const isShown = besideIn(location.hash) === undefined;
+  const beside = besideIn(location.hash) === undefined ? undefined : addressOf(wantedBy(location));
   const address = addressOf(wanted);
   const wantsPlay = new URLSearchParams(location.search).has("play") && !matchMedia("(prefers-reduced-motion)").matches;
   const loading = loadingPage(title);
@@ -181,7 +179,7 @@ async function load(title: string, originOf: () => Origin | Promise<Origin>, wan
     const all = { ...actions, ...more, runExperiment: experimentOf(header, origin, wanted) };
     const blob = origin.type === "open" ? origin.trace : trace!;
     const viewer = new Viewer(data, link, all, scenarios, run.signal, clock, prefixOf(wanted));
-    workspace.add({ address, viewer, actions: all, trace: blob, close: () => run.abort() }, isShown);
+    workspace.add({ address, viewer, actions: all, trace: blob, close: () => run.abort() }, beside);
     if (wantsEnd) viewer.session.visit({ event: viewer.run.count - 1 });
     else if (wantsPlay) viewer.session.togglePlaying();
   } catch (error) {
@@ -207,7 +205,7 @@ async function openExperiment(of: WantedScenario): Promise<void> {
   // That says what is wrong with the link.
   if (text === undefined) return open(of);
   const name = of.type === "bundled" ? of.id : `${nameIn(text)}.yaml`;
-  const source = { scenario: { name, source: text }, seed: of.seed };
+  const source = { scenario: { name, source: text }, argument: of.type === "bundled" ? of.id : "scenario.yaml", seed: of.seed };
   const [left, pool] = [turnTo(() => loadingPage("Planning the experiment").element), new Pool(workshop, 1)];
   try {
     const planned = await pool.do({ type: "sweep-plan", ...source });
@@ -250,12 +248,8 @@ function showHistoryOf(history: HistoryData, address: string): void {
 }
 
 function startWorker(): Worker {
-  const worker =
-    carried.worker === undefined
-      ? new Worker(new URL("./worker.ts", import.meta.url), { type: "module" })
-      : new Worker(carried.worker);
-  worker.postMessage({ type: "scenarios", texts: bundledScenarios, designFiles } satisfies ScenariosAsk);
-  return worker;
+  if (carried.worker !== undefined) return new Worker(carried.worker);
+  return new Worker(new URL("./worker.ts", import.meta.url), { type: "module" });
 }
 
 /** What names the run in the part of the address where the moment is written, too: such as a scenario that is not among the bundled ones. */

@@ -1,5 +1,6 @@
 /** Builds the viewer into .dist/viewer: a folder of static files with relative addresses, which needs no network. */
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { build, defineConfig, type Plugin, type Rolldown } from "vite";
 import { packWorker } from "./packedWorker.node.ts";
 import { withPolicy } from "./policy.node.ts";
@@ -12,14 +13,8 @@ const policy: Plugin = {
   transformIndexHtml: { order: "post", handler: (page) => withPolicy(page, { "script-src": ["'self'"], "style-src": ["'self'"], "worker-src": ["'self'"], "connect-src": ["'self'"] }) },
 };
 
-const scenariosFromPage: Plugin = {
-  name: "scenarios-from-page",
-  enforce: "pre",
-  resolveId: (path, importer = "") =>
-    path.endsWith("/scenario/bundled.ts") && importer.endsWith("/sim/library.ts")
-      ? join(import.meta.dirname, "worker/scenarios.ts")
-      : null,
-};
+/** The grammar is required lazily, which would select its CommonJS build. Only the other can be tree-shaken. */
+const alias = { "@prometheus-io/lezer-promql": fileURLToPath(import.meta.resolve("@prometheus-io/lezer-promql")) };
 
 const packedWorker: Plugin = { name: "packed-worker", writeBundle: ({ dir }) => packWorker(dir!) };
 
@@ -32,7 +27,7 @@ const bundledWorker: Plugin = {
     if (!id.includes("/worker.ts?worker_file")) return null;
     const rolldownOptions = { input: join(import.meta.dirname, "worker.ts"), output: { codeSplitting: false } };
     const settings = { write: false, minify: false, modulePreload: false, rolldownOptions } as const;
-    const built = await build({ configFile: false, logLevel: "warn", plugins: [scenariosFromPage], build: settings });
+    const built = await build({ configFile: false, logLevel: "warn", build: settings });
     const [chunk] = (built as Rolldown.RolldownOutput).output;
     bundledFiles = new Set(chunk.moduleIds);
     return chunk.code;
@@ -51,7 +46,8 @@ let bundledFiles = new Set<string>();
 export default defineConfig({
   root: import.meta.dirname,
   base: "./",
-  plugins: [policy, scenariosFromPage, sharedCode, packedWorker, bundledWorker],
+  resolve: { alias },
+  plugins: [policy, sharedCode, packedWorker, bundledWorker],
   build: { outDir: "../.dist/viewer", emptyOutDir: true, target: "es2022", cssTarget: ["chrome123", "firefox125", "safari17.5"], chunkSizeWarningLimit: 5000,
     sourcemap: "hidden", modulePreload: false },
   worker: { format: "es" },

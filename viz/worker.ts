@@ -18,6 +18,7 @@ import { FileSource, joined } from "./worker/blob.ts";
 import type { BringAsk } from "./start/brought.ts";
 import { broughtIn } from "./worker/bring.ts";
 import { changedScenario } from "./worker/changed.ts";
+import { checksOf } from "./worker/sameChecks.ts";
 import { readableFigure } from "./worker/figure.ts";
 import { Finds } from "./worker/find.ts";
 import { historyOf } from "./workerHistory.ts";
@@ -27,7 +28,6 @@ import { outcomeOfTrace } from "./worker/outcome.ts";
 import { overviewsOf } from "./worker/overviews.ts";
 import { chunksOf, complaintOf, meaningsOf, optionsIn, protocolOf, traceOf, useModules, wordsOf } from "./workerRun.ts";
 import type { CarriedModule } from "./model/navigation/carried.ts";
-import { takeScenarios, type ScenariosAsk } from "./worker/scenarios.ts";
 import { diagramOf } from "./worker/sequence/index.ts";
 import { runSummary } from "./worker/summary.ts";
 import { zoneLatenciesOf } from "./worker/zones.ts";
@@ -148,8 +148,7 @@ function compare({ a, b }: Extract<Ask, { type: "compare" }>): void {
   }
 }
 
-self.onmessage = ({ data: ask }: MessageEvent<Ask | TaskAsk | BringAsk | LiveAsk | ScenariosAsk>): void => {
-  if (ask.type === "scenarios") return takeScenarios(ask);
+self.onmessage = ({ data: ask }: MessageEvent<Ask | TaskAsk | BringAsk | LiveAsk>): void => {
   if (ask.type === "bring") return void broughtIn(ask).then((brought) => postMessage(brought));
   if (ask.type === "live") return postMessage(answerLive(ask));
   if (ask.type === "task") return void answerTask(ask).then((answer) => postMessage(answer));
@@ -197,6 +196,6 @@ function reply(ask: Question, run: Opened): void {
     case "find":
       return send({ type: "find", ticket, found: finds.answer(ask.question) });
     case "changed":
-      return send({ type: "changed", ticket, changed: changedScenario(trace.header, ask.change) });
+      return send({ type: "changed", ticket, changed: changedScenario(trace.header, ask.change, checksOf(trace)) });
   }
 }

@@ -8,7 +8,7 @@
 import { addressBeside } from "./compare/address.ts";
 import { compareIn } from "./compare/ask.ts";
 import { Comparison } from "./compare/comparison.ts";
-import { byDescent, changeOf, parentAmong } from "./compare/family.ts";
+import { byDescent, changeOf, parentAmong, type Named } from "./compare/family.ts";
 import { h, icon, iconButton } from "./dom.ts";
 import type { TraceFile } from "./model/indexing/served.ts";
 import type { PageActions } from "./panels/header.ts";
@@ -23,6 +23,8 @@ interface OpenRun {
   readonly viewer: Viewer;
   readonly actions: PageActions;
   readonly trace: TraceFile;
+  /** If it was opened beside another run: that run's address, and its own origins. */
+  readonly origins?: readonly string[] | undefined;
   close(): void;
 }
 
@@ -73,10 +75,12 @@ export class Workspace {
   }
 
   /**
-   * Adds a run, and shows it unless it is to be compared first. If too many are open, the oldest is closed, but
-   * never the run that this one was derived from.
+   * Adds a run, and shows it unless it is to be compared first, with the run at the address `beside`. If too many are
+   * open, the oldest is closed, but never the run that this one was derived from.
    */
-  add(run: OpenRun, isShown = true): void {
+  add(added: OpenRun, beside?: string): void {
+    const origin = this.#runs.find(({ address }) => address === beside);
+    const run = { ...added, origins: origin && [origin.address, ...(origin.origins ?? [])] };
     const same = this.#runs.filter(({ address }) => address === run.address);
     const others = this.#runs.filter((other) => !same.includes(other));
     const parent = parentAmong(run, [...others, run], nameOf);
@@ -85,7 +89,7 @@ export class Workspace {
     this.#leaveComparison();
     for (const gone of [...same, ...evicted]) gone.close();
     this.#runs = [...others.filter((other) => !evicted.includes(other)), run];
-    if (isShown) this.#showRun(run);
+    if (beside === undefined) this.#showRun(run);
   }
 
   get isOpen(): boolean {
@@ -162,6 +166,7 @@ export class Workspace {
       a,
       b,
       compared,
+      isChange: parentAmong(b, [a], nameOf) === a,
       choices,
       choose: (chosen, other) => this.#compare(chosen, other),
       closed: abortSignal,
@@ -261,11 +266,20 @@ export class Workspace {
     this.#options.onShow(run.address);
   }
 
+  /** The title of a run's tab. Runs that would have the same title and seed are numbered, in the order of opening. */
+  #titleOf(run: OpenRun): string {
+    const title = this.#plainTitleOf(run);
+    const isAlike = (other: OpenRun): boolean =>
+      this.#plainTitleOf(other) === title && nameOf(other).seed === nameOf(run).seed;
+    const position = this.#runs.filter(isAlike).indexOf(run);
+    return position === 0 ? title : `${title} (${position + 1})`;
+  }
+
   /**
-   * The title of a run's tab. If its parent is open, the title says only what was changed. Otherwise the protocol is
+   * If the run's parent is open, the title says only what was changed. Otherwise the protocol is
    * put in front if the open runs differ in it, and the scenario's name does not start with it.
    */
-  #titleOf(run: OpenRun): string {
+  #plainTitleOf(run: OpenRun): string {
     const parent = parentAmong(run, this.#runs, nameOf);
     const { protocol } = nameOf(run);
     const namesProtocol =
@@ -365,4 +379,4 @@ export class Workspace {
   }
 }
 
-const nameOf = ({ viewer }: OpenRun): { scenario: string; protocol: string; seed: number } => viewer.run.story.header;
+const nameOf = ({ viewer, address, origins }: OpenRun): Named => ({ ...viewer.run.story.header, address, origins });

@@ -51,13 +51,37 @@ export function formatStepTimes(times: readonly number[]): string[] {
   return times.map((ns) => (areDistinct && lateTimes.has(ns) ? formatDuration(ns) : formatInstant(ns)));
 }
 
+/** A time with a fixed number of decimals, for a clock or an axis: `5.012345s`, `480h0m3.89s`. It is rounded down. */
+export function formatFixedTime(ns: number, decimals: number): string {
+  if (ns < 0) return `-${formatFixedTime(-ns, decimals)}`;
+  const wholeNs = Math.floor(ns);
+  const secondsNs = wholeNs < LONG_NS ? wholeNs : wholeNs % NS_PER_MINUTE;
+  const minutes = wholeNs < LONG_NS ? "" : minutesBeforeSeconds(wholeNs - secondsNs);
+  const fraction = String(wholeNs % NS_PER_S)
+    .padStart(9, "0")
+    .slice(0, decimals);
+  return `${minutes}${Math.floor(secondsNs / NS_PER_S)}${decimals === 0 ? "" : "."}${fraction}s`;
+}
+
+/** The time of one event, to the microsecond. */
+export const momentText = (ns: number): string => formatFixedTime(ns, 6);
+
+/** A tick of a time axis, with as many digits as ticks that far apart need. */
+export function tickText(ns: number, stepNs: number): string {
+  if (stepNs >= NS_PER_MINUTE) return formatDuration(ns);
+  const decimals = Math.min(9, Math.max(0, Math.ceil(9 - Math.log10(stepNs))));
+  return formatFixedTime(roundTo(ns, 10 ** (9 - decimals)), decimals);
+}
+
+/** `1h30m`, or `2h0m`. */
+const minutesBeforeSeconds = (ns: number): string => formatDuration(ns).replace(/h$/, "h0m");
+
 /** `1h30m2.500s`. If the `exact` time is a whole second or minute, the zeros are left out. */
 function inMinutes(ns: number, exact = NaN): string {
   const rest = ns % NS_PER_MINUTE;
-  const minutes = formatDuration(ns - rest);
-  if (exact % NS_PER_MINUTE === 0) return minutes;
+  if (exact % NS_PER_MINUTE === 0) return formatDuration(ns - rest);
   const seconds = exact % NS_PER_S === 0 ? formatTime(rest) : inSeconds(rest);
-  return `${minutes}${minutes.endsWith("h") ? "0m" : ""}${seconds}`;
+  return minutesBeforeSeconds(ns - rest) + seconds;
 }
 
 /** Seconds with at least three decimals, and no digit lost. */

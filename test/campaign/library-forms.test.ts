@@ -26,9 +26,9 @@ test("`metric` takes the command line's names, measured or not, and is not enume
   expect(structuredClone(result)).toEqual(run(READS));
 });
 
-test("`defineScenario` returns its argument, and refuses one without a version", () => {
+test("`defineScenario` returns its argument, which needs no version", () => {
   expect(defineScenario(READS as never)).toBe(READS);
-  expect(() => defineScenario({ protocol: "raft" } as never)).toThrow("version");
+  expect(defineScenario({ protocol: "raft" })).toEqual({ protocol: "raft" });
 });
 
 test("an invariant needs no `begin`, and an invalid one's error names the field", () => {

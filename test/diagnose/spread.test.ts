@@ -192,7 +192,7 @@ describe("a module without `copies`", () => {
     const spread = spreadOf(history, { type: "divergence" })!;
     const sentence =
       "n3 never applies news = 3, or any of the 2 writes after it: " +
-      "n1 sent it in “Post nth 2 topic news body 3”, which was dropped at 2.005s (partition)";
+      "n1 sent it in 1 Post message, which was dropped at 2.005s (partition)";
     expect(spreadSentence(spread)).toBe(sentence);
     expect(spread.overtaking).toHaveLength(2);
     expect(result.expectations.find(({ name }) => name === "converged")!.missedWrite).toBe(`${sentence}.`);

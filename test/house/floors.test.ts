@@ -105,7 +105,7 @@ const floors: readonly { readonly floor: string; readonly is: RegExp; readonly m
   { floor: "sim/reference", is: /^sim\/reference\//, may: ["sim", "protocols", "protocols/index.ts"] },
   { floor: "sim/app", is: /^sim\/app\//, may: ["sim", "protocols/index.ts"] },
   { floor: "sim/cli", is: /^sim\/cli\//, may: ["sim", "protocols", "protocols/index.ts", "viz", "viz/worker.ts"] },
-  { floor: "sim/index.ts", is: /^sim\/(index|library|extend|property|verify|assess)\.ts$/, may: ["sim", "protocols", "protocols/index.ts"] },
+  { floor: "sim/index.ts", is: /^sim\/(index|library|definitions|extend|property|verify|assess)\.ts$/, may: ["sim", "protocols", "protocols/index.ts"] },
   { floor: "viz/worker.ts", is: /^viz\/(worker|live\/worker|history\/judged)/, may: ["viz", "sim", "protocols", "protocols/index.ts"] },
   // The page that `sweep` writes has no worker, so it applies a cell's settings and quotes CSV itself.
   { floor: "viz/sweep", is: /^viz\/sweep\/(points|csv)\.ts/, may: ["viz", "sim/scenario", "types:sim/campaign", "types:sim/explain"] },
@@ -141,6 +141,8 @@ function isAllowed({ from, to, typesOnly }: Import): boolean {
   if (from.startsWith("viz/") && /^sim\/(campaign\/tally\/tally|scenario\/(derived|bundled|designs))\.ts$/.test(to)) return true;
   // Links name their release. This file only reads YAML, and loads no simulator.
   if (from.startsWith("viz/") && to === "sim/scenario/versions/release.ts") return true;
+  // A typed time is read as a scenario's. This file loads no simulator.
+  if (from === "viz/find/target.ts" && to === "sim/scenario/values/quantities.ts") return true;
   // The page hands out the jobs of a search. These files only schedule, and load no simulator.
   if (/^viz\/(experiment\/runner|edit\/hunt)\.ts/.test(from) && /^sim\/campaign\/(design\/(design|race)|sweep\/jobs|jobs\/loop)\.ts/.test(to)) return true;
   if (from.startsWith("viz/") && other.floor === "sim/cli") return false;

@@ -190,8 +190,9 @@ table("a duration that is too short for convergence", [
   ["more than the whole run", "expect: { converged: { within: 11s } }", "3:22 `converged` needs 11s after the last write or fault, but the whole run lasts only 10s"],
 ]);
 
-it("says which version to write", () => {
-  expect(mistakesIn("nodes: 3").map(({ hint }) => hint)).toContain("add `version: 2` as the first line");
+it("never asks for a version", () => {
+  expect(mistakesIn("").map(({ hint }) => hint)).toEqual(["a minimal scenario has one line: `protocol: raft`"]);
+  expect(mistakesIn("services: { web: { run: ./web.js } }\ntest: ./test.js").map(({ message }) => message).join()).not.toContain("version");
 });
 
 describe("files that are no scenario", () => {
@@ -202,7 +203,9 @@ describe("files that are no scenario", () => {
     ["a word", "raft", "1:1 a scenario must be a map of keys and values"],
     ["a newer version", "version: 3\nprotocol: kv", "1:10 this file uses format version 3, but this release of Splitbrain reads only versions 1 and 2"],
     ["a version that never was", "version: zero\nprotocol: kv", "1:10 expected the format version, 1 or 2, found `zero`"],
-    ["no version", "nodes: 3", "1:1 the key `version` is missing", "1:1 the key `protocol` is missing"],
+    ["no version and no protocol", "nodes: 3", "1:1 the key `protocol` is missing"],
+    ["a Compose file", "services: { web: { image: nginx } }", "1:1 this looks like a Compose file, not a scenario"],
+    ["an older one", 'version: "3.8"\nservices: { web: { image: nginx } }', "1:1 this looks like a Compose file, not a scenario"],
     ["no protocol", "version: 1", "1:1 the key `protocol` is missing"],
     ["an unknown protocol", "version: 1\nprotocol: quue", "2:11 unknown protocol `quue`, did you mean `queue`?"],
     ["a module that is not there", "version: 1\nprotocol: ./mine.ts", "2:11 the protocol module `./mine.ts` could not be loaded"],

@@ -1,9 +1,8 @@
 import { expect, test } from "vitest";
-import { momentText } from "../../viz/model/layout/clocktext.ts";
+import { momentText, tickText } from "../../sim/text/times.ts";
 import { cellText, entryText, termOf, variants } from "../../viz/model/layout/entries.ts";
 import { familyOf, Palette, termToken } from "../../viz/model/layout/palette.ts";
 import { openSynthetic } from "./open.ts";
-import { tickText } from "../../sim/text/ticks.ts";
 
 test("a log's entry reads like what the client asked", () => {
   expect(entryText({ term: 3, command: { f: "write", key: "k3", value: 17, client: "c1" } })).toBe("k3 = 17");
@@ -28,11 +27,11 @@ test("of a row's values the most frequent is the usual one, and others are numbe
 });
 
 test("moments stand to the microsecond, ticks with as many digits as they need", () => {
-  expect(momentText(5_012_345_678)).toBe("5.012345 s");
-  expect(momentText(999)).toBe("0.000000 s");
-  expect(tickText(3e9, 1e9)).toBe("3 s");
-  expect(tickText(4.94e9, 2e7)).toBe("4.94 s");
-  expect(tickText(1_234_567_000, 1_000)).toBe("1,234.567 ms");
+  expect(momentText(5_012_345_678)).toBe("5.012345s");
+  expect(momentText(999)).toBe("0.000000s");
+  expect(tickText(3e9, 1e9)).toBe("3s");
+  expect(tickText(4.94e9, 2e7)).toBe("4.94s");
+  expect(tickText(1_234_567_000, 1_000)).toBe("1.234567s");
 });
 
 test("a call and its reply are one family, and the commonest has the quietest colour", () => {

@@ -1,6 +1,6 @@
 /** Play, steps, and the moment that both runs are at. */
 import { h, icon, iconButton, setAttribute, setText } from "../dom.ts";
-import { momentText } from "../model/layout/clocktext.ts";
+import { momentText } from "../../sim/text/times.ts";
 import type { Session } from "../model/navigation/session.ts";
 
 export interface BarActions {

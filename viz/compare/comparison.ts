@@ -15,7 +15,6 @@ import type { Panel } from "../view.ts";
 import type { Viewer } from "../viewer.ts";
 import { Bar } from "./bar.ts";
 import type { Compared } from "./data.ts";
-import { parentAmong } from "./family.ts";
 import { figuresPanel } from "./figures.ts";
 import { Merged } from "./merged.ts";
 import { RowsPanel } from "./rows.ts";
@@ -49,6 +48,8 @@ export interface ComparisonOptions {
   readonly a: ComparedRun;
   readonly b: ComparedRun;
   readonly compared: Compared;
+  /** Whether the second run was derived from the first. */
+  readonly isChange: boolean;
   /** The runs that are open. */
   readonly choices: readonly RunChoice[];
   /** Switches the comparison to the runs with these addresses. */
@@ -64,6 +65,7 @@ export class Comparison {
   readonly #lead: Side;
   readonly #merged: Merged;
   readonly #compared: Compared;
+  readonly #isChange: boolean;
   readonly #panels: Panel[];
   readonly #rows: RowsPanel;
   readonly #bar: Bar;
@@ -95,6 +97,7 @@ export class Comparison {
 
     this.#closed = closed;
     this.#compared = compared;
+    this.#isChange = options.isChange;
     this.#merged = new Merged(compared);
     this.#sides = [new Side("a", a.viewer, closed, invalidate), new Side("b", b.viewer, closed, invalidate)];
     for (const side of this.#sides) useTimeAxisUntil(closed, side);
@@ -242,12 +245,6 @@ export class Comparison {
     this.#goToRow(this.#merged.from);
     // The divergence lies 30% from the left edge, so most of the window shows what follows it.
     session.setWindow(parting.timeNs - half * 0.6, parting.timeNs + half * 1.4);
-  }
-
-  /** Whether the second run was derived from the first. */
-  get #isChange(): boolean {
-    const [{ run: a }, { run: b }] = this.#sides;
-    return parentAmong(b, [a], ({ story }) => story.header) === a;
   }
 
   /** The earliest fault of either run that took effect after time zero. */

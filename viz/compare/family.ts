@@ -3,16 +3,21 @@ export interface Named {
   readonly scenario: string;
   readonly protocol: string;
   readonly seed: number;
+  /** Identifies an open run. */
+  readonly address?: string;
+  /** The addresses of the runs that What if made this one from. Without them, only the names show its descent. */
+  readonly origins?: readonly string[] | undefined;
 }
 
 const SEPARATOR = " · ";
 
 /** The run's nearest ancestor among `runs`, if there is one. */
 export function parentAmong<Run>(run: Run, runs: readonly Run[], nameOf: (run: Run) => Named): Run | undefined {
-  const { scenario, protocol, seed } = nameOf(run);
+  const { scenario, protocol, seed, origins } = nameOf(run);
   const ancestors = runs.filter(
     (other) =>
       other !== run &&
+      (origins === undefined || origins.includes(nameOf(other).address!)) &&
       nameOf(other).protocol === protocol &&
       nameOf(other).seed === seed &&
       scenario.endsWith(SEPARATOR + nameOf(other).scenario),

@@ -6,15 +6,14 @@ import {
   type SideOfDifference,
   type ToldEvent,
 } from "../../sim/explain/index.ts";
-import { moment, momentText } from "../model/layout/clocktext.ts";
+import { formatInstant, momentText } from "../../sim/text/times.ts";
 
-/** “The runs diverge at 3.389 s, after 4,113 identical events: n2 crashes (run b)”. */
+/** “The runs diverge at 3.389s, after 4,113 identical events: n2 crashes (run b)”. */
 export function partingSentence({ event, timeNs, a, b }: Difference): string {
-  const { seconds, millis } = moment(timeNs ?? 0);
   const common =
     event === null || event === 0
       ? "The runs diverge at the first event"
-      : `The runs diverge at ${seconds}.${millis} s, after ${countOf(event, "identical event")}`;
+      : `The runs diverge at ${formatInstant(timeNs ?? 0)}, after ${countOf(event, "identical event")}`;
   return `${common}: ${divergenceText(a, b)}`;
 }
 

@@ -5,7 +5,7 @@
  */
 import { formatCount } from "../../sim/text/units.ts";
 import { h, isNarrow, setAttribute, setText } from "../dom.ts";
-import { momentText } from "../model/layout/clocktext.ts";
+import { momentText } from "../../sim/text/times.ts";
 import { Latest } from "../model/latest.ts";
 import { legendButton } from "../panels/legend.ts";
 import { glyph, likenessLegend, meanings, showLikeness } from "./glyph.ts";

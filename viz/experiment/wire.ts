@@ -5,8 +5,9 @@ import type { SweepPlan } from "../../sim/campaign/sweep/sweep.ts";
 import type { ScenarioText } from "../model/wire.ts";
 
 export interface ExperimentSource {
-  /** Its name is the one that `splitbrain sweep` takes. */
   readonly scenario: ScenarioText;
+  /** What `splitbrain sweep` takes: a bundled scenario's name, or else that of the download. */
+  readonly argument: string;
   readonly seed: number | undefined;
 }
 

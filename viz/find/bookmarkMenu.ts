@@ -1,6 +1,6 @@
 /** All bookmarks of a run, in a list that leads to them. */
 import { h, s, setText } from "../dom.ts";
-import { momentText } from "../model/layout/clocktext.ts";
+import { momentText } from "../../sim/text/times.ts";
 import { menu } from "../panels/menu.ts";
 import type { View } from "../view.ts";
 import type { Bar } from "./bars.ts";

@@ -7,6 +7,7 @@
  *
  * It remembers its jumps, so that they can be undone. Events are identified by number, and -1 means none.
  */
+import { formatInstant } from "../../sim/text/times.ts";
 import type { Address } from "../model/navigation/address.ts";
 import { nextOf, previousOf } from "../model/indexing/effects.ts";
 import type { Link } from "../model/link.ts";
@@ -76,15 +77,18 @@ export class Finder {
       if (target.event >= count) return `The last event of this run is #${count - 1}`;
       this.goTo(target.event);
     } else {
-      if (target.timeNs > endNs) return `This run ends at ${endNs / 1e9}s`;
+      if (target.timeNs > endNs) return `This run ends at ${formatInstant(endNs, [target.timeNs])}`;
       this.goTo(this.#run.eventAt(target.timeNs));
       this.#session.goToTime(target.timeNs);
     }
     return undefined;
   }
 
+  /** After the last match comes the first. */
   goToMatch(direction: Direction): void {
-    this.goTo(this.filter.matchFrom(this.#session.event, direction));
+    const next = this.filter.matchFrom(this.#session.event, direction);
+    const otherEnd = direction > 0 ? -1 : this.#run.count;
+    this.goTo(next >= 0 ? next : this.filter.matchFrom(otherEnd, direction));
   }
 
   goToBookmark(direction: Direction): void {

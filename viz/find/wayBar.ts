@@ -1,7 +1,7 @@
 /** The lit way from the fault to what broke, a line a step, above the transcript. */
 import { countOf } from "../../sim/text/units.ts";
 import { h, iconButton, s, setAttribute, setText } from "../dom.ts";
-import { momentText } from "../model/layout/clocktext.ts";
+import { momentText } from "../../sim/text/times.ts";
 import type { View } from "../view.ts";
 import type { Bar } from "./bars.ts";
 import type { WayStep } from "./wire.ts";

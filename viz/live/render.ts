@@ -1,6 +1,7 @@
 const rendered = new WeakMap<Element, string>();
 
 /** Rebuilds an element's children only if their data has changed, so that focus and hover survive a frame. */
+import { formatFixedTime } from "../../sim/text/times.ts";
 export function renderIfChanged(
   element: Element,
   data: unknown,
@@ -33,4 +34,4 @@ export function renderList<Item>(list: Element, items: readonly Item[], build: (
   );
 }
 
-export const secondsText = (ns: number): string => `${(ns / 1e9).toFixed(3)} s`;
+export const secondsText = (ns: number): string => formatFixedTime(ns, 3);

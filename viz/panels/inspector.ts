@@ -5,7 +5,7 @@ import { withReadableTimes } from "../../sim/explain/time-fields.ts";
 import { countOf, formatBytes, formatCount, formatDuration } from "../../sim/text/units.ts";
 import { formatValue } from "../../sim/explain/value.ts";
 import { h, iconButton } from "../dom.ts";
-import { momentText } from "../model/layout/clocktext.ts";
+import { momentText } from "../../sim/text/times.ts";
 import { entryText, termOf } from "../model/layout/entries.ts";
 import { termToken } from "../model/layout/palette.ts";
 import { statesFailureAt } from "../model/narrative/opening.ts";

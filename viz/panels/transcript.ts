@@ -8,7 +8,7 @@ import { filterBar, NoteBar, type Bar } from "../find/bars.ts";
 import { bookmarkMenu } from "../find/bookmarkMenu.ts";
 import { FindField } from "../find/field.ts";
 import { wayBar, wayButton } from "../find/wayBar.ts";
-import { momentText } from "../model/layout/clocktext.ts";
+import { momentText } from "../../sim/text/times.ts";
 import { Latest } from "../model/latest.ts";
 import type { Trouble } from "../model/narrative/story.ts";
 import type { Panel, View } from "../view.ts";

@@ -1,7 +1,7 @@
 /** Play, step, speed, and where we are. */
+import { momentText } from "../../sim/text/times.ts";
 import { formatCount } from "../../sim/text/units.ts";
 import { h, icon, iconButton, setAttribute, setText } from "../dom.ts";
-import { moment } from "../model/layout/clocktext.ts";
 import type { Panel, View } from "../view.ts";
 import { whatIfMenu, type WhatIfActions } from "./what-if/whatIf.ts";
 import { menu } from "./menu.ts";
@@ -12,7 +12,7 @@ export function transportPanel(view: View, actions: WhatIfActions, plot: HTMLEle
   const show = (target: number): void => session.showEvent(target);
   const play = iconButton("play", "Play", "space", () => session.togglePlaying());
   play.classList.add("play");
-  const clock = { seconds: h("span", { class: "clock-seconds" }), millis: h("span"), micros: h("span", { class: "clock-micros" }) };
+  const clock = { millis: h("span"), micros: h("span", { class: "clock-micros" }) };
   const speed = speedGroup(view);
   const scrub = h("input", { type: "range", class: "scrub", min: 0, max: run.count - 1, step: 1, "aria-label": "Current event", input: () => show(Number(scrub.value)) });
   const whatIf = whatIfMenu(view, actions);
@@ -25,7 +25,7 @@ export function transportPanel(view: View, actions: WhatIfActions, plot: HTMLEle
       play,
       iconButton("right", "Next step", "j", () => session.nextStep(1)),
     ),
-    h("div", { class: "clock" }, clock.seconds, ".", clock.millis, clock.micros, h("span", { class: "unit" }, " s")),
+    h("div", { class: "clock" }, clock.millis, clock.micros),
     dropdown("speed", "Speed", pace, speed.element),
     scrub, plot,
     h("div", { class: "transport-view" },
@@ -40,10 +40,10 @@ export function transportPanel(view: View, actions: WhatIfActions, plot: HTMLEle
   return {
     element,
     update() {
-      const now = moment(session.timeNs);
-      setText(clock.seconds, now.seconds);
-      setText(clock.millis, now.millis);
-      setText(clock.micros, now.micros);
+      // The microseconds and the unit are fainter.
+      const now = momentText(session.timeNs);
+      setText(clock.millis, now.slice(0, -"000s".length));
+      setText(clock.micros, now.slice(-"000s".length));
       setText(pace, session.isStory ? "Story" : `${speedText(session.speed)}/s`);
       if (scrub !== document.activeElement || Number(scrub.value) !== session.event) scrub.value = String(session.event);
       setAttribute(scrub, "aria-valuetext", `event ${session.event}`);

@@ -17,6 +17,7 @@ import { askStep } from "../step/replay.ts";
 import type { Panel, View } from "../view.ts";
 
 type Heading = [title: string, detail: string];
+type RunView = Pick<View, "session" | "run">;
 type HandlerSentence = (handler: number) => string;
 
 /** A shorter clause is only a label, such as a fault's name. */
@@ -110,13 +111,13 @@ function causesText(mechanism: Mechanism, hasOutcome: boolean, handlerSentence: 
 }
 
 /** Whether the selected step is the start of an outage. */
-function isOutageStep({ session, run }: View): boolean {
+function isOutageStep({ session, run }: RunView): boolean {
   const step = run.story.summary?.steps[session.currentStep];
   return step?.kind === "harm" && figureIn(run)?.outages.some(({ fromNs }) => fromNs === step.timeNs) === true;
 }
 
 /** The title and the detail for the current selection. `words` is the text of the step, or else of the event. */
-function headingOf(view: View, words: string, handlerSentence: HandlerSentence): Heading {
+export function headingOf(view: RunView, words: string, handlerSentence: HandlerSentence): Heading {
   const { session, run } = view;
   const { mechanism, playing, event, caption } = session;
   const isStep = caption !== undefined;

@@ -85,8 +85,8 @@ function commandOffers(command: string, scenarios: ReadonlySet<string>): Offer[]
 }
 
 /** A complete scenario is compressed into the link itself. One that needs other files gets no link. */
-function scenarioOffer(source: string): Offer[] {
-  const isComplete = /^version: /m.test(source) && /^protocol: [\w-]+\s*(#|$)/m.test(source);
+export function scenarioOffer(source: string): Offer[] {
+  const isComplete = /^protocol: [\w-]+\s*(#|$)/m.test(source);
   if (!isComplete || FILE_NAME.test(source.replace(/(^|\s)#.*/g, ""))) return [];
   const name = /^name: (.*)/m.exec(source)?.[1] ?? "An example from the manual";
   const packed = deflateRawSync(withNameLine(name, toLink(source))).toString("base64url");

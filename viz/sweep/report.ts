@@ -16,6 +16,7 @@ import { drawLines, showsRuns } from "./lines.ts";
 import { comparisonTable } from "./comparison.ts";
 import { overTimeSvg } from "../../sim/explain/over-time/svg.ts";
 import { metricTitle } from "../../sim/explain/metric-titles.ts";
+import { opensRun } from "./points.ts";
 import { svgOf } from "./svg.ts";
 import { besideTable, extremesTable, passedTable, percentilesTable, publishedTable } from "./tables.ts";
 import type { DesignData } from "../../sim/campaign/design/page.ts";
@@ -81,13 +82,18 @@ function overTimeSection(page: SweepPage): HTMLElement[] {
   if (figure === undefined) return [];
 
   const svg = new DOMParser().parseFromString(overTimeSvg(figure, { isInPage: true }), "image/svg+xml");
+  for (const curve of svg.querySelectorAll<SVGElement>("[data-item]")) {
+    const cell = page.cells[Number(curve.dataset["item"])]!;
+    const [seed] = Object.values(cell.figures).flatMap((figures) => figures?.medianSeed ?? []);
+    opensRun(curve, page, cell, seed);
+  }
   const content = section(
     "Over time",
     "",
     h("div", { class: "table-box over-time", tabindex: 0 }, svg.documentElement),
   );
   const csv = (): string => overTimeCsv(figure);
-  return [withDownloads(content, page, "", csv, () => overTimeSvg(figure))];
+  return [withDownloads(content, page, "Click a curve to replay one of its runs.", csv, () => overTimeSvg(figure))];
 }
 
 function comparisonSection(page: SweepPage): HTMLElement {

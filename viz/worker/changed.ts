@@ -3,12 +3,13 @@
  * time on ("luck"), one more fault, another option, a remedy, a fix, or no mutant. The resulting text is
  * self-contained, so `splitbrain run` accepts it too. Only the worker imports this.
  */
-import { isMap, parseDocument } from "yaml";
 import { remediesOf } from "../../sim/campaign/assess/remedies.ts";
 import { withoutNameLine } from "../../sim/text/name-line.ts";
 import { formatTime } from "../../sim/text/units.ts";
 import { InputError } from "../../sim/scenario/reading/diagnostics.ts";
 import { withLuck } from "../../sim/scenario/cluster/luck.ts";
+import { withTimeForChecks } from "../../sim/scenario/outcome/time-for-checks.ts";
+import { withoutMutant } from "../../sim/scenario/protocol/without-mutant.ts";
 import type { Override } from "../../sim/scenario/reading/overrides.ts";
 import type { Scenario } from "../../sim/scenario/scenario.ts";
 import { SERVICES } from "../../sim/scenario/services/config.ts";
@@ -19,13 +20,14 @@ import { changedServices } from "./changedServices.ts";
 import { optionsShown, settingChoices } from "./options.ts";
 import { isKnown, scenarioFrom } from "../workerRun.ts";
 
-/** The checks that need enough time after the last fault. */
-const CHECKS_THAT_NEED_TIME = ["converged", "progress"];
-
-/** Without a change, it returns the scenario as it is, with the choices that the user has for changing it. */
+/**
+ * Without a change, it returns the scenario as it is, with the choices that the user has for changing it. `checked`
+ * names the checks that the run evaluated.
+ */
 export function changedScenario(
   header: Pick<TraceHeader, "protocol" | "scenario" | "seed" | "source"> & { readonly program?: string },
   change: Change | undefined,
+  checked: readonly string[] = [],
 ): Changed {
   const { protocol, scenario: name, seed } = header;
   const source = withoutNameLine(name, header.source);
@@ -41,7 +43,7 @@ export function changedScenario(
 
   try {
     const original = scenarioFrom(source, { name, seed, writtenBy: header.program });
-    return change === undefined ? withChoices(original, name) : withChange(original, change, name, seed);
+    return change === undefined ? withChoices(original, name) : withChange(original, change, name, checked);
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     return { problem: `Cannot run the scenario: ${error.diagnostics[0]?.message}.` };
@@ -68,10 +70,15 @@ function mutantsOf({ protocol, source }: Scenario): MutantShown[] {
   return mutants.map(([name, { summary }]) => ({ name, summary, isNamed: name === caught }));
 }
 
-function withChange(original: Scenario, change: Change, originalName: string, seed: TraceHeader["seed"]): Changed {
+function withChange(original: Scenario, change: Change, originalName: string, checked: readonly string[]): Changed {
   const name = nameAfter(change, original, originalName);
   const overrides = [{ path: "name", value: JSON.stringify(name) }, ...overridesOf(change, original)];
-  const changed = loadWithOverrides(sourceAfter(change, original), { name, seed, overrides });
+  const source = sourceAfter(change, original);
+  const load = (times: readonly Override[]): Scenario =>
+    scenarioFrom(source, { name, seed: original.world.seed, overrides: [...overrides, ...times] });
+
+  // A fix is a complete scenario, with its own times and checks.
+  const changed = change.type === "fix" ? load([]) : withTimeForChecks(original, checked, load);
   return { name, source: changed.source };
 }
 
@@ -115,33 +122,5 @@ function overridesOf(change: Change, original: Scenario): Override[] {
     case "faultless":
     case "unmutated":
       return [];
-  }
-}
-
-/** Removes the mutant, and expects the guarantees that it was meant to break. */
-function withoutMutant(source: string): string {
-  const document = parseDocument(source);
-  document.deleteIn(["options", "mutant"]);
-
-  const expect = document.get("expect");
-  if (isMap(expect)) {
-    for (const { key } of expect.items) {
-      if (expect.get(key) === false) expect.set(key, true);
-    }
-  }
-  return document.toString({ lineWidth: 0 });
-}
-
-/** A new fault may leave too little time to settle. So if the scenario is rejected, it tries without those checks. */
-function loadWithOverrides(source: string, settings: Parameters<typeof scenarioFrom>[1]): Scenario {
-  try {
-    return scenarioFrom(source, settings);
-  } catch (error) {
-    const document = parseDocument(source);
-    const checks = CHECKS_THAT_NEED_TIME.filter((name) => document.hasIn(["expect", name]));
-    if (checks.length === 0) throw error;
-
-    for (const name of checks) document.deleteIn(["expect", name]);
-    return scenarioFrom(document.toString({ lineWidth: 0 }), settings);
   }
 }

@@ -51,7 +51,7 @@ async function runExperimentTask(
   // As when a finished sweep is resumed: every outcome is known, so nothing runs.
   const options = { isOver: () => true, done: new Map(task.outcomes.map((outcome) => [outcome.index, outcome])) };
   const report = await sweepOn(serialExecutor(planned.plan, { protocols }), planned.sweep, options);
-  const page = pageData(planned, report, { program: "splitbrain", scenario: task.scenario.name });
+  const page = pageData(planned, report, { program: "splitbrain", scenario: task.argument });
   const { reference } = planned.experiment;
   const notes = [...(page.notes ?? [])];
   if (reference !== undefined && (planned.reference ?? planned.published) === undefined) {

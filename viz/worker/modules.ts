@@ -1,5 +1,5 @@
 /** Loads the user's protocols and models that are embedded in the page. Only the worker imports this file. */
-import * as library from "../../sim/library.ts";
+import * as definitions from "../../sim/definitions.ts";
 import type { AnyProtocol, Invariant } from "../../sim/protocol.ts";
 import { withoutMachine } from "../../sim/platform/guard.ts";
 import { prepared, protocolExports } from "../../sim/app/load/exported.ts";
@@ -10,6 +10,11 @@ import { noteModule } from "./sources.ts";
 
 type Load = (module: object, exports: object, require: (name: string) => unknown) => void;
 type Exports = { readonly [name: string]: unknown };
+
+const unavailable = (name: string) => (): never => {
+  throw new Error(`a module cannot call \`${name}\` in a browser; move that call to a test`);
+};
+const library = { ...definitions, run: unavailable("run"), explore: unavailable("explore") };
 
 /** The protocols that a scenario may name: bundled and embedded ones. A module was validated when it was embedded. */
 export function registryWith(modules: readonly CarriedModule[]): { readonly [name: string]: AnyProtocol } {

@@ -74,12 +74,15 @@ function differencesOf(a: unknown, b: unknown, path: string): SettingDifference[
 const resultOf = ({ footer }: Trace): RunResult | undefined =>
   (upgradedResult(footer.result) as RunResult) ?? undefined;
 
+/** The names of the checks that a run evaluated. */
+export const checksOf = (trace: Trace): string[] => resultOf(trace)?.expectations.map(({ name }) => name) ?? [];
+
 /** The results, for this trace, of the checks that only the other run has. */
 function missingChecks(trace: Trace, other: Trace): Check[] {
   const result = resultOf(trace);
   if (result === undefined || !trace.footer.complete || result.events > MOST_EVENTS) return [];
 
-  const wanted = new Set(resultOf(other)?.expectations.map(({ name }) => name));
+  const wanted = new Set(checksOf(other));
   for (const { name } of result.expectations) wanted.delete(name);
   return [...wanted].flatMap((name): Check[] => {
     // A consistency level can be checked from the trace's history alone.

@@ -10,7 +10,8 @@ export const isScenario = (text: string): boolean =>
   (/^version:\s*[12]\s*$/m.test(text) &&
     /^(services|compose):/m.test(text) &&
     systemsOf(text, protocols).length === 0) ||
-  (/^version:\s*[12]\s*$/m.test(text) && /^(test|faults|workload|expect|experiment):/m.test(text)) ||
+  (/^(version:\s*[12]\s*$|services:|compose:)/m.test(text) &&
+    /^(test|faults|workload|expect|experiment):/m.test(text)) ||
   /^\s*\{[^]*\bversion\b[^]*\bprotocol\b/.test(text);
 
 /** A scenario with errors may not be recognized, but it still has one of these. */

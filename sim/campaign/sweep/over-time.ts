@@ -46,7 +46,10 @@ export function overTimeFigure(subject: FigureSubject, swept: readonly SweptCell
     span,
     groups: chosen.map(({ path, cells: members }) => ({
       heading: path === undefined ? "" : settingText(path, members[0]!.settings[path]!),
-      series: members.map((cell) => seriesOf(cell, nameOf(cell, path), usualOriginNs)),
+      series: members.map((cell) => ({
+        ...seriesOf(cell, nameOf(cell, path), usualOriginNs),
+        cell: swept.indexOf(cell),
+      })),
       faults: faultShares(members.flatMap(runsOf), span),
       faultName: faultNameOf(members),
     })),
@@ -97,7 +100,7 @@ function binnedSpan({ originNs, widthNs, firstBin, bins, faults }: RunOverTime, 
   return { fromNs, untilNs: fromNs + bins.success.length * widthNs };
 }
 
-function seriesOf(cell: SweptCell, name: string, usualOriginNs: number): Series {
+function seriesOf(cell: SweptCell, name: string, usualOriginNs: number): Omit<Series, "cell"> {
   const runs = runsOf(cell);
   const curveOf = (level: keyof ServiceLevels): Curve => meanCurve(runs, level, usualOriginNs);
   const meanIn = (period: "before" | "during") => (level: keyof ServiceLevels) => {

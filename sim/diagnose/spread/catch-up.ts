@@ -7,7 +7,7 @@ import { arrivalOf, endsWithout } from "../../explain/spread/model.ts";
 import type { CatchUpCourse, NodeArrival, QueryOf, Spread, SpreadQuery } from "../../explain/spread/model.ts";
 import type { Write } from "../../record/copies/writes.ts";
 import { isOwed } from "./catch-up-times.ts";
-import { followWrite } from "./follow.ts";
+import { describeWrite, followWrite } from "./follow.ts";
 import type { WriteHistory } from "./history.ts";
 import { holdingsOf, originOf } from "./holdings.ts";
 import { isSeparated } from "./separation.ts";
@@ -108,9 +108,8 @@ function courseOf(
   };
   const others = replicas.filter((name) => name !== subject).flatMap((name) => arrivalsAt(name)[0] ?? []);
   return {
-    isLast,
     earlier: oneByEvent.map(describe),
-    later: !isLast && isInTime(last) ? describe(last) : undefined,
+    later: !isLast && isInTime(last) ? { ...describe(last), write: describeWrite(history, last.write) } : undefined,
     others: others.filter(isInTime).map(describe),
   };
 }

@@ -168,7 +168,7 @@ function periodOf(
   return { fromNs, untilNs: Math.max(...endsNs) };
 }
 
-function describeWrite(history: WriteHistory, { id, ackNs }: Write): SpreadWrite {
+export function describeWrite(history: WriteHistory, { id, ackNs }: Write): SpreadWrite {
   const { node, name, key, data } = history.invocations.get(id)!;
   return { id, client: history.nameOf(node), name, key, data: plain(data), ackNs };
 }

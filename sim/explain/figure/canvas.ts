@@ -111,6 +111,13 @@ export class Canvas {
     this.path(points.map(({ x, y }) => `M${Math.round(x)} ${Math.round(y)}${look.shape}`).join(""), look);
   }
 
+  /** In a page, what `draw` adds becomes a group, which the page can find by `data-item`. */
+  item(id: number, draw: () => void): void {
+    if (this.#isThemed) this.#parts.push(`<g data-item="${id}">`);
+    draw();
+    if (this.#isThemed) this.#parts.push("</g>");
+  }
+
   /** A text that stays legible over lines and areas. */
   label(text: string, x: number, y: number, colour: Colour): void {
     this.path(box(x - 2, y - 6, x + textWidth(text), 12), { fill: "panel", opacity: 0.85 });

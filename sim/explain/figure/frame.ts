@@ -1,5 +1,5 @@
 /** The time axis that the rows of a figure share, also between two stacked figures. */
-import { tickText } from "../../text/ticks.ts";
+import { tickText } from "../../text/times.ts";
 import { box, textWidth, type Canvas } from "./canvas.ts";
 import type { Period } from "./model.ts";
 
@@ -11,6 +11,8 @@ export interface Projection {
   readonly window: readonly [from: number, to: number];
   positionOf(timeNs: number, event?: number): number;
   tickText(position: number, step: number): string;
+  /** The distance between ticks that is at least `rough`. Default: `roundStep`. */
+  readonly stepFor?: (rough: number) => number;
 }
 
 /** Maps the times in `range` to the pixels from `left` to `right`. */
@@ -27,7 +29,12 @@ export class Frame {
     this.left = edges[1];
     this.right = edges[2];
     this.range = range;
-    this.#axis = axis ?? { window: [range.fromNs, range.untilNs], positionOf: (timeNs) => timeNs, tickText };
+    this.#axis = axis ?? {
+      window: [range.fromNs, range.untilNs],
+      positionOf: (timeNs) => timeNs,
+      tickText,
+      stepFor: roundTimeStep,
+    };
   }
 
   /** A time outside the range is at the nearer edge. */
@@ -68,9 +75,12 @@ export class Frame {
 
   /** Draws the ticks and their labels, and moves the canvas below them. */
   drawAxis(canvas: Canvas): void {
-    const [from, to] = this.#axis.window;
-    const spacing = Math.max(TICK_SPACING, 12 + textWidth(this.#axis.tickText(to, (to - from) / 20)));
-    const step = roundStep(Math.max(1, ((to - from) * spacing) / (this.right - this.left)));
+    const { window, stepFor = roundStep } = this.#axis;
+    const [from, to] = window;
+    const sampleStep = stepFor(Math.max(1, (to - from) / 20));
+    const sample = this.#axis.tickText(Math.floor(to / sampleStep) * sampleStep, sampleStep);
+    const spacing = Math.max(TICK_SPACING, 12 + textWidth(sample));
+    const step = stepFor(Math.max(1, ((to - from) * spacing) / (this.right - this.left)));
     for (let position = Math.ceil(from / step) * step; position <= to; position += step) {
       const x = Math.round(this.#xAt(position));
       const text = this.#axis.tickText(position, step);
@@ -85,6 +95,19 @@ export class Frame {
 export function roundStep(rough: number): number {
   const power = 10 ** Math.floor(Math.log10(rough));
   return [1, 2, 5].map((factor) => factor * power).find((step) => step >= rough) ?? 10 * power;
+}
+
+const CLOCK_STEPS_NS = [
+  ...[15, 30].map((seconds) => seconds * 1e9),
+  ...[1, 2, 5, 10, 15, 30].map((minutes) => minutes * 60e9),
+  ...[1, 2, 3, 6, 12].map((hours) => hours * 3600e9),
+];
+const DAY_NS = 24 * 3600e9;
+
+/** Above ten seconds, a round step divides a minute, an hour or a day, or is a round number of days. */
+export function roundTimeStep(roughNs: number): number {
+  if (roughNs <= 10e9) return roundStep(roughNs);
+  return CLOCK_STEPS_NS.find((stepNs) => stepNs >= roughNs) ?? DAY_NS * roundStep(Math.max(1, roughNs / DAY_NS));
 }
 
 /** Returns a row for each extent: the first that is free where it begins. They must be in order of their start. */

@@ -18,6 +18,8 @@ export type Curve = readonly (CurvePoint | null)[];
 /** One cell of the sweep. */
 export interface Series {
   readonly name: string;
+  /** Its position among the sweep's cells. */
+  readonly cell: number;
   readonly curves: ServiceLevels<Curve>;
   /** The means over the seeds, before the first fault and during the faults. */
   readonly before: ServiceLevels;

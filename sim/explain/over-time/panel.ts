@@ -62,7 +62,7 @@ export function drawPanel(canvas: Canvas, panel: Panel, frame: PanelFrame, serie
   }
 
   const occupied: Point[] = [];
-  for (const [index, { curves }] of series.entries()) {
+  for (const [index, { curves, cell }] of series.entries()) {
     const { colour, shape } = STYLES[index]!;
     const offset = CURVE_SPACING * (index - (series.length - 1) / 2);
     const linesOf = (curve: Curve): Point[][] =>
@@ -73,8 +73,10 @@ export function drawPanel(canvas: Canvas, panel: Panel, frame: PanelFrame, serie
     const tails = panel.tail === undefined ? [] : linesOf(curves[panel.tail]);
     const lines = linesOf(curves[panel.level]);
     canvas.path(tails.map(pathThrough).join(""), { stroke: colour, width: 1.3, dash: [0.1, 3.4] });
-    canvas.path(lines.map(pathThrough).join(""), { stroke: colour, width: 1.8 });
-    canvas.marks(markedPoints(lines.flat(), index / series.length), { shape, fill: colour });
+    canvas.item(cell, () => {
+      canvas.path(lines.map(pathThrough).join(""), { stroke: colour, width: 1.8 });
+      canvas.marks(markedPoints(lines.flat(), index / series.length), { shape, fill: colour });
+    });
     occupied.push(...lines.flatMap(densePoints));
   }
 

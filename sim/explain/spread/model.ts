@@ -151,12 +151,10 @@ export interface ReadCourse {
 
 /** How the writes arrived that replicas lacked when a fault ended. */
 export interface CatchUpCourse {
-  /** Whether the subject lacked no other, once it had the followed write. */
-  readonly isLast: boolean;
-  /** Its arrivals of others before that, in order of time. */
+  /** The subject's arrivals of other writes before the followed one, in order of time. */
   readonly earlier: readonly NodeArrival[];
-  /** Otherwise its last arrival, of a write that no fault held back. */
-  readonly later: NodeArrival | undefined;
+  /** Its last arrival, if that is a later one, of a write that no fault held back. */
+  readonly later: (NodeArrival & { readonly write: SpreadWrite }) | undefined;
   /** The last arrival at each other replica of the query. */
   readonly others: readonly NodeArrival[];
 }

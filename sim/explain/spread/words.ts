@@ -158,12 +158,9 @@ export function followedText(spread: Spread): string {
   // A counter gets many equal increments (`isDelta`), so the time of the acknowledgement identifies this one.
   const isAmbiguous = isDelta(spread.write) && spread.write.ackNs < Infinity;
   const write = writeText(spread.write) + (isAmbiguous ? `, acknowledged at ${formatInstant(spread.write.ackNs)}` : "");
-  const lackSentence = catchUp.isLast
-    ? `The last write that ${subject} lacked is ${write}`
-    : `${subject} lacked ${write}`;
   const arrival = `It ${arrivalText(spread, "that")}`;
   const parts = [
-    asSentences([lackSentence, arrival]),
+    asSentences([`${subject} lacked ${write}`, arrival]),
     spreadDetail(spread),
     asSentences(catchUpTexts(spread, catchUp)),
   ];
@@ -173,7 +170,7 @@ export function followedText(spread: Spread): string {
 /** Sentences on the rest of a catch-up: the subject's other writes, and the other replicas. */
 function catchUpTexts(spread: Spread, { earlier, later, others }: CatchUpCourse): string[] {
   const texts: string[] = [];
-  if (later !== undefined) texts.push(`Its catch-up ends with another write${originText(later)}`);
+  if (later !== undefined) texts.push(`Its catch-up ends with ${writeText(later.write)}${originText(later)}`);
 
   const received = earlier.filter(({ source }) => source !== undefined);
   if (received[0] !== undefined) {
@@ -393,7 +390,7 @@ function lostText({ write, subject, lanes }: Spread, lane: SpreadLane): string |
   if (first === undefined) return undefined;
 
   const from = namesText([...new Set(alike.map((message) => message.from))]);
-  const { name, text, fate, dropped, fromNs, untilNs } = first;
+  const { name, fate, dropped, fromNs, untilNs } = first;
   const why = dropped === undefined ? "" : ` (${dropReason(dropped)})`;
   const outcome = dropped === undefined ? FATE_WORDS[fate!] : "dropped";
   const messages = alike.length > 1 ? `${formatCount(alike.length)} ${name} messages` : `1 ${name} message`;
@@ -416,9 +413,9 @@ function lostText({ write, subject, lanes }: Spread, lane: SpreadLane): string |
 
   const to = lane.node === subject ? "" : ` to ${lane.node}`;
   if (dropped === undefined) {
-    return `${from} sent ${writeReference}${to} at ${formatInstant(fromNs)} in “${text}”, which was ${outcome}`;
+    return `${from} sent ${writeReference}${to} at ${formatInstant(fromNs)} in ${messages}, which was ${outcome}`;
   }
-  return `${from} sent ${writeReference}${to} in “${text}”, which was dropped at ${formatInstant(untilNs)}${why}`;
+  return `${from} sent ${writeReference}${to} in ${messages}, which was dropped at ${formatInstant(untilNs)}${why}`;
 }
 
 /** A sentence for each cause of delay that `lostText` does not name, such as a partition after a packet loss. */

@@ -40,13 +40,14 @@ const SERVER_PACKAGES = { postgres: "postgresql", redis: "redis-server", mariadb
 const PREINSTALLED =
   /^(sh|bash|cat|sleep|sed|grep|curl|wget|nc|make|node|npm|npx|yarn|python3?|pip3?|go|java|mvn|ruby|php|cargo)$/;
 
-/** The contents of a YAML file, if it is a scenario. Without a `version`, its protocol must be bundled or a module. */
+/** The contents of a YAML file, if it is a scenario. Without a `version`, it needs a known protocol or a `test`. */
 function scenarioAt(path: string): Fields | undefined {
   try {
     const data = fieldsOf(parse(readSource(path).text, { merge: true, logLevel: "silent" }));
     const name = String((data["protocol"] as Fields | undefined)?.["name"] ?? data["protocol"]);
     const isKnownProtocol = Object.hasOwn(protocols, name) || /\.[cm]?[jt]s$/.test(name);
-    if (!("version" in data) && isKnownProtocol) return data;
+    const isTestOfServices = "test" in data && ("services" in data || "compose" in data);
+    if (!("version" in data) && (isKnownProtocol || isTestOfServices)) return data;
 
     const hasVersion = VERSIONS.some((version) => version === data["version"]);
     const hasSubject = ["protocol", "services", "compose"].some((key) => key in data);

@@ -220,8 +220,7 @@ const SERIES = "remove `at`: the fault then first occurs after one interval. `be
 function checkCompany(shape: FieldsShape, spot: Spot, reader: Reader, present: ReadonlySet<string>): void {
   for (const name of shape.required ?? []) {
     if (present.has(name)) continue;
-    const hint = shape.fields[name]?.type === "version" ? "add `version: 2` as the first line" : keyExample(shape, name);
-    reader.report(spot, `the key \`${name}\` is missing`, hint);
+    reader.report(spot, `the key \`${name}\` is missing`, keyExample(shape, name));
   }
   const { inPlaceOfOneOf = [] } = shape;
   if (inPlaceOfOneOf.some((name) => present.has(name))) return;

@@ -17,6 +17,6 @@ export interface BundledParts<Names> {
 }
 
 export interface ScenarioKeys<Parts extends Record<keyof OwnParts<Names>, unknown>, Names> {
-  readonly version: 1 | 2;
+  readonly version?: 1 | 2;
   readonly options?: Parts["options"];
 }

@@ -279,7 +279,7 @@ faults: [{ at: 2s, for: 2s, partition: [[n1], rest] }]`;
     await page.locator(".step", { hasText: "caught up" }).first().click();
     await expect
       .poll(() => page.textContent(".now p"))
-      .toMatch(/lacked (is )?the (add|remove) of .* It (gets|skips) that.*, in the \w+ message from n\d/);
+      .toMatch(/lacked the (add|remove) of .* It (gets|skips) that.*, in the \w+ message from n\d/);
 
     await page.locator(".step", { hasText: "loses a conflict" }).click();
     await expect.poll(() => page.textContent(".now p")).toContain("An add wins over a remove that has not seen it");

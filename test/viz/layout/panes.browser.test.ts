@@ -100,6 +100,6 @@ browserTest("Raft beside a register is a trade-off, and opens at the first fault
     /^With raft in place of lww-register: linearizable now holds, but /,
   );
   await drawn(page);
-  expect(await page.textContent(".compare-clock")).toBe("1.000000 s");
+  expect(await page.textContent(".compare-clock")).toBe("1.000000s");
   expect(await barriersOn(page)).toEqual([]);
 });

@@ -82,7 +82,7 @@ browserTest(
     await page.waitForSelector(".live-intro h2");
     await page.getByLabel("Speed").selectOption("10× faster");
     await page.getByRole("button", { name: "Play", exact: true }).waitFor();
-    expect(await results(page)).toEqual(["timed out"]);
+    expect(await results(page)).toEqual([expect.stringMatching(/^timed out after /)]);
     await at(page, "n1", "Restart");
     await skip(page);
     await at(page, "n1", "Read k1");

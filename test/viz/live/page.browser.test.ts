@@ -36,7 +36,11 @@ browserTest(
     await at(page, leader!, "Read k1");
     await skip(page, 2);
     const got = await results(page);
-    expect(got).toEqual(["timed out", expect.stringMatching(/^failed/), "read empty (stale)"]);
+    expect(got).toEqual([
+      expect.stringMatching(/^timed out after /),
+      expect.stringMatching(/^failed/),
+      "read empty (stale)",
+    ]);
     expect(await page.textContent(".live-steps")).toContain(`${leader} reaches only 1 of 5 nodes`);
     expect(await page.textContent(".live-verdict")).toMatch(/trade-off: lww-register .* raft and quorum-store gave up/);
     await expectNoBarriers(page);
@@ -152,7 +156,7 @@ browserTest(
     await page.getByRole("textbox", { name: "nodes" }).fill("51");
     await press(page, "Apply, and repeat my actions");
     expect(await page.textContent(".live-problem")).toContain("at most 15 nodes");
-    expect(await results(page)).toEqual(["timed out"]);
+    expect(await results(page)).toEqual([expect.stringMatching(/^timed out after /)]);
     await press(page, "Options");
     await page.getByRole("combobox", { name: "mutant" }).selectOption("local-reads");
     await press(page, "Apply, and repeat my actions");
@@ -248,7 +252,7 @@ browserTest(
     expect(await page.locator(".log-row:not([hidden]) .is-different").allTextContents()).toEqual([
       expect.stringMatching(/k1 = 1$/),
     ]);
-    expect(await results(page)).toEqual(["timed out", "read 1 (stale)"]);
+    expect(await results(page)).toEqual([expect.stringMatching(/^timed out after /), "read 1 (stale)"]);
     if (process.env["SPLITBRAIN_WRITE_PICTURES"] !== "1") return;
     await page.mouse.click(200, 20);
     for (const colorScheme of ["light", "dark"] as const) {

@@ -215,3 +215,30 @@ test("a preset's cluster says that it has datagrams", () => {
   const notesOf = (protocol: string) => transportNotes(played([{ protocol }]).frame().sides);
   expect([notesOf("etcd"), notesOf("raft")]).toEqual([[expect.stringContaining("Datagrams replace TCP")], []]);
 });
+
+test("a write that a leader accepted before it stepped down has an unknown outcome", () => {
+  const session = played([raft]);
+  const nodes = () => session.frame().sides[0]!.nodes;
+  const leader = nodes().findIndex(({ role }) => role === "leader");
+  const follower = nodes().findIndex(({ role }) => role === "follower");
+  // The isolated follower raises its term, and deposes the leader when it returns.
+  session.act({ type: "partition", groups: nodes().map((_, slot) => Number(slot === follower)) });
+  session.advance(1e9);
+  session.act({ type: "partition", groups: [0, 0, 0, 0, 0] });
+  session.act(call("write", leader));
+  session.advance(1e9);
+  session.act(
+    call(
+      "read",
+      nodes().findIndex(({ role }) => role === "leader"),
+    ),
+  );
+  session.advance(1e9);
+
+  const [write, read] = session.frame().steps.flatMap((step) => step.outcomes ?? []);
+  expect(read!.text).toBe("read 1");
+  expect(write).toMatchObject({
+    text: expect.stringMatching(/^had an unknown outcome after \S+ \(redirected\)$/),
+    why: `n${leader + 1} stepped down before it could answer. The client cannot tell whether it took effect.`,
+  });
+});

@@ -8,7 +8,9 @@ import { homePage, liveClusterAt } from "../../../viz/site/home.ts";
 import { brokenLinks } from "../../../viz/site/links.node.ts";
 import { llmsText } from "../../../viz/site/llms.ts";
 import { readManual } from "../../../viz/site/manual.node.ts";
+import { scenarioOffer } from "../../../viz/site/playground.node.ts";
 import { linkedPaths, sidebarOf } from "../../../viz/site/sidebar.ts";
+import { scenarioFrom } from "../../../viz/workerRun.ts";
 import { read, ROOT } from "../../house/source.ts";
 import { anchorsOf, pages } from "../../readme/pages.ts";
 
@@ -47,6 +49,19 @@ test("llms.txt lists every page once, with its purpose", () => {
   expect(text).toMatch(/^# Splitbrain\n\n> Splitbrain is a deterministic .*\n\n## Getting started\n/);
   expect(linkedPaths("llms.txt", text).toSorted()).toEqual(pages);
   expect(text).toMatch(/\(scenarios\/manual\/start\/install.md\): Install Splitbrain/);
+});
+
+test("a YAML example has a playground link exactly if it runs by itself", () => {
+  const runsAlone = (source: string): boolean => {
+    try {
+      return scenarioFrom(source, { name: "example", seed: undefined }).deployment === undefined;
+    } catch {
+      return false;
+    }
+  };
+  const examples = pages.flatMap((page) => [...read(page).matchAll(/^```yaml\n(.*?)^```/gms)].map(([, text]) => text!));
+  expect(examples.filter(runsAlone).length).toBeGreaterThan(20);
+  expect(examples.filter((source) => runsAlone(source) !== scenarioOffer(source).length > 0)).toEqual([]);
 });
 
 test("each row of the glossary becomes a section", () => {

@@ -38,7 +38,7 @@ browserTest(
     const headline = page.locator(".compare-divergence span");
     await expect
       .poll(() => headline.textContent())
-      .toMatch(/^The runs diverge at 1\.000 s, after [\d,]+ identical events: n1 crashes \(run b\)\.$/);
+      .toMatch(/^The runs diverge at 1\.000s, after [\d,]+ identical events: n1 crashes \(run b\)\.$/);
     await expect.poll(() => page.textContent(".compare-figures svg")).toMatch(/a: Steady.*b: .*n1 crashes/s);
     await page.setViewportSize({ width: 1366, height: 768 });
     const scroller = page.locator(".compare-scroller");
@@ -94,12 +94,12 @@ slowBrowserTest("a step goes to its event, and what if opens at the first fault"
   await replayDrawn(page);
   await page.click(".tab.of-steps");
   await page.click(':is(.step, .row-heading):visible:has-text("is isolated")');
-  await expect.poll(() => page.textContent(".clock")).toBe("3.000000 s");
+  await expect.poll(() => page.textContent(".clock")).toBe("3.000000s");
   await page.keyboard.press("End");
   await openMenu(page, "text=What if…");
   await page.click('.menu-item:has-text("mutant")');
   await page.waitForSelector(".comparison");
-  await expect.poll(() => page.textContent(".compare-clock")).toBe("3.000000 s");
+  await expect.poll(() => page.textContent(".compare-clock")).toBe("3.000000s");
 });
 
 slowBrowserTest("a run that is still shown leaves the address of a coming comparison alone", async (page) => {

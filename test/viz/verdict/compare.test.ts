@@ -42,7 +42,7 @@ test("two runs are the same up to the fault that only one has, and one sentence 
   expect(compared.parting).toMatchObject({
     event: from,
     timeNs: 1e9,
-    sentence: `The runs diverge at 1.000 s, after ${from.toLocaleString("en")} identical events: n2 crashes (run b)`,
+    sentence: `The runs diverge at 1s, after ${from.toLocaleString("en")} identical events: n2 crashes (run b)`,
   });
   expect(merged.likenessOf("b", from)).toBe("alone");
   expect(merged.twinOf("a", from - 1)).toBe(from - 1);
@@ -130,6 +130,14 @@ test("a branch stands behind the run that it was made of, and is called by what 
   expect(parentAmong(heal, all, nameOf)).toBe(crash);
   expect(parentAmong(heal, [heal, root], nameOf)).toBe(root);
   expect(changeOf(heal, crash)).toBe("healed at 2s");
+});
+
+test("a branch belongs to the run that it was made from, and not to another of that name", () => {
+  const first: Named = { scenario: "Mine", protocol: "raft", seed: 1, address: "first" };
+  const edited = { ...first, address: "edited" };
+  const branch = { ...first, scenario: "n1 crashes at 1s · Mine", address: "branch", origins: ["edited"] };
+  expect(parentAmong(branch, [first, edited, branch], (run) => run)).toBe(edited);
+  expect(parentAmong(branch, [first, branch], (run) => run)).toBeUndefined();
 });
 
 test("of long runs the first part is compared, as far in the one as in the other", () => {

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { parse } from "yaml";
 import { protocols } from "../../../protocols/index.ts";
 import { parseScenario } from "../../../sim/scenario/parse.ts";
 import { run as runScenario } from "../../runs.ts";
@@ -16,6 +17,7 @@ import {
 } from "../../../viz/model/navigation/whatIf.ts";
 import type { Change, ScenarioText } from "../../../viz/model/wire.ts";
 import { changedScenario } from "../../../viz/worker/changed.ts";
+import { testedProtocols } from "../../registry.ts";
 import { openTrace, type Opened } from "../open.ts";
 
 const text = `version: 1
@@ -193,10 +195,61 @@ test("an option has another value from the beginning, and the mutant can be left
   });
 });
 
-test("a fault that leaves no time to settle takes that expectation away, and what cannot be run says why", () => {
-  const late = before.events.findLast(({ time }) => time < 1.9e9)!;
-  const { run } = changed(troublesOfNode(before.run, at(late.id, 0))[0]!);
-  expect((run.data.story.result?.expectations ?? []).map(({ name }) => name)).toEqual(["invariants", "linearizable"]);
+/** Crashes n2 at a time, as the menu does. */
+function withCrash(source: string, atNs: number) {
+  const original = opened(source);
+  const session = new Session(original.run);
+  session.goToTime(atNs);
+  session.select(1);
+  const checksOf = ({ run }: Opened) => run.story.result!.expectations.map(({ name, verdict }) => `${name} ${verdict}`);
+  const names = original.run.story.result!.expectations.map(({ name }) => name);
+  const { change } = troublesOfNode(original.run, session)[0]!;
+  const saved = changedScenario(original.run.story.header, change, names);
+  if ("problem" in saved) throw new Error(saved.problem);
+
+  const branch = opened(saved.source);
+  const first = branch.events.find((event, at) => lineOf(event) !== lineOf(original.events[at]!))!;
+  return { file: parse(saved.source), before: checksOf(original), after: checksOf(branch), divergesNs: first.time };
+}
+
+const REGISTER = "protocol: lww-register\nnodes: 5\nduration: 10s\nfaults: [{ at: 2s, for: 3s, isolate: n1 }]\n";
+
+test.each([
+  ["20ms", "{ rate: 20/s, until: 4s }", "10.220000001s"],
+  ["1s", "{ rate: 20/s, until: 4s }", "11.200000001s"],
+  // The workload ends at 9s by default, and must still do so.
+  ["1s", "{ rate: 20/s }", "11.200000001s"],
+])("a crash from 9.2s to 10.2s keeps converged within %s, with the workload %s", (within, workload, duration) => {
+  const source = `${REGISTER}workload: ${workload}\nexpect: { converged: { within: ${within} }, progress: off }`;
+  const { file, after, divergesNs } = withCrash(source, 9.2e9);
+  expect(file).toMatchObject({ duration, expect: { converged: { within } } });
+  expect(after.join()).toMatch(/converged (pass|fail)/);
+  expect(divergesNs).toBe(9.2e9 + 1);
+});
+
+test("a late crash lengthens the workload for progress, and the run for the final reads", () => {
+  const raft = "protocol: raft\nduration: 5s\n";
+  const progress = withCrash(`${raft}workload: { rate: 20/s }\nexpect: { progress: { within: 2s } }`, 4e9);
+  // The crash lasts a tenth of the run.
+  expect(progress.file).toMatchObject({ workload: { until: "6.500000001s" }, expect: { progress: { within: "2s" } } });
+  expect(progress.after).toEqual(expect.arrayContaining(progress.before));
+
+  const reads = withCrash(`${raft}workload: { rate: 20/s, until: 2s, final: { after: 1s } }`, 4e9);
+  expect(reads.after).toEqual(expect.arrayContaining(reads.before));
+});
+
+test("a change that leaves enough time alters no time", () => {
+  const { file } = withCrash(`${REGISTER}workload: { rate: 20/s }\nexpect: { converged: { within: 1s } }`, 1e9);
+  expect([file.duration, file.workload.until]).toEqual(["10s", undefined]);
+});
+
+test.each(testedProtocols)("%s keeps every check after a crash just before the end", (protocol) => {
+  const { before, after } = withCrash(`protocol: ${protocol}\nduration: 8s\nworkload: { rate: 5/s }`, 7.9e9);
+  const namesOf = (checks: readonly string[]) => checks.map((check) => check.split(" ")[0]);
+  expect(namesOf(after)).toEqual(expect.arrayContaining(namesOf(before)));
+});
+
+test("what cannot be run says why", () => {
   expect(changedScenario({ ...header, source: "" }, undefined)).toEqual({
     problem: "This trace does not include its scenario, so it cannot be rerun.",
   });

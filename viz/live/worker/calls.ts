@@ -6,6 +6,7 @@
  * the protocol's code, which chooses its nodes and retries by itself. An operation ends with `ok`, with `fail`, or
  * with `info` if its outcome is unknown.
  */
+import { outcomeText } from "../../../sim/explain/figure/mechanism/words.ts";
 import { roleName } from "../../../sim/explain/names.ts";
 import { formatDuration } from "../../../sim/text/units.ts";
 import { isSameValue } from "../../../sim/explain/value.ts";
@@ -26,6 +27,8 @@ export interface Call {
   readonly contacted: number[];
   /** The role of the last of them at that time. */
   role?: string;
+  /** Its role when it replied. */
+  roleAtReply?: string;
   /** The obstacle when it was last sent, and when it ended without success. */
   whenSent?: string | undefined;
   whenEnded?: string | undefined;
@@ -62,11 +65,13 @@ export class Calls implements TraceSink {
     } else if (kind === "send" && event.node === client && !this.#world().topology.hasPrograms) {
       // A plain client makes a new attempt. The messages of a client program are not followed.
       call.contacted.push(event.peer);
-      call.role = String(this.#world().node(event.peer).standing().role ?? "");
+      call.role = roleOf(event.peer, this.#world());
       call.whenSent = obstacleNow(call, this.#world());
       call.isRetried = !call.hasReply;
       call.hasReply = false;
       call.isDropped = false;
+    } else if (kind === "send" && event.peer === client && event.node === call.contacted.at(-1)) {
+      call.roleAtReply = roleOf(event.node, this.#world());
     } else if (kind === "deliver" && event.node === client) {
       call.hasReply = true;
       call.redirectedTo = Object(event.data).to ?? undefined;
@@ -78,6 +83,8 @@ export class Calls implements TraceSink {
     }
   }
 }
+
+const roleOf = (node: number, world: World): string => String(world.node(node).standing().role ?? "");
 
 function obstacleNow({ invocation: { name: f, key, node }, contacted }: Call, world: World): string | undefined {
   return obstacleOf({ f, key, client: world.nameOf(node), at: world.nameOf(contacted.at(-1) ?? node) }, world);
@@ -98,8 +105,10 @@ function reasonOf(call: Call, world: World): string | undefined {
 const sentences = (...parts: readonly (string | false | undefined)[]): string => parts.filter(Boolean).join(" ");
 
 /** Why a redirect ended the operation. */
-function redirectText({ redirectedTo, role }: Call, node: string, world: World): string {
-  const decliner = role ? `${node} (${roleName(role, world.protocol)})` : node;
+function redirectText({ redirectedTo, role = "", roleAtReply = "" }: Call, node: string, world: World): string {
+  if (isLeading(role) && !isLeading(roleAtReply)) return `${node} stepped down before it could answer.`;
+
+  const decliner = roleAtReply ? `${node} (${roleName(roleAtReply, world.protocol)})` : node;
   if (redirectedTo === undefined) return `${decliner} cannot serve the request, and knows no node that can.`;
   return `${decliner} redirected the request to ${redirectedTo}, but the client had no attempts left.`;
 }
@@ -130,18 +139,14 @@ export function outcomeOf(call: Call, world: World): Outcome {
   // `refusals` has the protocol's explanation for each of its reasons to fail.
   const { refusals = {} } = world.protocol;
   const refusal = Object.hasOwn(refusals, reason) && refusals[reason];
-  if (kind === "fail") {
-    return { state: "failed", text: `failed: ${reason}`, why: sentences(route, obstacle ?? refusal) };
-  }
-  if (reason === "redirected") {
-    return { state: "unknown", text: "not served", why: sentences(why, redirectText(call, last, world)) };
-  }
-  return {
-    state: "unknown",
-    text: reason === "timeout" ? "timed out" : `unknown: ${reason}`,
-    // An operation without an argument, such as a read, gets no warning about its effect.
-    why: sentences(why, invocation.data !== null && "The client cannot tell whether it took effect."),
-  };
+  const times = { sentNs: invocation.time, endNs: completion.time, endEvent: completion.id };
+  const text = outcomeText({ ...times, fate: kind === "fail" ? "failed" : "timedOut", error: reason });
+  if (kind === "fail") return { state: "failed", text, why: sentences(route, obstacle ?? refusal) };
+
+  const redirect = reason === "redirected" && redirectText(call, last, world);
+  // An operation without an argument, such as a read, gets no warning about its effect.
+  const warning = invocation.data !== null && "The client cannot tell whether it took effect.";
+  return { state: "unknown", text, why: sentences(why, redirect, warning) };
 }
 
 export const valueText = (value: unknown): string => ((value ?? null) === null ? "empty" : briefText(value, 40));

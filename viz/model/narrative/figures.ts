@@ -2,6 +2,7 @@
  * Time series of a run: the protocol's metrics (its "courses"), and the clients' throughput. A `Figure` is one series,
  * with one value for each period of equal length. Series without a positive value are left out, except the main one.
  */
+import { formatInstant } from "../../../sim/text/times.ts";
 import type { MetricCourse } from "../../../sim/explain/steps/index.ts";
 import { formatMetric } from "../../../sim/text/units.ts";
 import type { MetricUnit } from "../../../sim/metrics/metric.ts";
@@ -102,16 +103,12 @@ export function valueAt(figure: Figure, timeNs: number): number | null {
   return figure.values[periodAt(figure, timeNs)] ?? null;
 }
 
-/** The period that contains a time, as in `0 to 0.5 s`. */
+/** The period that contains a time, as in `0s to 500ms`. */
 export function partText(figure: Figure, timeNs: number, endNs: number): string {
   const { everyNs } = figure;
   const period = periodAt(figure, timeNs);
-  // Enough decimals to tell consecutive periods apart.
-  const digits = Math.min(9, Math.max(0, Math.ceil(9 - Math.log10(everyNs))));
-  const [from, until] = [period * everyNs, Math.min((period + 1) * everyNs, endNs)].map((ns) =>
-    Number((ns / 1e9).toFixed(digits)),
-  );
-  return `${from} to ${until} s`;
+  const endsNs = [period * everyNs, Math.min((period + 1) * everyNs, endNs)];
+  return endsNs.map((ns) => formatInstant(ns, endsNs)).join(" to ");
 }
 
 function periodAt({ values, everyNs }: Figure, timeNs: number): number {

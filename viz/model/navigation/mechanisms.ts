@@ -48,6 +48,13 @@ function slowestIn(run: Run, { fromNs, untilNs }: Period): number | undefined {
     .sort((a, b) => b.endNs - b.sentNs - (a.endNs - a.sentNs))[0]?.id;
 }
 
+/** The event of the period's cause, or else its slowest operation. A cause may be an operation from after an outage. */
+function exampleIn(run: Run, period: Period, cause: number | undefined): number | undefined {
+  const [operation] = (cause !== undefined && queryOfOperation(run, cause)?.operations) || [];
+  const isOutside = operation && (operation.sentNs >= period.untilNs || operation.endNs <= period.fromNs);
+  return cause === undefined || isOutside ? slowestIn(run, period) : cause;
+}
+
 export const queryOfStep = (run: Run, at: number): MechanismQuery | undefined =>
   withSpread(run, at, causesOfStep(run, at));
 
@@ -74,9 +81,10 @@ function causesOfStep(run: Run, at: number): MechanismQuery | undefined {
     return period.type === "unserved" && period.outages[0]?.fromNs === timeNs;
   });
 
+  const outage = figureIn(run).outages.find(({ fromNs }) => fromNs === timeNs);
   const [example] = periods.flatMap((period) => {
     if (period.type !== "unserved") return [];
-    return (period.cause?.event ?? slowestIn(run, period)) || [];
+    return exampleIn(run, outage ?? period, period.cause?.event) || [];
   });
   if (kind === "harm" && example !== undefined) {
     return { event, example, operations: queryOfOperation(run, example)?.operations ?? [] };
@@ -96,10 +104,9 @@ function causesOfStep(run: Run, at: number): MechanismQuery | undefined {
     return { event, operations: operation === undefined ? [] : withMissed(operation) };
   }
 
-  const startsOutage = figureIn(run).outages.some(({ fromNs }) => fromNs === timeNs);
   const atThisInstant = near.filter(({ sentNs, endNs }) => sentNs === timeNs || endNs === timeNs);
   // The messages of a write that is lost later, or of a record that is processed late, look healthy.
-  const harmed = atThisInstant.find(({ stale, fate }) => stale !== undefined || fate !== "served" || startsOutage);
+  const harmed = atThisInstant.find(({ stale, fate }) => stale !== undefined || fate !== "served" || outage);
   if (harmed !== undefined) return { event, operations: withMissed(harmed) };
   return atThisInstant.length === 0 && run.kindOf(event) === "emit" ? { event, operations: [] } : undefined;
 }

@@ -2,7 +2,7 @@
 import { Frame, MARGIN } from "../../../sim/explain/figure/frame.ts";
 import type { RunFigure } from "../../../sim/explain/figure/model.ts";
 import { drawStepNumbers, STEP_WIDTH, type StepTarget } from "../../../sim/explain/figure/steps.ts";
-import { tickText } from "../../../sim/text/ticks.ts";
+import { tickText } from "../../../sim/text/times.ts";
 import { formatCount } from "../../../sim/text/units.ts";
 import { h } from "../../dom.ts";
 import type { Session } from "../../model/navigation/session.ts";

@@ -1,6 +1,6 @@
 /** A few words about what is pointed at. */
 import { h, setText } from "../../dom.ts";
-import { momentText } from "../../model/layout/clocktext.ts";
+import { momentText } from "../../../sim/text/times.ts";
 import type { View } from "../../view.ts";
 import { fateLabel, type FigureOperation } from "../../../sim/explain/figure/model.ts";
 import { operationTitle } from "../../../sim/explain/figure/why.ts";

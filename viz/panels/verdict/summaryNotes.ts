@@ -63,7 +63,8 @@ export function laterViolationsNote({ run, session }: View, { kind }: RunSummary
 }
 
 /** Stale reads are reported even if no expectation covers them. */
-export function staleReadsNote({ run, session }: View): HTMLElement | undefined {
+export function staleReadsNote(view: View): HTMLElement | undefined {
+  const { run, session } = view;
   const { summary, staleReads = [] } = run.story;
   const isAboutConsistency = summary?.kind === "level" && summary.verdict === "fail";
   const hasStaleReads = Boolean(measurementOf(run.outcome, "staleness.share")?.value);
@@ -72,6 +73,8 @@ export function staleReadsNote({ run, session }: View): HTMLElement | undefined 
   const events = [...staleReads];
   const goToNext = (): void => {
     const next = events.find((event) => event > session.event) ?? events[0]!;
+    // The cluster must show this read's key, even if the user has chosen another.
+    view.chosenKey = undefined;
     session.showOperation(figureIn(run).unsampled.find(({ endEvent }) => endEvent === next));
   };
   const shareText = `${metricText(run.outcome, "staleness.share")} of the reads were stale. `;

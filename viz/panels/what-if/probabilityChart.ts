@@ -3,7 +3,7 @@ import { scaleLinear, tickStep } from "d3";
 import { likelyShares, shareOf, type Chance } from "../../../sim/explain/chances.ts";
 import { formatDuration, formatRatio } from "../../../sim/text/units.ts";
 import { s, setAttribute } from "../../dom.ts";
-import { tickText } from "../../../sim/text/ticks.ts";
+import { tickText } from "../../../sim/text/times.ts";
 
 const HEIGHT = 124;
 /** Room for the axis labels, in pixels. */

@@ -103,11 +103,13 @@ export function whatIfMenu(view: View, actions: WhatIfActions): Panel {
 function emptyParts() {
   const problem = h("p", { class: "menu-note", role: "status" });
   const saving = h("div");
+  // An error is about what a form held when it was submitted.
+  const input = (): void => problem.replaceChildren();
   return {
     settings: h("div", { class: "what-if-settings" }),
     list: h("div"),
     live: h("div"),
-    fromBeginning: h("div", { class: "what-if-beginning" }),
+    fromBeginning: h("div", { class: "what-if-beginning", input }),
     problem,
     saving,
     /** It stays in view while the choices scroll. */

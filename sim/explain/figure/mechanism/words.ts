@@ -128,7 +128,10 @@ export function mechanismText(mechanism: Mechanism, hasOutcome = true): string {
 }
 
 /** Such as `took 12ms`, or `timed out after 1s`. */
-export function outcomeText({ fate, error, endEvent, sentNs, endNs }: CausalOperation): string {
+export function outcomeText(
+  operation: Pick<CausalOperation, "fate" | "error" | "endEvent" | "sentNs" | "endNs">,
+): string {
+  const { fate, error, endEvent, sentNs, endNs } = operation;
   const time = formatDuration(endNs - sentNs);
   if (endEvent < 0 || error === "end of run" || fate === "inFlight") return "was pending at the end";
   if (fate === "failed") return `failed after ${time}${error ? ` (${error})` : ""}`;
