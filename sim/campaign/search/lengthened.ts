@@ -2,15 +2,18 @@
  * Repeats a seed's run with more time if it had no verdict, and ended before one of its timers was due. A producer that
  * resends after 30 s serves nothing in a run of 5 s whose first message is lost, although it is correct.
  */
-import { NS_PER_MS } from "../../kernel/time.ts";
+import { NS_PER_MS, seconds } from "../../kernel/time.ts";
 import { PATIENCE_NS } from "../../observe/checks/rules/continuation.ts";
 import { loadFor } from "../../scenario/load.ts";
 import { fixedTiming, ifValid } from "../long-faults/scenarios.ts";
 import type { Watched } from "../long-faults/timers.ts";
-import { time } from "../swarm/data.ts";
+import { time, type Fields } from "../swarm/data.ts";
 import { attempt } from "./attempt.ts";
 import { replacedBy } from "./fold.ts";
 import type { Search } from "./search.ts";
+
+/** How many operations a load in stages sends in the added time. */
+const ADDED_OPERATIONS = 100;
 
 export const lengthened: Search = {
   applies: ({ plan }) => plan.swarm !== undefined && fixedTiming(plan) === undefined,
@@ -24,11 +27,13 @@ export const lengthened: Search = {
 
     // The timer may be set at the very end, and the clients then need as long again as they had.
     const { duration, workload } = watched.scenario.world;
-    const later = (ns: number): string => time(Math.ceil((ns + timerNs + duration) / NS_PER_MS));
+    const addedNs = timerNs + duration;
+    const later = (ns: number): string => time(Math.ceil((ns + addedNs) / NS_PER_MS));
+    const longerWorkload = { ...withLastStage(generated.data.workload, addedNs), until: later(workload.until) };
     const data = {
       ...generated.data,
       duration: later(duration),
-      ...(workload.clients > 0 && { workload: { ...generated.data.workload, until: later(workload.until) } }),
+      ...(workload.clients > 0 && { workload: longerWorkload }),
     };
 
     const protocol = runs.protocols[watched.scenario.protocolName]!;
@@ -40,6 +45,13 @@ export const lengthened: Search = {
     return run?.kind === "pass" ? { ...replacedBy(soFar, run), digest: soFar.digest } : soFar;
   },
 };
+
+/** The last stage of a load goes on to the end of the workload, and may be an idle one. */
+function withLastStage(workload: Fields = {}, addedNs: number): Fields {
+  const stages = workload["rate"];
+  if (!Array.isArray(stages) || !("for" in stages.at(-1))) return workload;
+  return { ...workload, rate: [...stages, { rate: `${Math.ceil(seconds(ADDED_OPERATIONS) / addedNs)}/s` }] };
+}
 
 /** The delay of the longest timer that was set and never fired, up to ten minutes. 0 if there is none. */
 function longestUnfiredNs({ timers, fired }: Watched): number {

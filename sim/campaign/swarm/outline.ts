@@ -9,6 +9,8 @@
  * - `kind`, such as "churn" or "outlasting", is the kind of run (see `run-kinds.ts`). `context.liveness` is set for
  *   a run that tests progress under a lasting condition, and `context.additional` for an extra run of a seed.
  */
+import { looksAtEnd } from "../../observe/checks/rules/calm.ts";
+import { promisesUnder } from "../../scenario/protocol/promises.ts";
 import type { FaultWindow, RunContext } from "./context.ts";
 import { clientCount, type Fields } from "./data.ts";
 import { factor, type Factor } from "./design.ts";
@@ -59,11 +61,22 @@ function faultPhaseMs(context: RunContext): number {
   return timescaleMs * choose(faultPhaseOf(kind)) * (kind === "phased" ? 1.5 : 1);
 }
 
+/** Clients stop with the faults so that no later write hides the damage. That is no use if nothing would show it. */
+function guaranteesOnlyProgress({ protocol, swarm, options, stated }: RunContext): boolean {
+  const hasOtherChecks = swarm.guarantees !== undefined || stated.expect !== undefined || looksAtEnd(protocol);
+  // A hunt also reports the writes that replicas lose, with or without a guarantee.
+  if (hasOtherChecks || protocol.replicated !== undefined) return false;
+
+  const [first, ...others] = Object.keys(promisesUnder(protocol, options));
+  return first === "progress" && others.length === 0;
+}
+
 /** Chooses the run's ending and its window for faults. `windowScale` multiplies the length of that window. */
 export function outlineOf(context: RunContext, workload: Fields | undefined, windowScale = 1): Outline {
   const { choose, stated, plan, faults, timescaleMs } = context;
   const canRecover = workload?.["retry"] !== false;
-  const choosesRecovery = canRecover && context.kind !== "tiny" && choose(ENDING) !== "stop and read";
+  const mayRecover = canRecover && context.kind !== "tiny";
+  const choosesRecovery = mayRecover && (choose(ENDING) !== "stop and read" || guaranteesOnlyProgress(context));
   const recovers = choosesRecovery || context.liveness !== undefined || "progress" in (stated.expect ?? {});
   const ending = { recovers, readsAtEnd: !recovers || choose(ENDING) !== "recover" };
 

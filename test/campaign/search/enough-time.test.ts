@@ -1,0 +1,73 @@
+/** A hunt gives a protocol the time that it needs, and checks its guarantees in most runs. */
+import { expect, test, vi } from "vitest";
+import { assertProperty, defineProtocol, seconds, type Request } from "../../../sim/index.ts";
+import { emptyFolder } from "../../cli/cli.ts";
+
+vi.spyOn(console, "warn").mockImplementation(() => undefined);
+
+const quick = () => ({ search: "hunt", walks: false, longFaults: false, progress: false, out: emptyFolder() }) as const;
+
+const echo = defineProtocol({
+  name: "echo",
+  model: "echo",
+  promises: { progress: { within: "1s" } },
+  boot: () => ({}),
+  onMessage: {},
+  onRequest: { echo: (_, request, ctx) => ctx.reply(request, { type: "ok", value: request.value }) },
+});
+
+test("a protocol with one operation has `progress` checked in most runs, unless it declares `decidesOnce`", async () => {
+  const checkedRuns = async (swarm: object) =>
+    (await assertProperty({ ...echo, swarm }, { ...quick(), runs: 24 })).checked["progress"] ?? 0;
+
+  expect(await checkedRuns({})).toBeGreaterThan(12);
+  expect(await checkedRuns({ decidesOnce: true })).toBeLessThan(12);
+});
+
+test("work-queue has `delivered` checked in at least half of its runs", async () => {
+  const { checked } = await assertProperty("work-queue", { ...quick(), runs: 20 });
+  expect(checked["delivered"]).toBeGreaterThanOrEqual(10);
+});
+
+type Forward = { type: "Forward" | "Stored"; id: number };
+
+/** Each node forwards its requests to n1, and resends them after 30 s. */
+const producer = defineProtocol<{ waiting: readonly Request[]; id: number }, Forward, "resend">({
+  name: "producer",
+  model: "echo",
+  boot: () => ({ waiting: [], id: 0 }),
+  onRequest: {
+    echo(state, request, ctx) {
+      state.waiting = [...state.waiting, request];
+      if (state.waiting.length > 1) return;
+      ctx.send(ctx.nodes[0]!, { type: "Forward", id: state.id });
+      ctx.setTimer("resend", seconds(30));
+    },
+  },
+  onTimer: {
+    resend(state, ctx) {
+      ctx.send(ctx.nodes[0]!, { type: "Forward", id: state.id });
+      ctx.setTimer("resend", seconds(30));
+    },
+  },
+  onMessage: {
+    // n1 drops every message of the first 25 s, so no short run completes an operation.
+    Forward: (_, { id }, from, ctx) => void (ctx.now >= seconds(25) && ctx.send(from, { type: "Stored", id })),
+    Stored(state, { id }, _, ctx) {
+      if (id !== state.id) return;
+      for (const request of state.waiting) ctx.reply(request, { type: "ok", value: request.value });
+      Object.assign(state, { waiting: [], id: id + 1 });
+      ctx.cancelTimer("resend");
+    },
+  },
+});
+
+test("runs that end before a resend timer of 30 s are lengthened", async () => {
+  await expect(assertProperty(producer, { ...quick(), runs: 4 })).resolves.toMatchObject({ runs: 4 });
+});
+
+test("a hunt in which no operation completes says that its runs may be too short", async () => {
+  await expect(assertProperty(producer, { search: "basic", runs: 4, duration: "3s" })).rejects.toThrow(
+    "may be too short",
+  );
+});
