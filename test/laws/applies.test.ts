@@ -109,14 +109,14 @@ function harshState(dice: Dice, nodes: readonly string[]): Written {
   ]);
 }
 
-/** Two ways to write the same outage, in a run of this length. */
-function spellings(dice: Dice, nodes: readonly string[], endS: number): [Written[], Written[]] {
+/** Two ways to write the same outage. */
+function spellings(dice: Dice, nodes: readonly string[]): [Written[], Written[]] {
   const victims = dice.some(nodes, dice.pick([1, Math.floor(nodes.length / 2) + 1]));
-  const kind = dice.pick(["crash", "pause", "isolate"]);
-  const lasting = { at: "2s", [kind]: victims };
+  const isolation = { at: "2s", isolate: victims };
   const crash = { at: "2s", crash: victims };
   return dice.pick<[Written[], Written[]]>([
-    [[lasting], [{ ...lasting, for: `${endS - 2}s` }]],
+    [[isolation], [{ at: "2s", partition: [...victims, "rest"] }]],
+    [[{ ...isolation, for: "1s" }], [isolation, { at: "3s", heal: true }]],
     [[crash], [{ at: "2s", leave: victims }]],
     [[{ ...crash, for: "1s" }], [crash, { at: "3s", restart: victims }]],
   ]);
@@ -160,7 +160,7 @@ describe.each(isNightly ? PROTOCOLS : IN_CI)("%s", (name) => {
     const dice = diceFor("spellings");
     const endS = WRITES_END_S + 2 * Math.max(3, ...guarantees.map(deadlineS));
     for (let count = sampled(2, 8); count > 0; count -= 1) {
-      const pair = spellings(dice, nodes, endS);
+      const pair = spellings(dice, nodes);
       const [first, second] = pair.map((faults) => resultOf({ ...withLoad({}), duration: `${endS}s`, faults }));
       expect.soft([first, second].flatMap(failuresOf), JSON.stringify(pair)).toEqual([]);
       if (first && second) expect.soft(second.verdict, JSON.stringify(pair)).toBe(first.verdict);
