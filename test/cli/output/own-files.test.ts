@@ -25,6 +25,9 @@ const INPUTS = {
     .join("\n"),
 };
 
+/** A user's file. It starts like a page, because `check --html` refuses any other as a misplaced history. */
+const MINE = "<!doctype html>mine";
+
 /** Each writes into the folder `out`. */
 const COMMANDS = [
   "run s.yaml --out out",
@@ -90,15 +93,15 @@ describe.each(COMMANDS)("%s", (command) => {
     rmSync(out, { recursive: true });
     for (const name of names) {
       mkdirSync(dirname(join(out, name)), { recursive: true });
-      writeFileSync(join(out, name), "mine");
+      writeFileSync(join(out, name), MINE);
     }
 
     const { contents, stderr } = await repeat();
 
-    expect(names.filter((name) => contents.get(name) !== "mine")).toEqual([]);
+    expect(names.filter((name) => contents.get(name) !== MINE)).toEqual([]);
     expect(contents.size).toBe(2 * names.length);
     const [, renamed = ""] = /was not written by Splitbrain, so it stays, and the new file is (\S+)/.exec(stderr) ?? [];
-    expect(contents.get(relative(out, join(cwd, renamed))) ?? "mine").not.toBe("mine");
+    expect(contents.get(relative(out, join(cwd, renamed))) ?? MINE).not.toBe(MINE);
   });
 });
 
