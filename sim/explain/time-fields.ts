@@ -1,17 +1,9 @@
-/** Traces do not record units, so times in a protocol's data are recognized by the names of their fields. */
+/** Shows the times in a protocol's data with their units. */
+import { timeKindOf } from "../text/time-names.ts";
 import { formatInstant } from "../text/times.ts";
 import { formatDuration, formatTime } from "../text/units.ts";
 
-/** The last word of a field's name: `leaseUntil`, `expires_at`, `retryDelay`. */
-const INSTANT = /^(at|time|now|since|until|due|deadline|expires|expiry)$/;
-const DURATION =
-  /^(ns|duration|delay|pause|backoff|timeout|ttl|lease|age|lag|latency|took|waited|elapsed|interval|period|jitter|rtt)$/;
-/** Parameters of faults that are durations if they are this large. */
-const OF_FAULTS = /^(by|for|every|after|within|extra)$/;
 const DISTRIBUTION = /^(constant|uniform|normal|exponential|lognormal|pareto|empirical)$/;
-
-/** A smaller number is more likely a count or a logical clock than a time in nanoseconds. */
-const LEAST_NS = 100_000;
 
 /**
  * A copy of plain data for display, with nanoseconds replaced by text such as `50ms`. `name` is the field that holds
@@ -41,10 +33,9 @@ function withTimes(value: unknown, name: string, style: Style): unknown {
 }
 
 function readable(value: number, name: string, { isFault, stampText }: Style): number | string {
-  if (!Number.isSafeInteger(value) || Math.abs(value) < LEAST_NS) return value;
-  const word = (/[A-Z]?[a-z]+$/.exec(name)?.[0] ?? "").toLowerCase();
+  const kind = timeKindOf(value, name, isFault);
   // Timestamps decide conflicts, and two of them may differ by a nanosecond.
-  if (word === "stamp" || word === "timestamp") return stampText(value);
-  if (INSTANT.test(word)) return formatInstant(value);
-  return DURATION.test(word) || (isFault && OF_FAULTS.test(word)) ? formatDuration(value) : value;
+  if (kind === "stamp") return stampText(value);
+  if (kind === "instant") return formatInstant(value);
+  return kind === "duration" ? formatDuration(value) : value;
 }

@@ -12,6 +12,9 @@ type Harms = readonly { readonly name?: string; readonly text: string }[];
 
 /** not checked (add `writes.lost` to `expect`). Undefined if no key covers any of them. */
 export function keysText(harms: Harms): string | undefined {
+  // After an outage that no key covers, the key of a lesser harm would read as the one that checks the outage.
+  if (harms[0]?.name === "progress") return undefined;
+
   const keys = [...new Set(harms.slice(0, MOST_NAMED).flatMap(({ name }) => (isKey(name) ? `\`${name}\`` : [])))];
   return keys.length === 0 ? undefined : `not checked (add ${listOf(keys)} to \`expect\`)`;
 }

@@ -157,7 +157,8 @@ export function unfinished({ scope }: MetricInfo, observed: Pick<Observed, "outa
 const openOutage = ({ outages }: Pick<Observed, "outages">): Outage | undefined =>
   outages.findLast(({ isOpen }) => isOpen);
 
-const neverEnded = ({ fromNs }: Outage): string => `the outage that started at ${formatInstant(fromNs)} never ended`;
+const neverEnded = ({ fromNs }: Outage): string =>
+  `the outage that started at ${formatInstant(fromNs)} lasted until the end of the run`;
 
 /** `unavailable.longest` leaves out partial outages, also those that precede or follow a total one. */
 function partialOutageWarning({ metric, limit }: Claim, { outages }: Observed): string | undefined {

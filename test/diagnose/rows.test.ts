@@ -121,7 +121,7 @@ test("replicas that ignore each other show the last message, and the state that 
     { nodes: 2, expect: { converged: { within: "1s" } } },
   );
   expect(rows[0]).toMatch(/gets n\d's Tell \{owner: n\d, version: 1\} \| no change \| read version 1$/);
-  expect(rows.at(-1)).toMatch(/^the run ends; sent after .*: Tell$/);
+  expect(rows.at(-1)).toMatch(/^the run ends; sent after .*: Tell \| pending timers: tell$/);
 });
 
 test("a gossip timer of diverged replicas shows its dropped message, and not its count of rounds", () => {
@@ -189,8 +189,8 @@ test.each(["3s", "15s"])("a stall in a run of %s is told from its start, with th
   expect(rows[loss - 1]).toBe("n1's lock timer fires | isLocked true");
   expect(rows.slice(loss)).toContain("n1 gets c1's write k1 = 1 | no change | read isLocked true");
   expect(rows.filter((text) => text.includes("gets n1's Beat"))).toHaveLength(1);
-  expect(rows.join()).not.toContain("expire");
-  expect(rows.at(-1)).toBe("since 200ms, the nodes sent only Beat");
+  expect(rows.join()).not.toMatch(/expire timer|beats 99/);
+  expect(rows.at(-1)).toBe("since 200ms, the nodes sent only Beat | pending timers: beat and expire");
 });
 
 test("a read shows the diverged key first, and a stamp has one unit in every field", () => {
@@ -342,7 +342,7 @@ test("the deciding row has its whole message, and the state that its handler rea
   );
 });
 
-test("a field has the name that an invariant reads, and a log's entries count from 0", () => {
+test("a field has the name that an invariant reads, and a log's entries count from 1, as in the replay", () => {
   const code: Partial<AnyProtocol> = {
     ...asking,
     boot: () => ({ round: 0, sameAsRound: 1, entries: Log.of(["a"]) }),
@@ -352,7 +352,7 @@ test("a field has the name that an invariant reads, and a log's entries count fr
   };
   const rows = rowsOf(code, { nodes: 2 });
   expect(rows[0]).toBe("n1's ask timer fires | epoch 1");
-  expect(rows.at(-1)).toBe("n1 gets n2's Yes | journal[1] = b1 | read epoch 1, journal [a]");
+  expect(rows.at(-1)).toBe("n1 gets n2's Yes | journal entry 2 = b1 | read epoch 1, journal [a]");
 });
 
 test("a large number is printed as it is", () => {

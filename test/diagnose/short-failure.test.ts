@@ -1,7 +1,7 @@
 /** A failure's steps have its cause, and its rows keep it. Each protocol here has one planted bug. */
 import { expect, test } from "vitest";
 import { failureStory } from "../../sim/diagnose/failure/find.ts";
-import { undeclaredRetryAdvice } from "../../sim/app/hunt/undeclared-retries.ts";
+import { retryAdvice } from "../../sim/app/hunt/retry-advice.ts";
 import { loadText, registryWith } from "../../sim/app/load/loaded.ts";
 import { judgeRun } from "../../sim/campaign/jobs/verdict.ts";
 import { RepeatedRequests } from "../../sim/explain/repeated-requests.ts";
@@ -118,8 +118,10 @@ const overtaken = (deduplicates: boolean) =>
     },
   );
 
-const adviceFor = ({ scenario, requests, result }: ReturnType<typeof runOf>): string =>
-  undeclaredRetryAdvice(scenario, requests, judgeRun(result, scenario.protocol).failures[0]!, 10_000);
+function adviceFor({ scenario, requests, result, story }: ReturnType<typeof runOf>): string {
+  const failure = judgeRun(result, scenario.protocol).failures[0]!;
+  return retryAdvice({ scenario, failure, requests, story, isGenerated: true }, 10_000);
+}
 
 test("a request that took effect twice is named, with its attempts in their true order", () => {
   const failed = overtaken(false);

@@ -134,6 +134,9 @@ function isAllowed({ from, to, typesOnly }: Import): boolean {
   if (other.floor === "sim/observe" && own.may.includes("sim/run")) return true;
   if (other.floor === "sim/faults") return !/^(protocols|sim\/(kernel|data|protocol|trace|runtime))\b/.test(from);
   if (other.floor === "sim/record") return !/^(protocols|sim\/(kernel|data|protocol|trace|runtime|world))\b/.test(from);
+  // A violation's message is no part of the digest, and has its times as the steps do.
+  const wordsViolation = /^sim\/(protocol\/invariants\/describe-reads|runtime\/invariants\/time)\.ts$/.test(from);
+  if (other.floor === "sim/text" && wordsViolation) return true;
   if (other.floor === "sim/text") return !/^(protocols|sim\/(kernel|data|protocol|trace|runtime|world))\b/.test(from);
   if (other.floor === "sim/platform") return own.floor === "viz/worker.ts" || /^sim\/(?!kernel|data|text|protocol|trace|runtime|faults|world|wire|check|metrics|explain|scenario|result|configuration)/.test(from);
   if (other.floor === "sim/usage-error") return /^sim\/(platform|input|app|services|scaffold|reference|cli)\b/.test(from) || own.may.includes("sim");

@@ -55,7 +55,7 @@ test("a clock jump is checked although no handler runs, and the failure shows th
   const [violation] = violationsOf(oneTurn, [PAUSE, jump]);
   expect(violation!.atNs).toBe(ms(2_500));
   expect(violation!.message).toContain(
-    "now is 2500000000; n1's clock shows 500000000 (2s behind), and it is paused; n2's clock shows 2500000000",
+    "n2 has until 3s; now is 2.5s; n1's clock shows 500ms (2s behind), and it is paused; n2's clock shows 2.5s",
   );
 });
 
@@ -86,7 +86,7 @@ test("an invariant with hooks reads the time through its view", () => {
       view.time().clockOf(node) > ms(9_000) ? { message: "late", nodes: [node] } : undefined,
   };
   const [violation] = violationsOf(early, [{ at: "4s", for: "1ms", skew: { nodes: "n2", by: "6s" } }]);
-  expect(violation!.message).toBe("late; now is 4000000000; n2's clock shows 10000000000 (6s ahead)");
+  expect(violation!.message).toBe("late; now is 4s; n2's clock shows 10s (6s ahead)");
 });
 
 test("`clockOf` refuses what is not a node's state", () => {

@@ -136,7 +136,7 @@ test("a violation shows the entry that decided it", () => {
     messageOf("lww-register", ({ registers }) => registers.every((_: unknown, key: string) => key < "k9")),
   ).toMatch(/has registers \{"k9":\{"value":9,.*,…} \(was \{"k9":undefined,…}\)$/);
   expect(messageOf("raft", ({ log }) => log.every((_: unknown, at: number) => at < 6))).toMatch(
-    /has log of length 7 \(was of length 6\), log\[6] \{"term":1,"command":\{"f":"write"/,
+    /has log of length 7 \(was of length 6\), entry 7 \(log\[6]\) \{"term":1,"command":\{"f":"write"/,
   );
   expect(messageOf("raft", ({ log }) => log[2].term > 0)).toMatch(
     /threw TypeError.*log of length 0, log\[2] undefined$/,

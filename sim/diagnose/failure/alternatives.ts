@@ -16,7 +16,7 @@ export interface Alternative {
   readonly protocol: AnyProtocol;
   readonly options?: { readonly [name: string]: unknown };
   readonly strength: Suspect["strength"];
-  /** Set for the bundled protocol that a user's variant is made from. It lacks the variant's features too. */
+  /** Set for the bundled protocol that a user's variant is made from. `handlers/replacements.ts` narrows it. */
   readonly isBase?: boolean;
 }
 
@@ -51,7 +51,7 @@ export function alternativesTo(
   const base = baseOf(scenario, registry);
   if (base !== undefined) {
     alternatives.push({
-      what: mutant === undefined ? `with the bundled ${base.name}` : "without the mutant",
+      what: mutant === undefined ? `with ${base.name}'s own version` : "without the mutant",
       protocol: { ...base, invariants: protocol.invariants ?? [] },
       strength: "strong",
       isBase: mutant === undefined,

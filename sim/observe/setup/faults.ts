@@ -8,6 +8,7 @@ import { ignoredFaults } from "../warnings/ignored.ts";
 import { oppositeBlocks } from "../warnings/opposite-blocks.ts";
 import type { Run } from "../../run/run.ts";
 import { runningOf } from "../judge.ts";
+import { unclaimedFaults } from "../warnings/unclaimed.ts";
 import { missedFaults, unfiredFaults } from "../warnings/unfired.ts";
 import type { Observer } from "../../run/observer.ts";
 import { TimerPhases } from "../cluster/timer-phases.ts";
@@ -45,7 +46,8 @@ function listFaults(run: Run): Pick<Observer, "sinks" | "close"> {
 export const observeFaults = (run: Run): Observer => ({
   ...(run.options.measure !== undefined && run.scenario.world.faults.length > 0 && listFaults(run)),
   report: () => (run.scenario.random === undefined ? {} : { schedule: run.scenario.random.schedule }),
-  remarks({ faults }) {
+  remarks(result) {
+    const { faults } = result;
     const { scenario, world } = run;
     const surprises = (scenario.surprises ?? []).map(({ kind, subject, figures }) =>
       remark(kind, subject, figures as never),
@@ -61,6 +63,7 @@ export const observeFaults = (run: Run): Observer => ({
     if (!run.isOver) return missed;
     return [
       ...missed,
+      ...unclaimedFaults(run, result),
       ...ignoredFaults(world, scenario),
       ...oppositeBlocks(run),
       ...unfiredFaults(world.schedules.unstarted, scenario, world.now),

@@ -14,6 +14,8 @@ import type { Path } from "../../data/readable/path.ts";
 import { StateReader } from "../../data/readable/reader.ts";
 import type { ReadListener } from "../../data/readable/wrapper.ts";
 import type { NodeId } from "../../protocol.ts";
+import { timeKindOf } from "../../text/time-names.ts";
+import { formatTime } from "../../text/units.ts";
 import type { View } from "./invariant.ts";
 import { readableView } from "./readable-view.ts";
 
@@ -131,7 +133,7 @@ export function describeReads<Shown extends object>(
 
 /** The text of one field, such as `term 3 (was 2)`. For a log, one more text follows for each entry worth showing. */
 function fieldTexts(name: string, now: unknown, before: unknown, reads: Reads, changed: string[] = []): string[] {
-  const [nowText, beforeText] = abridged(now, before, reads, changed);
+  const [nowText, beforeText] = abridged(now, before, name, reads, changed);
   const text = nowText === beforeText ? `${name} ${nowText}` : `${name} ${nowText} (was ${beforeText})`;
   if (!(now instanceof Log)) return [text];
 
@@ -139,22 +141,23 @@ function fieldTexts(name: string, now: unknown, before: unknown, reads: Reads, c
     if (Number(key) < now.base) return `${name}[${key}] undefined (compacted: \`base\` is ${now.base})`;
     const entry = entryOf(now, key);
     const entryBefore = isObject(before) ? entryOf(before, key) : undefined;
-    return fieldTexts(`${name}[${key}]`, entry, entryBefore ?? entry, reads);
+    // The steps and the replay count entries from 1.
+    return fieldTexts(`entry ${Number(key) + 1} (${name}[${key}])`, entry, entryBefore ?? entry, reads);
   });
   return [text, ...entries];
 }
 
 /** The texts of two versions of a value. If they are long, both show only the same few entries. */
-function abridged(now: unknown, before: unknown, reads: Reads, changed: string[] = []): [string, string] {
+function abridged(now: unknown, before: unknown, name: string, reads: Reads, changed: string[] = []): [string, string] {
   const isLong = (value: unknown): boolean => fullText(value).length > MAX_VALUE_LENGTH;
-  if (!isObject(now) || !(isLong(now) || isLong(before))) return [valueText(now), valueText(before)];
+  if (!isObject(now) || !(isLong(now) || isLong(before))) return [valueText(now, name), valueText(before, name)];
 
   const keys = reads.deciding(now, before, changed);
   const items = keys.map((key) =>
-    abridged(entryOf(now, key), isObject(before) ? entryOf(before, key) : undefined, reads),
+    abridged(entryOf(now, key), isObject(before) ? entryOf(before, key) : undefined, fieldOfEntry(key, name), reads),
   );
   const textOf = (value: unknown, version: 0 | 1): string => {
-    if (!isObject(value) || !isLong(value)) return valueText(value);
+    if (!isObject(value) || !isLong(value)) return valueText(value, name);
     const isArray = Array.isArray(value);
     const entries = keys.map((key, index) => `${isArray ? key : JSON.stringify(key)}:${items[index]![version]}`);
     if (keysOf(value).some((key) => !keys.includes(key))) entries.push("…");
@@ -163,12 +166,25 @@ function abridged(now: unknown, before: unknown, reads: Reads, changed: string[]
   return [textOf(now, 0), textOf(before, 1)];
 }
 
-function fullText(value: unknown): string {
+/** A key with a digit is data, such as `n1` or an index. Its value belongs to the field around it. */
+const fieldOfEntry = (key: string, outer: string): string => (key === "" || /\d/.test(key) ? outer : key);
+
+/** JSON, in which times have their unit. `name` is the field that holds the value. */
+function fullText(value: unknown, name = ""): string {
   if (value instanceof Log) return `of length ${value.length}`;
-  return typeof value === "object" || typeof value === "string" ? JSON.stringify(value) : String(value);
+  if (typeof value === "number" && timeKindOf(value, name) !== undefined) return formatTime(value);
+  if (typeof value !== "object" && typeof value !== "string") return String(value);
+
+  const fields = new Map<unknown, string>();
+  function withTimes(this: unknown, key: string, inner: unknown): unknown {
+    const field = fieldOfEntry(key, fields.get(this) ?? name);
+    if (isObject(inner)) fields.set(inner, field);
+    return typeof inner === "number" && timeKindOf(inner, field) !== undefined ? formatTime(inner) : inner;
+  }
+  return JSON.stringify(value, withTimes);
 }
 
-export function valueText(value: unknown): string {
-  const text = fullText(value);
+export function valueText(value: unknown, name = ""): string {
+  const text = fullText(value, name);
   return text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}…` : text;
 }

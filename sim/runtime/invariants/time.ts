@@ -1,16 +1,11 @@
 /** The time that invariants see, and a record of what the current evaluation has read of it. */
 import type { NodeId, ViewTime } from "../../protocol.ts";
-import { NS_PER_MS } from "../../kernel/time.ts";
+import { formatDuration, formatTime } from "../../text/units.ts";
 
 export interface ClockedNode {
   readonly isPaused?: boolean;
   /** What its clock shows at a true time. Default: that time. */
   clockAt?(timeNs: number): number;
-}
-
-function sizeText(sizeNs: number): string {
-  const sizeMs = sizeNs / NS_PER_MS;
-  return sizeMs < 1_000 ? `${Number(sizeMs.toPrecision(3))}ms` : `${Math.round(sizeMs) / 1_000}s`;
 }
 
 export class InvariantTime {
@@ -47,15 +42,15 @@ export class InvariantTime {
     };
   }
 
-  /** Such as `now is 2000000; n1's clock shows 5000000 (3ms ahead)`. The numbers are as the nodes' fields have them. */
+  /** Such as `now is 2ms; n1's clock shows 5ms (3ms ahead)`. The times are exact, because the check compared them. */
   describe(): string {
     const clocks = [...(this.#readNodes ?? [])].map((node) => {
       const errorNs = this.#clockOf(node) - this.#nowNs;
-      const error = errorNs === 0 ? "" : ` (${sizeText(Math.abs(errorNs))} ${errorNs > 0 ? "ahead" : "behind"})`;
+      const error = errorNs === 0 ? "" : ` (${formatDuration(Math.abs(errorNs))} ${errorNs > 0 ? "ahead" : "behind"})`;
       const pause = this.#isPaused(node) ? ", and it is paused" : "";
-      return `${node}'s clock shows ${this.#clockOf(node)}${error}${pause}`;
+      return `${node}'s clock shows ${formatTime(this.#clockOf(node))}${error}${pause}`;
     });
-    return [`now is ${this.#nowNs}`, ...clocks].join("; ");
+    return [`now is ${formatTime(this.#nowNs)}`, ...clocks].join("; ");
   }
 
   #clockOf(node: NodeId): number {

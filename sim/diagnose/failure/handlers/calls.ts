@@ -12,6 +12,7 @@ import { rerun, type Run } from "../../../run/run.ts";
 import type { State } from "../../../runtime/snapshot.ts";
 import type { RunResult } from "../../../result/result.ts";
 import type { Scenario } from "../../../scenario/scenario.ts";
+import { SimulatedNode } from "../../../world/node/simulated-node.ts";
 import { writesBetween, type Write } from "./writes.ts";
 import { OBSERVERS } from "../../../observe/index.ts";
 
@@ -28,10 +29,19 @@ export interface Call extends HandlerCall {
 
 export type HandlerEffect = HandlerCall["effects"][number];
 
+export interface NodeTimer {
+  readonly node: string;
+  /** With its part. */
+  readonly name: string;
+  readonly key: string;
+}
+
 export interface Recording {
   readonly calls: readonly Call[];
   readonly result: RunResult;
   readonly world: Run["world"];
+  /** The timers that were set before the first recorded call, as when the nodes booted. */
+  readonly earlierTimers: readonly NodeTimer[];
   /** False if it reached `maxSteps`. */
   readonly isComplete: boolean;
 }
@@ -62,12 +72,20 @@ export function record(scenario: Scenario, options: RecordingOptions): Recording
     const { world } = run;
     const advancer = new Advancer(run, maxSteps, guard);
     advancer.advanceTo(from);
+    const earlierTimers = timersIn(world);
     const { calls } = recorder.record(world, () => advancer.advanceTo(until), { hasStacks: false, ...options });
-    return { calls, world, isComplete: advancer.hasReached(until) };
+    return { calls, world, earlierTimers, isComplete: advancer.hasReached(until) };
   };
 
   const { seen, result } = rerun({ ...scenario, protocol: recorder.protocol }, OBSERVERS, options.run ?? {}, recordRun);
-  return { calls: withWrites(seen.calls, scenario), result, world: seen.world, isComplete: seen.isComplete };
+  return { ...seen, calls: withWrites(seen.calls, scenario), result };
+}
+
+function timersIn(world: Run["world"]): NodeTimer[] {
+  return world.nodes.flatMap((_, position) => {
+    const node = world.processOf(position);
+    return node instanceof SimulatedNode ? node.timers.map(({ name, key }) => ({ node: node.id, name, key })) : [];
+  });
 }
 
 /** Advances a run to a given event, under the guard and the limit on steps. */

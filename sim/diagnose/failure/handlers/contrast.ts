@@ -9,7 +9,7 @@ import { equal, Log, SortedMap } from "../../../protocol.ts";
 import type { Repeated } from "../../calls/repeat.ts";
 import { outputsOf, type HandlerEffect } from "./calls.ts";
 import type { Need } from "./slice.ts";
-import { briefText } from "../rows/values.ts";
+import { briefText, logEntryName } from "../rows/values.ts";
 import { valueText } from "./values.ts";
 import { effectText } from "./words.ts";
 import { writesBetween } from "./writes.ts";
@@ -37,7 +37,10 @@ function firstDifference(path: string, name: string, failing: unknown, other: un
     const firstIndex = Math.max(...sides.map(({ base = 0 }) => base));
     for (let index = firstIndex; sides.some(({ length }) => index < length); index += 1) {
       const [failingItem, otherItem] = sides.map((list) => list.at(index));
-      if (!equal(failingItem, otherItem)) return firstDifference(`${path}[${index}]`, name, failingItem, otherItem);
+      if (equal(failingItem, otherItem)) continue;
+
+      const itemPath = failing instanceof Log ? logEntryName(path, index) : `${path}[${index}]`;
+      return firstDifference(itemPath, name, failingItem, otherItem);
     }
   }
 

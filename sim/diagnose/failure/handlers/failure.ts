@@ -75,7 +75,8 @@ export function recordFailure(run: Run, result: RunResult, subject: Subject, gua
     call.event <= reported || answeredBy(call).some((operation) => operations.includes(operation));
   const calls = recording.calls.slice(0, recording.calls.findLastIndex(isRelevant) + 1);
   const isAtEnd = isAtEndOf(result, subject);
-  const rerun = { scenario, steps: world.steps(), isPartial: reported > window, guard };
+  const { earlierTimers } = recording;
+  const rerun = { scenario, steps: world.steps(), isPartial: reported > window, earlierTimers, guard };
   const assertion = world.stepper?.failedAssertions[0];
   return { subject, protocol, calls, events, invariant, operations, isAtEnd, assertion, ...rerun };
 }

@@ -11,6 +11,7 @@
  */
 import type { LostChange, TracedStory } from "../../../explain/lost-changes.ts";
 import type { Side, SourceLine, Step, ViolatedState } from "../../../explain/steps/index.ts";
+import { recordOf } from "../../../protocol/invariants/check-record.ts";
 import type { Alternative } from "../alternatives.ts";
 import { pinnedFaults } from "../pinned-faults.ts";
 import { rowsOf } from "../rows/index.ts";
@@ -47,11 +48,11 @@ export function explainCalls(
 ): TracedStory {
   const { calls, events, protocol, guard = (act) => act() } = failure;
   const sliced = sliceFailure(failure, alternatives);
-  const { slice, start, deciders, turns, divergence } = sliced;
+  const { slice, start, deciders, divergence } = sliced;
   const { shown: needed, loops, timers } = selectCalls(failure, sliced, traceSteps.length);
 
   const stall = stallOf(failure);
-  const failureStep = { ...traceSteps.at(-1)!, details: checkedValues(failure) };
+  const failureStep = { ...statingViolation(traceSteps.at(-1)!, failure), details: checkedValues(failure) };
   const lastEvent = failure.isAtEnd ? events.count : failureStep.event;
   const losses = lostMessagesOf(failure, slice, stall?.lastEvent ?? lastEvent);
   markSends(losses, slice);
@@ -77,7 +78,7 @@ export function explainCalls(
   const pinsWithoutLoss = pins.filter(({ isLost }) => !isLost);
   const faults = [...earlierSteps.filter(isFault), ...pinSteps(pinsWithoutLoss, failure, lastEvent)];
   const times = timesIn(calls);
-  const findings = { failure, slice, start, deciders, turns, stall, losses, times, suspect: divergence };
+  const findings = { ...sliced, failure, stall, losses, times, suspect: divergence };
   return {
     finder: "handlers",
     steps,
@@ -89,6 +90,13 @@ export function explainCalls(
     repeatedEffect: repeatedEffectText(failure, slice),
     neededLosses: neededLosses(failure, slice),
   };
+}
+
+/** A predicate's message only lists what it read, and the replay may show no more than a step's first clause. */
+function statingViolation(step: Step, { subject, protocol }: Failure): Step {
+  const invariant = protocol.invariants?.find(({ name }) => name === subject.name);
+  const isPredicate = subject.kind === "violation" && invariant && recordOf(invariant).predicate !== undefined;
+  return isPredicate ? { ...step, text: `“${subject.name}” is violated: ${step.text}` } : step;
 }
 
 /** For each restart that the failure needs: its crash, and the lost fields that the failure depends on. */

@@ -22,7 +22,7 @@ interface Location {
   readonly stack: readonly SourceLine[];
   /** The innermost frame, as in `paxos.ts:71`. */
   readonly place: string | undefined;
-  /** The innermost frame in the user's own source. */
+  /** The user's own line that acted, if there is one. */
   readonly userPlace: string | undefined;
 }
 
@@ -91,8 +91,7 @@ class CallLines {
       if (callerFrames > 0) dropCallerFrames(error, callerFrames);
       const frames = this.#framesOf?.(error) ?? [];
       const place = placeOf(frames.at(-1), error);
-      const userFrame = frames.findLast(({ isBundled }) => !isBundled);
-      const userPlace = frames.length === 0 ? place : placeOf(userFrame, undefined);
+      const userPlace = frames.length === 0 ? place : placeOf(actingUserFrame(frames), undefined);
       this.#locations.set(error, { stack: frames.map(({ file, line }) => ({ file, line })), place, userPlace });
     }
     return this.#locations.get(error)!;
@@ -146,6 +145,16 @@ class CallLines {
       }
     };
   }
+}
+
+/**
+ * The innermost frame of the user's code, unless that only passed the call on to a bundled handler. A replaced rule that
+ * calls bundled code does count: bundled code called it in turn, and it chose the arguments.
+ */
+function actingUserFrame(frames: readonly SourceFrame[]): SourceFrame | undefined {
+  const innermost = frames.findLastIndex(({ isBundled }) => !isBundled);
+  const isWrapper = frames.findIndex(({ isBundled }) => isBundled) === innermost + 1;
+  return isWrapper ? undefined : frames[innermost];
 }
 
 /** Whether a change of that field, or of that key in it, can concern the write's entry. */

@@ -26,10 +26,18 @@ interface AppliedAttempt {
 const acknowledgedBy = (call: Call): Request[] =>
   effectsOf(call, "reply").flatMap(([request, { type }]) => (type === "ok" ? request : []));
 
-/** The client's request, if one started the chain of messages that led to this call. */
+/**
+ * The client's request, if one started the chain of messages that led to this call. The chain continues through a timer
+ * with a key, such as the one that resends a single operation's messages.
+ */
 function requestBehind(call: Call, slice: Slice): Request[] {
-  const { hook, input } = rootOf(call, slice);
-  return hook === "onRequest" ? [input[0]] : [];
+  let root = rootOf(call, slice);
+  while (root.hook === "onTimer" && root.input[0]) {
+    const setter = slice.originOf(root)?.call;
+    if (setter === undefined) break;
+    root = rootOf(setter, slice);
+  }
+  return root.hook === "onRequest" ? [root.input[0]] : [];
 }
 
 /** Whether an entry is the value, or a record with it. A stored request does not count: it is not applied yet. */

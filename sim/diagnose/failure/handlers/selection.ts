@@ -10,6 +10,7 @@ import { dispensable } from "./replay.ts";
 import { Slice } from "./slice.ts";
 import { stallStartOf } from "./stall.ts";
 import { markLoops, markStart, type Failure, type Start } from "./start.ts";
+import { ignoredInputs, stuckNodes } from "./stuck.ts";
 import { firstDivergence, type Divergence } from "./suspect.ts";
 import { sendingTimers, withoutRoutineTicks } from "./ticks.ts";
 
@@ -32,6 +33,9 @@ interface SlicedFailure {
   readonly deciders: Decider[];
   /** For a failure at the end of the run: one call of each loop that was going on instead. */
   readonly turns: ReturnType<typeof markLoops>;
+  /** For such a failure: the nodes that did not get on, and the inputs that they ignored. */
+  readonly stuck: readonly string[];
+  readonly ignored: readonly Call[];
   readonly pinned: ReadonlySet<Call>;
   /** The suspect, if an alternative version of the protocol passes. */
   readonly divergence: Divergence | undefined;
@@ -46,6 +50,13 @@ export function sliceFailure(failure: Failure, alternatives: readonly Alternativ
   const pinned = new Set(slice.needs.keys());
   const turns = failure.isAtEnd ? markLoops(failure, groups, slice) : [];
   if (stallStartOf(failure.subject) !== undefined) for (const turn of turns) pinned.add(turn);
+
+  const stuck = stuckNodes(failure, start);
+  const ignored = ignoredInputs(failure, stuck, start, slice);
+  for (const call of ignored) {
+    slice.need(call).isWhole = true;
+    pinned.add(call);
+  }
 
   const isShort = calls.length <= FEW_CALLS;
   if (isShort) markUpdates(calls, slice);
@@ -63,7 +74,7 @@ export function sliceFailure(failure: Failure, alternatives: readonly Alternativ
 
   const deciders = guard(() => addDeciders(failure, slice, start));
   for (const { call } of deciders) pinned.add(call);
-  return { slice, groups, start, deciders, turns, pinned, divergence };
+  return { slice, groups, start, deciders, turns, stuck, ignored, pinned, divergence };
 }
 
 function markUpdates(calls: readonly Call[], slice: Slice): void {

@@ -23,7 +23,7 @@ import type { State } from "../../../runtime/snapshot.ts";
 import type { EventLookup } from "../../../trace/lookup.ts";
 import type { FailedAssertion } from "../../../world/schedule/obstacle.ts";
 import type { ViolationReads } from "./violation-reads.ts";
-import { effectsOf, outputsOf, type Call, type Guard } from "./calls.ts";
+import { effectsOf, outputsOf, type Call, type Guard, type Recording } from "./calls.ts";
 import { withoutReorderings } from "./loops.ts";
 import type { Slice } from "./slice.ts";
 import { firstRound, stallOf, stallStartOf } from "./stall.ts";
@@ -44,6 +44,7 @@ export interface Failure {
   readonly isPartial: boolean;
   /** Up to the failure. */
   readonly calls: readonly Call[];
+  readonly earlierTimers: Recording["earlierTimers"];
   readonly events: EventLookup;
   readonly invariant: ViolationReads;
   /** The counterexample's operations. The one that cannot be explained comes last. */

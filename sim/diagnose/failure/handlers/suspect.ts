@@ -1,7 +1,8 @@
 /**
  * Finds the suspect of a failure: the first call in which the failing code acts differently from an alternative
  * (`../alternatives.ts`) that passes the same scenario. Each recorded call is repeated twice on its recorded state, with
- * the failing code and with the alternative's, and `contrast.ts` compares the two results.
+ * the failing code and with the alternative's, and `contrast.ts` compares the two results. A variant is not compared with
+ * its whole base, but only in the one function that `replacements.ts` blames.
  */
 import type { SourceLine, Suspect } from "../../../explain/steps/index.ts";
 import { listOf } from "../../../explain/value.ts";
@@ -14,6 +15,7 @@ import type { Failure } from "./start.ts";
 import { contrastOf, timerContrast, type Contrast } from "./contrast.ts";
 import type { Entry } from "./entries.ts";
 import { stackOfSwitch } from "./lines.ts";
+import { withBlamedRestored } from "./replacements.ts";
 import { renamed } from "./shown.ts";
 import type { Need } from "./slice.ts";
 import type { AnyProtocol } from "../../../protocol.ts";
@@ -41,19 +43,30 @@ export function firstDivergence(
 ): Divergence | undefined {
   const neededCalls = failure.calls.filter((call) => needs.has(call));
   const sameInNeededCalls: Alternative[] = [];
-  for (const alternative of alternatives) {
+  const isFix = (alternative: Alternative): boolean => alternative.isBase === true || passes(alternative, failure);
+  for (const candidate of alternatives) {
+    const alternative = candidate.isBase ? narrowedBase(candidate, failure) : candidate;
+    if (alternative === undefined) continue;
+
     const divergence = divergenceAmong(neededCalls, needs, alternative, failure);
     if (divergence === undefined) sameInNeededCalls.push(alternative);
-    else if (passes(alternative, failure)) return divergence;
+    else if (isFix(alternative)) return divergence;
   }
 
   // A call that gave up changed nothing, so it is not among the needed ones.
   for (const alternative of sameInNeededCalls) {
-    if (!passes(alternative, failure)) continue;
+    if (!isFix(alternative)) continue;
     const divergence = divergenceAmong(failure.calls, undefined, alternative, failure);
     if (divergence !== undefined) return divergence;
   }
   return undefined;
+}
+
+/** The variant with one function of its base, which is known to pass. */
+function narrowedBase(base: Alternative, failure: Failure): Alternative | undefined {
+  const passesWith = (protocol: AnyProtocol): boolean => passes({ ...base, protocol }, failure);
+  const protocol = withBlamedRestored(failure.protocol, base.protocol, passesWith);
+  return protocol && { ...base, protocol };
 }
 
 /** Reruns the scenario with the alternative, and says whether the failure is gone. */
@@ -70,7 +83,7 @@ function passes({ protocol, options }: Alternative, { scenario, subject, guard, 
     // The scenario expects the failure, so a correct version lacks it.
     return name === "invariants" || check?.symptom === "absent";
   } catch {
-    // The base may lack an operation or a command that the scenario uses.
+    // A variant's other functions may not work with the one of its base.
     return false;
   }
 }
@@ -112,15 +125,12 @@ function divergenceInHandler(
   const failingCode = codeOf(protocol, call);
   const otherCode = codeOf(alternative.protocol, call);
   const otherHandler = handlerFor(call, otherCode);
-  // A variant that adds a feature differs from its base wherever that starts, so only the rules that it calls count.
-  const swapsHandler = !alternative.isBase || addsNothing(failingCode, otherCode);
-  if (swapsHandler && typeof otherHandler !== "function") return undefined;
+  if (typeof otherHandler !== "function") return undefined;
 
   const options = { ...(call.options as State), ...(call.part === undefined && alternative.options) };
-  const otherRules = alternative.isBase ? { ...failingCode.rules, ...otherCode.rules } : otherCode.rules;
   const replacements = {
-    context: { options, rules: otherRules },
-    ...(swapsHandler && { handler: (args: readonly unknown[]) => otherHandler(...args) }),
+    context: { options, rules: otherCode.rules },
+    handler: (args: readonly unknown[]) => otherHandler(...args),
   };
   const failing = repeatCall(call, call.booted);
   const other = repeatCall(call, call.booted, replacements);
@@ -150,13 +160,6 @@ function divergenceInHandler(
   const isInHandler = alternative.isBase && rules.length === 0 && handlerFor(call, failingCode) !== otherHandler;
   const replacedHandler = isInHandler ? handlerFor(call, failingCode) : undefined;
   return { call, alternative, ...contrast, rules, stack, replacedHandler };
-}
-
-/** Whether a variant only replaces handlers of its base, and has the same state. */
-function addsNothing(variant: AnyProtocol, base: AnyProtocol): boolean {
-  const hasOnlyHandlersOfBase = (hook: "onMessage" | "onTimer" | "onRequest"): boolean =>
-    Object.keys(variant[hook] ?? {}).every((name) => name in (base[hook] ?? {}));
-  return variant.boot === base.boot && (["onMessage", "onTimer", "onRequest"] as const).every(hasOnlyHandlersOfBase);
 }
 
 // oxlint-disable-next-line id-denylist

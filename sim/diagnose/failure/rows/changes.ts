@@ -10,6 +10,8 @@ import { changeText, hasLargeState, isSetback, movesBackwards, onlyTracksRequest
 export interface RowChange {
   /** The change in the state itself, which has a source line. */
   readonly write: Write;
+  /** Whether it changes a list that the failed check can see. */
+  readonly isCheckedList: boolean;
   text(room: number): string;
 }
 
@@ -57,7 +59,8 @@ export function changesOf(call: Call, findings: Findings, focus: Focus): RowChan
 
   return worthShowing.map(({ write, shown }) => {
     const named = { ...shown, field: withPart(call, shown.field) };
-    return { write, text: (room) => changeText(named, room, findings.times, lossReasonOf(write, call, findings)) };
+    const text = (room: number): string => changeText(named, room, findings.times, lossReasonOf(write, call, findings));
+    return { write, isCheckedList: focus.checked.has(write) && Array.isArray(shown.after), text };
   });
 }
 
@@ -75,10 +78,10 @@ function reasonFor(write: Write, isVisible: boolean, call: Call, findings: Findi
   if (movesBackwards(call, write) && (isChecked || (isVisible && isDurable(findings, call, write)))) return "backwards";
   if (focus.decisive.has(write)) return isVisible ? "decisive" : "hiddenButChecked";
   if (isChecked) return isVisible ? "checked" : "hiddenButChecked";
-  if (focus.shown.has(write) && (isVisible || isSmall)) return "cause";
+  if (focus.shown.has(write)) return "cause";
 
   const hasDecided = focus.deciding.has(write);
-  if (isVisible && hasDecided) return "decidedLaterCall";
+  if (hasDecided && (isVisible || isSetback(write))) return "decidedLaterCall";
 
   const takesBack = isSetback(write) || write.direction === "shortens";
   if (isSmall && !onlyTracksRequest(write) && (isVisible || takesBack || hasDecided)) return "smallState";

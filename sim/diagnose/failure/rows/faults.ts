@@ -1,19 +1,24 @@
 /** The rows that are no handler's call: faults, lost messages, and the end of the run or of a stall's limit. */
+import { groupBy } from "../../../data/group-by.ts";
 import { endpointName } from "../../../explain/names.ts";
-import type { Step, StoryRow } from "../../../explain/steps/index.ts";
+import type { RowLine, Step, StoryRow } from "../../../explain/steps/index.ts";
+import { ROW_ROOM } from "../../../explain/steps/rows.ts";
 import { listOf } from "../../../explain/value.ts";
+import { shorten } from "../../../text/shorten.ts";
 import { formatInstant } from "../../../text/times.ts";
 import type { TraceEvent } from "../../../trace/event.ts";
 import type { Call } from "../handlers/calls.ts";
 import { isWithoutFault, kindOf } from "../handlers/losses.ts";
 import { addTo } from "../handlers/slice.ts";
 import type { Stall } from "../handlers/stall.ts";
+import { pendingTimers } from "../handlers/stuck.ts";
 import type { Wording } from "../handlers/words.ts";
 import { isDivergence, type Findings } from "./focus.ts";
 
 /** A shrunk run needs each of its faults. Of a longer list, the last few stay and the others share one row. */
 const MOST_FAULTS = 10;
 const FEW_FAULTS = 3;
+const MOST_TIMER_LINES = 2;
 
 /** `calls` are those that have rows. Diverged replicas also get a row for each update that a fault dropped. */
 export function faultRows(faults: readonly Step[], calls: readonly Call[], findings: Findings, wording: Wording) {
@@ -24,7 +29,10 @@ export function faultRows(faults: readonly Step[], calls: readonly Call[], findi
   const rows = [...faults.map((fault) => faultRow(fault, wording)), ...lossRows(drops, wording)];
 
   // What the faults dropped never displaces a fault.
-  const otherLosses = findings.losses.filter((lost) => !drops.some((drop) => kindOf(drop) === kindOf(lost.drops[0]!)));
+  // If the failure is that something happened, a loss matters only if its sender's call does.
+  const otherLosses = findings.losses
+    .filter((lost) => !drops.some((drop) => kindOf(drop) === kindOf(lost.drops[0]!)))
+    .filter(({ sender }) => findings.failure.isAtEnd || calls.includes(sender));
   const otherRows = lossRows(
     otherLosses.flatMap((lost) => lost.drops),
     wording,
@@ -83,6 +91,15 @@ export function stallRow({ firstEvent, lastEvent }: Stall, { events }: Wording):
   const sent = types.size === 0 ? "sent each other nothing" : `sent only ${listOf([...types])}`;
   const text = `since ${since}, the nodes ${sent}`;
   return { event: lastEvent, timeNs: events.at(lastEvent)!.time, kind: "harm", text, lines: [], steps: [] };
+}
+
+/** The timers that could still have ended the wait. Stuck nodes with the same ones share a line. */
+export function pendingTimerLines({ failure, stuck }: Findings): RowLine[] {
+  const byTimers = groupBy(stuck, (node) => listOf(pendingTimers(failure, node)));
+  return [...byTimers].slice(0, MOST_TIMER_LINES).map(([timers, nodes]) => ({
+    nodes,
+    text: shorten(`pending timers: ${timers}`, ROW_ROOM - nodes.join(", ").length),
+  }));
 }
 
 /** What the nodes still sent after the event `last` shows whether they were trying to recover. */

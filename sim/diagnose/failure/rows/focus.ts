@@ -16,7 +16,7 @@
  *   timer's.
  * - A *divergence* is a failure in which the replicas end with different data.
  *
- * The *central* calls decided the failed check, and their *causes* are one step behind them.
+ * The *central* calls decided the failed check. `writers.ts` orders the other needed calls by their distance from them.
  */
 import { groupBy } from "../../../data/group-by.ts";
 import { equal, type AnyProtocol } from "../../../protocol.ts";
@@ -30,9 +30,11 @@ import type { Stall } from "../handlers/stall.ts";
 import type { Messages } from "../handlers/messages.ts";
 import { addTo, rootOf, type Slice } from "../handlers/slice.ts";
 import { deltaOf, writesBetween, type Write } from "../handlers/writes.ts";
-import { contains, pathOf, withEntry } from "../handlers/entries.ts";
+import { acceptsRequest } from "../handlers/stuck.ts";
+import { pathOf, withEntry } from "../handlers/entries.ts";
 import type { Times } from "./times.ts";
 import { isSetback, onlyTracksRequest } from "./values.ts";
+import { nearestFirst, senderOf } from "./writers.ts";
 
 /** What the search for the failure's causes found. */
 export interface Findings {
@@ -43,6 +45,9 @@ export interface Findings {
   readonly suspect: { readonly call: Call } | undefined;
   /** For a check at the end of the run: one turn of each loop that was running, the first in a stall. */
   readonly turns: readonly Call[];
+  readonly stuck: readonly string[];
+  /** The deliveries and timers that did nothing on the `stuck` nodes. */
+  readonly ignored: readonly Call[];
   readonly stall: Stall | undefined;
   readonly losses: readonly LostMessages[];
   readonly times: Times;
@@ -53,8 +58,10 @@ export interface Focus {
   readonly central: ReadonlySet<Call>;
   /** The calls of that round that refuse a request. */
   readonly refusals: readonly Call[];
-  /** The calls one step behind the central ones. */
-  readonly causes: ReadonlySet<Call>;
+  /** The calls that received and answered the failure's operations, with both attempts of one that ran twice. */
+  readonly ofClients: ReadonlySet<Call>;
+  /** The calls that the failure depends on, the nearest first. */
+  readonly writers: ReadonlySet<Call>;
   /** The calls whose inputs may show the bug. */
   readonly detailed: ReadonlySet<Call>;
   /** The changes without which the check would pass. */
@@ -67,8 +74,6 @@ export interface Focus {
   readonly deciding: ReadonlySet<Write>;
 }
 
-/** How many messages are followed back from a central call. */
-const MOST_HOPS = 6;
 /** The most calls of a stall's round that are shown. `explain` lists the others. */
 const MOST_TURNS = 10;
 /** So many of the first and of the last changes of an entry are undone, to learn whether the check sees it. */
@@ -79,77 +84,81 @@ export const isDivergence = ({ subject: { name } }: Failure): boolean => name ==
 const isRequest = ({ hook }: Call): boolean => hook === "onRequest";
 
 export function focusOf(findings: Findings, messages: Messages): Focus {
-  const { failure, slice, start, deciders } = findings;
-  const { calls, operations } = failure;
+  const { slice, deciders } = findings;
   const checked = checkedWrites(findings);
   const central = centralCalls(findings, checked);
   const refusals = findings.stall ? [...central].filter((call) => refusedBy(call).length > 0) : [];
-  const causeWrites = writesBehind(central, refusals, findings);
-  const stalled = stalledCalls(findings);
+  const failing = failingCalls(findings, central, refusals);
+  const writers = nearestFirst(failing, [...central], slice);
 
+  const decisive = new Set(deciders.flatMap(({ writes }) => writes));
+  const readByFailing = failing.flatMap((call) => slice.needs.get(call)?.deciding ?? []);
+  const shown = new Set([...checked, ...decisive, ...readByFailing]);
+
+  const ofClients = clientCalls(findings, checked);
+  const detailed = detailedCalls(findings, { central, refusals, shown }, messages);
+  const deciding = new Set([...slice.needs.values()].flatMap((need) => need.deciding));
+  return { central, refusals, ofClients, writers, detailed, decisive, checked, shown, deciding };
+}
+
+/**
+ * Where the search for writers starts: the call that failed the check, or else what the stuck nodes refused or ignored.
+ * The rest of a stall's round may be healthy.
+ */
+function failingCalls({ start, ignored }: Findings, central: ReadonlySet<Call>, refusals: readonly Call[]): Call[] {
+  const last = start.last ?? start.answers?.at(-1);
+  if (last !== undefined) return [last];
+  if (refusals.length > 0) return [...refusals];
+  return ignored.length > 0 ? [...ignored] : [...central];
+}
+
+function clientCalls({ failure, slice, start }: Findings, checked: ReadonlySet<Write>): Set<Call> {
+  const { calls, operations } = failure;
   const isOperation = (call: Call): boolean => {
     const handled = call.hook === "onOperation" ? [call.input[0].operation] : answeredBy(call);
     return !isDivergence(failure) && handled.some((operation) => operations.includes(operation));
   };
-  const isChecked = ({ writes }: Call): boolean => writes.some((write) => checked.has(write));
-  const isCommand = (call: Call): boolean => call.hook === "onCommand" && isChecked(call);
-  const ofClients = calls.filter((call) => isOperation(call) || isCommand(call));
+  const isCommand = ({ hook, writes }: Call): boolean =>
+    hook === "onCommand" && writes.some((write) => checked.has(write));
   // An answer may come from the exchange of another request, which the reader would otherwise never see.
   const answeredRequests = (start.answers ?? []).map((call) => rootOf(call, slice)).filter(isRequest);
-  const causes = new Set([...causeWrites.keys(), ...stalled, ...ofClients, ...answeredRequests]);
 
-  const decisive = new Set(deciders.flatMap(({ writes }) => writes));
-  const shown = new Set([...checked, ...decisive]);
-  // Once an entry is shown, all its writes on that node are. Otherwise an old value would look like the current one.
-  for (const [cause, entries] of causeWrites) {
-    if (isChecked(cause)) continue;
-    const ownersWrites = calls.filter(({ owner }) => owner === cause.owner).flatMap(({ writes }) => writes);
-    for (const write of ownersWrites) {
-      if (entries.some((entry) => contains(entry, write))) shown.add(write);
-    }
-  }
+  const handling = calls.filter((call) => isOperation(call) || isCommand(call));
+  return new Set([...handling, ...answeredRequests, ...attemptsOnSeveralNodes(calls, slice)]);
+}
 
-  const detailed = detailedCalls(findings, { central, refusals, causes, shown }, stalled, messages);
-  const deciding = new Set([...slice.needs.values()].flatMap((need) => need.deciding));
-  return { central, refusals, causes, detailed, decisive, checked, shown, deciding };
+/** For each operation that several nodes carried out, each node's first attempt, if the failure depends on it. */
+function attemptsOnSeveralNodes(calls: readonly Call[], slice: Slice): Call[] {
+  const carriesOut = (call: Call): boolean =>
+    acceptsRequest(call) && slice.needs.has(call) && call.writes.length > 0 && refusedBy(call).length === 0;
+
+  return [...groupBy(calls.filter(carriesOut), ({ input }) => input[0].operation).values()].flatMap((attempts) => {
+    const byNode = [...groupBy(attempts, ({ node }) => node).values()].map((ofNode) => ofNode[0]!);
+    const isRepeated = new Set(byNode.map(({ input }) => input[0].attempt)).size > 1;
+    return isRepeated ? byNode : [];
+  });
 }
 
 /** The calls whose inputs may show the bug. */
 function detailedCalls(
-  findings: Findings,
-  { central, refusals, causes, shown }: Pick<Focus, "central" | "refusals" | "causes" | "shown">,
-  stalled: readonly Call[],
+  { failure, slice, start, suspect, stall, ignored }: Findings,
+  { central, refusals, shown }: Pick<Focus, "central" | "refusals" | "shown">,
   messages: Messages,
 ): Set<Call> {
-  const { failure, slice, start, suspect } = findings;
-
-  // The two calls that conflict, each with the call that sent its message. If there is a suspect, it replaces them.
-  const sides = failure.isAtEnd ? [] : (start.answers?.slice(-1) ?? start.sides);
-  const lastHops = suspect ? [suspect.call] : sides.flatMap((call) => hopsTo(call, slice));
   const hasShownSetback = ({ writes }: Call): boolean => writes.some((write) => shown.has(write) && isSetback(write));
+  const setbacks = [...central].filter(hasShownSetback);
+  if (suspect !== undefined) return new Set([suspect.call, ...setbacks]);
 
-  // A side may have collected several replies, which share its root. One that lowered a value, such as a ballot, may
-  // have replaced a better reply.
-  const roots = new Set(suspect ? [] : sides.map((call) => rootOf(call, slice)));
-  const lowering = [...slice.needs.keys()].filter(
-    (call) => call.writes.some(({ direction }) => direction === "lowers") && roots.has(rootOf(call, slice)),
-  );
+  // The two calls that conflict, each with the call that sent its message.
+  const sides = failure.isAtEnd ? [] : (start.answers?.slice(-1) ?? start.sides);
+  const lastHops = sides.flatMap((call) => withSender(call, slice));
 
   // In a stall, the reason why a call changes nothing is in the state that it read.
-  const hasIdleCause = findings.stall !== undefined && suspect === undefined && refusals.length === 0;
+  const hasIdleCause = stall !== undefined && refusals.length === 0;
   const idle = hasIdleCause ? [...central].filter(({ writes }) => writes.length === 0).reverse() : [];
 
-  const detailed = new Set([
-    ...lastHops,
-    ...stalled,
-    ...idle,
-    ...lowering,
-    ...[...central, ...causes].filter(hasShownSetback),
-  ]);
-  if (suspect !== undefined) return detailed;
-
-  const overtaken = [...detailed].flatMap((call) => overtakenBy(call, failure.calls, messages));
-  return new Set([...detailed, ...overtaken]);
+  const detailed = [...lastHops, ...ignored, ...idle, ...setbacks];
+  return new Set([...detailed, ...detailed.flatMap((call) => overtakenBy(call, failure.calls, messages))]);
 }
 
 /**
@@ -185,21 +194,6 @@ function distinctTurns(turns: readonly Call[]): Call[] {
 }
 
 /**
- * For a failure in which something never happens, the turns that show what the nodes do instead. Empty if a suspect or
- * a stall already explains it. For a divergence: at most two message handlers, and if there are deciders, only ones
- * that read the replicated data.
- */
-function stalledCalls({ failure, start, deciders, suspect, turns, stall }: Findings): Call[] {
-  const readsData = ({ hook, reads }: Call): boolean =>
-    hook === "onMessage" && start.read.some(({ field }) => reads.has(field));
-  if (suspect !== undefined || stall !== undefined) return [];
-  if (!isDivergence(failure)) return deciders.some(({ writes }) => writes.length > 0) ? [] : [...turns];
-
-  const ofData = turns.filter(deciders.length > 0 ? readsData : ({ hook }) => hook === "onMessage");
-  return [...new Map(ofData.map((call) => [call.name, call])).values()].slice(0, 2);
-}
-
-/**
  * The later call whose message this call's message overtook, if it changed anything. The slice may lack that call if it
  * only restores a value, yet its lateness is often the bug.
  */
@@ -213,47 +207,9 @@ function overtakenBy(call: Call, calls: readonly Call[], messages: Messages): Ca
 }
 
 /** A call, and the call that sent its message. A timer that sent it is left out, because the call's row names it. */
-const hopsTo = (call: Call, slice: Slice): Call[] =>
-  chainOf(call, slice).filter(({ hook }, at) => at === 0 || (at === 1 && hook !== "onTimer"));
-
-/** A call, the call that sent its message, and so on. */
-function chainOf(call: Call, slice: Slice): Call[] {
-  const chain = [call];
-  while (chain.length <= MOST_HOPS && chain.at(-1)!.hook === "onMessage") {
-    const origin = slice.originOf(chain.at(-1)!);
-    if (origin === undefined) break;
-    chain.push(origin.call);
-  }
-  return chain;
-}
-
-/**
- * Finds the earlier writes that explain the central calls. For each call in a central call's chain of messages, it
- * takes the latest call whose writes decided it: for a refused vote, the call that recorded the earlier vote. Returns
- * those writes by their call. A call with the same root as a central one is skipped.
- *
- * A stall that refuses requests is decided by those `refusals`, and the rest of its round may be healthy. So only they
- * are followed, to all their writes: what blocks a request may be much older than the stall.
- */
-function writesBehind(central: ReadonlySet<Call>, refusals: readonly Call[], findings: Findings): Map<Call, Write[]> {
-  const { slice, stall, turns } = findings;
-  const followed = refusals.length > 0 ? refusals : [...central];
-  // A field that changes in each round of a stall, such as a counter, is shown by that round.
-  const fieldsOfRound = new Set((stall ? turns : []).flatMap(({ writes }) => writes.map(({ field }) => field)));
-
-  const found = new Map<Call, Write[]>();
-  const roots = new Set([...central].map((call) => rootOf(call, slice)));
-  for (const call of new Set(followed.flatMap((followedCall) => chainOf(followedCall, slice)))) {
-    const { deciding = [], causes = [] } = slice.needs.get(call) ?? {};
-    const decides = (write: Write): boolean =>
-      deciding.some((other) => other === write) && !onlyTracksRequest(write) && !fieldsOfRound.has(write.field);
-    const latestFirst = [...causes].filter((cause) => cause.writes.some(decides)).sort((a, b) => b.index - a.index);
-    for (const cause of refusals.includes(call) ? latestFirst : latestFirst.slice(0, 1)) {
-      if (roots.has(rootOf(cause, slice))) continue;
-      for (const write of cause.writes.filter(decides)) addTo(found, cause, write);
-    }
-  }
-  return found;
+function withSender(call: Call, slice: Slice): Call[] {
+  const sender = senderOf(call, slice);
+  return sender === undefined || sender.hook === "onTimer" ? [call] : [call, sender];
 }
 
 /**

@@ -3,7 +3,8 @@
  *
  * `focus.ts` finds the calls and changes that matter. This file ranks the calls, and keeps the best that fit on a
  * screen. The calls that decided the check always stay, and so do those that move a checked field backwards, one
- * round of a stall, and the sender of each lost message that has a row.
+ * round of a stall, and the sender of each lost message that has a row. The room that is left goes to the writers of
+ * the values that the failure depends on, the nearest first (`writers.ts`).
  */
 import type { Step, StoryRow } from "../../../explain/steps/index.ts";
 import { ROW_ROOM } from "../../../explain/steps/rows.ts";
@@ -11,20 +12,20 @@ import { isLost, isRestart, type Call } from "../handlers/calls.ts";
 import type { StoryWording } from "../handlers/words.ts";
 import type { Write } from "../handlers/writes.ts";
 import { isDurable } from "./changes.ts";
-import { endingRow, faultRows, stallRow } from "./faults.ts";
+import { endingRow, faultRows, pendingTimerLines, stallRow } from "./faults.ts";
 import { focusOf, isDivergence, type Findings, type Focus } from "./focus.ts";
 import { inputLines } from "./inputs.ts";
-import { hasLargeState, movesBackwards, onlyTracksRequest } from "./values.ts";
+import { movesBackwards } from "./values.ts";
 import { lineOf, type CallLine } from "./words.ts";
 
 /** By rank, the best first: a call gets its row if there are then at most so many. */
-const ROOM = { deciding: Infinity, checkedBackwards: Infinity, backwards: 16, cause: 14, needed: 12, other: 9 };
+const ROOM = { deciding: Infinity, checkedBackwards: Infinity, backwards: 16, context: 14, writer: 12, other: 9 };
 /** A suspect answers what further rows could only hint at. */
-const ROOM_WITH_SUSPECT = { ...ROOM, backwards: 12, cause: 11, needed: 10, other: 6 };
+const ROOM_WITH_SUSPECT = { ...ROOM, backwards: 12, context: 11, writer: 9, other: 6 };
 type Rank = keyof typeof ROOM;
 
 /** Wording a row repeats its call, so a run that has not been shrunk gets only so many tries. */
-const MOST_TRIED = 40;
+const MOST_TRIED = 60;
 /** Of one handler's calls of a low rank, so many are tried. */
 const MOST_ALIKE = 4;
 /** Without a suspect, at most so many rows show their inputs. */
@@ -56,10 +57,11 @@ export function rowsOf(findings: Findings, faults: readonly Step[], steps: reado
   }
 
   if (stall !== undefined) {
-    rows.push(stallRow(stall, wording));
+    rows.push({ ...stallRow(stall, wording), lines: pendingTimerLines(findings) });
   } else if (failure.isAtEnd) {
     const lastChange = failure.calls.findLast(({ writes }) => writes.some((write) => focus.checked.has(write)));
-    rows.push(endingRow(Math.max(lastChange?.event ?? 0, ...faults.map(({ event }) => event)), wording));
+    const lastEvent = Math.max(lastChange?.event ?? 0, ...faults.map(({ event }) => event));
+    rows.push({ ...endingRow(lastEvent, wording), lines: pendingTimerLines(findings) });
   }
   rows.sort((a, b) => a.event - b.event);
 
@@ -77,79 +79,72 @@ function chooseCalls(findings: Findings, focus: Focus, line: LineOfCall): Call[]
   let triesLeft = MOST_TRIED;
   let kept: Call[] = [];
 
-  for (const { call, rank } of rankedCalls(findings, focus, line)) {
-    const tries = (triesByHandler.get(call.name) ?? 0) + 1;
-    triesByHandler.set(call.name, tries);
-    const isMinor = rank === "needed" || rank === "other";
-    if (isMinor && (tries > MOST_ALIKE || (line(call).isIdle && !staysBehind(call, findings, focus)))) continue;
+  for (const { call, rank } of rankedCalls(findings, focus)) {
+    const isMinor = rank === "writer" || rank === "other";
+    if (isMinor && (triesByHandler.get(call.name) ?? 0) >= MOST_ALIKE) continue;
+    if (triesLeft === 0) break;
+    triesLeft -= 1;
+    if (isMinor && line(call).isIdle && !sendsToCentral(call, findings, focus)) continue;
+    triesByHandler.set(call.name, (triesByHandler.get(call.name) ?? 0) + 1);
 
     const withCall = [...kept, call].sort((a, b) => a.index - b.index);
     if (grouped(withCall, line).length <= Math.max(rooms[rank], grouped(kept, line).length)) kept = withCall;
-    triesLeft -= 1;
-    if (triesLeft === 0) break;
   }
   return kept;
 }
 
-/** The best first. Among equals, a divergence needs the earliest, and any other failure the latest. */
-function rankedCalls(findings: Findings, focus: Focus, line: LineOfCall): { call: Call; rank: Rank }[] {
-  const { failure, stall } = findings;
-  const keyCalls = stall === undefined ? [...focus.central, ...focus.causes] : [...focus.central];
+/** A call that only responds says little, unless its message decided the check. A row names the timer that sent one. */
+function sendsToCentral(call: Call, { slice }: Findings, { central }: Focus): boolean {
+  return call.hook === "onMessage" && [...central].some((receiver) => slice.originOf(receiver)?.call === call);
+}
+
+/** The best first. Among equals, the nearest writer is best, and then the earliest for a divergence, or else the latest. */
+function rankedCalls(findings: Findings, focus: Focus): { call: Call; rank: Rank }[] {
+  const { failure, stall, ignored } = findings;
+  const keyCalls = [...focus.central, ...ignored, ...(stall === undefined ? focus.ofClients : [])];
   const lastKeyCall = Math.max(-1, ...keyCalls.map(({ index }) => index));
   const reachesEnd = failure.isAtEnd && stall === undefined;
-  const calls = failure.calls.filter(({ index }) => reachesEnd || index <= lastKeyCall);
-  if (!isDivergence(failure)) calls.reverse();
+  const calls = new Set([...focus.writers, ...(isDivergence(failure) ? failure.calls : failure.calls.toReversed())]);
 
   const order = Object.keys(ROOM);
-  return calls
+  return [...calls]
+    .filter(({ index }) => reachesEnd || index <= lastKeyCall)
     .flatMap((call) => {
-      const rank = rankOf(call, findings, focus, line);
+      const rank = rankOf(call, findings, focus);
       return rank === undefined ? [] : { call, rank };
     })
     .sort((a, b) => order.indexOf(a.rank) - order.indexOf(b.rank));
 }
 
-function rankOf(call: Call, findings: Findings, focus: Focus, line: LineOfCall): Rank | undefined {
-  const { slice, start, suspect } = findings;
+function rankOf(call: Call, findings: Findings, focus: Focus): Rank | undefined {
+  const { slice, start, suspect, ignored, stall, turns } = findings;
   const { hook, writes } = call;
   const isNeeded = slice.needs.has(call);
-  if (focus.central.has(call)) return "deciding";
+  if (focus.central.has(call) || ignored.includes(call)) return "deciding";
 
   // A check of the history reads no state, so its fields are only those that store the clients' values.
   const setbacks = writes.filter((write) => movesBackwards(call, write));
   if (setbacks.some((write) => focus.checked.has(write))) {
-    return isNeeded || start.read.length > 0 ? "checkedBackwards" : "needed";
+    return isNeeded || start.read.length > 0 ? "checkedBackwards" : "writer";
   }
   if (isNeeded && setbacks.some((write) => isDurable(findings, call, write))) return "backwards";
 
-  if (focus.detailed.has(call)) return "cause";
-  if (focus.causes.has(call) && !(hook === "onTimer" && line(call).isIdle)) return "cause";
-  if (hook === "onTimer" && suspect && slice.originOf(suspect.call)?.call === call) return "cause";
+  if (focus.detailed.has(call) || focus.ofClients.has(call) || (isNeeded && isRestart(call))) return "context";
+  if (hook === "onTimer" && suspect && slice.originOf(suspect.call)?.call === call) return "context";
   if (hook === "onStart" && !isRestart(call)) return undefined;
-  if (staysBehind(call, findings, focus)) return "needed";
 
-  if (writes.some((write) => focus.shown.has(write))) {
-    if (!isNeeded) return "other";
-    return hook === "onRequest" && writes.some((write) => focus.checked.has(write)) ? "cause" : "needed";
-  }
+  // A field that changes in each round of a stall, such as a counter, is shown by that round.
+  const changesInRound = ({ field }: Write): boolean =>
+    turns.some((turn) => turn.writes.some((write) => write.field === field));
+  if (stall !== undefined && writes.every(changesInRound)) return undefined;
 
-  // A missing update leaves no dependence to follow, so a small state is shown whole.
-  const changesSmallState = !call.isClient && !hasLargeState(call) && !writes.every(onlyTracksRequest);
-  return isNeeded && changesSmallState ? "other" : undefined;
-}
-
-/** Whether a replica got the message about an update, and did not make that change. */
-function staysBehind(call: Call, { failure, slice }: Findings, { checked }: Focus): boolean {
-  const changesData = ({ writes }: Call): boolean => writes.some((write) => checked.has(write));
-  if (!isDivergence(failure) || call.hook !== "onMessage" || call.isClient || changesData(call)) return false;
-
-  const origin = slice.originOf(call)?.call;
-  return origin !== undefined && origin.hook !== "onMessage" && changesData(origin);
+  if (focus.writers.has(call) || isNeeded) return "writer";
+  return writes.some((write) => focus.checked.has(write)) ? "other" : undefined;
 }
 
 /**
  * The suspect, or else the last call that decided the check. In a user's own code the bug may just as well be in the
- * call that sent its message, in one that took something back, or in one that ignored an update.
+ * call that sent its message, or in one that took something back. An ignored input shows its reason there.
  */
 function callsWithInputs(calls: readonly Call[], findings: Findings, focus: Focus, line: LineOfCall): Set<Call> {
   if (findings.suspect) return new Set([findings.suspect.call]);
@@ -160,11 +155,11 @@ function callsWithInputs(calls: readonly Call[], findings: Findings, focus: Focu
     const matters = (write: Write): boolean => focus.shown.has(write) || isDurable(findings, call, write);
     // What a crash took is no decision of a handler, unlike what `onStart` then takes back.
     const takesBack = (write: Write): boolean => movesBackwards(call, write) && !isLost(write, call) && matters(write);
-    return call.writes.some(takesBack) || staysBehind(call, findings, focus);
+    return call.writes.some(takesBack);
   });
   const nearFailure = calls.filter((call) => focus.detailed.has(call)).reverse();
   const inUserCode = [...doubtful.slice(0, 1), ...nearFailure].filter((call) => line(call).place !== undefined);
-  return new Set([...new Set([...deciding, ...inUserCode])].slice(0, MOST_WITH_INPUTS));
+  return new Set([...new Set([...deciding, ...findings.ignored, ...inUserCode])].slice(0, MOST_WITH_INPUTS));
 }
 
 /** Nodes that get the same message one after another, and change alike, share a row. The calls in `apart` do not. */

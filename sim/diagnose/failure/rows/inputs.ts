@@ -6,14 +6,14 @@
 import { Log, SortedMap } from "../../../protocol.ts";
 import { shorten } from "../../../text/shorten.ts";
 import type { Call } from "../handlers/calls.ts";
-import { contains, entryAt, isTable, type Entry } from "../handlers/entries.ts";
+import { contains, entryAt, isTable, nameOf, pathOf, type Entry } from "../handlers/entries.ts";
 import { shownName, shownState, withPart } from "../handlers/shown.ts";
 import type { Failure } from "../handlers/start.ts";
 import { tokensOf } from "../handlers/tokens.ts";
 import { narrowed } from "../handlers/values.ts";
 import type { Findings } from "./focus.ts";
 import type { Times } from "./times.ts";
-import { assignmentText, briefText, hasLargeState } from "./values.ts";
+import { assignmentText, briefText, hasLargeState, logEntryName } from "./values.ts";
 import type { CallLine } from "./words.ts";
 
 /** A message or a state that needs more lines ends in `…`. */
@@ -125,7 +125,9 @@ function readText(entry: Entry, value: unknown, room: number, times: Times): str
     value instanceof Log && (value.base > 0 || assignmentText(entry, value, Infinity, times).length > room);
   if (!isLongLog) return assignmentText(entry, value, room, times);
 
-  const child = (name: string, isKey: boolean): Entry => ({ ...entry, segments: [...entry.segments, { name, isKey }] });
-  if (value.length === value.base) return assignmentText(child("length", false), value.length, room, times);
-  return assignmentText(child(String(value.length - 1), true), value.last(), room, times);
+  const path = pathOf(entry);
+  if (value.length === value.base) return `${path}.length = ${value.length}`;
+
+  const start = `${logEntryName(path, value.length - 1)} = `;
+  return start + briefText(value.last(), nameOf(entry), room - start.length, times);
 }

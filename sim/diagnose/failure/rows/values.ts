@@ -136,10 +136,13 @@ function itemsText(write: Write, room: number, times: Times): string {
   return start + textOf("[…]".length + Math.floor(spare / clauses.length));
 }
 
-/** `log[2] = {term: 3}` or `loses log[1..2]`. Indexes start at 0, as in an invariant. */
+/** `position` counts from 0, and the name from 1. */
+export const logEntryName = (path: string, position: number): string => `${path} entry ${position + 1}`;
+
+/** `log entry 3 = {term: 3}` or `loses log entries 2..3`. Entries count from 1, as in the replay's pane. */
 function logText(write: Write, before: Log<unknown>, after: Log<unknown>, room: number, times: Times): string {
   const range = (from: number, end: number): string =>
-    `${pathOf(write)}[${from}${end > from + 1 ? `..${end - 1}` : ""}]`;
+    end > from + 1 ? `${pathOf(write)} entries ${from + 1}..${end}` : logEntryName(pathOf(write), from);
   const kept = keptEntries(before, after);
   const firstNew = Math.max(kept, after.base);
 

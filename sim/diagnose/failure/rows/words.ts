@@ -46,10 +46,10 @@ export interface CallLine {
 export function lineOf(call: Call, findings: Findings, focus: Focus, wording: StoryWording): CallLine {
   const timerMessages = timerMessagesOf(call, findings, focus, wording);
   const changes = timerMessages.length > 0 ? [] : changesOf(call, findings, focus);
-  const attempts = findings.stall && focus.central.has(call) ? attemptsOf(call) : [];
+  const attempts = findings.stall && focus.central.has(call) ? attemptsOf(call) : timersSet(call, findings, focus);
   const responses = [...timerMessages, ...responsesOf(call, findings, focus, wording), ...attempts];
-  const isIdle = changes.length + responses.length === 0;
-  const outputs = isIdle ? [idleText(call, findings, wording)] : responses;
+  const outputs = changes.length + responses.length === 0 ? [idleText(call, findings, wording)] : responses;
+  const isIdle = changes.length + responses.length === timerMessages.length;
   const place = placeOf(call, changes, findings, wording);
   const roomBeside = (input: string): number =>
     ROW_ROOM - call.node.length - input.length - (place ? place.length + 2 : 0);
@@ -68,7 +68,7 @@ export function lineOf(call: Call, findings: Findings, focus: Focus, wording: St
   return { input, pluralInput: inputWith("get"), outcome, place, omitsFields, shortenedChange, isIdle };
 }
 
-/** The first change is shortened to fit. A later one is whole, or left out. */
+/** The first change is shortened to fit. A later one is left out instead, unless it is a checked list. */
 function outcomeText([first, ...others]: readonly RowChange[], outputs: readonly string[], room: number): string {
   if (first === undefined) return shorten(outputs.join(", "), room);
 
@@ -76,7 +76,7 @@ function outcomeText([first, ...others]: readonly RowChange[], outputs: readonly
   const roomForChanges = room - ending.length;
   const texts = [shorten(first.text(roomForChanges), roomForChanges)];
   for (const change of others) {
-    const text = change.text(Infinity);
+    const text = change.text(change.isCheckedList ? roomForChanges - [...texts, ""].join(", ").length : Infinity);
     if (!texts.includes(text) && [...texts, text].join(", ").length <= roomForChanges) texts.push(text);
   }
   return texts.join(", ") + ending;
@@ -154,6 +154,16 @@ function attemptsOf(call: Call): string[] {
 
   const sends = types.size === 0 ? [] : [`sends ${listOf([...types])}`];
   return [...sends, ...[...timers].map((name) => `sets ${name} timer`)];
+}
+
+/** A timer that decided the check depends on when it was set, as a value depends on its write. */
+function timersSet(call: Call, { slice, stall }: Findings, { central }: Focus): string[] {
+  if (stall !== undefined) return [];
+
+  const timers = [...central].filter(
+    (timer) => timer.hook === "onTimer" && timer.name !== call.name && slice.originOf(timer)?.call === call,
+  );
+  return [...new Set(timers.map(({ entry }) => `sets ${entry} timer`))];
 }
 
 function resultText({ type, value, error, to }: { readonly [field: string]: unknown }, times: Times): string {

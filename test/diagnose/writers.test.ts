@@ -1,0 +1,196 @@
+/** A failure's rows include the step that is wrong. Each protocol here has one planted bug, which the test names. */
+import { expect, test } from "vitest";
+import { protocols } from "../../protocols/index.ts";
+import { loadText, registryWith } from "../../sim/app/load/loaded.ts";
+import { failureStory, type FindOptions } from "../../sim/diagnose/failure/find.ts";
+import { defineInvariant, ms } from "../../sim/index.ts";
+import type { AnyProtocol } from "../../sim/protocol.ts";
+import { run } from "../runs.ts";
+
+function failureOf(code: Partial<AnyProtocol>, file: object = {}, options: FindOptions = {}) {
+  const custom = { model: "kv", onMessage: {}, onRequest: {}, ...code, name: "custom" } as AnyProtocol;
+  const usual = { version: 1, protocol: "custom", nodes: 2, duration: "3s", network: { latency: "1ms" } };
+  const text = JSON.stringify({ ...usual, workload: { clients: 0 }, ...file });
+  const scenario = loadText({ text, file: "s.yaml", protocols: registryWith({ custom }) });
+  const { story, result } = run(scenario, { story: (ran, ended) => failureStory(ran, ended, options) });
+  const rows = story?.rows?.map((row) => [row.text, ...row.lines.map((line) => line.text)].join(" | ")) ?? [];
+  return { story: story!, result, rows };
+}
+
+test("the old write of a value that the last call reads outranks twenty recent ones that it depends on less", () => {
+  const relays = Array.from({ length: 20 }, (_, position) => `step${position}`);
+  const relay = (position: number) => (state: any, ctx: any) => {
+    state[relays[position]!] = position === 0 || state[relays[position - 1]!];
+    ctx.setTimer(relays[position + 1] ?? "serve", ms(10));
+  };
+  const { rows } = failureOf(
+    {
+      boot: () => ({ limit: 0, isBroken: false, ...Object.fromEntries(relays.map((name) => [name, false])) }),
+      onStart(_, ctx) {
+        ctx.setTimer("refill", ms(1));
+        ctx.setTimer("step0", ms(100));
+      },
+      onTimer: {
+        ...Object.fromEntries(relays.map((name, position) => [name, relay(position)])),
+        refill: (state) => void (state.limit = 7),
+        serve: (state) => void (state.isBroken = state.step19 && state.limit > 0),
+      },
+      invariants: [defineInvariant("intact", (node) => !node.isBroken)],
+    },
+    { nodes: 1 },
+  );
+  expect(rows[0]).toBe("n1's refill timer fires | limit 7");
+  expect(rows.join()).not.toContain("step0 timer");
+});
+
+/** n1 frees its lock only as the leader, which it becomes after the lock's timer has fired. */
+const lateLeader: Partial<AnyProtocol> = {
+  boot: () => ({ isLocked: true, isLeader: false }),
+  onStart(_, ctx) {
+    if (ctx.self === "n2") return ctx.setTimer("beat", ms(100));
+    ctx.setTimer("evict", ms(500), "k1");
+    ctx.setTimer("promote", ms(900));
+    ctx.setTimer("audit", ms(60_000), "k1");
+    ctx.setTimer("report", ms(60_000));
+  },
+  onTimer: {
+    evict: (state) => void (state.isLeader && (state.isLocked = false)),
+    promote(state, ctx) {
+      state.isLeader = true;
+      ctx.cancelTimer("report");
+    },
+    beat(_, ctx) {
+      ctx.send("n1", { type: "Beat" });
+      ctx.setTimer("beat", ms(100));
+    },
+    audit() {},
+    report() {},
+  },
+  onMessage: { Beat() {} },
+  invariants: [
+    {
+      name: "free",
+      begin: () => null,
+      summary: "",
+      onEnd: (_, view) => (view.shown("n1").isLocked ? { message: "locked", nodes: ["n1"] } : undefined),
+    },
+  ],
+};
+
+test("a stuck node shows the timer that it ignored, and only the timers that are still pending", () => {
+  const { rows } = failureOf(lateLeader);
+  expect(rows).toContain("n1's evict timer fires for k1 | no change | read isLeader false");
+  expect(rows.at(-1)).toMatch(/^the run ends; .* \| pending timers: audit for k1$/);
+});
+
+test("a write that two nodes carried out shows both attempts, although a timer resent the first", () => {
+  const { rows, story } = failureOf(
+    {
+      boot: () => ({ values: {}, pending: {} }),
+      replicated: ({ values }) => values,
+      onRequest: {
+        write(state, request, ctx) {
+          if (ctx.self === "n1") {
+            state.pending[request.key] = request.value;
+            return ctx.setTimer("resend", ms(1_000), request.key);
+          }
+          state.values[request.key] = request.value;
+          ctx.reply(request, { type: "ok" });
+        },
+        read: (state, request, ctx) => ctx.reply(request, { type: "ok", value: state.values[request.key] }),
+      },
+      onTimer: { resend: (state, ctx, key) => ctx.send("n2", { type: "Put", key, value: state.pending[key] }) },
+      onMessage: { Put: (state, { key, value }) => void (state.values[key] = value) },
+    },
+    {
+      workload: {
+        timeout: "1s",
+        retry: { after: "100ms" },
+        script: [
+          { at: "0s", client: "c1", write: "k1", value: 1, to: "n1" },
+          { at: "500ms", client: "c1", write: "k1", value: 2, to: "n2" },
+          { at: "2s", client: "c1", read: "k1", to: "n2" },
+        ],
+      },
+      expect: { linearizable: true },
+    },
+  );
+  expect(rows.filter((row) => row.includes("gets c1's write k1 = 1")).map((row) => row.slice(0, 2))).toEqual([
+    "n1",
+    "n2",
+  ]);
+  expect(story.repeatedEffect).toMatch(/^c1's write k1 = 1 took effect twice: attempt 2 .*, and then attempt 1 /);
+});
+
+const raft: any = protocols["raft"];
+const invoke = (f: string, value: number | null, to: string) => ({ invoke: f, client: "c1", key: "k1", value, to });
+/** n3 has not heard of the write when it gets the read. */
+const readAtFollower = {
+  nodes: 3,
+  network: undefined,
+  duration: undefined,
+  workload: undefined,
+  schedule: [
+    { timer: "election", node: "n1" },
+    { stabilize: "all" },
+    invoke("write", 1, "n1"),
+    { stabilize: ["n1", "n2", "c1"] },
+    invoke("read", null, "n3"),
+    { deliver: "read", from: "c1", to: "n3" },
+    { stabilize: "all" },
+  ],
+  expect: { linearizable: true },
+};
+const readLocally = (state: any, request: any, ctx: any) => ctx.reply(request, ctx.rules.query(state, request, ctx));
+const variantWith = (rules: object) => ({ ...raft, rules: { ...raft.rules, ...rules } });
+
+test("of a variant's two replaced rules, the suspect is the one whose restoring prevents the failure", () => {
+  const nextTerm = (...given: unknown[]) => raft.rules.nextTerm(...given) + 1;
+  const { story } = failureOf(variantWith({ nextTerm, serveRead: readLocally }), readAtFollower);
+  expect(story.suspect!.brief).toMatch(/^n3's onRequest.read, through the replaced rule serveRead/);
+});
+
+test("a rule whose restoring only turns the variant's feature off is no suspect", () => {
+  const serveRead = (state: any, request: any, ctx: any) =>
+    ctx.rules.isFresh(state) ? readLocally(state, request, ctx) : raft.rules.serveRead(state, request, ctx);
+  const { story, result } = failureOf(variantWith({ serveRead, isFresh: () => true }), readAtFollower);
+  expect([result.verdict, story.suspect]).toEqual(["fail", undefined]);
+});
+
+test.each([
+  ["a wrapper of a bundled handler", [false, true], undefined],
+  ["a rule that bundled code calls", [false, true, false], "f.ts:3"],
+  ["a rule that calls the bundled one", [true, false, true], "f.ts:2"],
+])("the line that a row cites for %s", (_, areBundled, place) => {
+  const frames = areBundled.map((isBundled, depth) => ({
+    file: "f.ts",
+    line: depth + 1,
+    ...(isBundled && { isBundled: true as const }),
+  }));
+  const { story } = failureOf(lateLeader, {}, { framesOf: () => frames });
+  expect(story.rows!.find(({ text }) => text.includes("evict"))!.lines[0]!.place).toBe(place);
+});
+
+test("a predicate's violation is stated first, and has the times of its state with their unit", () => {
+  const { story } = failureOf(
+    {
+      boot: () => ({ lease: { holder: "n1", until: 0, epoch: 2_000_000 } }),
+      onStart: (_, ctx) => ctx.setTimer("renew", ms(500)),
+      onTimer: { renew: (state, ctx) => void (state.lease = { ...state.lease, until: ctx.now + ms(1_000) }) },
+      invariants: [defineInvariant("no lease", ({ lease }) => lease.until === 0)],
+    },
+    { nodes: 1 },
+  );
+  expect(story.steps.at(-1)!.text).toContain(
+    '“no lease” is violated: n1 has lease {"holder":"n1","until":"1.5s","epoch":2000000}',
+  );
+});
+
+test.each([
+  [{ lose: "disk" }, "fail", ["this run has a `lose: disk` fault, which custom does not claim to survive"]],
+  [{}, "pass", []],
+])("Raft with a crash that has %o", (loss, verdict, notes) => {
+  const faults = [{ at: "1s", for: "100ms", crash: "n2", ...loss }];
+  const { result } = failureOf(raft, { nodes: 3, duration: "1500ms", faults });
+  expect([result.verdict, result.notes?.filter((note) => note.includes("survive")) ?? []]).toEqual([verdict, notes]);
+});
