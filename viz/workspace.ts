@@ -282,8 +282,12 @@ export class Workspace {
   #plainTitleOf(run: OpenRun): string {
     const parent = parentAmong(run, this.#runs, nameOf);
     const { protocol } = nameOf(run);
+    // A module's path would push the name of a sweep's cell out of the tab.
+    const isPath = /[\\/.]/.test(protocol);
+    const hasNamesake = this.#runs.some((other) => other !== run && nameOf(other).scenario === nameOf(run).scenario);
     const namesProtocol =
       parent === undefined &&
+      (hasNamesake || !isPath) &&
       !nameOf(run).scenario.startsWith(`${protocol}:`) &&
       this.#runs.some((other) => nameOf(other).protocol !== protocol);
     return `${namesProtocol ? `${protocol}: ` : ""}${changeOf(nameOf(run), parent && nameOf(parent))}`;

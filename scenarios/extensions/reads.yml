@@ -1,4 +1,3 @@
-# A sweep loads one module, so both.ts combines the two extensions, and each cell turns one off.
 version: 2
 name: Linearizable reads in three regions
 description: The leader's region, us-east-1, loses its node for 4 s. Clients stay up in all three regions.
@@ -21,8 +20,8 @@ experiment:
   cells:
     Raft: { protocol: raft }
     Raft lease: { options.reads: lease }
-    LeaseGuard: { protocol: ./both.ts, options.quorumReads: false, options.lease: 2s }
-    Quorum reads: { protocol: ./both.ts, options.lease: 0s, workload.target: nearest }
+    LeaseGuard: { protocol: ./leaseguard.ts, options.lease: 2s }
+    Quorum reads: { protocol: ./quorum-reads.ts, workload.target: nearest }
   measure:
     - latency.read.p50@before
     - latency.write.p50@before

@@ -1,5 +1,5 @@
 /** A metric's name in words, for a heading. Its key is shown beside it. */
-import { splitSlice } from "../metrics/slices.ts";
+import { splitKind, splitSlice, type OperationKind } from "../metrics/slices.ts";
 
 /** The metrics whose key does not read as a title. */
 const TITLES = new Map([
@@ -30,9 +30,20 @@ const SLICES = new Map([
 
 /** `latency.read.p99@eu` is "Read latency, 99th percentile, eu". */
 export function metricTitle(name: string): string {
-  const { metric, slice } = splitSlice(name);
-  const title = TITLES.get(metric) ?? titleFromKey(metric);
-  return slice === undefined ? title : `${title}, ${SLICES.get(slice) ?? slice}`;
+  const { metric, slice = "" } = splitSlice(name);
+  const { kind, within } = splitKind(slice);
+  const title = kind === undefined ? wholeTitle(metric) : titleOfKind(metric, kind);
+  const qualifiers = within === "" ? [] : within.split(".").map((part) => SLICES.get(part) ?? part);
+  return [title, ...qualifiers].join(", ");
+}
+
+const wholeTitle = (metric: string): string => TITLES.get(metric) ?? titleFromKey(metric);
+
+function titleOfKind(metric: string, kind: OperationKind): string {
+  const noun = kind === "reads" ? "Read" : "Write";
+  if (metric === "availability") return `${noun}s that succeed`;
+  if (/^latency\.\w+$/.test(metric)) return `${noun} ${titleFromKey(metric).toLowerCase()}`;
+  return `${wholeTitle(metric)}, ${kind}`;
 }
 
 function titleFromKey(metric: string): string {

@@ -255,7 +255,7 @@ export class ClientMetrics {
 
     const afterWarmup = { fromNs: this.warmupEndNs, untilNs: Infinity };
     const { fromNs, untilNs } = between ? shift(between, this.delayNs) : afterWarmup;
-    const isInSlice = (row: number): boolean => log.startsNs[row]! >= fromNs && figures.hasClient(log.clients[row]!);
+    const isInSlice = (row: number): boolean => log.startsNs[row]! >= fromNs && figures.selects(log, row);
 
     // The operations that a fault blocked until its end belong to the period during that fault.
     const blocked = period === "during" ? periods!.blocked.filter(isInSlice) : [];
@@ -283,7 +283,7 @@ export class ClientMetrics {
 
     for (let row = 0; row < log.length; row += 1) {
       const hasEnded = log.endEvents[row]! >= 0;
-      if (!hasEnded || !figures.hasClient(log.clients[row]!)) continue;
+      if (!hasEnded || !figures.selects(log, row)) continue;
 
       const endNs = Math.min(this.#nowNs, log.endsNs[row]!);
       const wasPendingAtStart = log.startsNs[row]! < window.fromNs && window.fromNs <= endNs;

@@ -10,7 +10,7 @@
  */
 import type { ClientMetrics } from "./clients.ts";
 import { unionOf } from "./impact/groups.ts";
-import type { SliceFigures } from "./slices.ts";
+import type { OperationKind, Slice, SliceFigures } from "./slices.ts";
 import { shift, type Span } from "./window.ts";
 
 /** What the figure shows of some operations. Each has three digits, or is null if no operation measured it. */
@@ -24,20 +24,26 @@ export interface ServiceLevels<Value = number | null> {
   readonly stale: Value;
 }
 
-export interface RunOverTime {
-  /** When bin 0 begins: at the first fault, or with the window if the run has none. */
-  readonly originNs: number;
-  readonly widthNs: number;
-  /** The number of the first bin in `bins`. */
-  readonly firstBin: number;
+/** Of all operations, or of one kind. */
+export interface BinnedLevels {
   readonly bins: ServiceLevels<readonly (number | null)[]>;
-  /** When at least one fault was active, counted from the origin. */
-  readonly faults: readonly Span[];
   /** The slices `before` and `during`. */
   readonly before: ServiceLevels;
   readonly during: ServiceLevels;
   /** So many operations during the faults never completed that their median is a lower bound. */
   readonly isMedianBound: boolean;
+}
+
+export interface RunOverTime extends BinnedLevels {
+  /** When bin 0 begins: at the first fault, or with the window if the run has none. */
+  readonly originNs: number;
+  readonly widthNs: number;
+  /** The number of the first bin in `bins`. */
+  readonly firstBin: number;
+  /** When at least one fault was active, counted from the origin. */
+  readonly faults: readonly Span[];
+  /** Releases before 0.19 did not record these. */
+  readonly byKind?: Readonly<Record<OperationKind, BinnedLevels>>;
 }
 
 const MAX_BINS = 60;
@@ -74,25 +80,29 @@ export function overTimeOf(clients: ClientMetrics, nowNs: number, widthNs: numbe
     // A slice is in the scenario's time.
     binSlices.push({ name: "", between: shift({ fromNs, untilNs: fromNs + widthNs }, -clients.delayNs) });
   }
-  const [before, during, ...counted] = clients.countOperations([
-    { name: "", period: "before" },
-    { name: "", period: "during" },
-    ...binSlices,
-  ]);
-
-  const levelsOf = (figures: SliceFigures): ServiceLevels => serviceLevelsOf(figures, clients.measuresStaleness);
-  const bins = counted.map(levelsOf);
   return {
     originNs,
     widthNs,
     firstBin,
+    faults: faults.map(({ fromNs, untilNs }) => shift({ fromNs, untilNs: Math.min(untilNs, nowNs) }, -originNs)),
+    ...binnedLevels(clients, binSlices),
+    byKind: { reads: binnedLevels(clients, binSlices, "reads"), writes: binnedLevels(clients, binSlices, "writes") },
+  };
+}
+
+function binnedLevels(clients: ClientMetrics, binSlices: readonly Slice[], kind?: OperationKind): BinnedLevels {
+  const slices: Slice[] = [{ name: "", period: "before" }, { name: "", period: "during" }, ...binSlices];
+  const [before, during, ...counted] = clients.countOperations(slices.map((slice) => ({ ...slice, kind })));
+
+  const levelsOf = (figures: SliceFigures): ServiceLevels => serviceLevelsOf(figures, clients.measuresStaleness);
+  const bins = counted.map(levelsOf);
+  return {
     bins: {
       success: bins.map(({ success }) => success),
       p50Us: bins.map(({ p50Us }) => p50Us),
       p99Us: bins.map(({ p99Us }) => p99Us),
       stale: bins.map(({ stale }) => stale),
     },
-    faults: faults.map(({ fromNs, untilNs }) => shift({ fromNs, untilNs: Math.min(untilNs, nowNs) }, -originNs)),
     before: levelsOf(before!),
     during: levelsOf(during!),
     isMedianBound: during!.sampleOf("latency.p50")?.statistic("p50")?.isLowerBound ?? false,

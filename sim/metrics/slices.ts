@@ -1,11 +1,12 @@
 /**
- * A slice is a subset of a run's operations: those of some clients, or of a period. For example,
+ * A slice is a subset of a run's operations: those of some clients, of a period or of one kind. For example,
  * `latency.p50@europe` is the median latency in the slice `europe`. `SliceFigures` accumulates the metrics of one
  * slice.
  */
 import type { LowerBounds, Sample } from "./bounds.ts";
 import { Latency, latencyInfo } from "./latency.ts";
 import { ratio, type MetricMoment, type MetricValues } from "./metric.ts";
+import { kindOf } from "./operations.ts";
 import type { Period } from "./periods.ts";
 import { Staleness, stalenessMetrics } from "./staleness.ts";
 import type { Span } from "./window.ts";
@@ -23,6 +24,19 @@ export interface Slice {
   readonly between?: Span;
   /** Set instead of `between` if the faults decide the times. */
   readonly period?: Period;
+  /** Default: both. */
+  readonly kind?: OperationKind | undefined;
+}
+
+/** The built-in slices of the operations that leave the data unchanged, and of all others. */
+export const OPERATION_KINDS = ["reads", "writes"] as const;
+export type OperationKind = (typeof OPERATION_KINDS)[number];
+
+/** `during.reads` has the reads of the slice `during`. `within` is "" for the slice `reads`. */
+export function splitKind(slice: string): { readonly kind?: OperationKind; readonly within: string } {
+  const parts = slice.split(".");
+  const kind = OPERATION_KINDS.find((name) => name === parts.at(-1));
+  return kind === undefined ? { within: slice } : { kind, within: parts.slice(0, -1).join(".") };
 }
 
 export interface SliceResult extends Span, Pick<Slice, "name" | "region"> {
@@ -72,8 +86,11 @@ export class SliceFigures {
     this.#clients = slice.clients && new Set(slice.clients);
   }
 
-  hasClient(endpoint: number): boolean {
-    return this.#clients?.has(endpoint) ?? true;
+  /** Whether the operation has one of the slice's clients, and its kind. Its time is not tested. */
+  selects(log: FateLog, row: number): boolean {
+    const { kind } = this.slice;
+    if (kind !== undefined && kindOf(log.names[row]!) !== kind) return false;
+    return this.#clients?.has(log.clients[row]!) ?? true;
   }
 
   /**

@@ -2,7 +2,7 @@
 import { extraPercentiles, Metrics } from "../metrics/index.ts";
 import { isProgram, ownOperationsOf } from "../runtime/program.ts";
 import { nodesByPart } from "../scenario/random/item.ts";
-import { withPeriods } from "../scenario/outcome/slices.ts";
+import { withBuiltIns } from "../scenario/outcome/slices.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { outsiders } from "../world/endpoints.ts";
 import { floorsFor, MIN_PARTIAL_NS } from "../metrics/outages/outage.ts";
@@ -34,7 +34,7 @@ export function metricsOf(
     percentiles: extraPercentiles([...namedMetrics, ...measure]),
     isClosedLoop: config.workload.think !== undefined,
     delayNs,
-    slices: operationsOnly ? undefined : withPeriods(slices ?? [], [...namedMetrics, ...measure]),
+    slices: operationsOnly ? undefined : withBuiltIns(slices ?? [], [...namedMetrics, ...measure]),
     isClockJump,
     model: typeof model === "string" && !operationsOnly ? model : undefined,
     repeatsValues: config.workload.values?.distinct !== undefined,

@@ -53,7 +53,7 @@ describe("splitbrain sweep", () => {
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
     for (const part of ["Losses", "lww-register · 6 cells × 4 seeds, starting at seed 11", "staleness.share", "messages.perOperation", "PASS: 24 runs (24 passed)"]) expect(stdout).toContain(part);
     expect(stdout).toMatch(/\n {2}50% {11}20ms +\d/);
-    expect(outputsIn(join(cwd, ".splitbrain"))).toEqual(["losses-seed11.sweep.csv", "losses-seed11.sweep.html", "losses-seed11.sweep.json", "losses-seed11.sweep.jsonl", "losses-seed11.sweep.replay.html"]);
+    expect(outputsIn(join(cwd, ".splitbrain"))).toEqual(["losses-seed11.sweep.csv", "losses-seed11.sweep.html", "losses-seed11.sweep.json", "losses-seed11.sweep.jsonl", "losses-seed11.sweep.md", "losses-seed11.sweep.replay.html"]);
     const lines = readFileSync(join(cwd, ".splitbrain/losses-seed11.sweep.csv"), "utf8").trimEnd().split("\n");
     expect(lines[0]).toBe("cell,network.loss,options.gossipPeriod,seed,verdict,staleness.share,messages.perOperation,digest");
     expect(lines).toHaveLength(25);

@@ -65,7 +65,7 @@ const ADVICE: readonly Advice[] = [
     text: "list every pair, or use `network.regions`",
     scenario: `protocol: abd, nodes: { eu-west-1: 1, us-east-1: 1, ap-south-1: 1 }, duration: 2s,
       workload: { rate: 5/s, at: { eu-west-1: 3 } },
-      network: { zones: { eu-west-1-us-east-1: 40ms } }`,
+      network: { latency: 1ms, zones: { eu-west-1-us-east-1: 40ms } }`,
     edits: [
       ["40ms", "40ms, eu-west-1-ap-south-1: 60ms, us-east-1-ap-south-1: 90ms"],
       ["zones: { eu-west-1-us-east-1: 40ms }", "regions: aws"],

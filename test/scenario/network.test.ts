@@ -168,7 +168,7 @@ describe("latency between zones", () => {
     ["a misspelt one", "{ eu-uz: 80ms }", "4:21 `eu-uz` is neither a zone nor a pair of zones, did you mean `eu-us`?"],
     ["one of two that is not there", "{ eu-ap: 80ms }", "4:21 `eu-ap` is neither a zone nor a pair of zones"],
     ["the same twice", "{ eu-us: 80ms, us-eu: 90ms }", "4:34 `us-eu` duplicates `eu-us`: a latency between zones applies in both directions"],
-    ["a zone with itself is that zone", "{ eu-eu: 2ms }"],
+    ["a zone with itself is that zone", "{ eu-eu: 2ms, eu-us: 80ms }"],
     ["within and with itself", "{ eu: 1ms, eu-eu: 2ms }", "4:30 `eu-eu` duplicates `eu`: a latency between zones applies in both directions"],
     ["no latency", "{ eu-us: fast }", "4:28 expected a duration or a distribution, found `fast`"],
     ["an unknown setting", "{ eu-us: { latency: 80ms, los: 1% } }", "4:45 unknown key `los`, did you mean `loss`?"],

@@ -6,6 +6,7 @@ import { run } from "../runs.ts";
 import { parseScenario } from "../../sim/scenario/parse.ts";
 import { InputError } from "../../sim/scenario/reading/diagnostics.ts";
 import { readRoundTrips } from "../../sim/scenario/regions/read.ts";
+import { fromLink, stamped, toLink } from "../../sim/scenario/versions/release.ts";
 import { linkConfig } from "../../sim/world/network/link.ts";
 import { cases } from "../cases.ts";
 
@@ -155,7 +156,14 @@ describe("traps", () => {
   const two = { "virginia-ireland": "34ms", "virginia-tokyo": "73ms" };
   const all = { ...two, "ireland-tokyo": "102ms" };
   test.each([
-    [{ nodes: THREE, network: { zones: two } }, "no latency between ireland and tokyo"],
+    [{ nodes: THREE, network: { latency: "1ms", zones: two } }, "no latency between ireland and tokyo"],
+    [{ nodes: THREE, network: { zones: two }, writtenBy: "0.18.0" }, "no latency between ireland and tokyo"],
+    [{ nodes: 3, network: { regions: "aws" }, writtenBy: "0.18.0" }, "3 nodes without a region"],
+    [
+      { nodes: THREE, network: { zones: two, links: [{ from: "ireland-1", to: "tokyo-1", latency: "9ms" }] } },
+      undefined,
+    ],
+    [{ nodes: { eu: { a: 1, b: 1 }, us: 1 }, network: { zones: { "eu-us": "40ms" } } }, undefined],
     [{ nodes: THREE, network: { zones: all } }, undefined],
     [{ nodes: THREE, network: { latency: "40ms", zones: two } }, undefined],
     [{ nodes: US }, "us-east-1 and us-west-2 count as one region"],
@@ -166,6 +174,28 @@ describe("traps", () => {
   ])("%j warns of %s", (keys, warning) => {
     const { warnings = [] } = run(scenario(keys, "rtt_ms\n1\n")).result;
     expect(warnings).toEqual(warning === undefined ? [] : [expect.stringContaining(warning)]);
+  });
+
+  test.each([
+    [{ nodes: THREE, network: { zones: two } }, "`network.zones` has no latency between ireland and tokyo"],
+    [
+      { nodes: { virginia: 1, ireland: 1 }, network: { zones: two }, workload: { at: { tokyo: 1 } } },
+      "`network.zones` has no latency between ireland and tokyo",
+    ],
+    [{ nodes: 3, network: { regions: "aws" } }, "`network.regions` cannot place n1 and 2 other nodes"],
+  ])("%j is an input error", (keys, message) => {
+    expect(() => scenario(keys)).toThrow(message);
+  });
+
+  test("a link of an earlier release keeps its missing pair, and a new one does not", () => {
+    const text = JSON.stringify({ protocol: "lww-register", nodes: THREE, network: { zones: two } });
+    expect(parseScenario(fromLink(`${text}\n#defaults=0.18`), context).world.network.zones).toHaveLength(2);
+    expect(() => parseScenario(fromLink(toLink(text)), context)).toThrow("has no latency");
+  });
+
+  test("a file that is derived from an earlier release's states the latency of its missing pair", () => {
+    const old = scenario({ nodes: THREE, network: { zones: two }, writtenBy: "0.18.0" });
+    expect(parseScenario(stamped(old.source), context).world.network).toEqual(old.world.network);
   });
 
   test("a placement may leave a zone empty, but a misspelt zone is refused", () => {

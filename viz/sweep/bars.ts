@@ -6,7 +6,7 @@ import { max, min, scaleLinear, scaleLog } from "d3";
 import type { Figures, PlotData, SweepPage } from "../../sim/campaign/sweep/page-data.ts";
 import { h, s } from "../dom.ts";
 import { curveColour } from "./colour.ts";
-import { cellName, estimateOf, estimateText, interval, shareOfRuns } from "./format.ts";
+import { cellName, estimateOf, estimateText, interval, noiseText, shareOfRuns } from "./format.ts";
 import type { NumberScale } from "./frame.ts";
 import { opensFigure } from "./points.ts";
 
@@ -27,6 +27,7 @@ export function drawBars(page: SweepPage, plot: PlotData): HTMLElement {
         opensFigure(h("b", {}, estimateText(figures, unit)), page, cell, name),
         h("span", { class: "off" }, shareOfRuns(cell, figures)),
         figures !== null && bar(figures, percent, curveColour(at, page.cells.length)),
+        figures?.fromFirst && h("span", { class: "off noise" }, noiseText(page, name, figures.fromFirst)),
       );
     });
     return h("tr", {}, h("th", { scope: "row" }, page.metrics[name]!.slice?.name ?? "overall"), ...columns);

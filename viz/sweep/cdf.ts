@@ -67,7 +67,8 @@ function publishedNote(isSparse: boolean): HTMLElement {
 function curvesOf(page: SweepPage, plot: PlotData): Curve[] {
   const shown = page.cells.map((cell, at) => ({ cell, at })).filter(({ cell }) => cell.figures[plot.metric] !== null);
   const named = plot.by.length > 0 ? plot.by : undefined;
-  const names = [...new Set(shown.map(({ cell }) => cellName(page, cell, named)))];
+  // A cell without a value still takes its colour, so that the others keep theirs.
+  const names = [...new Set(page.cells.map((cell) => cellName(page, cell, named)))];
   return shown.map(({ cell, at }) => {
     const name = cellName(page, cell, named);
     const published = page.reference?.metric === plot.metric ? page.reference.cells.find((one) => one.cell === at) : undefined;

@@ -1,13 +1,11 @@
 /** Which colour a curve has: a hue of its own while there are few, a place on a ramp where there are many. */
-const HUES = 8;
-/** The order in which the hues are taken: neighbours differ most. */
-const ORDER = [1, 0, 2, 3, 6, 5, 4, 7];
+import { CELL_STYLES } from "../../sim/explain/over-time/styles.ts";
 
 /** Below this share of the ramp a line cannot be told from the page. */
 const PALEST_LINE = 0.35;
 
 export function curveColour(at: number, count: number): string {
-  if (count <= HUES) return `var(--term-${ORDER[at] as number})`;
+  if (count <= CELL_STYLES.length) return `var(--${CELL_STYLES[at]!.colour})`;
   return rampColour(PALEST_LINE + (1 - PALEST_LINE) * (at / (count - 1)));
 }
 

@@ -5,7 +5,16 @@ import { metricTitle } from "../../sim/explain/metric-titles.ts";
 import type { CellData, SweepPage } from "../../sim/campaign/sweep/page-data.ts";
 import { h } from "../dom.ts";
 import { slicesOf } from "./bars.ts";
-import { cellName, estimateName, estimateOf, estimateText, interval, shareOfRuns, signed } from "./format.ts";
+import {
+  cellName,
+  estimateName,
+  estimateOf,
+  estimateText,
+  interval,
+  noiseText,
+  shareOfRuns,
+  signed,
+} from "./format.ts";
 import { opensFigure } from "./points.ts";
 
 /** More cells do not fit beside each other, so each gets a row. */
@@ -77,7 +86,8 @@ function valueCell(page: SweepPage, cell: CellData, metric: string): HTMLElement
     if (difference === null) return [];
     const details = [intervalText(difference.ci95), coverage(difference.pairs, cell.runs)].filter(Boolean).join(", ");
     const text = `${signed(difference, unit)} ${page.comparedWith[index]}${details && ` (${details})`}`;
-    return h("span", { class: "off difference" }, text);
+    const mark = h("span", { class: `off noise is-${difference.noise.type}` }, noiseText(page, metric, difference));
+    return [mark, h("span", { class: "off difference" }, text)];
   });
 
   return h(

@@ -6,7 +6,7 @@
  */
 import type { DesignData } from "../../sim/campaign/design/page.ts";
 import type { CellData, SweepPage } from "../../sim/campaign/sweep/page-data.ts";
-import type { OverTimeFigure } from "../../sim/explain/over-time/model.ts";
+import type { Levels, OverTimeFigure } from "../../sim/explain/over-time/model.ts";
 import { csvCell } from "../../sim/scenario/values/csv.ts";
 import { estimateOf } from "./format.ts";
 
@@ -74,26 +74,32 @@ export function rankingCsv({ metrics }: SweepPage, { rows, objective, against, s
 
 /** `factor` converts a curve's values to the metric's unit. */
 const CURVES = [
-  { level: "success", metric: "availability", factor: 1 },
-  { level: "p50Us", metric: "latency.p50Ns", factor: 1000 },
-  { level: "p99Us", metric: "latency.p99Ns", factor: 1000 },
-  { level: "stale", metric: "staleness.share", factor: 1 },
+  { level: "success", metric: "availability", suffix: "", factor: 1 },
+  { level: "p50Us", metric: "latency.p50", suffix: "Ns", factor: 1000 },
+  { level: "p99Us", metric: "latency.p99", suffix: "Ns", factor: 1000 },
+  { level: "stale", metric: "staleness.share", suffix: "", factor: 1 },
 ] as const;
 
 /** A row for each point of the figure over time. */
 export function overTimeCsv({ groups }: OverTimeFigure): string {
   const lines = ["cell,metric,timeNs,mean,p10,p90"];
   for (const { heading, series } of groups) {
-    for (const { name, curves } of series) {
+    for (const { name, levels } of series) {
       const cell = csvCell([name, heading].filter(Boolean).join(", "));
-      for (const { level, metric, factor } of CURVES) {
-        for (const point of curves[level]) {
-          if (point === null) continue;
-          const values = [point.mean, point.low, point.high].map((value) => value * factor);
-          lines.push([cell, metric, point.timeNs, ...values].join(","));
-        }
+      for (const [scope, { curves }] of Object.entries(levels)) {
+        lines.push(...curveLines(curves, scope === "both" ? "" : `@${scope}`).map((line) => `${cell},${line}`));
       }
     }
   }
   return `${lines.join("\n")}\n`;
+}
+
+function curveLines(curves: Levels["curves"], slice: string): string[] {
+  return CURVES.flatMap(({ level, metric, suffix, factor }) =>
+    curves[level].flatMap((point) => {
+      if (point === null) return [];
+      const values = [point.mean, point.low, point.high].map((value) => value * factor);
+      return [`${metric}${slice}${suffix}`, point.timeNs, ...values].join(",");
+    }),
+  );
 }

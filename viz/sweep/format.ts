@@ -1,6 +1,7 @@
 /** Numbers of a sweep in words. */
 import { coverage, figure, interval, percentileKinds, signed } from "../../sim/explain/estimates.ts";
 import { countOf } from "../../sim/explain/index.ts";
+import { noiseMark, seedsText, type MarkedDifference } from "../../sim/explain/noise.ts";
 import type { CellData, Figures, SweepPage, Unit } from "../../sim/campaign/sweep/page-data.ts";
 
 export { figure, interval, signed };
@@ -37,12 +38,24 @@ export function shareOfRuns({ runs }: CellData, figures: Figures | null): string
 
 export const percent = (share: number): string => `${Number((share * 100).toFixed(1))}%`;
 
-/** `150ms..155ms`, or where several settings vary `gossipPeriod 10ms, fanout 2`: a cell by all or some of them. */
+/** `Raft`, or `gossipPeriod 10ms, fanout 2`: a cell by all or some of its settings. */
 export function cellName({ axes }: SweepPage, { at, label }: CellData,
   which: readonly number[] = axes.map((_, axis) => axis)): string {
   if (label !== undefined && which.length === axes.length) return label;
   if (axes.length === 0) return "all runs";
-  return which.map((axis) => `${axes.length > 1 ? `${shortName(axes[axis]!.path)} ` : ""}${axes[axis]!.values[at[axis]!]!}`).join(", ");
+  const settings = which.map((axis) => {
+    const { path, values, hasNames } = axes[axis]!;
+    const isName = axes.length === 1 && hasNames;
+    return `${isName ? "" : `${shortName(path)} `}${values[at[axis]!]!}`;
+  });
+  return settings.join(", ");
+}
+
+/** `better by 20ms`, or `no clear difference, needs about 300 seeds`. */
+export function noiseText(page: SweepPage, metric: string, difference: MarkedDifference): string {
+  const { unit, preference } = page.metrics[metric]!;
+  const seeds = seedsText(difference.noise);
+  return `${noiseMark(difference, unit, preference)}${seeds && `, needs ${seeds}`}`;
 }
 
 /** A setting by the last part of its path. */

@@ -100,7 +100,8 @@ function comparisonSection(page: SweepPage): HTMLElement {
   const differences = page.comparedWith.length > 0 ? ", and then its difference from runs with the same seeds" : "";
   const about =
     `Each value is the mean of a cell's runs, unless noted. Below it is its 95% confidence interval${differences}. ` +
-    "For a consistency level, the value is the share of runs that did not violate it.";
+    "For a consistency level, the value is the share of runs that did not violate it." +
+    (differences && " If the interval of a difference includes zero, it reads “no clear difference”.");
   const csv = (): string => estimatesCsv(page, Object.keys(page.metrics));
   return withDownloads(section("Comparison", about, foldedIfLong(page, comparisonTable(page))), page, MEDIAN_HINT, csv);
 }
@@ -131,7 +132,7 @@ function plotSection(page: SweepPage, plot: PlotData): HTMLElement {
     cdf: `Each curve is the cumulative distribution over a cell's runs, with markers at the quartiles.${incompleteNote}`,
     line: `Each point is the ${estimate}${interval}.${lineNote}`,
     heat: `Each field is the ${estimate}${averaged}.`,
-    bars: `Each bar is the ${estimate}${interval}.${scaleNote}`,
+    bars: `Each bar is the ${estimate}${interval}, and is compared with the first cell's.${scaleNote}`,
   } as const;
 
   const figure = section(

@@ -66,19 +66,21 @@ async function load(source: ScenarioSource,
     loadText({ text: source.text, file: source.file, protocols: known, files, writtenBy: source.writtenBy },
       { overrides, seed, mutant, isOneRun, ...changes });
   const named = protocolsOf(source.text, overrides);
-  const [protocolName, modelName] = [named.find(isModuleName), moduleIn("model", source, overrides)];
-  const ofProtocol = protocolName === undefined ? undefined : referenceTo(protocolName, source, overrides);
-  const module = named.includes(SERVICES) ? await loadServices(source) : ofProtocol && (await loadModule(ofProtocol, () => parse(protocols)));
+  const references = named.filter(isModuleName).map((name) => referenceTo(name, source, overrides));
+  const services = named.includes(SERVICES) ? [await loadServices(source)] : [];
+  const [module, ...otherModules] = [...services, ...(await loadModules(references, () => parse(protocols)))];
+  const modelName = moduleIn("model", source, overrides);
   const model = modelName === undefined ? undefined : await loadModel(referenceTo(modelName, source, overrides));
   const invariants = await loadInvariants(source, overrides);
-  const registry = registryOf({ module, model, invariants, cpuLimitMs });
+  const modules = { module, otherModules, model, invariants, cpuLimitMs };
+  const registry = registryOf(modules);
   const parsed = parse(registry);
   noteScenario(parsed);
   const scenario = withWarnings(parsed, invariants?.warnings ?? []);
   const renew = module && (() =>
-    parse(registryOf({ module: { ...module, protocol: module.renew() }, model, invariants, cpuLimitMs })));
+    parse(registryOf({ ...modules, module: { ...module, protocol: module.renew() } })));
   const { slug, folder } = source;
-  const loaded = { module, model, invariants, registry, renew, parseWith: parse, cpuLimitMs, slug, folder };
+  const loaded = { ...modules, registry, renew, parseWith: parse, slug, folder };
   if (scenario.deployment !== undefined && images !== undefined) {
     const parseWith = (more: readonly Override[], own: number | undefined): Scenario =>
       parse(registry, { overrides: [...overrides, ...more], seed: own });
@@ -88,7 +90,7 @@ async function load(source: ScenarioSource,
       throw located(error, loaded) ?? error;
     }
   }
-  if (module === undefined || scenario.protocolName !== protocolName) return { ...loaded, scenario };
+  if (module === undefined || scenario.protocolName !== references[0]?.name) return { ...loaded, scenario };
   const warning = await (await import("./outside-state.ts")).outsideState(scenario, module.files, module.renew, say);
   const warnings = [...(warning === undefined ? [] : [warning]), ...changedFieldWarnings(module)];
   return { ...loaded, scenario: withWarnings(scenario, warnings) };
@@ -127,25 +129,32 @@ async function loadModel({ name, folder, complain }: ModuleReference): Promise<M
   }
 }
 
-async function loadModule(reference: ModuleReference, parse: () => Scenario): Promise<ProtocolModule> {
+async function loadModules(references: readonly ModuleReference[], parse: () => Scenario): Promise<ProtocolModule[]> {
+  if (references.length === 0) return [];
   const { loadProtocolModule } = await import("./module.node.ts");
-  try {
-    return await loadProtocolModule(reference);
-  } catch (error) {
-    if (!(error instanceof InputError)) throw error;
-    throw new InputError([...error.diagnostics, ...otherMistakes(reference, parse)]);
+  const modules: ProtocolModule[] = [];
+  const mistakes: Diagnostic[] = [];
+  for (const reference of references) {
+    try {
+      modules.push(await loadProtocolModule(reference));
+    } catch (error) {
+      if (!(error instanceof InputError)) throw error;
+      mistakes.push(...error.diagnostics);
+    }
   }
+  if (mistakes.length > 0) throw new InputError([...mistakes, ...otherMistakes(references, parse)]);
+  return modules;
 }
 
 /** What else is wrong in the scenario: all mistakes are told in one go, but that the protocol is unknown is no news. */
-function otherMistakes({ complain }: ModuleReference, parse: () => Scenario): readonly Diagnostic[] {
-  const { line, column } = complain("");
+function otherMistakes(references: readonly ModuleReference[], parse: () => Scenario): readonly Diagnostic[] {
+  const places = references.map(({ complain }) => complain(""));
   try {
     parse();
     return [];
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
-    return error.diagnostics.filter((one) => one.line !== line || one.column !== column);
+    return error.diagnostics.filter((one) => !places.some(({ line, column }) => one.line === line && one.column === column));
   }
 }
 

@@ -22,6 +22,8 @@ export interface LoadedScenario extends Limit {
   readonly scenario: Scenario;
   /** Set if the protocol is a user's module. */
   readonly module: ProtocolModule | undefined;
+  /** The further protocol modules that the cells of its experiment name. */
+  readonly otherModules?: readonly ProtocolModule[] | undefined;
   /** Set if the scenario has a user's model. */
   readonly model?: ModelModule | undefined;
   readonly invariants?: InvariantsModule | undefined;
@@ -39,18 +41,29 @@ export interface LoadedScenario extends Limit {
   readonly measured?: readonly Override[] | undefined;
 }
 
-export type OwnModules = Pick<LoadedScenario, "module" | "model" | "invariants">;
+export type OwnModules = Pick<LoadedScenario, "module" | "otherModules" | "model" | "invariants">;
 
 /** The user's modules as a plan carries them to its workers. */
-export const plannedModules = ({ module, model, invariants }: OwnModules): Pick<CampaignPlan, keyof OwnModules> => ({
-  module: module?.bundled,
-  ...(model !== undefined && { model: model.bundled }),
-  ...(invariants !== undefined && { invariants: invariants.bundled }),
-});
+export function plannedModules(modules: OwnModules): Pick<CampaignPlan, keyof OwnModules> {
+  const { module, otherModules = [], model, invariants } = modules;
+  return {
+    module: module?.bundled,
+    ...(otherModules.length > 0 && { otherModules: otherModules.map((other) => other.bundled) }),
+    ...(model !== undefined && { model: model.bundled }),
+    ...(invariants !== undefined && { invariants: invariants.bundled }),
+  };
+}
+
+export const protocolModulesOf = ({ module, otherModules = [] }: OwnModules): ProtocolModule[] =>
+  module === undefined ? [] : [module, ...otherModules];
 
 /** A forbidden call, such as `Date.now()`, as an input error at its line. Undefined for any other error. */
-export const located = (error: unknown, { module, invariants }: Partial<OwnModules>): InputError | undefined =>
-  isForbidden(error) ? (invariants?.locate(error) ?? module?.locate(error)) : undefined;
+export function located(error: unknown, modules: Partial<OwnModules>): InputError | undefined {
+  if (!isForbidden(error)) return undefined;
+  const { module, otherModules = [], invariants } = modules;
+  const thrower = otherModules.find((other) => other.isSourceOf?.(error)) ?? module;
+  return invariants?.locate(error) ?? thrower?.locate(error);
+}
 
 const bundled = Object.values(protocols);
 
@@ -58,11 +71,13 @@ const bundled = Object.values(protocols);
 export const registryWith = (userProtocols: Registry, model?: Model, invariants?: readonly Invariant[]): Registry =>
   attachInvariants(withModel({ ...protocols, ...userProtocols }, model), invariants, bundled);
 
-export function registryOf({ module, model, invariants, cpuLimitMs }: OwnModules & Limit): Registry {
-  const userProtocols = module && {
-    [module.bundled.name]: { ...module.protocol, [CPU_LIMIT]: cpuLimitMs } as AnyProtocol,
-  };
-  return registryWith(userProtocols ?? {}, model?.model, invariants?.list);
+/** A module is listed under its path, so two modules may give their protocols the same name. */
+export function registryOf(modules: OwnModules & Limit): Registry {
+  const { model, invariants, cpuLimitMs } = modules;
+  const userProtocols = protocolModulesOf(modules).map(
+    (module) => [module.bundled.name, { ...module.protocol, [CPU_LIMIT]: cpuLimitMs } as AnyProtocol] as const,
+  );
+  return registryWith(Object.fromEntries(userProtocols), model?.model, invariants?.list);
 }
 
 /** Loads a text that a user wrote, so that it is valid for every caller or for none. Throws an InputError. */

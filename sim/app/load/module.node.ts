@@ -48,6 +48,8 @@ export interface ProtocolModule {
   renew(): AnyProtocol;
   /** What was called that a protocol must not call, and where in the module: as a mistake of the user's. */
   locate(error: ForbiddenError): InputError;
+  /** Whether the error's stack has a frame in this module. */
+  isSourceOf?(error: unknown): boolean;
 }
 
 /** Bundles, loads and checks a module. Throws an InputError that says where and why it cannot be used. */
@@ -69,7 +71,9 @@ export async function openProtocolModule(bundled: PlannedModule): Promise<Protoc
   const open = (all: Exports): AnyProtocol => prepared(protocolOf(all, bundle));
   const renew = (): AnyProtocol => open(evaluate(bundle, library, "protocol"));
   const protocol = open(loaded);
-  return { protocol, bundled, files: ownFiles(bundle), renew, locate: (error) => new InputError([forbiddenIn(protocol, error, bundle)]) };
+  const isSourceOf = (error: unknown): boolean => frameOf(error, bundle) !== undefined;
+  return { protocol, bundled, files: ownFiles(bundle), renew, isSourceOf,
+    locate: (error) => new InputError([forbiddenIn(protocol, error, bundle)]) };
 }
 
 export function ownFiles({ map }: Bundle): SourceFile[] {

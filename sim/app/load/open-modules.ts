@@ -7,11 +7,13 @@ import type { OwnModules } from "./loaded.ts";
 
 export async function openModules({
   module,
+  otherModules = [],
   model,
   invariants,
 }: Pick<CampaignPlan, keyof OwnModules>): Promise<OwnModules> {
   return {
     module: module && (await openProtocolModule(module)),
+    otherModules: await Promise.all(otherModules.map(openProtocolModule)),
     model: model && (await openModelModule(model)),
     invariants: invariants && (await openInvariantsModule(invariants)),
   };

@@ -33,12 +33,12 @@ export interface Swept {
   readonly comparisons: readonly Comparison[];
   readonly besides: readonly Beside[];
   readonly json: SweepJson;
-  /** The path of its files, without their endings. The caller renders the page. */
+  /** The path of its files, without their endings. The caller renders the page and the Markdown. */
   readonly base: string;
 }
 
 /** The files of a sweep, besides its journal. */
-const ENDINGS = [".csv", ".json", ".html", ".replay.html", ".svg", ".best.yaml"];
+const ENDINGS = [".csv", ".json", ".html", ".replay.html", ".svg", ".md", ".best.yaml"];
 
 /** Throws before anything is written if the input is wrong. */
 export async function sweep(name: string, target: SweepTarget, settings: CampaignSettings,
@@ -61,7 +61,10 @@ function written(planned: NamedSweep, campaign: SweepCampaign, base: string): Sw
   const besides = planned.published === undefined ? [] : besidePublished(planned.published, campaign.report.cells);
   const best = writeWinner(planned, campaign.report, `${base}.best.yaml`);
   const figure = writeFigure(planned, campaign.report, base);
-  const files = { table: `${base}.csv`, page: `${base}.html`, result: `${base}.json`, ...(best && { best }), ...figure };
+  // A search for a design has a ranking in place of a comparison.
+  const markdown = campaign.report.ranking === undefined && { markdown: `${base}.md` };
+  const files = { table: `${base}.csv`, page: `${base}.html`, result: `${base}.json`, ...(best && { best }), ...figure,
+    ...markdown };
   const json = jsonOf(planned, campaign, comparisons, besides, files);
   writeWhole(files.table, tableOf(campaign.report.cells, planned.sweep.measure), "the table");
   writeWhole(files.result, `${JSON.stringify(json, null, 2)}\n`, "the result");

@@ -29,7 +29,8 @@ export interface JournalHeader {
   readonly program: string;
   readonly firstSeed: number;
   /** Modules as their names and digests of their texts. */
-  readonly plan: Omit<CampaignPlan, "module" | "model" | "invariants"> & { readonly module?: NamedModule | undefined };
+  readonly plan: Omit<CampaignPlan, "module" | "otherModules" | "model" | "invariants"> & { readonly module?: NamedModule | undefined };
+  readonly otherModules?: readonly NamedModule[] | undefined;
   /** Of the scenario's own model. */
   readonly model?: NamedModule | undefined;
   readonly invariants?: NamedModule | undefined;
@@ -75,10 +76,11 @@ export class JournalError extends Error {
 }
 
 export function journalHeader(program: string, plan: CampaignPlan, firstSeed: number, steering?: string): JournalHeader {
-  const { module, model, invariants, ...rest } = plan;
+  const { module, otherModules, model, invariants, ...rest } = plan;
   const named = (one: PlannedModule): NamedModule =>
     ({ name: one.name, digest: digestOf(one.text), ...(one.identity && { identity: one.identity }) });
   return { journal: JOURNAL_VERSION, program, firstSeed, plan: { ...rest, module: module && named(module) }, ...(model !== undefined && { model: named(model) }),
+    ...(otherModules !== undefined && { otherModules: otherModules.map(named) }),
     ...(invariants !== undefined && { invariants: named(invariants) }), ...(steering !== undefined && { steering }) };
 }
 
@@ -124,7 +126,7 @@ export function readJournal(lines: Iterable<string>, name: string): Journal {
 
 function headerOf(entry: JournalEntry | undefined, name: string): JournalHeader {
   if (entry === undefined || !("journal" in entry)) throw new JournalError(`${name} is not a journal of a hunt or sweep, or its first line is damaged`);
-  const plan = isBefore(entry.program, 18) ? { ...entry.plan, storedBy: entry.program } : entry.plan;
+  const plan = isBefore(entry.program, 19) ? { ...entry.plan, storedBy: entry.program } : entry.plan;
   // The first release could run a guided hunt. It resumes like any other.
   const steering = entry.steering === "guided" ? undefined : entry.steering;
   if (entry.journal <= JOURNAL_VERSION) return { ...entry, plan, steering };
@@ -161,6 +163,7 @@ export function differencesOf(journal: JournalHeader, ours: JournalHeader): stri
     [differs(chosen(journal.plan), chosen(plan)), "--vary or --default-options"],
     [journal.plan.mutant !== plan.mutant, `the mutant (${journal.plan.mutant ?? "none"} and ${plan.mutant ?? "none"})`],
     [!isSameModule(journal.plan.module, plan.module), "the protocol module"],
+    [!hasSameOtherModules(journal, ours), "the protocol module of a later cell"],
     [differs(journal.model, ours.model), "the model module"],
     [differs(journal.invariants, ours.invariants), "the module of invariants"],
     [journal.firstSeed !== ours.firstSeed, `the first seed (${journal.firstSeed} and ${ours.firstSeed})`],
@@ -180,6 +183,9 @@ export function differencesOf(journal: JournalHeader, ours: JournalHeader): stri
 /** A journal of an earlier version has no identity. */
 const isSameModule = (a: NamedModule | undefined, b: NamedModule | undefined): boolean =>
   a?.name === b?.name && (a?.digest === b?.digest || (a?.identity !== undefined && a.identity === b?.identity));
+
+const hasSameOtherModules = ({ otherModules = [] }: JournalHeader, ours: JournalHeader): boolean =>
+  otherModules.every((module, index) => isSameModule(module, ours.otherModules?.[index]));
 
 /** The profile is measured, not chosen, and varies between versions. A rerun's digest shows whether that matters. */
 const chosen = ({ swarm }: JournalHeader["plan"]): unknown => swarm && { ...swarm, profile: undefined };

@@ -1,8 +1,10 @@
 /** How a metric differs between two cells, seed by seed, and which cells are worth comparing. */
 import type { DifferenceBound } from "../../explain/estimates.ts";
+import type { Noise } from "../../explain/noise.ts";
 import type { Stream } from "../../kernel/stream.ts";
-import type { Interval } from "../statistics/bootstrap.ts";
+import { LEAST_NUMBERS, type Interval } from "../statistics/bootstrap.ts";
 import { meanConfidence } from "../statistics/mean.ts";
+import { seedsToResolve } from "../statistics/power.ts";
 import { meanOf } from "../statistics/sample.ts";
 import { pairedShareInterval } from "../statistics/share.ts";
 import type { SweepCell } from "./matrix.ts";
@@ -19,6 +21,8 @@ export interface Difference {
   readonly ci95: Interval | null;
   /** How far the two cells go together under the same seeds, from -1 to 1: the nearer to 1, the more the pairing sharpens. */
   readonly correlation: number | null;
+  /** Not in the JSON result. */
+  readonly noise: Noise;
 }
 
 export interface Compared {
@@ -66,15 +70,26 @@ export function differenceOf(own: Column, base: Column, isShare: boolean, stream
   const pairs = runs.map((run) => [own.values[run]!, base.values[run]!] as const);
   const differences = Float64Array.from(pairs, ([a, b]) => a - b);
   const common = { pairs: pairs.length, mean: meanOf(differences) };
-  const [isOwnOpen, isBaseOpen] = [own, base].map(({ bounded }) => runs.some((run) => bounded.has(run)));
-  if (isOwnOpen || isBaseOpen)
-    return { ...common, bound: !isBaseOpen ? "lower" : isOwnOpen ? "unknown" : "upper", ci95: null, correlation: null };
   const count = (change: number): number => differences.filter((one) => one === change).length;
-  return {
-    ...common,
-    ci95: isShare ? pairedShareInterval(count(1), count(-1), pairs.length) : meanConfidence(differences, stream),
-    correlation: correlationOf(pairs),
-  };
+  const ci95 = isShare ? pairedShareInterval(count(1), count(-1), pairs.length) : meanConfidence(differences, stream);
+  const noise = noiseOf(differences, ci95, own.values.length);
+
+  const [isOwnOpen, isBaseOpen] = [own, base].map(({ bounded }) => runs.some((run) => bounded.has(run)));
+  if (!isOwnOpen && !isBaseOpen) return { ...common, ci95, correlation: correlationOf(pairs), noise };
+
+  // The true value of a lower bound can only widen a difference that already points that way.
+  const bound = !isBaseOpen ? "lower" : isOwnOpen ? "unknown" : "upper";
+  const isWidened = noise.type === "clear" && bound === (common.mean > 0 ? "lower" : "upper");
+  const keepsNoise = isWidened || noise.type === "fewSeeds";
+  return { ...common, bound, ci95: null, correlation: null, noise: keepsNoise ? noise : { type: "unknown" } };
+}
+
+/** `seeds` includes those without a value. */
+function noiseOf(differences: Float64Array, ci95: Interval | null, seeds: number): Noise {
+  if (ci95 === null || differences.length < LEAST_NUMBERS) return { type: "fewSeeds" };
+  if (ci95[0] > 0 || ci95[1] < 0) return { type: "clear" };
+  if (meanOf(differences) === 0) return { type: "unclear" };
+  return { type: "unclear", seedsNeeded: seedsToResolve(differences, seeds) };
 }
 
 /** Pearson's; null where one of the two does not vary. */

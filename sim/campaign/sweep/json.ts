@@ -32,7 +32,7 @@ export interface SweepJson extends Partial<DesignJson> {
   readonly published?: PublishedJson | undefined;
   readonly wallTimeMs: number;
   readonly files: { readonly table?: string; readonly page?: string; readonly result?: string; readonly best?: string;
-    readonly figure?: string };
+    readonly figure?: string; readonly markdown?: string };
 }
 
 export interface SweptCellJson {
@@ -80,7 +80,7 @@ const COUNTS = new Set(["measured", "missing", "pairs", "correlation", "lowerBou
 function summaryJson(summary: object, isDuration: boolean): { [figure: string]: unknown } {
   const json: { [figure: string]: unknown } = {};
   for (const [figure, value] of Object.entries(summary) as [string, unknown][]) {
-    if (value === undefined) continue;
+    if (value === undefined || figure === "noise") continue;
     if (figure === "difference" || figure === "pooled") json[figure] = summaryJson(value as object, isDuration);
     else if (figure === "differences") json[figure] = Object.fromEntries(Object.entries(value as object).map(([path, one]) => [path, one && summaryJson(one as Difference, isDuration)]));
     else if (COUNTS.has(figure) || !isDuration) json[figure] = value;

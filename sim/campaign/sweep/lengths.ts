@@ -1,4 +1,4 @@
-/** Gives the cells of a sweep one length, because a share such as availability depends on it. */
+/** Gives the cells of a sweep one start and one length, because a share such as availability depends on both. */
 import { invalidCells } from "../../scenario/experiment/invalid-cells.ts";
 import { InputError } from "../../scenario/reading/diagnostics.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
@@ -10,36 +10,63 @@ import type { SweepCell } from "./matrix.ts";
 export type ReadCell = (cell: Pick<SweepCell, "overrides">) => Scenario;
 
 /** Which of its times a cell leaves to the defaults. */
-export function defaultTimesOf({ random, written, source }: Scenario): { duration: boolean; from: boolean } {
+export function defaultTimesOf({ random, written, source }: Scenario): Record<"duration" | "from" | "until", boolean> {
   const { duration, workload } = readData(random?.undrawn ?? written ?? source);
-  return { duration: duration === undefined, from: workload?.["from"] === undefined };
+  return {
+    duration: duration === undefined,
+    from: workload?.["from"] === undefined,
+    until: workload?.["until"] === undefined,
+  };
 }
 
-const firstFaultNs = ({ world, random }: Scenario): number =>
-  Math.min(
-    ...world.faults.map(({ start }, at) =>
-      start.type === "at" && random?.isGenerated[at] !== true ? start.at[0] : Infinity,
-    ),
-  );
+/** A fault that lasts from the start to the end cannot be missed, so it does not count. */
+function firstFaultNs({ world, random }: Scenario): number {
+  const starts = world.faults.map(({ start, lasts }, at) => {
+    if (random?.isGenerated[at] === true) return Infinity;
+    if (start.type !== "at") return start.between?.[0] || Infinity;
+    return start.at[1] === 0 && lasts === undefined ? Infinity : start.at[0];
+  });
+  return Math.min(...starts);
+}
 
-/** For each cell, the settings that make it as long as the longest. A time that a cell states stays. */
+/** A script and a schedule have their own times, and a test waits for its services. */
+function hasDefaultStart(cell: Scenario): boolean {
+  const { clients, script } = cell.world.workload;
+  const written = readData(cell.source);
+  const hasOwnTimes = (script ?? written["schedule"] ?? written["test"]) !== undefined;
+  return clients > 0 && !hasOwnTimes && defaultTimesOf(cell).from;
+}
+
+/** The latest start that any cell needs, unless the clients of another would then miss a fault or its whole run. */
+function commonStartNs(cells: readonly Scenario[]): number {
+  const limits = cells.map((cell) => Math.min(firstFaultNs(cell), latestStartNs(cell)));
+  const limitNs = Math.min(...limits);
+  return Math.max(0, ...cells.map(({ world }) => world.workload.from).filter((fromNs) => fromNs < limitNs));
+}
+
+function latestStartNs(cell: Scenario): number {
+  const { duration, until } = defaultTimesOf(cell);
+  return duration && until ? Infinity : cell.world.workload.until - (cell.warmupNs ?? 0);
+}
+
+/** For each cell, the settings that give it the common start and the longest duration. A time that it states stays. */
 function equalLengths(cells: readonly Scenario[]): Override[][] {
   if (cells[0]?.defaults?.hasEqualCells !== true) return cells.map(() => []);
-  const left = cells.map(defaultTimesOf);
-  const timed = cells.filter((_, at) => left[at]!.duration);
-  const waiting = timed.filter((cell) => left[cells.indexOf(cell)]!.from && cell.world.workload.from > 0);
-  const fromNs = Math.max(0, ...waiting.map(({ world }) => world.workload.from));
-  const startOf = (cell: Scenario): number =>
-    waiting.includes(cell) && fromNs < firstFaultNs(cell) ? fromNs : cell.world.workload.from;
+  const waiting = new Set(cells.filter(hasDefaultStart));
+  const fromNs = commonStartNs([...waiting]);
+  const startOf = (cell: Scenario): number => (waiting.has(cell) ? fromNs : cell.world.workload.from);
+
   // Without faults, a later start must not shorten the workload.
+  const timed = new Set(cells.filter((cell) => defaultTimesOf(cell).duration));
   const needed = (cell: Scenario): number =>
     cell.world.duration + (firstFaultNs(cell) < Infinity ? 0 : startOf(cell) - cell.world.workload.from);
-  const durationNs = Math.max(0, ...timed.map(needed));
+  const durationNs = Math.max(0, ...[...timed].map(needed));
+
   return cells.map((cell) => {
-    if (!timed.includes(cell)) return [];
     const { duration, workload } = cell.world;
+    const keepsDuration = !timed.has(cell) || duration === durationNs;
     return [
-      ...(duration === durationNs ? [] : [{ path: "duration", value: formatDuration(durationNs) }]),
+      ...(keepsDuration ? [] : [{ path: "duration", value: formatDuration(durationNs) }]),
       ...(startOf(cell) === workload.from ? [] : [{ path: "workload.from", value: formatDuration(fromNs) }]),
     ];
   });

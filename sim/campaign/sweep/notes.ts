@@ -18,7 +18,7 @@ import { metricInfo } from "../../metrics/index.ts";
 import { splitSlice } from "../../metrics/slices.ts";
 import type { Outcome } from "../jobs/job.ts";
 import type { RemarkOfRuns } from "../tally/tally.ts";
-import { setupNotes } from "./setup-words.ts";
+import { emptyPeriodText, setupNotes } from "./setup-words.ts";
 import { shownMetrics } from "./shown.ts";
 import type { SweepPlan, SweptCell } from "./sweep.ts";
 import { phaseWarnings } from "./phases.ts";
@@ -126,9 +126,9 @@ export function sweepNotes(plan: SweepPlan, cells: readonly SweptCell[], mostRem
   // The warning about mixed definitions is pointless if another release recorded every run.
   const isRedefinedInAll = ({ kind, runs }: Note): boolean => kind === "redefined" && runs === total;
   const shown = shownMetrics(plan, cells);
-  // A lower bound needs no note if the table does not show its metric.
+  // A lower bound or a caveat needs no note if the table does not show its metric.
   const isHidden = ({ kind, metrics }: Note): boolean =>
-    kind === "lowerBound" && !metrics.some((metric) => shown.includes(metric));
+    (kind === "lowerBound" || kind === "caveat") && !metrics.some((metric) => shown.includes(metric));
   const figureNotes = [...merged.values()].filter(
     (note) => note.kind !== "warning" && !isRedefinedInAll(note) && !isHidden(note),
   );
@@ -155,12 +155,21 @@ export function sweepNotes(plan: SweepPlan, cells: readonly SweptCell[], mostRem
       text: `${name} has no value in any run. ${metricInfo(name)?.ifUnmeasured ?? ""}`.trim(),
       isRoutine: false,
     })),
+    ...emptyPeriodNotes(plan, cells).map((text) => ({ text, isRoutine: false })),
     ...[...remarks.slice(0, mostRemarks), ...figureNotes].map((note) => ({
       text: noteText(note, note.key, cells, labelOf),
       isRoutine: isRoutine(note),
     })),
     ...(omitted > 0 ? [{ text: omittedText, isRoutine: remarks.slice(mostRemarks).every(isRoutine) }] : []),
   ];
+}
+
+/** One note, for the first cell and metric that lack their period. */
+function emptyPeriodNotes({ setups = [], measure }: SweepPlan, cells: readonly SweptCell[]): string[] {
+  const texts = setups.flatMap((setup, at) =>
+    measure.flatMap((name) => emptyPeriodText(name, setup, cells[at]!) ?? []),
+  );
+  return texts.slice(0, 1);
 }
 
 /** Names the cells whose runs had the same digests with every seed. */

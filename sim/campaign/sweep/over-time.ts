@@ -1,13 +1,15 @@
 /** Combines the bins of a sweep's runs into its figure over time: a curve for each cell, and the periods of faults. */
 import { describeFault } from "../../explain/fault.ts";
 import { faultNoun } from "../../explain/links.ts";
-import type { Curve, OverTimeFigure, Series, SeriesGroup } from "../../explain/over-time/model.ts";
-import { MAX_SERIES } from "../../explain/over-time/panel.ts";
+import type { Curve, Levels, OverTimeFigure, Scope, Series, SeriesGroup } from "../../explain/over-time/model.ts";
+import { CELL_STYLES, MAX_SERIES } from "../../explain/over-time/styles.ts";
 import type { RunOverTime, ServiceLevels } from "../../metrics/over-time.ts";
+import { OPERATION_KINDS } from "../../metrics/slices.ts";
 import type { Span } from "../../metrics/window.ts";
 import { CELL } from "../../scenario/experiment/cells.ts";
 import { listOf } from "../../explain/value.ts";
 import { meanOf, percentile, sorted } from "../statistics/sample.ts";
+import { labelledFigures, levelsIn } from "./during.ts";
 import type { SweepPlan, SweptCell } from "./sweep.ts";
 
 interface FigureSubject {
@@ -39,6 +41,20 @@ export function overTimeFigure(subject: FigureSubject, swept: readonly SweptCell
   };
 
   const nameOf = (cell: SweptCell, omittedPath?: string): string => cellName(cell, omittedPath) || subject.protocol;
+  const areApart = hasReadsAndWrites(swept.flatMap(runsOf));
+  const seriesOf = (cell: SweptCell, position: number, omittedPath?: string): Series => {
+    const levelsFor = (scope: Scope): Levels => levelsOf(cell, swept, scope, usualOriginNs);
+    return {
+      name: nameOf(cell, omittedPath),
+      cell: swept.indexOf(cell),
+      // While there are enough styles, a cell has the same as on the page.
+      style: swept.length <= CELL_STYLES.length ? swept.indexOf(cell) : position,
+      levels: { both: levelsFor("both"), ...(areApart && { reads: levelsFor("reads"), writes: levelsFor("writes") }) },
+      hasFaults: runsOf(cell).some(({ faults }) => faults.length > 0),
+      lostWrites: cell.metrics["writes.lost"]?.mean,
+    };
+  };
+
   const timeouts = new Set(subject.sweep.setups?.map(({ timeoutNs }) => timeoutNs));
   return {
     title: subject.scenario.name,
@@ -46,13 +62,11 @@ export function overTimeFigure(subject: FigureSubject, swept: readonly SweptCell
     span,
     groups: chosen.map(({ path, cells: members }) => ({
       heading: path === undefined ? "" : settingText(path, members[0]!.settings[path]!),
-      series: members.map((cell) => ({
-        ...seriesOf(cell, nameOf(cell, path), usualOriginNs),
-        cell: swept.indexOf(cell),
-      })),
+      series: members.map((cell, position) => seriesOf(cell, position, path)),
       faults: faultShares(members.flatMap(runsOf), span),
       faultName: faultNameOf(members),
     })),
+    baseline: nameOf(swept[0]!),
     omitted: swept.filter((cell) => !drawn.includes(cell)).map((cell) => nameOf(cell)),
     widthsNs: [...new Set(drawn.flatMap(runsOf).map(({ widthNs }) => widthNs))].sort((a, b) => a - b),
     runs: { drawn: spans.length, total: drawn.reduce((sum, { runs }) => sum + runs, 0) },
@@ -84,7 +98,7 @@ function evenlySpaced<Item>(items: readonly Item[], count: number): readonly Ite
   return Array.from({ length: count }, (_, index) => items[Math.round((index * (items.length - 1)) / (count - 1))]!);
 }
 
-function cellName({ settings }: SweptCell, omittedPath?: string): string {
+export function cellName({ settings }: SweptCell, omittedPath?: string): string {
   const shown = Object.entries(settings).filter(([path]) => path !== omittedPath);
   return shown.map(([path, value]) => settingText(path, value)).join(", ");
 }
@@ -100,21 +114,25 @@ function binnedSpan({ originNs, widthNs, firstBin, bins, faults }: RunOverTime, 
   return { fromNs, untilNs: fromNs + bins.success.length * widthNs };
 }
 
-function seriesOf(cell: SweptCell, name: string, usualOriginNs: number): Omit<Series, "cell"> {
+/** Whether the workload has both, and every run recorded them apart. */
+function hasReadsAndWrites(runs: readonly RunOverTime[]): boolean {
+  if (runs.some(({ byKind }) => byKind === undefined)) return false;
+  return OPERATION_KINDS.every((kind) =>
+    runs.some((run) => levelsIn(run, kind).bins.success.some((share) => share !== null)),
+  );
+}
+
+function levelsOf(cell: SweptCell, cells: readonly SweptCell[], scope: Scope, usualOriginNs: number): Levels {
   const runs = runsOf(cell);
-  const curveOf = (level: keyof ServiceLevels): Curve => meanCurve(runs, level, usualOriginNs);
   const meanIn = (period: "before" | "during") => (level: keyof ServiceLevels) => {
-    const values = runs.flatMap((run) => run[period][level] ?? []);
+    const values = runs.flatMap((run) => levelsIn(run, scope)[period][level] ?? []);
     return values.length === 0 ? null : meanOf(Float64Array.from(values));
   };
   return {
-    name,
-    curves: forEachLevel(curveOf),
+    curves: forEachLevel((level) => meanCurve(runs, scope, level, usualOriginNs)),
     before: forEachLevel(meanIn("before")),
-    during: forEachLevel(meanIn("during")),
-    isMedianBound: runs.some(({ isMedianBound }) => isMedianBound),
-    hasFaults: runs.some(({ faults }) => faults.length > 0),
-    lostWrites: cell.metrics["writes.lost"]?.mean,
+    ...labelledFigures(cell, cells, scope, forEachLevel(meanIn("during"))),
+    isMedianBound: runs.some((run) => levelsIn(run, scope).isMedianBound),
   };
 }
 
@@ -122,12 +140,17 @@ function forEachLevel<Value>(valueOf: (level: keyof ServiceLevels) => Value): Se
   return { success: valueOf("success"), p50Us: valueOf("p50Us"), p99Us: valueOf("p99Us"), stale: valueOf("stale") };
 }
 
-function meanCurve(runs: readonly RunOverTime[], level: keyof ServiceLevels, usualOriginNs: number): Curve {
+function meanCurve(
+  runs: readonly RunOverTime[],
+  scope: Scope,
+  level: keyof ServiceLevels,
+  usualOriginNs: number,
+): Curve {
   const { widthNs } = runs[0]!;
   const valuesByBin = new Map<number, number[]>();
   for (const run of runs) {
     const { fromNs } = binnedSpan(run, usualOriginNs);
-    for (const [index, value] of run.bins[level].entries()) {
+    for (const [index, value] of levelsIn(run, scope).bins[level].entries()) {
       const bin = Math.floor((fromNs + (index + 0.5) * run.widthNs) / widthNs);
       if (!valuesByBin.has(bin)) valuesByBin.set(bin, []);
       if (value !== null) valuesByBin.get(bin)!.push(value);

@@ -1,4 +1,5 @@
 /** What the page of a sweep is made from, as the command line writes it into the page. */
+import type { Preference } from "../../explain/noise.ts";
 import type { OverTimeFigure } from "../../explain/over-time/model.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import type { Pooled } from "../statistics/pooled.ts";
@@ -47,6 +48,7 @@ export interface MetricData {
   readonly unit: Unit;
   readonly summary: string;
   readonly extreme: Extreme;
+  readonly preference?: Preference;
   readonly percentiles: readonly string[];
   /** Set if it is the share of the runs that kept a consistency level. */
   readonly isLevel?: boolean;
@@ -63,6 +65,8 @@ export type Extreme = "greatest" | "least";
 export interface AxisData {
   readonly path: string;
   readonly values: readonly string[];
+  /** Set if the values are names of cells or protocols, which need no path before them. */
+  readonly hasNames?: boolean;
   /** The values as numbers, where all of them are quantities of one kind. */
   readonly numbers?: readonly number[] | undefined;
   readonly unit: Unit;
@@ -92,6 +96,7 @@ export interface Figures {
   readonly percentiles: readonly { readonly value: number; readonly ci95: readonly [number | null, number | null]; readonly isLowerBound?: boolean }[];
   /** From other cells, by what the page calls them; null where there is none. */
   readonly differences: readonly (Difference | null)[];
+  readonly fromFirst?: Difference | undefined;
   /** The distribution over the runs; thinned out where there are very many. */
   readonly curve: Steps;
   /** The run in the middle, or the lower of two. */

@@ -10,7 +10,7 @@ import { comparedWith, comparisonsOf } from "./difference.ts";
 import { besidePublished, type Beside, type PublishedTable } from "./published.ts";
 import { compareWith, curveOf, type Comparison, type Reference } from "./reference.ts";
 import { numbersOf } from "./scale.ts";
-import { isLowerBound, isWelcome, tailOf } from "./summary.ts";
+import { isLowerBound, isWelcome, preferenceOf, tailOf } from "./summary.ts";
 import { percentileOf, resultName, shownUnitOf } from "./names.ts";
 import { sweepVerdict, type SweepReport, type SweptCell } from "./sweep.ts";
 import { consistencyOf } from "./held.ts";
@@ -36,6 +36,7 @@ import type {
 import { splitSlice } from "../../metrics/slices.ts";
 import { noteTexts } from "./notes.ts";
 import { overTimeFigure } from "./over-time.ts";
+import { distinctMetrics } from "./shown.ts";
 import { plotsFor } from "./plots.ts";
 import type { PlannedSweep } from "./plan.ts";
 import { shellQuoted } from "../../text/shell.ts";
@@ -57,7 +58,7 @@ export function pageData(planned: PlannedSweep, report: SweepReport, call: Sweep
   const { scenario, sweep, experiment, reference, published, protocol } = planned;
   const { cells, campaign } = report;
   // The requested metrics and the common ones that are `added` by default, if any cell has a value for them.
-  const measured = [...sweep.measure, ...(sweep.added ?? [])].filter((metric) =>
+  const measured = distinctMetrics(sweep, cells).filter((metric) =>
     cells.some(({ metrics }) => metrics[metric] != null),
   );
   const { runs, events, failures, outcomes } = campaign;
@@ -121,6 +122,7 @@ function metricData(metric: string, cells: readonly SweptCell[]): MetricData {
     unit: shownUnitOf(metric),
     summary: metricInfo(of)?.summary ?? levelSummary(metric),
     extreme: extremeOf(metric),
+    preference: preferenceOf(metric),
     percentiles: tailOf(metric),
     ...(knownLevel(metric) && { isLevel: true }),
     ...(percentileOf(metric) && { kind: cells.some(({ metrics }) => metrics[metric]?.pooled) ? "pooled" : "perRun" }),
@@ -131,7 +133,8 @@ function metricData(metric: string, cells: readonly SweptCell[]): MetricData {
 function axisData({ path, values }: Axis): AxisData {
   const labels = values.map(({ label }) => label);
   const { numbers, unit } = numbersOf(labels);
-  return { path, values: labels, unit, ...(numbers !== undefined && { numbers }) };
+  const hasNames = path === CELL || path === "protocol";
+  return { path, values: labels, hasNames, unit, ...(numbers !== undefined && { numbers }) };
 }
 
 function cellData(cell: SweptCell, planned: PlannedSweep, measured: readonly string[], call: SweepCall): CellData {
@@ -197,6 +200,7 @@ function figuresOf(
     pooled,
     percentiles,
     differences,
+    fromFirst: summary.difference,
     medianSeed,
     curve: stepsOf(exactRuns, cell.runs),
     extreme: { value, seed, command, isLowerBound: isLowerBound(summary, isWelcome(metric) ? "min" : "max") },

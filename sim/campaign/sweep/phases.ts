@@ -123,7 +123,7 @@ async function effectIn(cell: SweptCell, cellIndex: number, plan: SweepPlan, wor
 
 function withUnknownDifferences(summary: Summary): Summary {
   const asUnknown = (difference?: Difference): Difference | undefined =>
-    difference && { ...difference, bound: "unknown", ci95: null };
+    difference && { ...difference, bound: "unknown", ci95: null, noise: { type: "unknown" } };
   const { difference, differences } = summary;
   return {
     ...summary,

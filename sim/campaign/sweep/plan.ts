@@ -8,6 +8,7 @@ import type { CampaignPlan } from "../jobs/job.ts";
 import { scenarioOf, type Registry } from "../jobs/run-job.ts";
 import { guaranteedLevels } from "./held.ts";
 import { commonLength, withEqualLengths, type ReadCell } from "./lengths.ts";
+import { READS_AND_WRITES } from "./shown.ts";
 import { setupOf } from "./setup.ts";
 import { datagramRemarks } from "../../observe/setup/transport.ts";
 import { findingRemarks } from "../../observe/setup/settings.ts";
@@ -67,10 +68,15 @@ function workMeasures({ protocol }: Scenario): string[] {
   });
 }
 
-/** The common metrics of faults. The availability of the whole run mostly reflects its length. */
+/**
+ * The common metrics of faults, and reads and writes apart. The availability of the whole run mostly reflects its
+ * length.
+ */
 function addedMeasures(cells: readonly Scenario[]): string[] {
-  if (cells.every(({ world }) => world.faults.length === 0)) return [];
-  return ["availability@during", ...COMMON_METRICS.filter((name) => name !== THROUGHPUT)];
+  const hasFaults = cells.some(({ world }) => world.faults.length > 0);
+  const ofFaults = hasFaults ? ["availability@during", ...COMMON_METRICS.filter((name) => name !== THROUGHPUT)] : [];
+  const parts = [...USUAL_METRICS, ...ofFaults].flatMap((name) => READS_AND_WRITES.get(name) ?? []);
+  return [...new Set([...ofFaults, ...parts])];
 }
 
 /** Whether a setting decides how much load the clients offer. */

@@ -31,8 +31,12 @@ export class CellSamples {
   readonly #bounded = new Map<string, Set<number>>();
   readonly #notes: Notes = new Map();
   readonly operations: { readonly [name: string]: RunSample }[] = [];
-  /** Of the runs that have bins, with the faults that their scenario lists. */
-  readonly overTime: { readonly run: RunOverTime; readonly faults: NonNullable<Qualifiers["faults"]> }[] = [];
+  /** Of the runs that have bins, with the faults that their scenario lists, and the position of their seed. */
+  readonly overTime: {
+    readonly run: RunOverTime;
+    readonly faults: NonNullable<Qualifiers["faults"]>;
+    readonly position: number;
+  }[] = [];
   readonly outcomes: { readonly seed: number; readonly kind: OutcomeKind; readonly digest: string; readonly events: number }[] = [];
 
   /** `metrics`: by the names that they have in results. */
@@ -51,7 +55,7 @@ export class CellSamples {
     for (const [key, note] of notesOf(outcome)) addNote(this.#notes, key, note);
     if (samples !== undefined) this.operations.push(samples);
     if (outcome.overTime && !isAborted(outcome)) {
-      this.overTime.push({ run: outcome.overTime, faults: qualifiers?.faults ?? [] });
+      this.overTime.push({ run: outcome.overTime, faults: qualifiers?.faults ?? [], position: this.runs });
     }
     if (this.runs === 0) this.faults = qualifiers?.faults;
     const timers = qualifiers?.faults?.[0]?.timers ?? [];

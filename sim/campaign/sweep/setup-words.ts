@@ -4,6 +4,8 @@
  */
 import { describeFault } from "../../explain/fault.ts";
 import { countOf, formatDuration, listOf } from "../../explain/index.ts";
+import { splitPeriod } from "../../metrics/periods.ts";
+import { splitSlice } from "../../metrics/slices.ts";
 import type { BegunFault } from "../../result/sweep-facts.ts";
 import type { CellSetup } from "./setup.ts";
 import type { SweepPlan, SweptCell } from "./sweep.ts";
@@ -112,6 +114,31 @@ export function setupRows({ setups, firstSeed }: SweepPlan, cells: readonly Swep
     ["duration", row(durationText)],
     ...(areFaultsKnown ? [[`faults, seed ${firstSeed}`, variants(faults, labels)] satisfies [string, string[]]] : []),
   ];
+}
+
+/** `clocks within 5ms of the true time`; empty if the protocol declares no bounds. */
+export function assumesText({ assumes }: CellSetup): string {
+  const { clockError, outage } = assumes ?? {};
+  const bounds = [
+    ...(clockError === undefined ? [] : [`clocks within ${clockError} of the true time`]),
+    ...(outage === undefined ? [] : [`outages of at most ${outage}`]),
+  ];
+  return bounds.join(" and ");
+}
+
+/** Why a metric of the slice `before` has no value, if that is because the first fault comes too early. */
+export function emptyPeriodText(metric: string, setup: CellSetup, cell: SweptCell): string | undefined {
+  const faultNs = cell.samples.faults?.[0]?.fromNs;
+  const [fromNs] = setup.measuredNs;
+  const isBefore = splitPeriod(splitSlice(metric).slice ?? "")?.period === "before";
+  if (!isBefore || faultNs === undefined || fromNs < faultNs || cell.metrics[metric] != null) return undefined;
+
+  const reason = setup.hasDefaultStart ? ", after the slowest cell is ready and any warm-up," : ",";
+  return (
+    `The period before the faults is empty: operations are measured from ${formatDuration(fromNs)}${reason} and the ` +
+    `first fault comes at ${formatDuration(faultNs)}. Move the fault later, or set an earlier \`workload.from\` or a ` +
+    "shorter `workload.warmup`."
+  );
 }
 
 /** Notes on settings that are probably not what the user meant to compare. */

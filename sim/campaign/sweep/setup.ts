@@ -7,6 +7,7 @@ import { median } from "../../kernel/distribution.ts";
 import { pairsAmong } from "../../scenario/regions/pairs.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { linkConfig } from "../../world/network/link.ts";
+import { guaranteeNames } from "./held.ts";
 import { defaultTimesOf } from "./lengths.ts";
 
 /** Round trips are computed among at most this many zones or nodes, because the number of pairs grows quadratically. */
@@ -35,6 +36,10 @@ export interface CellSetup {
   readonly target: Scenario["world"]["workload"]["target"] | undefined;
   readonly durationNs: number;
   readonly hasDefaultDuration: boolean;
+  readonly hasDefaultStart: boolean;
+  readonly guarantees: readonly string[];
+  /** The bounds on time that the protocol's guarantees depend on. */
+  readonly assumes: NonNullable<Scenario["protocol"]["swarm"]>["assumes"];
   /** For each of the scenario's faults: its start time, or undefined if that is a range or depends on an event. */
   readonly faultTimesNs?: readonly (number | undefined)[];
 }
@@ -96,5 +101,8 @@ export function setupOf(scenario: Scenario): CellSetup {
       start.type === "at" && start.at[0] === start.at[1] ? start.at[0] : undefined,
     ),
     hasDefaultDuration: defaultTimesOf(scenario).duration,
+    hasDefaultStart: defaultTimesOf(scenario).from,
+    guarantees: guaranteeNames(scenario),
+    assumes: scenario.protocol.swarm?.assumes,
   };
 }

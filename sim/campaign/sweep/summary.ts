@@ -1,4 +1,5 @@
 /** A metric in one cell: its mean and percentiles with their intervals, and how it differs from other cells. */
+import type { Preference } from "../../explain/noise.ts";
 import type { Stream } from "../../kernel/stream.ts";
 import { metricInfo } from "../../metrics/index.ts";
 import { CAPACITY } from "../../scenario/experiment/capacity.ts";
@@ -91,6 +92,11 @@ export const isLowerBound = ({ lowerBounds }: Summary, statistic: Statistic): bo
 
 export const isWelcome = (metric: string): boolean =>
   metricInfo(metric)?.isWelcome === true || isLevel(metric) || metric === CAPACITY;
+
+export function preferenceOf(metric: string): Preference {
+  if (isWelcome(metric)) return "more";
+  return metricInfo(metric)?.isHarmful ? "less" : undefined;
+}
 
 /** The percentiles that tell how bad it gets: of what is welcome, such as availability, the low ones. */
 export function tailOf(metric: string): readonly ("p1" | "p5" | "p50" | "p95" | "p99")[] {

@@ -7,10 +7,12 @@
  * that fits is used. If none does, each is *folded* (its remaining columns continue below), and the shortest is used.
  */
 import { percentileOf, shownUnitOf } from "../../campaign/sweep/names.ts";
-import { isLowerBound } from "../../campaign/sweep/summary.ts";
+import { LEAST_NUMBERS } from "../../campaign/statistics/bootstrap.ts";
+import { isLowerBound, preferenceOf } from "../../campaign/sweep/summary.ts";
 import type { SweptCell } from "../../campaign/sweep/sweep.ts";
 import { coverage, figure, interval, percentileKinds } from "../../explain/estimates.ts";
 import { countOf, formatCount, NOTHING } from "../../explain/index.ts";
+import { FEW_SEEDS_NOTE, noiseLegend, noiseMark, seedsText } from "../../explain/noise.ts";
 import { CELL } from "../../scenario/experiment/cells.ts";
 import { isLevel } from "../../scenario/format/index.ts";
 import { alignRows, paragraph, width, type Paint } from "../output/terminal.ts";
@@ -19,6 +21,9 @@ type Rows = readonly (readonly string[])[];
 
 /** A longer setting gets a letter, which a line above the table explains. */
 const WIDEST_SETTING = 28;
+
+/** The note below the table gives the seeds for this many unresolved differences. */
+const MOST_UNRESOLVED = 3;
 
 /** A, B, … Z, AA, AB, … */
 const letterOf = (index: number): string =>
@@ -52,7 +57,15 @@ function labelsOf(cells: readonly SweptCell[], room: number): { readonly labels:
   };
 }
 
-const linesOf = (rows: Rows): string[] => alignRows(rows).map((line) => `  ${line}`);
+/** An entry's second line is its mark of noise. */
+function linesOf(rows: Rows): string[] {
+  const lines = rows.flatMap((row) => {
+    const entries = row.map((entry) => entry.split("\n"));
+    const marks = entries.map(([, mark = ""]) => mark);
+    return [entries.map(([text]) => text!), ...(marks.some(Boolean) ? [marks] : [])];
+  });
+  return alignRows(lines).map((line) => `  ${line}`);
+}
 
 /** A table that is too wide continues below, with its first `fixedColumns` columns repeated. */
 function folded(rows: Rows, fixedColumns: number, terminalWidth: number): string[][] {
@@ -79,16 +92,15 @@ export function comparison(
   { paint, columns }: { readonly paint: Paint; readonly columns: number },
   listsEqual = false,
 ): string {
-  const measured = measure.filter((metric) => cells.some((cell) => cell.metrics[metric] != null));
-  if (measured.length === 0) return "";
+  if (!measure.some((metric) => cells.some((cell) => cell.metrics[metric] != null))) return "";
 
-  const { metrics, same: equalLines } = listsEqual ? withoutEqual(measured, cells) : { metrics: measured, same: [] };
+  const { metrics, same: equalLines } = listsEqual ? withoutEqual(measure, cells) : { metrics: measure, same: [] };
   const { labels, key } = labelsOf(cells, columns - 4 - Math.max(...metrics.map((metric) => width(metric))));
   const [paths = [], ...names] = labels;
 
   const hasIntervals = cells.some((cell) => metrics.some((metric) => showsInterval(cell.metrics[metric])));
   const layouts = (hasIntervals ? [true, false] : [false]).flatMap((withIntervals) => {
-    const figures = cells.map((cell) => metrics.map((metric) => figureText(metric, cell, withIntervals)));
+    const figures = cells.map((cell) => metrics.map((metric) => entryOf(metric, cell, withIntervals)));
     const byCell = [[...paths, ...metrics], ...figures.map((row, index) => [...names[index]!, ...row])];
     const byMetric = transposed(byCell);
     // `headings` counts the lines of the heading, and `parts` are the pieces of the folded table.
@@ -115,6 +127,7 @@ export function comparison(
       .join("\n\n"),
     ...equalLines.map((line) => paragraph(line, columns, "  ")),
     paint.dim(paragraph(legendOf(metrics, cells, withIntervals) + omitted, columns, "  ")),
+    ...noiseNotes(metrics, cells).map((note) => paint.dim(paragraph(note, columns, "  "))),
   ].join("\n");
 }
 
@@ -134,22 +147,51 @@ function showsInterval(summary: SweptCell["metrics"][string] | undefined): boole
   return ci95?.[0] !== ci95?.[1];
 }
 
+function entryOf(metric: string, cell: SweptCell, hasInterval: boolean): string {
+  const text = figureText(metric, cell, hasInterval);
+  const difference = cell.metrics[metric]?.difference;
+  // With so few seeds, one note stands for every mark.
+  if (difference === undefined || cell.runs < LEAST_NUMBERS) return text;
+  return `${text}\n${noiseMark(difference, shownUnitOf(metric), preferenceOf(metric))}`;
+}
+
+/** Explains the marks, and says how many seeds the nearest unresolved differences need. */
+function noiseNotes(measure: readonly string[], cells: readonly SweptCell[]): string[] {
+  const compared = cells.flatMap(({ settings, metrics }) =>
+    measure.flatMap((metric) => {
+      const noise = metrics[metric]?.difference?.noise;
+      return noise === undefined ? [] : { noise, name: `${metric} of \`${Object.values(settings).join(", ")}\`` };
+    }),
+  );
+  if (compared.length === 0) return [];
+  if (cells.every(({ runs }) => runs < LEAST_NUMBERS)) return [FEW_SEEDS_NOTE];
+
+  const unresolved = compared
+    .flatMap(({ noise, name }) => (noise.type === "unclear" && noise.seedsNeeded ? { ...noise, name } : []))
+    .sort((a, b) => a.seedsNeeded! - b.seedsNeeded!);
+  const nearest = unresolved.slice(0, MOST_UNRESOLVED).map((noise) => `${seedsText(noise)} for ${noise.name}`);
+  const others = unresolved.length - nearest.length;
+  const rest = others > 0 ? ` The page has ${formatCount(others)} more.` : "";
+  const advice = `To resolve a difference of the observed size, run ${nearest.join("; ")}.${rest}`;
+  return [noiseLegend("the first"), ...(nearest.length > 0 ? [advice] : [])];
+}
+
 /**
- * One entry of the table: the mean over the runs or, with `percentiles: pooled`, the percentile of all their samples.
+ * One figure of the table: the mean over the runs or, with `percentiles: pooled`, the percentile of all their samples.
  * In parentheses follow its interval, and how many runs measured it if not all did.
  */
-function figureText(metric: string, { metrics, runs }: SweptCell, hasInterval: boolean): string {
+export function figureText(metric: string, { metrics, runs }: SweptCell, hasInterval: boolean, to = ".."): string {
   const summary = metrics[metric];
   const unit = shownUnitOf(metric);
   if (summary == null) return NOTHING;
 
   const shown = summary.pooled ?? { ...summary, value: summary.mean, isLowerBound: isLowerBound(summary, "mean") };
-  const range = hasInterval && showsInterval(summary) ? interval(shown.ci95, unit, "..") : "";
+  const range = hasInterval && showsInterval(summary) ? interval(shown.ci95, unit, to) : "";
   const remarks = [range, coverage(summary.measured, runs)].filter((text) => text !== "").join(", ");
   return `${figure(shown.value, unit, shown.isLowerBound)}${remarks === "" ? "" : ` (${remarks})`}`;
 }
 
-function legendOf(measure: readonly string[], cells: readonly SweptCell[], hasInterval: boolean): string {
+export function legendOf(measure: readonly string[], cells: readonly SweptCell[], hasInterval: boolean): string {
   const fewest = Math.min(...cells.map(({ runs }) => runs));
   const most = Math.max(...cells.map(({ runs }) => runs));
   const runs = `${fewest < most ? `${formatCount(fewest)} to ` : ""}${countOf(most, "run")}`;

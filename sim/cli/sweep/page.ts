@@ -9,6 +9,8 @@ import { pageOf as viewerOf, carriedRun } from "../export/page.ts";
 import { writeWhole } from "../../app/files/output.node.ts";
 import { packagePath } from "../../platform/package.node.ts";
 import type { NamedSweep } from "../../app/sweep/plan.node.ts";
+import { protocolModulesOf } from "../../app/load/loaded.ts";
+import { modulesOf } from "../view/modules.ts";
 import { isAsyncNode } from "../../runtime/async-node.ts";
 
 export function pageOf(page: SweepPage): string {
@@ -20,9 +22,10 @@ export function pageOf(page: SweepPage): string {
 /** Writes the viewer in which the page's points open. It is a file of its own, because it is many times larger. */
 export function withReplay(page: SweepPage, planned: NamedSweep, file: string): SweepPage {
   // A browser cannot repeat the runs of async nodes and services.
-  if (isAsyncNode(planned.scenario.protocol)) return page;
+  const { loaded } = planned;
+  if (protocolModulesOf(loaded).some(({ protocol }) => isAsyncNode(protocol))) return page;
   try {
-    writeWhole(file, viewerOf(carriedRun(planned.loaded, "")), "the replay");
+    writeWhole(file, viewerOf({ ...carriedRun(loaded, ""), modules: modulesOf(loaded) }), "the replay");
     return { ...page, replay: { ...replayData(planned), file: basename(file) } };
   } catch (error) {
     // The figures of a long sweep must not be lost over this.

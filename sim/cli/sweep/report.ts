@@ -21,7 +21,7 @@ import { comparison } from "./comparison.ts";
 import { answerSection, rankingSection, standingsText } from "./design.ts";
 import type { SweepSubject } from "../../app/sweep/sweep.node.ts";
 import { notTestedText } from "../../campaign/checks/report.ts";
-import { setupRows } from "../../campaign/sweep/setup-words.ts";
+import { assumesText, setupRows } from "../../campaign/sweep/setup-words.ts";
 import { shownMetrics } from "../../campaign/sweep/shown.ts";
 import { sweepReservation } from "../../campaign/sweep/reservation.ts";
 
@@ -59,7 +59,10 @@ export function formatSweep(input: SweepReportInput, style: Style): string {
   }
   const above = [header, simulated, published, beside, notes, notTested, outcomes, consistency]
     .map((section) => section(input, style));
-  const sections = [...above, comparison(shownMetrics(sweep, cells), cells, style, sweep.added !== undefined), ending(input, style)];
+  // A metric that the user asked for keeps its place, even without a value.
+  const isAsked = (metric: string): boolean => sweep.measure.includes(metric) && !sweep.optional?.includes(metric);
+  const metrics = shownMetrics(sweep, cells).filter((name) => isAsked(name) || cells.some((cell) => cell.metrics[name]));
+  const sections = [...above, comparison(metrics, cells, style, sweep.added !== undefined), ending(input, style)];
   return sections.filter((section) => section !== "").join("\n\n");
 }
 
@@ -126,7 +129,9 @@ function notTested({ json }: SweepReportInput, { columns }: Style): string {
 function consistency({ planned, campaign }: SweepReportInput, { paint, columns }: Style): string {
   const rows = campaign.report.cells.flatMap(({ settings, metrics, runs }, at) => {
     const found = consistencyOf(metrics, planned.guarantees[at] ?? []);
-    return found === undefined ? [] : [[`  ${settingsOf(settings).join(", ")}`, consistencyText(found, runs)]];
+    const setup = planned.sweep.setups?.[at];
+    const text = found && consistencyText(found, runs, setup && assumesText(setup));
+    return text === undefined ? [] : [[`  ${settingsOf(settings).join(", ")}`, text]];
   });
   return rows.length === 0 ? "" : [paint.bold(paint.cyan("Consistency")), ...fitRows(rows, columns)].join("\n");
 }
@@ -250,6 +255,7 @@ function ending(input: SweepReportInput, style: Style): string {
   const { files } = input.json;
   const rows = [["  table", files.table ?? ""], ["  result", files.result ?? ""], ["  page", style.paint.bold(files.page ?? "")]].filter((row) => row[0] !== "  page" || files.page !== undefined);
   if (files.figure !== undefined) rows.splice(2, 0, ["  figure", files.figure]);
+  if (files.markdown !== undefined) rows.splice(2, 0, ["  report", files.markdown]);
   if (files.best !== undefined) rows.unshift(["  best", files.best]);
   const lines = [verdictLine(input, style), ...expectAdvice(input, style), ...alignRows(rows)];
   return `${lines.join("\n")}\n\n${summaryLine(input.json)}`;

@@ -2,6 +2,7 @@
 import { sweep } from "../../app/sweep/sweep.node.ts";
 import { pageData, runCommand } from "../../campaign/sweep/page.ts";
 import { maskedSweepPage } from "../../app/secrets/sweep.ts";
+import { markdownOf } from "./markdown.ts";
 import { pageOf, withReplay } from "./page.ts";
 import { writeWhole } from "../../app/files/output.node.ts";
 import { limitFlags } from "../../app/hunt/undecided.ts";
@@ -25,6 +26,7 @@ export async function sweepScenario(name: string, args: Args, terminal: Terminal
   const masked = maskedSweepPage(pageData(planned, campaign.report, command), planned);
   const page = withReplay(masked, planned, `${base}.replay.html`);
   writeWhole(`${base}.html`, pageOf(page), "the page");
+  if (json.files.markdown !== undefined) writeWhole(json.files.markdown, markdownOf(swept, masked), "the report");
   const style = { paint: terminal.paint, columns: terminal.columns, isQuiet: args.flag("quiet") };
   const rerun: SweepReportInput["rerun"] = (cell, seed, kind, more) =>
     [

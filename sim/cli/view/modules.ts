@@ -6,7 +6,7 @@ import type { CarriedModule } from "../../../viz/model/navigation/carried.ts";
 import { SERVED, type Served } from "../../../viz/step/served.ts";
 import { sourceIndexOf } from "../../../viz/step/sourceIndex.ts";
 import { isAsyncNode } from "../../guests/common/guest.ts";
-import type { LoadedScenario } from "../../app/load/loaded.ts";
+import { protocolModulesOf, type LoadedScenario } from "../../app/load/loaded.ts";
 import { bundleModule } from "../../app/load/module.node.ts";
 import { codeDigest } from "../../app/load/project.node.ts";
 import { modulePath } from "../../app/load/scenario-source.node.ts";
@@ -14,10 +14,15 @@ import { folderOfTrace, headerOf } from "../../app/load/subject.node.ts";
 import type { PlannedModule } from "../../campaign/jobs/job.ts";
 
 /** None if a browser cannot run them. */
-export function modulesOf({ scenario, module, model, invariants }: LoadedScenario): CarriedModule[] {
+export function modulesOf(loaded: LoadedScenario): CarriedModule[] {
+  const { scenario, model, invariants } = loaded;
   if (scenario.deployment !== undefined || isAsyncNode(scenario.protocol)) return [];
-  const byKind = { protocol: module, model, invariants };
-  return (["protocol", "model", "invariants"] as const).flatMap((kind) => carried(kind, byKind[kind]?.bundled));
+  const protocolModules = protocolModulesOf(loaded).filter(({ protocol }) => !isAsyncNode(protocol));
+  return [
+    ...protocolModules.flatMap(({ bundled }) => carried("protocol", bundled)),
+    ...carried("model", model?.bundled),
+    ...carried("invariants", invariants?.bundled),
+  ];
 }
 
 export function carried(

@@ -49,7 +49,7 @@ const LETTER = 0.56;
 export const BOLD = 1.12;
 
 /** These are about twice as wide as a Latin letter. */
-const WIDE_LETTERS = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}]/gu;
+const WIDE_LETTERS = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\u3000-\u30ff\uff01-\uff60]/gu;
 
 const columnsOf = (text: string): number => text.length + (text.match(WIDE_LETTERS)?.length ?? 0);
 
@@ -69,8 +69,18 @@ export function fitted(text: string, width: number, size = TEXT_SIZE): string {
 
 /** Breaks a text at spaces, and within a word that is longer than a line. */
 export function linesOf(text: string, width: number, size = TEXT_SIZE): string[] {
-  const letters = Math.max(1, Math.floor(width / (size * LETTER)));
-  return wrap(text, letters).match(new RegExp(`.{1,${letters}}`, "gu")) ?? [];
+  const columns = Math.max(1, Math.floor(width / (size * LETTER)));
+  return (wrap(text, columns).match(/.+/gu) ?? []).flatMap((line) => piecesOf(line, columns));
+}
+
+function piecesOf(line: string, columns: number): string[] {
+  if (columnsOf(line) <= columns) return [line];
+  const pieces = [""];
+  for (const letter of line) {
+    if (pieces.at(-1) !== "" && columnsOf(pieces.at(-1) + letter) > columns) pieces.push("");
+    pieces[pieces.length - 1] += letter;
+  }
+  return pieces;
 }
 
 /** XML allows neither control characters nor half of a surrogate pair. */

@@ -1,68 +1,87 @@
-/** Places the curves' labels in a panel: near the value that each states, over no other label, and over few curves. */
+/**
+ * A panel's labels. They stand in a column to its right, one below the other in the order of the cells, so none can
+ * cover a curve or another label.
+ */
+import { shorten } from "../../text/shorten.ts";
+import { BOLD, linesOf, type Canvas } from "../figure/canvas.ts";
+import { noiseMark } from "../noise.ts";
+import type { Series } from "./model.ts";
+import type { Panel } from "./panel.ts";
+import { CELL_STYLES } from "./styles.ts";
 
-export interface Point {
-  readonly x: number;
-  readonly y: number;
+export const LABELS_WIDTH = 214;
+/** The room for a label's mark, to the left of its text. */
+const MARK_WIDTH = 14;
+const TEXT_WIDTH = LABELS_WIDTH - MARK_WIDTH;
+const LINE_HEIGHT = 13;
+const LABEL_GAP = 4;
+const MAX_NAME_LENGTH = 200;
+/** A label gives the value before the fault too, if the two differ by more than this share. */
+const NOTABLE_CHANGE = 0.15;
+
+interface Label {
+  readonly style: number;
+  /** The cell's name and its value. */
+  readonly heading: readonly string[];
+  readonly remarks: readonly string[];
 }
 
-export interface Area {
-  readonly left: number;
-  readonly right: number;
-  readonly top: number;
-  readonly bottom: number;
+export function labelsOf(series: readonly Series[], panel: Panel): Label[] {
+  return series.map((cell) => {
+    const { value, remarks } = labelText(cell, panel);
+    return {
+      style: cell.style,
+      heading: linesOf(`${shorten(cell.name, MAX_NAME_LENGTH)}: ${value}`, TEXT_WIDTH / BOLD),
+      remarks: remarks.length === 0 ? [] : fittedRemarks(remarks),
+    };
+  });
 }
 
-export interface WantedLabel {
-  readonly width: number;
-  /** Where its middle would be if there were nothing else. */
-  readonly target: Point;
+/** On one line if they fit, and otherwise on one each. */
+function fittedRemarks(remarks: readonly string[]): string[] {
+  const joined = linesOf(remarks.join("; "), TEXT_WIDTH);
+  return joined.length === 1 ? joined : remarks.flatMap((remark) => linesOf(remark, TEXT_WIDTH));
 }
 
-export const LABEL_HEIGHT = 15;
-const STEP = { x: 12, y: 3 };
+const heightOf = ({ heading, remarks }: Label): number => LINE_HEIGHT * (heading.length + remarks.length) + LABEL_GAP;
 
-/** In pixels of vertical distance from the target: what it is worth to leave one more point of a curve visible. */
-const COST_OF_COVERED_POINT = 4;
-/** A label states a height, so moving it sideways misleads less than moving it up or down. */
-const COST_OF_HORIZONTAL_PIXEL = 0.15;
+export const labelsHeight = (labels: readonly Label[]): number =>
+  labels.reduce((sum, label) => sum + heightOf(label), 0);
 
-const overlaps = (a: Area, b: Area): boolean =>
-  a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
-
-const contains = (area: Area, { x, y }: Point): boolean =>
-  area.left <= x && x <= area.right && area.top <= y && y <= area.bottom;
-
-/** Returns each label's area, in the same order. `curvePoints` are close enough together to stand for the curves. */
-export function placeLabels(labels: readonly WantedLabel[], panel: Area, curvePoints: readonly Point[]): Area[] {
-  const placed: Area[] = [];
-  for (const label of labels) placed.push(bestArea(label, panel, curvePoints, placed));
-  return placed;
-}
-
-function bestArea(
-  { width, target }: WantedLabel,
-  panel: Area,
-  points: readonly Point[],
-  placed: readonly Area[],
-): Area {
-  const areaAt = (left: number, top: number): Area => ({ left, right: left + width, top, bottom: top + LABEL_HEIGHT });
-  let best = { area: areaAt(panel.left, panel.top), cost: Infinity };
-
-  for (let top = panel.top; top + LABEL_HEIGHT <= panel.bottom; top += STEP.y) {
-    const row = { ...panel, top, bottom: top + LABEL_HEIGHT };
-    const pointsInRow = points.filter((point) => contains(row, point));
-    const verticalCost = Math.abs(top + LABEL_HEIGHT / 2 - target.y);
-
-    for (let left = panel.left; left + width <= panel.right; left += STEP.x) {
-      const distanceCost = verticalCost + COST_OF_HORIZONTAL_PIXEL * Math.abs(left + width / 2 - target.x);
-      if (distanceCost >= best.cost) continue;
-      const area = areaAt(left, top);
-      if (placed.some((other) => overlaps(area, other))) continue;
-
-      const covered = pointsInRow.filter((point) => contains(area, point)).length;
-      const cost = distanceCost + COST_OF_COVERED_POINT * covered;
-      if (cost < best.cost) best = { area, cost };
+export function drawLabels(canvas: Canvas, labels: readonly Label[], left: number, top: number): void {
+  let y = top;
+  for (const label of labels) {
+    const { colour, shape } = CELL_STYLES[label.style]!;
+    canvas.marks([{ x: left + 5, y }], { shape, fill: colour });
+    for (const [index, line] of [...label.heading, ...label.remarks].entries()) {
+      const style = index < label.heading.length ? { colour, isBold: true } : ({ colour: "ink-2" } as const);
+      canvas.text(line, left + MARK_WIDTH, y + index * LINE_HEIGHT, style);
     }
+    y += heightOf(label);
   }
-  return best.area;
+}
+
+/** The value during the faults. Its remarks compare it with the first cell's, and with the value before the faults. */
+export function labelText(cell: Series, panel: Panel): { readonly value: string; readonly remarks: string[] } {
+  const { level, scope, scale } = panel;
+  const { before, during, isMedianBound } = cell.levels[scope]!;
+  const usual = before[level];
+  const value = during[level];
+  if (value === null && usual === null) return { value: "not measured", remarks: [] };
+  if (!cell.hasFaults) return { value: scale.format(usual!), remarks: ["without a fault"] };
+  // A fault without a duration, such as a clock's jump, may meet no operation.
+  if (during.success === null) return { value: scale.format(usual!), remarks: ["before the fault"] };
+  if (value === null) return { value: "no value", remarks: [`${scale.format(usual!)} before`] };
+
+  const text = `${level === "p50Us" && isMedianBound ? "≥" : ""}${scale.format(value)}`;
+  const isOtherText = usual !== null && scale.format(usual) !== text;
+  const isNotable = isOtherText && Math.abs(value - usual) > NOTABLE_CHANGE * Math.max(value, usual);
+  return { value: text, remarks: [...markOf(cell, panel), ...(isNotable ? [`${scale.format(usual)} before`] : [])] };
+}
+
+function markOf(cell: Series, { level, scope }: Panel): string[] {
+  const difference = cell.levels[scope]!.differences[level];
+  // The caption says that there are too few seeds.
+  if (difference === undefined || difference.noise.type === "fewSeeds") return [];
+  return [noiseMark(difference, level === "p50Us" ? "duration" : "ratio", level === "success" ? "more" : "less")];
 }

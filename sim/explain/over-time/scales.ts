@@ -19,7 +19,10 @@ function formatShare(share: number): string {
 
 export const SHARE_SCALE: Scale = { shareOf: (share) => share, ticks: [0, 0.5, 1], format: formatShare };
 
-/** Logarithmic. It always has a power of ten below its values, or one above them, so it has two ticks. */
+/**
+ * Logarithmic. It always has a power of ten below its values, or one above them, so it has two ticks. A band
+ * that goes beyond it is clipped.
+ */
 export function latencyScale(valuesUs: readonly number[]): Scale {
   const exponents = valuesUs.map((us) => Math.log10(Math.max(1, us)));
   const lowest = Math.floor(exponents.reduce((a, b) => Math.min(a, b)));
@@ -28,13 +31,13 @@ export function latencyScale(valuesUs: readonly number[]): Scale {
   const ticks: number[] = [];
   for (let exponent = lowest; exponent <= highest; exponent += 1) ticks.push(10 ** exponent);
   return {
-    shareOf: (us) => (Math.log10(Math.max(1, us)) - lowest) / (highest - lowest),
+    shareOf: (us) => Math.min(1, Math.max(0, (Math.log10(Math.max(1, us)) - lowest) / (highest - lowest))),
     ticks,
     format: (us) => formatDuration(Math.round(1000 * Number(us.toPrecision(2)))),
   };
 }
 
-const MAX_TIME_TICKS = 12;
+const MAX_TIME_TICKS = 10;
 
 /** Its ticks are in seconds. */
 export function timeScale({ fromNs, untilNs }: Span): Scale {

@@ -5,6 +5,7 @@ import { ms } from "../../kernel/time.ts";
 import { regionOf } from "../../kernel/region.ts";
 import { CLOUDS } from "../../scenario/regions/clouds.ts";
 import { JITTER } from "../../scenario/regions/config.ts";
+import { areApart, areCloudRegions } from "../../scenario/regions/gaps.ts";
 import { pairsAmong, pairsText, type Pair } from "../../scenario/regions/pairs.ts";
 import type { RegionsConfig, WorldConfig } from "../../world/config.ts";
 import { linkConfig } from "../../world/network/link.ts";
@@ -16,8 +17,6 @@ import type { Observer } from "../../run/observer.ts";
 const FAR_NS = ms(5);
 /** The work grows with the fourth power. */
 const MOST_ZONES = 30;
-/** `us-east-1` or `europe-west4`, with or without a zone after it. */
-const CLOUD_REGION = /^[a-z]+-(gov-)?(north|south|east|west|central)+-?\d+/;
 
 export function observeGeography({ scenario: { world } }: Run): Observer | undefined {
   const { regions } = world.network;
@@ -50,8 +49,6 @@ function zoneRemarks(world: WorldConfig): Remark[] {
   const latencyOf = ([a, b]: Pair) => linkConfig(network, network, endpointIn(a), endpointIn(b)).latency;
   const isStated = ([a, b]: Pair): boolean =>
     latencyOf([a, b]) !== network.latency || latencyOf([b, a]) !== network.latency;
-  const areCloudRegions = (pair: Pair): boolean =>
-    new Set(pair.flatMap((zone) => CLOUD_REGION.exec(zone)?.[0] ?? [])).size > 1;
   const isFar = (pair: Pair): boolean => isStated(pair) && median(latencyOf(pair)) > FAR_NS;
 
   const pairs = pairsAmong(distinct).filter(([a]) => zones.indexOf(a) < nodes.length);
@@ -59,9 +56,8 @@ function zoneRemarks(world: WorldConfig): Remark[] {
     (pair) => regionOf(pair[0]) === regionOf(pair[1]) && (areCloudRegions(pair) || isFar(pair)),
   );
   const latencyNs = median(network.latency);
-  const isApart = (pair: Pair): boolean => regionOf(pair[0]) !== regionOf(pair[1]) || areCloudRegions(pair);
   const isWide = latencyNs < FAR_NS && network.zones.length > 0 && pairs.some(isFar);
-  const forgotten = isWide ? pairs.filter((pair) => isApart(pair) && !isStated(pair)) : [];
+  const forgotten = isWide ? pairs.filter((pair) => areApart(pair) && !isStated(pair)) : [];
   return [
     ...(forgotten.length > 0 ? [remark("network.missingPair", pairsText(forgotten), { latencyNs })] : []),
     ...merged

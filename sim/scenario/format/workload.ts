@@ -125,7 +125,10 @@ const final: FieldsShape = {
 const from = {
   type: "duration",
   default: 0,
-  summary: "When clients start invoking operations. In version 2, the default is when the cluster is ready.",
+  summary: "When clients start invoking operations. In version 2, the default is when the cluster is ready: at the time that " +
+    "the protocol's `timing` declares, or else, if it elects a leader, after twice its longest duration option. That " +
+    "is rounded up to a whole second, and is at least 1s. If clients would then miss the first fault or half of the " +
+    "run, they start as soon as it is ready, or else at 0s. A sweep uses the latest start of its cells.",
 } as const;
 
 const warmup = {

@@ -1,10 +1,11 @@
 /**
  * A slice is a subset of a run's operations, by client or by time, that metrics can measure: `latency.p99@eu`.
  * A scenario has three kinds: those that it declares under `slices`, one for each region with clients, and the
- * built-in *periods* relative to its faults (`PERIODS`).
+ * built-in *periods* relative to its faults (`PERIODS`). `reads` and `writes` select by kind, alone or
+ * within another slice: `during.reads`.
  */
 import { PERIODS, splitPeriod } from "../../metrics/periods.ts";
-import { isSliceable, splitSlice, type Slice } from "../../metrics/slices.ts";
+import { isSliceable, OPERATION_KINDS, splitKind, splitSlice, type Slice } from "../../metrics/slices.ts";
 import { regionOf } from "../../kernel/region.ts";
 import { isWithin } from "../../world/network/link.ts";
 import { isAt, placesOf, type Places } from "../cluster/network.ts";
@@ -14,6 +15,7 @@ import type { Reader } from "../reading/reader.ts";
 import type { End } from "../values/ends.ts";
 import { quote } from "../values/quantities.ts";
 
+const BUILT_IN = [...PERIODS, ...OPERATION_KINDS];
 const NAME = /^[A-Za-z][\w-]*$/;
 /** The number is limited because every operation is tested against every slice. */
 const MAX_SLICES = 100;
@@ -53,18 +55,28 @@ export function slicesOf({ slices = {} }: ScenarioFile, places: Places, clientCo
   return [...regions.filter(({ name }) => !Object.hasOwn(slices, name)), ...declared];
 }
 
-/** Adds a slice for each built-in period that these metrics name, unless the scenario declares one of that name. */
-export function withPeriods(slices: readonly Slice[], metrics: readonly string[]): Slice[] {
-  const isDeclared = (name: string): boolean => slices.some((slice) => slice.name === name);
+/** Adds each built-in slice that these metrics name, unless the scenario has one of that name. */
+export function withBuiltIns(slices: readonly Slice[], metrics: readonly string[]): Slice[] {
   const named = new Set(metrics.flatMap((metric) => splitSlice(metric).slice ?? []));
-  const periods = [...named].flatMap((name): Slice[] => {
-    const { period, region } = splitPeriod(name) ?? {};
-    if (period === undefined || isDeclared(name) || isDeclared(period)) return [];
+  const builtIns = [...named].filter((name) => !slices.some((slice) => slice.name === name));
+  return [...slices, ...builtIns.flatMap((name) => sliceNamed(name, slices) ?? [])];
+}
 
-    if (region === undefined) return [{ name, period }];
-    return slices.filter((slice) => slice.name === region && slice.region).map((slice) => ({ ...slice, name, period }));
-  });
-  return [...slices, ...periods];
+function sliceNamed(name: string, slices: readonly Slice[]): Slice | undefined {
+  const declared = (wanted: string): Slice | undefined => slices.find((slice) => slice.name === wanted);
+  if (declared(name) !== undefined) return declared(name);
+
+  const { kind, within } = splitKind(name);
+  if (kind !== undefined) {
+    const whole: Slice | undefined = within === "" ? { name } : sliceNamed(within, slices);
+    return whole?.kind === undefined ? whole && { ...whole, name, kind } : undefined;
+  }
+
+  const { period, region } = splitPeriod(name) ?? {};
+  if (period === undefined || declared(period) !== undefined) return undefined;
+  if (region === undefined) return { name, period };
+  const ofRegion = declared(region);
+  return ofRegion?.region ? { ...ofRegion, name, period } : undefined;
 }
 
 /** Says how to get a slice that does not exist. */
@@ -74,7 +86,7 @@ function sliceHint(slice: string, reader: Reader): string {
   if (zones.some((zone) => isWithin(zone, region))) {
     return `place clients there, in \`workload\`: \`at: { ${zones.map((zone) => `${zone}: 1`).join(", ")} }\``;
   }
-  const builtIn = `${PERIODS.join(", ")} and each region in \`workload.at\` are slices`;
+  const builtIn = `${BUILT_IN.join(", ")} and each region in \`workload.at\` are slices`;
   return `${builtIn}; to declare another, write \`slices: { ${slice.split(".")[0]}: { between: [5s, 10s] } }\``;
 }
 
@@ -102,9 +114,9 @@ export function checkSlices(file: ScenarioFile, clients: number | undefined, rea
   }
 
   const slices = slicesOf(file, placesOf(file, clients, reader), clients);
-  // Every period is requested too, so that a misspelt one gets a suggestion.
-  const wanted = [...slicedMetrics.map(({ name }) => name), ...PERIODS.map((period) => `availability@${period}`)];
-  const known = withPeriods(slices, wanted).map(({ name }) => name);
+  // Every built-in slice is requested too, so that a misspelt one gets a suggestion.
+  const wanted = [...slicedMetrics.map(({ name }) => name), ...BUILT_IN.map((name) => `availability@${name}`)];
+  const known = withBuiltIns(slices, wanted).map(({ name }) => name);
   for (const { name, spot } of slicedMetrics) {
     const { metric, slice = "" } = splitSlice(name);
     if (!isSliceable(metric)) {

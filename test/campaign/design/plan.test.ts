@@ -73,5 +73,5 @@ test.each<[object, string, object?]>([
   [{ survive: "region" }, "requires nodes in regions"],
   [{ tolerance: "5%" }, "requires `minimize`"],
 ])("%j is refused", (experiment, message, more = {}) => {
-  expect(() => planned({ network, experiment, ...more })).toThrow(message);
+  expect(() => planned({ ...("place" in experiment && { network }), experiment, ...more })).toThrow(message);
 });

@@ -7,8 +7,7 @@ import type { Outcome } from "../../../sim/campaign/jobs/job.ts";
 import { overTimeFigure } from "../../../sim/campaign/sweep/over-time.ts";
 import { planOf } from "../../../sim/campaign/sweep/plan.ts";
 import { sweep } from "../../../sim/campaign/sweep/sweep.ts";
-import { fitted, textWidth } from "../../../sim/explain/figure/canvas.ts";
-import { placeLabels } from "../../../sim/explain/over-time/labels.ts";
+import { fitted, linesOf, textWidth } from "../../../sim/explain/figure/canvas.ts";
 import { overTimeSvg } from "../../../sim/explain/over-time/svg.ts";
 import { run } from "../../../sim/index.ts";
 import { binWidthNs } from "../../../sim/metrics/over-time.ts";
@@ -31,6 +30,7 @@ duration: 4s
 guarantees: off
 workload: { rate: 60/s, keys: 2, from: 0s, timeout: 300ms, retry: false }
 `;
+const CRASH = "faults: [{ at: 1s, for: 1s, crash: n1 }]\n";
 
 test("each bin has the figures of the slice with its times", async () => {
   const scenario = `${STORE}faults: [{ at: 1100ms, for: 1s, crash: n1 }]\n`;
@@ -71,7 +71,7 @@ test("in a total outage nothing succeeds and staleness has a gap, wherever in th
     `${STORE}faults: [{ at: 1s..2s, for: 1s, crash: all }]\nexperiment: { repeat: 3 }`,
   );
   const { series, faults } = figure!.groups[0]!;
-  const { success, stale } = series[0]!.curves;
+  const { success, stale } = series[0]!.levels.both.curves;
   const inFault = [...success.keys()].filter(
     (bin) => success[bin] && success[bin].timeNs > 0 && success[bin].timeNs < 0.8 * SECOND,
   );
@@ -89,7 +89,7 @@ duration: 3s
 workload: { rate: 20/s }
 faults: [{ at: 1s, for: 500ms, pause: n1 }]
 experiment: { repeat: 1 }`);
-  expect(text).toMatch(/a <b> & c[^]*Operations that succeed[^]*Latency/);
+  expect(text).toMatch(/a <b> & c[^]*that succeed[^]*atency/);
   expect(text).not.toContain("Stale reads");
 });
 
@@ -130,19 +130,61 @@ test("a resumed sweep whose first runs have no bins says how many runs the figur
   expect((await swept(withSeeds(3), older)).text).toContain("From 1 of 3 runs");
 });
 
-test("cells whose names differ only after a label's end are numbered, and named in full", async () => {
+test("a long name wraps in its label, and every label stays clear of the curves and of the others", async () => {
   const prefix = "three replicas in one data centre with";
-  const cells = `cells: { ${prefix} loss: { network.loss: 1% }, ${prefix} none: {} }`;
-  const { text } = await swept(`${STORE}faults: [{ at: 1s, for: 1s, crash: n1 }]\nexperiment: { repeat: 1, ${cells} }`);
+  const cells = [0, 1, 2, 3, 4, 5].map((loss) => `${prefix} ${loss}% loss: { network.loss: ${loss}% }`);
+  const { figure, text } = await swept(
+    `${STORE.replace("60/s", "10/s")}${CRASH}experiment: { repeat: 1, cells: { ${cells.join(", ")} } }`,
+  );
+  expect(text).toContain(`${prefix} 5% loss: `);
 
-  expect(text).toMatch(/\(1\) three replicas[^:]*…: [^]*\(2\) three replicas[^:]*…: /);
-  expect(text).toContain(`(1) ${prefix} loss`);
-  expect(text).toContain(`(2) ${prefix} none`);
+  const svg = overTimeSvg(figure!);
+  const curves = [...svg.matchAll(/stroke-width="1\.[38]"[^>]* d="([^"]*)"/g)].map(([, path]) => path!);
+  const rightmost = Math.max(...curves.flatMap((path) => [...path.matchAll(/([\d.]+) [\d.]+/g)].map(([, x]) => +x!)));
+  const texts = [...svg.matchAll(/<text x="(\d+)" y="(\d+)"[^>]*>([^<]*)/g)];
+  const column = Number(texts.find(([, , , line]) => line!.startsWith("three replicas"))![1]);
+  const baselines = texts.filter(([, x]) => Number(x) === column).map(([, , y]) => Number(y));
+
+  expect(column).toBeGreaterThan(rightmost + 10);
+  expect(baselines.length).toBeGreaterThan(2 * 6 * 4);
+  expect(baselines.filter((y, index) => y - (baselines[index - 1] ?? 0) < 12)).toEqual([]);
+});
+
+test("reads and writes have their own panels, and a panel of zeros becomes a line of the caption", async () => {
+  // With R = 1 and W = 3, one crashed replica of three stops the writes, and no read misses an acknowledged write.
+  const store = STORE.replace("lww-register", "quorum-store\noptions: { N: 3, R: 1, W: 3 }");
+  const { figure, text } = await swept(`${store}${CRASH}experiment: { repeat: 1 }`);
+  const { reads, writes } = figure!.groups[0]!.series[0]!.levels;
+
+  expect(writes!.during.success).toBeLessThan(0.1);
+  // Only the reads that go to the crashed replica fail: a third, on average.
+  expect(reads!.during.success).toBeGreaterThan(0.4);
+  expect(text).toMatch(/Reads that succeed[^]*Writes that succeed[^]*Read latency[^]*Write latency/);
+  expect(text).toContain("Stale reads: 0% throughout");
+  expect(text).not.toContain("share of the reads that missed");
+
+  const onlyWrites = STORE.replace("keys: 2", "operations: { write: 1 }");
+  expect((await swept(`${onlyWrites}${CRASH}experiment: { repeat: 1 }`)).text).toContain("Operations that succeed");
+});
+
+test("labels say which differences are noise, and a cell keeps its style in any set of panels", async () => {
+  const store = STORE.replace("60/s", "20/s");
+  const cells = "cells: { first: {}, same: {}, down: { faults: [{ at: 1s, for: 1s, crash: all }] } }";
+  const { text } = await swept(`${store}${CRASH}experiment: { repeat: 5, ${cells} }`);
+  expect(text).toMatch(/same: \d+% \(no clear difference[^)]*\); down: \d+% \(worse by /);
+
+  const matrix = "vary: { network.loss: [0%, 1%, 2%, 3%], nodes: [2, 3] }";
+  const { figure } = await swept(`${store}${CRASH}experiment: { repeat: 1, ${matrix} }`);
+  expect(figure!.groups.map(({ series }) => series.map(({ style }) => style))).toEqual([
+    [0, 2, 4, 6],
+    [1, 3, 5, 7],
+  ]);
 });
 
 test("a Japanese letter takes the room of two Latin ones", () => {
   expect(textWidth("一貫性")).toBe(textWidth("quorum"));
   expect(fitted("強い一貫性", textWidth("quorums"))).toBe("強い一…");
+  expect(linesOf("リーダー、一貫性", textWidth("quorum") + 1)).toEqual(["リーダ", "ー、一", "貫性"]);
 });
 
 test("the figure explains the gap in which a closed loop sends nothing", async () => {
@@ -150,15 +192,6 @@ test("the figure explains the gap in which a closed loop sends nothing", async (
   const closed = await swept(STORE.replace("rate: 60/s", "think: 20ms").replace("300ms", "1s") + outage);
   const open = await swept(STORE + outage);
 
-  expect(closed.text).toContain("A gap in the first panel");
-  expect(open.text).not.toContain("A gap in the first panel");
-});
-
-test("six labels with one target stay in the panel, and do not overlap", () => {
-  const panel = { left: 0, right: 600, top: 0, bottom: 120 };
-  const areas = placeLabels(Array(6).fill({ width: 320, target: { x: 590, y: 120 } }), panel, []);
-  const tops = areas.map(({ top }) => top).sort((a, b) => a - b);
-
-  expect(areas.every(({ right, bottom }) => right <= 600 && bottom <= 120)).toBe(true);
-  expect(tops.slice(1).every((top, index) => top - tops[index]! >= 15)).toBe(true);
+  expect(closed.text).toContain("A gap in a curve of success");
+  expect(open.text).not.toContain("A gap in a curve of success");
 });

@@ -26,7 +26,7 @@ test("a sweep says what it simulated, gives its cells one length, and keeps its 
   );
   expect(report).toContain("at 10s for 20s: us-1, us-2, c1 and c2 are partitioned from eu-1 and c3 (`20s`)");
   expect(report).toContain("The zones have no distances");
-  expect(report).toMatch(/Comparison.* availability@during .*The same in every cell: .*staleness\.share 0%/);
+  expect(report).toMatch(/Comparison.* availability@during\.reads .*The same in every cell: .*staleness\.share 0%/);
   expect(readFileSync(join(cwd, "s-seed1.sweep.csv"), "utf8").split("\n")[0]).toContain(
     "verdict,availability,latency.p50Ns,latency.p99Ns,unavailable.longestNs,staleness.share,election.timeNs," +
       "convergence.timeNs,messages.perOperation,digest",

@@ -69,7 +69,7 @@ test.each([
 describe("an isolated zone", () => {
   const rest = `nodes: { us: 1, asia: 2 }
 duration: 3s
-network: { zones: { eu-us: 2ms, eu-asia: 2ms } }
+network: { latency: 1ms, zones: { eu-us: 2ms, eu-asia: 2ms } }
 workload: { rate: 30/s, clients: 3, at: { us: 1, asia: 1, eu: 1 }, from: 1s }
 faults: [{ at: 500ms, isolate: zone(asia) }]
 experiment: { measure: [availability@asia] }`;

@@ -70,7 +70,7 @@ browserTest(
     const mean = ranked("raft").reduce((sum, row) => sum + Number(row["latency.p50Ns"]), 0) / 5;
     expect(Number(rowsOf(await download(page, "Download CSV", "Comparison"))[0]!["value"])).toBeCloseTo(mean);
     expect(await download(page, "Download SVG", "Over time")).toBe(readFileSync(join(cwd, files.figure), "utf8"));
-    expect(await page.textContent(".over-time svg")).toContain("Operations that succeed");
+    expect(await page.textContent(".over-time svg")).toContain("Reads that succeed");
     expect(await download(page, "Download CSV", "Over time")).toMatch(/^cell,metric,timeNs,.*\nraft,availability,-/);
     const svg = await download(page, "Download SVG", "Comparison");
     expect(parseXml(svg).text).toContain("register");
