@@ -153,6 +153,17 @@ describe("splitbrain sweep --queue", () => {
     expect([result.runs, result.cells.length, (await outcome).stdout]).toEqual([10, 2, "worker: runs=10 campaigns=1\n"]);
   }, LONG_MS);
 
+  redisTest("sends each cell's module to the workers", async (redis) => {
+    const experiment = "experiment: { repeat: 1, cells: { good: {}, bad: { protocol: ./other.js } } }\n";
+    const modules = { "mine.js": moduleWith(""), "other.js": moduleWith('throw new Error("other");') };
+    const cwd = folderWith({ ...modules, "mine.yaml": withModule + experiment });
+    const { child, outcome } = startWorker(redis);
+    const { stdout } = await splitbrain(["sweep", "mine.yaml", "--json", "--queue", redis.url], { cwd });
+    child.kill("SIGTERM");
+    expect((JSON.parse(stdout) as SweepJson).cells.map(({ verdicts }) => verdicts.fail)).toEqual([0, 1]);
+    expect((await outcome).stdout).toBe("worker: runs=2 campaigns=1\n");
+  }, LONG_MS);
+
   redisTest("chooses a design, whose scenario finds its module", async (redis) => {
     const experiment = "experiment: { repeat: 1, minimize: latency.p50, vary: { network.latency: [5ms, 1ms] } }\n";
     const cwd = folderWith({ ...sometimes, "mine.yaml": withModule + experiment });
