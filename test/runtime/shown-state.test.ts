@@ -139,7 +139,7 @@ test("a violation shows the entry that decided it", () => {
     /has log of length 7 \(was of length 6\), entry 7 \(log\[6]\) \{"term":1,"command":\{"f":"write"/,
   );
   expect(messageOf("raft", ({ log }) => log[2].term > 0)).toMatch(
-    /threw TypeError.*log of length 0, log\[2] undefined$/,
+    /threw TypeError.*log of length 0, entry 3 \(log\[2]\) undefined$/,
   );
 });
 
