@@ -150,7 +150,8 @@ export class Comparison {
       checks: [...outcome.checks, ...this.#compared.added[name]],
     });
     const figureDifferences = differencesOf(figureIn(first.run), figureIn(second.run));
-    return effectOf(outcomeOf(first), outcomeOf(second), figureDifferences, this.#isChange, names);
+    const divergesNs = this.#compared.parting?.timeNs;
+    return effectOf(outcomeOf(first), outcomeOf(second), figureDifferences, this.#isChange, names, divergesNs);
   }
 
   /** Call this once the element is in the page. */

@@ -27,7 +27,8 @@ const openings = { better: "The change helped", worse: "The change made it worse
 
 /**
  * `figureDifferences`: how the runs' figures (summary charts) differ. `isChange`: the second run was derived from the
- * first. `names`: what the headline calls two runs that are not related in that way.
+ * first. `names`: what the headline calls two runs that are not related in that way. `divergesNs`: until
+ * when the runs are identical.
  */
 export function effectOf(
   a: RunOutcome,
@@ -35,7 +36,11 @@ export function effectOf(
   figureDifferences: readonly Difference[],
   isChange: boolean,
   names = PLAIN_NAMES,
+  divergesNs = 0,
 ): Effect {
+  // A change cannot undo what came before it. But `converged` and `progress` count from the last fault, so they may pass.
+  const earlier = a.checks.filter((check) => stateOf(check) === "violated" && (check.atNs ?? Infinity) < divergesNs);
+  const isComparable = (name: string): boolean => !earlier.some((check) => check.name === name);
   // A check that has a metric's name is a limit on that metric, so it is compared by value and not by verdict.
   const isMetric = (name: string): boolean => (measurementOf(a, name) ?? measurementOf(b, name)) !== undefined;
   const checkNames = [...new Set([...a.checks, ...b.checks].map(({ name }) => name))];
@@ -43,13 +48,17 @@ export function effectOf(
     (name) => isHarmCount(name, a) || isHarmCount(name, b),
   );
   const differences = [
-    ...checkNames.filter((name) => !isMetric(name)).flatMap((name) => verdictDifference(name, a, b)),
+    ...checkNames.filter((name) => !isMetric(name) && isComparable(name)).flatMap((name) => verdictDifference(name, a, b)),
     ...figureDifferences,
     ...[...new Set([...checkNames.filter(isMetric), ...harmCounts])].flatMap((name) => metricDifference(name, a, b)),
   ];
 
   const [first] = differences;
-  if (first === undefined) return { result: "same", headline: unchangedHeadline(a, b, isChange), differences };
+  if (first === undefined) {
+    const [violation] = isChange ? earlier : [];
+    const tooLate = violation && `The change did not help: the violation of ${violation.name} came before it.`;
+    return { result: "same", headline: tooLate ?? unchangedHeadline(a, b, isChange), differences };
+  }
 
   const opposite = differences.find(({ isGain }) => isGain !== first.isGain);
   let result: Effect["result"] = first.isGain ? "better" : "worse";

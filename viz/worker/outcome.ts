@@ -51,6 +51,7 @@ export function outcomeOf({ expect, question, incident }: ScenarioClaims, result
     finding: check.finding ?? check.detail,
     comparison: check.limit?.comparison,
     event: check.event,
+    atNs: check.atNs,
   }));
 
   const answer = question && withAnswer(result, question).question?.answer;

@@ -225,7 +225,9 @@ function drawBars(canvas: Canvas, frame: Frame, { spans, nodes }: Lane, labelLin
 
     if (isValue(span)) canvas.path(`M${Math.round(from)} ${y - LEADER_BAR / 2}v${LEADER_BAR}`, { stroke: "panel" });
     const isSolid = BARS[span.type].opacity === undefined;
-    if (label !== undefined) {
+    // A value's bar is faint, so messages would show through its label.
+    if (label !== undefined && isValue(span)) canvas.label(label, startOf(label), y, "ink");
+    else if (label !== undefined) {
       canvas.text(label, startOf(label), y, { colour: isSolid ? "panel" : "ink", isBold: isSolid });
     }
     labelLine.block(from, to);

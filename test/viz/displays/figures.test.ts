@@ -42,9 +42,9 @@ workload: { clients: 1, until: 3s, final: { after: 1s }, script: [{ at: 1s, clie
   expect([1.01, 1.5, 2.01].map((seconds) => valueAt(figures[0]!, seconds * 1e9))).toEqual([1, null, 2]);
   const strip = { ...figures[0]!, everyNs: 5e8, values: [1, 8, 3] };
   expect([0, 0.51, 1.2].map((seconds) => partText(strip, seconds * 1e9, 1.3e9))).toEqual([
-    "0s to 500ms",
-    "500ms to 1s",
-    "1s to 1.300s",
+    "0.0s to 0.5s",
+    "0.5s to 1.0s",
+    "1.0s to 1.3s",
   ]);
   expect(figures[1]!.values.filter((value) => value !== 0)).toEqual([40, 40]);
 });

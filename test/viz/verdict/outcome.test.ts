@@ -88,6 +88,15 @@ test.each<[RunOutcome, RunOutcome, string]>([
   expect(effectOf(a, b, [], true).headline).toBe(headline);
 });
 
+test("a change gets no credit for a check that was violated before it", () => {
+  const { checks, metrics } = outcome("fail", 0, 1);
+  const late = { metrics, checks: [{ ...checks[0]!, name: "converged", atNs: 5e9 }] };
+  const passed = { metrics, checks: [{ ...checks[0]!, name: "converged", status: "pass" as const }] };
+  const headlineOfChangeAt = (ns: number): string => effectOf(late, passed, [], true, undefined, ns).headline;
+  expect(headlineOfChangeAt(9e9)).toBe("The change did not help: the violation of converged came before it.");
+  expect(headlineOfChangeAt(4e9)).toBe("The change helped: converged now holds.");
+});
+
 test("two unrelated runs are compared without speaking of a change", () => {
   const drawn = [{ isGain: false, text: "an outage" }];
   const { headline, differences } = effectOf(outcome("fail", 0, 0.5), outcome("pass", 0, 1), drawn, false);

@@ -2,7 +2,7 @@
  * Time series of a run: the protocol's metrics (its "courses"), and the clients' throughput. A `Figure` is one series,
  * with one value for each period of equal length. Series without a positive value are left out, except the main one.
  */
-import { formatInstant } from "../../../sim/text/times.ts";
+import { tickText } from "../../../sim/text/times.ts";
 import type { MetricCourse } from "../../../sim/explain/steps/index.ts";
 import { formatMetric } from "../../../sim/text/units.ts";
 import type { MetricUnit } from "../../../sim/metrics/metric.ts";
@@ -103,12 +103,12 @@ export function valueAt(figure: Figure, timeNs: number): number | null {
   return figure.values[periodAt(figure, timeNs)] ?? null;
 }
 
-/** The period that contains a time, as in `0s to 500ms`. */
+/** The period that contains a time, as in `0.5s to 1.0s`. */
 export function partText(figure: Figure, timeNs: number, endNs: number): string {
   const { everyNs } = figure;
   const period = periodAt(figure, timeNs);
   const endsNs = [period * everyNs, Math.min((period + 1) * everyNs, endNs)];
-  return endsNs.map((ns) => formatInstant(ns, endsNs)).join(" to ");
+  return endsNs.map((ns) => tickText(ns, everyNs)).join(" to ");
 }
 
 function periodAt({ values, everyNs }: Figure, timeNs: number): number {

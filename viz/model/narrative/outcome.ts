@@ -20,6 +20,8 @@ export interface Check {
   readonly comparison?: string | undefined;
   /** The event that shows the violation. */
   readonly event: number | undefined;
+  /** When it was violated. */
+  readonly atNs?: number | undefined;
 }
 
 export interface Measurement {
