@@ -63,6 +63,7 @@ browserTest("Enter wraps around to the first match, and a stale read shows its o
   await expect.poll(() => page.textContent(".clock")).toBe("2.000000s");
 
   await page.selectOption(".key-choice", "k3");
+  await page.getByRole("tab", { name: "What happened" }).click();
   await page.getByRole("button", { name: "Go to the next stale read" }).click();
   await drawn(page);
   const [, key] = /read (k\d)/.exec((await page.textContent(".now h2"))!)!;
