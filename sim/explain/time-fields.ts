@@ -1,7 +1,7 @@
 /** Shows the times in a protocol's data with their units. */
 import { timeKindOf } from "../text/time-names.ts";
-import { formatInstant } from "../text/times.ts";
-import { formatDuration, formatTime } from "../text/units.ts";
+import { formatExactInstant, formatInstant } from "../text/times.ts";
+import { formatDuration } from "../text/units.ts";
 
 const DISTRIBUTION = /^(constant|uniform|normal|exponential|lognormal|pareto|empirical)$/;
 
@@ -10,7 +10,7 @@ const DISTRIBUTION = /^(constant|uniform|normal|exponential|lognormal|pareto|emp
  * the value, and `isFault` says that the data are the parameters of a fault.
  */
 export const withReadableTimes = (value: unknown, name = "", isFault = false): unknown =>
-  withTimes(value, name, { isFault, stampText: formatTime });
+  withTimes(value, name, { isFault, stampText: formatExactInstant });
 
 /** For tables, which mark the newest value in another way. */
 export const withRoundedTimes = (value: unknown, name = ""): unknown =>

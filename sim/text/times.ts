@@ -34,6 +34,10 @@ export function formatInstant(ns: number, others: readonly number[] = []): strin
   return inSeconds(rounded);
 }
 
+/** A point in time with every digit, in the notation of `formatInstant`: `7.301992s`, `480h0m32.890s`. */
+export const formatExactInstant = (ns: number): string =>
+  ns >= LONG_NS && Number.isSafeInteger(ns) ? inMinutes(ns, ns) : formatTime(ns);
+
 /** Times for a column: with their seconds, all equally wide, and aligned on the decimal point. */
 export function formatTimeColumn(times: readonly number[]): string[] {
   const parts = times

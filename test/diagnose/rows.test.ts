@@ -473,6 +473,6 @@ test("hours into a run, rows have distinct times, and a stored clock reading is 
     },
     { nodes: 1, duration: "76h" },
   );
-  expect(rows.at(-1)).toContain("seen 270000.005s");
+  expect(rows.at(-1)).toContain("seen 75h0m0.005s");
   expect(formatStepTimes([ms(hours75), ms(hours75 + 5)])).toEqual(["75h", "75h0m0.005s"]);
 });

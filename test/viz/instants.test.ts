@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { Canvas } from "../../sim/explain/figure/canvas.ts";
 import { Frame } from "../../sim/explain/figure/frame.ts";
-import { formatInstant, momentText, tickText } from "../../sim/text/times.ts";
+import { formatExactInstant, formatInstant, momentText, tickText } from "../../sim/text/times.ts";
 import { targetOf } from "../../viz/find/target.ts";
 import { secondsText } from "../../viz/live/render.ts";
 import { plainText } from "../../viz/model/layout/plainText.ts";
@@ -11,7 +11,13 @@ const DAY_NS = 86_400e9;
 
 test("the steps, the clock, the state and the ruler write an instant after 20 days alike", () => {
   const ns = 20 * DAY_NS + 3.89e9;
-  const texts = [formatInstant(ns), plainText(ns, "leaseUntil"), tickText(ns, 1e6), secondsText(ns)];
+  const texts = [
+    formatInstant(ns),
+    formatExactInstant(ns),
+    plainText(ns, "leaseUntil"),
+    tickText(ns, 1e6),
+    secondsText(ns),
+  ];
   expect(new Set(texts)).toEqual(new Set(["480h0m3.890s"]));
   expect(momentText(ns)).toBe("480h0m3.890000s");
 });

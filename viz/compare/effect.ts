@@ -48,7 +48,9 @@ export function effectOf(
     (name) => isHarmCount(name, a) || isHarmCount(name, b),
   );
   const differences = [
-    ...checkNames.filter((name) => !isMetric(name) && isComparable(name)).flatMap((name) => verdictDifference(name, a, b)),
+    ...checkNames
+      .filter((name) => !isMetric(name) && isComparable(name))
+      .flatMap((name) => verdictDifference(name, a, b)),
     ...figureDifferences,
     ...[...new Set([...checkNames.filter(isMetric), ...harmCounts])].flatMap((name) => metricDifference(name, a, b)),
   ];

@@ -15,7 +15,7 @@ import { StateReader } from "../../data/readable/reader.ts";
 import type { ReadListener } from "../../data/readable/wrapper.ts";
 import type { NodeId } from "../../protocol.ts";
 import { timeKindOf } from "../../text/time-names.ts";
-import { formatTime } from "../../text/units.ts";
+import { formatExactInstant } from "../../text/times.ts";
 import type { View } from "./invariant.ts";
 import { readableView } from "./readable-view.ts";
 
@@ -172,14 +172,14 @@ const fieldOfEntry = (key: string, outer: string): string => (key === "" || /\d/
 /** JSON, in which times have their unit. `name` is the field that holds the value. */
 function fullText(value: unknown, name = ""): string {
   if (value instanceof Log) return `of length ${value.length}`;
-  if (typeof value === "number" && timeKindOf(value, name) !== undefined) return formatTime(value);
+  if (typeof value === "number" && timeKindOf(value, name) !== undefined) return formatExactInstant(value);
   if (typeof value !== "object" && typeof value !== "string") return String(value);
 
   const fields = new Map<unknown, string>();
   function withTimes(this: unknown, key: string, inner: unknown): unknown {
     const field = fieldOfEntry(key, fields.get(this) ?? name);
     if (isObject(inner)) fields.set(inner, field);
-    return typeof inner === "number" && timeKindOf(inner, field) !== undefined ? formatTime(inner) : inner;
+    return typeof inner === "number" && timeKindOf(inner, field) !== undefined ? formatExactInstant(inner) : inner;
   }
   return JSON.stringify(value, withTimes);
 }

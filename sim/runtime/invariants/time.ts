@@ -1,6 +1,7 @@
 /** The time that invariants see, and a record of what the current evaluation has read of it. */
 import type { NodeId, ViewTime } from "../../protocol.ts";
-import { formatDuration, formatTime } from "../../text/units.ts";
+import { formatExactInstant } from "../../text/times.ts";
+import { formatDuration } from "../../text/units.ts";
 
 export interface ClockedNode {
   readonly isPaused?: boolean;
@@ -48,9 +49,9 @@ export class InvariantTime {
       const errorNs = this.#clockOf(node) - this.#nowNs;
       const error = errorNs === 0 ? "" : ` (${formatDuration(Math.abs(errorNs))} ${errorNs > 0 ? "ahead" : "behind"})`;
       const pause = this.#isPaused(node) ? ", and it is paused" : "";
-      return `${node}'s clock shows ${formatTime(this.#clockOf(node))}${error}${pause}`;
+      return `${node}'s clock shows ${formatExactInstant(this.#clockOf(node))}${error}${pause}`;
     });
-    return [`now is ${formatTime(this.#nowNs)}`, ...clocks].join("; ");
+    return [`now is ${formatExactInstant(this.#nowNs)}`, ...clocks].join("; ");
   }
 
   #clockOf(node: NodeId): number {

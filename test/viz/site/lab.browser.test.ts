@@ -49,8 +49,10 @@ browserTest(
     await page.waitForSelector(".compare-clock");
     await drawn(page);
     expect(await tabs.allTextContents()).toEqual(["s", "s (2)", expect.stringMatching(/crashes at 9.2s$/)]);
-    expect(await page.textContent(".workspace")).toContain("The change did not help: the violation of converged came before it.");
-  expect(await page.textContent(".workspace")).toMatch(/duration.*10s.*10\.220000001s/);
+    expect(await page.textContent(".workspace")).toContain(
+      "The change did not help: the violation of converged came before it.",
+    );
+    expect(await page.textContent(".workspace")).toMatch(/duration.*10s.*10\.220000001s/);
   },
 );
 

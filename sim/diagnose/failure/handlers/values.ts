@@ -7,7 +7,8 @@ import type { StepChange } from "../../../explain/steps/index.ts";
 import { withReadableTimes } from "../../../explain/time-fields.ts";
 import { formatValue } from "../../../explain/value.ts";
 import { equal, Log, SortedMap, type AnyProtocol, type Request } from "../../../protocol.ts";
-import { countOf, formatTime } from "../../../text/units.ts";
+import { formatExactInstant } from "../../../text/times.ts";
+import { countOf } from "../../../text/units.ts";
 import type { Call } from "./calls.ts";
 import { shownName, withPart } from "./shown.ts";
 import { deltaOf, keptEntries, type Write } from "./writes.ts";
@@ -46,7 +47,7 @@ function readableNumber(value: number, fieldName: string): number | string {
 
   const looksLikeTime = withReadableTimes(value, fieldName) !== value;
   // A time is not rounded, because it may be a counter.
-  return looksLikeTime ? formatTime(value) : value;
+  return looksLikeTime ? formatExactInstant(value) : value;
 }
 
 export function isRequest(value: unknown): value is Request {

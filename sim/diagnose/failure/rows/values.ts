@@ -2,7 +2,7 @@
 import { equal, Log, SortedMap } from "../../../protocol.ts";
 import type { State } from "../../../runtime/snapshot.ts";
 import { shorten } from "../../../text/shorten.ts";
-import { formatTime } from "../../../text/units.ts";
+import { formatExactInstant } from "../../../text/times.ts";
 import type { Call } from "../handlers/calls.ts";
 import { isTable, nameOf, pathOf, type Entry } from "../handlers/entries.ts";
 import { isRequest, requestText, valueText } from "../handlers/values.ts";
@@ -41,7 +41,7 @@ const isOperation = (value: any): boolean =>
 
 /** Plain data, with each operation and time as its text, and without the fields that say nothing. */
 function abbreviated(value: any, times: Times): unknown {
-  if (times.has(value)) return formatTime(value);
+  if (times.has(value)) return formatExactInstant(value);
   if (Array.isArray(value)) return value.map((item) => abbreviated(item, times));
   if (value instanceof Log) return abbreviated(value.slice(value.base), times);
   if (value instanceof SortedMap) return abbreviated(value.toJSON(), times);
