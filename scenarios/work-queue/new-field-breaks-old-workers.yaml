@@ -9,7 +9,14 @@ options: { limit: 2 }
 nodes: 2
 duration: 30s
 network: { latency: 1ms..5ms }
-workload: { from: 0s, clients: 4, rate: 60/s, keys: { count: 1 }, operations: { enqueue: 40, dequeue: 60 }, until: 20s }
+workload:
+  from: 0s
+  clients: 4
+  rate: 60/s
+  keys: { count: 1 }
+  operations: { enqueue: 40, dequeue: 60 }
+  until: 20s
+  final: { after: 3s }
 faults:
   - { name: upgrade the first two instances, at: 3s, for: 100ms, upgrade: [c1, c2], to: 3 }
   - { name: upgrade the other two, at: 13s, for: 100ms, upgrade: [c3, c4], to: 3 }

@@ -9,7 +9,13 @@ options: { failures: 10%, lease: 300ms, limit: 5, poison: 7 }
 nodes: 2
 duration: 24s
 network: { latency: lognormal(2ms 10ms), loss: 0.5% }
-workload: { clients: 5, rate: 40/s, keys: { count: 2 }, operations: { enqueue: 40, dequeue: 60 }, until: 15s }
+workload:
+  clients: 5
+  rate: 40/s
+  keys: { count: 2 }
+  operations: { enqueue: 40, dequeue: 60 }
+  until: 15s
+  final: { after: 3s }
 faults:
   - { between: [1s, 14s], random: { intensity: 40% } }
   - { every: 3s, between: [1s, 14s], for: 500ms, pause: c1 }

@@ -20,6 +20,7 @@ import { testedProtocols } from "../registry.ts";
 
 /** A bounded counter starts at zero, and rightly refuses decrements unless increments keep it stocked. */
 const WORKLOADS: Readonly<Record<string, object>> = {
+  "work-queue": { operations: { enqueue: 1, dequeue: 3 } },
   "crdt-bounded-counter": { keys: { count: 1 }, operations: { read: 1, increment: 3, decrement: 1 } },
 };
 

@@ -109,7 +109,7 @@ expect: { partitions.unowned.sum: "< 2s" }`;
 describe("expiry", () => {
   const sends = (...seconds: number[]) =>
     seconds.map((at) => `{ at: ${at}s, client: producer-1, send: k1 }`).join(", ");
-  const everySecond = `duration: 9s\nworkload: { until: 9s, clients: { producer: 1, consumer: 0 }, script: [${sends(1, 2, 3, 4, 5, 6, 7, 8)}] }`;
+  const everySecond = `duration: 9s\nexpect: { delivered: off }\nworkload: { until: 9s, clients: { producer: 1, consumer: 0 }, script: [${sends(1, 2, 3, 4, 5, 6, 7, 8)}] }`;
 
   // The last check is at 8.4 s, when the records up to 5 s have expired. Segments of three begin at 1, 4 and 7 s.
   it.each([

@@ -42,7 +42,7 @@ describe("a receive", () => {
     const steps = ["1s c1 enqueue", "1100ms c1 enqueue", "2s c2 dequeue", "3s c3 dequeue"];
     const outcome = script("order: key, lease: 30s, work: 20s", steps, "expect: { delivered: true }");
     expect(receives(outcome).at(-1)).toEqual([null, 3]);
-    expect(outcome.result.expectations.find(({ name }) => name === "delivered")?.verdict).toBe("unknown");
+    expect(outcome.result.expectations.find(({ name }) => name === "delivered")?.verdict).toBe("pass");
   });
 
   it("that is retried leases only one job", () => {

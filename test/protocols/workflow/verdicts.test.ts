@@ -54,7 +54,7 @@ describe("a run whose workflows are stuck", () => {
     [["expect={ progress: off }"]],
     [["expect={ invariants: true }", "guarantees=off"]],
     [["expect={ work.workflows.overdue: '< 100' }"]],
-    [["expect={ workflows.stuck.last: '> 0' }"]],
+    [["expect={ workflows.stuck.last: '> 0', progress: off }"]],
     [["expect={ invariants: true }", crash("role(worker)")]],
     [["expect={ invariants: true }", "faults=[{ at: 6s, for: 22s, crash: role(worker) }]"]],
   ])("passes with %j, which allows that", (settings) => {
