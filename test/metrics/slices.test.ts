@@ -63,7 +63,11 @@ describe("slices", () => {
   test("leave every limit unknown if they have no operations", () => {
     const limits = { "latency.p50@late": "< 1s", "operations.perSecond@late": "< 1", "availability@late": "> 1%" };
     const { expectations } = runOf({ slices: { late: { between: ["5s", "6s"] } }, expect: limits });
-    expect(expectations.slice(1).map(({ verdict }) => verdict)).toEqual(["unknown", "unknown", "unknown"]);
+    expect(expectations.filter(({ name }) => name in limits).map(({ verdict }) => verdict)).toEqual([
+      "unknown",
+      "unknown",
+      "unknown",
+    ]);
   });
 
   test.each([

@@ -146,13 +146,15 @@ test("overlapping crashes end with the last one", () => {
   expect(result.impact!.groups).toMatchObject([{ faults: [0, 1], untilNs: ms(3500) }]);
 });
 
-test("under a lasting fault, a guarantee that holds is checked, and one that does not is skipped", () => {
+test("under a lasting fault, a guarantee is checked on the replicas that still reach each other", () => {
   const under = (fault: object) =>
     observe({ protocol: "lww-register", nodes: 3, duration: "6s", workload: { rate: "10/s" }, faults: [fault] }).result;
   const { expectations, verdict } = under({ at: "1s", crash: "n1" });
   expect(verdict).toBe("pass");
   expect(expectations.find(({ name }) => name === "converged")!.detail).toContain("left out: n1 (down)");
-  expect(under({ at: "1s", isolate: "n1" }).notAsked!.map(({ name }) => name)).toContain("converged");
+  const isolated = under({ at: "1s", isolate: "n1" });
+  expect(isolated.expectations.find(({ name }) => name === "converged")!.detail).toContain("left out: n1");
+  expect(isolated.unchecked!.map(({ name }) => name)).toContain("converged");
 });
 
 test("Kafka's producer waits for its request timeout only if a lost request is not retransmitted", () => {

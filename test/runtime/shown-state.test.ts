@@ -76,18 +76,11 @@ const rowsOf = (map: object) => Object.values(map).map((value) => ({ value }));
 
 test.each<[string, (node: any, context: any) => boolean, string]>([
   ["crdt-pn-counter", ({ values }) => !valuesOf(values).some((one) => one.value < 0), "`values[…].value`"],
-  ["two-phase-commit", (node) => !valuesOf(node.transactions).some((one) => one.state), "`transactions[…].state`"],
   ["lww-register", ({ registers }) => !registers.has("key1"), "`registers.key1`, which never existed"],
   ["raft", (_, { all }) => all.n1?.role !== "leader", "reads `all.n1`"],
   ["raft", (_, { up, node }) => up[node]?.role !== "leader", "reads `up[…]`"],
   ["raft", ({ term }, { previous }) => !(previous?.term < term), "`previous` from its second argument"],
   ["raft", ({ log }) => log[log.length] === undefined, "reads `log[…]`, which was always undefined"],
-  ["raft", ({ log }) => !(log.size > 0), "`length` is for lists"],
-  [
-    "raft",
-    ({ log }) => log.every((entry: any) => entry.trem !== 1),
-    "`log[…].trem`, which was always undefined (the keys there include `term`, `command`)",
-  ],
   ["lww-register", ({ registers }) => registers.k1 !== 0 && registers.key1 === undefined, "`registers.key1`"],
   [
     "lww-register",
@@ -95,10 +88,22 @@ test.each<[string, (node: any, context: any) => boolean, string]>([
     "`registers[…]` as a number",
   ],
   ["crdt-pn-counter", ({ values }) => (values.k1?.value ?? 0) >= 0, "`values.k1.value`"],
-  ["abd", ({ registers }) => Object.values<any>(registers).every((one) => !one.val), "`registers[…].val`"],
   ["abd", ({ registers }) => !Object.values<any>(registers).some((one) => one.stamp > 2), ".stamp` as a number"],
   ["crdt-pn-counter", ({ values }) => !Object.values<any>(values).some((one) => one.value < 0), "`values[…].value`"],
   ["crdt-pn-counter", ({ values }) => !values.some(({ value }: any) => value < 0), "`values[…].value`"],
+])("a mistake is named, and the verdict stays: %s %s", (protocol, holds, warning) => {
+  expect(checked(protocol, holds)).toMatchObject({ verdict: "pass", warnings: [expect.stringContaining(warning)] });
+});
+
+test.each<[string, (node: any, context: any) => boolean, string]>([
+  ["two-phase-commit", (node) => !valuesOf(node.transactions).some((one) => one.state), "`transactions[…].state`"],
+  ["raft", ({ log }) => !(log.size > 0), "`length` is for lists"],
+  [
+    "raft",
+    ({ log }) => log.every((entry: any) => entry.trem !== 1),
+    "`log[…].trem`, which was always undefined (the keys there include `term`, `command`)",
+  ],
+  ["abd", ({ registers }) => Object.values<any>(registers).every((one) => !one.val), "`registers[…].val`"],
   ["crdt-pn-counter", ({ values }) => !Object.keys(values).some((key) => values[key].sum < 0), "`values[…].sum`"],
   [
     "two-phase-commit",
@@ -108,8 +113,9 @@ test.each<[string, (node: any, context: any) => boolean, string]>([
     },
     "`transactions[…].state`",
   ],
-])("a mistake is named, and the verdict stays: %s %s", (protocol, holds, warning) => {
-  expect(checked(protocol, holds)).toMatchObject({ verdict: "pass", warnings: [expect.stringContaining(warning)] });
+])("a field that no state has is named, and the verdict is unknown: %s %s", (protocol, holds, field) => {
+  const { verdict, expectations } = checked(protocol, holds);
+  expect([verdict, expectations[0]!.detail]).toEqual(["unknown", expect.stringContaining(field)]);
 });
 
 test.each<[string, (node: any, context: any) => boolean]>([

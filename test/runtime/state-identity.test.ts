@@ -138,9 +138,9 @@ test("an outer variable neither hides a violation nor causes one", () => {
   ).toEqual(["fail"]);
 });
 
-test("a misspelled field gets a warning next to a constant, and in a helper for a bundled protocol", () => {
+test("a misspelled field is unknown next to a constant, and gets a warning in a helper for a bundled protocol", () => {
   const direct = mine((node) => node.steps.every((step: any) => step === IDLE && !step.phaze));
-  expect(resultOf(custom, direct)).toEqual(["pass", expect.stringContaining("`steps[…].phaze`")]);
+  expect(resultOf(custom, direct)).toEqual(["unknown"]);
   const isOld = (entry: any): boolean => entry.trem < 5;
   const indirect = mine((node) => !node.log.some(isOld));
   expect(resultOf("raft", indirect)).toEqual(["pass", expect.stringContaining("`log[…].trem`")]);

@@ -63,10 +63,13 @@ export const declaredDead: Finder<"declaredDead"> = ({ watch: { falseDeaths }, c
  * The replicas that differ at the end. Any replica may lack the very last writes. So a replica counts only if it never
  * caught up after the last fault (`afterFault`), or is still behind a second (MIN_PARTIAL_NS) later (`atEnd`).
  */
-export const differing: Finder<"differing"> = ({ result, run: { world, scenario } }) => {
+export const differing: Finder<"differing"> = ({ result, run: { world, scenario, ending } }) => {
   const { impact, metrics, atLeast, expectations, conditions, fates } = result;
-  // Null means that the replicas never converged. A check of `converged` reports that itself.
-  if (metrics["convergence.timeNs"] !== null || expectations.some(({ name }) => name === "converged")) return [];
+  // A check of `converged` reports a difference itself, but it may pass without the replicas behind a partition.
+  const isSplit = ending.lasting.some((kind) => hasEffect(kind, "partition"));
+  const isChecked = expectations.some(({ name, verdict }) => name === "converged" && (verdict !== "pass" || !isSplit));
+  const hasConverged = metrics["convergence.timeNs"] !== null;
+  if (hasConverged || isChecked) return [];
 
   const catchUps = impact?.groups.at(-1)?.catchUp ?? [];
   const afterFault = catchUps.filter(({ afterNs, behind }) => afterNs === null && behind > 0);

@@ -101,7 +101,8 @@ test("a scripted `cas` that expects no value is neither a violation nor an outag
 });
 
 test.each([
-  [1, 2, "pass"],
+  // With an answer, the check is skipped, because the store has one replica.
+  [1, 2, undefined],
   [9, 3, "unknown"],
 ])("if a store ignores %i reads of a key, the final read is sent %i times", (DROPS, attempts, verdict) => {
   const workload = { script: [{ at: "100ms", client: "c1", write: "x" }], until: "1s", timeout: "300ms" };
@@ -109,7 +110,7 @@ test.each([
 
   expect(lines.filter((line) => line.startsWith("read x"))).toHaveLength(attempts);
   expect(verdicts["converged"]).toBe(verdict);
-  expect(warnings?.join().includes("failed before any fault") ?? false).toBe(verdict !== "pass");
+  expect(warnings?.join().includes("failed before any fault") ?? false).toBe(verdict === "unknown");
 });
 
 test("SPLITBRAIN_OTHERS needs no `peers`", () => {
