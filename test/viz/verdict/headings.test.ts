@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { spreadMechanism } from "../../../sim/explain/spread/mechanism.ts";
 import type { MechanismQuery } from "../../../sim/explain/figure/mechanism/model.ts";
 import type { RunResult } from "../../../sim/result/result.ts";
+import type { ValueSpan } from "../../../viz/drawing/laneValues.ts";
 import { Session } from "../../../viz/model/navigation/session.ts";
 import { Run } from "../../../viz/model/run.ts";
 import { headingOf } from "../../../viz/panes/heading.ts";
@@ -69,11 +70,13 @@ async function checkClaims(source: string) {
       const write = events.find(
         (event) => event.kind === "invoke" && event.key === key && [event.data].flat().at(-1) === Number(value),
       );
-      const spans = desk.values(key).filter(({ node, until }) => run.nodes[node] === replica && until > healed.id);
-      const sinceHeal = spans.filter(({ from }) => from <= shown.id);
-      const hadItAllAlong =
-        sinceHeal.some(({ from }) => from <= healed.id) &&
-        sinceHeal.every(({ label }) => label.split(",")[0] === `${key} = ${value}`);
+      // A replica without the key has no span.
+      const isHeld = ({ node, label }: ValueSpan): boolean =>
+        run.nodes[node] === replica && label.split(",")[0] === `${key} = ${value}`;
+      const held = desk.values(key).filter(isHeld);
+      const hadItAllAlong = events
+        .slice(healed.id, shown.id)
+        .every(({ id }) => held.some(({ from, until }) => from <= id && id < until));
       expect(write?.time, heading).toBeLessThanOrEqual(timeNs);
       expect(hadItAllAlong, heading).toBe(false);
       checked.lack += 1;
