@@ -82,6 +82,8 @@ function overTimeSection(page: SweepPage): HTMLElement[] {
   if (figure === undefined) return [];
 
   const svg = new DOMParser().parseFromString(overTimeSvg(figure, { isInPage: true }), "image/svg+xml");
+  // An image could not contain links.
+  svg.documentElement.setAttribute("role", "group");
   for (const curve of svg.querySelectorAll<SVGElement>("[data-item]")) {
     const cell = page.cells[Number(curve.dataset["item"])]!;
     const [seed] = Object.values(cell.figures).flatMap((figures) => figures?.medianSeed ?? []);
