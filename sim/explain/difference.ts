@@ -1,4 +1,5 @@
 /** Where two runs first differ, in words: what happens there on each side, what it is about, and what led to it. */
+import { isSegment } from "../wire/segments.ts";
 import { type Comparison, differingFields, type FieldDifference } from "../trace/compare.ts";
 import type { TraceEvent } from "../trace/event.ts";
 import type { EventLookup } from "../trace/lookup.ts";
@@ -88,7 +89,7 @@ export function explainDifference(found: Comparison, a: ComparedRun, b: Compared
     event: at,
     timeNs: Math.min(here?.time ?? Infinity, there?.time ?? Infinity),
     ...withSeeds(explain(place), a, b),
-    fields: here === undefined || there === undefined ? [] : differingFields(here, there),
+    fields: here === undefined || there === undefined ? [] : shownFields(here, there),
     a: sideOf(a, here, thereInA),
     b: sideOf(b, there, hereInB),
   };
@@ -245,4 +246,17 @@ function inWords(run: ComparedRun, event: TraceEvent): string {
 function causeInWords(run: ComparedRun, id: number): string {
   const cause = run.events.at(id);
   return cause === undefined ? `Event ${id}` : `Event ${id} (${inWords(run, cause)})`;
+}
+
+function shownFields(a: TraceEvent, b: TraceEvent): FieldDifference[] {
+  const isPayload = [a, b].every(({ data }) => isSegment(data) || Object(data).base64 === undefined);
+  return isPayload ? differingFields(a, b).map(withDecodedBytes) : differingFields(a, b);
+}
+
+/** Nobody can read base64, and the mask could not find a secret in a part of it. */
+function withDecodedBytes(difference: FieldDifference): FieldDifference {
+  if (difference.field !== "data.base64") return difference;
+
+  const decoded = (value: unknown): unknown => (typeof value === "string" ? atob(value) : value);
+  return { field: "data.bytes", a: decoded(difference.a), b: decoded(difference.b) };
 }

@@ -91,6 +91,14 @@ test("a page keeps the digest, short values and the names of services", () => {
   expect(unpacked("hunt/s-seed1.failure.html")).toContain("Host: payments");
 });
 
+test("`merge` masks a token that the environment file no longer has", { timeout: 120_000 }, async () => {
+  renameSync(join(cwd, "app.env"), join(cwd, "gone.env"));
+  const { stdout } = await command("merge", "hunt/s-seed1.hunt.jsonl", "--out", "merged");
+  renameSync(join(cwd, "gone.env"), join(cwd, "app.env"));
+  expect(stdout).toContain("echoed ****");
+  expect([stdout, ...filesIn("merged").map(unpacked)].join()).not.toContain(FROM_FILE);
+});
+
 test("no export has a token, even once the environment file is gone", { timeout: 120_000 }, async () => {
   const targets = ["html", "site", ...Object.keys(formats)];
   renameSync(join(cwd, "app.env"), join(cwd, "gone.env"));

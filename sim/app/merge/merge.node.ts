@@ -36,15 +36,22 @@ export async function merge(
   const whole = wholeJournal(found);
   const stored = await (whole ? openWholeHunt(whole, allowsCommands) : openShards(found, folder, allowsCommands));
   const result = await resultOf(stored, settings, caller);
-  if (stored.scenario !== undefined) return withoutSecrets(result, stored.scenario, settings);
-  if (result.protocol !== SERVICES || settings.showsSecrets === true) return result;
+  if (result.protocol !== SERVICES) return result;
 
-  caller.warn(
-    "warning: the scenario cannot be loaded, so the report and the page may show the values of its environment " +
-      "files. To mask them, run `merge` in the folder in which the hunt ran.",
-  );
-  return new Secrets([result.files.journal]).maskData(result);
+  const current = stored.scenario === undefined ? result : withoutSecrets(result, stored.scenario, settings);
+  if (settings.showsSecrets === true) return current;
+
+  // The recorded messages may quote values that the environment files no longer have.
+  const fingerprints = found.flatMap(({ journal }) => journal.header.secrets ?? []);
+  if (stored.scenario === undefined && fingerprints.length === 0) caller.warn(UNKNOWN_SECRETS);
+  const recorded = new Secrets([result.files.journal, ...(stored.scenario?.world.nodes ?? [])]);
+  recorded.lookFor(fingerprints);
+  return recorded.maskData(current);
 }
+
+const UNKNOWN_SECRETS =
+  "warning: the scenario cannot be loaded, so the report and the page may show the values of its environment " +
+  "files. To mask them, run `merge` in the folder in which the hunt ran.";
 
 async function resultOf(stored: StoredHunt, settings: MergeSettings, caller: Caller): Promise<HuntResult> {
   const { campaign, planned, merged } = stored;

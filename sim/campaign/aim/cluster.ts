@@ -65,7 +65,9 @@ const ONLY_INVARIANTS = { expect: { invariants: true } };
 export function aimedCluster(generation: Generation, seed: number, dice: Dice, load: LoadData): AimedCluster {
   const { context, base: generated } = generateBase(forWalks(generation, dice), seed, 0);
   const ownFaults = ownFaultsOf(context, dice);
-  const plain = dice.chance(PLAIN_SHARE) ? withPlainEnvironment(context, generated, dice) : generated;
+  const plain = dice.chance(PLAIN_SHARE)
+    ? withPlainEnvironment(context, generated, dice)
+    : withoutLoss(context, generated);
   const base = { ...omit(plain, ["faults", "duration"]), ...(ownFaults.length > 0 && { faults: ownFaults }) };
 
   const untimed = generated.workload && { workload: omit(generated.workload, WORKLOAD_TIMES) };
@@ -127,6 +129,13 @@ function forWalks(generation: Generation, dice: Dice): Generation {
     hasRealTiming: true,
     defaultOptions: generation.defaultOptions === true || dice.chance(0.5),
   };
+}
+
+/** Under random loss a deadline holds only with some probability, and thousands of walks would find the exception. */
+function withoutLoss({ stated }: RunContext, base: SwarmData): SwarmData {
+  return base.network === undefined
+    ? base
+    : { ...base, network: { ...omit(base.network, ["loss"]), ...stated.network } };
 }
 
 /** A quick and reliable network and disk. What the user stated stays. */

@@ -3,6 +3,7 @@
  * which campaign it is; each further one is an outcome, in the order in which they came. It is only ever added to, so that
  * a program that is killed loses at most the line that it was writing.
  */
+import type { Fingerprint } from "../../trace/fingerprints.ts";
 import { parseDocument } from "yaml";
 import { equal } from "../../data/equal.ts";
 import { isBefore } from "../../scenario/versions/release.ts";
@@ -38,6 +39,8 @@ export interface JournalHeader {
   readonly steering?: string | undefined;
   /** Of a search for a design: the `repeat` that it began with. */
   readonly repeat?: number | undefined;
+  /** Of the scenario's secrets, so that `merge` masks them even if they have since been replaced. Not compared. */
+  readonly secrets?: readonly Fingerprint[] | undefined;
   /** Which part of the campaign it is, where it is not the whole. */
   readonly shard?: ShardHeader | undefined;
 }

@@ -65,16 +65,17 @@ export function keepsClientsTrying(
     const countOf = (invoked: readonly ObservedOperation[]): number =>
       new Set(invoked.map(({ client }) => client)).size;
     const trying = countOf(operations.filter(isLateTry));
-    const lastTryNs = Math.max(...operations.map(({ atNs }) => atNs).filter((atNs) => atNs < deadlineNs));
-    return { isAnyTrying: trying > 0, quitting: countOf(operations) - trying, idleNs: deadlineNs - lastTryNs };
+    const lastTriesNs = new Map(operations.flatMap(({ client, atNs }) => (atNs < deadlineNs ? [[client, atNs]] : [])));
+    const idleNs = deadlineNs - Math.min(...lastTriesNs.values());
+    return { isAnyTrying: trying > 0, quitting: countOf(operations) - trying, idleNs };
   };
   const found = clientsOf(look(original)!);
   return (candidate) => {
     const seen = patienceOf(candidate) === patienceOf(original) ? look(candidate) : undefined;
     if (seen === undefined) return false;
     const { isAnyTrying, quitting, idleNs } = clientsOf(seen);
-    // Clients that pause between their tries may miss that moment. They must not stop any sooner.
-    if (!found.isAnyTrying) return isAnyTrying || idleNs <= found.idleNs;
+    // Clients that pause between their tries may miss that moment. None of them may stop any sooner.
+    if (!found.isAnyTrying) return quitting === 0 || idleNs <= found.idleNs;
     return isAnyTrying && quitting <= found.quitting;
   };
 }
