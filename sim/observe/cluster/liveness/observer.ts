@@ -150,13 +150,14 @@ class LivenessObserver implements Observer, TraceSink {
     const period = this.periodsOf("delivered")?.current;
     if (period === undefined) return lasting;
 
-    // A member that has left is as missing as one that has crashed.
+    // A member that has left impairs the cluster only if the protocol needs it.
+    const applies = period.applicability.type === "applies";
     const hasMemberLeft =
       !period.isComplete && world.nodes.some(({ hasBeenThere, isThere }) => hasBeenThere && !isThere);
-    if (hasMemberLeft && world.protocol.copes?.includes("leave") !== true) return [...lasting, "leave"];
+    if (hasMemberLeft && !applies) return [...lasting, "leave"];
     if (lasting.length === 0) return [];
 
-    const isSound = period.applicability.type === "applies" && period.isComplete;
+    const isSound = applies && period.isComplete;
     const areNodesRunning = world.present.every((node) => period.core.has(node));
     const clients = servedClients(world, { ...period, toleratedUnreachable: 0 }, this.#limitNs("delivered"));
     return isSound && areNodesRunning && clients.size === world.clients.length ? [] : lasting;
