@@ -2,7 +2,7 @@
 import { writeSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 
-const { library, module, options } = JSON.parse(process.argv[2]);
+const { library, module, options } = JSON.parse(process.argv[2] ?? "{}");
 
 function finish(verdict, message) {
   const { user, system } = process.cpuUsage();
