@@ -108,7 +108,7 @@ test("an empty dequeue with a version does not show that the queue was drained",
   expect([verdictWith({}), verdictWith({ version: 1 })]).toEqual(["fail", "unknown"]);
 });
 
-test("a run of the simulator may end before its queue is drained", () => {
+test("a run that ends before its queue is drained is continued for the final reads", () => {
   const script = [
     { at: "0s", client: "c1", enqueue: "k1" },
     { at: "0s", client: "c1", enqueue: "k1" },
@@ -122,7 +122,7 @@ test("a run of the simulator may end before its queue is drained", () => {
     workload: { clients: 1, script },
     expect: { delivered: true },
   });
-  expect(expectations.find(({ name }) => name === "delivered")?.verdict).toBe("unknown");
+  expect(expectations.find(({ name }) => name === "delivered")?.verdict).toBe("pass");
 });
 
 test("a dequeue with an unknown outcome explains a missing message only if it may consume from that queue", () => {

@@ -16,4 +16,4 @@ options:
 duration: 4s
 workload: { clients: { producer: 1, consumer: 1 }, rate: 10/s, arrivals: regular, keys: { count: 1 }, until: 3500ms }
 faults: [{ at: 1s, for: 2s, crash: consumer-1 }]
-expect: { invariants: true, consumers.failed.count: "== 1" }
+expect: { invariants: true, consumers.failed.count: "== 1", delivered: off }
