@@ -8,6 +8,7 @@ import { loadFor } from "../../scenario/load.ts";
 import { fixedTiming, ifValid } from "../long-faults/scenarios.ts";
 import type { Watched } from "../long-faults/timers.ts";
 import { time, type Fields } from "../swarm/data.ts";
+import { withMutant } from "../swarm/plan.ts";
 import { attempt } from "./attempt.ts";
 import { replacedBy } from "./fold.ts";
 import type { Search } from "./search.ts";
@@ -37,7 +38,7 @@ export const lengthened: Search = {
     };
 
     const protocol = runs.protocols[watched.scenario.protocolName]!;
-    const scenario = ifValid(() => loadFor(protocol, JSON.stringify(data)));
+    const scenario = ifValid(() => loadFor(protocol, JSON.stringify(withMutant(runs.plan, data))));
     const longer = scenario && { ...scenario, generated: { ...generated, data } };
     const run = attempt(runs, (isQuick) => (isQuick ? undefined : longer));
     if (run?.kind === "fail") return run;

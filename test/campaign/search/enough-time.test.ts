@@ -1,5 +1,7 @@
 /** A hunt gives a protocol the time that it needs, and checks its guarantees in most runs. */
 import { expect, test, vi } from "vitest";
+import { runJob } from "../../../sim/campaign/jobs/run-job.ts";
+import { swarmPlan } from "../../../sim/campaign/swarm/plan.ts";
 import { assertProperty, defineProtocol, seconds, type Request } from "../../../sim/index.ts";
 import { emptyFolder } from "../../cli/cli.ts";
 
@@ -64,6 +66,18 @@ const producer = defineProtocol<{ waiting: readonly Request[]; id: number }, For
 
 test("runs that end before a resend timer of 30 s are lengthened", async () => {
   await expect(assertProperty(producer, { ...quick(), runs: 4 })).resolves.toMatchObject({ runs: 4 });
+});
+
+test("a lengthened run keeps the hunt's mutant", () => {
+  const Stored = () => {
+    throw new Error("only a lengthened run gets this far");
+  };
+  const mutants = { throws: { summary: "Throws at its first acknowledgement.", onMessage: { Stored } } };
+  const protocols = { producer: { ...producer, mutants } };
+  const plan = { ...swarmPlan("producer", protocols), mutant: "throws" };
+
+  const kinds = [0, 1, 2, 3].map((index) => runJob(plan, { index, seed: index + 1, lean: true }, { protocols }).kind);
+  expect(kinds).toEqual(["fail", "fail", "fail", "fail"]);
 });
 
 test("a hunt in which no operation completes says that its runs may be too short", async () => {
