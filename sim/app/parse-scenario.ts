@@ -10,6 +10,7 @@ const CONTEXT_KEYS: OptionNames<ParseContext> = {
   bundled: true,
   overrides: true,
   isOneRun: true,
+  isReal: true,
   seed: true,
   mutant: true,
   files: true,

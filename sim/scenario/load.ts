@@ -12,12 +12,12 @@ export interface Source extends Pick<ParseContext, "file" | "bundled" | "files" 
   readonly protocols: Registry;
 }
 
-export type Changes = Pick<ParseContext, "overrides" | "seed" | "mutant" | "isOneRun">;
+export type Changes = Pick<ParseContext, "overrides" | "seed" | "mutant" | "isOneRun" | "isReal">;
 
 /** Throws an InputError with every error in the text. */
 export function load(source: Source, changes: Changes = {}): Scenario {
   const { text, file, protocols, bundled, files, writtenBy } = source;
-  const { overrides, seed, mutant, isOneRun } = changes;
+  const { overrides, seed, mutant, isOneRun, isReal } = changes;
   const find = (name: string) => (Object.hasOwn(protocols, name) ? protocols[name] : undefined);
   const protocolNames = Object.keys(protocols);
   return parseScenario(text, {
@@ -31,6 +31,7 @@ export function load(source: Source, changes: Changes = {}): Scenario {
     seed,
     mutant,
     isOneRun,
+    isReal,
   });
 }
 

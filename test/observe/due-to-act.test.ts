@@ -1,6 +1,7 @@
 /** A run is judged once the protocol has had its turn, and the checks that follow it do none of the system's work. */
 import { describe, expect, test, vi } from "vitest";
 import { defineProtocol, run, seconds, type Value } from "../../sim/index.ts";
+import { fromLink } from "../../sim/scenario/versions/release.ts";
 
 vi.spyOn(console, "warn").mockImplementation(() => undefined);
 
@@ -100,6 +101,13 @@ test("added final reads do not finish the jobs of dead workers", () => {
   expect(checkOf(withReads, "work.jobs.overdue")?.verdict).toBe("fail");
   expect(withReads.digest).toBe(withoutReads.digest);
   expect(withReads.metrics["work.jobs.overdue"]).toBe(withoutReads.metrics["work.jobs.overdue"]);
+});
+
+test.each([
+  ["work-queue", "21fdccb5866a27f3"],
+  ["kafka", "d2eac2d9135df121"],
+])("a link of 0.18 to %s keeps its final reads in the run, and the digest that 0.18.0 printed", (protocol, digest) => {
+  expect(run(fromLink(`protocol: ${protocol}\nduration: 8s\n\n#defaults=0.18`)).digest).toBe(digest);
 });
 
 test.each(["n1", "n2"])("a remove at %s that is undone is a lost write, although n2 took the add", (remover) => {

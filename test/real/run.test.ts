@@ -159,6 +159,18 @@ expect: { invariants: true }`,
     expect(ok.map(({ f }) => f)).toContain(operation);
   });
 
+  test("the final reads that `delivered` needs are added inside the run", slow, async () => {
+    const hasFinalRead = ({ ok }: RealRun): boolean => ok.some(({ client }) => client.startsWith("final-"));
+    const run = await runUntil(
+      hasFinalRead,
+      `
+protocol: kafka
+duration: 8s
+workload: { clients: 2, rate: 8/s, until: 3s }`,
+    );
+    expect([hasFinalRead(run), hasFailed(run)]).toEqual([true, false]);
+  });
+
   test("a module from `new protocol` runs on both hosts", async () => {
     const cwd = emptyFolder();
     await runApart(["new", "protocol", "mine"], cwd);

@@ -33,8 +33,9 @@ export interface LoadOptions extends Limit {
   readonly seed: number | undefined;
   readonly mutant: string | undefined;
   readonly overrides: readonly Override[];
-  /** As in `ParseContext`. */
+  /** These two are as in `ParseContext`. */
   readonly isOneRun?: boolean | undefined;
+  readonly isReal?: boolean | undefined;
   /** Receives progress notes while a protocol module is checked. */
   readonly say?: ((text: string) => void) | undefined;
   /** Without it, an image is looked for only when it first boots, so a stored scenario loads without its images. */
@@ -60,11 +61,11 @@ export async function loadSource(source: ScenarioSource, options: LoadOptions): 
 }
 
 async function load(source: ScenarioSource,
-  { seed, mutant, overrides, isOneRun, say, images, cpuLimitMs }: LoadOptions): Promise<LoadedScenario> {
+  { seed, mutant, overrides, isOneRun, isReal, say, images, cpuLimitMs }: LoadOptions): Promise<LoadedScenario> {
   const files = (name: string) => readBeside(source, name);
   const parse = (known: Registry, changes?: Changes): Scenario =>
     loadText({ text: source.text, file: source.file, protocols: known, files, writtenBy: source.writtenBy },
-      { overrides, seed, mutant, isOneRun, ...changes });
+      { overrides, seed, mutant, isOneRun, isReal, ...changes });
   const named = protocolsOf(source.text, overrides);
   const references = named.filter(isModuleName).map((name) => referenceTo(name, source, overrides));
   const services = named.includes(SERVICES) ? [await loadServices(source)] : [];

@@ -95,25 +95,26 @@ export function withFinal(file: ScenarioFile, protocol: AnyProtocol | undefined,
 }
 
 /** The state of a program cannot be copied, so its run cannot be continued. */
-function readsAfterRun({ hasOlderFinalReads }: ScenarioFile, protocol: AnyProtocol): boolean {
-  return hasOlderFinalReads !== true && !isAsyncNode(protocol) && commandOf(protocol) === undefined;
+function readsAfterRun({ addsReadsInRun }: ScenarioFile, protocol: AnyProtocol): boolean {
+  return addsReadsInRun !== true && !isAsyncNode(protocol) && commandOf(protocol) === undefined;
 }
 
-/** Sets `hasOlderFinalReads`. `storedBy` is the release that wrote the trace or journal which holds the scenario. */
-export function withOlderFinalReads(file: ScenarioFile, reader: Reader, storedBy: string | undefined): ScenarioFile {
-  const release = releaseOf(file, reader.document.source.text) ?? storedBy;
-  const isOlder = isBefore(release, FINAL_READS_FOLLOW_SINCE);
-  return isOlder ? { ...file, hasOlderFinalReads: true } : file;
-}
-
-/** A scenario that is derived from an older release's no longer names that release, so it states the added reads. */
-export function explicitFinalReads(
-  { hasOlderFinalReads, workload, services }: ScenarioFile,
+/** Sets `addsReadsInRun`. `writtenBy` is the release that wrote the trace or journal which holds the scenario. */
+export function withReadsInRun(
+  file: ScenarioFile,
   reader: Reader,
-): Override[] {
+  { writtenBy, isReal }: { readonly writtenBy?: string | undefined; readonly isReal?: boolean | undefined },
+): ScenarioFile {
+  const release = releaseOf(file, reader.document.source.text) ?? writtenBy;
+  const isOlder = isBefore(release, FINAL_READS_FOLLOW_SINCE);
+  return isOlder || isReal ? { ...file, addsReadsInRun: true } : file;
+}
+
+/** A scenario that is derived from this one names neither its release nor its host, so it states the added reads. */
+export function explicitFinalReads({ addsReadsInRun, workload, services }: ScenarioFile, reader: Reader): Override[] {
   const after = workload?.final?.after;
   const wereAdded = after !== undefined && services === undefined && reader.keyAt("workload.final") === undefined;
-  if (hasOlderFinalReads !== true || !wereAdded) return [];
+  if (addsReadsInRun !== true || !wereAdded) return [];
   return [{ path: "workload.final.after", value: formatDuration(after) }];
 }
 
