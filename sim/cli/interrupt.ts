@@ -2,8 +2,6 @@
 import { exitCodes } from "./exit.ts";
 import { restoreBlocking } from "./output/blocking.ts";
 
-export { nextTurn } from "../platform/next-turn.ts";
-
 let act = (): void => {
   process.stderr.write("interrupted before there was a result\n");
   process.exit(exitCodes.interrupted);

@@ -2,12 +2,11 @@
 export {
   explainDifference, type ComparedRun, type Difference, type DifferenceOptions, type SideOfDifference, type ToldEvent,
 } from "./difference.ts";
-export { describeCall, describeEvent, type Words } from "./event.ts";
-export { describeFault, describeFaultEnd, type FaultData } from "./fault.ts";
-export { differencesGiven, differingSettings, mutantOf, type GivenDifference, type GivenRun } from "./given.ts";
-export type { DifferenceKind } from "./matter.ts";
+export { describeEvent, type Words } from "./event.ts";
+export { describeFault, describeFaultEnd } from "./fault.ts";
+export { differencesGiven, differingSettings, mutantOf, type GivenDifference } from "./given.ts";
 export { endpointName, isClient, type Names } from "./names.ts";
-export { transcript, Transcript, transcriptLine, type TranscriptOptions } from "./transcript.ts";
+export { transcript, Transcript } from "./transcript.ts";
 export { byCount, countOf, formatBytes, formatCount, formatDuration, formatMetric, formatMoney, formatRatio, formatTime, NOTHING, timesOf } from "../text/units.ts";
 export { formatInstant, formatTimeColumn } from "../text/times.ts";
 export { operationText } from "./operation.ts";

@@ -12,7 +12,6 @@ import type { Facts } from "../scenario/outcome/expectations.ts";
 import type { ExpectationResult, FaultResult, RunResult, UncheckedHarm } from "../result/result.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { TraceSink } from "../trace/event.ts";
-import type { Ending } from "../run/ending.ts";
 import type { FaultLog } from "../run/fault-log.ts";
 import { protocolRunning } from "./checks/rules/protocol-judge.ts";
 import type { Run, RunOptions } from "../run/run.ts";
@@ -28,7 +27,6 @@ export interface RunFacts {
   readonly own: readonly ExpectationResult[];
   readonly facts: Facts;
   readonly work: WorkDone;
-  readonly ending: Ending;
   readonly end: RunEnd;
   readonly tallies: Metrics["tallies"];
   readonly stoppedBy: string | undefined;

@@ -25,12 +25,9 @@ export function paragraph(text: string, columns: number, first = "", rest = " ".
 const NARROWEST = 24;
 
 /** Aligned rows that fit `columns`: each row's last cell wraps within its column. Rows have equally many cells. */
-export function fitRows(rows: readonly (readonly string[])[], columns: number, gap = 2): string[] {
+export function fitRows(rows: readonly (readonly string[])[], columns: number): string[] {
   // The padded text before each last cell. A placeholder keeps `alignRows` from trimming the padding.
-  const starts = alignRows(
-    rows.map((row) => [...row.slice(0, -1), "|"]),
-    gap,
-  ).map((line) => line.slice(0, -1));
+  const starts = alignRows(rows.map((row) => [...row.slice(0, -1), "|"])).map((line) => line.slice(0, -1));
   return rows.flatMap((row, index) => {
     const start = starts[index] ?? "";
     const last = row.at(-1) ?? "";

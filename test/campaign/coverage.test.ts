@@ -1,6 +1,6 @@
 // @module-tag core
 import { describe, expect, it } from "vitest";
-import { Coverage } from "../../sim/campaign/guidance/coverage.ts";
+import { Coverage } from "../../sim/campaign/coverage/coverage.ts";
 import { TraceEvent } from "../../sim/trace/event.ts";
 
 /** Three nodes; clients are numbered from 3 on. */

@@ -15,7 +15,7 @@ const listed = (names: string): string[] =>
 test("only the listed files read the event faultEnd", () => {
   expect(filesWith(/"faultEnd"/)).toEqual(
     listed(`
-      sim/campaign/guidance/coverage sim/campaign/shrink/observe sim/check/progress
+      sim/campaign/coverage/coverage sim/campaign/shrink/observe sim/check/progress
       sim/cli/export/print-logs sim/explain/cluster/account sim/explain/cluster/recorder sim/explain/cluster/words
       sim/explain/difference sim/explain/event sim/explain/matter
       sim/explain/list/nodes sim/export/jepsen sim/export/logs/lines sim/export/perfetto

@@ -41,8 +41,8 @@ export interface Assessed {
 }
 
 /**
- * Writes each row's scenario into the folder `base` (`usual`, if that is free), the cluster's scenario to `base.yaml`, and the result to
- * `base.json`. Returns the assessment with those paths. The caller renders `base.html`.
+ * Writes each row's scenario into the folder `base` (`usual`, if that is free), the cluster's scenario to `base.yaml`,
+ * and the result to `base.json`. Returns the assessment with those paths. The caller renders `base.html`.
  */
 function writeResults(assessment: Assessment, loaded: LoadedScenario, usual: string): Assessed["assessment"] {
   const rowEndings = assessment.rows.map(({ name }) => `${sep}${name}.yaml`);

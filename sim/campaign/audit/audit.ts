@@ -3,7 +3,7 @@ import type { AnyProtocol, Mutant } from "../../protocol.ts";
 import type { Override } from "../../scenario/reading/overrides.ts";
 import { writtenText } from "../../scenario/reading/written.ts";
 import type { Expectation, Scenario } from "../../scenario/scenario.ts";
-import { runsWith } from "../guidance/covered.ts";
+import { runsWith } from "../coverage/covered.ts";
 import { rulesOf } from "./rules.ts";
 import type { Acted, FoundFailure, HuntReport } from "../hunt/tally.ts";
 

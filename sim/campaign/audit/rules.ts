@@ -1,7 +1,7 @@
 /** Which of a protocol's rules and handlers a run calls, and which of them no run of a campaign has called. */
 import type { AnyProtocol } from "../../protocol.ts";
 import { acceptsAnyMessage } from "../../runtime/any-message.ts";
-import type { CodePath } from "../guidance/covered.ts";
+import type { CodePath } from "../coverage/covered.ts";
 import { outside } from "../../protocol/parts.ts";
 import { asWatched } from "../../protocol/invariants/bundled.ts";
 

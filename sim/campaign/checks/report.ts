@@ -27,7 +27,7 @@ import { isHeld } from "../long-faults/timers.ts";
 import { statedIn } from "../swarm/plan.ts";
 import type { Untested } from "../swarm/untested.ts";
 import { effectOf, isIdle, isLesser, neverChecked, type CountedGap, type PooledGaps } from "../tally/gaps.ts";
-import { runsWith } from "../guidance/covered.ts";
+import { runsWith } from "../coverage/covered.ts";
 import { isLiveness } from "./generated.ts";
 
 /** The default of `nodes`. Many protocols are not meant for fewer. */

@@ -1,5 +1,5 @@
 /** What a campaign adds up to, outcome by outcome in the order of their jobs. */
-import { isBehaviour } from "../guidance/covered.ts";
+import { isBehaviour } from "../coverage/covered.ts";
 import { sumOutages, type GradedOutages } from "../jobs/graded-outages.ts";
 import type { Failure, Job, Operations, Outcome, OutcomeKind } from "../jobs/job.ts";
 import { WarningFilter } from "../jobs/saved-boots.ts";

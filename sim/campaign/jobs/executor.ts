@@ -20,14 +20,14 @@ export interface Executor {
   close(): Promise<void>;
 }
 
-/** Runs jobs here, one after the other. Between two of them others get their turn. */
-export function serialExecutor(plan: CampaignPlan, means: Means, giveWay: () => Promise<void> = async () => {}): Executor {
+/** Runs jobs here, one after the other. */
+export function serialExecutor(plan: CampaignPlan, means: Means): Executor {
   let last: Promise<unknown> = Promise.resolve();
   let isClosed = false;
   return {
     width: 1,
     run(job) {
-      const outcome = last.then(giveWay).then(() => (isClosed ? undefined : runJob(plan, job, means)));
+      const outcome = last.then(() => (isClosed ? undefined : runJob(plan, job, means)));
       last = outcome;
       return outcome;
     },

@@ -3,7 +3,7 @@ import { ms } from "../../kernel/time.ts";
 import { loadFor } from "../../scenario/load.ts";
 import { takeAimedWalks, type AimedSlice } from "../aim/slice.ts";
 import { writtenGeneration } from "../aim/written.ts";
-import { coveredKey, namedKeys } from "../guidance/covered.ts";
+import { coveredKey, namedKeys } from "../coverage/covered.ts";
 import type { CampaignPlan } from "../jobs/job.ts";
 import { fixedTiming, isUnrestricted } from "../long-faults/scenarios.ts";
 import type { Watched } from "../long-faults/timers.ts";

@@ -6,7 +6,7 @@
  */
 import type { ProtocolTimer } from "../../explain/remarks/checks.ts";
 import { withChecksOf, withGaps } from "../checks/account.ts";
-import { coveredKey, isCodePath } from "../guidance/covered.ts";
+import { coveredKey, isCodePath } from "../coverage/covered.ts";
 import type { Failure, Operations, Outcome } from "../jobs/job.ts";
 import type { Searched } from "./search.ts";
 

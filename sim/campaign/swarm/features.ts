@@ -98,7 +98,7 @@ export function featuresOfFault(item: Fields): string[] {
 const namesClient = (target: unknown): boolean => /"c\d+"/.test(JSON.stringify(target));
 
 /** Whether the item is a `block` between nodes. One with only clients on a side leaves the cluster connected. */
-export function blocksNodes({ block }: Fields): boolean {
+function blocksNodes({ block }: Fields): boolean {
   const isClient = (name: unknown): boolean => /^(c\d+|clients)$/.test(String(name));
   const hasNode = (side: unknown): boolean => !([side].flat() as unknown[]).every(isClient);
   return isFields(block) && hasNode(block["from"]) && hasNode(block["to"]);

@@ -18,7 +18,7 @@ export const MIN_TIMESCALE_MS = 150;
 /** A duration this many times longer than the shortest would never elapse in a run, so it counts as a retention period. */
 export const MAX_DELAY_RATIO = 20;
 const SHORTEST_TIMEOUT_MS = 50;
-export const LONGEST_HEARTBEAT_MS = 1_000;
+const LONGEST_HEARTBEAT_MS = 1_000;
 
 /** The longest delay among the options and among the timers that the profile saw, or else the default timescale. */
 export function timeoutOf(protocol: AnyProtocol, options: Fields, profile: { timeoutMs?: number | undefined }): number {

@@ -16,8 +16,7 @@ import { plume } from "./plume.ts";
 import { porcupine } from "./porcupine.ts";
 import { Reading } from "./reading.ts";
 
-export type { Format, Recording } from "./format.ts";
-export type { Reading } from "./reading.ts";
+export type { Recording } from "./format.ts";
 
 export const formats: { readonly [name: string]: Format } = Object.fromEntries(
   [own, json, jepsenEdn, jepsenJson, jepsenLog, porcupine, plume, awdit, dbcop, dbcopJson, dbcopBincode, cobra, limo, fastlin].map((format) => [format.name, format]),

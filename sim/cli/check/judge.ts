@@ -13,7 +13,7 @@ import { judge, type JudgedHistory, type JudgeOptions } from "../../input/judgem
 import { listed } from "../../../viz/history/judged.ts";
 import { readHistoryFile, sessionLogsIn, type ShowProgress } from "./read.ts";
 
-export type { JudgedHistory, JudgeOptions };
+export type { JudgedHistory };
 
 export interface Judged {
   /** The worst of all. */

@@ -105,7 +105,7 @@ const CLOCK_STEPS_NS = [
 const DAY_NS = 24 * 3600e9;
 
 /** Above ten seconds, a round step divides a minute, an hour or a day, or is a round number of days. */
-export function roundTimeStep(roughNs: number): number {
+function roundTimeStep(roughNs: number): number {
   if (roughNs <= 10e9) return roundStep(roughNs);
   return CLOCK_STEPS_NS.find((stepNs) => stepNs >= roughNs) ?? DAY_NS * roundStep(Math.max(1, roughNs / DAY_NS));
 }

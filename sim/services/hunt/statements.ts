@@ -1,5 +1,5 @@
 /** Counts, over a hunt, the runs in which each statement of the services was sent and interrupted. */
-import { coveredFacts, coveredKey, runsWith, type CoveredRuns } from "../../campaign/guidance/covered.ts";
+import { coveredFacts, coveredKey, runsWith, type CoveredRuns } from "../../campaign/coverage/covered.ts";
 import type { StatementResult } from "../../result/services.ts";
 
 export interface StatementCoverage {

@@ -1,5 +1,5 @@
 /** Counts, over a hunt, the runs in which each kind of fault named each service. */
-import { coveredFacts, coveredKey, type CoveredRuns } from "../../campaign/guidance/covered.ts";
+import { coveredFacts, coveredKey, type CoveredRuns } from "../../campaign/coverage/covered.ts";
 import type { FaultResult } from "../../result/result.ts";
 import type { ServiceConfig } from "../../scenario/services/config.ts";
 

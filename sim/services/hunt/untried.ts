@@ -1,6 +1,6 @@
 /** The kinds of fault that could affect a scenario's services, and the test's actions, that no run of a hunt had. */
 import { gapText } from "../../campaign/checks/report.ts";
-import { runsWith } from "../../campaign/guidance/covered.ts";
+import { runsWith } from "../../campaign/coverage/covered.ts";
 import type { HuntReport } from "../../campaign/hunt/tally.ts";
 import type { CampaignPlan } from "../../campaign/jobs/job.ts";
 import type { Untested } from "../../campaign/swarm/untested.ts";

@@ -168,7 +168,7 @@ export function toBuffer(data: unknown, encoding?: string | null, name = "data")
   throw invalidType(name, "of type string or an instance of Buffer, TypedArray, or DataView", data);
 }
 
-export const isUtf8 = (bytes: Uint8Array): boolean => Buffer.from(toBuffer(bytes).toString()).equals(toBuffer(bytes));
+const isUtf8 = (bytes: Uint8Array): boolean => Buffer.from(toBuffer(bytes).toString()).equals(toBuffer(bytes));
 
 export const buffer = {
   ...bufferPackage,
