@@ -51,6 +51,8 @@ export class Signatures implements TraceSink {
   readonly omitsSizes = true;
   /** By the type of a message: how often it was sent between nodes or clients. */
   readonly sentCounts = new Map<string, number>();
+  /** The node that last told a client of a success. */
+  lastResponder: number | undefined;
 
   readonly #cluster: AimedCluster;
   readonly #learned: Learned;
@@ -130,6 +132,7 @@ export class Signatures implements TraceSink {
     if (node === peer) return;
 
     const nodeCount = this.#cluster.nodes.length;
+    if (reply?.type === "ok" && node < nodeCount) this.lastResponder = node;
     const lastEndpoint = Math.max(node, peer);
     if (lastEndpoint < nodeCount) this.#learned.addLink(node, peer);
     if (lastEndpoint < nodeCount + this.#cluster.clientNames.length) {

@@ -22,7 +22,7 @@ const NAME = "aimedWalks";
 /** The seeds' own runs find the easy bugs at a lower cost, so they get a head start. */
 const HEAD_START = 5;
 /** The steps of a slice: what it gets as a walk, and what it gets on top if the protocol depends on time. */
-const STEPS = { ofWalks: 8_000, ofTime: 16_000 };
+const STEPS = { ofWalks: 11_000, ofTime: 16_000 };
 
 /** The positions that the other walks leave free. */
 export const aimedTurn = (position: number): boolean => !opening(HEAD_START)(position) && !isWalkPosition(position);

@@ -3,9 +3,10 @@ import { ms, NS_PER_US } from "../../../kernel/time.ts";
 import { formatDuration } from "../../../scenario/values/quantities.ts";
 import type { WalkAction } from "../actions.ts";
 import { DAY_NS } from "../learned.ts";
-import { pickProcess } from "../targets.ts";
+import { pickNode, pickProcess } from "../targets.ts";
 import { knownDurationNs, waitLong } from "../waits.ts";
 import { logUniform, UNTIL_HEALED, type Walker } from "../walker.ts";
+import { crash, endAtOnce } from "./nodes.ts";
 import { invoke, isIdle, update } from "./operations.ts";
 
 /** A scenario's length and all of its jumps must fit into virtual time together. */
@@ -53,6 +54,17 @@ export function moveClocks(walker: Walker, target = pickProcess(walker)!): boole
 
   const hasMoved = jump(walker, [target], byNs);
   return jump(walker, others, -byNs) || hasMoved;
+}
+
+/** A node's clock is set while it restarts, so the node cannot notice the jump. */
+export function restartWithJump(walker: Walker): boolean {
+  const node = pickNode(walker, ({ isUp }) => isUp);
+  const outage = node && crash(walker, node);
+  if (!outage) return false;
+
+  const sizeNs = Math.min(walker.limits.jumpNs, knownDurationNs(walker) * walker.dice.pick([1, 3]));
+  jump(walker, [node], walker.dice.pick([-sizeNs, -sizeNs, sizeNs]));
+  return endAtOnce(walker, outage);
 }
 
 /** The other clocks jump ahead of this node's, as far as is allowed. */

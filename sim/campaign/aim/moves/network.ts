@@ -1,6 +1,6 @@
 /** The moves that act on links and messages. A link that has never carried a message is no target. */
 import type { FaultStart } from "../actions.ts";
-import { awaitRareMessage, pickMessage, pickNode } from "../targets.ts";
+import { awaitRareMessage, pickMessage, pickNode, type TargetMessage } from "../targets.ts";
 import type { Walker } from "../walker.ts";
 
 export function isolate(walker: Walker): boolean {
@@ -44,9 +44,13 @@ const latenessOf = ({ dice, habits }: Walker): number => dice.pick(habits.lifeti
 
 /** Holds one message, or all of its type: on its link, from all nodes, or to all nodes. */
 export function holdMessage(walker: Walker, moves = latenessOf(walker)): FaultStart | undefined {
-  const { dice, cluster, focus } = walker;
+  const { dice, focus } = walker;
   const message = (dice.chance(focus.length === 0 ? 0.7 : 0.3) && awaitRareMessage(walker)) || pickMessage(walker);
-  if (message === undefined) return undefined;
+  return message && holdBack(walker, message, moves);
+}
+
+export function holdBack(walker: Walker, message: TargetMessage, moves: number): FaultStart | undefined {
+  const { dice, cluster } = walker;
   if (!cluster.hasDatagrams) return walker.begin({ clog: { from: message.from, to: message.to } }, moves);
 
   const wider = dice.pick([{}, {}, {}, { from: "all" }, { to: "all" }]);

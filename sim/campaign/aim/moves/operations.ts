@@ -115,6 +115,11 @@ export function waitUntilServing(walker: Walker): void {
   waitUntilQuiet(walker);
 }
 
+export function healAndServe(walker: Walker): void {
+  for (const start of [...walker.walk.active.keys()]) walker.end(start);
+  waitUntilServing(walker);
+}
+
 /** Mostly an update, and then a read of its key at each node. */
 export function survey(walker: Walker): boolean {
   const { walk, dice, cluster } = walker;

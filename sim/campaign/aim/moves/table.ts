@@ -3,10 +3,13 @@
  * `walker.begin`, written as in a scenario. That function refuses what the protocol does not claim to survive.
  */
 import type { Walker } from "../walker.ts";
-import { moveClocks, repeatInstant } from "./clocks.ts";
-import { crashWhileSending, interrupt } from "./compound.ts";
+import { moveClocks, repeatInstant, restartWithJump } from "./clocks.ts";
+import { crashWhileSending, interrupt } from "./interruptions.ts";
+import { failovers } from "./failovers.ts";
+import { lateMessage } from "./late-message.ts";
 import { copyMessage, dropMessage, holdMessage, isolate, onLinks, partition } from "./network.ts";
 import { bounce, command, crash, heal, losePower, onNode, pause } from "./nodes.ts";
+import { staleLeader } from "./stale-leader.ts";
 import { burst, invokeAny, survey } from "./operations.ts";
 
 export interface Move {
@@ -52,7 +55,11 @@ export const MOVES: { readonly [name: string]: Move } = {
 
   moveClocks: { weight: 3, share: 0.85, make: moveClocks, isPossible: movesClocks },
   repeatInstant: { weight: 0.7, make: repeatInstant, isPossible: movesClocks },
+  restartWithJump: { weight: 1.5, make: restartWithJump, isPossible: movesClocks },
 
   crashWhileSending: { weight: 1, make: crashWhileSending, isPossible: hasDatagrams },
-  interrupt: { weight: 4, share: 0.6, make: interrupt },
+  interrupt: { weight: 3.5, share: 0.6, make: interrupt },
+  staleLeader: { weight: 1.2, make: staleLeader, isPossible: hasPeers },
+  lateMessage: { weight: 1.2, make: lateMessage, isPossible: hasPeers },
+  failovers: { weight: 1.5, make: failovers, isPossible: ({ cluster }) => cluster.nodes.length > 2 },
 };

@@ -1,6 +1,6 @@
 /**
- * Moves of several actions. Single moves rarely line up five actions in one order, and these orders are behind bugs in
- * many protocols.
+ * Moves that interrupt a node in the middle of its work. Each has several actions, because single moves rarely line up
+ * five actions in one order.
  */
 import { readOperationOf } from "../../../scenario/workload/final.ts";
 import type { Node } from "../../../world/node/node.ts";
@@ -14,7 +14,7 @@ import { UNTIL_HEALED, type Walker } from "../walker.ts";
 import { leaveBehind, moveClocks } from "./clocks.ts";
 import { holdMessage } from "./network.ts";
 import { crash, endAtOnce, endFault } from "./nodes.ts";
-import { invokeAny, invokeAt, update, waitUntilServing } from "./operations.ts";
+import { healAndServe, invokeAny, invokeAt, update } from "./operations.ts";
 
 /** A node crashes after some of its messages have left, and before the others do. */
 export function crashWhileSending(walker: Walker): boolean {
@@ -50,10 +50,7 @@ interface Unfinished {
  */
 export function interrupt(walker: Walker): boolean {
   const { dice, cluster } = walker;
-  if (walker.walk.hasOutage && dice.chance(0.7)) {
-    for (const start of [...walker.walk.active.keys()]) walker.end(start);
-    waitUntilServing(walker);
-  }
+  if (walker.walk.hasOutage && dice.chance(0.7)) healAndServe(walker);
 
   const unfinished = dice.pick(BEGINNINGS)(walker);
   if (unfinished === undefined) return false;
