@@ -41,8 +41,16 @@ export function exponential(stream: Stream, mean: number): Nanoseconds {
 /** How many quantiles of each part stand for a mix where its median is looked for. */
 const MIX_QUANTILES = 256;
 
+/** Liveness checks read each link's median after every fault, and that of a mix takes a sort. */
+const medians = new WeakMap<Distribution, Nanoseconds>();
+
 /** Half of all samples are below it. Exact; of a mix to within about a two-hundredth of its samples. */
 export function median(distribution: Distribution): Nanoseconds {
+  if (!medians.has(distribution)) medians.set(distribution, computeMedian(distribution));
+  return medians.get(distribution)!;
+}
+
+function computeMedian(distribution: Distribution): Nanoseconds {
   if (distribution.type !== "mix") return toWhole(inverseOf(distribution)(0.5));
   const points = partsOf(distribution, 1).flatMap(({ weight, of }) => {
     const inverse = inverseOf(of);

@@ -25,12 +25,17 @@ function forbid(what: string, cure: string): never {
 /** What gives back each thing that is out of reach now. A second call takes it away again. */
 const undo: (() => void)[] = [];
 
+/** This entry of `undo` shows that all bans are in force. Observers call hooks during a run, and need not repeat them. */
+const ALL_BANNED = (): void => {};
+
 /**
  * Runs something with the machine's clock, chance and I/O out of reach: whoever calls one of them meets an error that
  * names the cure. Everything is as before when it returns or throws. It must not wait for promises. `mayPromise`: a module that
  * is loaded may make some, as libraries do; a run makes none.
  */
 export function withoutMachine<T>(act: () => T, mayPromise = false): T {
+  if (undo.includes(ALL_BANNED)) return act();
+
   const taken = undo.length;
   const replace = (target: object | undefined, name: string, value: unknown): void => {
     if (target === undefined || (target as Globals)[name] === undefined) return;
@@ -57,6 +62,7 @@ export function withoutMachine<T>(act: () => T, mayPromise = false): T {
   if (!mayPromise) {
     replace(globals, "Promise", withoutPromises(Promise));
     ban(Promise.prototype, "then", PROMISE, AT_ONCE);
+    undo.push(ALL_BANNED);
   }
   try {
     return act();
