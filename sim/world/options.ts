@@ -15,6 +15,8 @@ export interface WorldOptions {
   readonly watches?: boolean;
   /** If false, the nodes' state is still recorded, but no invariant is evaluated. */
   readonly invariants?: boolean;
+  /** If false, the invariants' reads are not recorded. That is faster, if nothing uses `watch.evidence`. */
+  readonly recordsReads?: boolean;
   /**
    * If false, messages are neither frozen nor checked to be plain data. That is faster, and changes nothing for a
    * correct protocol, but one that mutates a sent message goes unnoticed.

@@ -54,6 +54,7 @@ export class AimedWalk {
     this.world = new World(config, protocol, {
       sinks: [this.signatures, this.history, this.#endOfWaits()],
       strict: false,
+      recordsReads: false,
       onHandler: ({ index }, _event, hasEffectsLeft) => {
         if (!hasEffectsLeft && this.onHandled?.(this.signatures.endCall(index))) this.#interrupt();
       },
