@@ -1,5 +1,5 @@
 /** Wraps text and aligns rows. */
-import width from "string-width";
+import width from "./width.ts";
 
 /** Rows with their columns aligned; the last column is left as it is. */
 export function alignRows(rows: readonly (readonly string[])[], gap = 2): string[] {

@@ -6,7 +6,7 @@
  *
  * A row that 0.16 stored may be about several nodes, and of any length. Its lines are below it, and are wrapped.
  */
-import width from "string-width";
+import width from "../../text/width.ts";
 import { paragraph } from "../../text/layout.ts";
 import { shorten } from "../../text/shorten.ts";
 import { formatStepTimes } from "../../text/times.ts";

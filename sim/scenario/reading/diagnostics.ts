@@ -1,5 +1,5 @@
 /** A mistake in what a user wrote, in the shape of a compiler's message. */
-import width from "string-width";
+import width from "../../text/width.ts";
 import { withoutControls } from "../../text/controls.ts";
 
 export interface Diagnostic {
