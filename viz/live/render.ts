@@ -1,7 +1,8 @@
+import { formatFixedTime } from "../../sim/text/times.ts";
+
 const rendered = new WeakMap<Element, string>();
 
 /** Rebuilds an element's children only if their data has changed, so that focus and hover survive a frame. */
-import { formatFixedTime } from "../../sim/text/times.ts";
 export function renderIfChanged(
   element: Element,
   data: unknown,
