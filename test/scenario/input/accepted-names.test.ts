@@ -114,9 +114,14 @@ function compilerErrors(files: readonly string[], ...flags: string[]): string {
 test("tsc accepts every bundled scenario and spelling, and rejects what the loader does", { timeout: 600_000 }, () => {
   const all = entries.map(spellingsOf);
   const files = bundled.map(([, text]) => parse(text, { merge: true })).filter(({ protocol }) => protocol);
-  const valid = [...files, ...FIRST_FILES, ...all.flatMap(({ usual, equal }) => [usual, ...equal.flat()])];
+  const valid = [
+    { protocol: "raft" },
+    ...files,
+    ...FIRST_FILES,
+    ...all.flatMap(({ usual, equal }) => [usual, ...equal.flat()]),
+  ];
   const call = (scenario: object): string => `defineScenario(${JSON.stringify(scenario)});`;
-  const wrong = [...MISTAKES, ...all.flatMap(({ refused }) => refused.slice(0, 1)), { protocol: "raft" }];
+  const wrong = [...MISTAKES, ...all.flatMap(({ refused }) => refused.slice(0, 1))];
   for (const scenario of MISTAKES) expect(() => loaded(scenario)).toThrow(/./);
   const lines = [...valid.map(call), ...wrong.map((one) => `// @ts-expect-error\n${call(one)}`)];
   expect(compilerErrors([['import { defineScenario } from "splitbrain";', ...lines].join("\n")])).toBe("");

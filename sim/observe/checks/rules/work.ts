@@ -107,10 +107,12 @@ export function judgeWork(scenario: Scenario, work: WorkDone, end: WorkEnd): Exp
   const { protocol } = scenario;
   if (protocol.unfinished === undefined && protocol.work === undefined) return [];
 
-  const clause = hasOnlyDefaultChecks(scenario) ? untestedWork(work, end) : stalledWork(scenario, work, end);
+  const hasOnlyDefaults = hasOnlyDefaultChecks(scenario);
+  const clause = hasOnlyDefaults ? untestedWork(work, end) : stalledWork(scenario, work, end);
   if (clause === undefined) return [];
 
-  const detail = `${asSentence(clause)} The run does not show that the protocol works.`;
+  const remedy = hasOnlyDefaults ? "" : " If the stall is intended, add `progress: off` to `expect`.";
+  const detail = `${asSentence(clause)} The run does not show that the protocol works.${remedy}`;
   return [{ name: "work", verdict: "unknown", detail }];
 }
 
