@@ -153,12 +153,16 @@ function waitForExpiry(walker: Walker): void {
 }
 
 const MANY_STEPS = { least: 300, most: 20_000 };
+const QUEUEING_FAULTS = ["pause", "clog", "diskStall"];
 
 /** A pause fires each timer only once. For an expiry that counts ticks, the nodes run until one does something new. */
 function waitManyTicks(walker: Walker): void {
   const { walk, dice } = walker;
-  // Without an outage, the next tick mostly resets the count.
-  const steps = logUniform(dice, MANY_STEPS.least, walk.hasOutage ? MANY_STEPS.most : 4 * MANY_STEPS.least);
+  // Without an outage, the next tick mostly resets the count. A backlog of so many ticks would be handled all at once,
+  // at a cost that no budget of steps limits.
+  const hasBacklog = [...walk.active.keys()].some(({ fault }) => QUEUEING_FAULTS.includes(fault.config.kind));
+  const mostSteps = walk.hasOutage && !hasBacklog ? MANY_STEPS.most : 4 * MANY_STEPS.least;
+  const steps = logUniform(dice, MANY_STEPS.least, mostSteps);
   waitForRoutine(walker);
 
   walker.stopsAtHandler = (timesSinceFault, timesPerWalk) => timesSinceFault === 1 && timesPerWalk < 0.5;
