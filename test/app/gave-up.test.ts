@@ -55,7 +55,11 @@ test("a pinned loss or stall is a fault, and an ordinary delay or an unused pin 
   expect(faults.sort()).toEqual(["n1's Value to n2 is lost", "n1's disk stalls for 700ms"]);
 });
 
-test("the pings of all nodes take one step for each handler", () => {
-  const pings = steps.flatMap(({ handler = "" }) => (/ping/i.test(handler) ? handler : []));
-  expect(pings.sort()).toEqual(["onMessage.Ping", "onTimer.ping"]);
+test("the pings of all nodes take one step for each handler, beside the last that the stuck node ignored", () => {
+  const pings = steps.filter(({ handler = "" }) => /ping/i.test(handler));
+  const handlersOf = (isStuck: boolean) =>
+    pings.filter(({ node }) => (node === "n2") === isStuck).map(({ handler }) => handler);
+
+  expect(handlersOf(false).sort()).toEqual(["onMessage.Ping", "onTimer.ping"]);
+  expect(handlersOf(true)).toEqual(["onMessage.Ping"]);
 });

@@ -181,10 +181,9 @@ test("replaced writes are no fact if as many are replaced without the partition"
 });
 
 test("a pause that harms no job makes no dequeue slow or refused", async () => {
-  const workload = { rate: "8/s", final: { after: "3s" } };
-  const queue = { protocol: "work-queue", nodes: 4, seed: 9, options: { work: "200ms" }, workload };
+  const queue = { protocol: "work-queue", nodes: 4, seed: 9, options: { work: "200ms" }, workload: { rate: "8/s" } };
   const { text } = await printed({ ...queue, duration: "20s", faults: [{ at: "5s", for: "4s", pause: "n3" }] });
-  expect(text).toMatch(/\d+ operations completed/);
+  expect(text).toMatch(/the pause of n3 ends operations \d+/);
   expect(text).not.toContain("dequeue");
 });
 
