@@ -68,13 +68,15 @@ function partsOf(value: string): string[] {
 }
 
 /**
- * How a secret may appear: as text, as UTF-8 bytes, and in base64. A search undoes a text's escapes, which also changes
- * a secret that has a `+` or a `%` of its own, so those forms are included.
+ * How a secret may appear: as text, as UTF-8 bytes, in base64, and in hex, which has spaces if Node.js prints a Buffer.
+ * A search undoes a text's escapes, which also changes a secret that has a `+` or a `%` of its own, so those forms are
+ * included.
  */
 export function spellingsOf(value: string): string[] {
   const spellings = partsOf(value).flatMap((part) => {
     const bytes = Array.from(new TextEncoder().encode(part), (byte) => String.fromCharCode(byte)).join("");
-    return [part, bytes, btoa(bytes).replace(/=+$/, "")].flatMap(layersOf);
+    const hex = Array.from(bytes, (byte) => byte.charCodeAt(0).toString(16).padStart(2, "0"));
+    return [part, bytes, btoa(bytes).replace(/=+$/, ""), hex.join(""), hex.join(" ")].flatMap(layersOf);
   });
   return [...new Set(spellings)].filter((spelling) => spelling.length >= MIN_SECRET_LENGTH);
 }

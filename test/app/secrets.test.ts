@@ -1,4 +1,5 @@
 /** Which texts count as secrets, and the encodings in which they are found. */
+import { inspect } from "node:util";
 import { expect, test } from "vitest";
 import { Secrets } from "../../sim/app/secrets/secrets.ts";
 import { rewriteStream } from "../../sim/app/secrets/streams.ts";
@@ -44,6 +45,17 @@ test.each([
   ["a URL inside JSON", String.raw`made\/up%26key%3d1`],
 ])("a value is masked as %s writes it", (_, escaped) => {
   expect(new Secrets([], ["made/up&key=1"]).mask(`<${escaped}>`)).toBe(`<${"*".repeat(escaped.length)}>`);
+});
+
+test.each([
+  ["hex", (value: string) => Buffer.from(value).toString("hex"), /^\*+$/],
+  ["a Buffer", (value: string) => inspect(Buffer.from(value)), /^<Buffer \*+>$/],
+  ["a truncated Buffer", (value: string) => inspect(Buffer.from(" ".repeat(40) + value)), /20 \*+\.\.\. \d+ more/],
+  ["JSON inside a URL", (value: string) => encodeURIComponent(JSON.stringify(value)), /^%22\*+%22$/],
+  ["a form inside JSON", (value: string) => JSON.stringify(`${new URLSearchParams({ k: value })}`), /^"k=\*+"$/],
+])("a value with escapes of its own is masked in %s", (_, encode, shown) => {
+  const value = String.raw`made%40up"\d+é &amp;x`;
+  expect(new Secrets([], [value]).mask(encode(value))).toMatch(shown);
 });
 
 test("overlapping and truncated values are masked, and our own tags are not", () => {

@@ -91,13 +91,17 @@ test("a page keeps the digest, short values and the names of services", () => {
   expect(unpacked("hunt/s-seed1.failure.html")).toContain("Host: payments");
 });
 
-test("`merge` masks a token that the environment file no longer has", { timeout: 120_000 }, async () => {
-  renameSync(join(cwd, "app.env"), join(cwd, "gone.env"));
-  const { stdout } = await command("merge", "hunt/s-seed1.hunt.jsonl", "--out", "merged");
-  renameSync(join(cwd, "gone.env"), join(cwd, "app.env"));
-  expect(stdout).toContain("echoed ****");
-  expect([stdout, ...filesIn("merged").map(unpacked)].join()).not.toContain(FROM_FILE);
-});
+test(
+  "`merge` masks the tokens of a run that it cannot repeat, also those of headers",
+  { timeout: 120_000 },
+  async () => {
+    renameSync(join(cwd, "app.env"), join(cwd, "gone.env"));
+    const { stdout } = await command("merge", "hunt/s-seed1.hunt.jsonl", "--out", "merged");
+    renameSync(join(cwd, "gone.env"), join(cwd, "app.env"));
+    expect(stdout).toContain("echoed ****");
+    expect([stdout, ...filesIn("merged").map(unpacked)].join()).not.toMatch(MARKER);
+  },
+);
 
 test("no export has a token, even once the environment file is gone", { timeout: 120_000 }, async () => {
   const targets = ["html", "site", ...Object.keys(formats)];
@@ -209,11 +213,16 @@ test("merge masks the report of a hunt whose commands it may not run", { timeout
   expect(unpacked("refused/commands-seed1.hunt.html")).not.toContain(FROM_FILE);
 });
 
-test("merge warns if it cannot load the scenario that names the secrets", { timeout: 120_000 }, async () => {
+test("merge warns if neither an older journal nor its scenario names the secrets", { timeout: 120_000 }, async () => {
   const elsewhere = join(cwd, "elsewhere");
   mkdirSync(elsewhere);
+  const { header, outcomes } = readJournalFile(join(cwd, "hunt/s-seed1.hunt.jsonl"))!;
+  const older = { ...header, secrets: undefined };
+  const journal = nodeHost.files.openJournal(join(elsewhere, "s-seed1.hunt.jsonl"), older, undefined);
+  for (const outcome of outcomes.values()) journal.write({ outcome, atMs: 0 });
+  journal.close();
 
-  const { stderr } = await splitbrain(["merge", "../hunt/s-seed1.hunt.jsonl"], { cwd: elsewhere });
+  const { stderr } = await splitbrain(["merge", "s-seed1.hunt.jsonl"], { cwd: elsewhere });
 
   expect(stderr).toContain("may show the values of its environment files");
 });

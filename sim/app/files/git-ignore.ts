@@ -49,6 +49,11 @@ export function hideFromGit(folder: string, contents: FolderContents): void {
   append(folder, contents === "serviceSweep" ? [...UNMASKED, ...OF_SERVICE_SWEEPS] : UNMASKED, HEADING);
 }
 
+export function hideSecretFiles(folder: string, names: readonly string[]): void {
+  const patterns = names.map((name) => `/${name}`);
+  append(folder, patterns);
+}
+
 /** Up to 0.18, a hunt wrote `*` into its output folder, which may be the one for kept failures. */
 export const isIgnoredWhole = (folder: string): boolean => linesOf(folder).lines.includes("*");
 

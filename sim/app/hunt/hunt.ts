@@ -50,7 +50,7 @@ export async function hunt(given: PlannedHunt, settings: CampaignSettings, calle
     const { searched, conclusion } = await huntJob(planned, { search, probe });
     const own = huntResult(planned, searched, searched.failures, conclusion, settings.shard);
     const audited = settings.audit ? await withAudit(own, planned, settings, caller) : own;
-    return withoutSecrets(withUndecidedFiles(audited, planned, settings), planned.scenario, settings);
+    return withoutSecrets(withUndecidedFiles(audited, planned, settings), planned.scenario, settings, searched.journal);
   } catch (error) {
     removeFolder();
     if (error instanceof JournalError || error instanceof ExecutorError) throw new UsageError(error.message, error.hint);

@@ -54,6 +54,10 @@ export class Secrets {
     return this.#spellings.size === 0;
   }
 
+  get values(): string[] {
+    return [...this.#values];
+  }
+
   /** It applies to the secrets that are added afterwards. */
   addNames(names: readonly string[]): void {
     for (const name of names) this.#names.add(name);

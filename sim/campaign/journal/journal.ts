@@ -49,6 +49,8 @@ export type JournalEntry =
   | JournalHeader
   /** An outcome, and when it came: milliseconds of wall time since the campaign began, interruptions left out. */
   | { readonly outcome: Outcome; readonly atMs: number }
+  /** Secrets that only the failures' traces showed. A reader adds them to the header's. */
+  | { readonly credentials: readonly Fingerprint[] }
   /** The campaign came to its end here. */
   | { readonly end: true; readonly by?: string; readonly asWritten?: Outcome | undefined };
 
@@ -117,6 +119,7 @@ export function readJournal(lines: Iterable<string>, name: string): Journal {
     const entry = readLine(line);
     if (header === undefined) header = headerOf(entry, name);
     else if (entry === undefined) damaged.push(number);
+    else if ("credentials" in entry) header = { ...header, secrets: [...(header.secrets ?? []), ...entry.credentials] };
     else if ("outcome" in entry) {
       outcomes.set(entry.outcome.index, upgraded(entry.outcome));
       elapsedMs = Math.max(elapsedMs, entry.atMs);

@@ -70,6 +70,8 @@ async function fromCompose(kind: Kind, args: Args, terminal: Terminal): Promise<
   const imported = importCompose(args.text("from") as string, name, folder, args.flag("images"), args.text("test"));
   const { files, notes } = imported;
   const paths = await writeNewFiles(folder, files);
+  const { hideSecretFiles } = await import("../../app/files/git-ignore.ts");
+  hideSecretFiles(folder, files.flatMap((file) => (file.isSecret ? file.name : [])));
   if (args.flag("json")) terminal.print(JSON.stringify({ version: 1, files: paths, notes }, null, 2));
   else if (!args.flag("quiet")) terminal.print(importSteps(paths, imported, terminal.columns));
   return exitCodes.pass;

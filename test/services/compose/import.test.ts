@@ -92,7 +92,7 @@ services:
     },
     "leader-service": { redis: { settings: { save: "60 1", appendonly: "yes" } }, hosts: ["leader"] },
   });
-  for (const words of ["mail is left out", "debug is left out", "cap_add", "2\\.sh", "port 5433", "secrets"])
+  for (const words of ["mail is left out", "debug is left out", "cap_add", "2\\.sh", "port 5433"])
     expect(text).toMatch(new RegExp(`^ *# .*${words}`, "m"));
   expect(test).toContain('["http://api:8080/"]');
 });
@@ -231,4 +231,31 @@ test.each<[Files, string]>([
   [{ "bun.lock": "" }, "bun install"],
 ])("CI uses the project's package manager: %#", (files, command) => {
   expect(installation(folderWith(files)).command).toContain(command);
+});
+
+programTest("secrets of .env stay out of the scenario and of git, and still reach the program", async () => {
+  const cwd = folderWith({
+    ".env": `TOKEN="made-up'token#1"\nPASSWORD=made-up-password\nPORT=3000`,
+    "web/main.js": `const isRight = process.env.URL === "db://app:made-up-password@db" && process.argv[2] === "made-up'token#1";
+      require("http").createServer((_, r) => r.writeHead(isRight ? 200 : 500).end()).listen(process.env.PORT);`,
+    "compose.yaml": `services:
+  web:
+    build: web
+    command: [node, main.js, "\${TOKEN}"]
+    ports: ["80:3000"]
+    environment: { URL: "db://app:\${PASSWORD}@db", PORT: $PORT }`,
+    "cache.yaml": "services: { cache: { image: redis, command: redis-server --requirepass $PASSWORD --save 60 1 } }",
+  });
+  const read = (name: string) => readFileSync(join(cwd, name), "utf8");
+
+  const web = await splitbrain(["new", "services", "--from", "compose.yaml"], { cwd });
+  const cache = await splitbrain(["new", "services", "cache-only", "--from", "cache.yaml"], { cwd });
+
+  expect(web.stdout + cache.stdout + read("services.yaml") + read("cache-only.yaml")).not.toContain("made-up");
+  expect(parse(read("services.yaml")).services.web.env).toEqual({ PORT: "3000" });
+  expect(parse(read("cache-only.yaml")).services.cache).toEqual({ redis: { settings: { save: "60 1" } } });
+  expect(cache.stdout).toContain("`requirepass`");
+  expect(read(".gitignore")).toBe("/services.web.env\n");
+  const { code, stdout } = await splitbrain(["run", "services.yaml", "--set", "duration=3s"], { cwd });
+  expect(code, stdout).toBe(0);
 });

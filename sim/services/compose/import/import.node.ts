@@ -10,6 +10,7 @@ import { Document, isMap, isScalar, visit } from "yaml";
 import { kindAt } from "../files.ts";
 import { filesIn, readProject, USUAL_FILES } from "../project.ts";
 import { isJob, validName } from "../relations.ts";
+import { listOf } from "../../../explain/value.ts";
 import { UsageError } from "../../../input/usage-error.ts";
 import { paragraph, wrap } from "../../../text/layout.ts";
 import { programName, shellQuoted } from "../../../platform/program.ts";
@@ -25,7 +26,7 @@ import { commandFrom, notesOnSuites, suitesIn } from "./suites.node.ts";
 
 export interface Imported {
   /** The files to write. The scenario is the last. */
-  readonly files: readonly { readonly name: string; readonly text: string }[];
+  readonly files: readonly { readonly name: string; readonly text: string; readonly isSecret?: boolean }[];
   /** What could not be mapped, and what remains to be done. */
   readonly notes: readonly string[];
   /** The notes that name something without which the scenario cannot run. */
@@ -53,20 +54,15 @@ export function importCompose(path: string, name: string, out: string, hasImages
   // If every service has a Compose profile, none would start by default, so a profile is chosen.
   const profiles = firstProfiles(readProject({ paths }));
   const project = readProject({ paths, profiles });
-  const plan = hasImages ? imagesPlan(project, profiles !== undefined, choice) : installedPlan(project, path);
+  const envFileOf = (service: string): string => `${name}.${service}.env`;
+  const plan = hasImages
+    ? imagesPlan(project, profiles !== undefined, choice)
+    : installedPlan(project, path, (service) => resolve(out, envFileOf(service)));
   const { endpoints, unused } = endpointsOf(plan);
 
   // `written` formats a path as a scenario file has it.
   const firstTestPath = pathsFrom(plan.root).written(resolve(out, `${name}.sim.ts`));
-  const suites = suitesIn(plan.root, choice);
-  const suiteAdvice = suites.flatMap((suite) => {
-    const command = JSON.stringify(commandFrom(plan.root, suite));
-    return [
-      `To run the project's own tests, write \`test: { client: ${command} }\`.`,
-      ...preparationOf(suite, plan.root),
-    ];
-  });
-  const firstTestNotes = [...suiteAdvice, ...notesOnSuites(plan.root, suites)];
+  const firstTestNotes = notesOnOwnTests(plan.root, choice);
   if (endpoints.size === 0) {
     firstTestNotes.unshift(`${name}.sim.ts has no port to call, so it checks nothing until you add to it.`);
   }
@@ -94,15 +90,28 @@ export function importCompose(path: string, name: string, out: string, hasImages
   const serviceNotes = (pick: (mapped: Mapped) => readonly string[] | undefined): string[] =>
     [...plan.services].flatMap(([service, mapped]) => pick(mapped)?.map((note) => `${service}: ${note}`) ?? []);
   const missing = serviceNotes((mapped) => mapped.missing);
+  const envFiles = [...plan.services].flatMap(([service, { envText }]) =>
+    envText === undefined ? [] : { name: envFileOf(service), text: envText, isSecret: true },
+  );
   return {
     files: [
       { name: `${name}.sim.ts`, text: firstTest(endpoints) },
+      ...envFiles,
       { name: `${name}.yaml`, text: scenarioText(scenario, notes, plan.services) },
     ],
     notes: [...notes, ...serviceNotes((mapped) => mapped.notes), ...missing],
     missing,
     flags: plan.flags ?? [],
   };
+}
+
+function notesOnOwnTests(root: string, choice: string | undefined): string[] {
+  const suites = suitesIn(root, choice);
+  const suiteAdvice = suites.flatMap((suite) => {
+    const command = JSON.stringify(commandFrom(root, suite));
+    return [`To run the project's own tests, write \`test: { client: ${command} }\`.`, ...preparationOf(suite, root)];
+  });
+  return [...suiteAdvice, ...notesOnSuites(root, suites)];
 }
 
 /** The endpoints that the first test calls, by host name, and the addresses that probably have no listener. */
@@ -149,7 +158,7 @@ export function importSteps(paths: readonly string[], { notes, missing, flags }:
     items.length === 0 ? [] : [title, items.map((note) => `- ${wrap(note, columns - 2, "  ")}`).join("\n")];
   const others = notes.filter((note) => !missing.includes(note));
   return [
-    paragraph(`Wrote ${paths.join(" and ")}.`, columns),
+    paragraph(`Wrote ${listOf(paths)}.`, columns),
     ...list("The scenario has these notes as comments:", others),
     ...list("It cannot run until this machine has the following:", missing),
     "Run it without faults, and then with random ones:",

@@ -6,10 +6,12 @@ import { listOf } from "../values.ts";
 import { dirname, join, relative, sep } from "node:path";
 import { UsageError } from "../../../input/usage-error.ts";
 import { containerOf } from "./container.node.ts";
-import { pathsFrom, type Plan } from "./mapped.node.ts";
+import { pathsFrom, type Mapped, type Plan } from "./mapped.node.ts";
+import { withoutSecretValues } from "./secret-values.ts";
 import { servicesOf } from "./services.ts";
 
-export function installedPlan(project: Project, path: string): Plan {
+/** `envFileOf` gives the path of the env file that is generated for a service. */
+export function installedPlan(project: Project, path: string, envFileOf: (service: string) => string): Plan {
   const containers = [...project.services.values()].map((service) => containerOf(service, project));
   const contexts = containers.flatMap(({ context }) => context ?? []).filter(isFolder);
   const root = commonFolder(project.folder, contexts);
@@ -18,15 +20,17 @@ export function installedPlan(project: Project, path: string): Plan {
   const flag = "With --images, each service runs from its image instead, and nothing is copied from the Compose file.";
   const notes = [...notesOf(project), ...omitted, flag];
   if (mapped.size === 0) throw new UsageError(`no service of ${path} can be mapped`, notes.join("\n"));
-  const mayCopySecrets = project.hasDotEnv || containers.some(({ envFiles }) => envFiles.length > 0);
-  const secrets = "Values from .env or `env_file` may be copied here. Remove any secrets before you commit this file.";
 
-  const services = new Map([...mapped].map(([name, mapping]) => [validName(name), mapping]));
+  const services = new Map<string, Mapped>();
+  for (const [name, mapping] of mapped) {
+    const envFile = pathsFrom(root).written(envFileOf(validName(name)));
+    services.set(validName(name), withoutSecretValues(mapping, project.services.get(name)!, envFile));
+  }
   return {
     root,
     keys: { services: Object.fromEntries([...services].map(([name, { keys }]) => [name, keys])) },
     called: containers.filter(({ service }) => mapped.get(service.name)?.keys["command"] !== undefined),
-    notes: [...notes, ...(mayCopySecrets ? [secrets] : [])],
+    notes,
     services,
   };
 }

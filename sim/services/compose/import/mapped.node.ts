@@ -10,6 +10,8 @@ export interface Mapped {
   readonly notes: readonly string[];
   /** Sentences that tell the user what to install or create before the service can run. */
   readonly missing?: readonly string[];
+  /** The text of its generated env file, if it has one. */
+  readonly envText?: string;
 }
 
 export interface Plan {
