@@ -41,6 +41,9 @@ test("a request through a service takes two messages between servers and twice t
   expect([servers.perOperation, all.perOperation, result.metrics["latency.maxNs"]]).toEqual([2, 4, 40e6]);
   const again = await splitbrain(["run", result.maelstrom.scenario, "--json"], { cwd });
   expect(JSON.parse(again.stdout).digest).toBe(result.digest);
+  const written = readFileSync(join(cwd, result.maelstrom.scenario), "utf8");
+  expect(written).toMatch(/^version: 2$/m);
+  expect(written).not.toContain("guarantees: off");
 });
 
 test("an element is stable no later than its message arrives", async () => {

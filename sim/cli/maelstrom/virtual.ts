@@ -9,6 +9,9 @@ import type { NodeFailure } from "../../real/maelstrom/driver.ts";
 import type { Annotation, TraceSink } from "../../trace/event.ts";
 import { INIT_SECONDS } from "../../guests/maelstrom/guest.ts";
 import { excerpt } from "../../guests/maelstrom/messages.ts";
+import { maelstromProtocol } from "../../guests/maelstrom/protocol.ts";
+import { loadFor } from "../../scenario/load.ts";
+import { inNewestForm } from "../../scenario/versions/newest.ts";
 import type { RunResult } from "../../result/result.ts";
 import { Args } from "../command.ts";
 import { UsageError } from "../exit.ts";
@@ -82,13 +85,15 @@ function writeScenario(given: Settings, args: Args, seed: number, faults: readon
   const module = moduleLines(settings.name, args, folder);
   // Long enough to report a node that never answers init.
   const minDurationMs = (INIT_SECONDS + 1) * 1000;
-  const text = scenarioText(settings, {
+  const generated = scenarioText(settings, {
     subject: basename(script),
     protocol: `./${name}.mjs`,
     seed,
     faults,
     minDurationMs,
   });
+  const protocol = maelstromProtocol(settings.name);
+  const text = inNewestForm(generated, (candidate) => loadFor(protocol, candidate));
   const hint = "Choose another folder with --out.";
   writeWhole(join(folder, `${name}.mjs`), `${module.join("\n")}\n`, "the module", hint);
   writeWhole(join(folder, `${name}.yaml`), text, "the scenario", hint);
