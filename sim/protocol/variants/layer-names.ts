@@ -10,6 +10,7 @@ const ADDITIONS: { readonly [Field in keyof Required<Layer["additions"]>]: true 
   summary: true,
   options: true,
   state: true,
+  clientState: true,
   durable: true,
   messages: true,
   messageFields: true,
@@ -26,8 +27,9 @@ export function checkAdditions(base: AnyProtocol, additions: Layer["additions"])
   }
   const { name, state, messages = {}, messageFields = {}, entryFields, timers = [], rules = {} } = additions;
   refuseUnknownOptions("extend", additions, ADDITIONS);
-  if (state !== undefined && typeof state !== "function") {
-    throw new TypeError(`${name}: \`state\` must be a function that returns the new fields: () => ({ count: 0 })`);
+  for (const [field, given] of Object.entries({ state, clientState: additions.clientState })) {
+    if (given === undefined || typeof given === "function") continue;
+    throw new TypeError(`${name}: \`${field}\` must be a function that returns the new fields: () => ({ count: 0 })`);
   }
   if (entryFields !== undefined && base.rules?.appendEntry === undefined) {
     throw new TypeError(`${name}: \`entryFields\` needs the rule \`appendEntry\`, which ${base.name} does not have`);

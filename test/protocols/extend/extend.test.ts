@@ -114,6 +114,8 @@ describe("extend", () => {
     ["raft", { name: "x", timers: ["mine"] }, {}, /timers.mine has no handler/],
     ["raft", { name: "x", messageFields: { Append: () => ({}) } }, {}, /Append is no message of raft/],
     ["abd", { name: "x", entryFields: () => ({}) }, {}, /needs the rule `appendEntry`/],
+    ["raft", { name: "x", clientState: () => ({}) }, {}, /needs a client program/],
+    ["abd", { name: "x", clientState: {} }, {}, /`clientState` must be a function/],
     ["raft", { name: "x" }, { onMessage: { Ping() {} } }, /declare it in `messages`/],
     ["raft", { name: "x" }, { options: {} }, /move `options` to the second argument/],
     ["raft", { name: "x" }, { inherited: { matching: false } }, /is no invariant of raft, which has: election safety/],
@@ -128,6 +130,28 @@ describe("extend", () => {
   ])("a new field may not hide the base's %s", (field, error) => {
     const clash = extend("raft", { name: "x", state: () => ({ [field]: 0 }) }, () => ({}));
     expect(() => clash.inspect!(clash.boot({ options: {} } as never))).toThrow(error);
+  });
+
+  test("a client gets typed fields beside those of the base's client", () => {
+    const counted = extend("abd", { name: "counted", clientState: () => ({ reads: 0 }) }, () => ({
+      client: {
+        onOperation: {
+          read(state, operation, ctx) {
+            expectTypeOf(state).toEqualTypeOf<{ reads: number }>();
+            state.reads += 1;
+            ctx.complete(operation, { type: "ok", value: state.reads });
+          },
+        },
+      },
+    }));
+    const script = [
+      { at: "0s", client: "c1", write: "k1", value: 2 },
+      { at: "500ms", client: "c1", read: "k1", returns: 1 },
+      { at: "600ms", client: "c1", read: "k1", returns: 2 },
+    ];
+    const { expectations, metric } = runOf(counted, { workload: { script } });
+    expect(expectations.find(({ name }) => name === "returns")?.verdict).toBe("pass");
+    expect(metric("operations.ok")).toBe(3);
   });
 
   test("a custom protocol gets a message and a timer", () => {
