@@ -87,9 +87,12 @@ describe("splitbrain hunt", () => {
   });
 
   it("ends when its time is over, without a failure with exit code 0", () => withLongerLimits(async (scale) => {
-    const { code, result } = await huntJson(["quick.yaml", "--time", `${scale}s`], folderWith({ "quick.yaml": quick }));
+    const cwd = folderWith({ "quick.yaml": quick });
+    const { code, result } = await huntJson(["quick.yaml", "--time", `${scale}s`], cwd);
     expect([code, result.ended, result.verdict]).toEqual([0, "time", "pass"]);
     expect(result.runs).toBeGreaterThan(0);
+    const { stdout } = await splitbrain(["merge", ".splitbrain"], { cwd });
+    expect(stdout).toMatch(/PASS: no failure in \d+ runs? \(stopped at the time limit\)/);
   }));
 
   it("on Ctrl-C keeps and reports what was finished, with exit code 130", async () => {
