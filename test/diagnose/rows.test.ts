@@ -242,7 +242,7 @@ const row = (text: string, ...lines: RowLine[]): StoryRow => ({
   steps: [],
 });
 
-test("arrows and source lines are aligned, and on a narrow terminal the values give way", () => {
+test("arrows and source lines are aligned, and on a narrow terminal the file name and the values give way", () => {
   const rows = [
     row("n1, n2 get n3's Ask", { nodes: ["n1", "n2"], text: "term 2", place: "a.ts:1" }),
     row(
@@ -257,8 +257,8 @@ test("arrows and source lines are aligned, and on a narrow terminal the values g
     "         read term 2",
   ]);
   expect(rowLines(rows, 50)).toEqual([
-    "404ms  n1, n2 get n3's Ask → term 2      a.ts:1",
-    "404ms  n3 restarts → role leader, log…  a.ts:22",
+    "404ms  n1, n2 get n3's Ask → term 2       a.ts:1",
+    "404ms  n3 restarts → role leader, log [10,…  :22",
     "         read term 2",
   ]);
 });

@@ -3,6 +3,8 @@ import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { loadText, registryWith } from "../../sim/app/load/loaded.ts";
 import { failureStory, type FindOptions } from "../../sim/diagnose/failure/find.ts";
+import type { StoryRow } from "../../sim/explain/steps/index.ts";
+import { rowLines } from "../../sim/explain/steps/rows.ts";
 import { defineInvariant, ms } from "../../sim/index.ts";
 import type { AnyProtocol } from "../../sim/protocol.ts";
 import { run } from "../runs.ts";
@@ -17,12 +19,13 @@ function failureOf(code: Partial<AnyProtocol>, file: object = {}, options: FindO
   return { story: story!, result, rows };
 }
 
+const relays = Array.from({ length: 20 }, (_, position) => `step${position}`);
+const relay = (position: number) => (state: any, ctx: any) => {
+  state[relays[position]!] = position === 0 || state[relays[position - 1]!];
+  ctx.setTimer(relays[position + 1] ?? "serve", ms(10));
+};
+
 test("the old write of a value that the last call reads outranks twenty recent ones that it depends on less", () => {
-  const relays = Array.from({ length: 20 }, (_, position) => `step${position}`);
-  const relay = (position: number) => (state: any, ctx: any) => {
-    state[relays[position]!] = position === 0 || state[relays[position - 1]!];
-    ctx.setTimer(relays[position + 1] ?? "serve", ms(10));
-  };
   const { rows } = failureOf(
     {
       boot: () => ({ limit: 0, isBroken: false, ...Object.fromEntries(relays.map((name) => [name, false])) }),
@@ -193,4 +196,101 @@ test.each([
   const faults = [{ at: "1s", for: "100ms", crash: "n2", ...loss }];
   const { result } = failureOf(raft, { nodes: 3, duration: "1500ms", faults });
   expect([result.verdict, result.notes?.filter((note) => note.includes("survive")) ?? []]).toEqual([verdict, notes]);
+});
+
+const linesOf = (rows: readonly StoryRow[] = []): string[] => rowLines(rows, 100, "  ");
+
+test("a violation in the run's last instant is marked, and later calls of that instant have no row", () => {
+  const { story } = failureOf(
+    {
+      boot: () => ({ level: 0 }),
+      onStart: (_, ctx) => ["raise", "raiseAgain"].forEach((name) => ctx.setTimer(name, ms(7_212_000))),
+      onTimer: { raise: (state) => void (state.level = 5), raiseAgain: (state) => void (state.level = 6) },
+      invariants: [defineInvariant("low", (node) => node.level < 5)],
+    },
+    { nodes: 1, duration: "7212s" },
+  );
+  expect(
+    linesOf(story.rows)
+      .filter((line) => /^ {2}\d/.test(line))
+      .at(-1),
+  ).toContain("  2h0m12s  ✗ n1's raise timer fires → level 5");
+});
+
+test("the end of a skew has a row, because it sets the clock back", () => {
+  const { rows } = failureOf(
+    {
+      boot: () => ({ latest: 0, isBack: false }),
+      onStart: (_, ctx) => ctx.setTimer("tick", ms(700)),
+      onTimer: {
+        tick(state, ctx) {
+          state.isBack = ctx.now < state.latest;
+          state.latest = ctx.now;
+          ctx.setTimer("tick", ms(700));
+        },
+      },
+      invariants: [defineInvariant("monotonic", (node) => !node.isBack)],
+    },
+    { nodes: 1, faults: [{ at: "1s", for: "1s", skew: { nodes: "n1", by: "10s", reset: true } }] },
+  );
+  expect(rows.at(-2)).toBe("the clock of n1 jumps back, as the skew ends");
+});
+
+test("a stale read shows that its node had the write, although the read does not depend on that", () => {
+  // Twenty calls that the read does depend on compete for the rows.
+  const { rows } = failureOf(
+    {
+      boot: () => ({ values: {}, inbox: [], ...Object.fromEntries(relays.map((name) => [name, false])) }),
+      onStart: (_, ctx) => void (ctx.self === "n2" && ctx.setTimer("step0", ms(100))),
+      onTimer: { ...Object.fromEntries(relays.map((name, position) => [name, relay(position)])), serve() {} },
+      onRequest: {
+        write(state, request, ctx) {
+          state.values[request.key] = request.value;
+          ctx.send("n2", { type: "Put", key: request.key, value: request.value });
+          ctx.reply(request, { type: "ok" });
+        },
+        read: (state, request, ctx) => void (state.step19 && ctx.reply(request, { type: "ok", value: null })),
+      },
+      onMessage: {
+        Put: (state, { key, value }) => void state.inbox.push({ key, value }),
+      },
+    },
+    {
+      workload: {
+        script: [
+          { at: "0s", client: "c1", write: "k1", value: 7, to: "n1" },
+          { at: "1s", client: "c1", read: "k1", to: "n2" },
+        ],
+      },
+      expect: { linearizable: true },
+    },
+  );
+  expect(rows.find((row) => row.startsWith("n2 gets n1's Put"))).toContain("inbox");
+});
+
+test("a long file name gives way before a row's input and change do, and the arrows stay aligned", () => {
+  const row = (text: string, change: string): StoryRow => {
+    const lines = [{ nodes: ["n1"], text: change, place: "a-protocol-with-a-long-name.ts:46" }];
+    return { event: 0, timeNs: ms(5), kind: "event", text, lines, steps: [] };
+  };
+  const long = row("n1 gets n3's Heartbeat", "records[n3].expiration = 23682720282, version 4");
+  const [first, second] = linesOf([row("n1 gets n2's Ping", "term 1"), long]);
+
+  expect(first).toMatch(/^ {2}5ms {2}n1 gets n2's Ping {6}→ term 1 +a-protocol-with-a-long-name.ts:46$/);
+  expect(second).toMatch(/^ {2}5ms {2}n1 gets n3's Heartbeat → records.* = 23682720282, version 4 +:46$/);
+  expect(linesOf([long])[1]).toContain("the lines are in a-protocol-with-a-long-name.ts");
+});
+
+test("a violation's message lists no entry that a record lacks", () => {
+  const padding = "x".repeat(130);
+  const { result } = failureOf(
+    {
+      boot: () => ({ members: { old: padding } }),
+      onStart: (_, ctx) => ctx.setTimer("join", ms(10)),
+      onTimer: { join: (state) => void (state.members.late = padding) },
+      invariants: [defineInvariant("closed", (node) => node.members.late === undefined)],
+    },
+    { nodes: 1 },
+  );
+  expect(result.violations[0]!.message).toMatch(/^n1 has members \{"late":.* \(was \{…\}\)$/);
 });

@@ -34,8 +34,9 @@ export function githubSummary(result: HuntResult): string {
   const head = ["### splitbrain hunt", ...[sentence(result), ...remarks].map((text) => tableCell(text))].join("\n\n");
   // Mutants are gone through where the campaign itself did not fail.
   if (result.failures.length === 0) return result.audit === undefined ? head : `${head}\n\n${markdownTable(result.audit)}`;
-  const rows = result.failures.map(({ name, seed, message, scenario, runs }) => `| ${tableCell(name)} | ${seed} | ${runs} | ${tableCell(message)} | ${codeCell(scenario)} |`);
-  return [head, "", "| failure | first hunt seed | runs | message | scenario |", "| --- | --- | --- | --- | --- |", ...rows,
+  const rows = result.failures.map(({ name, message, scenario, runs, ...seeds }) =>
+    `| ${tableCell(name)} | ${seedOf(seeds)} | ${runs} | ${tableCell(message)} | ${codeCell(scenario)} |`);
+  return [head, "", "| failure | seed | runs | message | scenario |", "| --- | --- | --- | --- | --- |", ...rows,
     ...result.failures.flatMap(causeLines)].join("\n");
 }
 

@@ -6,6 +6,7 @@
  * interrupted it before or after its effect. An advisory is a failure that is reported without failing the hunt.
  * `markup` is a template tag that escapes its values, and leaves out `false`.
  */
+import { seedOf } from "../../app/hunt/file-seed.ts";
 import { countOf, formatCount, formatDuration, formatRatio } from "../../explain/index.ts";
 import { reservationOf } from "../../explain/remarks/words.ts";
 import { shellQuoted } from "../../platform/program.ts";
@@ -46,7 +47,7 @@ ${notes.map((note) => markup`<p>${note}</p>`)}${lines}`;
 }
 
 function failureArticle(failure: HuntFailure, replay: string | undefined): Content {
-  const { name, seed, runs, details = [], scenario, trace, recordedOnly, debugOn, hangs, shrinkingStopped } = failure;
+  const { name, runs, details = [], scenario, trace, recordedOnly, debugOn, hangs, shrinkingStopped } = failure;
   // `view` loads the user's modules from the scenario's file, so it needs that file if there are any.
   const view = trace === "" ? [] : [`view ${shellQuoted(failure.hasModules ? scenario : trace)}`];
   const file = shellQuoted(scenario);
@@ -60,7 +61,7 @@ function failureArticle(failure: HuntFailure, replay: string | undefined): Conte
   ];
 
   // A `recordedOnly` failure exists only in a journal. It has no files, so the commands are left out.
-  return markup`<article><h3>${name} <span class="dim">in ${countOf(runs, "run")}, first with hunt seed ${seed}</span></h3>
+  return markup`<article><h3>${name} <span class="dim">in ${countOf(runs, "run")}, seed ${seedOf(failure)}</span></h3>
 ${failureNotes(failure).map((note) => markup`<p>${note}</p>`)}
 ${listing(details)}
 ${replay !== undefined && markup`<p><a href="./${encodeURIComponent(replay)}">Open the replay</a></p>`}

@@ -10,7 +10,10 @@ export interface TimeNeeds {
   readonly assumes?: { readonly clockError?: string; readonly outage?: string } | undefined;
 }
 
-/** It suggests no value: only the user knows the real bound, and any smaller one would hide this failure. */
+/**
+ * It suggests no value: only the user knows the real bound, and any smaller one would hide this failure. It suggests no
+ * bound on outages at all, because most designs must stay safe during a partition of any length.
+ */
 export function timeNeedsLines({ clockErrorNs, outageNs, overlappingNs, assumes = {} }: TimeNeeds): string[] {
   const needs = [
     { key: "clockError", noun: "a clock error", sizeNs: clockErrorNs } as const,
@@ -23,9 +26,8 @@ export function timeNeedsLines({ clockErrorNs, outageNs, overlappingNs, assumes 
   });
   const sentences = sizes.length === 0 ? [] : [`This failure has ${sizes.join(" and ")}.`];
 
-  const undeclared = needs.filter(({ key }) => assumes[key] === undefined).map(({ key }) => `\`${key}\``);
-  if (undeclared.length > 0) {
-    sentences.push(`If the design assumes less, declare its ${undeclared.join(" and ")} in \`swarm.assumes\`.`);
+  if (clockErrorNs !== undefined && assumes.clockError === undefined) {
+    sentences.push("If the design assumes a smaller clock error, declare its `clockError` in `swarm.assumes`.");
   }
 
   const lines = sentences.length === 0 ? [] : [sentences.join(" ")];

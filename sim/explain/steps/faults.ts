@@ -11,6 +11,7 @@ import type { EventLookup } from "../../trace/lookup.ts";
 import { describeEvent } from "../event.ts";
 import { describeFault } from "../fault.ts";
 import { endpointName } from "../names.ts";
+import { listOf } from "../value.ts";
 import { formatDuration } from "../../text/units.ts";
 import { withGroupNames } from "../list/groups.ts";
 import type { Moment } from "../list/moment.ts";
@@ -35,15 +36,21 @@ export function everyFault(survey: Survey, lastEvent: number): Step[] {
   // A fault that had no effect has `did: false`.
   return [...survey.faults.values()]
     .filter(({ start }) => start.id <= lastEvent && Object(start.data).did !== false)
-    .map((fault) => {
+    .flatMap((fault) => {
       const { id: event, time: timeNs, name } = fault.start;
-      return {
-        event,
-        timeNs,
-        kind: name === "heal" ? "recovery" : "fault",
-        text: faultText(fault, survey, lastEvent),
-      };
+      const kind = name === "heal" ? "recovery" : "fault";
+      return [{ event, timeNs, kind, text: faultText(fault, survey, lastEvent) }, ...clockReset(fault, lastEvent)];
     });
+}
+
+/** Setting a clock right is a second jump, in the other direction. */
+function clockReset({ start, end }: FaultOccurrence, lastEvent: number): Step[] {
+  const { reset, nodes, by, drift } = Object(start.data);
+  if (start.name !== "skew" || reset !== true || end === undefined || end.id > lastEvent) return [];
+
+  const clocks = nodes.length === 1 ? `the clock of ${nodes[0]} jumps` : `the clocks of ${listOf(nodes)} jump`;
+  const direction = (by ?? drift) > 0 ? "back" : "forward";
+  return [{ event: end.id, timeNs: end.time, kind: "fault", text: `${clocks} ${direction}, as the skew ends` }];
 }
 
 /** A fault's sentence, with its length if it has ended. For a fault that sends a command, it has the outcome too. */

@@ -9,7 +9,7 @@
 import width from "../../text/width.ts";
 import { paragraph } from "../../text/layout.ts";
 import { shorten } from "../../text/shorten.ts";
-import { formatStepTimes } from "../../text/times.ts";
+import { formatInstant } from "../../text/times.ts";
 import type { RowLine, StoryRow } from "./step.ts";
 
 export const ROW_COLUMNS = 100;
@@ -20,16 +20,28 @@ const ARROW = " → ";
 /** The input gives way once the changes have only this much room. */
 const NARROWEST_CHANGES = 16;
 
-export const rowText = ({ kind, text }: StoryRow): string => (kind === "fault" ? `! ${text}` : text);
+export const VIOLATION_MARK = "✗ ";
+
+export function rowText({ kind, text, isViolating }: StoryRow): string {
+  if (isViolating) return VIOLATION_MARK + text;
+  return kind === "fault" ? `! ${text}` : text;
+}
+
+/** `:31` for `paxos.ts:31`. */
+export const withoutFile = (place: string): string => place.slice(place.lastIndexOf(":"));
+const fileOf = (place: string): string => place.slice(0, place.lastIndexOf(":"));
 
 const placeSuffix = ({ place }: RowLine): string => (place === undefined ? "" : `  ${place}`);
+const withBriefPlace = (line: RowLine): RowLine => ({ ...line, place: line.place && withoutFile(line.place) });
 
 /** The changes of a row that is one call. Any further lines are then its inputs, which name no node. */
 function changesOfCall({ kind, text, lines: [first, ...others] }: StoryRow): RowLine | undefined {
   if (kind !== "event" || first === undefined || others.some(({ nodes }) => nodes.length > 0)) return undefined;
 
   const isOfSameNodes = text.startsWith(first.nodes.join(", "));
-  return isOfSameNodes && (text + first.text + placeSuffix(first)).length <= ROW_ROOM ? first : undefined;
+  return isOfSameNodes && (text + first.text + placeSuffix(withBriefPlace(first))).length <= ROW_ROOM
+    ? first
+    : undefined;
 }
 
 /** What precedes a line below its row, as in a table or the replay. */
@@ -39,13 +51,14 @@ export function lineLabel(row: StoryRow, line: RowLine): string {
 }
 
 export function rowLines(rows: readonly StoryRow[], columns: number, indent = ""): string[] {
-  const times = formatStepTimes(rows.map(({ timeNs }) => timeNs));
+  const times = rows.map(({ timeNs }) => formatInstant(timeNs));
   const timeWidth = Math.max(0, ...times.map((time) => width(time))) + 2;
   const margin = indent + " ".repeat(timeWidth + 2);
   const room = Math.min(columns, ROW_COLUMNS) - width(indent) - timeWidth;
-  const calls = callTexts(rows, room);
+  const files = [...new Set(rows.flatMap(({ lines }) => lines.flatMap(({ place }) => (place ? fileOf(place) : []))))];
+  const calls = callTexts(rows, room, files.length === 1);
 
-  return rows.flatMap((row, position) => {
+  const lines = rows.flatMap((row, position) => {
     const start = indent + times[position]!.padEnd(timeWidth);
     const call = calls.get(row);
     if (call !== undefined) {
@@ -57,13 +70,24 @@ export function rowLines(rows: readonly StoryRow[], columns: number, indent = ""
     const below = row.lines.map((line) => lineLabel(row, line) + line.text + placeSuffix(line));
     return [heading, ...below.map((text) => paragraph(text, columns, margin))].flatMap((text) => text.split("\n"));
   });
+
+  const lacksFile = files.length === 1 && !lines.some((line) => line.includes(files[0]!));
+  return lacksFile ? [...lines, margin + shorten(`the lines are in ${files[0]}`, room - 2)] : lines;
 }
 
-/** The rows that are one call each. Their arrows and source lines are aligned as far as each line allows. */
-function callTexts(rows: readonly StoryRow[], room: number): Map<StoryRow, string> {
+/**
+ * The rows that are one call each. Their arrows and source lines are aligned as far as each line allows. If all cite one
+ * file, its name appears only where there is room left.
+ */
+function callTexts(rows: readonly StoryRow[], room: number, hasOneFile: boolean): Map<StoryRow, string> {
   const calls = rows.flatMap((row) => {
     const line = changesOfCall(row);
-    return line === undefined ? [] : { row, ...fitted(row.text, line, room) };
+    if (line === undefined) return [];
+    return {
+      row,
+      fullPlace: placeSuffix(line),
+      ...fitted(rowText(row), hasOneFile ? withBriefPlace(line) : line, room),
+    };
   });
   const widths = calls.map(({ input, changes, place }) => ({
     least: width(input),
@@ -75,9 +99,10 @@ function callTexts(rows: readonly StoryRow[], room: number): Map<StoryRow, strin
   const columns = widths.map(({ least }) => least).sort((a, b) => rowsAlignedAt(b) - rowsAlignedAt(a) || a - b);
   const arrowColumn = columns[0] ?? 0;
 
-  const aligned = calls.map(({ row, input, changes, place }) => {
+  const aligned = calls.map(({ row, input, changes, place, fullPlace }) => {
     const spare = room - width(ARROW + changes + place);
-    return { row, place, text: input.padEnd(Math.min(arrowColumn, spare)) + ARROW + changes };
+    const text = input.padEnd(Math.min(arrowColumn, spare)) + ARROW + changes;
+    return { row, text, place: width(text + fullPlace) <= room ? fullPlace : place };
   });
   const rightEdge = Math.max(0, ...aligned.map(({ text, place }) => (place === "" ? 0 : width(text + place))));
   return new Map(

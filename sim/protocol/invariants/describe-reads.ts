@@ -159,7 +159,9 @@ function abridged(now: unknown, before: unknown, name: string, reads: Reads, cha
   const textOf = (value: unknown, version: 0 | 1): string => {
     if (!isObject(value) || !isLong(value)) return valueText(value, name);
     const isArray = Array.isArray(value);
-    const entries = keys.map((key, index) => `${isArray ? key : JSON.stringify(key)}:${items[index]![version]}`);
+    const entries = keys.flatMap((key, index) =>
+      entryOf(value, key) === undefined ? [] : `${isArray ? key : JSON.stringify(key)}:${items[index]![version]}`,
+    );
     if (keysOf(value).some((key) => !keys.includes(key))) entries.push("…");
     return isArray ? `[${entries.join(",")}]` : `{${entries.join(",")}}`;
   };

@@ -104,9 +104,13 @@ test("a node's outages count as one until a calm period, and those of other node
   expect(extentOf({ faults }, ["n1", "n2", "n3"], ms(2_000))).toMatchObject({ outageMs: 2_000, jointOutageMs: 3_500 });
 });
 
-test("a failure names its undeclared bound, and suggests no value that would hide it", () => {
+test("a failure suggests a bound on clocks without a value, and none on outages", () => {
   expect(timeNeedsLines({ outageNs: ms(34_000), assumes: { clockError: "20ms" } })).toEqual([
-    "This failure has an outage of 34s. If the design assumes less, declare its `outage` in `swarm.assumes`.",
+    "This failure has an outage of 34s.",
+  ]);
+  expect(timeNeedsLines({ outageNs: ms(1_300), clockErrorNs: ms(2_000) })).toEqual([
+    "This failure has a clock error of 2s and an outage of 1.3s. " +
+      "If the design assumes a smaller clock error, declare its `clockError` in `swarm.assumes`.",
   ]);
 });
 

@@ -85,7 +85,7 @@ programTest("a failure is written before it is shrunk, and Ctrl-C leaves a file 
   const cwd = scenarioIn("sleep 99", "false");
   const hunt = start(["hunt", "s.yaml", "--workers", "1", "--json"], { cwd });
   const ended = outcomeOf(hunt);
-  await printed(hunt, "stderr", /^found: check \(hunt seed 1\).*\nsaved it in \.splitbrain;.*\n/m);
+  await printed(hunt, "stderr", /^found: check\nsaved it in \.splitbrain;.*\n/m);
   const path = ".splitbrain/s-seed1.failure.yaml";
   hunt.kill("SIGINT");
   expect(readFileSync(join(cwd, path), "utf8")).toContain("sleep 99");

@@ -4,7 +4,7 @@
  */
 import { formatStepTimes } from "../../../sim/text/times.ts";
 import type { RowLine, StoryRow } from "../../../sim/explain/steps/index.ts";
-import { lineLabel } from "../../../sim/explain/steps/rows.ts";
+import { lineLabel, rowText } from "../../../sim/explain/steps/rows.ts";
 import { h, setAttribute } from "../../dom.ts";
 import type { RunSummary } from "../../model/narrative/story.ts";
 import type { View } from "../../view.ts";
@@ -38,7 +38,13 @@ export function rowList({ session }: View, { rows = [], suspect }: RunSummary, i
     const heading = h(
       "summary",
       { class: `row-heading is-${kind}${steps.length === 0 ? " is-empty" : ""}`, click },
-      h("span", { class: "row-text" }, text, tag, ...lines.map((line) => lineOf(row, line))),
+      h(
+        "span",
+        { class: "row-text" },
+        row.isViolating ? rowText(row) : text,
+        tag,
+        ...lines.map((line) => lineOf(row, line)),
+      ),
       h("span", { class: "step-time" }, times[at]),
     );
     const list = h("ol", { class: "steps" }, ...steps.map((step) => items[step]!));

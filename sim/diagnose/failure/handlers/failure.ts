@@ -71,10 +71,12 @@ export function recordFailure(run: Run, result: RunResult, subject: Subject, gua
   if (!isSameRun) return undefined;
 
   const operations = subject.kind === "violation" ? [] : operationsOf(subject, recording.calls, events);
+  // A call can violate an invariant in the run's last instant, and other calls may follow it there.
+  const isAtEnd = isAtEndOf(result, subject) && !invariant.hasFailedEarly;
+  const lastEvent = invariant.hasFailedEarly ? subject.event! : reported;
   const isRelevant = (call: Call): boolean =>
-    call.event <= reported || answeredBy(call).some((operation) => operations.includes(operation));
+    call.event <= lastEvent || answeredBy(call).some((operation) => operations.includes(operation));
   const calls = recording.calls.slice(0, recording.calls.findLastIndex(isRelevant) + 1);
-  const isAtEnd = isAtEndOf(result, subject);
   const { earlierTimers } = recording;
   const rerun = { scenario, steps: world.steps(), isPartial: reported > window, earlierTimers, guard };
   const assertion = world.stepper?.failedAssertions[0];

@@ -57,6 +57,8 @@ export class ViolationReads implements TraceSink {
   overwritten: readonly number[] = [];
   /** Whether the violation is gone if a node shows other values in some fields. Unset if it cannot be repeated. */
   passesWith: PassesWith | undefined;
+  /** Whether a hook other than `onEnd` failed. */
+  hasFailedEarly = false;
 
   readonly #subject: Subject;
   readonly #memoryReads = new MemoryReads();
@@ -96,6 +98,10 @@ export class ViolationReads implements TraceSink {
     if (isChange) this.#noteChange(node!, view);
 
     const mayBeTheViolation = !this.#hasFailed && this.#lastEvent >= this.#subject.event!;
+    const noteViolation = (nodes: string[]): void => {
+      this.hasFailedEarly = occasion.type !== "end";
+      this.#recordViolation(invariant, view, nodes);
+    };
     const memoryBefore = mayBeTheViolation ? copyMemory(memory) : undefined;
     const callInvariant = (givenMemory: unknown, givenView: NodeView) =>
       withCloning(() => callHook(invariant, givenMemory, node, occasion, givenView));
@@ -106,13 +112,13 @@ export class ViolationReads implements TraceSink {
       const watchedMemory = this.#memoryReads.watch(memory, this.#causeOfEvaluation(isChange, node));
       breach = callInvariant(watchedMemory, this.#watched(view));
     } catch (error) {
-      if (mayBeTheViolation) this.#recordViolation(invariant, view, this.#nodesInvolved());
+      if (mayBeTheViolation) noteViolation(this.#nodesInvolved());
       throw error;
     }
     if (!mayBeTheViolation || breach === undefined) return breach;
 
     const recheck: Recheck = (otherView) => callInvariant(copyMemory(memoryBefore), otherView);
-    this.#recordViolation(invariant, view, this.#withoutBystanders(node, view, recheck));
+    noteViolation(this.#withoutBystanders(node, view, recheck));
     this.passesWith = whatIfTest(view, breach, recheck);
     return breach;
   }

@@ -54,6 +54,8 @@ export interface Findings {
 }
 
 export interface Focus {
+  /** The call that failed the check. There is none if time alone did, or the end of the run. */
+  readonly violating: Call | undefined;
   /** The calls that decided the check, or one round of a stall, and the suspect. */
   readonly central: ReadonlySet<Call>;
   /** The calls of that round that refuse a request. */
@@ -98,7 +100,11 @@ export function focusOf(findings: Findings, messages: Messages): Focus {
   const ofClients = clientCalls(findings, checked);
   const detailed = detailedCalls(findings, { central, refusals, shown }, messages);
   const deciding = new Set([...slice.needs.values()].flatMap((need) => need.deciding));
-  return { central, refusals, ofClients, writers, detailed, decisive, checked, shown, deciding };
+  const { last, answers } = findings.start;
+  const changesChecked = last?.writes.some((write) => checked.has(write));
+  const hasActed = changesChecked || last?.thrown !== undefined || deciders.some(({ call }) => call === last);
+  const violating = hasActed ? last : answers?.at(-1);
+  return { violating, central, refusals, ofClients, writers, detailed, decisive, checked, shown, deciding };
 }
 
 /**
@@ -124,7 +130,35 @@ function clientCalls({ failure, slice, start }: Findings, checked: ReadonlySet<W
   const answeredRequests = (start.answers ?? []).map((call) => rootOf(call, slice)).filter(isRequest);
 
   const handling = calls.filter((call) => isOperation(call) || isCommand(call));
-  return new Set([...handling, ...answeredRequests, ...attemptsOnSeveralNodes(calls, slice)]);
+  const unused = unusedCopy(failure, start.answers?.at(-1));
+  return new Set([...handling, ...answeredRequests, ...unused, ...attemptsOnSeveralNodes(calls, slice)]);
+}
+
+/**
+ * The call in which the node that gave the wrong response first stored one of the counterexample's updates. A stale read
+ * does not depend on it, yet it decides whether the update was missing or overlooked.
+ */
+function unusedCopy(failure: Failure, answer: Call | undefined): Call[] {
+  if (answer === undefined) return [];
+
+  const storesUpdate = updateTest(failure);
+  const earlier = failure.calls.filter(({ node, index }) => node === answer.node && index < answer.index);
+  return earlier.filter(({ writes }) => writes.some(storesUpdate)).slice(0, 1);
+}
+
+/** Whether a write stores the value of an operation in the counterexample. */
+function updateTest({ calls, operations }: Failure): (write: Write) => boolean {
+  const updates = calls
+    .flatMap(({ hook, input }) => (hook === "onRequest" || hook === "onOperation" ? input[0] : []))
+    .filter(({ operation, value }) => operations.includes(operation) && value != null);
+
+  return (write) => {
+    const isUnderKey = (key: string): boolean => write.segments.some(({ name }) => name === key);
+    return (
+      updates.some((update) => carries(deltaOf(write).added, update, isUnderKey(update.key))) &&
+      !onlyTracksRequest(write)
+    );
+  };
 }
 
 /** For each operation that several nodes carried out, each node's first attempt, if the failure depends on it. */
@@ -220,22 +254,13 @@ function withSender(call: Call, slice: Slice): Call[] {
  * stores the value of an operation in the counterexample.
  */
 function checkedWrites({ failure, start, deciders }: Findings): Set<Write> {
-  const { calls, operations, protocol } = failure;
+  const { calls, protocol } = failure;
   const writesByEntry = new Map<string, { readonly call: Call; readonly write: Write }[]>();
   for (const call of calls.filter(({ isClient }) => !isClient)) {
     for (const write of call.writes) addTo(writesByEntry, `${call.part} ${pathOf(write, "")}`, { call, write });
   }
 
-  const updates = calls
-    .flatMap(({ hook, input }) => (hook === "onRequest" || hook === "onOperation" ? input[0] : []))
-    .filter(({ operation, value }) => operations.includes(operation) && value != null);
-  const storesUpdate = (write: Write): boolean => {
-    const isUnderKey = (key: string): boolean => write.segments.some(({ name }) => name === key);
-    return (
-      updates.some((update) => carries(deltaOf(write).added, update, isUnderKey(update.key))) &&
-      !onlyTracksRequest(write)
-    );
-  };
+  const storesUpdate = updateTest(failure);
   const deciding = new Set(deciders.flatMap(({ writes }) => writes));
 
   const viewOf = (call: Call, state: State): unknown =>

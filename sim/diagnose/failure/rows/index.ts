@@ -51,7 +51,9 @@ export function rowsOf(findings: Findings, faults: readonly Step[], steps: reado
   const withInputs = callsWithInputs(calls, findings, focus, line);
   const rowOfStep = new Map<number | undefined, StoryRow>();
   for (const group of grouped(calls, line, withInputs)) {
-    const row = callRow(group, line(group[0]!), withInputs.has(group[0]!), findings);
+    const isViolating = group.some((call) => call === focus.violating);
+    const usual = callRow(group, line(group[0]!), withInputs.has(group[0]!), findings);
+    const row = isViolating ? { ...usual, isViolating } : usual;
     for (const call of group) rowOfStep.set(wording.positions.get(call), row);
     rows.push(row);
   }

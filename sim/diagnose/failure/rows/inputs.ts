@@ -102,7 +102,7 @@ function stateRead(call: Call, findings: Findings, room: number): string[] {
       Number(b.hasDecided) - Number(a.hasDecided) ||
       a.text.length - b.text.length,
   );
-  return values.map(({ text }) => text);
+  return [...new Set(values.map(({ text }) => text))];
 }
 
 /** The key of a failed expectation, or the names in a violation's message other than those of nodes. */

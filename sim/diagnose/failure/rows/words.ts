@@ -7,7 +7,7 @@
  * steps of `explain`.
  */
 import { groupBy } from "../../../data/group-by.ts";
-import { ROW_ROOM } from "../../../explain/steps/rows.ts";
+import { ROW_ROOM, VIOLATION_MARK, withoutFile } from "../../../explain/steps/rows.ts";
 import { listOf } from "../../../explain/value.ts";
 import { shorten } from "../../../text/shorten.ts";
 import { formatInstant } from "../../../text/times.ts";
@@ -51,19 +51,24 @@ export function lineOf(call: Call, findings: Findings, focus: Focus, wording: St
   const outputs = changes.length + responses.length === 0 ? [idleText(call, findings, wording)] : responses;
   const isIdle = changes.length + responses.length === timerMessages.length;
   const place = placeOf(call, changes, findings, wording);
-  const roomBeside = (input: string): number =>
-    ROW_ROOM - call.node.length - input.length - (place ? place.length + 2 : 0);
+  const mark = call === focus.violating ? VIOLATION_MARK : "";
+  const roomBeside = (input: string, cited = place): number =>
+    ROW_ROOM - (mark + call.node + input).length - (cited ? cited.length + 2 : 0);
 
   const fields = fieldsText(call, findings);
   const essential = [...changes.slice(0, FEW_CHANGES).map(({ text }) => text(Infinity)), ...outputs].join(", ");
   const withFields = inputText(call, "gets", fields, wording);
   const omitsFields = fields !== "" && (fields.length > SHORT_FIELDS || roomBeside(withFields) < essential.length);
-  const longestInput = roomBeside("") - Math.min(LEAST_OUTCOME, essential.length);
+
+  // The name of the source file gives way before the input and the essential changes do.
+  const wholeInput = omitsFields ? inputText(call, "gets", "", wording) : withFields;
+  const cited = roomBeside(wholeInput) < essential.length ? place && withoutFile(place) : place;
+  const longestInput = roomBeside("", cited) - Math.min(LEAST_OUTCOME, essential.length);
   const inputWith = (verb: string): string =>
     shorten(inputText(call, verb, omitsFields ? "" : fields, wording), longestInput);
 
   const input = inputWith("gets");
-  const outcome = outcomeText(changes, outputs, roomBeside(input));
+  const outcome = outcomeText(changes, outputs, roomBeside(input, cited));
   const shortenedChange = changes.slice(0, 1).find(({ text }) => !outcome.startsWith(text(Infinity)));
   return { input, pluralInput: inputWith("get"), outcome, place, omitsFields, shortenedChange, isIdle };
 }
