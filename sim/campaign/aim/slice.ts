@@ -10,6 +10,7 @@
 import { Stream } from "../../kernel/stream.ts";
 import { ms } from "../../kernel/time.ts";
 import type { Guard } from "../../run/drive.ts";
+import { isAsyncNode } from "../../runtime/async-node.ts";
 import { Dice } from "../../scenario/random/dice.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { inSlices } from "../jobs/slices.ts";
@@ -49,8 +50,11 @@ export interface AimedSlice {
   readonly found?: { readonly scenario: Scenario; readonly run: Searched } | undefined;
 }
 
-/** In steps: what it costs to generate a cluster, to start and check a walk, and to load and judge an ordinary run. */
-const COST = { cluster: 500, walk: 40, ordinaryRun: 1_000 };
+/**
+ * In steps: what it costs to generate a cluster, to start and check a walk, to load and judge an ordinary run, and to
+ * start an async node, which evaluates its modules again.
+ */
+const COST = { cluster: 500, walk: 40, ordinaryRun: 1_000, asyncBoot: 300 };
 const STEPS_PER_CLUSTER = 5_000;
 /** Some generated clusters are invalid. */
 const CLUSTER_TRIES = 8;
@@ -59,6 +63,12 @@ const ORDINARY_SHARE = 0.3;
 
 export function takeAimedWalks(seed: number, budget: number, means: AimMeans): AimedSlice {
   return new Slice(seed, means).run(budget);
+}
+
+function costOf({ steps, world, start }: AimedWalk): number {
+  const boots = world.nodes.reduce((sum, { incarnation }) => sum + incarnation, 0);
+  const asyncBoots = isAsyncNode(start.cluster.context.protocol) ? boots : 0;
+  return steps + COST.walk + asyncBoots * COST.asyncBoot;
 }
 
 class Slice {
@@ -126,7 +136,7 @@ class Slice {
       const checks = this.#checks.get(walker.cluster)!;
       const suspicion = endWalk(walker, checks);
       this.#learnFrom(walk);
-      spent.total += walk.steps + COST.walk;
+      spent.total += costOf(walk);
 
       if (suspicion !== undefined) return { walk, suspicion };
       const hasRecovered = walk.active.size === 0 && walk.completedOperations > 0 && catchUpNsOf(walk) !== undefined;
@@ -168,9 +178,9 @@ class Slice {
     this.#spent.ordinaryRuns += cost;
     if (scenario === undefined || run === undefined) return undefined;
 
-    // The scenario ends as this check needs. Another one that fails may only have lacked time.
-    const wanted = suspicion === undefined ? checks.ofOrdinaryRuns : [suspicion.check];
-    const failures = run.failures.filter(({ name }) => wanted.includes(name));
+    // The scenario ends as the suspected check needs, so any other `onEnd` that fails may only have lacked time.
+    const unsuspected = checks.endInvariants.filter((name) => name !== suspicion?.check);
+    const failures = run.failures.filter(({ name }) => !unsuspected.includes(name));
     return failures.length === 0 ? undefined : { scenario, run: { ...run, failures } };
   }
 }

@@ -267,7 +267,7 @@ function waitAnyDuration(walker: Walker): void {
 }
 
 /** For as long as the present outage may last. Without a bound, for days, which outlasts nearly every constant. */
-export function waitLongest(walker: Walker): void {
+function waitLongest(walker: Walker): void {
   const { walk, dice, limits } = walker;
   if (limits.outageNs !== Infinity && !walk.hasOutage) return waitForRoutine(walker);
 

@@ -38,7 +38,7 @@ export interface Habits {
 /** As a fault's lifetime: until the walk ends, or a move heals it. */
 export const UNTIL_HEALED = Infinity;
 /** A fault ends so long before its deadline, which leaves the time to end the others too. */
-export const SPARE_NS = us(200);
+const SPARE_NS = us(200);
 /** The end of a walk may last so long after its faults. */
 const LONGEST_END_NS = 10 * DAY_NS;
 
