@@ -257,6 +257,8 @@ function shownFields(a: TraceEvent, b: TraceEvent): FieldDifference[] {
 function withDecodedBytes(difference: FieldDifference): FieldDifference {
   if (difference.field !== "data.base64") return difference;
 
-  const decoded = (value: unknown): unknown => (typeof value === "string" ? atob(value) : value);
+  const bytesOf = (base64: string): Uint8Array => Uint8Array.from(atob(base64), (byte) => byte.charCodeAt(0));
+  const decoded = (value: unknown): unknown =>
+    typeof value === "string" ? new TextDecoder().decode(bytesOf(value)) : value;
   return { field: "data.bytes", a: decoded(difference.a), b: decoded(difference.b) };
 }
