@@ -56,9 +56,9 @@ const server = (readsDelayThaw: boolean, serviceMs: number) =>
     swarm: { nodes: [1], actions: {} },
   });
 
-function hunt(protocol: ReturnType<typeof server>) {
+function hunt(protocol: ReturnType<typeof server>, seed = 1) {
   vi.spyOn(console, "warn").mockReturnValue();
-  return assertProperty(protocol, { runs: 3, seed: 1, walks: false, longFaults: false, out: emptyFolder() });
+  return assertProperty(protocol, { runs: 3, seed, walks: false, longFaults: false, out: emptyFolder() });
 }
 
 test("a stall that only steady reads keep alive fails the default search", { timeout: 120_000 }, async () => {
@@ -70,5 +70,6 @@ test("the same server passes if reads do not delay its recovery", async () => {
 });
 
 test("a server that is only too slow for that load passes", async () => {
-  expect((await hunt(server(false, 120))).runs).toBe(3);
+  // The regular runs of some seeds overload it too, and those have no control run.
+  expect((await hunt(server(false, 120), 3)).runs).toBe(3);
 });

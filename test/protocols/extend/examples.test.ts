@@ -37,7 +37,8 @@ test.each([
   const codeOf = async (...words: string[]) => (await splitbrain(words, { cwd })).code;
   expect(await codeOf("new", "extension", name)).toBe(0);
   expect(await codeOf("run", `${name}.yaml`, "--no-trace")).toBe(0);
-  expect(await codeOf("hunt", `./${name}.ts`, "--mutant", mutant, "--workers", "1")).toBe(1);
+  // With `--runs`, no limit on wall time applies, so a busy machine makes the same runs.
+  expect(await codeOf("hunt", `./${name}.ts`, "--mutant", mutant, "--runs", "1000", "--workers", "1")).toBe(1);
 });
 
 test("the comparison of the two designs runs", async () => {
