@@ -71,7 +71,8 @@ browserTest("an outage shows its answer, its figures and every verdict, and the 
   const { changed } = withAnswer(result, question!, runScenario(question!.changed!).result).question!;
   expect(await page.textContent(".finding-fix")).toContain(`With options.fencing: true: ${changed}`);
   expect(await page.locator(".chip.is-expected").allTextContents()).toEqual([`!writes.lost: ${lost}, as expected`]);
-  expect(await page.textContent(".verdict-summary.is-expected")).toBe("1 expected violation, 6 passed");
+  // Six expectations, and two guarantees that the expected loss does not contradict.
+  expect(await page.textContent(".verdict-summary.is-expected")).toBe("1 expected violation, 8 passed");
   expect(await page.locator(".lane-role").allTextContents()).toContain("primary");
   expect(await barriersOn(page)).toEqual([]);
   for (const width of [1024, 390]) {
