@@ -1,4 +1,4 @@
-/** A journal knows its runs by their cells, so a resumed search keeps those. It ranks them by today's rules. */
+/** A search that Splitbrain 0.10 or earlier began continues with the cells and losses of its journal. */
 import { equal } from "../../data/equal.ts";
 import { MATRIX, type JournalHeader } from "../journal/journal.ts";
 import type { SweepCell } from "../sweep/matrix.ts";
@@ -23,12 +23,12 @@ function questionOf(cells: readonly SweepCell[], design: DesignPlan): unknown {
   return [criteria, survive ?? "", failoverNs, [...new Set(settings)].sort()];
 }
 
-/** Unchanged unless the journal is a search for the same question. */
+/** Unchanged unless the journal is such a search for the same question. */
 export function asJournalled<Planned extends PlannedSweep>(planned: Planned, header?: JournalHeader): Planned {
   const { sweep, experiment } = planned;
   if (sweep.design === undefined || header?.steering?.startsWith(MATRIX) !== true) return planned;
   const { cells, design } = JSON.parse(header.steering.slice(MATRIX.length)) as Pick<SweepPlan, "cells" | "design">;
-  if (design === undefined) return planned;
+  if (design === undefined || design.revision !== undefined) return planned;
   if (!equal(questionOf(cells, design), questionOf(sweep.cells, sweep.design))) return planned;
   const place = experiment.design?.place;
   const axes = place ? placedAxes(experiment.axes, cells, place) : experiment.axes;
