@@ -56,6 +56,18 @@ describe("a run in which nobody was served", () => {
       { expect: { availability: "== 0%" } },
       ["pass", "invariants pass", "availability pass"],
     ],
+    [
+      "is not answered once, where only invariants are expected",
+      () => undefined,
+      { workload: { script: [{ at: "0s", client: "c1", read: "x" }] }, expect: { invariants: true } },
+      ["pass", "invariants pass"],
+    ],
+    [
+      "is never answered, where only invariants are expected",
+      () => undefined,
+      { workload: { rate: "20/s", clients: 5 }, expect: { invariants: true } },
+      ["unknown", "invariants pass", "answers unknown"],
+    ],
     ["is not there", answer, { workload: { clients: 0 } }, ["pass", "invariants pass"]],
   ] as const)("whose client %s", (_, read, scenario, expected) => {
     expect(verdictOf(serving(read as Handler), scenario as Partial<ScenarioObject>)).toEqual(expected);
