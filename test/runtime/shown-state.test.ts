@@ -140,7 +140,7 @@ test("a violation shows the entry that decided it", () => {
     checked(protocol, holds, more).violations[0]?.message;
   expect(
     messageOf("lww-register", ({ registers }) => registers.every((_: unknown, key: string) => key < "k9")),
-  ).toMatch(/has registers \{"k9":\{"value":9,.*,…} \(was \{"k9":undefined,…}\)$/);
+  ).toMatch(/has registers \{"k9":\{"value":9,.*,…} \(was \{…}\)$/);
   expect(messageOf("raft", ({ log }) => log.every((_: unknown, at: number) => at < 6))).toMatch(
     /has log of length 7 \(was of length 6\), entry 7 \(log\[6]\) \{"term":1,"command":\{"f":"write"/,
   );
