@@ -55,8 +55,10 @@ export function keepsClientsTrying(
   const marginNs = Math.min(timeout, withinNs / 4);
   const patienceOf = ({ workload = {} }: ScenarioData): string =>
     JSON.stringify(["timeout", "retry", "target"].map((key) => workload[key]));
-  const clientsOf = ({ faults, operations }: Observation) => {
-    const deadlineNs = withinNs + Math.max(0, ...faults.flat().map(({ fromNs, untilNs }) => untilNs ?? fromNs));
+  const clientsOf = ({ faults, operations, failedNs }: Observation) => {
+    // A missed deadline stays a failure, so a fault that follows the stall's start does not move it.
+    const changesNs = faults.flat().flatMap(({ fromNs, untilNs = fromNs }) => [fromNs, untilNs]);
+    const deadlineNs = withinNs + Math.max(0, ...changesNs.filter((changeNs) => changeNs <= failedNs));
     const isLateTry = ({ atNs, endedNs = Infinity }: ObservedOperation): boolean => {
       // An operation that is refused at once does not try until its timeout, however long that is.
       const triesForNs = endedNs - atNs < marginNs ? marginNs : timeout;
@@ -74,9 +76,10 @@ export function keepsClientsTrying(
     const seen = patienceOf(candidate) === patienceOf(original) ? look(candidate) : undefined;
     if (seen === undefined) return false;
     const { isAnyTrying, quitting, idleNs } = clientsOf(seen);
+    if (found.isAnyTrying && !isAnyTrying) return false;
+
     // Clients that pause between their tries may miss that moment. None of them may stop any sooner.
-    if (!found.isAnyTrying) return quitting === 0 || idleNs <= found.idleNs;
-    return isAnyTrying && quitting <= found.quitting;
+    return quitting === 0 || (quitting <= found.quitting && idleNs <= found.idleNs);
   };
 }
 
