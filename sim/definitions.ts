@@ -16,7 +16,7 @@ export type { ApplyCtx, Command, Query, QueryCtx, StateMachine } from "../protoc
 export type * from "../protocols/types.ts";
 export type { Readable } from "./data/readable/types.ts";
 export { defineInvariant, type InvariantContext } from "./protocol/invariants/define-invariant.ts";
-export { combine, extend, protocols, type CtxOf, type StateOf } from "./extend.ts";
+export { combine, extend, protocols, type CtxOf, type MessageOf, type StateOf } from "./extend.ts";
 export { defineModel, ModelError } from "./check/index.ts";
 export type { Model, ModelDefinition } from "./check/index.ts";
 export type { HistoryEvent, Operation, OperationType } from "./check/history.ts";

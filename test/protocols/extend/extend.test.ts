@@ -1,7 +1,7 @@
 import { describe, expect, expectTypeOf, test } from "vitest";
 import { watchRules } from "../../../sim/campaign/audit/rules.ts";
 import { combine, defineInvariant, defineProtocol, explore, extend, ms } from "../../../sim/index.ts";
-import { protocols, run, withMutant, type AnyProtocol, type StateOf } from "../../../sim/index.ts";
+import { protocols, run, withMutant, type AnyProtocol, type MessageOf, type StateOf } from "../../../sim/index.ts";
 import type { BundledTypes } from "../../../protocols/types.ts";
 
 const runOf = (protocol: AnyProtocol, more: object = {}) =>
@@ -152,6 +152,46 @@ describe("extend", () => {
     const { expectations, metric } = runOf(counted, { workload: { script } });
     expect(expectations.find(({ name }) => name === "returns")?.verdict).toBe("pass");
     expect(metric("operations.ok")).toBe(3);
+  });
+
+  test("a client's handlers call the base's without a cast", () => {
+    const additions = { name: "observed", clientState: () => ({ responses: 0 }) };
+    const observed = extend("abd", additions, (base) => ({
+      client: {
+        onOperation: { read: (state, operation, ctx) => base.client.onOperation["read"]!(state, operation, ctx) },
+        onMessage: {
+          Held(state, message, from, ctx) {
+            state.responses += 1;
+            if (state.responses === 1) ctx.emit("first.response");
+            base.client.onMessage.Held(state, message, from, ctx);
+          },
+        },
+      },
+      metrics: { responded: { kind: "count", event: "first.response", summary: "Clients that got a response." } },
+    }));
+    const { verdict, metric } = runOf(observed);
+    expect(verdict).toBe("pass");
+    expect(metric("responded.count")).toBe(2);
+    expect(metric("operations.ok")).toBe(runOf(protocols.abd).metric("operations.ok"));
+  });
+
+  test("a new message contains an inherited one", () => {
+    type Accept = MessageOf<"multi-paxos", "Accept">;
+    expectTypeOf<Accept["slot"]>().toEqualTypeOf<number>();
+    expectTypeOf<MessageOf<typeof counting, "TimeoutNow">["term"]>().toEqualTypeOf<number>();
+    const messages = { Envelope: ({ accept }: { accept: Accept }) => `Envelope for slot ${accept.slot}` };
+    const enveloped = extend("multi-paxos", { name: "enveloped", messages }, (base) => ({
+      onSend: { Accept: (_, accept, to, ctx) => ctx.send(to, { type: "Envelope", accept }) },
+      onMessage: {
+        Envelope: (state, { accept }, from, ctx) => base.onMessage.Accept(state, accept, from, ctx),
+        Accept() {
+          throw new Error("An Accept was sent without its envelope.");
+        },
+      },
+    }));
+    const { verdict, metric } = runOf(enveloped);
+    expect(verdict).toBe("pass");
+    expect(metric("operations.ok")).toBe(runOf(protocols["multi-paxos"]).metric("operations.ok"));
   });
 
   test("a custom protocol gets a message and a timer", () => {
