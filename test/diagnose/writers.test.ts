@@ -294,3 +294,34 @@ test("a violation's message lists no entry that a record lacks", () => {
   );
   expect(result.violations[0]!.message).toMatch(/^n1 has members \{"late":.* \(was \{…\}\)$/);
 });
+
+test("of two replies to a hedged read, the one that the client took is the violating step", () => {
+  const { story } = failureOf(
+    {
+      boot: () => ({ value: null, waiting: null }),
+      onRequest: {
+        write(state, request, ctx) {
+          state.value = request.value;
+          ctx.reply(request, { type: "ok" });
+        },
+        read(state, request, ctx) {
+          state.waiting = request;
+          // The stale node answers first. The other's reply is correct, and is in flight when the read returns.
+          ctx.setTimer("answer", ctx.self === "n2" ? ms(20) : ms(10.5));
+        },
+      },
+      onTimer: { answer: (state, ctx) => ctx.reply(state.waiting, { type: "ok", value: state.value }) },
+    },
+    {
+      workload: {
+        hedge: { after: "10ms", operations: ["read"] },
+        script: [
+          { at: "0s", client: "c1", write: "k1", value: 7, to: "n1" },
+          { at: "1s", client: "c1", read: "k1" },
+        ],
+      },
+      expect: { linearizable: true },
+    },
+  );
+  expect(story.rows!.filter((row) => row.isViolating).map(({ text }) => text)).toEqual(["n2's answer timer fires"]);
+});

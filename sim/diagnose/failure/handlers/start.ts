@@ -90,9 +90,7 @@ export function markStart(failure: Failure, slice: Slice): Start {
 
   const writers: Written[] = [];
   const read = name === "converged" || name === "eventual" ? markDivergence(failure, slice, writers) : [];
-  const answers = [...new Set(failure.operations)].flatMap(
-    (operation) => failure.calls.findLast((call) => answeredBy(call).includes(operation)) ?? [],
-  );
+  const answers = [...new Set(failure.operations)].flatMap((operation) => answerTo(operation, failure) ?? []);
 
   writers.sort((a, b) => a.call.index - b.call.index);
   const lastWriterByNode = new Map(writers.map(({ call }) => [call.node, call]));
@@ -230,6 +228,24 @@ export const answeredBy = (call: Pick<Call, "effects">): number[] =>
   [...effectsOf(call, "reply").filter(([, { type }]) => type !== "redirect"), ...effectsOf(call, "complete")].map(
     ([request]) => request?.operation ?? request,
   );
+
+/** The call whose reply the client took, or else the last. After a retry or a hedged request, several nodes may reply. */
+function answerTo(operation: number, { calls, events }: Failure): Call | undefined {
+  const answers = calls.filter((call) => answeredBy(call).includes(operation));
+  if (answers.length < 2) return answers[0];
+
+  for (let id = answers[0]!.event; id < events.count; id += 1) {
+    const event = events.at(id)!;
+    const isCompletion = event.operation === operation && (event.kind === "ok" || event.kind === "fail");
+    if (!isCompletion) continue;
+
+    // A reply may wait for a sync, so its sender is known more surely than its call.
+    const send = events.sendOf(events.at(event.cause)!);
+    const sender = send && events.trace.header.nodes[send.node];
+    return answers.findLast((call) => call.node === sender && call.event < id) ?? answers.at(-1);
+  }
+  return answers.at(-1);
+}
 
 /** The operations that a call failed. */
 export const refusedBy = (call: Call): number[] =>
