@@ -6,6 +6,7 @@ import { rewriteStream } from "../../sim/app/secrets/streams.ts";
 import { maskedTrace } from "../../sim/app/secrets/trace.ts";
 import { concatBytes } from "../../sim/data/bytes.ts";
 import { composed } from "../../sim/services/compose/services.ts";
+import { shortenAmong, shortenMiddle } from "../../sim/text/shorten.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 import { TraceEncoder } from "../../sim/trace/encode.ts";
 import { TraceEvent } from "../../sim/trace/event.ts";
@@ -65,6 +66,21 @@ test("overlapping and truncated values are masked, and our own tags are not", ()
     protocol: "postgres",
     user: "********",
   });
+});
+
+test("a value that is truncated without an ellipsis is masked, and a text that only starts alike is not", () => {
+  const { mask } = new Secrets([], ["made-up-0123456789/abcdef", "http://localhost:3000"]);
+  expect(mask("printed `made-up-0123456789/a`")).toBe("printed `********************`");
+  expect(mask("?key=made-up-0123456789%2")).toBe("?key=******************%2");
+  expect(mask("http://localhost:5005 made-up-01")).toBe("http://localhost:5005 made-up-01");
+});
+
+test("a value is masked where a shortened text resumes inside it", () => {
+  const token = "made-up-ABCDEFGHIJKLMNOPQRSTUVWXYZ-abcdefghijklmnopqrstuvwxyz";
+  const { mask } = new Secrets([], [token]);
+  const request = (id: number): string => `GET /orders?key=${token}&id=${id}`;
+  expect(mask(shortenAmong(request(1), [request(2)], 70))).toMatch(/^GET \/orders\?key=\*+…\*+&id=1$/);
+  expect(mask(shortenMiddle(request(1), 30, 20))).toMatch(/^GET \/orders\?key=\*+ … \*+&id=1$/);
 });
 
 test("a WebSocket client's frame is masked under its key", () => {

@@ -13,19 +13,34 @@ import { credentialsIn } from "./credentials.ts";
 export type Rewrite = (text: string) => string;
 
 /** What follows a value that a report or a test runner has truncated. */
-const ELLIPSIS = /^['"]?(…|\.\.\.)/;
+const ELLIPSIS = /^['" ]?(…|\.\.\.)/;
+/**
+ * Much text is truncated without an ellipsis. A secret's start of this length is masked unless the word continues in
+ * another way. A shorter one may be an ordinary word, such as the `postgres` of a URL.
+ */
+const MIN_UNMARKED_LENGTH = 16;
 
 function addTo<Item>(lists: Map<number, Item[]>, key: number, item: Item): void {
   if (!lists.has(key)) lists.set(key, []);
   lists.get(key)!.push(item);
 }
 
-/** How many characters of the secret are at this position: all, those before an ellipsis, or 0. */
+/** How many characters of the secret are at this position: all, those before it was truncated, or 0. */
 function matchedLength(text: string, at: number, secret: string): number {
   let length = 0;
   while (length < secret.length && text[at + length] === secret[length]) length += 1;
   if (length === secret.length) return length;
-  return length >= MIN_SECRET_LENGTH && ELLIPSIS.test(text.slice(at + length, at + length + 4)) ? length : 0;
+
+  const following = text.slice(at + length, at + length + 4);
+  if (length >= MIN_UNMARKED_LENGTH && !/^[a-z\d]/i.test(following)) return length;
+  return length >= MIN_SECRET_LENGTH && ELLIPSIS.test(following) ? length : 0;
+}
+
+/** The same for a text that resumes inside the secret, after an ellipsis. */
+function resumedLength(text: string, at: number, secret: string): number {
+  const start = text.slice(at, at + MIN_SECRET_LENGTH);
+  const offset = start.length < MIN_SECRET_LENGTH ? -1 : secret.indexOf(start);
+  return offset < 0 ? 0 : matchedLength(text, at, secret.slice(offset));
 }
 
 /** `keepsLines` is for a secret that a report may have wrapped. */
@@ -105,15 +120,25 @@ export class Secrets {
 
   /** The start and the end of each stretch of secrets, in ascending order. */
   #boundsIn(text: string): number[] {
-    const bounds: number[] = [];
+    const matches: { at: number; length: number }[] = [];
     forEachCandidate(text, this.#spellings, (secret, at) => {
-      const end = at + matchedLength(text, at, secret);
-      if (end === at) return;
-
-      const lastEnd = bounds.at(-1) ?? -1;
-      if (at > lastEnd) bounds.push(at, end);
-      else bounds[bounds.length - 1] = Math.max(lastEnd, end);
+      matches.push({ at, length: matchedLength(text, at, secret) });
     });
+    for (const { 0: ellipsis, index } of text.matchAll(/… ?/g)) {
+      const at = index + ellipsis.length;
+      const secrets = [...this.#spellings.values()].flat();
+      matches.push({
+        at,
+        length: secrets.reduce((most, secret) => Math.max(most, resumedLength(text, at, secret)), 0),
+      });
+    }
+
+    const bounds: number[] = [];
+    for (const { at, length } of matches.filter((match) => match.length > 0).sort((a, b) => a.at - b.at)) {
+      const lastEnd = bounds.at(-1) ?? -1;
+      if (at > lastEnd) bounds.push(at, at + length);
+      else bounds[bounds.length - 1] = Math.max(lastEnd, at + length);
+    }
     return bounds;
   }
 

@@ -154,7 +154,8 @@ export class ServicesJudge implements Judge, TraceSink {
     if (annotation.type !== "log" || annotation.level === SOMETIMES) return;
     const node = this.facts.traffic.names[annotation.node] as string;
     this.facts.hasLoggedFutureDate ||= FUTURE_DATE.test(annotation.text);
-    const line = { node, atNs: this.#nowNs, text: plainText(annotation.text.slice(0, MAX_LINE_LENGTH)) };
+    const ellipsis = annotation.text.length > MAX_LINE_LENGTH ? "…" : "";
+    const line = { node, atNs: this.#nowNs, text: plainText(annotation.text.slice(0, MAX_LINE_LENGTH)) + ellipsis };
     this.facts.logs.add(line);
     if (!this.facts.isCluster && MISCONFIGURED.test(line.text)) this.facts.complaints.push(line);
   }
