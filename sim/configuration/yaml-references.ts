@@ -53,10 +53,13 @@ export class YamlReferences {
   readonly #aliases: ReadonlyMap<Alias, Node | undefined>;
   readonly #merged = new Map<YAMLMap, readonly Pair[]>();
   readonly #inProgress = new Set<YAMLMap>();
+  readonly #lastMergeWins: boolean;
   #mergedPairs = 0;
 
-  constructor(root: unknown) {
+  /** Of two merge keys in one map, the library lets the first win, and PyYAML the last. */
+  constructor(root: unknown, { lastMergeWins = false } = {}) {
     this.#aliases = aliasesOf(root);
+    this.#lastMergeWins = lastMergeWins;
   }
 
   /** An alias's target, or the node itself. */
@@ -79,7 +82,7 @@ export class YamlReferences {
     const sources = new Map(map.items.filter(isMerge).map((merge) => [merge, this.#sourcesOf(merge)]));
     this.#inProgress.delete(map);
 
-    const standIns = map.items.map((pair) => {
+    const standIns = (this.#lastMergeWins ? map.items.toReversed() : map.items).map((pair) => {
       const merged = sources.get(pair)?.map((pairs) => mapOf(pairs.map(standInFor)));
       return merged === undefined ? standInFor(pair) : new Pair(pair.key, merged);
     });

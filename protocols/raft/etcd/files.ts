@@ -23,7 +23,7 @@ function interpret({ syntax, name: written, text: words, beside }: FileEntry): F
   const flag = lowerCase(name).replaceAll("_", "-");
   const isArgument = syntax === "flag" || syntax === "variable";
   // etcd reads only the variables that start with ETCD_. A name in lower case is an argument, as k3s takes them.
-  if (syntax === "variable" && name === written && name !== flag) return [];
+  if (syntax === "variable" && !/^ETCD_[A-Z\d_]+$/.test(written) && !/^[a-z][a-z\d.-]*$/.test(written)) return [];
   if (flag === "config-file" && isArgument) return text === "" ? [] : [{ type: "include", path: text }];
   if (flag === "initial-cluster") return membersIn(words);
   // A client's list of URLs names no nodes of the scenario, and need not be complete.

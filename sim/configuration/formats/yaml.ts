@@ -5,7 +5,8 @@
  * A `Text` is both input and output: `text.add` records an entry, and `text.embed` reads a value as a nested file.
  * `text.unit` labels the entries that are added next, to tell apart the documents and Compose services of one file.
  */
-import { isMap, isNode, isScalar, isSeq, parse, parseAllDocuments, visit, type Document, type YAMLSeq } from "yaml";
+import { isMap, isNode, isScalar, isSeq, parse, parseAllDocuments, visit } from "yaml";
+import type { Document, Pair, YAMLSeq } from "yaml";
 import { MergeError, YamlReferences } from "../yaml-references.ts";
 import { readArguments, readVariable, type Word } from "./lines.ts";
 import { MOST_ENTRIES, type Text } from "./text.ts";
@@ -18,6 +19,7 @@ const CONFIGURATION_KEY = /(conf|config|configuration|configmap|script)$|\.\w+$/
 
 const startOf = (node: unknown): number => (isNode(node) ? (node.range?.[0] ?? 0) : 0);
 const textOf = (node: unknown): string => (isScalar(node) && node.value !== null ? node.toString() : "");
+const nameOf = ({ key }: Pair): string => (isScalar(key) ? key.toString() : "?");
 const isQuoted = (node: unknown): boolean => isScalar(node) && node.type !== undefined && node.type !== "PLAIN";
 const wordOf = (node: unknown): Word => ({
   text: textOf(node),
@@ -52,13 +54,14 @@ export function readYaml(text: Text, source = text.text): void {
   const [error] = documents.flatMap(({ errors }) => errors);
   if (error !== undefined) return text.fail(`is not valid YAML or JSON; ${likelyCause(source)}`, error.pos[0]);
 
-  if (text.file.formats.includes("yaml-1.1")) documents.forEach(useYaml11Integers);
+  const isPyYaml = text.file.formats.includes("yaml-1.1");
+  if (isPyYaml) documents.forEach(useYaml11Integers);
   const { unit } = text;
   for (const [index, { contents }] of documents.entries()) {
     text.unit = `${unit}/${index}`;
     text.values = new Map();
     try {
-      new DocumentWalk(text, new YamlReferences(contents)).visit(contents, [], 0, 0);
+      new DocumentWalk(text, new YamlReferences(contents, { lastMergeWins: isPyYaml })).visit(contents, [], 0, 0);
     } catch (error) {
       if (!(error instanceof MergeError)) throw error;
       text.fail(`cannot be read: ${error.message}`, startOf(error.key));
@@ -94,9 +97,13 @@ class DocumentWalk {
     if (isLeaf) return this.#leaf(node, path, at);
     if (isSeq(node)) return this.#list(node, path, at, depth);
 
-    for (const { key, value } of this.#references.pairsOf(node)) {
-      const name = isScalar(key) ? key.toString() : "?";
-      this.visit(value, [...path, name], startOf(key), depth + 1);
+    // As in PyYAML, a repeated key replaces the earlier one's whole value. A scalar stays, to be reported as a conflict.
+    const pairs = this.#references.pairsOf(node);
+    const lastPairs = new Map(pairs.map((pair) => [nameOf(pair), pair]));
+    for (const pair of pairs) {
+      const isReplaced = lastPairs.get(nameOf(pair)) !== pair && !isScalar(this.#references.resolve(pair.value));
+      if (isReplaced) text.file.budget.step();
+      else this.visit(pair.value, [...path, nameOf(pair)], startOf(pair.key), depth + 1);
     }
   }
 

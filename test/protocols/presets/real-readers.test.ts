@@ -19,6 +19,8 @@ test.each([
   ["a key before the merge wins", "synchronous_mode: false\n    <<: *on", "synchronous_mode", "off", 6],
   ["a key after the merge wins", "<<: *on\n    ttl: 70", "ttl", 70, 7],
   ["the first of several maps wins", "<<: [*site, *on]", "ttl", 60, 2],
+  ["the last of two merge keys wins", "<<: *on\n    <<: *site", "ttl", 60, 2],
+  ["a repeated key replaces a map", "<<: *on\n  dcs: { ttl: 44 }", "synchronous_mode", "off", undefined],
   ["a merge is shallow", "<<: *on\n    postgresql: { use_slots: true }", "use_pg_rewind", false, undefined],
   ["a quoted key does not merge", '"<<": *site', "ttl", 30, undefined],
 ])("%s", (_, text, option, value, line) => {
@@ -84,6 +86,12 @@ test.each([
 ])("in a file for %s, %s is matched by its whole name", (preset, variable, unread) => {
   const { findings } = withFile(preset, `services: { a: { environment: { ${variable}: $X } } }`).configuration!;
   expect(findings.flatMap((finding) => (finding.type === "unread" ? finding.name : []))).toEqual(unread);
+});
+
+// etcd's `FlagToEnv` puts a flag's name in upper case.
+test("etcd reads no variable in lower case", () => {
+  const text = "services: { a: { environment: { ETCD_ELECTION_TIMEOUT: 2000, etcd_snapshot_count: 7 } } }";
+  expect(withFile("etcd", text).world.options).toMatchObject({ "election-timeout": 2000, "snapshot-count": 10_000 });
 });
 
 // Kafka's documentation: the default is 3, and "internal topic creation will fail" on a smaller cluster.
