@@ -32,6 +32,8 @@ export class Filter {
   search = 0;
   /** How much of the run has been searched, from 0 to 1. */
   share = 1;
+  /** Resolves when the current search ends. */
+  searching: Promise<void> | undefined;
   matchCount = 0;
   shownCount = 0;
   readonly #run: Run;
@@ -44,7 +46,6 @@ export class Filter {
   #shown = new Bits(0);
   #isVocabularyRequested = false;
   #redrawnAt = 0;
-  #searching: Promise<void> | undefined;
 
   constructor(run: Run, link: Pick<Link, "find">, onChange: () => void) {
     this.#run = run;
@@ -87,7 +88,7 @@ export class Filter {
   async #loadVocabulary(): Promise<void> {
     for (let share = 0; share < 1;) {
       // A search in progress has priority.
-      await this.#searching;
+      await this.searching;
       const { isWhole, keys, kinds, types, ...piece } = await this.#link.find({ ask: "words" });
       share = piece.share;
       this.vocabulary = {
@@ -138,7 +139,7 @@ export class Filter {
     this.share = 0;
     this.#matches = new Bits(this.#run.count);
     this.#shown = new Bits(this.#run.count);
-    this.#searching = this.#find(this.search);
+    this.searching = this.#find(this.search);
   }
 
   /** Collects the results piece by piece, until the run has been searched or a newer search has begun. */

@@ -87,8 +87,18 @@ export class Finder {
   /** After the last match comes the first. */
   goToMatch(direction: Direction): void {
     const next = this.filter.matchFrom(this.#session.event, direction);
+    if (next < 0 && this.filter.share < 1) return void this.#goToMatchAfterSearch(direction);
+
     const otherEnd = direction > 0 ? -1 : this.#run.count;
     this.goTo(next >= 0 ? next : this.filter.matchFrom(otherEnd, direction));
+  }
+
+  /** The jump is dropped if the user has meanwhile moved, or changed the filter. */
+  async #goToMatchAfterSearch(direction: Direction): Promise<void> {
+    const { event } = this.#session;
+    const { search } = this.filter;
+    await this.filter.searching;
+    if (this.#session.event === event && this.filter.search === search) this.goToMatch(direction);
   }
 
   goToBookmark(direction: Direction): void {
