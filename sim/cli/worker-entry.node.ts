@@ -2,8 +2,8 @@
 import { compileCache } from "../platform/compile-cache.node.ts";
 
 compileCache.enableCompileCache?.();
-const { default: work } = await import("./campaign-worker.node.ts");
+const { workOn } = await import("./campaign-worker.node.ts");
 // The pool ends a worker with a signal, and the cache would be written only at a normal exit.
 compileCache.flushCompileCache?.();
 
-export default work;
+export default workOn;

@@ -7,7 +7,6 @@ import { SERVED, type Served } from "../../../viz/step/served.ts";
 import { sourceIndexOf } from "../../../viz/step/sourceIndex.ts";
 import { isAsyncNode } from "../../guests/common/guest.ts";
 import { protocolModulesOf, type LoadedScenario } from "../../app/load/loaded.ts";
-import { bundleModule } from "../../app/load/module.node.ts";
 import { codeDigest } from "../../app/load/project.node.ts";
 import { modulePath } from "../../app/load/scenario-source.node.ts";
 import { folderOfTrace, headerOf } from "../../app/load/subject.node.ts";
@@ -37,6 +36,8 @@ export function carried(
 
 /** The modules that a trace ran, if all are here and unchanged. A trace may come from anyone, so they are only compiled. */
 export async function modulesOfTrace(path: string, say: (text: string) => void): Promise<CarriedModule[]> {
+  // A sweep's page imports this file too, and needs no bundler.
+  const { bundleModule } = await import("../../app/load/module.node.ts");
   const header = headerOf(path);
   const found: CarriedModule[] = [];
   for (const { kind, name, digest } of header.origin?.modules ?? []) {
