@@ -5,6 +5,7 @@
  */
 import type { Invariant } from "../../protocol.ts";
 import { outside, partChecked } from "../../protocol/parts.ts";
+import { sameArray } from "../../trace/change.ts";
 import type { ShownTracker } from "../../trace/tracker.ts";
 
 /** An invariant's bit in a mask. From the 33rd on they share the bits of earlier ones, and so just run more often. */
@@ -39,7 +40,7 @@ export class FieldFilter {
     const { fields } = tracker;
     let last = this.#byNode[node];
     if (last?.fields !== fields) {
-      last = { fields, bits: this.#learn(fields), applicable: this.#applicableTo(fields) };
+      last = this.#masksOf(fields);
       this.#byNode[node] = last;
     }
     return (this.#always | tracker.changedOf(last.bits)) & this.#active & last.applicable;
@@ -56,6 +57,13 @@ export class FieldFilter {
   /** Copies the known fields, for a copy of the world. */
   continueFrom(original: FieldFilter): void {
     for (const field of original.#known) this.#known.add(field);
+  }
+
+  /** Nodes mostly show the same fields as each other, and as before a restart or a walk's step back. */
+  #masksOf(fields: readonly string[]): NodeMasks {
+    const known = this.#byNode.find((masks) => masks !== undefined && sameArray(masks.fields, fields));
+    if (known !== undefined) return { fields, bits: known.bits, applicable: known.applicable };
+    return { fields, bits: this.#learn(fields), applicable: this.#applicableTo(fields) };
   }
 
   /**

@@ -2,6 +2,8 @@
 import { setField } from "../../data/copy.ts";
 import { Immutable } from "../../data/immutable.ts";
 
+type Fields = Record<string, unknown>;
+
 export const isMutable = (value: unknown): value is object =>
   typeof value === "object" && value !== null && !(value instanceof Immutable) && !Object.isFrozen(value);
 
@@ -26,7 +28,7 @@ export function copyMemory(
     } else if (copy instanceof Map) {
       for (const [key, item] of value as Map<unknown, unknown>) copy.set(copyOf(key), copyOf(item));
     } else {
-      for (const [field, item] of Object.entries(value)) setField(copy as Record<string, unknown>, field, copyOf(item));
+      for (const field of Object.keys(value)) setField(copy as Fields, field, copyOf((value as Fields)[field]));
     }
     return copy;
   };

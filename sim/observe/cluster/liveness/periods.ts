@@ -169,7 +169,8 @@ export class Periods {
     const doClocksAgree = offsets.every((offsetNs) => Math.abs(offsetNs - offsets[0]!) <= limitNs);
     const isBinding = applicability.type === "applies" && !mayHideLoss && doClocksAgree;
     const clients = guarantee === "progress" ? servedClients(world, state, limitNs) : new Set<number>();
-    return { ...state, applicability, sinceNs, clients, mayHideLoss, isBinding };
+    // After a leading spread, V8 would give every period a hidden class of its own.
+    return { sinceNs, clients, mayHideLoss, isBinding, ...state, applicability };
   }
 
   #withUnmeasured({ applicability, isComplete }: ClusterState, mayHideLoss: boolean): Applicability {
