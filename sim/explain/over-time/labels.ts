@@ -61,7 +61,7 @@ export function drawLabels(canvas: Canvas, labels: readonly Label[], left: numbe
   }
 }
 
-/** The value during the faults. Its remarks compare it with the first cell's, and with the value before the faults. */
+/** The value during the faults. Its remarks compare it with the value before the faults, and with the first cell's. */
 export function labelText(cell: Series, panel: Panel): { readonly value: string; readonly remarks: string[] } {
   const { level, scope, scale } = panel;
   const { before, during, isMedianBound } = cell.levels[scope]!;
@@ -76,7 +76,9 @@ export function labelText(cell: Series, panel: Panel): { readonly value: string;
   const text = `${level === "p50Us" && isMedianBound ? "≥" : ""}${scale.format(value)}`;
   const isOtherText = usual !== null && scale.format(usual) !== text;
   const isNotable = isOtherText && Math.abs(value - usual) > NOTABLE_CHANGE * Math.max(value, usual);
-  return { value: text, remarks: [...markOf(cell, panel), ...(isNotable ? [`${scale.format(usual)} before`] : [])] };
+  // After a difference, the earlier value would read as an earlier difference.
+  const earlier = isNotable ? [`${scale.format(usual)} before`] : [];
+  return { value: text, remarks: [...earlier, ...markOf(cell, panel)] };
 }
 
 function markOf(cell: Series, { level, scope }: Panel): string[] {
