@@ -156,11 +156,16 @@ test("every caller fails the scenario that assertProperty shrinks, even under fa
     )
     .finally(() => vi.useRealTimers());
   expect(message).toMatch(/“messages.sent” was violated[^]*shrunk to 0 faults/);
-  const file = readdirSync(out).find((name) => name.endsWith(".yaml"))!;
+  const file = readdirSync(out).find((name) => name.endsWith(".failure.yaml"))!;
   const source = readFileSync(join(out, file), "utf8");
   const command = JSON.parse((await splitbrain(["run", file, "--json"], { cwd: out })).stdout);
   expect(file).toContain(command.digest.slice(0, 6));
   expect(run(source)).toMatchObject({ verdict: "fail", digest: command.digest });
   const browser = ask({ type: "seed", scenario: { name: "s", source }, seed: command.seed });
   expect(browser).toMatchObject({ kind: "fail", digest: command.digest, failures: [{ name: "messages.sent" }] });
+
+  // `keep` stores the run before shrinking too.
+  const original = readFileSync(join(out, file.replace(".failure", ".original")), "utf8");
+  expect(original).toMatch(/^version: 2\n[^]*\nfaults:/);
+  expect(run(original).verdict).toBe("fail");
 });
