@@ -72,6 +72,7 @@ function harmlessFault(dice: Dice, node: string, endS: number): Written {
     { slow: { nodes: node, by: "1ms" } },
     { diskSlow: { nodes: node, by: "1ms" } },
     { flaky: { nodes: node, loss: "0.1%" } },
+    { throttle: { nodes: "all", bandwidth: "10Gbps" } },
   ]);
   const timing = dice.pick([
     { at: "1s" },
@@ -102,6 +103,7 @@ function harshState(dice: Dice, nodes: readonly string[]): Written {
     lasting({ leave: dice.some(nodes, dice.whole(1, nodes.length - 1)) }),
     lasting({ flaky: { nodes: "all", loss: dice.pick(["3%", "70%"]) } }),
     lasting({ slow: { nodes: "all", by: dice.pick(["20ms", "2s"]) } }),
+    lasting({ throttle: { nodes: "all", bandwidth: dice.pick(["1kbps", "100kbps"]) } }),
     lasting({ diskStall: dice.pick(nodes) }),
     lasting({ block: { from: nodes[0], to: nodes[1] } }),
     { cpu: { perMessage: "400ms" } },
@@ -181,4 +183,28 @@ test.each([
 test.each(isNightly ? PROTOCOLS : ["work-queue", "multi-paxos"])("%s refuses a join, or survives it", (protocol) => {
   const scenario = { protocol, faults: [{ at: "2s", join: newcomerTo(loaded({ protocol }).world.nodes) }] };
   expect(isValid(scenario) ? failuresOf(resultOf(scenario)) : []).toEqual([]);
+});
+
+test.each([
+  ["loses every message", { flaky: { nodes: "all", loss: "100%" } }],
+  ["is throttled to a trickle", { throttle: { nodes: "all", bandwidth: "8bps" } }],
+])("replicas need not converge while the network %s, also if no operation follows", (_, fault) => {
+  const result = resultOf({
+    protocol: "lww-register",
+    duration: "60s",
+    network: { latency: "1ms" },
+    disk: { sync: "1ms" },
+    options: { gossipPeriod: "1s" },
+    workload: { script: [{ at: "996ms", client: "c1", to: "n1", write: "x", value: 1 }] },
+    faults: [{ at: "1s", for: "40s", ...fault }],
+  });
+  expect(result!.verdict).toBe("pass");
+  // The write reached the other replicas only after the fault.
+  expect(result!.metrics["catchUp.timeNs"]).toBeGreaterThan(0);
+});
+
+test("a throttle that delays no message excuses no stall", () => {
+  const broken = { ...protocols.raft, ...BUGS.progress(protocols.raft) } as AnyProtocol;
+  const faults = [{ at: "1s", throttle: { nodes: "all", bandwidth: "10Gbps" } }];
+  expect(failuresOf(resultOf({ workload: { rate: "8/s" }, duration: "12s", faults }, broken))).toContain("progress");
 });

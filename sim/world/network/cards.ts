@@ -39,6 +39,8 @@ interface Queue {
   /** The handle and the time of the event that ends the current transmission. */
   timer: number;
   endNs: number;
+  /** The longest time that a message has spent in it since the bandwidth last changed. */
+  longestNs: number;
 }
 
 interface Throttle {
@@ -85,6 +87,7 @@ export class Cards {
     const { post, now } = this.#world;
     const queue = this.#queues[node]![direction];
     const finished = queue.messages.shift()!;
+    queue.longestNs = Math.max(queue.longestNs, now - finished.sinceNs);
 
     const next = queue.messages.first;
     if (next !== undefined) {
@@ -108,8 +111,12 @@ export class Cards {
     return longestNs;
   }
 
-  isThrottled(node: number): boolean {
-    return this.#throttles.some(({ nodes }) => nodes.includes(node));
+  /** The longest delay that a throttle of this node has caused, or would cause now. 0 without a throttle. */
+  throttledDelayNs(node: number): number {
+    if (!this.#throttles.some(({ nodes }) => nodes.includes(node))) return 0;
+
+    const queues = this.#queues[node]!;
+    return Math.max(queues.in.longestNs, queues.out.longestNs, this.backlogNs(node));
   }
 
   /** Sets a fault's limit in bytes a second. Without one, it ends that fault. */
@@ -122,6 +129,7 @@ export class Cards {
     this.#throttles = bandwidth === undefined ? others : [...others, { fault, nodes, bandwidth }];
 
     for (const { queue, bytesLeft } of stopped) this.#startTransmission(queue, bytesLeft);
+    for (const queue of nodes.flatMap((node) => Object.values(this.#queues[node]!))) queue.longestNs = 0;
   }
 
   /** Drops the queued messages of a crashed node. */
@@ -184,5 +192,7 @@ export class Cards {
 
 function newQueue(node: number, direction: Direction, copied: Queue | undefined): Queue {
   if (copied !== undefined) return { ...copied, messages: new Fifo(copied.messages) };
-  return { event: { type: "card", node, direction }, waitingBytes: 0, timer: 0, endNs: 0, messages: new Fifo() };
+
+  const event = { type: "card", node, direction } as const;
+  return { event, waitingBytes: 0, timer: 0, endNs: 0, longestNs: 0, messages: new Fifo() };
 }

@@ -12,7 +12,7 @@ import type { Applicability } from "../../../scenario/outcome/expectations.ts";
 import type { TraceEvent } from "../../../trace/event.ts";
 import type { World } from "../../../world/world.ts";
 import { clusterStateOf, servedClients, type ClusterState } from "./cluster-state.ts";
-import { isOverloaded, linkFlaw } from "./soundness.ts";
+import { isOverloaded, isThrottled, linkFlaw } from "./soundness.ts";
 
 /** The state shows all that these faults do. Any other starts a period when it begins and when it ends. */
 const MEASURED: ReadonlySet<string> = new Set([
@@ -99,6 +99,7 @@ export class Periods {
     const { world } = this.#run;
     const size = world.nodes.length;
     const direction = from * size + to;
+    if (world.post.cards !== undefined) this.#watchThrottles([from, to]);
     if (from >= size || to >= size || from === to || this.#usedLinks.has(direction)) return;
 
     this.#usedLinks.add(direction);
@@ -108,6 +109,13 @@ export class Periods {
     // A link to a node outside the core changes nothing.
     const core = this.#current?.core;
     if (core?.has(from) === true && core.has(to)) this.onChange(this.#now);
+  }
+
+  /** A throttle becomes a flaw without an event, when its node's traffic first exceeds it. */
+  #watchThrottles(endpoints: readonly number[]): void {
+    const isNewlyFlawed = (node: number): boolean =>
+      this.#current?.core.has(node) === true && isThrottled(this.#run.world, node, this.#limitNs);
+    if (endpoints.some(isNewlyFlawed)) this.onChange(this.#now);
   }
 
   /** Reviews the state if it may have changed. */

@@ -44,8 +44,12 @@ export function nodeFlaw(world: World, node: number, limitNs: number): string | 
     return `the disk of ${id} takes more than ${limitText(limitNs)} for a sync`;
   }
   if (Math.abs(clockRate - 1) > MAX_DRIFT) return `the clock of ${id} is more than ${100 * MAX_DRIFT}% fast or slow`;
-  return world.post.cards?.isThrottled(node) === true ? `the bandwidth of ${id} is throttled` : undefined;
+  return isThrottled(world, node, limitNs) ? `the bandwidth of ${id} is throttled` : undefined;
 }
+
+/** Messages differ in size, so only the traffic shows whether a throttle matters. */
+export const isThrottled = ({ post }: World, node: number, limitNs: number): boolean =>
+  (post.cards?.throttledDelayNs(node) ?? 0) > limitNs;
 
 /** Whether a message would wait too long for the node's CPU or its network card. */
 export function isOverloaded(world: World, node: number, limitNs: number): boolean {
