@@ -186,7 +186,8 @@ test.each(isNightly ? PROTOCOLS : ["work-queue", "multi-paxos"])("%s refuses a j
 });
 
 test.each([
-  ["loses every message", { flaky: { nodes: "all", loss: "100%" } }],
+  ["loses nearly every message", { flaky: { nodes: "all", loss: "99.9%" } }],
+  ["is slower than the deadline", { slow: { nodes: "all", by: "45s" } }],
   ["is throttled to a trickle", { throttle: { nodes: "all", bandwidth: "8bps" } }],
 ])("replicas need not converge while the network %s, also if no operation follows", (_, fault) => {
   const result = resultOf({

@@ -108,14 +108,20 @@ export class Periods {
 
     // A link to a node outside the core changes nothing.
     const core = this.#current?.core;
-    if (core?.has(from) === true && core.has(to)) this.onChange(this.#now);
+    if (core?.has(from) === true && core.has(to)) this.#onFlaw();
   }
 
   /** A throttle becomes a flaw without an event, when its node's traffic first exceeds it. */
   #watchThrottles(endpoints: readonly number[]): void {
     const isNewlyFlawed = (node: number): boolean =>
       this.#current?.core.has(node) === true && isThrottled(this.#run.world, node, this.#limitNs);
-    if (endpoints.some(isNewlyFlawed)) this.onChange(this.#now);
+    if (endpoints.some(isNewlyFlawed)) this.#onFlaw();
+  }
+
+  /** Idle clients cause no sample, so the fault could end unseen, and its whole length would count against the protocol. */
+  #onFlaw(): void {
+    this.onChange(this.#now);
+    if (this.#current!.applicability.type === "applies") this.review();
   }
 
   /** Reviews the state if it may have changed. */
