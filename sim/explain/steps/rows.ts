@@ -100,9 +100,10 @@ function callTexts(rows: readonly StoryRow[], room: number, hasOneFile: boolean)
   const arrowColumn = columns[0] ?? 0;
 
   const aligned = calls.map(({ row, input, changes, place, fullPlace }) => {
-    const spare = room - width(ARROW + changes + place);
-    const text = input.padEnd(Math.min(arrowColumn, spare)) + ARROW + changes;
-    return { row, text, place: width(text + fullPlace) <= room ? fullPlace : place };
+    // A file's name is worth more than an aligned arrow.
+    const cited = width(input + ARROW + changes + fullPlace) <= room ? fullPlace : place;
+    const spare = room - width(ARROW + changes + cited);
+    return { row, text: input.padEnd(Math.min(arrowColumn, spare)) + ARROW + changes, place: cited };
   });
   const rightEdge = Math.max(0, ...aligned.map(({ text, place }) => (place === "" ? 0 : width(text + place))));
   return new Map(
