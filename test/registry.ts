@@ -24,7 +24,7 @@ export async function sharedTrace(source: string) {
 }
 
 /** A short run with a partition, which every protocol accepts. */
-export const ordinaryScenario = (protocol: string): string => `version: 1
+export const ordinaryScenario = (protocol: string): string => `version: 2
 protocol: ${protocol}
 duration: 900ms
 workload: { rate: 40/s }

@@ -8,7 +8,7 @@ function graded(alerts: string, faults = ISOLATION, monitoring = "") {
   const { result } = run(
     scenarioOf(`protocol: raft
 duration: 25s
-workload: { clients: 2, rate: 8/s, timeout: 500ms }
+workload: { clients: 2, rate: 8/s, timeout: 500ms, from: 0s }
 monitoring: { minOutage: 3s, ${monitoring} }
 expect: { alerts.missed: "== 0" }
 faults: [${faults}]

@@ -16,7 +16,7 @@ import { slow } from "../cases.ts";
 
 const WATCHED = `protocol: raft
 duration: 30s
-workload: { clients: 2, rate: 10/s, timeout: 300ms }
+workload: { clients: 2, rate: 10/s, timeout: 300ms, from: 0s }
 alerts: { name: Down, expr: up == 0, for: 1s }
 `;
 

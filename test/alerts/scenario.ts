@@ -8,7 +8,7 @@ import type { Scenario } from "../../sim/scenario/scenario.ts";
 import { readTrace } from "../../sim/trace/decode.ts";
 
 export function scenarioOf(text: string, files: Record<string, string> = {}): Scenario {
-  return parseScenario(`version: 1\n${text}`, {
+  return parseScenario(`version: 2\n${text}`, {
     file: "test.yaml",
     protocols: (name) => protocols[name],
     protocolNames: Object.keys(protocols),

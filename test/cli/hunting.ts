@@ -5,7 +5,7 @@ import type { HuntResult } from "../../sim/app/hunt/result.ts";
 import { emptyFolder, root, splitbrain } from "./cli.ts";
 
 /** A short run that finds something to do: about a thousand events. */
-export const quick = `version: 1
+export const quick = `version: 2
 name: Quick
 protocol: raft
 nodes: 3
@@ -16,7 +16,7 @@ expect: { linearizable: true }
 `;
 
 /** A cluster with a mistake: two of the first five seeds show it, each in another way. */
-export const broken = `version: 1
+export const broken = `version: 2
 name: Broken
 seed: 6
 protocol: raft
@@ -50,13 +50,13 @@ export default defineProtocol({
 }
 
 /** Its protocol is a module beside it: each seed picks a number from 0 to 3 at its first read, of which there is one, as nothing restarts its node. */
-export const withModule = `version: 1
+export const withModule = `version: 2
 name: Mine
 protocol: ./mine.js
 nodes: 1
 duration: 1s
 network: { latency: 1ms }
-workload: { clients: 1, rate: 20/s, operations: { read: 1 } }
+workload: { clients: 1, rate: 20/s, operations: { read: 1 }, from: 0s }
 faults: [{ random: { kinds: [pause] } }]
 `;
 

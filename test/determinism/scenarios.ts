@@ -51,7 +51,7 @@ export const scenarioTexts: fc.Arbitrary<string> = fc
     const network = { ...usual, ...limits, ...order, ...(isZoned && { zones }), ...(exceptions && { links: isZoned ? zonedLinks : links }) };
     const at = isZoned && workload.clients > 1 && { at: { eu: 1, us: 1 } };
     const loaded = { ...workload, ...load, ...at, ...(clientNetwork !== undefined && { network: clientNetwork }) };
-    return JSON.stringify({ version: 1, protocol, ...(protocol === "raft" && { options }), duration: "2s", ...rest, network, workload: loaded, faults: fitting });
+    return JSON.stringify({ version: 2, protocol, ...(protocol === "raft" && { options }), duration: "2s", ...rest, network, workload: loaded, faults: fitting });
   });
 
 const zones = { "eu-us": "uniform(10ms 20ms)", eu: { latency: "500us", bandwidth: "2Mbps" } };

@@ -9,7 +9,7 @@ import { startRun } from "../runs.ts";
 export const options = { startMs: Date.UTC(2030, 4, 6) };
 
 export function record(yaml: string, known = protocols) {
-  const scenario = parseScenario(`version: 1\n${yaml}`, {
+  const scenario = parseScenario(`version: 2\n${yaml}`, {
     file: "test.yaml",
     protocols: (name) => known[name],
     protocolNames: Object.keys(known),

@@ -12,7 +12,7 @@ export interface Attempt {
 
 export function attempt(scenario: object, steps: number): Attempt {
   try {
-    const text = JSON.stringify({ version: 1, ...scenario });
+    const text = JSON.stringify({ version: 2, ...scenario });
     const run = startRun(
       parseScenario(text, {
         file: "-",

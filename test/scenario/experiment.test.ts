@@ -38,7 +38,7 @@ describe("an experiment", () => {
   });
 
   it("leaves a text that is the first cell's scenario and no experiment, which reads the same", () => {
-    const { experiment, source, ...first } = scenarioOf(varied);
+    const { experiment, source, ...first } = scenarioOf(`${varied}\nduration: 10s\nworkload: { from: 1s }`);
     expect(source).toBe(experiment?.text);
     expect(source).not.toContain("experiment");
     const again = scenarioOf(source.split("\n").slice(2).join("\n"));

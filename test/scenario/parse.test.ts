@@ -19,8 +19,8 @@ const item = (text: string): ReturnType<typeof scenarioOf>["world"]["faults"][nu
 describe("what a file leaves out", () => {
   const { world, ...scenario } = scenarioOf("");
 
-  it("a scenario of two lines is three nodes for ten seconds", () => {
-    expect([world.nodes, world.duration, world.seed, world.faults]).toEqual([["n1", "n2", "n3"], seconds(10), 1, []]);
+  it("a scenario of two lines is three nodes, and ten seconds of workload after the first", () => {
+    expect([world.nodes, world.duration, world.seed, world.faults]).toEqual([["n1", "n2", "n3"], seconds(11), 1, []]);
   });
 
   it("its network is a quick one that loses nothing", () => {
@@ -43,8 +43,8 @@ describe("what a file leaves out", () => {
         { f: "read", weight: 50 },
         { f: "write", weight: 50 },
       ],
-      from: 0,
-      until: seconds(10),
+      from: seconds(1),
+      until: seconds(11),
       timeout: seconds(1),
       retry: { enabled: true, after: ms(200), backoff: ms(10), max: ms(500), jitter: 0.5 },
       target: "any",
@@ -102,7 +102,8 @@ describe("faults", () => {
     expect([kind, start, lasts]).toEqual(["pause", { type: "at", at: [seconds(5), seconds(5)] }, [seconds(1), seconds(2)]]);
   });
   it("again and again, in the whole run unless told otherwise", () => {
-    expect(item("{ every: 1s..2s, pause: random }").start).toEqual({ type: "every", every: [seconds(1), seconds(2)], between: [0, seconds(10)] });
+    const [always] = scenarioOf("duration: 10s\nfaults: [{ every: 1s..2s, pause: random }]").world.faults;
+    expect(always!.start).toEqual({ type: "every", every: [seconds(1), seconds(2)], between: [0, seconds(10)] });
     expect(item("{ every: 1s, between: [2s, 8s], pause: random }").start).toEqual({ type: "every", every: [seconds(1), seconds(1)], between: [seconds(2), seconds(8)] });
   });
   it("when something happens", () => {
@@ -244,10 +245,13 @@ describe("overrides", () => {
     const settings = set("network.loss=5%", "workload.clients=5", "faults.0.for=2s", "expect.availability=>= 50%", "name=\"a: b\"", "clocks={ offset: -1ms..1ms }");
     const first = scenarioOf(base, { ...settings, seed: 9, mutant: "double-vote" });
     const again = parseScenario(first.source, context);
-    expect(meaning(again)).toEqual(meaning(first));
+    expect(meaning(again)).toEqual({ ...meaning(first), written: undefined });
     expect([again.world.seed, again.mutant, again.world.network.loss, again.source]).toEqual([9, "double-vote", 0.05, first.source]);
   });
-  it("none leave the text as it was, letter by letter", () => expect(scenarioOf(base).source).toBe(`version: 1\nprotocol: kv\n${base}`));
+  it("none leave the text as it was, letter by letter", () => {
+    const timed = `${base}\nduration: 20s\nworkload: { from: 1s }`;
+    expect(scenarioOf(timed).source).toBe(`version: 2\nprotocol: kv\n${timed}`);
+  });
 });
 
 describe("protocolOf", () => {

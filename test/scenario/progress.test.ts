@@ -188,7 +188,7 @@ describe("`progress` in a scenario", () => {
     [
       "more than the whole run",
       "expect: { progress: { within: 11s } }",
-      "3:21 `progress` needs 11s of client activity after the start of the workload at 0s, but the workload ends at 10s",
+      "3:21 `progress` needs 11s of client activity after the start of the workload at 1s, but the workload ends at 10s",
     ],
     ["nobody who could get on", "workload: { clients: 0 }\nexpect: { progress: true }", "4:21 `progress` needs clients, but the workload has none"],
     ["no time", "expect: { progress: {} }", "3:21 the key `within` is missing"],

@@ -185,13 +185,13 @@ describe("what contradicts itself", () => {
     ["a window of a moment", "faults: [{ between: [5s, 5010ms], random: {} }]", "3:21 these random faults have only 10ms: from 5s to 5.01s"],
     [
       "no time before the calm",
-      "duration: 5s\nfaults: [{ random: {} }]\nexpect: { progress: true }",
+      "duration: 5s\nfaults: [{ random: {} }]\nexpect: { progress: true }\nworkload: { from: 0s }",
       "4:10 these random faults have no time: from 0s to 0s",
     ],
     [
       "no time for the calm itself",
       "duration: 4s\nfaults: [{ random: {} }]\nexpect: { progress: true }",
-      "5:21 `progress` needs 5s of client activity after the start of the workload at 0s, but the workload ends at 4s",
+      "5:21 `progress` needs 5s of client activity after the start of the workload at 1s, but the workload ends at 4s",
     ],
     [
       "a window that leaves progress no time",

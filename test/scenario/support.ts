@@ -44,7 +44,7 @@ export function scenarioOf(rest: string, more: Partial<ParseContext> = {}, proto
 }
 
 /** Two lines stand before the rest. */
-const head = (protocol: string): string => `version: 1\nprotocol: ${protocol}\n`;
+const head = (protocol: string): string => `version: 2\nprotocol: ${protocol}\n`;
 
 /** The mistakes in a whole text; none where it has none. */
 export function mistakesIn(text: string, more: Partial<ParseContext> = {}): readonly Diagnostic[] {

@@ -72,8 +72,8 @@ describe("the text of a scenario with a table", () => {
   });
 
   it("of values written out stays as it is, letter by letter", () => {
-    const text = "network: { latency:   empirical(1ms 2.5ms) }";
-    expect(scenarioOf(text).source).toBe(`version: 1\nprotocol: kv\n${text}`);
+    const text = "network: { latency:   empirical(1ms 2.5ms) }\nduration: 10s\nworkload: { from: 1s }";
+    expect(scenarioOf(text).source).toBe(`version: 2\nprotocol: kv\n${text}`);
   });
 
   it("is untouched where a description speaks of a table", () => {

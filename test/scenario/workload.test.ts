@@ -43,14 +43,14 @@ describe("the rate of an open loop", () => {
     ["rate: [{ for: 1s, rate: -5/s..6/s }]", "3:37 a rate must not be negative"],
     ["rate: [{ for: 1s, rate: 5/s..600 }]", "3:42 a rate needs a time unit: 600/s"],
     ["rate: [{ for: 1s, rte: 5/s }]", "3:31 unknown key `rte`, did you mean `rate`?"],
-    ["rate: [{ for: 10s, rate: 5/s }, { rate: 6/s }]", "3:45 this stage would start at 10s, but the workload ends at 10s"],
+    ["rate: [{ for: 9s, rate: 5/s }, { rate: 6/s }]", "3:44 this stage would start at 10s, but the workload ends at 10s"],
     ["from: 2s, rate: [{ for: 8s, rate: 5/s }, { rate: 6/s }]", "3:54 this stage would start at 10s, but the workload ends at 10s"],
     ["think: 5ms, bursts: { every: 5s, for: 1s, rate: 5/s }", "3:13 `bursts` and `think` cannot be used together"],
     ["think: 5ms, arrivals: regular", "3:13 `arrivals` and `think` cannot be used together"],
     ["arrivals: poison", "3:23 expected poisson or regular, found `poison`, did you mean `poisson`?"],
     ["bursts: { every: 5s, for: 1s }", "3:21 the key `rate` is missing"],
     ["bursts: { every: 5s, for: 5s, rate: 5/s }", "3:39 a burst of 5s every 5s would never end"],
-    ["bursts: { every: 10s, for: 5s, rate: 5/s }", "3:30 the first burst would start at 10s, but the workload ends at 10s"],
+    ["bursts: { every: 9s, for: 5s, rate: 5/s }", "3:30 the first burst would start at 10s, but the workload ends at 10s"],
   ])("%s", (text, ...expected) => expect(wrong(text)).toEqual(expected));
 });
 

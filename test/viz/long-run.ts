@@ -3,7 +3,7 @@ import { run } from "../runs.ts";
 import { parse } from "../determinism/scenarios.ts";
 
 const SCENARIO = `
-version: 1
+version: 2
 protocol: raft
 nodes: 5
 duration: 10s

@@ -13,7 +13,7 @@ export const registry: Registry = protocols;
 
 export function planned(file: object): PlannedSweep {
   const context = { file: "s.yaml", protocols: (name: string) => registry[name], protocolNames: Object.keys(registry) };
-  const scenario = parseScenario(JSON.stringify({ version: 1, protocol: "raft", ...file }, null, 1), context);
+  const scenario = parseScenario(JSON.stringify({ version: 2, protocol: "raft", ...file }, null, 1), context);
   return planOf(scenario, registry, { file: "s.yaml", mostEvents: 1_000_000 });
 }
 

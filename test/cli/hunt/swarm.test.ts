@@ -91,7 +91,7 @@ describe("splitbrain hunt without a scenario", () => {
 
 describe("a hunt of a scenario", () => {
   it("names what it left untested, which --vary then varies", async () => {
-    const text = quick.replace("version: 1\n", "version: 1\noptions: { preVote: true }\n");
+    const text = quick.replace("version: 2\n", "version: 2\noptions: { preVote: true }\n");
     const cwd = folderWith({ "quick.yaml": text });
     const plain = dimensions((await huntJson(["quick.yaml", "--runs", "2", ...one], cwd)).result);
     expect(plain.options).toMatch(/preVote.*snapshotEvery/);

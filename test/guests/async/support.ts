@@ -32,7 +32,7 @@ export const moduleOf = (body: string, declaration = "{ operations: [] }"): stri
 
 /** Runs a scenario, and collects what the nodes print. */
 export function simulate(protocol: AnyProtocol, scenario: object = {}) {
-  const { text } = textOfObject({ version: 1, protocol, name: "test", nodes: 1, duration: "5s", ...scenario });
+  const { text } = textOfObject({ version: 2, protocol, name: "test", nodes: 1, duration: "5s", ...scenario });
   const parsed = parseScenario(text, { file: "test", protocols: () => protocol, protocolNames: [protocol.name] });
   const lines: string[] = [];
   const sink = {

@@ -40,7 +40,7 @@ const time = (ms: number | undefined): string | undefined => (ms === undefined ?
 
 export function scenarioData({ protocol, seed, duration, until, warmup, faults, workload, more, alert }: Case): object {
   const common = {
-    version: 1,
+    version: 2,
     seed,
     duration: time(duration),
     faults: faults.map((fault) => ({ ...fault, at: time(fault.at), for: time(fault.for) })),
@@ -51,7 +51,7 @@ export function scenarioData({ protocol, seed, duration, until, warmup, faults, 
     ...common,
     protocol,
     nodes: { eu: { a: 1, b: 1 }, us: { a: 1 } },
-    workload: { clients: 3, at, until: time(until), warmup: time(warmup), ...workload },
+    workload: { clients: 3, at, from: "0s", until: time(until), warmup: time(warmup), ...workload },
     slices: { middle: { between: [time(SLICE.from), time(SLICE.until)] } },
     cost: PRICES,
     slo: { objective: `${100 * SLO.objective}%`, latency: time(SLO.latency), window: `${SLO.window / 1000}s` },

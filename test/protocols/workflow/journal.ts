@@ -28,7 +28,7 @@ export function recordJournal(given: Scenario) {
 export function oneWorkflow(options: string, rest = ""): readonly Entry[] {
   const { scenario, journal } = withJournal(
     parse(`
-version: 1
+version: 2
 protocol: workflow
 nodes: [server, worker-1]
 options: { ${options} }

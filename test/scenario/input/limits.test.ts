@@ -3,10 +3,10 @@ import { mistakes, mistakesIn, scenarioOf } from "../support.ts";
 
 describe("what no machine would come to the end of is refused at once", () => {
   it.each([
-    ["workload: { rate: 1000000000/s }", "3:19 this workload has 10,000,000,000 operations; the limit is 10,000,000"],
+    ["workload: { rate: 1000000000/s }", "3:19 this workload has 9,000,000,000 operations; the limit is 10,000,000"],
     [
       "duration: 1h\nworkload: { rate: [{ for: 1m, rate: 0/s..1000/s }, { rate: 5000/s }] }",
-      "4:19 this workload has 17,730,000 operations; the limit is 10,000,000",
+      "4:19 this workload has 17,725,000 operations; the limit is 10,000,000",
     ],
     [
       "faults: [{ at: 1s, for: 1s, crash: n1 }, { every: 40us, for: 1us, pause: n1 }]",

@@ -9,7 +9,7 @@ import type { Annotation } from "../../../sim/trace/event.ts";
 export function project(folder: string) {
   const protocol = servicesProtocol(new Loader(folder));
   const parse = (scenario: object) =>
-    parseScenario(JSON.stringify({ version: 1, duration: "6s", ...scenario }), {
+    parseScenario(JSON.stringify({ version: 2, duration: "6s", ...scenario }), {
       file: "s.yaml",
       protocols: () => protocol,
       protocolNames: [],

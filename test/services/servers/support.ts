@@ -48,7 +48,7 @@ export function installPackages(folder: string): void {
 export function simulator(folder: string) {
   const protocol = servicesProtocol(new Loader(folder));
   return (scenario: object, options: Partial<RunOptions> = {}) => {
-    const text = JSON.stringify({ version: 1, name: "test", duration: "10s", ...scenario });
+    const text = JSON.stringify({ version: 2, name: "test", duration: "10s", ...scenario });
     const parsed = parseScenario(text, { file: "test", protocols: () => protocol, protocolNames: [] });
     const names = { nodes: parsed.world.nodes, clients: outsiders(parsed.world) };
     const [lines, events]: [string[], string[]] = [[], []];

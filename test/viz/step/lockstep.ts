@@ -15,7 +15,7 @@ import type { Facts } from "./claims.ts";
 const SYNC_NS = 100e6;
 
 export const scenarioOf = (source: string | object, mutant?: string): Scenario =>
-  parseScenario(typeof source === "string" ? source : JSON.stringify({ version: 1, ...source }), {
+  parseScenario(typeof source === "string" ? source : JSON.stringify({ version: 2, ...source }), {
     file: "test.yaml",
     protocolNames: [],
     protocols: (name) => protocols[name],
