@@ -245,7 +245,7 @@ describe("overrides", () => {
     const settings = set("network.loss=5%", "workload.clients=5", "faults.0.for=2s", "expect.availability=>= 50%", "name=\"a: b\"", "clocks={ offset: -1ms..1ms }");
     const first = scenarioOf(base, { ...settings, seed: 9, mutant: "double-vote" });
     const again = parseScenario(first.source, context);
-    expect(meaning(again)).toEqual({ ...meaning(first), written: undefined });
+    expect(meaning(again)).toEqual(meaning({ ...first, written: undefined }));
     expect([again.world.seed, again.mutant, again.world.network.loss, again.source]).toEqual([9, "double-vote", 0.05, first.source]);
   });
   it("none leave the text as it was, letter by letter", () => {

@@ -12,7 +12,7 @@ import { slow } from "../../cases.ts";
 const roster = (bug: "eviction" | "duplicate"): AnyProtocol => ({
   name: "custom",
   model: "register",
-  boot: ({ peers }) => ({ sent: 0, members: Object.fromEntries(peers.map((peer) => [peer, { last: 0 }])) }),
+  boot: ({ peers }) => ({ sent: 0, members: Object.fromEntries(peers.map((peer: string) => [peer, { last: 0 }])) }),
   durable: ["sent"],
   onStart: (_, ctx) => ctx.setTimer("beat", ms(200)),
   onRequest: { write: (_, request, ctx) => ctx.reply(request, { type: "ok" }) },

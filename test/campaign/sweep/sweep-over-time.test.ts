@@ -171,7 +171,7 @@ test("labels say which differences are noise, and a cell keeps its style in any 
   const store = STORE.replace("60/s", "20/s");
   const cells = "cells: { first: {}, same: {}, down: { faults: [{ at: 1s, for: 1s, crash: all }] } }";
   const { text } = await swept(`${store}${CRASH}experiment: { repeat: 5, ${cells} }`);
-  expect(text).toMatch(/same: \d+% \(no clear difference[^)]*\); down: \d+% \(worse by /);
+  expect(text).toMatch(/same: \d+% \(100% before, no clear difference[^)]*\); down: \d+% \(100% before, worse by /);
 
   const matrix = "vary: { network.loss: [0%, 1%, 2%, 3%], nodes: [2, 3] }";
   const { figure } = await swept(`${store}${CRASH}experiment: { repeat: 1, ${matrix} }`);
