@@ -7,8 +7,8 @@ export interface OutputMask {
   readonly data: (text: string) => string;
 }
 
-export const mask: OutputMask = { text: (text) => text, data: (text) => text };
+export let mask: OutputMask = { text: (text) => text, data: (text) => text };
 
 export function setMask(given: OutputMask): void {
-  Object.assign(mask, given);
+  mask = given;
 }
