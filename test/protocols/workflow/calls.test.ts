@@ -7,7 +7,7 @@ const ordersWith = (options: string, faults: string) =>
 nodes: [server, worker-1, worker-2, bank, hotels]
 options: { ${options} }
 duration: 4m
-workload: { clients: 1, rate: 6/m, arrivals: regular, until: 65s }
+workload: { clients: 1, rate: 6/m, arrivals: regular, from: 0s, until: 65s }
 expect: { invariants: true }
 faults: [${faults}]`);
 
