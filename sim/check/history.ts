@@ -13,7 +13,7 @@ export interface Notes {
   readonly servedBy?: string;
   /** How often replicas received the request, if more than once. */
   readonly timesReceived?: number;
-  /** Of a `remove`: the replica had the element when the request arrived. */
+  /** Of a `remove`: the replica that replied had the element when the request arrived. */
   readonly foundElement?: boolean;
   /** Of an `assign`: the consumer keeps its position in the partitions that it already had. */
   readonly keepsPositions?: boolean;

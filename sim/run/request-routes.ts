@@ -8,6 +8,8 @@ interface Route {
   readonly notes: { servedBy?: string; timesReceived?: number; foundElement?: boolean };
   /** By node: its name and boot when the request arrived. Undefined if it arrived in two boots. */
   readonly receivers: Map<number, string | undefined>;
+  /** Of a removal: the nodes that had its element when the request arrived. */
+  readonly nodesWithElement: number[];
   readonly f: string;
   readonly key: string;
   readonly input: unknown;
@@ -43,6 +45,7 @@ export class RequestRoutes {
         input: data,
         notes,
         receivers: new Map(),
+        nodesWithElement: [],
         arrivals: 0,
       });
       return void this.notes.set(id, notes);
@@ -55,6 +58,8 @@ export class RequestRoutes {
     } else if (kind === "ok") {
       if (cause !== this.#lastReply.id || !route.receivers.has(this.#lastReply.from)) return;
       route.notes.servedBy = route.receivers.get(this.#lastReply.from) ?? `unknown-${operation}`;
+      // Any other node may have redirected or ignored the request.
+      if (route.nodesWithElement.includes(this.#lastReply.from)) route.notes.foundElement = true;
     } else if (node === route.client) {
       this.#lastReply = { id, from: peer };
     } else if (peer === route.client && name === route.f) {
@@ -64,7 +69,7 @@ export class RequestRoutes {
       route.receivers.set(node, isSame ? replica : undefined);
       this.#count(route, 1);
       // If the request arrives twice, the first arrival is the one that removes the element.
-      if (name === "remove" && this.hasElement?.(node, route.key, route.input)) route.notes.foundElement = true;
+      if (name === "remove" && this.hasElement?.(node, route.key, route.input)) route.nodesWithElement.push(node);
     }
   }
 

@@ -122,3 +122,23 @@ test.each(["n1", "n2"])("a remove at %s that is undone is a lost write, although
   const scenario = { protocol: "crdt-lww-cart", duration: "6s", workload: { clients: 2, script }, faults };
   expect(run({ ...scenario, expect: { "writes.lost": "== 0" } } as never).metrics["writes.lost"]).toBe(1);
 });
+
+test("a remove that is redirected to a replica without the add is not a lost write", () => {
+  // In an observed-remove set, an add wins over a remove that has not seen it (Shapiro et al. 2011, section 3.3.5).
+  // n2 has tea, but lacks c2's earlier write, so it sends c2 to n1.
+  const script = [
+    { at: "100ms", client: "c1", add: "cart", value: "tea", to: "n2" },
+    { at: "100ms", client: "c2", add: "cart", value: "jam", to: "n1" },
+    { at: "300ms", client: "c2", remove: "cart", value: "tea", to: "n2" },
+  ];
+  const result = run({
+    protocol: "crdt-or-set",
+    options: { monotonicWrites: true },
+    nodes: 2,
+    duration: "6s",
+    workload: { clients: 2, script },
+    faults: [{ at: "0s", for: "1s", isolate: "n2" }],
+    expect: { "writes.lost": "== 0", availability: "== 1" },
+  } as never);
+  expect([result.metrics["writes.lost"], result.verdict]).toEqual([0, "pass"]);
+});
