@@ -12,7 +12,7 @@
 import { looksAtEnd } from "../../observe/checks/rules/calm.ts";
 import { promisesUnder } from "../../scenario/protocol/promises.ts";
 import type { FaultWindow, RunContext } from "./context.ts";
-import { clientCount, type Fields } from "./data.ts";
+import { clientCount, type SwarmData } from "./data.ts";
 import { factor, type Factor } from "./design.ts";
 import { hasEpisodes } from "./episodes.ts";
 import { faultsEndMs } from "./swarm-run.ts";
@@ -43,11 +43,12 @@ function faultPhaseOf(kind: RunKind): Factor<number> {
 }
 
 const ENDING = factor("ending", ["stop and read", "stop and read", "recover", "recover and read"]);
-const WARMS_UP = factor("warm-up", [true, true, true, false, false]);
+/** Whether a run has both a warm-up and a recovery. If not, `ENDING` chooses which of them it has. */
+const HAS_BOTH_PHASES = factor("warm-up", [true, true, true, false, false]);
 
 export const outlineFactors = (kind: RunKind): Factor[] => [
   ENDING,
-  WARMS_UP,
+  HAS_BOTH_PHASES,
   ...(kind === "outlasting" ? outlastingFactors : [faultPhaseOf(kind)]),
 ];
 
@@ -66,18 +67,34 @@ function guaranteesOnlyProgress({ protocol, swarm, options, stated }: RunContext
   const hasOtherChecks = swarm.guarantees !== undefined || stated.expect !== undefined || looksAtEnd(protocol);
   // A hunt also reports the writes that replicas lose, with or without a guarantee.
   if (hasOtherChecks || protocol.replicated !== undefined) return false;
+  return Object.keys(promisesUnder(protocol, options)).length === 1;
+}
 
-  const [first, ...others] = Object.keys(promisesUnder(protocol, options));
-  return first === "progress" && others.length === 0;
+/**
+ * Without retries, a request that is lost or redirected fails in a correct system too. Such clients can show progress
+ * only if the protocol was designed for them, and the network loses nothing after the faults.
+ */
+function canShowProgress({ allows }: RunContext, { workload, network }: SwarmData): boolean {
+  if (workload?.["retry"] !== false) return true;
+  return !allows("retries") && network?.["loss"] === undefined;
+}
+
+function choosesRecovery(context: RunContext, base: SwarmData): boolean {
+  const { protocol, options, kind, choose } = context;
+  const isChosenEnding = kind !== "tiny" && choose(ENDING) !== "stop and read";
+  if (!("progress" in promisesUnder(protocol, options))) return isChosenEnding && base.workload?.["retry"] !== false;
+
+  // Only a recovery can show `progress`, so a protocol that guarantees it gets one in most runs.
+  const wantsRecovery = isChosenEnding || choose(HAS_BOTH_PHASES) || guaranteesOnlyProgress(context);
+  return wantsRecovery && canShowProgress(context, base);
 }
 
 /** Chooses the run's ending and its window for faults. `windowScale` multiplies the length of that window. */
-export function outlineOf(context: RunContext, workload: Fields | undefined, windowScale = 1): Outline {
+export function outlineOf(context: RunContext, base: SwarmData, windowScale = 1): Outline {
   const { choose, stated, plan, faults, timescaleMs } = context;
-  const canRecover = workload?.["retry"] !== false;
-  const mayRecover = canRecover && context.kind !== "tiny";
-  const choosesRecovery = mayRecover && (choose(ENDING) !== "stop and read" || guaranteesOnlyProgress(context));
-  const recovers = choosesRecovery || context.liveness !== undefined || "progress" in (stated.expect ?? {});
+  const { workload } = base;
+  const mustRecover = context.liveness !== undefined || "progress" in (stated.expect ?? {});
+  const recovers = mustRecover || choosesRecovery(context, base);
   const ending = { recovers, readsAtEnd: !recovers || choose(ENDING) !== "recover" };
 
   // If the load comes in stages, the window covers all of them.
@@ -92,8 +109,8 @@ export function outlineOf(context: RunContext, workload: Fields | undefined, win
     context.additional === "focused" &&
     clientCount(workload) === 0 &&
     Object.keys(context.swarm.actions ?? {}).length === 0;
-  const skipsWarmUp = startsAtOnce || (recovers && !hasEpisodes(context.kind) && !choose(WARMS_UP));
-  const warmUp = canRecover ? WARM_UP : 2 * WARM_UP;
+  const skipsWarmUp = startsAtOnce || (recovers && !hasEpisodes(context.kind) && !choose(HAS_BOTH_PHASES));
+  const warmUp = workload?.["retry"] === false ? 2 * WARM_UP : WARM_UP;
   const fromMs = skipsWarmUp ? 0 : Math.ceil(timescaleMs * warmUp);
 
   const statedEndMs = faults && Math.max(fromMs + timescaleMs, faultsEndMs({ faults }));

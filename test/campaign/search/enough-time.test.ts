@@ -1,7 +1,10 @@
 /** A hunt gives a protocol the time that it needs, and checks its guarantees in most runs. */
 import { expect, test, vi } from "vitest";
+import { protocols } from "../../../protocols/index.ts";
+import { isLiveness } from "../../../sim/campaign/checks/generated.ts";
 import { runJob } from "../../../sim/campaign/jobs/run-job.ts";
-import { swarmPlan } from "../../../sim/campaign/swarm/plan.ts";
+import { swarmPlan, swarmScenario } from "../../../sim/campaign/swarm/plan.ts";
+import { effectOf } from "../../../sim/campaign/tally/gaps.ts";
 import { assertProperty, defineProtocol, seconds, type Request } from "../../../sim/index.ts";
 import { emptyFolder } from "../../cli/cli.ts";
 
@@ -18,12 +21,43 @@ const echo = defineProtocol({
   onRequest: { echo: (_, request, ctx) => ctx.reply(request, { type: "ok", value: request.value }) },
 });
 
-test("a protocol with one operation has `progress` checked in most runs, unless it declares `decidesOnce`", async () => {
-  const checkedRuns = async (swarm: object) =>
-    (await assertProperty({ ...echo, swarm }, { ...quick(), runs: 24 })).checked["progress"] ?? 0;
+test.each([{}, { decidesOnce: true }, { without: ["retries", "hedging"] }])(
+  "a protocol with one operation has `progress` checked in most runs, with the declaration %j",
+  async (swarm) => {
+    const { checked } = await assertProperty({ ...echo, swarm } as never, { ...quick(), runs: 24 });
+    expect(checked["progress"]).toBeGreaterThan(12);
+  },
+);
 
-  expect(await checkedRuns({})).toBeGreaterThan(12);
-  expect(await checkedRuns({ decidesOnce: true })).toBeLessThan(12);
+test("a stall fails the hunt of a protocol whose clients never retry", async () => {
+  const stallsAfterRestart = defineProtocol({
+    ...echo,
+    swarm: { without: ["retries", "hedging"] },
+    boot: (ctx) => ({ isStalled: ctx.now > 0 }),
+    onRequest: {
+      echo(state, request, ctx) {
+        if (!state.isStalled) ctx.reply(request, { type: "ok", value: request.value });
+      },
+    },
+  });
+  await expect(assertProperty(stallsAfterRestart, { ...quick(), runs: 24 })).rejects.toThrow(/violates .progress/);
+});
+
+const withLiveness = Object.keys(protocols).filter((name) =>
+  Object.keys(protocols[name].promises ?? {}).some(isLiveness),
+);
+
+test.each(withLiveness)("at least half of %s's first 100 scenarios check each liveness guarantee", (name) => {
+  const plan = swarmPlan(name, protocols);
+  const skipped = Array.from({ length: 100 }, (_, index) => {
+    // A hunt repeats a run whose commands may remove nodes, and then makes the checks.
+    const { generated } = swarmScenario(plan, { index, seed: index + 1 }, protocols, false, { observesRemovals: true });
+    return generated.gaps.filter((gap) => effectOf(gap) === "dropped").map((gap) => gap.name);
+  }).flat();
+
+  for (const guarantee of Object.keys(protocols[name].promises).filter(isLiveness)) {
+    expect(skipped.filter((check) => check === guarantee).length, guarantee).toBeLessThanOrEqual(50);
+  }
 });
 
 test("work-queue has `delivered` checked in at least half of its runs", async () => {
