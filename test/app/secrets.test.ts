@@ -75,6 +75,13 @@ test("a value that is truncated without an ellipsis is masked, and a text that o
   expect(mask("http://localhost:5005 made-up-01")).toBe("http://localhost:5005 made-up-01");
 });
 
+test("so is a value whose front is cut off, as in the tail of a program's output", () => {
+  const { mask } = new Secrets([], ["made-up-0123456789/abcdef", "http://localhost:3000"]);
+  expect(mask("p-0123456789/abcdef was refused")).toBe("******************* was refused");
+  expect(mask("printed `0123456789/abcdef`")).toBe("printed `*****************`");
+  expect(mask("ws://localhost:3000 9/abcdef")).toBe("ws://localhost:3000 9/abcdef");
+});
+
 test("a value is masked where a shortened text resumes inside it", () => {
   const token = "made-up-ABCDEFGHIJKLMNOPQRSTUVWXYZ-abcdefghijklmnopqrstuvwxyz";
   const { mask } = new Secrets([], [token]);

@@ -15,8 +15,8 @@ export type Rewrite = (text: string) => string;
 /** What follows a value that a report or a test runner has truncated. */
 const ELLIPSIS = /^['" ]?(…|\.\.\.)/;
 /**
- * Much text is truncated without an ellipsis. A secret's start of this length is masked unless the word continues in
- * another way. A shorter one may be an ordinary word, such as the `postgres` of a URL.
+ * Much text is truncated without an ellipsis. A secret's start or end of this length is masked unless the word continues
+ * in another way. A shorter one may be an ordinary word, such as the `postgres` of a URL.
  */
 const MIN_UNMARKED_LENGTH = 16;
 
@@ -43,6 +43,15 @@ function resumedLength(text: string, at: number, secret: string): number {
   return offset < 0 ? 0 : matchedLength(text, at, secret.slice(offset));
 }
 
+/** How many of the secret's last characters precede `end`, in a text whose front was cut off inside it. Otherwise 0. */
+function endingLength(text: string, end: number, secret: string): number {
+  let length = 0;
+  while (length < secret.length && text[end - length - 1] === secret.at(-length - 1)) length += 1;
+
+  const preceding = text[end - length - 1] ?? "";
+  return length >= MIN_UNMARKED_LENGTH && !/[a-z\d]/i.test(preceding) ? length : 0;
+}
+
 /** `keepsLines` is for a secret that a report may have wrapped. */
 function withAsterisks(text: string, bounds: readonly number[], keepsLines: boolean): string {
   let masked = "";
@@ -57,6 +66,8 @@ export class Secrets {
   readonly #names: Set<string>;
   readonly #values = new Set<string>();
   readonly #spellings = new Map<number, string[]>();
+  /** The long spellings again, indexed by their last characters. */
+  readonly #spellingsByEnd = new Map<number, string[]>();
   readonly #fingerprints = new Map<number, Fingerprint[]>();
 
   /** `names` are those of nodes and files. A value such as `DB_HOST=database` stays, because a report needs them. */
@@ -83,7 +94,11 @@ export class Secrets {
     this.#values.add(value);
     for (const spelling of spellingsOf(value)) {
       const isName = [...this.#names].some((name) => name.includes(spelling));
-      if (!isName) addTo(this.#spellings, startOf(spelling), spelling);
+      if (isName) continue;
+
+      addTo(this.#spellings, startOf(spelling), spelling);
+      if (spelling.length <= MIN_UNMARKED_LENGTH) continue;
+      addTo(this.#spellingsByEnd, startOf(spelling.slice(-MIN_UNMARKED_LENGTH)), spelling);
     }
   }
 
@@ -123,6 +138,11 @@ export class Secrets {
     const matches: { at: number; length: number }[] = [];
     forEachCandidate(text, this.#spellings, (secret, at) => {
       matches.push({ at, length: matchedLength(text, at, secret) });
+    });
+    forEachCandidate(text, this.#spellingsByEnd, (secret, at) => {
+      const end = at + MIN_UNMARKED_LENGTH;
+      const length = endingLength(text, end, secret);
+      matches.push({ at: end - length, length });
     });
     for (const { 0: ellipsis, index } of text.matchAll(/… ?/g)) {
       const at = index + ellipsis.length;
