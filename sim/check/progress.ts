@@ -60,6 +60,9 @@ interface ProgressOptions {
   readonly isRead?: (f: string) => boolean;
 }
 
+/** A "change" in the cluster is neither the start nor the end of a fault, such as a backlog that has drained. */
+export type ProgressStart = "fault" | "faultEnd" | "change";
+
 /** How a client fared: it got on, or not in time, or nobody can say. */
 type Fate = "on" | "late" | "open";
 
@@ -68,7 +71,7 @@ export class Progress implements TraceSink {
   readonly takesRoutine = false;
   #sinceNs = 0;
   #sinceEvent = -1;
-  #since: "start" | "fault" | "faultEnd" = "start";
+  #since: "start" | ProgressStart = "start";
   #round = 0;
   /** The last time at which an operation started or ended in any way. */
   #lastOperationNs = 0;
@@ -239,7 +242,7 @@ export class Progress implements TraceSink {
   }
 
   /** Clients must make progress again from this event on. */
-  restart(since: "fault" | "faultEnd", event: Pick<TraceEvent, "id" | "time">): void {
+  restart(since: ProgressStart, event: Pick<TraceEvent, "id" | "time">): void {
     this.#since = since;
     this.#sinceNs = event.time;
     this.#sinceEvent = event.id;
@@ -418,6 +421,7 @@ export class Progress implements TraceSink {
 
   #sinceText(format: TimeFormat): string {
     if (this.#since === "start") return "the start of the run";
+    if (this.#since === "change") return `the last change in the cluster (${format(this.#sinceNs)})`;
     return `the ${this.#since === "fault" ? "start" : "end"} of the last fault (${format(this.#sinceNs)})`;
   }
 }

@@ -209,3 +209,26 @@ test("a throttle that delays no message excuses no stall", () => {
   const faults = [{ at: "1s", throttle: { nodes: "all", bandwidth: "10Gbps" } }];
   expect(failuresOf(resultOf({ workload: { rate: "8/s" }, duration: "12s", faults }, broken))).toContain("progress");
 });
+
+test("a skipped guarantee has the reason of the final state, and not of a link that has healed", () => {
+  // Only Europe receives the last write of Asia.
+  const script = [{ at: "1200ms", client: "c1", write: "x", value: 1 }];
+  const { notAsked } = resultOf({
+    protocol: "causal-store",
+    nodes: { eu: 1, us: 1, asia: 1 },
+    network: { latency: "1ms", zones: { "eu-us": "40ms", "eu-asia": "60ms", "us-asia": "60ms" } },
+    duration: "7s",
+    workload: { clients: 1, at: { asia: 1 }, script },
+    faults: [
+      { at: "1s", for: "1100ms", flaky: { link: ["asia-1", "us-1"], loss: "100%" } },
+      { at: "2s", crash: "asia-1" },
+    ],
+  })!;
+  expect(notAsked.find(({ name }) => name === "converged").reason).toMatch(/does not guarantee it without asia-1/);
+});
+
+test("progress counts from the end of a crash, and says so", () => {
+  const faults = [{ at: "1s", for: "500ms", crash: "n2" }];
+  const { expectations } = resultOf({ protocol: "raft", duration: "8s", workload: { rate: "8/s" }, faults })!;
+  expect(expectations.find(({ name }) => name === "progress").detail).toMatch(/the end of the last fault \(1\.500s\)/);
+});

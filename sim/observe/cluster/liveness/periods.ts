@@ -25,8 +25,10 @@ const UNMEASURED: ReadonlySet<string> = new Set(["swizzle", "lostWrite", "misdir
 /** Reading the state takes time for each node, so a larger cluster is sampled less often. */
 const NODES_PER_SAMPLE = 10;
 
-/** The event that may have changed the state. */
-export type Change = Pick<TraceEvent, "id" | "time" | "kind">;
+/** The event that may have changed the state. Its kind is "observed" if the state changed by itself. */
+export interface Change extends Pick<TraceEvent, "id" | "time"> {
+  readonly kind: TraceEvent["kind"] | "observed";
+}
 
 export interface Period extends ClusterState {
   readonly sinceNs: number;
@@ -156,7 +158,8 @@ export class Periods {
     this.#changes = undefined;
     this.#hasUnmeasuredChange = false;
     this.#readNs = world.now;
-    if (!hasChanged) return;
+    // The reason can change within a period, as when a node with a bad link crashes.
+    if (!hasChanged) return void Object.assign(ended, { applicability: period.applicability });
     this.#current = period;
     if (ended !== undefined) this.onNext?.(ended, first.time, last);
   }
@@ -168,7 +171,7 @@ export class Periods {
 
   get #now(): Change {
     const { events, now } = this.#run.world;
-    return { id: events - 1, time: now, kind: "fault" };
+    return { id: events - 1, time: now, kind: "observed" };
   }
 
   #periodOf(world: World, sinceNs: number): Period {

@@ -2,8 +2,7 @@
  * Checks the guarantee of `progress` in every period (periods.ts) to which it applies. The checker sees the start of a
  * period as a fault, and only the operations that the guarantee covers: those of a served client that reach the core.
  */
-import { faultChangeOf } from "../../../record/faults.ts";
-import type { Progress } from "../../../check/progress.ts";
+import type { Progress, ProgressStart } from "../../../check/progress.ts";
 import type { Verdict } from "../../../check/verdict.ts";
 import { formatInstant } from "../../../explain/index.ts";
 import type { Run } from "../../../run/run.ts";
@@ -13,6 +12,15 @@ import { afterBackoff } from "../../setup/transport.ts";
 import type { Change, Period, Periods } from "./periods.ts";
 
 const APPLIES = { type: "applies" } as const;
+/** What a report calls the start of a period, by the event that started it. */
+const PERIOD_STARTS: { readonly [Kind in Change["kind"]]?: ProgressStart } = {
+  fault: "fault",
+  crash: "fault",
+  pause: "fault",
+  faultEnd: "faultEnd",
+  boot: "faultEnd",
+  resume: "faultEnd",
+};
 
 export class ProgressInPeriods {
   readonly #run: Run;
@@ -105,7 +113,7 @@ export class ProgressInPeriods {
       this.#open.delete(operation);
       this.#checker.event({ ...invoke, kind: "info", reason: "timeout", time: change.time });
     }
-    this.#checker.restart(faultChangeOf(change) ?? "fault", change);
+    this.#checker.restart(PERIOD_STARTS[change.kind] ?? "change", change);
   }
 
   #enter(period: Period): void {
