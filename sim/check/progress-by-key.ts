@@ -70,7 +70,7 @@ export class ProgressByKey {
     this.#timeouts = 0;
   }
 
-  invoke({ key, time, id, operation }: TraceEvent): void {
+  invoke({ key, time, id }: TraceEvent, operation: number): void {
     if (key === "") return;
     this.#pending.set(operation, { startNs: time, attempt: this.#attempts++ });
     if (this.#waiting.has(key)) return;
@@ -85,7 +85,7 @@ export class ProgressByKey {
   }
 
   /** Records a completion. The kind `info` has no known outcome and counts as a timeout. Any other is a response. */
-  end({ key, kind, operation }: TraceEvent): void {
+  end({ key, kind }: TraceEvent, operation: number): void {
     const { startNs = 0, attempt = 0 } = this.#pending.get(operation) ?? {};
     this.#pending.delete(operation);
     this.#ended += 1;

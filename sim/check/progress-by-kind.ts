@@ -50,7 +50,7 @@ export class ProgressByKind {
     this.#firstAfterRecovery = Infinity;
   }
 
-  invoke({ name: f, time: firstNs, id: firstEvent, operation }: TraceEvent): void {
+  invoke({ name: f, time: firstNs, id: firstEvent }: TraceEvent, operation: number): void {
     this.#next = Math.max(this.#next, operation + 1);
     this.#totals.set(f, (this.#totals.get(f) ?? 0) + 1);
 
@@ -70,7 +70,7 @@ export class ProgressByKind {
   }
 
   /** Records an outcome. An operation from before the last fault, or of a kind that has since completed, is ignored. */
-  end({ name, time, operation }: TraceEvent, isCompleted: boolean): void {
+  end({ name, time }: TraceEvent, operation: number, isCompleted: boolean): void {
     if (isCompleted) this.#everCompleted.add(name);
     const attempts = this.#attempts.get(name);
     if (attempts === undefined || operation < this.#first || attempts.completedNs >= 0) return;

@@ -80,6 +80,11 @@ export class Progress implements TraceSink {
   /** The first operation after that moment. */
   #firstOperation = 0;
   #operations = 0;
+  /**
+   * The open operations' positions among the invocations, by operation ID. The IDs need not ascend: a caller may hold an
+   * invocation back until it has reached the cluster.
+   */
+  readonly #positions = new Map<number, number>();
   readonly #clients = new Map<number, Waiting>();
   readonly #kinds = new ProgressByKind();
   readonly #keys = new ProgressByKey();
@@ -256,9 +261,10 @@ export class Progress implements TraceSink {
 
   #invoke(event: TraceEvent): void {
     if (event.node >= this.#outside) return;
-    this.#operations = Math.max(this.#operations, event.operation + 1);
-    this.#kinds.invoke(event);
-    this.#keys.invoke(event);
+    const position = this.#operations++;
+    this.#positions.set(event.operation, position);
+    this.#kinds.invoke(event, position);
+    this.#keys.invoke(event, position);
     this.#clientStalls.invoke(event.node, event);
     this.#kindStalls.invoke(event.name, event);
     const client = this.#client(event.node);
@@ -267,7 +273,7 @@ export class Progress implements TraceSink {
     if (client.firstNs >= 0) return;
     client.firstNs = event.time;
     client.firstEvent = event.id;
-    client.firstOperation = event.operation;
+    client.firstOperation = position;
   }
 
   #fail(event: TraceEvent): void {
@@ -281,22 +287,24 @@ export class Progress implements TraceSink {
   /** `isOutage`: it was refused because the system cannot serve it, and not because the system declines it. */
   #end(event: TraceEvent, isAnswer: boolean, isOutage = false): void {
     if (event.node >= this.#outside) return;
-    this.#kinds.end(event, isAnswer);
+    const position = this.#positions.get(event.operation) ?? -1;
+    this.#positions.delete(event.operation);
+    this.#kinds.end(event, position, isAnswer);
     const client = this.#client(event.node);
     client.open -= 1;
-    if (event.operation < this.#firstOperation) client.openBefore -= 1;
+    if (position < this.#firstOperation) client.openBefore -= 1;
     else {
       this.#clientStalls.end(event.node, event, isAnswer, isOutage);
-      this.#keys.end(event);
+      this.#keys.end(event, position);
       this.#kindStalls.end(event.name, event, isAnswer, isOutage);
     }
-    if (!isAnswer && event.operation === client.firstOperation) {
+    if (!isAnswer && position === client.firstOperation) {
       client.gaveUp = true;
       if (event.reason !== "timeout" && event.time - client.firstNs < LONG_WAIT_NS) client.errorNs = event.time;
     }
     if (!isAnswer) return;
     if (client.answeredNs < 0) {
-      if (event.operation >= this.#firstOperation) client.answeredNs = event.time;
+      if (position >= this.#firstOperation) client.answeredNs = event.time;
       else client.lastBeforeNs = event.time;
     }
     client.lastNs = event.time;

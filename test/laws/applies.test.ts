@@ -232,3 +232,15 @@ test("progress counts from the end of a crash, and says so", () => {
   const { expectations } = resultOf({ protocol: "raft", duration: "8s", workload: { rate: "8/s" }, faults })!;
   expect(expectations.find(({ name }) => name === "progress").detail).toMatch(/the end of the last fault \(1\.500s\)/);
 });
+
+test("an operation that first reaches the cluster after a fault counts as progress, although a later one overtook it", () => {
+  const script = [
+    { at: "1s", client: "c1", read: "x", to: "n2" },
+    { at: "1s", client: "c1", read: "x", to: "n1" },
+  ];
+  const workload = { clients: 1, script, retry: { after: "200ms" } };
+  const faults = [{ at: "950ms", for: "100ms", crash: "n2" }];
+  const { expectations, metrics } = resultOf({ protocol: "lww-register", duration: "6s", workload, faults })!;
+  expect(metrics["operations.ok"]).toBe(2);
+  expect(expectations.find(({ name }) => name === "progress").verdict).toBe("pass");
+});
