@@ -244,3 +244,9 @@ test("an operation that first reaches the cluster after a fault counts as progre
   expect(metrics["operations.ok"]).toBe(2);
   expect(expectations.find(({ name }) => name === "progress").verdict).toBe("pass");
 });
+
+test("final reads do not take the pass of progress away", () => {
+  const workload = { rate: "8/s", until: "5s", final: { after: "1s" } };
+  const { expectations } = resultOf({ protocol: "abd", duration: "8s", workload })!;
+  expect(expectations.find(({ name }) => name === "progress")?.verdict).toBe("pass");
+});

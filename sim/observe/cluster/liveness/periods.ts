@@ -206,7 +206,10 @@ export class Periods {
       const offset = Math.round(clockOffsetNs(world, node) / this.#limitNs);
       return `${node}:${world.simulated(node).incarnation}:${offset}`;
     });
-    return [applicability.type, isBinding, nodes, [...clients], world.present].join(";");
+    // The final readers start late, and `progress` does not cover them.
+    const firstReader = world.nodes.length + world.config.workload.clients;
+    const workloadClients = [...clients].filter((client) => client < firstReader);
+    return [applicability.type, isBinding, nodes, workloadClients, world.present].join(";");
   }
 }
 
