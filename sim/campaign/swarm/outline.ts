@@ -80,9 +80,10 @@ function canShowProgress({ allows }: RunContext, { workload, network }: SwarmDat
 }
 
 function choosesRecovery(context: RunContext, base: SwarmData): boolean {
-  const { protocol, options, kind, choose } = context;
+  const { protocol, options, kind, choose, storedBy } = context;
   const isChosenEnding = kind !== "tiny" && choose(ENDING) !== "stop and read";
-  if (!("progress" in promisesUnder(protocol, options))) return isChosenEnding && base.workload?.["retry"] !== false;
+  const favoursRecovery = "progress" in promisesUnder(protocol, options) && storedBy === undefined;
+  if (!favoursRecovery) return isChosenEnding && base.workload?.["retry"] !== false;
 
   // Only a recovery can show `progress`, so a protocol that guarantees it gets one in most runs.
   const wantsRecovery = isChosenEnding || choose(HAS_BOTH_PHASES) || guaranteesOnlyProgress(context);
