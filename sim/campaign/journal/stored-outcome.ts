@@ -13,7 +13,7 @@ import type { UncheckedHarm } from "../../result/result.ts";
 import type { Finding, Outcome, Qualifiers } from "../jobs/job.ts";
 
 /** Raise it when a release changes how a metric is defined. A run's digest stays the same, so it cannot show that. */
-const METRICS_VERSION = 7;
+const METRICS_VERSION = 8;
 
 export interface StoredOutcome extends Outcome {
   /** Absent in the journals of 0.10 and earlier. */
