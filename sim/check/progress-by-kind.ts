@@ -16,6 +16,8 @@ export interface Attempts {
   readonly firstNs: number;
   readonly firstEvent: number;
   count: number;
+  /** Those that the client gave up when it was redirected, because it does not retry. */
+  redirected: number;
   completedNs: number;
   /** The last failure or timeout before `completedNs`. */
   failedNs: number;
@@ -62,6 +64,7 @@ export class ProgressByKind {
         firstNs,
         firstEvent,
         count: 1,
+        redirected: 0,
         completedNs: -1,
         failedNs: -1,
         failedAfterRecovery: false,
@@ -70,7 +73,7 @@ export class ProgressByKind {
   }
 
   /** Records an outcome. An operation from before the last fault, or of a kind that has since completed, is ignored. */
-  end({ name, time }: TraceEvent, operation: number, isCompleted: boolean): void {
+  end({ name, time, reason }: TraceEvent, operation: number, isCompleted: boolean): void {
     if (isCompleted) this.#everCompleted.add(name);
     const attempts = this.#attempts.get(name);
     if (attempts === undefined || operation < this.#first || attempts.completedNs >= 0) return;
@@ -80,6 +83,7 @@ export class ProgressByKind {
       this.#firstAfterRecovery = Math.min(this.#firstAfterRecovery, this.#next);
       return;
     }
+    if (reason === "redirected") attempts.redirected += 1;
     attempts.failedNs = time;
     attempts.failedAfterRecovery ||= operation >= this.#firstAfterRecovery;
   }
@@ -127,7 +131,7 @@ export class ProgressByKind {
    * compare-and-set that worked earlier, fails once during the recovery, and is not tried again, has not stalled.
    */
   #isStalled(
-    { f, firstNs, completedNs, failedNs, failedAfterRecovery }: Attempts,
+    { f, firstNs, completedNs, failedNs, failedAfterRecovery, count, redirected }: Attempts,
     withinNs: number,
     endNs: number,
   ): boolean {
@@ -137,6 +141,8 @@ export class ProgressByKind {
     if (completedNs >= 0) return completedNs > dueNs && (!hasFailed || failedNs > dueNs);
     // The attempts are still in flight: a stall if the run lasted until they were due.
     if (!hasFailed) return dueNs <= endNs;
+    // The node that a redirect names might have served them.
+    if (redirected === count && count < MIN_ATTEMPTS) return false;
 
     // Attempts failed, and none has completed since the last fault. That is a stall if one failed after the deadline,
     // if one failed although other kinds worked again, or if this kind never worked.

@@ -250,3 +250,22 @@ test("final reads do not take the pass of progress away", () => {
   const { expectations } = resultOf({ protocol: "abd", duration: "8s", workload })!;
   expect(expectations.find(({ name }) => name === "progress")?.verdict).toBe("pass");
 });
+
+test("one redirect that the client does not follow is no stall", () => {
+  // n2 does not have the client's write yet, so it must not serve the read.
+  const script = [
+    { at: "100ms", client: "c1", write: "x", value: 1, to: "n1" },
+    { at: "200ms", client: "c1", read: "x", to: "n2" },
+  ];
+  const result = resultOf({
+    protocol: "crdt-lww-register",
+    options: { readYourWrites: true },
+    nodes: 2,
+    duration: "6s",
+    workload: { clients: 1, script, retry: false },
+    network: { latency: "1ms" },
+    faults: [{ at: "0s", slow: { link: ["n1", "n2"], by: "99ms" } }],
+  })!;
+  expect(result.metrics["operations.ok"]).toBe(1);
+  expect(failuresOf(result)).toEqual([]);
+});
