@@ -74,8 +74,9 @@ export default defineNode(
 
     // Each client operation becomes an HTTP request to this node's own server.
     async function call(key: string, init?: RequestInit) {
-      const response = await fetch(\`http://localhost:8080/\${encodeURIComponent(key)}\`, init);
-      if (!response.ok) throw node.unknown(); // The request may still take effect.
+      const url = \`http://localhost:8080/\${encodeURIComponent(key)}\`;
+      const response = await fetch(url, init).catch(() => undefined); // It times out if the node is paused for long.
+      if (!response?.ok) throw node.unknown(); // The request may still take effect.
       return (await response.json()) as { value: unknown };
     }
 
