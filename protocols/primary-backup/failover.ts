@@ -16,6 +16,8 @@ export function onAlive(state: State, { report }: Of<"Alive">, database: NodeId,
   if (report.epoch < state.config.epoch) ctx.send(database, { type: "Primary", config: state.config });
 }
 
+const readConfig = (ctx: Context): void => ctx.ask("config", { f: "read", key: "primary" });
+
 /** Every controller monitors the primary. A compare-and-set in Raft lets only one of them change each epoch. */
 export function monitor(state: State, ctx: Context): void {
   if (state.isAsking) return;
@@ -23,7 +25,7 @@ export function monitor(state: State, ctx: Context): void {
 
   const { config } = state;
   const next = config.primary === null ? choosePrimary(state, ctx) : checkPrimary(state, config.primary, ctx);
-  if (next === undefined) return ctx.ask("config", { f: "read", key: "primary" });
+  if (next === undefined) return readConfig(ctx);
 
   // The first configuration is never stored, so the key is still empty.
   const expected = config.epoch === 1 ? null : config;
@@ -62,6 +64,9 @@ function choosePrimary({ config, reports, since }: State, ctx: Context): Config 
 
 /** Raft has answered a controller's read or compare-and-set, or a primary's request for a lease. */
 export function onAnswer(state: State, { question, about, reply }: Answer, ctx: Context): void {
+  // Another controller was first, or this change took effect and its result was lost. Repeating it would fail forever.
+  if (question.f === "cas" && reply.type !== "ok") return readConfig(ctx);
+
   state.isAsking = false;
   if (reply.type !== "ok") return;
 

@@ -130,3 +130,17 @@ it("the Redis outage is a split brain: after the promotion, three clients keep t
   expect(clientsBetween(lost, 10, 16)).toEqual(["c1", "c2"]);
   expect(clientsBetween(kept, 10, 16)).toEqual(["c3", "c4", "c5"]);
 });
+
+it("the other controllers finish a failover if the one that began it crashes", () => {
+  const { expectations } = run({
+    protocol: "primary-backup",
+    roles: { controller: 3, database: 3 },
+    duration: "12s",
+    workload: { rate: "10/s" },
+    faults: [
+      { at: "2s", crash: "role(primary)" },
+      { when: "primary.lost", after: "1ms", crash: "emitter" },
+    ],
+  } as never);
+  expect(expectations.find(({ name }) => name === "progress")?.verdict).toBe("pass");
+});
