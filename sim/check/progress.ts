@@ -61,7 +61,11 @@ interface ProgressOptions {
 }
 
 /** A "change" in the cluster is neither the start nor the end of a fault, such as a backlog that has drained. */
-export type ProgressStart = "fault" | "faultEnd" | "change";
+type ProgressStart = "fault" | "faultEnd" | "change";
+
+const STARTS_BY_EVENT: { readonly [kind: string]: ProgressStart } = {
+  fault: "fault", crash: "fault", pause: "fault", faultEnd: "faultEnd", boot: "faultEnd", resume: "faultEnd",
+};
 
 /** How a client fared: it got on, or not in time, or nobody can say. */
 type Fate = "on" | "late" | "open";
@@ -243,12 +247,12 @@ export class Progress implements TraceSink {
     if (event.name !== "join") this.#beforeJoin = undefined;
     else if (since === "fault" && this.#since !== "start")
       this.#beforeJoin = { sinceNs: this.#beforeJoin?.sinceNs ?? this.#sinceNs, recovery: this.recovery() };
-    this.restart(since, event);
+    this.restart(event);
   }
 
   /** Clients must make progress again from this event on. */
-  restart(since: ProgressStart, event: Pick<TraceEvent, "id" | "time">): void {
-    this.#since = since;
+  restart(event: Pick<TraceEvent, "id" | "time"> & { readonly kind: string }): void {
+    this.#since = STARTS_BY_EVENT[event.kind] ?? "change";
     this.#sinceNs = event.time;
     this.#sinceEvent = event.id;
     this.#firstOperation = this.#operations;

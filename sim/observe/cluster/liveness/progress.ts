@@ -2,7 +2,7 @@
  * Checks the guarantee of `progress` in every period (periods.ts) to which it applies. The checker sees the start of a
  * period as a fault, and only the operations that the guarantee covers: those of a served client that reach the core.
  */
-import type { Progress, ProgressStart } from "../../../check/progress.ts";
+import type { Progress } from "../../../check/progress.ts";
 import type { Verdict } from "../../../check/verdict.ts";
 import { formatInstant } from "../../../explain/index.ts";
 import type { Run } from "../../../run/run.ts";
@@ -12,15 +12,6 @@ import { afterBackoff } from "../../setup/transport.ts";
 import type { Change, Period, Periods } from "./periods.ts";
 
 const APPLIES = { type: "applies" } as const;
-/** What a report calls the start of a period, by the event that started it. */
-const PERIOD_STARTS: { readonly [Kind in Change["kind"]]?: ProgressStart } = {
-  fault: "fault",
-  crash: "fault",
-  pause: "fault",
-  faultEnd: "faultEnd",
-  boot: "faultEnd",
-  resume: "faultEnd",
-};
 
 export class ProgressInPeriods {
   readonly #run: Run;
@@ -113,7 +104,7 @@ export class ProgressInPeriods {
       this.#open.delete(operation);
       this.#checker.event({ ...invoke, kind: "info", reason: "timeout", time: change.time });
     }
-    this.#checker.restart(PERIOD_STARTS[change.kind] ?? "change", change);
+    this.#checker.restart(change);
   }
 
   #enter(period: Period): void {
