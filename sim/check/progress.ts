@@ -29,6 +29,9 @@ interface Waiting {
   gaveUp: boolean;
   /** When that operation got a prompt error, or else -1. */
   errorNs: number;
+  /** Until `answeredNs`: when an attempt last ended without an answer, and since when it has had an operation open. */
+  failedNs: number;
+  busySinceNs: number;
   /** How many operations it has started since that moment. */
   tries: number;
   /** When it first had an operation answered that had begun after that moment; -1 where it had none. */
@@ -40,6 +43,7 @@ interface Waiting {
 
 const NO_ATTEMPT = {
   firstNs: -1, firstEvent: -1, firstOperation: -1, gaveUp: false, errorNs: -1, tries: 0, answeredNs: -1,
+  failedNs: -1, busySinceNs: -1,
 };
 
 export interface Recovery {
@@ -193,12 +197,16 @@ export class Progress implements TraceSink {
     return { ns: Math.max(ns, ...kinds.map(({ completedNs }) => completedNs - this.#sinceNs)) };
   }
 
-  /** At the run's end. `clientOf`: an endpoint's name. */
+  /** At the run's end, or with `isInterim` at a change in the cluster. `clientOf`: an endpoint's name. */
   verdict(withinNs: number, endNs: number, clientOf: (endpoint: number) => string, format: TimeFormat = secondsText,
-    endName = "the end of the run"): Verdict {
+    isInterim = false): Verdict {
+    const endName = isInterim ? "the next change in the cluster" : "the end of the run";
+    // A load may pause between two faults. A failure before the deadline then says nothing about the time after it.
+    const mayBeIdle = isInterim && !this.#isScripted;
     const asked = this.#asked();
     const base = { consistency: "progress", model: "clients", algorithm: "first answers", operations: this.#operations, explored: asked.length };
-    const fates = asked.map(([, client]) => this.#fate(client, withinNs, endNs));
+    const fates = asked.map(([, client]) =>
+      mayBeIdle && !this.#wasTryingWhenDue(client, withinNs) ? "open" : this.#fate(client, withinNs, endNs));
     const isShort = this.#sinceNs + withinNs > endNs;
     const late = asked.filter((_, index) => fates[index] === "late");
     const sentence = { withinNs, endNs, format, endName };
@@ -210,7 +218,9 @@ export class Progress implements TraceSink {
     }
     if (late.length > 0) return { ...base, verdict: "fail", ...this.#failure(late, sentence, clientOf) };
     const stalled = this.#kinds.stalled(withinNs, endNs);
-    if (stalled !== undefined && this.#countedFrom(stalled.firstNs) + withinNs <= endNs)
+    const hasStoppedTrying = mayBeIdle && stalled !== undefined && stalled.failedNs >= 0 &&
+      stalled.failedNs < this.#countedFrom(stalled.firstNs) + withinNs;
+    if (stalled !== undefined && !hasStoppedTrying && this.#countedFrom(stalled.firstNs) + withinNs <= endNs)
       return { ...base, verdict: "fail", ...this.#stall(stalled, sentence) };
     const relapse = this.#relapse(sentence, clientOf);
     if (relapse !== undefined) return { ...base, verdict: "fail", ...relapse };
@@ -272,6 +282,7 @@ export class Progress implements TraceSink {
     this.#clientStalls.invoke(event.node, event);
     this.#kindStalls.invoke(event.name, event);
     const client = this.#client(event.node);
+    if (client.open === 0 && client.answeredNs < 0) client.busySinceNs = event.time;
     client.open += 1;
     client.tries += 1;
     if (client.firstNs >= 0) return;
@@ -306,6 +317,7 @@ export class Progress implements TraceSink {
       client.gaveUp = true;
       if (event.reason !== "timeout" && event.time - client.firstNs < LONG_WAIT_NS) client.errorNs = event.time;
     }
+    if (!isAnswer && client.answeredNs < 0) client.failedNs = event.time;
     if (!isAnswer) return;
     if (client.answeredNs < 0) {
       if (position >= this.#firstOperation) client.answeredNs = event.time;
@@ -344,6 +356,13 @@ export class Progress implements TraceSink {
     const isRefusedAtEnd = ({ errorNs, answeredNs, open, firstNs }: Waiting): boolean =>
       errorNs >= 0 && answeredNs < 0 && open === 0 && this.#lastOperationNs - firstNs < briefNs;
     return this.#isScripted && late.length > 0 && late.every(isRefusedAtEnd);
+  }
+
+  /** Whether an operation was open at the client's deadline, or failed after it. */
+  #wasTryingWhenDue({ firstNs, answeredNs, failedNs, busySinceNs, open }: Waiting, withinNs: number): boolean {
+    const dueNs = this.#countedFrom(firstNs) + withinNs;
+    const wasBusy = answeredNs >= 0 || open > 0;
+    return failedNs >= dueNs || (wasBusy && busySinceNs <= dueNs);
   }
 
   #fate(client: Waiting, withinNs: number, endNs: number): Fate {

@@ -9,7 +9,7 @@
  */
 import { describe, expect, test, vi } from "vitest";
 import { protocols } from "../../protocols/index.ts";
-import { InputError, run, seconds } from "../../sim/index.ts";
+import { defineProtocol, InputError, run, seconds } from "../../sim/index.ts";
 import { Stream } from "../../sim/kernel/stream.ts";
 import type { AnyProtocol } from "../../sim/protocol.ts";
 import { Dice } from "../../sim/scenario/random/dice.ts";
@@ -268,4 +268,42 @@ test("one redirect that the client does not follow is no stall", () => {
   })!;
   expect(result.metrics["operations.ok"]).toBe(1);
   expect(failuresOf(result)).toEqual([]);
+});
+
+describe("in a period that a later fault ends", () => {
+  /** n1 rejects requests until 2 s, and then behaves as `later` says. */
+  const warmingUp = (later: "ok" | "fail") =>
+    defineProtocol({
+      name: "warming-up",
+      model: "echo",
+      promises: { progress: { within: "3s" } },
+      boot: () => ({}),
+      onMessage: {},
+      onRequest: {
+        echo(_, request, ctx) {
+          const isServing = ctx.now >= seconds(10) || (ctx.now >= seconds(2) && later === "ok");
+          ctx.reply(request, isServing ? { type: "ok", value: request.value } : { type: "fail", error: "starting" });
+        },
+      },
+    }) as AnyProtocol;
+
+  const scenarioWith = (rate: object[]) => ({
+    nodes: 1,
+    duration: "16s",
+    workload: { clients: 1, arrivals: "regular", retry: false, rate },
+    faults: [{ at: "10s", for: "100ms", crash: "n1" }],
+  });
+  const idleUntil = (endS: number) => [
+    { for: "1s", rate: "5/s" },
+    { for: `${endS - 1}s`, rate: "0/s" },
+    { rate: "5/s" },
+  ];
+
+  test.each([6, 11])("a client that is idle from 1 s to %i s has not stalled", (endS) => {
+    expect(failuresOf(resultOf(scenarioWith(idleUntil(endS)), warmingUp("ok")))).toEqual([]);
+  });
+
+  test("one whose attempts still fail after the deadline has", () => {
+    expect(failuresOf(resultOf(scenarioWith(idleUntil(6)), warmingUp("fail")))).toEqual(["progress"]);
+  });
 });

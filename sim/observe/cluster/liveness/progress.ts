@@ -78,9 +78,9 @@ export class ProgressInPeriods {
     return { verdict: isUnplanned ? { reason: verdict.detail, kind: "duration" } : verdict, applicability };
   }
 
-  #check(withinNs: number, endNs: number, endName?: string): Verdict {
+  #check(withinNs: number, endNs: number, isInterim = false): Verdict {
     const { world } = this.#run;
-    return this.#checker.verdict(withinNs, endNs, (endpoint) => world.nameOf(endpoint), formatInstant, endName);
+    return this.#checker.verdict(withinNs, endNs, (endpoint) => world.nameOf(endpoint), formatInstant, isInterim);
   }
 
   #onNextPeriod(ended: Period, untilNs: number, change: Change): void {
@@ -92,7 +92,7 @@ export class ProgressInPeriods {
     const backoffNs = Math.max(0, (world.post.transport?.resumesNs ?? 0) - ended.sinceNs);
     const withinNs = this.#withinNs + backoffNs;
     if (ended.isBinding && untilNs - ended.sinceNs >= withinNs && this.#violation === undefined) {
-      const verdict = this.#check(withinNs, untilNs, "the next change in the cluster");
+      const verdict = this.#check(withinNs, untilNs, /* isInterim */ true);
       if (verdict.verdict === "fail") this.#violation = verdict;
     }
 
