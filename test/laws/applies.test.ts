@@ -224,13 +224,13 @@ test("a skipped guarantee has the reason of the final state, and not of a link t
       { at: "2s", crash: "asia-1" },
     ],
   })!;
-  expect(notAsked.find(({ name }) => name === "converged").reason).toMatch(/does not guarantee it without asia-1/);
+  expect(notAsked?.find(({ name }) => name === "converged")?.reason).toMatch(/does not guarantee it without asia-1/);
 });
 
 test("progress counts from the end of a crash, and says so", () => {
   const faults = [{ at: "1s", for: "500ms", crash: "n2" }];
   const { expectations } = resultOf({ protocol: "raft", duration: "8s", workload: { rate: "8/s" }, faults })!;
-  expect(expectations.find(({ name }) => name === "progress").detail).toMatch(/the end of the last fault \(1\.500s\)/);
+  expect(expectations.find(({ name }) => name === "progress")?.detail).toMatch(/the end of the last fault \(1\.500s\)/);
 });
 
 test("an operation that first reaches the cluster after a fault counts as progress, although a later one overtook it", () => {
@@ -242,7 +242,7 @@ test("an operation that first reaches the cluster after a fault counts as progre
   const faults = [{ at: "950ms", for: "100ms", crash: "n2" }];
   const { expectations, metrics } = resultOf({ protocol: "lww-register", duration: "6s", workload, faults })!;
   expect(metrics["operations.ok"]).toBe(2);
-  expect(expectations.find(({ name }) => name === "progress").verdict).toBe("pass");
+  expect(expectations.find(({ name }) => name === "progress")?.verdict).toBe("pass");
 });
 
 test("final reads do not take the pass of progress away", () => {

@@ -30,8 +30,11 @@ test.each([{}, { decidesOnce: true }, { without: ["retries", "hedging"] }])(
 );
 
 test("a stall fails the hunt of a protocol whose clients never retry", async () => {
-  const stallsAfterRestart = defineProtocol({
-    ...echo,
+  const stallsAfterRestart = defineProtocol<{ isStalled: boolean }, never, never>({
+    name: "stalls",
+    model: "echo",
+    promises: { progress: { within: "1s" } },
+    onMessage: {},
     swarm: { without: ["retries", "hedging"] },
     boot: (ctx) => ({ isStalled: ctx.now > 0 }),
     onRequest: {
@@ -44,7 +47,7 @@ test("a stall fails the hunt of a protocol whose clients never retry", async () 
 });
 
 const withLiveness = Object.keys(protocols).filter((name) =>
-  Object.keys(protocols[name].promises ?? {}).some(isLiveness),
+  Object.keys(protocols[name]!.promises ?? {}).some(isLiveness),
 );
 
 test.each(withLiveness)("at least half of %s's first 100 scenarios check each liveness guarantee", (name) => {
@@ -52,10 +55,10 @@ test.each(withLiveness)("at least half of %s's first 100 scenarios check each li
   const skipped = Array.from({ length: 100 }, (_, index) => {
     // A hunt repeats a run whose commands may remove nodes, and then makes the checks.
     const { generated } = swarmScenario(plan, { index, seed: index + 1 }, protocols, false, { observesRemovals: true });
-    return generated.gaps.filter((gap) => effectOf(gap) === "dropped").map((gap) => gap.name);
+    return generated!.gaps.filter((gap) => effectOf(gap) === "dropped").map((gap) => gap.name);
   }).flat();
 
-  for (const guarantee of Object.keys(protocols[name].promises).filter(isLiveness)) {
+  for (const guarantee of Object.keys(protocols[name]!.promises!).filter(isLiveness)) {
     expect(skipped.filter((check) => check === guarantee).length, guarantee).toBeLessThanOrEqual(50);
   }
 });
